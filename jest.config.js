@@ -1,7 +1,7 @@
 export default {
   testEnvironment: '<rootDir>/scripts/jest-environment.cjs',
   runtime: '<rootDir>/scripts/jest-runtime.cjs',
-  roots: ['<rootDir>/src', '<rootDir>/sim'],
+  roots: ['<rootDir>/src', '<rootDir>/test'],
   testMatch: ['**/*.test.ts'],
   maxWorkers: 2,
   // For what hangs; a slow machine is no failure.

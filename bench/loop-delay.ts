@@ -1,4 +1,4 @@
-import { figure, type PageFamily } from '../sim/metrics-page.ts';
+import { figure, type PageFamily } from '../test/kit/metrics-page.ts';
 
 type Page = ReadonlyMap<string, PageFamily>;
 

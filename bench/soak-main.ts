@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Broker, freePort } from '../compat-tests/brokers.ts';
-import { getPage, figure, parsePage, type PageFamily } from '../sim/metrics-page.ts';
+import { getPage, figure, parsePage, type PageFamily } from '../test/kit/metrics-page.ts';
 import { loopDelay } from './loop-delay.ts';
 import { quantile, trend } from './slope.ts';
 import { soakConfigs, SoakLoad } from './soak-load.ts';

@@ -4,7 +4,7 @@ const { join } = require('node:path');
 const { default: JestRuntime } = require('jest-runtime');
 
 /** Modules in this folder are loaded again for each test file, because some of them register hooks of Jest. */
-const helpers = join(__dirname, '../sim/');
+const helpers = join(__dirname, '../test/');
 
 /** The exports of `@jest/globals` for the current test file. */
 const globals = {};

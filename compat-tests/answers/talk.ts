@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { WireClient } from '../../sim/wire-client.ts';
+import { WireClient } from '../../test/kit/wire-client.ts';
 import { decodeMessage, encodeRequestFrame, readResponseHeader } from '../../src/wire/index.ts';
 import { apis, type Api } from '../../src/wire/messages/index.ts';
 import { fit, pick, type Fields } from './fit.ts';

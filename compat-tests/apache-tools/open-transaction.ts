@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { WireClient } from '../../sim/wire-client.ts';
+import { WireClient } from '../../test/kit/wire-client.ts';
 import { AddPartitionsToTxn, FindCoordinator, InitProducerId, Produce } from '../../src/wire/messages/index.ts';
 import { buildBatch } from '../../src/wire/records/index.ts';
 

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { Controller } from '../../src/metadata/controller/controller-fixture.ts';
 import type { ControllerApi, ControllerApis } from '../../src/metadata/controller/apis.ts';
 import type { MetadataImage } from '../../src/metadata/image.ts';
-import { WireClient } from '../../sim/wire-client.ts';
+import { WireClient } from '../../test/kit/wire-client.ts';
 import type { Input, Message } from '../../src/wire/index.ts';
 import { ApacheController } from './apache-controller.ts';
 

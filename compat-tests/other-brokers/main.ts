@@ -4,8 +4,8 @@
  */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { findCoordinator } from '../../sim/requests.ts';
-import { WireClient } from '../../sim/wire-client.ts';
+import { findCoordinator } from '../../test/kit/requests.ts';
+import { WireClient } from '../../test/kit/wire-client.ts';
 import { AlterPartitionReassignments, CreateTopics, FindCoordinator, Metadata } from '../../src/wire/messages/index.ts';
 import { Cluster, type ClusterNode } from '../cluster/cluster.ts';
 import { Tally, within } from '../tally.ts';

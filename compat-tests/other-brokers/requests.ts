@@ -1,4 +1,4 @@
-import { batchOf } from '../../sim/requests.ts';
+import { batchOf } from '../../test/kit/requests.ts';
 import type { Input, Message, MessagePair } from '../../src/wire/index.ts';
 import {
   AddOffsetsToTxn,

@@ -1,6 +1,6 @@
-/** Runs every row of sim/pitfalls with Ottla and with Apache Kafka, which must pass too: a row expects what Apache Kafka does. */
+/** Runs every row of test/pitfalls with Ottla and with Apache Kafka, which must pass too: a row expects what Apache Kafka does. */
 import { parseArgs } from 'node:util';
-import { brokerConfig, rows, Stage } from '../../sim/pitfalls/index.ts';
+import { brokerConfig, rows, Stage } from '../../test/pitfalls/index.ts';
 import { Broker, type BrokerKind } from '../brokers.ts';
 import { Tally } from '../tally.ts';
 

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Broker } from '../brokers.ts';
 import { killAtExit } from '../children.ts';
-import { WireClient } from '../../sim/wire-client.ts';
+import { WireClient } from '../../test/kit/wire-client.ts';
 import { type SeededRandom, ZERO_UUID } from '../../src/base/index.ts';
 import { ApiVersions, Metadata } from '../../src/wire/messages/index.ts';
 import { longArrays } from './arrays.ts';

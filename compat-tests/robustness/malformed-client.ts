@@ -3,7 +3,7 @@
  * connection, or got no response in time. Arguments: port, number of frames, seed.
  */
 import { connect, type Socket } from 'node:net';
-import { WireClient } from '../../sim/wire-client.ts';
+import { WireClient } from '../../test/kit/wire-client.ts';
 import { ApiVersions } from '../../src/wire/messages/index.ts';
 import { malformedFrames, type Malformed } from './malformed.ts';
 

@@ -3,8 +3,8 @@ import { beforeAll, afterAll, describe, expect, test } from '@jest/globals';
 import { ZERO_UUID } from '../base/index.ts';
 import { startBroker, type TestBroker } from '../testing/index.ts';
 import { TELEMETRY_LOG_REPORTER } from './telemetry/client-telemetry.ts';
-import { batchOf } from '../../sim/broker.ts';
-import { WireClient } from '../../sim/wire-client.ts';
+import { batchOf } from '../../test/kit/broker.ts';
+import { WireClient } from '../../test/kit/wire-client.ts';
 import { defaults } from '../wire/index.ts';
 import { apis } from '../wire/messages/index.ts';
 

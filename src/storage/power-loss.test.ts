@@ -1,6 +1,6 @@
 /**
  * Performs random operations on one log and simulates a power failure before every eighth file change, and another one during the
- * following recovery. `OTTLA_POWER_LOSS_SEEDS=1-2000` sets the range of seeds. `sim/power-loss.test.ts` does the same with a
+ * following recovery. `OTTLA_POWER_LOSS_SEEDS=1-2000` sets the range of seeds. `test/simulations/power-loss.test.ts` does the same with a
  * whole broker.
  */
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { assigned } from '../../metadata/controller/controller-fixture.ts';
-import { ReplicatedBrokers } from '../../../sim/replicated-brokers.ts';
+import { ReplicatedBrokers } from '../../../test/kit/replicated-brokers.ts';
 import { ConnectionContext } from '../connections/connection-context.ts';
 import { describeLogDirs } from './describe-log-dirs.ts';
 

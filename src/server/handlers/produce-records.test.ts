@@ -1,7 +1,7 @@
 /** Produce with batches whose header and records disagree. The expected results are those of Apache Kafka 4.3.0. */
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { batchOf, broker, client, createTopic, fetchFrom, produceTo } from '../../../sim/broker.ts';
-import type { WireClient } from '../../../sim/wire-client.ts';
+import { batchOf, broker, client, createTopic, fetchFrom, produceTo } from '../../../test/kit/broker.ts';
+import type { WireClient } from '../../../test/kit/wire-client.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { ListOffsets, Produce } from '../../wire/messages/index.ts';
 import {

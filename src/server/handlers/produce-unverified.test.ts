@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { batchOf } from '../../../sim/broker.ts';
+import { batchOf } from '../../../test/kit/broker.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import { LeaderFixture } from '../../replication/leader-fixture.ts';
 import type { Replicas } from '../../replication/index.ts';

@@ -1,5 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
-import { batchOf, broker, client, createTopic, fetchFrom, findCoordinator, produceTo } from '../../../sim/broker.ts';
+import {
+  batchOf,
+  broker,
+  client,
+  createTopic,
+  fetchFrom,
+  findCoordinator,
+  produceTo,
+} from '../../../test/kit/broker.ts';
 import { encodeRequestFrame, ErrorCode } from '../../wire/index.ts';
 import { Produce, ProduceRequest } from '../../wire/messages/index.ts';
 import { crc32c, RecordBatch } from '../../wire/records/index.ts';

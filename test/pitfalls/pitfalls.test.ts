@@ -1,0 +1,40 @@
+/** Runs the list of known incompatibilities; compat-tests/pitfalls runs it against Apache Kafka. */
+import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { startBroker, type TestBroker } from '../../src/testing/index.ts';
+import { ApiVersions } from '../../src/wire/messages/index.ts';
+import { brokerConfig, rows, Stage, waiting } from './index.ts';
+
+jest.setTimeout(30_000);
+
+/**
+ * Tested in other files: C-13 needs several brokers (brokers-of-a-quorum.test.ts); C-24 and C-38 take minutes of broker time
+ * (pitfalls-in-time.test.ts).
+ */
+const elsewhere = ['C-13', 'C-24', 'C-38'];
+const LAST = 51;
+
+let broker: TestBroker;
+let stage: Stage;
+beforeAll(async () => {
+  broker = await startBroker({ config: brokerConfig });
+  stage = new Stage(broker.port);
+});
+afterEach(() => stage.closeAll());
+afterAll(() => broker.stop());
+
+describe('pitfalls', () => {
+  test.each(rows.map((row) => [`${row.id} ${row.what}`, row] as const))('%s', (_, row) => row.run(stage));
+
+  test('each row has a test, or names the feature that is missing', () => {
+    const accounted = new Set([...rows, ...waiting].map(({ id }) => id).concat(elsewhere));
+    const all = Array.from({ length: LAST }, (_, i) => `C-${i + 1}`);
+    expect(all.filter((id) => !accounted.has(id))).toEqual([]);
+  });
+
+  test('no row names a feature that exists', async () => {
+    const api = ApiVersions;
+    const { apiKeys } = await stage.request(api, 4, { clientSoftwareName: 'test', clientSoftwareVersion: '1' });
+    const served = new Set(apiKeys.map(({ apiKey }) => apiKey));
+    expect(waiting.filter((each) => served.has(each.api))).toEqual([]);
+  });
+});

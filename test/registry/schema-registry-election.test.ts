@@ -1,0 +1,102 @@
+/** A schema registry that shares its `_schemas` topic with another one. The two elect the one that writes. */
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { createServer, type Server } from 'node:http';
+import { silentLogger, systemClock } from '../../src/base/index.ts';
+import { GROUP_ID, GroupMember } from '../../src/registry/election/member.ts';
+import { startBroker, type TestBroker } from '../../src/testing/index.ts';
+import { FindCoordinator } from '../../src/wire/messages/index.ts';
+import { WireClient } from '../kit/wire-client.ts';
+
+let broker: TestBroker;
+let other: Server;
+let otherMember: GroupMember | undefined;
+let forwarded: string[];
+
+beforeEach(async () => {
+  broker = await startBroker({ schemaRegistry: true, config: { 'group.initial.rebalance.delay.ms': '0' } });
+  forwarded = [];
+  other = createServer((request, response) => {
+    forwarded.push(`${request.method} ${request.url} x-forward: ${String(request.headers['x-forward'])}`);
+    request.resume().on('end', () => response.writeHead(409, { 'content-type': 'application/json' }).end('{"a":1}'));
+  });
+});
+
+afterEach(async () => {
+  await otherMember?.close();
+  otherMember = undefined;
+  other.close();
+  await broker.stop();
+});
+
+const registry = (path: string, method = 'GET'): Promise<Response> =>
+  fetch(`${broker.schemaRegistryUrl}${path}`, {
+    method,
+    ...(method === 'POST' && { body: '{"schema":"\\"string\\""}', headers: { 'content-type': 'application/json' } }),
+  });
+
+async function until(holds: () => Promise<boolean>): Promise<void> {
+  while (!(await holds())) await new Promise((next) => setTimeout(next, 20));
+}
+
+/** Lets the other registry join the group under a host name. It sends heartbeats every 100 ms. */
+async function join(host: string): Promise<void> {
+  const { port } = other.address() as { port: number };
+  const wire = await WireClient.connect(broker.port);
+  // The first request creates `__consumer_offsets`.
+  await until(async () => {
+    const { coordinators } = await wire.request(FindCoordinator, 4, { keyType: 0, coordinatorKeys: [GROUP_ID] });
+    return coordinators[0]?.errorCode === 0;
+  });
+  otherMember = new GroupMember({
+    identity: { scheme: 'http', host, port, canLead: true },
+    toCoordinator: (api, body) => wire.request(api, api.request.versions[1], body),
+    clock: { ...systemClock, after: (delayMs, then) => systemClock.after(delayMs / 30, then) },
+    logger: silentLogger,
+  });
+  expect(await otherMember.leader(10_000)).toBeDefined();
+}
+
+/** Listens on the first free port from 20000: the smallest URL wins the election, and the broker's registry has a higher port. */
+async function listenOnSmallPort(): Promise<void> {
+  for (let port = 20_000; ; port++) {
+    const isOpen = await new Promise<boolean>((done) => {
+      other.once('error', () => done(false)).once('listening', () => done(true));
+      other.listen(port, '127.0.0.1');
+    });
+    if (isOpen) return;
+  }
+}
+
+describe('with another registry in the group', () => {
+  test('that was elected, changes are forwarded to it, and reads are answered here', async () => {
+    expect((await registry('/subjects/before/versions', 'POST')).status).toBe(200);
+    await listenOnSmallPort();
+    await join('127.0.0.1');
+    const refused = await registry('/subjects/a%2Fb/versions?normalize=true', 'POST');
+    expect([refused.status, await refused.json()]).toEqual([409, { a: 1 }]);
+    await registry('/contexts/.c/subjects/s?permanent=true', 'DELETE');
+    expect(forwarded).toEqual([
+      'POST /subjects/a%2Fb/versions?normalize=true x-forward: true',
+      'DELETE /contexts/.c/subjects/s?permanent=true x-forward: true',
+    ]);
+    expect(await (await registry('/subjects')).json()).toEqual(['before']);
+    expect(await (await registry('/compatibility/subjects/before/versions', 'POST')).json()).toEqual({
+      is_compatible: true,
+    });
+  });
+
+  test('that left, changes are made here again', async () => {
+    await listenOnSmallPort();
+    await join('127.0.0.1');
+    expect((await registry('/subjects/s/versions', 'POST')).status).toBe(409);
+    await otherMember?.close();
+    await until(async () => (await registry('/subjects/s/versions', 'POST')).status === 200);
+  });
+
+  test('that was not elected, changes are made here', async () => {
+    await new Promise<void>((open) => other.listen(0, '127.0.0.1', open));
+    await join('zebra');
+    expect((await registry('/subjects/s/versions', 'POST')).status).toBe(200);
+    expect(forwarded).toEqual([]);
+  });
+});

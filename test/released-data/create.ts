@@ -1,0 +1,54 @@
+/**
+ * Stores the data of a released broker for `test/released-data/released-data.test.ts`:
+ *
+ *   git worktree add /tmp/released COMMIT && (cd /tmp/released && npm ci)
+ *   node --import tsx test/released-data/create.ts /tmp/released COMMIT
+ */
+import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { gzipSync } from 'node:zlib';
+import { WireClient } from '../kit/wire-client.ts';
+import { read, write } from './contents.ts';
+
+const [checkout = '', commit = ''] = process.argv.slice(2);
+const folder = mkdtempSync(join(tmpdir(), 'ottla-released-'));
+
+async function start(): Promise<{ readonly child: ChildProcess; readonly wire: WireClient }> {
+  const args = ['start', '--port', '0', '--data-dir', folder, '--no-metrics'];
+  const child = spawn(process.execPath, [join(checkout, 'dist/cli/main.js'), ...args], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  let output = '';
+  for (;;) {
+    const port = /ready on [^ ]*:(\d+)/.exec(output)?.[1];
+    if (port !== undefined) return { child, wire: await WireClient.connect(Number(port)) };
+    output += String((await once(child.stdout, 'data'))[0]);
+  }
+}
+
+async function end(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
+  child.kill(signal);
+  await once(child, 'close');
+}
+
+/** The paths and contents of all files. */
+function files(): Record<string, string> {
+  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name));
+  const regular = paths.filter((path) => statSync(path).isFile());
+  return Object.fromEntries(regular.map((path) => [relative(folder, path), readFileSync(path).toString('base64')]));
+}
+
+const first = await start();
+await write(first.wire);
+const contents = await read(first.wire);
+await end(first.child, 'SIGKILL');
+const killed = files();
+await end((await start()).child, 'SIGTERM');
+const kept = gzipSync(JSON.stringify({ contents, killed, stopped: files() }), { level: 9 });
+writeFileSync(fileURLToPath(new URL(`${commit}.json.gz`, import.meta.url)), kept);
+rmSync(folder, { recursive: true });
+process.exit();

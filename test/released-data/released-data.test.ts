@@ -1,0 +1,48 @@
+/** Starts a broker on data that released versions stored (`test/released-data/create.ts`), after a kill and a clean stop. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { gunzipSync } from 'node:zlib';
+import { describe, expect, test } from '@jest/globals';
+import { MemoryFileSystem, RecordingLogger, systemClock } from '../../src/base/index.ts';
+import { startBrokerIn } from '../kit/broker-in.ts';
+import { OPEN_TRANSACTION, read } from './contents.ts';
+import { batchOf, fetchFrom, produceTo } from '../kit/requests.ts';
+import { TransactionalClient } from '../kit/transactional-client.ts';
+import { WireClient } from '../kit/wire-client.ts';
+
+interface Stored {
+  readonly contents: Awaited<ReturnType<typeof read>>;
+  readonly killed: Readonly<Record<string, string>>;
+  readonly stopped: Readonly<Record<string, string>>;
+}
+
+const folder = dirname(fileURLToPath(import.meta.url));
+const releases = readdirSync(folder)
+  .filter((name) => name.endsWith('.json.gz'))
+  .map((name) => name.replace('.json.gz', ''));
+
+describe.each(releases)('the data of %s', (release) => {
+  const stored = JSON.parse(gunzipSync(readFileSync(join(folder, `${release}.json.gz`))).toString()) as Stored;
+
+  test.each(['killed', 'stopped'] as const)('is complete if the released broker was %s', async (how) => {
+    const fs = new MemoryFileSystem();
+    for (const [path, content] of Object.entries(stored[how])) {
+      fs.makeDirectory(dirname(join('/data', path)));
+      fs.replaceFile(join('/data', path), Buffer.from(content, 'base64'));
+    }
+    const logger = new RecordingLogger();
+    const { broker, port } = await startBrokerIn({ fs, clock: systemClock, logger });
+    const wire = await WireClient.connect(port);
+    expect(await read(wire)).toEqual(stored.contents);
+    expect(await produceTo(wire, 'orders', batchOf(['new']))).toMatchObject({ errorCode: 0, baseOffset: 10 });
+
+    // The coordinator aborts the open transaction when a new producer uses the same transactional id.
+    expect((await fetchFrom(wire, 'payments', 0)).lastStableOffset).toBe(4);
+    expect(await new TransactionalClient(wire, OPEN_TRANSACTION).init()).toBe(0);
+    expect((await fetchFrom(wire, 'payments', 0)).lastStableOffset).toBe(6);
+    expect(logger.lines.filter(({ level }) => level === 'error')).toEqual([]);
+    wire.close();
+    await broker.close();
+  });
+});

@@ -1,0 +1,55 @@
+import { expect, test } from '@jest/globals';
+import type { TestBroker } from '../../src/testing/index.ts';
+import { controlApp } from '../../src/testing/control-app.ts';
+import { broker } from '../kit/broker.ts';
+
+const json = { host: '127.0.0.1:9405', 'content-type': 'application/json' };
+
+function api(started: TestBroker): (path: string, body?: object, headers?: Record<string, string>) => Promise<unknown> {
+  const app = controlApp(started);
+  return async (path, body = {}, headers = json) => {
+    const answer = await app.request(path, { method: 'POST', headers, body: JSON.stringify(body) });
+    return { status: answer.status, ...((await answer.json()) as object) };
+  };
+}
+
+test('a test in any language controls the broker over HTTP', async () => {
+  const post = api(await broker({ topics: ['orders'] }));
+  await post('/produce', { topic: 'orders', records: ['coffee', { key: '1', value: { drink: 'tea' } }] });
+  const match = { value: { drink: 'tea' } };
+  expect(await post('/waitForRecords', { topic: 'orders', match })).toMatchObject({
+    records: [{ key: '1', offset: 1 }],
+  });
+  expect(await post('/clock/advance', { duration: '1 day' })).toMatchObject({ ahead: 86_400_000 });
+  const { fault } = (await post('/addFault', { api: 'Produce', delay: 1 })) as { fault: string };
+  expect(await post('/fault/wait', { fault, timeout: 0 })).toMatchObject({ status: 400, error: expect.any(String) });
+  expect(await post('/reset')).toEqual({ status: 200 });
+  expect(await post('/records', { topic: 'orders' })).toMatchObject({ records: [] });
+});
+
+test('a fork is controlled with its id', async () => {
+  const post = api(await broker({ records: { orders: ['coffee'] } }));
+  const { broker: id } = (await post('/fork')) as { broker: string };
+  await post(`/produce?broker=${id}`, { topic: 'orders', records: ['tea'] });
+  expect(await post('/records', { topic: 'orders' })).toMatchObject({ records: [{ value: 'coffee' }] });
+  expect(await post(`/stop?broker=${id}`)).toEqual({ status: 200 });
+  expect(await post(`/records?broker=${id}`, { topic: 'orders' })).toMatchObject({ status: 404 });
+});
+
+test('mistakes, and requests that a web page could send, are refused', async () => {
+  const post = api(await broker());
+  expect(await post('/records')).toEqual({ status: 400, error: 'topic is missing' });
+  expect(await post('/records', { topic: 1 })).toEqual({
+    status: 400,
+    error: 'topic must be of type string, not number',
+  });
+  expect(await post('/waitForRecords', { topic: 'orders', counts: 1 })).toEqual({
+    status: 400,
+    error: 'waitForRecords has no counts, only topic, match, count, timeout',
+  });
+  expect(await post('/restore', { snapshot: 'x' })).toMatchObject({ status: 404 });
+  expect(await post('/reset', {}, { ...json, origin: 'http://localhost:9405' })).toMatchObject({ status: 403 });
+  expect(await post('/reset', {}, { ...json, 'sec-fetch-site': 'same-site' })).toMatchObject({ status: 403 });
+  expect(await post('/reset', {}, { ...json, host: 'pages.example' })).toMatchObject({ status: 403 });
+  expect(await post('/reset', {}, { ...json, 'content-type': 'text/plain' })).toMatchObject({ status: 415 });
+});
