@@ -1,8 +1,9 @@
 // Builds dist/ from src/: the command and the test harness, bundled so that a start reads only a few files, with type
 // declarations and licences. Runs on `npm ci` (script `prepare`). Does nothing if the compiler is not installed.
 import { spawn, spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -36,10 +37,11 @@ export const { ${exported.join(', ')} } = createRequire(import.meta.url)('./inde
 );
 for (const name of publicDeclarations(`${declarations}/testing`)) {
   const text = readFileSync(`${declarations}/testing/${name}.d.ts`, 'utf8');
+  mkdirSync(posix.dirname(`${fresh}/testing/${name}`), { recursive: true });
   for (const extension of ['js', 'cjs'])
     writeFileSync(
       `${fresh}/testing/${name}.d.${extension.replace('js', 'ts')}`,
-      text.replaceAll(/(?<=from '\.\/[\w-]+\.)ts(?=')/g, extension),
+      text.replaceAll(/(?<=(?:from |import\()["']\.[\w./-]+\.)ts(?=["'])/g, extension),
     );
 }
 rmSync(declarations, { recursive: true });
@@ -51,14 +53,15 @@ rmSync(old, { recursive: true, force: true });
 await makeCodeCache(`${root}dist/cli`);
 process.exitCode = types.status ?? 1;
 
-/** Names of the declaration files that users need: `index` and what it imports, which must be in the same folder. */
+/** Names of the declaration files that users need: `index` and what it imports, which must be in `folder` or below. */
 function publicDeclarations(folder) {
   const names = new Set(['index']);
   for (const name of names) {
     const text = readFileSync(`${folder}/${name}.d.ts`, 'utf8');
     for (const [, path] of text.matchAll(/(?:from|import\()\s*["']([^"']+)["']/g)) {
-      const [, next] = /^\.\/([\w-]+)\.ts$/.exec(path) ?? [];
-      if (next === undefined) throw new Error(`testing/${name}.d.ts refers to ${path}, which is not published`);
+      const next = posix.join(posix.dirname(name), path.replace(/\.ts$/, ''));
+      if (!path.startsWith('.') || next.startsWith('..'))
+        throw new Error(`testing/${name}.d.ts refers to ${path}, which is not published`);
       names.add(next);
     }
   }

@@ -5,30 +5,25 @@ import { testProperties } from '../config/index.ts';
 import { parseHttpAddress } from '../http/index.ts';
 import { registryConfigs } from '../registry/index.ts';
 import { imitationConfigs } from '../server/index.ts';
-import type { TestBroker, TestBrokerOptions } from './api.ts';
-import type { TestCluster, TestClusterOptions } from './cluster-api.ts';
-import { startClusterOf } from './cluster/start-cluster.ts';
-import { checkSpelling, type PropertyTypes } from './checks.ts';
-import { contentsProperties, readContents } from './contents.ts';
-import { propertiesOf } from './properties.ts';
-import { readRecording } from './recording-files.ts';
-import type { ReplayDifference } from './recording-api.ts';
-import { replay as replayRecording } from './replay.ts';
-import { secure } from './security.ts';
+import type { ReplayDifference, TestBroker, TestBrokerOptions, TestCluster, TestClusterOptions } from './api/index.ts';
+import { startClusterOf } from './nodes/start-cluster.ts';
+import { checkSpelling, type PropertyTypes } from './input/checks.ts';
+import { contentsProperties, readContents } from './contents/contents.ts';
+import { propertiesOf } from './input/properties.ts';
+import { readRecording } from './recording/recording-files.ts';
+import { replay as replayRecording } from './recording/replay.ts';
+import { secure } from './nodes/security.ts';
 import { ControlledBroker } from './test-broker.ts';
-import { warn } from './warnings.ts';
+import { warn } from './input/warnings.ts';
 
-export * from './api.ts';
-export * from './cluster-api.ts';
-export * from './fault-rules.ts';
-export * from './recording-api.ts';
+export * from './api/index.ts';
 /** @internal For the command. */
-export { fillFromFiles } from './contents.ts';
+export { fillFromFiles } from './contents/contents.ts';
 /** @internal For the command. */
-export { startControlled } from './controlled.ts';
+export { startControlled } from './control/controlled.ts';
 /** @internal For the command. */
-export { readRecording, transcript } from './recording-files.ts';
-export { matchers, type BrokerMatchers } from './matchers.ts';
+export { readRecording, transcript } from './recording/recording-files.ts';
+export { matchers, type BrokerMatchers } from './records/matchers.ts';
 
 /** Sends the requests of a file to another broker, `host:port`. Resolves to the differences between its answers and the recorded ones. */
 export async function replay(path: string, bootstrapServers: string): Promise<readonly ReplayDifference[]> {

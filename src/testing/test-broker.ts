@@ -6,35 +6,36 @@ import { missingApis } from '../server/index.ts';
 import type {
   BrokerClock,
   Contents,
+  Fault,
+  FaultRule,
   GroupMember,
-  ProducedRecord,
-  ReceivedRecord,
-  RecordMatch,
-  RecordToProduce,
+  RecordMethods,
+  RecordedRequest,
   Snapshot,
   TestBroker,
   TestSecurity,
   TopicToCreate,
   WaitOptions,
-  Fault,
-} from './api.ts';
-import { brokerClock } from './broker-clock.ts';
-import { ConnectedMembers } from './connected-members.ts';
-import type { FaultRule } from './fault-rules.ts';
-import { Faults } from './faults.ts';
-import { fill } from './contents.ts';
-import { GroupHistory } from './group-history.ts';
-import type { RecordedRequest } from './recording-api.ts';
-import { saveRecording, transcript } from './recording-files.ts';
-import { decoded, Recorder } from './recorder.ts';
-import { produce } from './producing.ts';
-import { TopicReader } from './reading.ts';
-import { RestartableBroker, withFreePorts, type RestartableOptions, type StoredState } from './restartable-broker.ts';
-import { RetentionWarning } from './retention-warning.ts';
-import { createTopics } from './topics.ts';
-import { withObservers } from './traffic.ts';
-import { Activity } from './waiting.ts';
-import { WaitMethods } from './waits.ts';
+} from './api/index.ts';
+import { brokerClock } from './nodes/broker-clock.ts';
+import { ConnectedMembers } from './traffic/connected-members.ts';
+import { Faults } from './faults/faults.ts';
+import { fill } from './contents/contents.ts';
+import { GroupHistory } from './traffic/group-history.ts';
+import { saveRecording, transcript } from './recording/recording-files.ts';
+import { decoded, Recorder } from './recording/recorder.ts';
+import { recordMethods } from './records/record-methods.ts';
+import {
+  RestartableBroker,
+  withFreePorts,
+  type RestartableOptions,
+  type StoredState,
+} from './nodes/restartable-broker.ts';
+import { RetentionWarning } from './traffic/retention-warning.ts';
+import { createTopics } from './access/topics.ts';
+import { withObservers } from './traffic/traffic.ts';
+import { Activity } from './waits/waiting.ts';
+import { WaitMethods } from './waits/waits.ts';
 
 /** The contents of snapshots, which users cannot see. They are freed together with the snapshot. */
 const states = new WeakMap<Snapshot, StoredState>();
@@ -61,6 +62,9 @@ export class ControlledBroker implements TestBroker {
   readonly #settings: TestBrokerSettings;
   readonly #activity: Activity;
   readonly #waits: WaitMethods;
+  readonly produce: RecordMethods['produce'];
+  readonly records: RecordMethods['records'];
+  readonly waitForRecords: RecordMethods['waitForRecords'];
   readonly #faults: Faults;
   readonly #history: GroupHistory;
   readonly #recorder: Recorder;
@@ -82,6 +86,11 @@ export class ControlledBroker implements TestBroker {
     this.#recorder = recorder;
     this.#faults = faults;
     this.clock = brokerClock(broker, members, activity);
+    ({
+      produce: this.produce,
+      records: this.records,
+      waitForRecords: this.waitForRecords,
+    } = recordMethods(broker, activity));
     this.#waits = new WaitMethods(broker, activity, (groupId) => history.explain(groupId));
     this.#activity = activity;
     this.#broker = broker;
@@ -204,24 +213,8 @@ export class ControlledBroker implements TestBroker {
     return createTopics(this.#broker, topics);
   }
 
-  produce(topic: string, ...records: readonly RecordToProduce[]): Promise<readonly ProducedRecord[]> {
-    return produce(this.#broker, topic, records);
-  }
-
-  async records(topic: string): Promise<readonly ReceivedRecord[]> {
-    return new TopicReader(topic).next(this.#broker.current);
-  }
-
   waitForTopic(topic: string, options: WaitOptions = {}): Promise<void> {
     return this.#waits.topic(topic, options);
-  }
-
-  waitForRecords(
-    topic: string,
-    match: RecordMatch = {},
-    options: WaitOptions & { readonly count?: number } = {},
-  ): Promise<readonly ReceivedRecord[]> {
-    return this.#waits.records(topic, match, options);
   }
 
   waitForGroup(

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { TestBroker } from '../../src/testing/index.ts';
-import { controlApp } from '../../src/testing/control-app.ts';
+import { controlApp } from '../../src/testing/control/control-app.ts';
 import { broker } from '../kit/broker.ts';
 
 const json = { host: '127.0.0.1:9405', 'content-type': 'application/json' };

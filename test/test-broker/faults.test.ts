@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { apis, Fetch, FindCoordinator, Metadata, OffsetCommit, Produce } from '../../src/wire/messages/index.ts';
 import { decodeMessage, encodeMessage } from '../../src/wire/index.ts';
-import { errorReply } from '../../src/testing/error-replies.ts';
+import { errorReply } from '../../src/testing/faults/error-replies.ts';
 import { batchOf, broker, client, fetchFrom, produceTo } from '../kit/broker.ts';
 
 const NOT_LEADER = 6;

@@ -1,0 +1,156 @@
+import type { Contents } from './contents.ts';
+import type { Fault, FaultRule } from './faults.ts';
+import type { RecordedRequest } from './recording.ts';
+import type { RecordMethods } from './records.ts';
+import type { Configs, TopicToCreate } from './topics.ts';
+import type { GroupMember, WaitOptions } from './waits.ts';
+
+declare global {
+  interface SymbolConstructor {
+    /** Declared here too, for projects whose `lib` lacks `esnext.disposable`. */
+    readonly asyncDispose: unique symbol;
+  }
+}
+
+/** Receives the log messages of the broker; `console` works. */
+export interface TestLogger {
+  debug(message: string, fields?: Readonly<Record<string, unknown>>): void;
+  info(message: string, fields?: Readonly<Record<string, unknown>>): void;
+  warn(message: string, fields?: Readonly<Record<string, unknown>>): void;
+  error(message: string, fields?: Readonly<Record<string, unknown>>): void;
+}
+
+/** Credentials for `security: true`. Options of kafkajs: `ssl: { ca }, sasl: { mechanism: 'plain', username, password }`. */
+export interface TestSecurity {
+  readonly username: string;
+  readonly password: string;
+  /** The CA certificate that clients must trust, PEM. */
+  readonly ca: string;
+  /** Key and certificate of a client, for `ssl.client.auth`, PEM. */
+  readonly key: string;
+  readonly cert: string;
+}
+
+/** Releases of Apache Kafka that a broker can imitate. */
+export type KafkaRelease = '2.8' | `3.${0 | 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9}` | `4.${0 | 1 | 2 | 3}`;
+
+export interface TestBrokerOptions extends Contents {
+  /** Offers clients only the APIs, versions and features of this release. The default is 4.3. */
+  readonly as?: KafkaRelease;
+  /**
+   * Turns off the behaviour that makes Ottla kinder than Apache Kafka (docs/differences.md). For example, a topic that a client's
+   * request creates is then unknown until its next request. The default is false.
+   */
+  readonly strict?: boolean;
+  /** Any broker configs of Apache Kafka, e.g. `{ 'auto.create.topics.enable': false }`. */
+  readonly config?: Configs;
+  /** Port to listen on. The default 0 selects a free port. */
+  readonly port?: number;
+  /** Directory for all data, for tests that restart the broker. By default, data is in memory. */
+  readonly dataDir?: string;
+  /** Starts a schema registry (Confluent's REST API) on a free port, with the broker's TLS and users. The default is false. */
+  readonly schemaRegistry?: boolean;
+  /**
+   * Requires TLS and a password. `broker.security` contains the generated certificates and credentials for clients; `users` can
+   * also sign in, with PLAIN or SCRAM. The default is false.
+   */
+  readonly security?: boolean;
+  /** JSON files with `topics`, `records`, `users` and `groups`, in the form of these options. */
+  readonly files?: readonly string[];
+  /**
+   * Lets the broker set the timestamps of all records, because those of clients do not follow `clock.advance`. The default is
+   * false.
+   */
+  readonly stampRecords?: boolean;
+  /** By default, the broker logs nothing, and warnings about the test are process warnings of Node.js. */
+  readonly logger?: TestLogger;
+}
+
+/** The state of a broker at one time: all its data and its clock. */
+export interface Snapshot {
+  readonly id: string;
+}
+
+export interface AdvanceOptions {
+  /**
+   * By default, members of consumer groups with an open connection do not time out during an advance, because they had no time to
+   * send heartbeats. `true` lets all members time out; a list, only the members of these groups.
+   */
+  readonly expire?: true | readonly string[];
+}
+
+/**
+ * The time of the broker: real time plus all advances. It determines the timeouts of groups and transactions, the expiry of
+ * offsets, retention, compaction and quotas. Long polls and connections follow real time.
+ */
+export interface BrokerClock {
+  /** Milliseconds since 1970. */
+  now(): number;
+  /** The sum of all advances, ms. */
+  readonly ahead: number;
+  /**
+   * Moves the time forward by `'7 days'`, `'1h 30m'` or a number of milliseconds. Resolves when everything that is due has
+   * happened: retention and compaction have run, timeouts have passed.
+   */
+  advance(duration: string | number, options?: AdvanceOptions): Promise<void>;
+}
+
+export interface TestBroker extends RecordMethods {
+  /** Defined with `security: true`. */
+  readonly security: TestSecurity | undefined;
+  readonly port: number;
+  /** `host:port`, for the configuration of clients. */
+  readonly bootstrapServers: string;
+  readonly clusterId: string;
+  /** Port of `/metrics` and `/health` if `config` sets `ottla.metrics.listener`, whose port may be 0. */
+  readonly metricsPort: number | undefined;
+  /** URL of the schema registry, with `schemaRegistry: true`. */
+  readonly schemaRegistryUrl: string | undefined;
+
+  /** APIs and versions of the release in `as` that Ottla does not have, such as `Fetch 0-3`. */
+  readonly missing: readonly string[];
+
+  readonly clock: BrokerClock;
+
+  /**
+   * Closes the connections of clients and returns to the state in which `startBroker` resolved: topics, records, groups,
+   * transactions, configs, quotas, users and time. Ports stay the same.
+   */
+  reset(): Promise<void>;
+  /** Keeps the current state for `restore` and `fork`. Clients notice nothing. */
+  snapshot(): Promise<Snapshot>;
+  /** Closes the connections of clients and returns to the state of a snapshot, also one of another broker. */
+  restore(snapshot: Snapshot): Promise<void>;
+  /** Starts another broker in memory, on free ports, with the state of this one or of a snapshot. */
+  fork(snapshot?: Snapshot): Promise<TestBroker>;
+
+  /** Makes requests fail, until `remove`, `clearFaults`, `reset` or `restore`. Of several rules that match, the first applies. */
+  addFault(rule: FaultRule): Fault;
+  clearFaults(): void;
+
+  /** Returns one line for each state change of a group: its reason, its duration and the last member. */
+  explain(group: string): string;
+  /** The last requests of clients with their answers, oldest first; a thousand at most. */
+  requests(last?: number): readonly RecordedRequest[];
+  /** The same as text, for the output of a failed test. */
+  transcript(last?: number): string;
+  /** Writes the last requests to a file for `ottla trace` and `replay`. */
+  saveRequests(path: string): void;
+
+  /** Creates topics. They are ready for use when the promise resolves. */
+  createTopics(...topics: readonly TopicToCreate[]): Promise<void>;
+
+  /** Resolves when the topic exists. */
+  waitForTopic(topic: string, options?: WaitOptions): Promise<void>;
+  /** Resolves when the group is stable and has `members` members; without a number, at least one. */
+  waitForGroup(group: string, options?: WaitOptions & { readonly members?: number }): Promise<readonly GroupMember[]>;
+  /** Resolves when the group has committed the end offsets of `topics`; by default, of all topics with committed offsets. */
+  waitForZeroLag(group: string, options?: WaitOptions & { readonly topics?: readonly string[] }): Promise<void>;
+  /** Resolves to the outcome of the producer's last transaction when it has ended. */
+  waitForTransaction(transactionalId: string, options?: WaitOptions): Promise<'committed' | 'aborted'>;
+
+  /** Closes all connections and unlocks the data directory. Can be called repeatedly. */
+  stop(): Promise<void>;
+  /** For `await using broker = await startBroker()`. */
+  [Symbol.asyncDispose](): Promise<void>;
+}

@@ -1,0 +1,50 @@
+import type { WaitOptions } from './waits.ts';
+
+/** Selects the requests that a rule changes. Without any property, it selects all. */
+export interface FaultFilter {
+  /** Kafka's name of one or several APIs, such as `Produce` or `JoinGroup`. */
+  readonly api?: string | readonly string[];
+  readonly version?: number;
+  readonly clientId?: string;
+  readonly topic?: string;
+  readonly partition?: number;
+  readonly group?: string;
+  readonly transactionalId?: string;
+  /** Changes only the n-th matching request, from 1. */
+  readonly call?: number;
+  /** Changes at most this many requests. */
+  readonly times?: number;
+  /** The share of matching requests that is changed, from 0 to 1. */
+  readonly probability?: number;
+  /** Seed of the random choice for `probability`. The same seed selects the same requests. The default is 1. */
+  readonly seed?: number;
+}
+
+/** The effect on the selected requests. `delay` and `throttle` can be combined with all other effects except `disk`. */
+export interface FaultEffect {
+  /** Responds with this error of Kafka, by name or number, without handling the request. */
+  readonly error?: string | number;
+  /** Real time to wait before anything else, such as `'2 s'` or milliseconds. */
+  readonly delay?: string | number;
+  /** Closes the connection instead of responding: before or after the request is handled. */
+  readonly close?: 'before' | 'after';
+  /** Sends only this many bytes of the answer, then closes the connection. */
+  readonly truncate?: number;
+  /** `false` never responds; an object is the response, with defaults for missing fields. The request is not handled. */
+  readonly answer?: false | object;
+  /** Asks the client to pause for this time (`throttleTimeMs`). */
+  readonly throttle?: string | number;
+  /** Makes this disk operation fail with EIO; `topic` and `partition` select the files. Data must be in memory. */
+  readonly disk?: 'read' | 'write' | 'sync';
+}
+
+export type FaultRule = FaultFilter & FaultEffect;
+
+/** An active fault rule. */
+export interface Fault {
+  /** The number of requests that the rule has changed. */
+  readonly count: number;
+  /** Resolves when the rule has changed `count` requests; the default is 1. */
+  wait(count?: number, options?: WaitOptions): Promise<void>;
+  remove(): void;
+}

@@ -1,0 +1,64 @@
+/** Checks the types of values from JavaScript and JSON, which no compiler has checked. */
+import { editDistance } from '../../config/index.ts';
+
+export type JsonType = 'string' | 'number' | 'boolean' | 'array' | 'object';
+
+/** The types that each property may have. */
+export type PropertyTypes<Name extends string = string> = Readonly<Record<Name, readonly JsonType[]>>;
+
+export const ANY: readonly JsonType[] = ['string', 'number', 'boolean', 'array', 'object'];
+
+function typeOf(value: unknown): string {
+  if (value === null) return 'null';
+  return Array.isArray(value) ? 'array' : typeof value;
+}
+
+/** Throws an error that contains `what` if the value has another type. */
+export function checkType(what: string, value: unknown, types: readonly JsonType[]): void {
+  if (!types.some((type) => type === typeOf(value)))
+    throw new Error(`${what} must be of type ${types.join(' or ')}, not ${typeOf(value)}`);
+}
+
+/** Checks the type of each property of an object, or of each element of a list. */
+export function checkValues(what: string, values: object, types: readonly JsonType[]): void {
+  for (const [name, value] of Object.entries(values)) checkType(`${what}.${name}`, value, types);
+}
+
+/** Throws an error for an unknown property or one with a wrong type. An undefined property counts as missing. */
+export function checkProperties(what: string, value: unknown, types: PropertyTypes): void {
+  check(what, value, types, () => true);
+}
+
+/**
+ * Like `checkProperties`, but rejects unknown properties only if they look like a known one, because the objects can come from
+ * other libraries. Returns the names of the other unknown properties.
+ */
+export function checkSpelling(what: string, value: unknown, types: PropertyTypes): readonly string[] {
+  return check(what, value, types, (unknown) => Object.keys(types).some((name) => isSimilar(unknown, name)));
+}
+
+function isSimilar(unknown: string, name: string): boolean {
+  const [a, b] = [unknown.toLowerCase(), name.toLowerCase()];
+  // Other libraries call `partitions` `numPartitions`. Two exchanged letters have the distance 2.
+  return (b.length > 5 && a.endsWith(b)) || editDistance(a, b) <= b.length / 2.5;
+}
+
+/** Returns the names of the unknown properties that are not refused. */
+function check(
+  what: string,
+  value: unknown,
+  types: PropertyTypes,
+  isRefused: (unknown: string) => boolean,
+): readonly string[] {
+  if (typeOf(value) !== 'object') throw new Error(`${what} must be an object, not ${typeOf(value)}`);
+  const ignored: string[] = [];
+  for (const [name, given] of Object.entries(value as object)) {
+    if (given === undefined) continue;
+    const known = Object.hasOwn(types, name) ? types[name] : undefined;
+    if (known === undefined) {
+      if (isRefused(name)) throw new Error(`${what} has no ${name}, only ${Object.keys(types).join(', ')}`);
+      ignored.push(name);
+    } else if (known !== ANY) checkType(name, given, known);
+  }
+  return ignored;
+}

@@ -1,0 +1,35 @@
+import { systemClock, systemRandom } from '../../base/index.ts';
+import type { TestSecurity } from '../api/index.ts';
+
+const USER = 'test';
+
+/**
+ * Makes keys and a password, and adds the configs of a listener with TLS and SASL.
+ * @param users passwords of additional users, by name
+ */
+export async function secure(
+  given: Map<string, string>,
+  { port, users }: { readonly port: number; readonly users: Readonly<Record<string, string>> },
+): Promise<TestSecurity> {
+  const { newSecurity } = await import('../../authentication/index.ts');
+  const password = systemRandom.bytes(18).toString('base64url');
+  const { authority, server, client, properties } = newSecurity(
+    { hosts: ['localhost', '127.0.0.1', '::1'], users: new Map([[USER, password], ...Object.entries(users)]) },
+    { clock: systemClock, random: systemRandom },
+  );
+  const added = [
+    ...properties,
+    ['listeners', `SASL_SSL://127.0.0.1:${port}`],
+    ['ssl.keystore.key', server.keyPem],
+    ['ssl.keystore.certificate.chain', server.certificatePem],
+    ['ssl.truststore.certificates', authority.certificatePem],
+  ] as const;
+  for (const [name, value] of added) if (!given.has(name)) given.set(name, value);
+  return {
+    username: USER,
+    password,
+    ca: authority.certificatePem,
+    key: client.keyPem,
+    cert: client.certificatePem,
+  };
+}

@@ -1,0 +1,119 @@
+import { isoTime, systemClock, type Clock } from '../../base/index.ts';
+import type { Interceptor } from '../../server/index.ts';
+import { decodeMessage, isInMemory, readResponseHeader, WireError, type Chunk } from '../../wire/index.ts';
+import { apis } from '../../wire/messages/index.ts';
+import type { RecordedRequest } from '../api/index.ts';
+import { Exchange } from '../traffic/exchange.ts';
+
+const MAX_REQUESTS = 1_000;
+const MAX_BYTES = 16 * 1024 * 1024;
+/** Larger answers are not recorded. */
+const MAX_ANSWER_BYTES = 1024 * 1024;
+
+/** A request and its answer as they were on the wire, without their sizes. */
+export interface RecordedFrames {
+  readonly atMs: number;
+  readonly connection: number;
+  readonly request: Buffer;
+  /** Undefined if there was no answer, or a larger one than MAX_ANSWER_BYTES. */
+  answer: Buffer | undefined;
+  tookMs: number | undefined;
+}
+
+/** Keeps the last requests of clients and their answers. */
+export class Recorder {
+  readonly #clock: Pick<Clock, 'now'>;
+  #frames: RecordedFrames[] = [];
+  #bytes = 0;
+
+  constructor(clock: Pick<Clock, 'now'>) {
+    this.#clock = clock;
+  }
+
+  get frames(): readonly RecordedFrames[] {
+    return this.#frames;
+  }
+
+  clear(): void {
+    this.#frames = [];
+    this.#bytes = 0;
+  }
+
+  recorded(next: Interceptor): Interceptor {
+    return (frame, connection, run) => {
+      const beganMs = systemClock.elapsed();
+      // The buffers of frames and answers are reused.
+      const recorded: RecordedFrames = {
+        atMs: this.#clock.now(),
+        connection: connection.id,
+        request: Buffer.from(frame),
+        answer: undefined,
+        tookMs: undefined,
+      };
+      this.#keep(recorded);
+      const begun = next(frame, connection, run);
+      const answered = (chunks: readonly Chunk[]): readonly Chunk[] => {
+        recorded.tookMs = systemClock.elapsed() - beganMs;
+        const bytes = chunks.reduce((sum, { length }) => sum + length, 0);
+        if (bytes > 0 && bytes <= MAX_ANSWER_BYTES && chunks.every(isInMemory)) {
+          recorded.answer = Buffer.concat(chunks).subarray(4);
+          this.#bytes += bytes;
+          this.#trim();
+        }
+        return chunks;
+      };
+      return { ...begun, reply: begun.reply instanceof Promise ? begun.reply.then(answered) : answered(begun.reply) };
+    };
+  }
+
+  #keep(recorded: RecordedFrames): void {
+    this.#frames.push(recorded);
+    this.#bytes += recorded.request.length;
+    this.#trim();
+  }
+
+  #trim(): void {
+    while (this.#frames.length > MAX_REQUESTS || (this.#bytes > MAX_BYTES && this.#frames.length > 1)) {
+      const oldest = this.#frames.shift();
+      this.#bytes -= (oldest?.request.length ?? 0) + (oldest?.answer?.length ?? 0);
+    }
+  }
+}
+
+/** Decodes a recorded request; undefined if its API is unknown. */
+export function decoded({ atMs, connection, request, answer, tookMs }: RecordedFrames): RecordedRequest | undefined {
+  const exchange = Exchange.of(request);
+  if (exchange === undefined) return undefined;
+  const { api, version, clientId, body } = exchange;
+  return {
+    at: isoTime(atMs),
+    connection,
+    clientId,
+    api: api.name,
+    version,
+    request: plain(body),
+    answer: answer && plain(answerBody(api.apiKey, version, answer)),
+    took: tookMs,
+  };
+}
+
+export function answerBody(apiKey: number, version: number, answer: Buffer): unknown {
+  const response = apis.get(apiKey)?.response;
+  if (response === undefined) return undefined;
+  try {
+    return decodeMessage(response, version, answer, readResponseHeader(answer, response, version).bodyAt);
+  } catch (error) {
+    if (error instanceof WireError) return undefined;
+    throw error;
+  }
+}
+
+/** Converts a value so that it can be printed and written as JSON. Short bytes become text, longer ones their length. */
+export function plain(value: unknown): unknown {
+  if (value instanceof Uint8Array)
+    return value.length > 64 ? `(${value.length} bytes)` : Buffer.from(value).toString('latin1');
+  if (typeof value === 'bigint') return String(value);
+  if (Array.isArray(value)) return value.map(plain);
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, plain(each)]));
+}

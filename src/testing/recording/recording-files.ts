@@ -1,0 +1,45 @@
+/** Recordings as files: one JSON object in each line, with the frames in base64. */
+import { diskFileSystem } from '../../base/index.ts';
+import type { RecordedRequest } from '../api/index.ts';
+import { decoded, type RecordedFrames } from './recorder.ts';
+
+export function saveRecording(path: string, frames: readonly RecordedFrames[]): void {
+  const lines = frames.map(({ request, answer, ...facts }) =>
+    JSON.stringify({ ...facts, request: request.toString('base64'), answer: answer?.toString('base64') }),
+  );
+  diskFileSystem.replaceFile(path, `${lines.join('\n')}\n`);
+}
+
+export function readRecording(path: string): RecordedFrames[] {
+  const lines = diskFileSystem.readFile(path).toString().split('\n');
+  return lines.flatMap((line, i) => {
+    if (line === '') return [];
+    try {
+      const { request, answer, ...facts } = JSON.parse(line) as Omit<RecordedFrames, 'request' | 'answer'> & {
+        readonly request: string;
+        readonly answer?: string;
+      };
+      const frames = {
+        request: Buffer.from(request, 'base64'),
+        answer: answer === undefined ? undefined : Buffer.from(answer, 'base64'),
+      };
+      return [{ ...facts, ...frames }];
+    } catch (error) {
+      throw new Error(`${path}, line ${i + 1} is no recorded request`, { cause: error });
+    }
+  });
+}
+
+/** One line for a request and one for its answer. */
+export function transcript(frames: readonly RecordedFrames[]): string {
+  return frames
+    .flatMap((each) => decoded(each) ?? [])
+    .map(describe)
+    .join('\n');
+}
+
+function describe({ at, connection, clientId, api, version, request, answer, took }: RecordedRequest): string {
+  const outcome = answer === undefined ? 'no answer recorded' : JSON.stringify(answer);
+  const time = took === undefined ? '' : ` after ${Math.round(took)} ms`;
+  return `${at} #${connection} ${clientId ?? ''} → ${api} v${version} ${JSON.stringify(request)}\n  ←${time} ${outcome}`;
+}

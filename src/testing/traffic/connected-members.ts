@@ -1,0 +1,43 @@
+import { ConsumerGroupHeartbeat, Heartbeat, JoinGroup, SyncGroup } from '../../wire/messages/index.ts';
+import type { Exchange } from './exchange.ts';
+
+const APIS: ReadonlySet<number> = new Set(
+  [JoinGroup, SyncGroup, Heartbeat, ConsumerGroupHeartbeat].map(({ request }) => request.apiKey),
+);
+
+/** Fields that the requests or responses of these APIs contain. */
+interface OfMember {
+  readonly groupId?: string;
+  readonly memberId?: string | null;
+}
+
+/** The members of groups whose last request came over a connection that is still open. */
+export class ConnectedMembers {
+  readonly #members = new Map<string, { readonly groupId: string; readonly connection: number }>();
+
+  /** @param except groups whose members are excluded */
+  ids(except: readonly string[]): ReadonlySet<string> {
+    return new Set(
+      [...this.#members].filter(([, { groupId }]) => !except.includes(groupId)).map(([memberId]) => memberId),
+    );
+  }
+
+  requested(exchange: Exchange): void {
+    if (APIS.has(exchange.api.apiKey)) this.#note(exchange, exchange.body as OfMember | undefined);
+  }
+
+  /** The response contains the id of a new member. */
+  answered(exchange: Exchange, reply: unknown): void {
+    if (APIS.has(exchange.api.apiKey)) this.#note(exchange, reply as OfMember);
+  }
+
+  #note({ body, connection }: Exchange, message: OfMember | undefined): void {
+    const groupId = (body as OfMember | undefined)?.groupId ?? '';
+    const memberId = message?.memberId ?? '';
+    if (memberId === '' || this.#members.get(memberId)?.connection === connection.id) return;
+    this.#members.set(memberId, { groupId, connection: connection.id });
+    connection.onClosed(() => {
+      if (this.#members.get(memberId)?.connection === connection.id) this.#members.delete(memberId);
+    });
+  }
+}
