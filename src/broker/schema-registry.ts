@@ -60,7 +60,7 @@ export async function startSchemaRegistry(
 }
 
 function schemaRegistry(
-  { nodeId, staticConfig, current, clock, random }: BrokerContext,
+  { nodeId, staticConfig, current, clock, networkClock, random }: BrokerContext,
   listener: HttpEndpoint,
   options: BrokerRegistryOptions,
   logger: Logger,
@@ -98,6 +98,7 @@ function schemaRegistry(
     ...options,
     listener,
     clock,
+    networkClock,
     random,
     logger,
     isAuthorized:

@@ -12,6 +12,8 @@ export interface HttpEndpoint extends HttpAddress {
   readonly hasTls: boolean;
   /** Whether clients sign in with a user and a password. */
   readonly hasUsers: boolean;
+  /** Origins whose web pages may send requests, or `*` for all. By default none. */
+  readonly allowedOrigins?: readonly string[];
 }
 
 /** Reads `host:port`, `[IPv6 address]:port`, or `:port` for all interfaces; undefined for other text. */

@@ -1,6 +1,10 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
-import { listen, type Clock, type Logger } from '../base/index.ts';
-import type { HttpAddress } from './http-address.ts';
+import { hostname } from 'node:os';
+import { assert, listen, type Clock, type Logger } from '../base/index.ts';
+import { browserRefusal, corsHeaders, isPreflight, type BrowserRules } from './browser-guard.ts';
+import type { HttpAddress, HttpEndpoint } from './http-address.ts';
+import { HttpConnection } from './http-connection.ts';
 import { noHttpSecurity, unauthorized, type HttpClient, type HttpSecurity } from './http-security.ts';
 
 /** Answers a request: the `fetch` of a Hono app, which finds the client in `context.env`. */
@@ -9,16 +13,16 @@ export type RequestHandler = (request: Request, client: HttpClient) => Response 
 export interface HttpListenerOptions {
   /** Name in log messages, such as `the schema registry`. */
   readonly name: string;
-  readonly listener: HttpAddress;
+  readonly listener: HttpAddress & Pick<HttpEndpoint, 'allowedOrigins'>;
   /** By default, the listener has neither TLS nor users. */
   readonly security?: HttpSecurity | undefined;
-  /** Maximum number of open connections on each address; further ones are closed. */
+  /** Maximum number of open connections. A further one replaces the one that has waited longest for its client. */
   readonly maxConnections: number;
   /** Whether a connection stays open for further requests. */
   readonly keepsAlive: boolean;
   /**
-   * With `keepsAlive`: the time in which a request must arrive, and the maximum idle time between requests, ms. Otherwise: the
-   * time for the request and its response.
+   * The time that a client has for the headers of a request, then for its body, then to read the response and send the next
+   * headers, ms. The time of the handler does not count.
    */
   readonly timeoutMs: number;
   /** Called for the first connection. */
@@ -35,9 +39,9 @@ const MAX_HEADER_BYTES = 16 * 1024;
  */
 export class HttpListener {
   readonly #options: HttpListenerOptions;
-  readonly #sockets = new Set<Socket>();
-  /** The users of connections with a client certificate. */
-  readonly #users = new WeakMap<Socket, string>();
+  readonly #connections = new Set<HttpConnection>();
+  /** By the socket that carries HTTP, which with TLS is not the accepted one. */
+  readonly #bySocket = new WeakMap<Socket, HttpConnection>();
   #servers: readonly Server[] = [];
   #http: Promise<(socket: Socket) => void> | undefined;
 
@@ -47,12 +51,9 @@ export class HttpListener {
 
   /** Resolves to the port. Rejects with the system's error, such as EADDRINUSE. */
   async open(): Promise<number> {
-    const { name, listener, maxConnections, logger } = this.#options;
-    const create = (): Server => {
-      const server = createServer({ noDelay: true, pauseOnConnect: true }, (socket) => this.#accept(socket));
-      server.maxConnections = maxConnections;
-      return server;
-    };
+    const { name, listener, logger } = this.#options;
+    const create = (): Server =>
+      createServer({ noDelay: true, pauseOnConnect: true }, (socket) => this.#accept(socket));
     const { port, servers } = await listen(create, listener);
     this.#servers = servers;
     for (const server of servers) {
@@ -68,22 +69,20 @@ export class HttpListener {
     const closed = this.#servers.map(
       (server) => new Promise<void>((done) => (server.listening ? server.close(() => done()) : done())),
     );
-    for (const socket of this.#sockets) socket.destroy();
+    for (const connection of this.#connections) connection.close();
     await Promise.all(closed);
   }
 
   #accept(socket: Socket): void {
-    const { name, keepsAlive, timeoutMs, clock, logger } = this.#options;
-    this.#sockets.add(socket);
-    const deadline = keepsAlive ? undefined : clock.after(timeoutMs, () => socket.destroy());
-    socket.on('close', () => {
-      deadline?.cancel();
-      this.#sockets.delete(socket);
-    });
-    socket.on('error', () => socket.destroy());
+    const { name, maxConnections, timeoutMs, clock, logger } = this.#options;
+    const connection = new HttpConnection(socket, clock, timeoutMs);
+    this.#connections.add(connection);
+    socket.on('close', () => this.#connections.delete(connection));
+    if (this.#connections.size > maxConnections) this.#closeLongestWaiting();
+    if (socket.destroyed) return;
     this.#http ??= this.#load();
     this.#http.then(
-      (serve) => this.#secure(socket, serve),
+      (serve) => this.#secure(socket, connection, serve),
       (error: unknown) => {
         logger.error(`${name} cannot be served`, { error });
         socket.destroy();
@@ -91,13 +90,20 @@ export class HttpListener {
     );
   }
 
-  async #secure(socket: Socket, serve: (socket: Socket) => void): Promise<void> {
+  #closeLongestWaiting(): void {
+    const longest = [...this.#connections].reduce((a, b) => (b.waitingSince < a.waitingSince ? b : a));
+    this.#connections.delete(longest);
+    longest.close();
+  }
+
+  async #secure(socket: Socket, connection: HttpConnection, serve: (socket: Socket) => void): Promise<void> {
     const { name, logger, security = noHttpSecurity } = this.#options;
-    if (security.secure === undefined) return serve(socket);
+    if (socket.destroyed) return;
     const address = socket.remoteAddress;
     try {
-      const secured = await security.secure(socket);
-      if (secured.user !== undefined) this.#users.set(secured.socket, secured.user);
+      const secured = (await security.secure?.(socket)) ?? { socket, user: undefined };
+      connection.user = secured.user;
+      this.#bySocket.set(secured.socket, connection);
       serve(secured.socket);
     } catch (error) {
       logger.info(`${name}: ${(error as Error).message}`, { address });
@@ -105,11 +111,33 @@ export class HttpListener {
     }
   }
 
-  #answer(request: Request, socket: Socket, handle: RequestHandler): Response | Promise<Response> {
+  /** Answers a refused request or a preflight request. Returns whether the request goes on to the handler. */
+  #guard(request: IncomingMessage, response: ServerResponse, rules: BrowserRules): boolean {
+    const { name, logger } = this.#options;
+    const refusal = browserRefusal(request, rules);
+    if (refusal !== undefined) {
+      logger.info(`${name}: ${refusal}`, { address: request.socket.remoteAddress });
+      response.writeHead(403, { 'content-type': 'application/json', connection: 'close' });
+      // Clients of the schema registry read `error_code` and `message`, those of the control API `error`.
+      response.end(JSON.stringify({ error_code: 403, message: refusal, error: refusal }));
+      return false;
+    }
+    for (const [header, value] of Object.entries(corsHeaders(request, rules))) response.setHeader(header, value);
+    if (!isPreflight(request)) return true;
+    response.writeHead(204).end();
+    return false;
+  }
+
+  #answer(request: Request, incoming: IncomingMessage, handle: RequestHandler): Promise<Response> {
     const { signIn } = this.#options.security ?? noHttpSecurity;
-    const address = (socket.remoteAddress ?? '').replace(/^::ffff:/, '');
-    if (signIn === undefined) return handle(request, { address, user: this.#users.get(socket) });
-    return this.#answerUser(request, address, signIn, handle);
+    const address = (incoming.socket.remoteAddress ?? '').replace(/^::ffff:/, '');
+    const connection = this.#bySocket.get(incoming.socket);
+    assert(connection !== undefined, 'a request arrives on an accepted connection');
+    return connection.serve(incoming, () =>
+      signIn === undefined
+        ? handle(request, { address, user: connection.user })
+        : this.#answerUser(request, address, signIn, handle),
+    );
   }
 
   async #answerUser(
@@ -128,18 +156,26 @@ export class HttpListener {
   }
 
   async #load(): Promise<(socket: Socket) => void> {
-    const { load, timeoutMs, keepsAlive } = this.#options;
+    const { load, listener, security, timeoutMs, keepsAlive } = this.#options;
     // Load them one after the other, because each blocks the event loop for about 20 ms.
     const { createServer: createHttpServer } = await import('node:http');
     const { getRequestListener } = await import('@hono/node-server');
     const handle = await load();
-    const respond = getRequestListener((request, { incoming }) => this.#answer(request, incoming.socket, handle));
-    const timeouts = keepsAlive
-      ? { headersTimeout: timeoutMs, requestTimeout: timeoutMs, keepAliveTimeout: timeoutMs }
-      : {};
-    const server = createHttpServer({ maxHeaderSize: MAX_HEADER_BYTES, ...timeouts }, (request, response) => {
+    const respond = getRequestListener(
+      (request, { incoming }) => this.#answer(request, incoming as IncomingMessage, handle),
+      // A test broker runs in the process of its user, whose `Request` and `Response` must stay Node's.
+      { overrideGlobalObjects: false },
+    );
+    const rules: BrowserRules = {
+      allowedOrigins: listener.allowedOrigins ?? [],
+      hostNames: [listener.host.toLowerCase(), hostname().toLowerCase()],
+      hasTls: security?.secure !== undefined,
+    };
+    const limits = { maxHeaderSize: MAX_HEADER_BYTES, keepAliveTimeout: timeoutMs };
+    const server = createHttpServer(limits, (request, response) => {
       if (!keepsAlive) response.setHeader('connection', 'close');
-      void respond(request, response);
+      response.setHeader('x-content-type-options', 'nosniff');
+      if (this.#guard(request, response, rules)) void respond(request, response);
     });
     return (socket) => {
       if (socket.destroyed) return;

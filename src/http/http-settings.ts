@@ -1,16 +1,20 @@
-/** Configs that only Ottla has: the address of each HTTP interface, and whether its clients sign in. */
+/** Configs that only Ottla has: the address of each HTTP interface, whether its clients sign in, and its allowed origins. */
+import { parseOrigin } from './browser-guard.ts';
 import { parseHttpAddress, type HttpAddress, type HttpEndpoint } from './http-address.ts';
 
-/** Names of the two configs of an HTTP interface. */
+/** Names of the configs of an HTTP interface. */
 export interface HttpConfigs {
   /** `host:port`, `http://host:port` or `https://host:port`; without a host for all interfaces; empty to disable. */
   readonly listener: string;
   /** `required` or `none`. */
   readonly authentication: string;
+  /** Origins separated by commas, or `*`, as in Confluent's `access.control.allow.origin`. */
+  readonly allowedOrigins: string;
 }
 
 /** The configured values. Each HTTP interface has its own defaults for undefined fields. */
-export interface HttpSettings extends HttpAddress, Partial<Pick<HttpEndpoint, 'hasTls' | 'hasUsers'>> {}
+export interface HttpSettings
+  extends HttpAddress, Partial<Pick<HttpEndpoint, 'hasTls' | 'hasUsers' | 'allowedOrigins'>> {}
 
 const SCHEME = /^(https?):\/\//i;
 const AUTHENTICATION: Readonly<Record<string, boolean>> = { required: true, none: false };
@@ -43,11 +47,16 @@ export function readHttpSettings(
   const hasUsers = authentication === undefined ? undefined : AUTHENTICATION[authentication];
   if (authentication !== undefined && hasUsers === undefined)
     refuse(names.authentication, authentication, 'required or none');
+  const origins = given.get(names.allowedOrigins)?.match(/[^\s,]+/g) ?? [];
+  const allowedOrigins = origins.flatMap((origin) => parseOrigin(origin) ?? []);
+  if (allowedOrigins.length < origins.length)
+    refuse(names.allowedOrigins, origins.join(), 'a list of origins such as http://localhost:3000, or * for all');
   return {
     settings: address && {
       ...address,
       ...(scheme !== undefined && { hasTls: scheme === 'https' }),
       ...(hasUsers !== undefined && { hasUsers }),
+      ...(allowedOrigins.length > 0 && { allowedOrigins }),
     },
     problems,
   };

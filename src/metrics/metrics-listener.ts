@@ -1,12 +1,11 @@
 import type { Clock, Logger } from '../base/index.ts';
-import { HttpListener, type HttpAddress, type HttpSecurity, type RequestHandler } from '../http/index.ts';
+import { HttpListener, type HttpListenerOptions, type HttpSecurity, type RequestHandler } from '../http/index.ts';
 import type { Health } from './health.ts';
 import type { MetricsPage } from './page.ts';
 
-/** Maximum number of open connections on each address; further ones are closed. */
 const MAX_CONNECTIONS = 32;
 
-/** Timeout of a connection for its request and response, ms. */
+/** Time that a client has to send its request, and to read the response, ms. */
 const DEADLINE_MS = 30_000;
 
 /** The page at `/`. */
@@ -19,7 +18,7 @@ const CONTENTS = `<!doctype html>
 `;
 
 export interface MetricsListenerOptions {
-  readonly listener: HttpAddress;
+  readonly listener: HttpListenerOptions['listener'];
   readonly security?: HttpSecurity | undefined;
   /** Called on the first scrape. */
   readonly page: () => Promise<MetricsPage>;

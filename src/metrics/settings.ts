@@ -15,6 +15,7 @@ export interface MetricsSettings {
 export const metricsConfigs = {
   listener: 'ottla.metrics.listener',
   authentication: 'ottla.metrics.authentication',
+  allowedOrigins: 'ottla.metrics.access.control.allow.origin',
   perPartition: 'ottla.metrics.per.partition',
   maxSeries: 'ottla.metrics.max.series',
 } as const;

@@ -5,6 +5,7 @@ import { readHttpSettings, type HttpSettings } from '../http/index.ts';
 export const registryConfigs = {
   listener: 'ottla.schema.registry.listener',
   authentication: 'ottla.schema.registry.authentication',
+  allowedOrigins: 'ottla.schema.registry.access.control.allow.origin',
 } as const;
 
 const NAMES: ReadonlySet<string> = new Set(Object.values(registryConfigs));

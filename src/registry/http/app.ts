@@ -7,7 +7,7 @@ import type { SchemaRegistry } from '../registry.ts';
 import { RegistryError } from '../registry-error.ts';
 import { subjectInContextOf } from '../subject.ts';
 import { associationRoutes, guardAssociations } from './associations.ts';
-import { bodyOf, checkHeaders, failure, limitChunks, reply } from './exchange.ts';
+import { bodyOf, checkHeaders, failure, reply } from './exchange.ts';
 import { forwardWrites, isWrite } from './forwarding.ts';
 import { configUpdate, schemaRequest } from './json-body.ts';
 import { contextOf, page, subjectOf, TARGET } from './parameters.ts';
@@ -72,7 +72,7 @@ export function registryApp(
   const app = new Hono({ strict: false });
   app.use(async (context, next) => {
     checkHeaders(context);
-    return context.req.header('transfer-encoding') === undefined ? next() : limitChunks(context, next);
+    return next();
   });
   // Clients request this path only to check that the registry is available.
   app.on(['GET', 'POST'], '/', (context) => reply(context, {}));

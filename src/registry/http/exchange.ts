@@ -1,6 +1,5 @@
 /** Reads requests and writes responses of the REST API. */
 import type { Context } from 'hono';
-import { bodyLimit } from 'hono/body-limit';
 import { RegistryError } from '../registry-error.ts';
 import { parseBody, type Body } from './fields.ts';
 
@@ -15,17 +14,36 @@ const BODY_TYPES: readonly string[] = [...JSON_TYPES, 'application/octet-stream'
 /** Limit of a request body. A record of `_schemas` has 1 MiB at most. */
 const MAX_BODY_BYTES = 10 * 1024 * 1024;
 
-export const bodyOf = async (context: Context): Promise<Body> => parseBody(await context.req.text());
+export const bodyOf = async (context: Context): Promise<Body> =>
+  parseBody(new TextDecoder().decode(await bytesOf(context)));
 
 const tooLarge = (): RegistryError => new RegistryError(413, `a request has at most ${MAX_BODY_BYTES} bytes`);
 
-/** Limits the size of bodies in requests without Content-Length. */
-export const limitChunks = bodyLimit({
-  maxSize: MAX_BODY_BYTES,
-  onError: () => {
-    throw tooLarge();
-  },
-});
+const received = new WeakMap<Context, Promise<Uint8Array>>();
+
+/** The body of the request, which is read once. Rejects with RegistryError 413 above the limit. */
+export function bytesOf(context: Context): Promise<Uint8Array> {
+  const bytes = received.get(context) ?? receive(context);
+  received.set(context, bytes);
+  return bytes;
+}
+
+async function receive({ req }: Context): Promise<Uint8Array> {
+  try {
+    // `checkHeaders` has checked an announced length.
+    if (req.header('content-length') !== undefined) return new Uint8Array(await req.arrayBuffer());
+    const chunks: Uint8Array[] = [];
+    let length = 0;
+    for await (const chunk of (req.raw.body?.values({ preventCancel: true }) ?? []) as AsyncIterable<Uint8Array>) {
+      length += chunk.length;
+      if (length > MAX_BODY_BYTES) throw tooLarge();
+      chunks.push(chunk);
+    }
+    return Buffer.concat(chunks);
+  } catch (error) {
+    throw error instanceof RegistryError ? error : new RegistryError(400, 'The body of the request is incomplete');
+  }
+}
 
 export function checkHeaders(context: Context): void {
   if (Number(context.req.header('content-length') ?? 0) > MAX_BODY_BYTES) throw tooLarge();

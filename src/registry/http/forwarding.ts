@@ -2,6 +2,7 @@ import type { MiddlewareHandler } from 'hono';
 import type { SendHttpRequest } from '../../http/index.ts';
 import type { Elections } from '../election/index.ts';
 import { RegistryError } from '../registry-error.ts';
+import { bytesOf } from './exchange.ts';
 
 /** Header of forwarded requests, as in Confluent's registry. */
 const FORWARDED = 'x-forward';
@@ -29,7 +30,7 @@ export function forwardWrites(elections: Pick<Elections, 'leader'>, httpRequest:
       const value = context.req.header(name);
       if (value !== undefined) headers[name] = value;
     }
-    const body = new Uint8Array(await context.req.arrayBuffer());
+    const body = await bytesOf(context);
     try {
       return await httpRequest(`${leader.url}${pathname}${search}`, {
         method: context.req.method,

@@ -1,0 +1,58 @@
+import type { IncomingMessage } from 'node:http';
+import type { Socket } from 'node:net';
+import type { Clock, Timer } from '../base/index.ts';
+
+/**
+ * Closes a connection whose client takes too long. Node's own timeouts do not apply, because it checks them only for a server
+ * that listens itself.
+ */
+export class HttpConnection {
+  /** The user of the client's certificate. */
+  user: string | undefined;
+  readonly #socket: Socket;
+  readonly #clock: Clock;
+  readonly #timeoutMs: number;
+  /** Requests that have no response yet. */
+  readonly #requests = new Set<IncomingMessage>();
+  #deadline: Timer | undefined;
+  #since = 0;
+
+  constructor(socket: Socket, clock: Clock, timeoutMs: number) {
+    this.#socket = socket;
+    this.#clock = clock;
+    this.#timeoutMs = timeoutMs;
+    socket.on('close', () => this.#deadline?.cancel());
+    socket.on('error', () => this.close());
+    this.#restartDeadline();
+  }
+
+  /** When the server began to wait for the client, on the monotonic clock; Infinity while it works on a complete request. */
+  get waitingSince(): number {
+    return [...this.#requests].some(({ complete }) => complete) ? Infinity : this.#since;
+  }
+
+  /** Calls `respond`. Once the request is complete, the time until the response does not count. */
+  async serve<T>(request: IncomingMessage, respond: () => T | Promise<T>): Promise<T> {
+    this.#requests.add(request);
+    this.#restartDeadline();
+    try {
+      return await respond();
+    } finally {
+      this.#requests.delete(request);
+      this.#restartDeadline();
+    }
+  }
+
+  close(): void {
+    this.#socket.destroy();
+  }
+
+  #restartDeadline(): void {
+    this.#deadline?.cancel();
+    if (this.#socket.destroyed) return;
+    this.#since = this.#clock.elapsed();
+    this.#deadline = this.#clock.after(this.#timeoutMs, () => {
+      if (this.waitingSince !== Infinity) this.close();
+    });
+  }
+}
