@@ -2,6 +2,7 @@ import type { Clock, FileSystem, Logger, LoggerLevel, Random } from '../base/ind
 import type { GroupEvent } from '../groups/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
 import type { Connect } from '../network/index.ts';
+import type { Replicas } from '../replication/index.ts';
 import type { ConnectionContext, Interceptor, KeptPorts, OwnRequests } from '../server/index.ts';
 import type { RegistryListener } from './schema-registry.ts';
 import type { ListenerPlan } from './settings.ts';
@@ -37,6 +38,8 @@ export interface Broker {
   image(): MetadataImage;
   /** Sends a request to this broker without a connection. */
   readonly request: OwnRequests;
+  /** The partitions on this broker. */
+  readonly replicas: Pick<Replicas, 'replica' | 'leader' | 'checkpointLogStarts'>;
   /** Gives these group members more time to send heartbeats and to rejoin. */
   postponeTimeouts(memberIds: ReadonlySet<string>, byMs: number): void;
   /** Runs retention and compaction now. Resolves when they are done. */
@@ -65,6 +68,8 @@ export interface BrokerControls {
   /** The clock for connections and long polls. `Environment.clock` is the clock for records and deadlines. */
   readonly networkClock: Clock;
   readonly onGroupEvent?: ((event: GroupEvent) => void) | undefined;
+  /** The broker skips these ids and adds those that it gives out. The controller's own count goes back with a reset. */
+  readonly usedProducerIds?: Set<number> | undefined;
 }
 
 export interface BrokerExtras {

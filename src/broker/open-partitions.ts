@@ -1,11 +1,11 @@
-import { every } from '../base/index.ts';
+import { every, type Clock } from '../base/index.ts';
 import { readListeners } from '../config/index.ts';
-import type { GroupEvent } from '../groups/index.ts';
 import { ConfigResourceType, type Cluster } from '../metadata/index.ts';
 import type { Connect } from '../network/index.ts';
 import { IsrChanges, Replicas, type ReplicationThrottles } from '../replication/index.ts';
 import { producerIdSource, type ProducerIdSource } from '../server/index.ts';
 import type { LogDirectories } from '../storage/index.ts';
+import type { BrokerControls } from './broker.ts';
 import type { BrokerContext } from './context.ts';
 import { Coordinators } from './coordinators.ts';
 import { DirectoryAssignments } from './directory-assignments.ts';
@@ -27,14 +27,15 @@ export interface PartitionsOptions {
   readonly cluster: Cluster;
   /** Opens connections to other brokers. */
   readonly connect: Connect;
-  /** Called for each change of a group. */
-  readonly onGroupEvent: ((event: GroupEvent) => void) | undefined;
+  /** The clock for replication. */
+  readonly clusterClock: Clock;
+  readonly controls: BrokerControls | undefined;
 }
 
 /** Creates the replicas and coordinators. They open and close logs when they get the metadata (`follow-metadata.ts`). */
 export function openPartitions(
   context: BrokerContext,
-  { directories, cluster, connect, onGroupEvent }: PartitionsOptions,
+  { directories, cluster, connect, clusterClock, controls }: PartitionsOptions,
 ): OpenedPartitions {
   const { nodeId, staticConfig, current, clock, networkClock, random, levels, cleanups } = context;
   const config = () => current.value;
@@ -61,7 +62,7 @@ export function openPartitions(
     isrChanges,
     maxLagMs: () => staticConfig.get('replica.lag.time.max.ms'),
     directories,
-    clock,
+    clock: clusterClock,
     logger: levels.logger(LOGGERS.storage),
     assign: (assignments) => directoryAssignments.report(assignments),
     moveBytesPerSecond: () => config().get('replica.alter.log.dirs.io.max.bytes.per.second') ?? undefined,
@@ -70,7 +71,13 @@ export function openPartitions(
     following: followingSettings(config, connect),
     throttles,
   });
-  const producerIds = producerIdSource({ cluster, nodeId, brokerEpoch, logger: levels.logger(LOGGERS.broker) });
+  const producerIds = producerIdSource({
+    cluster,
+    nodeId,
+    brokerEpoch,
+    used: controls?.usedProducerIds,
+    logger: levels.logger(LOGGERS.broker),
+  });
   const coordinators = new Coordinators({
     nodeId,
     cluster,
@@ -85,7 +92,7 @@ export function openPartitions(
     config,
     clock,
     random,
-    onGroupEvent,
+    onGroupEvent: controls?.onGroupEvent,
     loggers: { groups: levels.logger(LOGGERS.groups), transactions: levels.logger(LOGGERS.transactions) },
   });
   cleanups.add(() => coordinators.close());

@@ -7,7 +7,7 @@ import { answerFrame, ownRequests } from '../server/index.ts';
 import type { Broker, BrokerExtras, Environment } from './broker.ts';
 import { Cleanups } from './cleanups.ts';
 import { clientRequests } from './client-requests.ts';
-import { clusterIdToJoin, openCluster } from './cluster.ts';
+import { clusterIdToJoin, hasRemoteController, openCluster } from './cluster.ts';
 import { CurrentConfig, type BrokerContext } from './context.ts';
 import { reportCordoned, reportFailures } from './controller-reports.ts';
 import { quotaWindows } from './effective-configs.ts';
@@ -71,11 +71,13 @@ async function start(
     [shown.listener, registryListener].filter((endpoint) => endpoint !== undefined),
   );
   const connect = environment.connect ?? security.connect.brokers;
+  // A test that advances the clock must not end broker sessions or make followers lag.
+  const clusterClock = hasRemoteController(staticConfig) ? networkClock : clock;
   const ofCluster = {
     fs,
     config: staticConfig,
     connect: environment.connect ?? security.connect.controllers,
-    clock,
+    clock: clusterClock,
     logger: levels.logger(LOGGERS.metadata),
   };
   const storage = openDirectories(context, fs, newClusterId ?? (await clusterIdToJoin(ofCluster)));
@@ -106,8 +108,7 @@ async function start(
   storage.registeredWith(cluster.image().brokers.get(nodeId)?.epoch);
   current.update(cluster.image());
 
-  const onGroupEvent = controls?.onGroupEvent;
-  const partitions = openPartitions(context, { directories, cluster, connect, onGroupEvent });
+  const partitions = openPartitions(context, { directories, cluster, connect, clusterClock, controls });
   const { replicas, coordinators, producerIds, throttles } = partitions;
   reportFailures(cluster, directories, environment);
   await followMetadata(context, cluster, partitions, ({ isOfThisBroker }) => {
@@ -225,6 +226,7 @@ async function start(
     openPorts,
     image: () => cluster.image(),
     request,
+    replicas,
     postponeTimeouts: (memberIds, byMs) => groups.postponeTimeouts(memberIds, byMs),
     async cleanLogs() {
       directories.enforceRetention(clock.now());

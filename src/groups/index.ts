@@ -16,3 +16,4 @@ export type {
 export type { Groups, GroupState } from './group-state.ts';
 export { groupsMachine, type GroupsMachine } from './groups-machine.ts';
 export type { GroupsSoftState } from './step.ts';
+export { subscriptionIn } from './consumer/consumer-protocol.ts';

@@ -1,7 +1,7 @@
 import type { StreamedBytes } from '../wire/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
-import { append, rulesFor } from './appending.ts';
+import { append, roll, rulesFor } from './appending.ts';
 import type { LogCompaction } from './compaction/log-compaction.ts';
 import { LogState } from './log-state.ts';
 import type { LogConfig } from './segments/log-config.ts';
@@ -20,6 +20,7 @@ import type { ProducerEntry } from './producers/producer-entry.ts';
 import type { ProducerStates } from './producers/producer-state.ts';
 import { batchesBetween, type ReadPlan } from './read-plan.ts';
 import { logStartAfterRetention } from './retention.ts';
+import { maxSegmentMs } from './rolling.ts';
 import { findMaxTimestamp, findTimestamp } from './timestamp-search.ts';
 import { deleteOldSegments, divergenceFrom, raiseLogStart, truncateFullyAndStartAt, truncateTo } from './truncating.ts';
 import { preparationFor } from './validation/validate.ts';
@@ -32,6 +33,8 @@ import { preparationFor } from './validation/validate.ts';
  */
 export class PartitionLog {
   readonly #state: LogState;
+  /** See `clearBefore`. */
+  #clearedBefore = -1;
 
   /**
    * Opens the log in `directory` and recovers it if necessary. A new log's folder is created with its first record.
@@ -312,6 +315,31 @@ export class PartitionLog {
     if (offset > this.#state.highWatermark) return ErrorCode.OFFSET_OUT_OF_RANGE;
     if (offset > this.#state.logStartOffset) raiseLogStart(this.#state, offset);
     return ErrorCode.NONE;
+  }
+
+  /**
+   * Deletes the committed records before `offset` for a test. Unlike after `deleteRecordsBefore`, consumers at a lower offset
+   * continue at `offset`. After OFFSET_OUT_OF_RANGE, `auto.offset.reset=latest` would skip the records of the next test.
+   */
+  clearBefore(offset: number): void {
+    this.#clearedBefore = offset;
+    const start = Math.min(offset, this.writtenEndOffset);
+    if (!this.#state.isUnavailable && start > this.logStartOffset) raiseLogStart(this.#state, start);
+  }
+
+  /** The offset from which a consumer reads if it fetches `offset`. */
+  skipCleared(offset: number): number {
+    return offset >= 0 && offset < this.#clearedBefore ? this.#clearedBefore : offset;
+  }
+
+  /** Whether the active segment was opened more than `segment.ms` ago. */
+  hasOldActiveSegment(now: number): boolean {
+    return now - this.#state.segments.active.createdMs > maxSegmentMs(this.config);
+  }
+
+  /** Starts a new segment unless the active one is empty. */
+  roll(): void {
+    if (!this.#state.isUnavailable) this.#state.disk.attempt(() => roll(this.#state));
   }
 
   /** Deletes all records from `offset` on: a follower does this when it diverges from its leader. */

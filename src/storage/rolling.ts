@@ -28,7 +28,7 @@ function waitedMs(segment: Segment, now: number, timestampMs: number): number {
 }
 
 /** A compacted log also rolls after `max.compaction.lag.ms`, because the active segment cannot be compacted. */
-function maxSegmentMs({ cleanupPolicy, maxCompactionLagMs, segmentMs }: LogConfig): number {
+export function maxSegmentMs({ cleanupPolicy, maxCompactionLagMs, segmentMs }: LogConfig): number {
   return cleanupPolicy.compact && maxCompactionLagMs > 0 ? Math.min(maxCompactionLagMs, segmentMs) : segmentMs;
 }
 

@@ -12,6 +12,8 @@ export function producerIdSource(options: {
   readonly cluster: Cluster;
   readonly nodeId: number;
   readonly brokerEpoch: () => number;
+  /** Ids to skip. Each new id is added. */
+  readonly used?: Set<number> | undefined;
   readonly logger: Logger;
 }): ProducerIdSource {
   let nextId = 0;
@@ -35,10 +37,15 @@ export function producerIdSource(options: {
   };
   return {
     async next() {
-      if (left === 0) await (pending ??= refill());
-      if (left === 0) return undefined;
-      left--;
-      return nextId++;
+      for (;;) {
+        if (left === 0) await (pending ??= refill());
+        if (left === 0) return undefined;
+        left--;
+        const id = nextId++;
+        if (options.used?.has(id) === true) continue;
+        options.used?.add(id);
+        return id;
+      }
     },
   };
 }

@@ -174,7 +174,8 @@ function planOne(query: Query, target: FetchTarget, left: number, minOneBatch: b
   const isHeld =
     follower !== undefined && leader !== undefined && isFollowerThrottled(follower, leader, services.throttle);
   const maxBytes = isHeld ? 0 : Math.min(target.maxBytes, left);
-  const plan = replica.plan({ from: target.fetchOffset, maxBytes, isolation, minOneBatch: minOneBatch && !isHeld });
+  const from = follower === undefined ? replica.log.skipCleared(target.fetchOffset) : target.fetchOffset;
+  const plan = replica.plan({ from, maxBytes, isolation, minOneBatch: minOneBatch && !isHeld });
   if (plan.kind === 'refused') return error(plan.errorCode);
   if (maxBytes < 0 && target.fetchOffset < replica.endFor(isolation)) return error(ErrorCode.UNKNOWN_SERVER_ERROR);
   if (isFirst && follower !== undefined && leader !== undefined) {
