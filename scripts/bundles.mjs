@@ -31,6 +31,7 @@ const apart = {
   registry: { entry: 'src/registry/request-handler.ts', imported: /\/request-handler\.ts$/ },
   authentication: { entry: 'src/authentication/index.ts', imported: /\/authentication\/index\.ts$/ },
   releases: { entry: 'src/server/imitation/releases.ts', imported: /\/releases\.ts$/ },
+  codecs: { entry: 'src/serde/codecs/codec-of.ts', imported: /\/codec-of\.ts$/ },
 };
 
 const loadedApart = {
@@ -73,7 +74,7 @@ async function bundles() {
     // module, so it is bundled. The HTTP server is bundled because a separate package would use the fake timers of a
     // test.
     supported: { 'dynamic-import': false },
-    external: externalBut('hysnappy', 'hono', '@hono/node-server'),
+    external: externalBut('hysnappy', 'lossless-json', 'hono', '@hono/node-server'),
     inject: ['src/base/node-globals.ts'],
   };
   const testing = await build({ ...forTesting, entryPoints: ['src/testing/index.ts'], plugins: [loadedApart] });

@@ -1,0 +1,22 @@
+export type SchemaType = 'AVRO' | 'PROTOBUF' | 'JSON';
+
+/** A schema with the schemas that it refers to. */
+export interface SchemaSource {
+  readonly type: SchemaType;
+  readonly text: string;
+  /** Texts by the name of the reference. Each comes after the schemas that it refers to. */
+  readonly references: ReadonlyMap<string, string>;
+}
+
+/**
+ * Converts a part of a value to the form that decoding returns, such as the decimal `1.5` to `'1.50'`. Fields can be missing, and
+ * whatever does not fit the schema stays as it is.
+ */
+export type Normalize = (part: unknown) => unknown;
+
+/** Converts between values and the bytes after the schema id. Throws an error with the reason for input that does not fit. */
+export interface Codec {
+  decode(payload: Buffer): { readonly value: unknown; readonly normalize: Normalize };
+  /** @param message the name of a Protobuf message; by default, the first of the schema */
+  encoder(message: string | undefined): (value: unknown) => Uint8Array;
+}

@@ -1,0 +1,158 @@
+/**
+ * Converts between users' values and those of avsc. A union is its plain value. Avro's JSON form, `{ "branch": value }`, is accepted
+ * too, and returned if the plain value would select another record of the union.
+ */
+import type { Type, types } from 'avsc';
+import type { Codec, SchemaSource } from '../codec.ts';
+import { misfit } from '../scalars.ts';
+import { scalarFromAvro, scalarToAvro } from './avro-scalars.ts';
+import { avroTypeOf, definitionOf, elementTypeOf, readBinary } from './avro-types.ts';
+import { attempt, hasFields, inField, mapValues, type Fields } from './objects.ts';
+
+export function avroCodec(source: SchemaSource): Codec {
+  const type = avroTypeOf(source);
+  const normalize = (part: unknown): unknown => normalized(type, part);
+  // Confluent's serializers write a value of the schema "bytes" without its length.
+  const isRaw = kindOf(type) === 'bytes';
+  return {
+    decode: (payload) => ({ value: fromAvro(type, isRaw ? payload : readBinary(type, payload)), normalize }),
+    encoder: () => (value) => (isRaw ? (toAvro(type, value) as Buffer) : type.toBuffer(toAvro(type, value))),
+  };
+}
+
+const kindOf = (type: Type): unknown => definitionOf(type).type;
+const isObjectType = (type: Type): boolean => kindOf(type) === 'record' || kindOf(type) === 'map';
+const fieldTypeOf = (record: Type, name: string): Type | undefined =>
+  ((record as types.RecordType).field(name) as types.Field | undefined)?.type;
+
+/** @param isDefault whether the value is from the schema, where bytes are characters up to U+00FF */
+function toAvro(type: Type, value: unknown, isDefault = false): unknown {
+  const kind = kindOf(type);
+  const element = (each: unknown, at: string | number): unknown =>
+    inField(at, () => toAvro(elementTypeOf(type), each, isDefault));
+  if (kind === 'union') return unionToAvro(type, value, isDefault);
+  if (kind === 'array') {
+    if (!Array.isArray(value)) throw misfit(value, 'an array');
+    return Array.from(value, element);
+  }
+  if (isObjectType(type)) {
+    if (!hasFields(value)) throw misfit(value, 'an object');
+    return kind === 'map' ? mapValues(value, element) : recordToAvro(type, value, isDefault);
+  }
+  const isLatin1 = isDefault && typeof value === 'string' && (kind === 'bytes' || kind === 'fixed');
+  return scalarToAvro(definitionOf(type), isLatin1 ? Buffer.from(value, 'latin1') : value);
+}
+
+const unknownField = (record: Type, value: Fields): string | undefined =>
+  Object.keys(value).find((name) => value[name] !== undefined && fieldTypeOf(record, name) === undefined);
+
+function recordToAvro(record: Type, value: Fields, isDefault: boolean): Fields {
+  const { fields = [] } = definitionOf(record);
+  const unknown = unknownField(record, value);
+  if (unknown !== undefined)
+    throw new Error(`${record.name ?? ''} has no field ${unknown}, only ${fields.map(({ name }) => name).join(', ')}`);
+  return Object.fromEntries(
+    (record as types.RecordType).fields.map(({ name, type }, i) => {
+      const isGiven = Object.hasOwn(value, name) && value[name] !== undefined;
+      const given = isGiven ? value[name] : fields[i]?.default;
+      if (given === undefined) throw new Error(`the field ${name} is missing`);
+      return [name, inField(name, () => toAvro(type, given, isDefault || !isGiven))];
+    }),
+  );
+}
+
+/** A plain value selects the first of these kinds that accepts it, so that text stays text and numbers stay exact. */
+const PREFERRED: readonly unknown[] = [
+  'enum',
+  'string',
+  'int',
+  'long',
+  'fixed',
+  'bytes',
+  'double',
+  'float',
+  'record',
+  'map',
+];
+
+const branchesOf = (union: Type): readonly Type[] => (union as types.WrappedUnionType).types;
+
+const candidatesFor = (union: Type, value: unknown): readonly Type[] =>
+  branchesOf(union)
+    .filter((branch) => (kindOf(branch) === 'null') === (value === null))
+    .sort((one, other) => PREFERRED.indexOf(kindOf(one)) - PREFERRED.indexOf(kindOf(other)));
+
+/** Reads `{ "branch": value }`. */
+function namedBranch(union: Type, value: unknown): { name: string; branch: Type; inner: unknown } | undefined {
+  const [entry, second] = hasFields(value) ? Object.entries(value) : [];
+  if (entry === undefined || second !== undefined) return undefined;
+  const branch = branchesOf(union).find(({ branchName }) => branchName === entry[0]);
+  return branch && { name: entry[0], branch, inner: entry[1] };
+}
+
+function unionToAvro(union: Type, value: unknown, isDefault: boolean): unknown {
+  const named = namedBranch(union, value);
+  const plain = candidatesFor(union, value).map((branch) => ({ branch, inner: value }));
+  const reasons: string[] = [];
+  for (const { branch, inner } of named === undefined ? plain : [named, ...plain]) {
+    try {
+      const converted = toAvro(branch, inner, isDefault);
+      return converted === null ? null : { [branch.branchName ?? '']: converted };
+    } catch (error) {
+      reasons.push((error as Error).message);
+    }
+  }
+  throw reasons.length === 0 ? misfit(value, 'in the union') : new Error(reasons.join('; '));
+}
+
+/** Adds the name of the branch to a value that would select another branch without it. */
+function unambiguous(union: Type, branch: Type, value: unknown): unknown {
+  if (!isObjectType(branch)) return value;
+  const candidates = candidatesFor(union, value).filter(isObjectType);
+  const earlier = candidates.slice(0, candidates.indexOf(branch));
+  const isAmbiguous = earlier.some((other) => attempt(() => toAvro(other, value)) !== undefined);
+  return isAmbiguous ? { [branch.branchName ?? '']: value } : value;
+}
+
+function fromAvro(type: Type, value: unknown): unknown {
+  switch (kindOf(type)) {
+    case 'union': {
+      const named = namedBranch(type, value);
+      return named === undefined ? null : unambiguous(type, named.branch, fromAvro(named.branch, named.inner));
+    }
+    case 'array':
+      return (value as readonly unknown[]).map((each) => fromAvro(elementTypeOf(type), each));
+    case 'map':
+      return mapValues(value as Fields, (each) => fromAvro(elementTypeOf(type), each));
+    case 'record':
+      return mapValues(value as Fields, (each, name) => fromAvro(fieldTypeOf(type, name) as Type, each));
+    default:
+      return scalarFromAvro(definitionOf(type), value);
+  }
+}
+
+function normalized(type: Type | undefined, part: unknown): unknown {
+  if (type === undefined) return part;
+  const kind = kindOf(type);
+  if (kind === 'union' && (hasFields(part) || Array.isArray(part))) return normalizedUnion(type, part);
+  if (kind === 'array' && Array.isArray(part)) return part.map((each) => normalized(elementTypeOf(type), each));
+  if (isObjectType(type) && hasFields(part))
+    return mapValues(part, (each, name) =>
+      normalized(kind === 'map' ? elementTypeOf(type) : fieldTypeOf(type, name), each),
+    );
+  return attempt(() => fromAvro(type, toAvro(type, part)), part);
+}
+
+function normalizedUnion(union: Type, part: Fields | readonly unknown[]): unknown {
+  const named = namedBranch(union, part);
+  if (named !== undefined) return unambiguous(union, named.branch, normalized(named.branch, named.inner));
+  const selected = namedBranch(
+    union,
+    attempt(() => toAvro(union, part)),
+  )?.branch;
+  const fits = (branch: Type): boolean => {
+    if (!hasFields(part)) return kindOf(branch) === 'array';
+    return kindOf(branch) === 'map' || (kindOf(branch) === 'record' && unknownField(branch, part) === undefined);
+  };
+  return normalized(selected ?? candidatesFor(union, part).find(fits), part);
+}

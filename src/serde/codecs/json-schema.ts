@@ -1,0 +1,60 @@
+import { Ajv, type AnySchema, type Options, type ValidateFunction } from 'ajv';
+import { Ajv2019 } from 'ajv/dist/2019.js';
+import { Ajv2020 } from 'ajv/dist/2020.js';
+import draft04 from 'ajv-draft-04';
+import type { Codec, SchemaSource } from '../codec.ts';
+import { exactJson, parseExactJson } from '../exact-json.ts';
+import { attempt } from './objects.ts';
+
+/** Patterns for Java have escapes such as `\-`, which JavaScript refuses with the flag u. */
+const regExp = Object.assign(
+  (pattern: string, flags: string) => (attempt(() => new RegExp(pattern, flags)) ?? new RegExp(pattern)) as RegExp,
+  { code: 'new RegExp' },
+);
+
+// The registry has validated the schema. Without a precision, 19.99 would not be a multiple of 0.01.
+const OPTIONS: Options = {
+  strict: false,
+  validateSchema: false,
+  validateFormats: false,
+  logger: false,
+  multipleOfPrecision: 6,
+  code: { regExp },
+};
+
+function ajvFor(draft: string): Ajv {
+  if (draft.includes('draft-04')) return new draft04.default(OPTIONS);
+  const Validator = draft.includes('2020-12') ? Ajv2020 : draft.includes('2019-09') ? Ajv2019 : Ajv;
+  // ajv refuses `id`, which later drafts ignore.
+  return new Validator(OPTIONS).removeKeyword('id');
+}
+
+function validatorOf({ text, references }: SchemaSource): ValidateFunction {
+  const schema = JSON.parse(text) as AnySchema;
+  const { $schema = '', $id = '' } = typeof schema === 'object' ? schema : {};
+  const ajv = ajvFor($schema);
+  for (const [name, referenced] of references)
+    ajv.addSchema(JSON.parse(referenced) as AnySchema, ajv.opts.uriResolver.resolve($id, name));
+  return ajv.compile(schema);
+}
+
+const normalize = (part: unknown): unknown => part;
+
+/** Validates what it writes, but not what it reads. */
+export function jsonCodec(source: SchemaSource): Codec {
+  let compiled: ValidateFunction | undefined;
+  return {
+    decode: (payload) => ({ value: parseExactJson(payload.toString()), normalize }),
+    encoder: () => {
+      const validate = (compiled ??= validatorOf(source));
+      return (value) => {
+        const text = exactJson(value);
+        if (validate(JSON.parse(text))) return Buffer.from(text);
+        const reasons = (validate.errors ?? []).map(({ instancePath, message, params }) =>
+          [instancePath || 'it', message, params['additionalProperty'] as unknown].join(' ').trim(),
+        );
+        throw new Error(reasons.join('; '));
+      };
+    },
+  };
+}

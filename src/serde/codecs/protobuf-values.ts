@@ -1,0 +1,138 @@
+/**
+ * Converts between users' values and the messages of protobufjs. The input is ProtoJSON, or has dates, bytes and bigints. The output
+ * has the field names of the schema, integers as numbers, and the defaults of fields without presence.
+ */
+import { types } from 'node:util';
+import protobuf, { type Field, type MapField, type Type } from 'protobufjs';
+import protojson from 'protobufjs/ext/protojson.js';
+import { exactJson, numberText } from '../exact-json.ts';
+import { bytesOfBase64, decimalBytes, decimalOf, decimalText, floatValue, misfit, narrowed } from '../scalars.ts';
+import { attempt, hasFields, inField, mapValues, type Fields } from './objects.ts';
+
+const DECIMAL = '.confluent.type.Decimal';
+const WRAPPER = /^\.google\.protobuf\.(Double|Float|U?Int(32|64)|Bool|String|Bytes)Value$/;
+/** The other types that have a form of their own in ProtoJSON. */
+const SPECIAL = /^\.google\.protobuf\.(Any|Timestamp|Duration|FieldMask|Struct|Value|ListValue)$/;
+
+const isLong = (type: string): boolean => Object.hasOwn(protobuf.types.long, type);
+const messageTypeOf = ({ resolvedType }: Field): Type | undefined =>
+  resolvedType instanceof protobuf.Type ? resolvedType : undefined;
+const wrappedFieldOf = (type: Type): Field | undefined =>
+  WRAPPER.test(type.fullName) ? type.fields['value'] : undefined;
+
+/** Converts each single value in the fields of a message, and gives the fields the names that they have in the schema. */
+function mapFields(type: Type, value: Fields, convert: (field: Field, single: unknown) => unknown): Fields {
+  const entries = Object.entries(value).flatMap(([name, given]): [string, unknown][] => {
+    if (given === undefined) return [];
+    const field = Object.hasOwn(type.fields, name)
+      ? type.fields[name]
+      : type.fieldsArray.find(({ jsonName }) => jsonName === name);
+    if (field === undefined || (name !== field.name && Object.hasOwn(value, field.name))) return [[name, given]];
+    const single = (each: unknown): unknown => inField(name, () => convert(field, each));
+    if (field.map) return [[field.name, hasFields(given) ? mapValues(given, single) : (given ?? {})]];
+    if (field.repeated) return [[field.name, Array.isArray(given) ? given.map(single) : (given ?? [])]];
+    return [[field.name, single(given)]];
+  });
+  return Object.fromEntries(entries);
+}
+
+function messageJson(type: Type, value: unknown): unknown {
+  const wrapped = wrappedFieldOf(type);
+  if (wrapped !== undefined) return singleJson(wrapped, value);
+  if (SPECIAL.test(type.fullName)) return JSON.parse(exactJson(value));
+  if (hasFields(value)) {
+    const fields = mapFields(type, value, singleJson);
+    const missing = type.fieldsArray.find(({ required, name }) => required && (fields[name] ?? null) === null);
+    if (missing !== undefined) throw new Error(`the field ${missing.name} is missing`);
+    // protobufjs would read a Map or a date as an empty map.
+    const wrong = type.fieldsArray.find(({ map, name }) => map && !hasFields(fields[name] ?? {}));
+    if (wrong !== undefined) throw misfit(fields[wrong.name], `an object for ${wrong.name}`);
+    return fields;
+  }
+  if (type.fullName !== DECIMAL) throw misfit(value, 'an object');
+  const written = typeof value === 'string' ? /\.(\d+)$/.exec(value)?.[1]?.length : undefined;
+  const scale = written ?? decimalOf(value).scale;
+  const bytes = decimalBytes(value, { scale });
+  return { value: bytes.toString('base64'), precision: decimalText(bytes, 0).replace('-', '').length, scale };
+}
+
+function singleJson(field: Field, value: unknown): unknown {
+  if (value === null) return null;
+  const type = messageTypeOf(field);
+  if (type !== undefined) return messageJson(type, value);
+  if (field.type === 'bytes') return bytesOfBase64(value).toString('base64');
+  if (isLong(field.type)) {
+    const { unscaled, scale } = decimalOf(value);
+    if (scale > 0) throw misfit(value, 'an integer');
+    return String(unscaled);
+  }
+  if (typeof value === 'number') return floatValue(value, 'double');
+  if (types.isDate(value)) return value.toISOString();
+  return numberText(value) === undefined ? value : Number(numberText(value));
+}
+
+export const toMessage = (type: Type, value: unknown): object => protojson.fromJson(type, messageJson(type, value));
+
+export function fromMessage(type: Type, message: object): unknown {
+  const fields = message as Fields;
+  const wrapped = wrappedFieldOf(type);
+  if (wrapped !== undefined) return singleValue(wrapped, fields['value']);
+  if (SPECIAL.test(type.fullName)) return protojson.toJson(type, message);
+  if (type.fullName === DECIMAL) return decimalText(fields['value'] as Uint8Array, fields['scale'] as number);
+  return Object.fromEntries(type.fieldsArray.map((field) => [field.name, fieldValue(field, fields)]));
+}
+
+/** Null for a field with presence that is not set. */
+function fieldValue(field: Field, message: Fields): unknown {
+  const value = message[field.name];
+  if (field.repeated) return (value as readonly unknown[]).map((each) => singleValue(field, each));
+  if (!field.map) return field.hasPresence && !Object.hasOwn(message, field.name) ? null : singleValue(field, value);
+  const { keyType } = field as unknown as MapField;
+  const keyOf = (key: string): string =>
+    isLong(keyType) ? longText(protobuf.util.longFromKey(key, /^(uint|fixed)/.test(keyType))) : key;
+  return Object.fromEntries(
+    Object.entries(value as Fields).map(([key, each]) => [keyOf(key), singleValue(field, each)]),
+  );
+}
+
+const longText = (long: unknown): string => (long as { toString(): string }).toString();
+
+function singleValue(field: Field, value: unknown): unknown {
+  const { resolvedType, type } = field;
+  if (value === null || value === undefined) return null;
+  if (resolvedType instanceof protobuf.Type) return fromMessage(resolvedType, value);
+  if (resolvedType instanceof protobuf.Enum) return resolvedType.valuesById[value as number] ?? value;
+  if (isLong(type)) return narrowed(BigInt(longText(value)));
+  if (type === 'float' || type === 'double') return floatValue(value as number, type);
+  return type === 'bytes' ? Buffer.from(value as Uint8Array).toString('base64') : value;
+}
+
+export function normalizedMessage(type: Type, part: unknown): unknown {
+  if (hasFields(part) && type.fullName !== DECIMAL)
+    return SPECIAL.test(type.fullName) ? part : mapFields(type, part, normalizedSingle);
+  // Lists and patterns in a google.protobuf.Value would become JSON.
+  if (/\.(Struct|Value|ListValue)$/.test(type.fullName)) return part;
+  const value = attempt(() => fromMessage(type, type.decode(type.encode(toMessage(type, part)).finish())), part);
+  if (type.fullName !== DECIMAL || typeof value !== 'string' || !/^-?\d+(\.\d+)?$/.test(value)) return value;
+  // Each record has its own scale, so the result is a pattern for any number of final zeros.
+  const [whole = '', fraction = ''] = value.split('.');
+  const digits = fraction.slice(0, decimalOf(value).scale);
+  return new RegExp(digits === '' ? `^${whole}(\\.0+)?$` : `^${whole}\\.${digits}0*$`);
+}
+
+function normalizedSingle(field: Field, part: unknown): unknown {
+  const type = messageTypeOf(field);
+  if (type !== undefined) return normalizedMessage(type, part);
+  if (part === null) return field.hasPresence ? null : singleValue(field, field.typeDefault);
+  if (field.type === 'bytes' || isLong(field.type) || field.resolvedType !== null)
+    return attempt(
+      () => (field.type === 'bytes' ? singleJson(field, part) : singleValue(field, singleJson(field, part))),
+      part,
+    );
+  const number = Number(
+    typeof part === 'string' && part !== '' ? part : typeof part === 'number' ? part : numberText(part),
+  );
+  const isNumber =
+    field.type !== 'string' && field.type !== 'bool' && (!Number.isNaN(number) || typeof part === 'number');
+  return isNumber ? singleValue(field, number) : part;
+}

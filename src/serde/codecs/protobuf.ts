@@ -1,0 +1,67 @@
+/**
+ * A Protobuf record names its message by the indexes that lead to it in the schema: their count and each index, as zigzag varints.
+ * The count 0 stands for the first message (Confluent's MessageIndexes).
+ */
+import protobuf, { type NamespaceBase, type Reader, type Type } from 'protobufjs';
+import type { Codec, Normalize, SchemaSource } from '../codec.ts';
+import { addImports } from './protobuf-imports.ts';
+import { fromMessage, normalizedMessage, toMessage } from './protobuf-values.ts';
+
+interface Message {
+  readonly type: Type;
+  readonly indexes: readonly number[];
+  readonly normalize: Normalize;
+}
+
+function messagesIn(parent: NamespaceBase, path: readonly number[]): Message[] {
+  return parent.nestedArray
+    .filter((nested) => nested instanceof protobuf.Type)
+    .flatMap((type, i) => {
+      const indexes = [...path, i];
+      return [{ type, indexes, normalize: (part) => normalizedMessage(type, part) }, ...messagesIn(type, indexes)];
+    });
+}
+
+function readIndexes(reader: Reader): readonly number[] {
+  const count = reader.sint32();
+  if (count < 0 || count > protobuf.util.recursionLimit) throw new Error(`the record has ${count} message indexes`);
+  return count === 0 ? [0] : Array.from({ length: count }, () => reader.sint32());
+}
+
+function messageNamed(messages: readonly Message[], name: string | undefined): Message {
+  const suffix = `.${name?.replace(/^\./, '') ?? ''}`;
+  const exact = name === undefined ? messages[0] : messages.find(({ type }) => type.fullName === suffix);
+  const [found, second] = exact === undefined ? messages.filter(({ type }) => type.fullName.endsWith(suffix)) : [exact];
+  if (found !== undefined && second === undefined) return found;
+  const names = messages.map(({ type }) => type.fullName.slice(1)).join(', ');
+  throw new Error(
+    name === undefined ? 'the schema has no message' : `the message must be one of ${names}, not ${name}`,
+  );
+}
+
+export function protobufCodec({ text, references }: SchemaSource): Codec {
+  const { root, package: packageName, imports = [] } = protobuf.parse(text, { keepCase: true });
+  // Before the imports, which can add messages to the same package.
+  const messages = messagesIn(packageName === undefined ? root : root.define(packageName), []);
+  addImports(root, imports, references);
+  root.resolveAll();
+  const byIndexes = new Map(messages.map((message) => [message.indexes.join(), message]));
+  return {
+    decode: (payload) => {
+      const reader = protobuf.Reader.create(payload);
+      const indexes = readIndexes(reader).join();
+      const message = byIndexes.get(indexes);
+      if (message === undefined) throw new Error(`no message has the indexes ${indexes}`);
+      return { value: fromMessage(message.type, message.type.decode(reader)), normalize: message.normalize };
+    },
+    encoder: (name) => {
+      const { type, indexes } = messageNamed(messages, name);
+      const prefix = indexes.join() === '0' ? indexes : [indexes.length, ...indexes];
+      return (value) => {
+        const writer = protobuf.Writer.create();
+        for (const number of prefix) writer.sint32(number);
+        return type.encode(toMessage(type, value), writer).finish();
+      };
+    },
+  };
+}

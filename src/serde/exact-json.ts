@@ -1,0 +1,39 @@
+/** JSON whose numbers keep all their digits. */
+import { compareNumber, isInteger, isLosslessNumber, LosslessNumber, parse, stringify } from 'lossless-json';
+
+/** A double keeps 15 digits, and exponents of two digits. */
+const MAY_LOSE_DIGITS = /[\d.]{16}|\d[eE][+-]?\d{3}/;
+/** The conversion of longer integers to bigint and back takes more than linear time. */
+const MAX_BIGINT_DIGITS = 1_000;
+
+function parseNumber(text: string): unknown {
+  const number = Number(text);
+  if (isInteger(text) && text.length <= MAX_BIGINT_DIGITS) return Number.isSafeInteger(number) ? number : BigInt(text);
+  return Number.isFinite(number) && isSameNumber(String(number), text) ? number : new LosslessNumber(text);
+}
+
+/** Like `JSON.parse`. An integer beyond 2^53 becomes a bigint; another number that a double would round, a LosslessNumber. */
+export function parseExactJson(text: string): unknown {
+  if (!MAY_LOSE_DIGITS.test(text)) return JSON.parse(text);
+  return parse(text, null, { parseNumber, onDuplicateKey: ({ newValue }) => newValue });
+}
+
+/** Like `JSON.stringify`, also for the numbers of `parseExactJson`. Throws for a value without JSON, such as a function. */
+export function exactJson(value: unknown, indent?: number): string {
+  const text = stringify(value, undefined, indent);
+  if (text === undefined) throw new Error(`a value of type ${typeof value} cannot be written as JSON`);
+  return text;
+}
+
+/** The digits of a finite number of any kind; undefined for other values. */
+export function numberText(value: unknown): string | undefined {
+  if (typeof value === 'number') return Number.isFinite(value) ? String(value) : undefined;
+  return typeof value === 'bigint' || isLosslessNumber(value) ? value.toString() : undefined;
+}
+
+/** Compares two results of `numberText`: `1e3` is the same as `1000.0`. */
+export const isSameNumber = (one: string, other: string): boolean => compareNumber(one, other) === 0;
+
+/** Whether a value consists of its properties, unlike a list, a date, bytes or a number. Instances of classes count. */
+export const isPlainObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  Object.prototype.toString.call(value) === '[object Object]' && !isLosslessNumber(value);

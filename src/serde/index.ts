@@ -1,0 +1,13 @@
+/** Records with schemas, in Confluent's wire format. The library of a schema type is loaded on its first use. */
+export type { SchemaType } from './codec.ts';
+export { exactJson, isPlainObject, isSameNumber, numberText, parseExactJson } from './exact-json.ts';
+export {
+  httpTransport,
+  RegistryClient,
+  RegistryRequestError,
+  type RegistryAddress,
+  type RegistryTransport,
+} from './registry-client.ts';
+export { bytesOfBase64 } from './scalars.ts';
+export { hasSchemaId, Serde, type Decoded, type Encoder, type SchemaChoice } from './serde.ts';
+export { checkedTime, hasTimeZone } from './times.ts';

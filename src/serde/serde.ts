@@ -1,0 +1,134 @@
+import type { Codec, Normalize, SchemaType } from './codec.ts';
+import { RegistryRequestError, type RegistryClient } from './registry-client.ts';
+
+/** A record starts with the byte 0 and the id of its schema as an int32. */
+const PREFIX_BYTES = 5;
+const NOT_FOUND = 404;
+/** Binary records without a schema can contain any number of apparent ids. */
+const MAX_CACHED_IDS = 10_000;
+
+/** A registered schema. `message` names a Protobuf message; the default is the first of the schema. */
+export type SchemaChoice = (
+  { readonly subject: string; readonly version?: number | 'latest' | undefined } | { readonly id: number }
+) & { readonly message?: string | undefined };
+
+/** Throws an error that names the field if the value does not fit the schema. */
+export type Encoder = (value: unknown) => Buffer;
+
+export interface Decoded {
+  readonly schemaId: number;
+  readonly type: SchemaType;
+  /** A value for `exactJson`: integers beyond 2^53 are bigints, decimals are text, and bytes are base64. */
+  readonly value: unknown;
+  /** The same function for all records of one schema and message. */
+  readonly normalize: Normalize;
+}
+
+/** A schema in a response of the registry. */
+interface Registered {
+  readonly id: number;
+  readonly subject?: string;
+  readonly schema: string;
+  readonly schemaType?: SchemaType;
+  readonly references?: readonly { readonly name: string; readonly subject: string; readonly version: number }[];
+}
+
+interface Compiled {
+  readonly type: SchemaType;
+  readonly codec: Codec;
+}
+
+/** Whether bytes start like a record in Confluent's wire format. */
+export const hasSchemaId = (bytes: Buffer): boolean =>
+  bytes.length >= PREFIX_BYTES && bytes[0] === 0 && bytes.readInt32BE(1) > 0;
+
+const versionPath = (subject: string, version: number | 'latest'): string =>
+  `/subjects/${encodeURIComponent(subject)}/versions/${version}`;
+
+/** Encodes and decodes keys and values. It remembers the schema of each id. */
+export class Serde {
+  readonly #registry: RegistryClient;
+  readonly #byId = new Map<number, Promise<Compiled | undefined>>();
+
+  constructor(registry: RegistryClient) {
+    this.#registry = registry;
+  }
+
+  /**
+   * Resolves to undefined for bytes that do not start with the id of a registered schema. Rejects if the registry fails, and with an
+   * error of the name `DecodeError` if the bytes do not fit their schema.
+   */
+  async decode(bytes: Buffer): Promise<Decoded | undefined> {
+    if (!hasSchemaId(bytes)) return undefined;
+    const schemaId = bytes.readInt32BE(1);
+    const schema = await this.#withId(schemaId);
+    try {
+      return schema && { schemaId, type: schema.type, ...schema.codec.decode(bytes.subarray(PREFIX_BYTES)) };
+    } catch (cause) {
+      const message = `the bytes do not fit schema ${schemaId}: ${(cause as Error).message}`;
+      throw Object.assign(new Error(message, { cause }), { name: 'DecodeError' });
+    }
+  }
+
+  /** Rejects with RegistryRequestError if the schema is not registered. */
+  async encoder(choice: SchemaChoice): Promise<Encoder> {
+    const path = 'id' in choice ? `/schemas/ids/${choice.id}` : versionPath(choice.subject, choice.version ?? 'latest');
+    const registered = await this.#registry.request<Registered>('GET', path);
+    const name = 'id' in choice ? `schema ${choice.id}` : `the schema of ${choice.subject}`;
+    const { type, codec } = await this.#compile(registered);
+    if (choice.message !== undefined && type !== 'PROTOBUF')
+      throw new Error(`${name} has no message ${choice.message}, because its type is ${type}`);
+    const encode = codec.encoder(choice.message);
+    const prefix = Buffer.alloc(PREFIX_BYTES);
+    prefix.writeInt32BE('id' in choice ? choice.id : registered.id, 1);
+    return (value) => {
+      try {
+        return Buffer.concat([prefix, encode(value)]);
+      } catch (cause) {
+        throw new Error(`the value does not fit ${name}: ${(cause as Error).message}`, { cause });
+      }
+    };
+  }
+
+  #withId(id: number): Promise<Compiled | undefined> {
+    const known = this.#byId.get(id);
+    if (known !== undefined) return known;
+    if (this.#byId.size >= MAX_CACHED_IDS) this.#byId.clear();
+    const loading = this.#registry.request<Registered>('GET', `/schemas/ids/${id}`).then(
+      (registered) => this.#compile(registered),
+      (error: unknown) => {
+        if (error instanceof RegistryRequestError && error.status === NOT_FOUND) return undefined;
+        throw error;
+      },
+    );
+    this.#byId.set(id, loading);
+    loading.catch(() => this.#byId.delete(id));
+    return loading;
+  }
+
+  async #compile(registered: Registered): Promise<Compiled> {
+    const { schema: text, schemaType: type = 'AVRO' } = registered;
+    const references = await this.#referencesOf(registered);
+    const { codecOf } = await import('./codecs/codec-of.ts');
+    return { type, codec: await codecOf({ type, text, references }) };
+  }
+
+  async #referencesOf(root: Registered): Promise<ReadonlyMap<string, string>> {
+    const texts = new Map<string, string>();
+    const seen = new Set<string>();
+    const add = async ({ subject: parent = '', references = [] }: Registered): Promise<void> => {
+      for (const { name, subject, version } of references) {
+        if (seen.has(name)) continue;
+        seen.add(name);
+        // A subject without a context is in the context of the schema that refers to it.
+        const context = subject.startsWith(':.') ? '' : (/^:\.[^:]*:/.exec(parent)?.[0] ?? '');
+        const path = `${versionPath(context + subject, version)}?deleted=true`;
+        const referenced = await this.#registry.request<Registered>('GET', path);
+        await add(referenced);
+        texts.set(name, referenced.schema);
+      }
+    };
+    await add(root);
+    return texts;
+  }
+}
