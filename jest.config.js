@@ -1,6 +1,8 @@
+/** Packages without a CommonJS build. Jest converts them like the sources. */
+const ES_MODULES = ['hysnappy', 'jose', 'string-width', 'strip-ansi', 'ansi-regex', 'get-east-asian-width'];
+
 export default {
-  testEnvironment: '<rootDir>/scripts/jest-environment.cjs',
-  runtime: '<rootDir>/scripts/jest-runtime.cjs',
+  testEnvironment: 'node',
   roots: ['<rootDir>/src', '<rootDir>/test'],
   testMatch: ['**/*.test.ts'],
   maxWorkers: 2,
@@ -9,9 +11,9 @@ export default {
   // A worker that holds much memory needs longer than the default of 500 ms to end when the machine is busy.
   workerGracefulExitTimeout: 10_000,
   // A worker with a larger heap is replaced after its test file: Node returns freed memory to the system late.
-  workerIdleMemoryLimit: '250MB',
+  workerIdleMemoryLimit: '500MB',
   transform: {
-    '^.+\\.ts$': [
+    '\\.[jt]s$': [
       '@swc/jest',
       {
         jsc: { parser: { syntax: 'typescript' }, target: 'es2023' },
@@ -20,4 +22,8 @@ export default {
       },
     ],
   },
+  transformIgnorePatterns: [`/node_modules/(?!(${ES_MODULES.join('|')})/)`],
+  coverageProvider: 'v8',
+  collectCoverageFrom: ['src/**/*.ts', '!src/**/*.check.ts', '!src/**/*-fixture.ts'],
+  coverageReporters: ['text-summary', 'lcov'],
 };

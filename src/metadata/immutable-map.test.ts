@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import { fc } from '../../test/kit/fast-check.ts';
 import { bytesKept } from '../base/collected-heap.check.ts';
 import { ImmutableMap } from './immutable-map.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import { fc } from '../../../test/kit/fast-check.ts';
 import { SeededRandom } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { ConfigResourceType } from '../configs.ts';
@@ -278,6 +278,6 @@ test('random reassignments and broker failures keep partitions valid, and the la
         removingReplicas: [],
       });
     }),
-    { seed: 7, numRuns: 100 },
+    { numRuns: 100 },
   );
 });

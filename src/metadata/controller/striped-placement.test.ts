@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import { fc } from '../../../test/kit/fast-check.ts';
 import { SeededRandom } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { Broker } from '../brokers.ts';
@@ -86,7 +86,7 @@ describe('replicas are placed', () => {
           expect(unfenced.has(replicas[0] ?? -1)).toBe(true);
         }
       }),
-      { seed: 4, numRuns: 200 },
+      { numRuns: 200 },
     );
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import { fc } from '../../../test/kit/fast-check.ts';
 import {
   batchesOf,
   buildBatch,
@@ -134,7 +134,7 @@ describe('scanBatches', () => {
         const { batches, validBytes } = scanBatches(Buffer.concat([first, buffer]));
         expect(validBytes).toBe(batches.reduce((sum, batch) => sum + batch.sizeInBytes, 0));
       }),
-      { seed: 61, numRuns: 500 },
+      { numRuns: 500 },
     );
   });
 });

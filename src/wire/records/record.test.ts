@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import { fc } from '../../../test/kit/fast-check.ts';
 import {
   buildBatch,
   COMPRESSION_TYPES,
@@ -16,7 +16,6 @@ import {
   type RecordInput,
 } from './index.ts';
 
-const SEED = 1_748;
 const MAX_BYTES = 1 << 20;
 
 beforeAll(() => Promise.all(COMPRESSION_TYPES.map(prepareCompression)));
@@ -57,7 +56,7 @@ describe('records', () => {
         expect(batch.maxTimestamp).toBe(Math.max(...put.map((record) => record.timestampMs)));
         expect(recordsOf(batch, { maxBytes: MAX_BYTES })).toEqual(put);
       }),
-      { seed: SEED, numRuns: 60 },
+      { numRuns: 60 },
     );
   });
 
@@ -210,7 +209,7 @@ describe('a corrupt batch', () => {
         bytes.writeInt32BE(count, 57);
         expectRecordsOrTypedError(bytes);
       }),
-      { seed: SEED, numRuns: 2_000 },
+      { numRuns: 2_000 },
     );
   });
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import { fc } from '../../../../test/kit/fast-check.ts';
 import { blockDecoderModuleSource } from '../../../../scripts/block-decoder-module.ts';
 import { SimulatedClock } from '../../../base/index.ts';
 import { RecordsTooLargeError } from '../errors.ts';
@@ -9,7 +9,6 @@ import { compressBlock, maxCompressedBytes } from './lz4-block.ts';
 import { lz4Codec } from './lz4.ts';
 import { nodeModules } from './module-loader.ts';
 
-const SEED = 20_261_218;
 const OUT_AT = 20_000;
 const ROOM = 40_000;
 
@@ -61,7 +60,7 @@ describe.each(['lz4', 'snappy'] as const)('%s blocks', (type) => {
         expect(fast?.data.equals(plain!.data)).toBe(true);
         if (damages.length === 0 && !isCut) expect(fast?.data.equals(data)).toBe(true);
       }),
-      { seed: SEED, numRuns: 400 },
+      { numRuns: 400 },
     );
   });
 });

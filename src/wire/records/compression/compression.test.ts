@@ -1,6 +1,6 @@
 import zlib from 'node:zlib';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
-import fc from 'fast-check';
+import { fc } from '../../../../test/kit/fast-check.ts';
 import { CorruptRecordError, RecordsTooLargeError, UnsupportedCompressionError } from '../errors.ts';
 import type { Codec } from './codec.ts';
 import { gzipCodec } from './gzip.ts';
@@ -10,8 +10,6 @@ import { nodeModules, type ModuleLoader } from './module-loader.ts';
 import { snappyCodec } from './snappy.ts';
 import { toXerial } from './xerial.ts';
 import { zstdCodec, type NodeZstd } from './zstd.ts';
-
-const SEED = 20_261_122;
 
 /** Simulates a machine without these packages. */
 function without(...names: string[]): ModuleLoader {
@@ -86,7 +84,7 @@ describe.each(codecs)('%s', (_name, codec) => {
       fc.property(payload, (data) => {
         expect(codec.decompress(codec.compress(data, undefined), data.length).equals(data)).toBe(true);
       }),
-      { seed: SEED, numRuns: 60 },
+      { numRuns: 60 },
     );
   });
 
@@ -118,7 +116,7 @@ describe.each(codecs)('%s', (_name, codec) => {
     }
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (noise) => outcome(Buffer.from(noise))),
-      { seed: SEED, numRuns: 200 },
+      { numRuns: 200 },
     );
     expect(codec.decompress(codec.compress(text, undefined), text.length).equals(text)).toBe(true);
   });
@@ -176,7 +174,7 @@ describe('two implementations of a type', () => {
         expect(one.decompress(other.compress(data, undefined), data.length).equals(data)).toBe(true);
         expect(other.decompress(one.compress(data, undefined), data.length).equals(data)).toBe(true);
       }),
-      { seed: SEED, numRuns: 60 },
+      { numRuns: 60 },
     );
   });
 
