@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Broker, repository, type BrokerKind } from '../brokers.ts';
-import { Tally, within } from '../tally.ts';
+import { raceBehind } from '../races.ts';
+import { Tally } from '../tally.ts';
 import { connectAdmin, restartAndWait, untilCoordinatorsAreReady } from '../topics.ts';
 import { isFor, type Behaviour } from './behaviour.ts';
 import type { Client, Verbs } from './client.ts';
@@ -66,30 +67,23 @@ const clientsPage = readFileSync(join(repository, 'docs/clients.md'), 'utf8').re
 /** After that many failures in a row, the other behaviours of a client fail without running, which would take a timeout each. */
 const maxFailuresInARow = 8;
 
-/** Number of attempts for each behaviour with Apache Kafka, which may apply a change after its response. */
-const apacheAttempts = 3;
-
 /** Time limit for a behaviour after a restart of the broker. Clients pause before they reconnect. */
 const afterRestartLimitMs = 90_000;
-
-function logRetry(what: string, error: unknown): void {
-  console.log(`   retrying: ${what}: ${String(error).split('\n', 1)[0]}`);
-}
 
 /** Runs the behaviours with one client and one broker: first all, then the second parts of those that continue after a restart. */
 class ClientRun {
   private readonly client: Client;
   private readonly tally: Tally;
   private readonly stage: Stage;
-  private readonly tries: number;
-  /** Behaviours that continue after the next restart, with the results of their first parts. */
-  private waiting: { behaviour: Behaviour; result: unknown }[] = [];
+  private readonly broker: BrokerKind;
+  /** Behaviours that continue after the restart, with the results of their first parts. */
+  private readonly waiting: { behaviour: Behaviour; result: unknown }[] = [];
 
-  constructor(client: Client, tally: Tally, stage: Stage, tries: number) {
+  constructor(client: Client, tally: Tally, stage: Stage, broker: BrokerKind) {
     this.client = client;
     this.tally = tally;
     this.stage = stage;
-    this.tries = tries;
+    this.broker = broker;
   }
 
   async run(selected: readonly Behaviour[]): Promise<void> {
@@ -103,27 +97,12 @@ class ClientRun {
     }
   }
 
-  /**
-   * Runs the second parts of behaviours after a restart. If more attempts are left, a failed behaviour starts again and continues after
-   * the next restart. Returns whether there is such a behaviour.
-   */
-  async runAfterRestart(left: number): Promise<boolean> {
-    const waiting = this.waiting;
-    this.waiting = [];
-    for (const { behaviour, result } of waiting) {
+  /** Runs the second parts of behaviours. */
+  async runAfterRestart(): Promise<void> {
+    for (const { behaviour, result } of this.waiting) {
       const what = `${this.client.name} ${behaviour.name}`;
-      try {
-        await within(afterRestartLimitMs, async () => behaviour.afterRestart?.(this.verbs, result));
-        this.tally.ok(what);
-      } catch (error) {
-        if (left === 0) this.tally.fail(what, error);
-        else {
-          logRetry(what, error);
-          await this.runOne(behaviour, what);
-        }
-      }
+      await this.tally.check(what, async () => behaviour.afterRestart?.(this.verbs, result), afterRestartLimitMs);
     }
-    return this.waiting.length > 0;
   }
 
   close(): Promise<void> {
@@ -133,7 +112,7 @@ class ClientRun {
   /** Returns whether the behaviour has succeeded so far. */
   private async runOne(behaviour: Behaviour, what: string): Promise<boolean> {
     if (behaviour.afterRestart === undefined) {
-      return this.tally.check(what, async () => void (await this.attempt(behaviour, what)), 60_000 * this.tries);
+      return this.tally.check(what, async () => void (await this.attempt(behaviour, what)), 120_000);
     }
     try {
       this.waiting.push({ behaviour, result: await this.attempt(behaviour, what) });
@@ -145,13 +124,13 @@ class ClientRun {
   }
 
   private async attempt(behaviour: Behaviour, what: string): Promise<unknown> {
-    for (let left = this.tries - 1; ; left--) {
-      try {
-        return await behaviour.run(this.verbs, this.stage);
-      } catch (error) {
-        if (left === 0) throw error;
-        logRetry(what, error);
-      }
+    try {
+      return await behaviour.run(this.verbs, this.stage);
+    } catch (error) {
+      const race = raceBehind(this.broker, behaviour.name, error);
+      if (race === undefined) throw error;
+      console.log(`UNSTEADY ${what}: ${String(error).split('\n', 1)[0]} (${race})`);
+      return behaviour.run(this.verbs, this.stage);
     }
   }
 
@@ -181,8 +160,7 @@ async function runOn(kind: BrokerKind, names: readonly string[], selected: reado
           }
           const waits = kind === 'apache';
           const verbs = waits ? withWaits(client.verbs, connection) : client.verbs;
-          const tries = waits ? apacheAttempts : 1;
-          return [new ClientRun({ ...client, verbs }, tally, stageFor(client, connection, waits), tries)];
+          return [new ClientRun({ ...client, verbs }, tally, stageFor(client, connection, waits), kind)];
         } catch (error) {
           tally.fail(`${name} can start`, error);
           return [];
@@ -190,15 +168,11 @@ async function runOn(kind: BrokerKind, names: readonly string[], selected: reado
       }),
     ).then((all) => all.flat());
     await Promise.all(runs.map((each) => each.run(selected)));
-    // Longer than the request timeout of the steady producers, so that they send batches again. Only before the first restart, because
-    // kafkajs often fails if a restart of Apache Kafka follows.
+    // Longer than the request timeout of the steady producers, so that they send batches again.
     await started.suspend(5_000);
-    for (let left = kind === 'apache' ? apacheAttempts - 1 : 0; ; left--) {
-      if (kind === 'apache') await restartAndWait(connection, () => started.restart());
-      else await started.restart();
-      const waiting = await Promise.all(runs.map((each) => each.runAfterRestart(left)));
-      if (!waiting.includes(true)) break;
-    }
+    if (kind === 'apache') await restartAndWait(connection, () => started.restart());
+    else await started.restart();
+    await Promise.all(runs.map((each) => each.runAfterRestart()));
     await Promise.all(runs.map((each) => each.close().catch((error: unknown) => tally.fail('a client closes', error))));
     if ((await started.down()) !== (kind === 'ottla' ? 0 : 143))
       tally.fail(`${kind} stops cleanly`, started.lastOutput.slice(-500));

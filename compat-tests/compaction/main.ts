@@ -22,6 +22,7 @@ const tally = new Tally('compaction');
 const ROUNDS = 3;
 const STEPS = 150;
 const seed = Number(process.env['SEED'] ?? 1);
+console.log(`   seed ${seed}`);
 
 const CLEANER = {
   'log.cleaner.backoff.ms': '100',

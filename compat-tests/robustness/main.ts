@@ -1,6 +1,6 @@
 /**
  * Sends malformed input and overload to Ottla, while an ordinary client produces and consumes without errors.
- *   --seed N          repeats a run with this seed
+ *   --seed N          selects other random frames
  *   --only TEXT       runs the cases whose name contains this text
  *   --frames N        number of malformed frames
  *   --connections N   number of idle connections
@@ -36,7 +36,7 @@ const spareFiles = 500;
 
 const { values: options } = parseArgs({
   options: {
-    seed: { type: 'string', default: String(Date.now() % 1_000_000) },
+    seed: { type: 'string', default: '1' },
     only: { type: 'string', default: '' },
     frames: { type: 'string', default: '60000' },
     connections: { type: 'string', default: '10000' },
