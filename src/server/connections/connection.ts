@@ -34,7 +34,7 @@ interface Slot {
   closing: string | undefined;
   timing: RequestTiming | undefined;
   readonly pipelined: boolean;
-  /** Bytes that are reserved in the request memory; 0 after their release. */
+  /** Bytes that count as active in the request memory; 0 after their release. */
   heldBytes: number;
 }
 
@@ -114,7 +114,7 @@ export class Connection {
         throw new RefusedRequestError(
           `the client sends ${sizeBytes} bytes before it is authenticated, more than sasl.server.max.receive.size`,
         );
-      return options.memory.take(sizeBytes);
+      return options.memory.take(sizeBytes, this.#slots.length > 0);
     });
     this.#socket = receiveInto({ target: () => this.#target(), received: (count) => this.#received(count) }, socket);
     this.#lastActiveMs = options.clock.elapsed();
@@ -258,7 +258,8 @@ export class Connection {
         this.#begin(this.#frames.next() as Buffer);
       }
       if (!this.#closed && this.#frames.waitsForMemory) {
-        this.#memory.await(this.#onMemoryAvailable);
+        // With an unanswered request, the connection tries again after the response.
+        if (this.#slots.length === 0) this.#memory.await(this.#onMemoryAvailable);
         this.#socket.pause();
         return;
       }
@@ -294,8 +295,7 @@ export class Connection {
     this.#waitingSinceMs = undefined;
     slot.timing = begun.timing;
     slot.closing = begun.closing;
-    // Requests other than Produce are small and already decoded. They may wait for a long time and must not use up the memory
-    // limit.
+    // Requests other than Produce are small and already decoded. They may wait for a long time and must not hold up producers.
     if (!slot.pipelined) this.#releaseMemory(slot);
     if (begun.ready !== undefined) {
       this.#held = true;
@@ -321,7 +321,7 @@ export class Connection {
     else this.#pump();
   }
 
-  /** Releases the memory that was reserved for the request. */
+  /** Stops counting the request as active. */
   #releaseMemory(slot: Slot): void {
     this.#memory.ended(slot.heldBytes);
     slot.heldBytes = 0;

@@ -4,12 +4,14 @@ import type { Clock } from '../../base/index.ts';
 const MAX_ACTIVE_BYTES = 64 * 1024 * 1024;
 
 /**
- * Counts the bytes of incoming and active requests over all connections, limited by `queued.max.request.bytes`. As in Apache
+ * Counts the bytes of requests that have not begun over all connections, limited by `queued.max.request.bytes`. As in Apache
  * Kafka (SimpleMemoryPool, not strict), a request is admitted while any memory is left, so one request may exceed the limit and
- * no request is too large for it.
+ * no request is too large for it. A request that has begun does not count: it may wait for another one, as Produce waits for the
+ * Fetch requests of followers.
  */
 export class RequestMemory {
   readonly #clock: Clock;
+  readonly #maxBytes: number;
   #leftBytes: number;
   #activeBytes = 0;
   /** Callbacks of connections that wait for memory, in order of arrival. */
@@ -18,30 +20,33 @@ export class RequestMemory {
 
   /** @param maxBytes 0 or less: no limit */
   constructor(maxBytes: number, clock: Clock) {
-    this.#leftBytes = maxBytes > 0 ? maxBytes : Infinity;
+    this.#leftBytes = this.#maxBytes = maxBytes > 0 ? maxBytes : Infinity;
     this.#clock = clock;
   }
 
-  /** Reserves memory for a request; false if there is none. */
-  take(sizeInBytes: number): boolean {
-    if (this.#leftBytes <= 0) return false;
+  /**
+   * Reserves memory for a request; false if there is none.
+   * @param isAhead whether its connection has an unanswered request. Such requests may wait long, so they get half of the memory.
+   */
+  take(sizeInBytes: number, isAhead: boolean): boolean {
+    if (isAhead ? this.#leftBytes - sizeInBytes < this.#maxBytes / 2 : this.#leftBytes <= 0) return false;
     this.#leftBytes -= sizeInBytes;
     return true;
   }
 
   /** Whether producers with an unanswered request must wait before they start another. */
   get isCrowded(): boolean {
-    return this.#activeBytes >= MAX_ACTIVE_BYTES;
+    return this.#activeBytes >= Math.min(MAX_ACTIVE_BYTES, this.#maxBytes);
   }
 
   /** Marks an admitted request as active, until `ended`. */
   begun(sizeInBytes: number): void {
     this.#activeBytes += sizeInBytes;
+    this.release(sizeInBytes);
   }
 
   ended(sizeInBytes: number): void {
     this.#activeBytes -= sizeInBytes;
-    this.release(sizeInBytes);
   }
 
   release(sizeInBytes: number): void {
