@@ -102,6 +102,7 @@ export function groupsConfig(
     get maxRecordBytes() {
       return now.maxRecordBytes();
     },
+    compressionType: offsetsCompression(broker),
     offsetMetadataMaxBytes: broker.get('offset.metadata.max.bytes'),
     offsetsRetentionMs: broker.get('offsets.retention.minutes') * MINUTE_MS,
     offsetsRetentionCheckIntervalMs: broker.get('offsets.retention.check.interval.ms'),

@@ -1,6 +1,15 @@
 export { inHashMapOrder, javaHashCode } from './java-string.ts';
 export type { Log, LogEntry } from './log.ts';
-export type { Input, LogPosition, Machine, Moment, Outcome, DeepReadonly, RequestId } from './machine.ts';
+export type {
+  Input,
+  LogPosition,
+  Machine,
+  Moment,
+  Outcome,
+  DeepReadonly,
+  ReadDependencies,
+  RequestId,
+} from './machine.ts';
 export {
   CommitTimeoutError,
   CoordinatorLoadInProgressError,
@@ -11,6 +20,7 @@ export {
 export { partitionFor } from './partition-for.ts';
 export {
   AppendRefusedError,
+  batchBytes,
   PartitionedLog,
   type CoordinatedPartition,
   type RecordOrigin,

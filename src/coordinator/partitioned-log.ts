@@ -15,6 +15,8 @@ export interface RecordSerializer<Rec> {
   toRecord(record: Rec): WrittenRecord;
   /** Returns undefined for an unknown record type, which is ignored. Throws for malformed bytes. */
   fromRecord(key: Buffer, value: Buffer | null, origin: RecordOrigin): Rec | undefined;
+  /** Whether two consecutive records are parts of one change, which a crash must not divide. By default they are not. */
+  belongTogether?(record: Rec, next: Rec): boolean;
 }
 
 export interface WrittenRecord {
@@ -85,7 +87,10 @@ export interface PartitionedLogOptions<Rec> {
   readonly clock: Pick<Clock, 'now'>;
 }
 
-/** A coordinator's log on a partition of its internal topic, in batches no larger than `max.message.bytes`. */
+/**
+ * A coordinator's log on a partition of its internal topic. Only a batch is atomic in a crash or a failover, so a change is never
+ * divided: one that exceeds `max.message.bytes` gets a larger batch.
+ */
 export class PartitionedLog<Rec> implements Log<Rec> {
   readonly #partition: CoordinatedPartition;
   readonly #serializer: RecordSerializer<Rec>;
@@ -115,15 +120,16 @@ export class PartitionedLog<Rec> implements Log<Rec> {
     let batch: RecordInput[] = [];
     let batchOrigin: RecordOrigin | undefined;
     let bytes = BATCH_OVERHEAD_BYTES;
-    for (const record of records) {
-      const { key, value, origin } = this.#serializer.toRecord(record);
-      const size = RECORD_OVERHEAD_BYTES + key.length + (value?.length ?? 0);
+    for (const change of this.#changes(records)) {
+      const origin = change[0]?.origin;
+      let size = 0;
+      for (const { key, value } of change) size += RECORD_OVERHEAD_BYTES + key.length + (value?.length ?? 0);
       if (batch.length > 0 && (bytes + size > maxBytes || !canShareBatch(batchOrigin, origin))) {
         end = this.#write(batch, batchOrigin);
         batch = [];
         bytes = BATCH_OVERHEAD_BYTES;
       }
-      batch.push({ timestampMs, key, value });
+      for (const { key, value } of change) batch.push({ timestampMs, key, value });
       batchOrigin = origin;
       bytes += size;
     }
@@ -153,17 +159,41 @@ export class PartitionedLog<Rec> implements Log<Rec> {
     return this.#partition.onAdvance(() => listener(this.#partition.highWatermark));
   }
 
+  #changes(records: readonly Rec[]): WrittenRecord[][] {
+    const changes: WrittenRecord[][] = [];
+    records.forEach((record, i) => {
+      const written = this.#serializer.toRecord(record);
+      const last = changes.at(-1);
+      const isContinued =
+        last !== undefined &&
+        canShareBatch(last[0]?.origin, written.origin) &&
+        this.#serializer.belongTogether?.(records[i - 1] as Rec, record) === true;
+      if (isContinued) last.push(written);
+      else changes.push([written]);
+    });
+    return changes;
+  }
+
   #write(records: readonly RecordInput[], origin: RecordOrigin | undefined): number {
     const transactional = origin && { ...origin, isTransactional: true, baseSequence: origin.isControl ? -1 : 0 };
     const build = (compressionType: CompressionType): Buffer =>
       buildBatch({ baseOffset: 0, records, compressionType, ...transactional });
     let batch = build(origin?.isControl === true ? 'none' : this.#compressionType);
     // Compression can enlarge a batch with random content.
-    if (batch.length > this.#partition.log.config.maxMessageBytes) batch = build('none');
+    if (batch.length > this.#partition.log.config.maxMessageBytes) {
+      const plain = build('none');
+      if (plain.length < batch.length) batch = plain;
+    }
     const outcome = this.#partition.append(batch, 'coordinator');
     if (outcome.kind === 'refused') throw new AppendRefusedError(outcome.errorCode, outcome.errorMessage);
     return outcome.lastOffset + 1;
   }
+}
+
+/** The size of one batch with these records. */
+export function batchBytes(written: readonly WrittenRecord[], compressionType: CompressionType): number {
+  const records = written.map(({ key, value }) => ({ timestampMs: 0, key, value }));
+  return buildBatch({ baseOffset: 0, records, compressionType }).length;
 }
 
 async function prepareCodec(type: CompressionType): Promise<void> {

@@ -1,6 +1,7 @@
 import { assert, type Clock, type Logger, type Timer } from '../base/index.ts';
 import type { Log } from './log.ts';
 import type { Input, Machine, Moment, Outcome, DeepReadonly, RequestId } from './machine.ts';
+import { UncommittedKeys } from './uncommitted-keys.ts';
 
 /** NOT_COORDINATOR (16): the shard is closed or has failed. The client must find the coordinator again. */
 export class NotCoordinatorError extends Error {
@@ -43,6 +44,8 @@ export interface ShardOptions<Hard, Soft, Request, Reply, Rec, Event = never> {
 }
 
 interface Waiting<Reply> {
+  /** See `ReadDependencies.readBy`. */
+  readonly reads: readonly string[] | undefined;
   readonly resolve: (reply: Reply) => void;
   readonly reject: (error: Error) => void;
 }
@@ -60,8 +63,8 @@ type State = 'loading' | 'active' | 'closed';
 
 /**
  * Runs a machine on a log. It handles one input at a time, replays and appends the resulting records, and replies when
- * they are committed. The state in memory includes uncommitted records, so every reply, also to a read, waits until all
- * records appended before it are committed.
+ * they are committed. The state in memory includes uncommitted records, so the reply to a read waits too, unless the
+ * machine's `reads` show that it does not depend on them.
  */
 export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
   readonly #machine: Machine<Hard, Soft, Request, Reply, Rec, Event>;
@@ -77,6 +80,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
   #state: State = 'loading';
   #end = 0;
   #committed = 0;
+  readonly #uncommitted = new UncommittedKeys();
   #nextRequestId: RequestId = 1;
   readonly #inputs: Input<Request>[] = [];
   #isWorking = false;
@@ -121,13 +125,14 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
   async load(): Promise<void> {
     assert(this.#state === 'loading' && this.#soft === undefined, 'a shard is loaded once');
     try {
+      this.#committed = this.#log.committedOffset();
       let next = 0;
       for await (const slice of this.#log.read()) {
         this.#checkNotClosed();
         for (const { at, record } of slice) {
           assert(at.offset >= next, 'offsets rise while loading');
           next = at.offset + 1;
-          this.#machine.replay(this.#hard, record, at);
+          this.#replay(record, at.offset);
         }
         await new Promise<void>((resolve) => this.#clock.endOfTurn(resolve));
       }
@@ -138,6 +143,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
     }
     this.#end = this.#log.endOffset();
     this.#committed = this.#log.committedOffset();
+    this.#uncommitted.commit(this.#committed);
     this.#unfollow = this.#log.onCommitted((committedOffset) => this.#commit(committedOffset));
     this.#soft = this.#machine.soft(this.#reading(), this.#moment());
     this.#state = 'active';
@@ -159,7 +165,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
   }
 
   /**
-   * Resolves to the machine's reply when all records appended before it are committed.
+   * Resolves to the machine's reply when the records that it depends on are committed.
    * Rejects with CoordinatorLoadInProgressError, NotCoordinatorError or CommitTimeoutError.
    */
   request(request: Request): Promise<Reply> {
@@ -168,7 +174,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
     if (this.#state === 'closed') return Promise.reject(this.#notCoordinator());
     const requestId = this.#nextRequestId++;
     return new Promise((resolve, reject) => {
-      this.#waiting.set(requestId, { resolve, reject });
+      this.#waiting.set(requestId, { resolve, reject, reads: this.#machine.reads?.readBy(request) });
       this.#step({ kind: 'request', requestId, request });
     });
   }
@@ -220,7 +226,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
     if (records.length > 0) {
       try {
         let offset = this.#end;
-        for (const record of records) this.#machine.replay(this.#hard, record, { offset: offset++ });
+        for (const record of records) this.#replay(record, offset++);
         this.#end = this.#log.append(records);
         assert(this.#end === offset, `the end offset of ${this.#name} is ${this.#end} instead of ${offset}`);
       } catch (cause) {
@@ -229,9 +235,12 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
       }
     }
     for (const event of events) this.#onEvent?.(event);
-    // A reply may depend on records of earlier requests, so it waits for all records appended so far.
     const sinceMs = this.#clock.elapsed();
-    for (const [requestId, reply] of replies) this.#held.push({ afterOffset: this.#end, sinceMs, requestId, reply });
+    for (const [requestId, reply] of replies) {
+      const reads = this.#waiting.get(requestId)?.reads;
+      if (reads !== undefined && !this.#uncommitted.hasAny(reads)) this.#send(requestId, reply);
+      else this.#held.push({ afterOffset: this.#end, sinceMs, requestId, reply });
+    }
     if (wakeAt !== undefined && wakeAt !== this.#wakeAt) {
       this.#wakeAt = wakeAt;
       this.#setTimer();
@@ -239,6 +248,17 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
     if (rest !== undefined) this.#continueLater(rest, restComesNext);
     this.#release();
     if (this.#commitTimer === undefined) this.#limitWait();
+  }
+
+  #replay(record: Rec, offset: number): void {
+    const { reads } = this.#machine;
+    if (reads !== undefined && offset >= this.#committed) this.#uncommitted.add(reads.changedBy(record), offset);
+    this.#machine.replay(this.#hard, record, { offset });
+  }
+
+  #send(requestId: RequestId, reply: Reply): void {
+    this.#waiting.get(requestId)?.resolve(reply);
+    this.#waiting.delete(requestId);
   }
 
   #continueLater(rest: Input<Request>, comesNext: boolean): void {
@@ -254,6 +274,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
   #commit(committedOffset: number): void {
     if (this.#state !== 'active' || committedOffset <= this.#committed) return;
     this.#committed = committedOffset;
+    this.#uncommitted.commit(committedOffset);
     this.#release();
   }
 
@@ -262,8 +283,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
       const held = this.#held[this.#released];
       if (held === undefined || held.afterOffset > this.#committed) break;
       this.#released++;
-      this.#waiting.get(held.requestId)?.resolve(held.reply);
-      this.#waiting.delete(held.requestId);
+      this.#send(held.requestId, held.reply);
     }
     if (this.#released < 1024 && this.#released < this.#held.length) return;
     this.#held = this.#held.slice(this.#released);

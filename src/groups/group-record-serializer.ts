@@ -65,6 +65,8 @@ export const groupRecordSerializer: RecordSerializer<GroupRecord> = {
     }
   },
 
+  belongTogether: (record, next) => 'groupId' in record && 'groupId' in next && record.groupId === next.groupId,
+
   fromRecord(key, value, { producerId, producerEpoch, isControl }) {
     if (isControl) return transactionMarker(key, value, producerId, producerEpoch);
     if (key.length < 2) return undefined;

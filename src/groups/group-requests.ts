@@ -26,6 +26,7 @@ import type {
   TxnOffsetCommitRequest,
   TxnOffsetCommitResponse,
 } from '../wire/messages/index.ts';
+import type { CompressionType } from '../wire/records/index.ts';
 import type { TransactionEnd } from './group-records.ts';
 
 /** The broker's group configs. */
@@ -40,6 +41,8 @@ export interface GroupsConfig {
   readonly maxSize: number;
   /** `max.message.bytes` of `__consumer_offsets`: requests that need larger records are rejected. */
   readonly maxRecordBytes: number;
+  /** `offsets.topic.compression.codec` */
+  readonly compressionType: CompressionType;
   /** `offset.metadata.max.bytes` */
   readonly offsetMetadataMaxBytes: number;
   /** `offsets.retention.minutes`, in ms */

@@ -17,6 +17,7 @@ import { joinGroup } from './classic/joining.ts';
 import { leaveGroup } from './classic/leaving.ts';
 import { restartSession } from './classic/members.ts';
 import { postponeTimeouts } from './postponing.ts';
+import { groupReads } from './read-dependencies.ts';
 import { offsetCommit } from './offsets/offset-commit.ts';
 import { expireOffsets } from './offsets/offset-expiry.ts';
 import { offsetFetch } from './offsets/offset-fetch.ts';
@@ -74,6 +75,7 @@ export function groupsMachine(config: GroupsConfig, environment: GroupsEnvironme
     },
 
     replay: replayGroupRecord,
+    reads: groupReads,
   };
 }
 

@@ -24,6 +24,7 @@ const defaults: GroupsConfig = {
   initialRebalanceDelayMs: 3000,
   maxSize: 2 ** 31 - 1,
   maxRecordBytes: 1_048_588,
+  compressionType: 'none',
   offsetMetadataMaxBytes: 4096,
   offsetsRetentionMs: 7 * 24 * HOUR,
   offsetsRetentionCheckIntervalMs: 10 * MINUTE,

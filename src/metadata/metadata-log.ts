@@ -94,7 +94,7 @@ export class MetadataLog {
       topic: METADATA_TOPIC,
       partition: 0,
       topicId: METADATA_TOPIC_ID,
-      config: { ...defaultLogConfig, segmentBytes, segmentMs, maxMessageBytes: MAX_BATCH_BYTES },
+      config: { ...defaultLogConfig, segmentBytes, segmentMs },
       producerIdExpirationMs: Number.MAX_SAFE_INTEGER,
       cleanShutdown: false,
       recoveryPoint: snapshot?.endOffset,
@@ -264,6 +264,8 @@ export class MetadataLog {
 
   #write(records: readonly RecordInput[], epoch: number, isControl: boolean): number {
     const batch = buildBatch({ baseOffset: 0, isControl, records });
+    if (batch.length > MAX_BATCH_BYTES)
+      throw new MetadataLogError(`${this.#directory}: a batch of ${batch.length} bytes is too large to be read again`);
     const outcome = this.#log.append(batch, { leaderEpoch: epoch, origin: 'coordinator' });
     if (outcome.kind === 'refused')
       throw new MetadataLogError(`${this.#directory}: the log refused a batch: ${outcome.errorMessage}`);

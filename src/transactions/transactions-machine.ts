@@ -59,6 +59,12 @@ export function transactionsMachine(config: () => TransactionsConfig): Transacti
     },
 
     replay: replayTransactionRecord,
+
+    reads: {
+      changedBy: ({ transactionalId }) => transactionalId,
+      // Operators need these during an outage, and no producer acts on them.
+      readBy: ({ api }) => (api === 'listTransactions' || api === 'describeTransaction' ? [] : undefined),
+    },
   };
 }
 

@@ -1,15 +1,24 @@
 /** A group coordinator without enough in-sync replicas returns retriable errors, and loses no offsets. */
 import { afterEach, expect, test } from '@jest/globals';
 import { ErrorCode } from '../../src/wire/index.ts';
-import { FindCoordinator, OffsetCommit, OffsetFetch } from '../../src/wire/messages/index.ts';
+import {
+  ConsumerGroupHeartbeat,
+  FindCoordinator,
+  ListGroups,
+  OffsetCommit,
+  OffsetFetch,
+} from '../../src/wire/messages/index.ts';
 import { startCluster, type ClusterBroker, type TestCluster } from '../../src/testing/index.ts';
 import { client } from '../kit/broker.ts';
 
 let cluster: TestCluster | undefined;
 afterEach(() => cluster?.stop());
 
-test('offsets are committed only with enough replicas', async () => {
-  cluster = await startCluster({ topics: ['orders'], config: { 'offsets.commit.timeout.ms': '300' } });
+test('offsets are committed only with enough replicas; reads and stable groups go on without them', async () => {
+  cluster = await startCluster({
+    topics: ['orders'],
+    config: { 'offsets.commit.timeout.ms': '2000', 'offsets.topic.num.partitions': '1' },
+  });
   const { brokers } = cluster;
   const any = await client(brokers[0]!);
   let coordinator: ClusterBroker | undefined;
@@ -38,11 +47,29 @@ test('offsets are committed only with enough replicas', async () => {
   for (const other of others) other.pause();
   expect(await commit(2)).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
   expect(await committed()).toBe(ErrorCode.NOT_COORDINATOR);
+  expect(await wire.request(ListGroups, 3, {})).toMatchObject({ errorCode: 0, groups: [{ groupId: 'g' }] });
   for (const other of others) other.resume();
   await cluster.waitForReplicas();
   expect(await commit(3)).toBe(ErrorCode.NONE);
 
+  const join = (groupId: string) =>
+    wire.request(ConsumerGroupHeartbeat, 1, {
+      groupId,
+      memberId: 'm',
+      memberEpoch: 0,
+      rebalanceTimeoutMs: 60_000,
+      subscribedTopicNames: ['orders'],
+      topicPartitions: [],
+    });
+  const { memberEpoch } = await join('stable');
+
   for (const other of others) await other.kill();
+  expect(await join('new')).toMatchObject({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE });
+  expect(await committed()).toBe(3);
+  expect(await wire.request(ListGroups, 3, {})).toMatchObject({ errorCode: 0 });
+  expect(
+    await wire.request(ConsumerGroupHeartbeat, 1, { groupId: 'stable', memberId: 'm', memberEpoch }),
+  ).toMatchObject({ errorCode: 0 });
   expect(await commit(4)).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
   for (const other of others) await other.restart();
   await cluster.waitForReplicas();

@@ -3,6 +3,7 @@ import type { RequestId } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { OffsetCommitRequest } from '../../wire/messages/index.ts';
 import type { ClassicGroup } from '../classic/classic-group.ts';
+import { commitAtomically } from './atomic-commit.ts';
 import { offsetCommitValue } from './committed-offset.ts';
 import { checkConsumerCommit, firstError, type CommitCheck } from './consumer-offsets.ts';
 import type { GroupRequest } from '../group-requests.ts';
@@ -18,14 +19,16 @@ export function offsetCommit(
   const check = validateCommit(step, request, context.version);
   // An invalid partition rejects the whole request.
   const refusal = typeof check === 'number' ? check : firstError(check, request.topics);
-  const topics = request.topics.map(({ name, topicId, partitions }) => ({
-    name,
-    topicId,
-    partitions: partitions.map((partition) => ({
-      partitionIndex: partition.partitionIndex,
-      errorCode: refusal === ErrorCode.NONE ? commit(step, request, { name, topicId, partition }) : refusal,
+  const topics = commitAtomically(step, refusal, (errorCode) =>
+    request.topics.map(({ name, topicId, partitions }) => ({
+      name,
+      topicId,
+      partitions: partitions.map((partition) => ({
+        partitionIndex: partition.partitionIndex,
+        errorCode: errorCode === ErrorCode.NONE ? commit(step, request, { name, topicId, partition }) : errorCode,
+      })),
     })),
-  }));
+  );
   step.answer(requestId, 'offsetCommit', { topics });
 }
 

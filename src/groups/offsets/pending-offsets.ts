@@ -6,6 +6,7 @@ import { ZERO_UUID } from '../../base/index.ts';
 import type { RequestId } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { TxnOffsetCommitRequest } from '../../wire/messages/index.ts';
+import { commitAtomically } from './atomic-commit.ts';
 import { offsetCommitValue } from './committed-offset.ts';
 import type { Group } from '../consumer/consumer-group.ts';
 import { checkConsumerCommit, firstError } from './consumer-offsets.ts';
@@ -27,13 +28,15 @@ export function isUnstable(pending: ReadonlyMap<number, PendingOffsets>, topic: 
 /** TxnOffsetCommit 0-5. The handler has checked that the transaction includes the group's partition. */
 export function txnOffsetCommit(step: Step, requestId: RequestId, { request }: GroupRequest<'txnOffsetCommit'>): void {
   const refusal = validateCommit(step, request);
-  const topics = request.topics.map(({ name, partitions }) => ({
-    name,
-    partitions: partitions.map((partition) => ({
-      partitionIndex: partition.partitionIndex,
-      errorCode: refusal === ErrorCode.NONE ? commit(step, request, name, partition) : refusal,
+  const topics = commitAtomically(step, refusal, (errorCode) =>
+    request.topics.map(({ name, partitions }) => ({
+      name,
+      partitions: partitions.map((partition) => ({
+        partitionIndex: partition.partitionIndex,
+        errorCode: errorCode === ErrorCode.NONE ? commit(step, request, name, partition) : errorCode,
+      })),
     })),
-  }));
+  );
   step.answer(requestId, 'txnOffsetCommit', { topics });
 }
 

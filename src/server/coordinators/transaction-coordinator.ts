@@ -37,6 +37,8 @@ type TransactionShards = Pick<
 
 /** Requests that write to the log. */
 const WRITING: ReadonlySet<TransactionApi> = new Set(['initProducerId', 'addPartitions', 'endTxn']);
+/** Requests whose replies wait for no commit. */
+const DESCRIBING: ReadonlySet<TransactionApi> = new Set(['listTransactions', 'describeTransaction']);
 
 export function transactionCoordinator(
   shards: TransactionShards,
@@ -50,7 +52,7 @@ export function transactionCoordinator(
     request: TransactionApis[A]['request'],
   ): Promise<TransactionApis[A]['response'] | number> => {
     const isPossible = WRITING.has(api) ? shards.canCommit(partition) : shards.canAnswer(partition);
-    if (!isPossible) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
+    if (!isPossible && !DESCRIBING.has(api)) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
     const reply = await requestFromShard(shards, partition, { api, request } as TransactionRequest);
     return typeof reply === 'number' ? reply : reply.response;
   };

@@ -171,7 +171,8 @@ function problemOfHeader(batch: RecordBatch, { config, isClient, name }: Validat
   if (isClient && baseOffset !== 0) {
     return contradiction(`the base offset of a batch appended to ${name} must be 0, not ${baseOffset}`);
   }
-  if (batch.sizeInBytes > config.maxMessageBytes) return tooLarge(batch.sizeInBytes, config, name);
+  // A coordinator's change must stay in one batch to be atomic, so it may exceed the limit.
+  if (isClient && batch.sizeInBytes > config.maxMessageBytes) return tooLarge(batch.sizeInBytes, config, name);
   if (!batch.isValid()) {
     const message = `the batch for ${name} does not match its crc, ${batch.crc}`;
     return invalid('batch', ErrorCode.CORRUPT_MESSAGE, message);
@@ -226,7 +227,7 @@ function planPacking(
   batch: RecordBatch,
   records: Buffer,
   { areOffsetsInOrder }: ValidRecords,
-  { config, name }: ValidationRules,
+  { config, isClient, name }: ValidationRules,
 ): PackingPlan | InvalidRecords | undefined {
   const from = batch.compressionType;
   const target = batch.isControl ? from : targetType(from, config);
@@ -236,7 +237,7 @@ function planPacking(
     return invalid('log', ErrorCode.UNKNOWN_SERVER_ERROR, message);
   }
   const sizeInBytes = RecordBatch.HEADER_BYTES + records.length;
-  if (target === 'none' && sizeInBytes > config.maxMessageBytes) return tooLarge(sizeInBytes, config, name);
+  if (isClient && target === 'none' && sizeInBytes > config.maxMessageBytes) return tooLarge(sizeInBytes, config, name);
   const ordered = areOffsetsInOrder ? records : renumberRecords(batch, records);
   return { kind: 'pack', records: ordered, packing: { compressionType: target, level: config.compressionLevel } };
 }
@@ -245,10 +246,10 @@ function planPacking(
 function batchToAppend(
   batch: RecordBatch,
   { maxTimestampMs }: ValidRecords,
-  { config, now, name }: ValidationRules,
+  { config, isClient, now, name }: ValidationRules,
 ): ValidBatch | InvalidRecords {
   const { sizeInBytes } = batch;
-  if (sizeInBytes > config.maxMessageBytes) return tooLarge(sizeInBytes, config, name);
+  if (isClient && sizeInBytes > config.maxMessageBytes) return tooLarge(sizeInBytes, config, name);
   if (sizeInBytes > config.segmentBytes) {
     const message = `a batch of ${sizeInBytes} bytes for ${name} exceeds segment.bytes, ${config.segmentBytes}`;
     return invalid('batch', ErrorCode.RECORD_LIST_TOO_LARGE, message);

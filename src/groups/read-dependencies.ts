@@ -1,0 +1,33 @@
+import type { ReadDependencies } from '../coordinator/index.ts';
+import type { GroupRecord } from './group-records.ts';
+import type { GroupRequest } from './group-requests.ts';
+
+const MARKERS = 'markers';
+const offsetsOf = (groupId: string): string => `offsets ${groupId}`;
+const membersOf = (groupId: string): string => `members ${groupId}`;
+
+/** Keeps stable groups working, and offsets readable, while the records of other groups cannot be committed. */
+export const groupReads: ReadDependencies<GroupRequest, GroupRecord> = {
+  changedBy(record) {
+    if (record.type === 'transactionMarker') return MARKERS;
+    const isOffset = record.type === 'offsetCommit' || record.type === 'pendingOffset';
+    return isOffset ? offsetsOf(record.groupId) : membersOf(record.groupId);
+  },
+
+  readBy({ api, request }) {
+    switch (api) {
+      case 'offsetFetch':
+        return [offsetsOf(request.groupId), MARKERS];
+      case 'heartbeat':
+      case 'consumerGroupHeartbeat':
+        return [membersOf(request.groupId)];
+      // Operators need these during an outage, and no member acts on them.
+      case 'listGroups':
+      case 'describeGroup':
+      case 'describeConsumerGroup':
+        return [];
+      default:
+        return undefined;
+    }
+  },
+};
