@@ -56,15 +56,15 @@ export class LogReader {
 
   /** Returns undefined if the planned bytes must be verified as a whole first. */
   readPiecewise(plan: ReadPlan): PiecewiseRead | undefined {
-    const { truncations, isUnavailable } = this.#options;
+    const { view, truncations, isUnavailable } = this.#options;
     return isVerified(plan)
-      ? new PiecewiseRead(plan, () => !isUnavailable() && plan.truncations === truncations())
+      ? new PiecewiseRead(plan, view().epochs, () => !isUnavailable() && plan.truncations === truncations())
       : undefined;
   }
 
   async readLater(plan: ReadPlan, target: Buffer): Promise<Buffer> {
     const isTruncated = (): boolean => plan.truncations !== this.#options.truncations();
-    const bytes = isTruncated() ? undefined : await readPlanLater(plan, this.#options.view(), target);
+    const bytes = isTruncated() ? undefined : await readPlanLater(plan, this.#options.view, target);
     return bytes === undefined || isTruncated() ? target.subarray(0, 0) : bytes;
   }
 }

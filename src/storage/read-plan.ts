@@ -1,4 +1,5 @@
 import { ErrorCode } from '../wire/index.ts';
+import { HeaderCheck, type ReadPart } from './header-check.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
 import type { ReadRefused, ReadRequest } from './segments/log-types.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
@@ -6,13 +7,6 @@ import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 import { SUFFIX } from './segments/file-names.ts';
 import { HeaderScan } from './segments/segment-scan.ts';
 import type { Segment } from './segments/segment.ts';
-
-/** A range of one segment file. It starts at a batch boundary; only the last part of a plan may end within a batch. */
-interface ReadPart {
-  readonly segment: Segment;
-  readonly position: number;
-  readonly bytes: number;
-}
 
 /** The byte ranges that a read will return, determined without reading the records. Pass it to `log.read` or `log.readLater`. */
 export interface ReadPlan {
@@ -79,6 +73,7 @@ export function planRead(view: ReadView, request: ReadRequest): ReadPlan | ReadR
     if (Math.max(from, segment.baseOffset) >= limit) break;
     const end = endOfReadable(view, index, limit);
     const position = segment.positionOf(from, end);
+    const endOfSegment = Math.min(limit, segments[index + 1]?.baseOffset ?? limit);
     if (position < end) {
       if (parts === undefined) assertServed(segment, position);
       let partEnd = end;
@@ -92,11 +87,17 @@ export function planRead(view: ReadView, request: ReadRequest): ReadPlan | ReadR
         partEnd = Math.max(boundary.position, position + bytesLeft);
         endOffset = boundary.offset;
       }
-      (parts ??= []).push({ segment, position, bytes: partEnd - position });
+      (parts ??= []).push({
+        segment,
+        position,
+        bytes: partEnd - position,
+        fromOffset: Math.max(from, segment.baseOffset),
+        endOffset: isLimited ? endOffset : endOfSegment,
+      });
       bytesLeft -= partEnd - position;
       if (isLimited) break;
     }
-    endOffset = Math.min(limit, segments[index + 1]?.baseOffset ?? limit);
+    endOffset = endOfSegment;
     if (bytesLeft <= 0) break;
   }
   return { kind: 'plan', sizeInBytes: maxBytes - bytesLeft, endOffset, truncations, parts: parts ?? NO_PARTS };
@@ -119,6 +120,11 @@ export function isVerified(plan: ReadPlan): boolean {
   return plan.parts.every(({ segment, position, bytes }) => segment.verified.covers(position, position + bytes));
 }
 
+/** Whether reading the plan has shown that its first batch is damaged. */
+export function startsDamaged({ parts: [first] }: ReadPlan): boolean {
+  return first?.segment.verified.damageAt(first.position) !== undefined;
+}
+
 /** @throws CorruptSegmentError if the batch at `position` is known to be damaged */
 function assertServed(segment: Segment, position: number): void {
   const damage = segment.verified.damageAt(position);
@@ -126,7 +132,18 @@ function assertServed(segment: Segment, position: number): void {
 }
 
 /** Number of the read bytes that may be returned. If a batch is damaged, the next plan throws the reason. */
-function servable(
+function servable(view: ReadView, part: ReadPart, bytes: Buffer): number {
+  const { segment, position } = part;
+  const damage = new HeaderCheck(part, view.epochs).damageIn(bytes, position);
+  if (damage === undefined) return verifiedBytes(view, segment, bytes, position);
+  // The crcs show whether an earlier batch is the damaged one.
+  segment.verified.distrust(segment.size);
+  const intact = verifiedBytes(view, segment, bytes.subarray(0, damage.position - position), position);
+  if (position + intact === damage.position) segment.verified.markDamaged(damage.position, damage.problem);
+  return intact;
+}
+
+function verifiedBytes(
   { segments, logEndOffset, epochs }: ReadView,
   segment: Segment,
   bytes: Buffer,
@@ -148,10 +165,11 @@ function servable(
  */
 export function readPlan(plan: ReadPlan, view: ReadView, out: Buffer): Buffer {
   let filled = 0;
-  for (const { segment, position, bytes } of plan.parts) {
+  for (const part of plan.parts) {
+    const { segment, position, bytes } = part;
     if (segment.isRemoved) break;
     const read = segment.read(out.subarray(filled, filled + bytes), position);
-    const served = servable(view, segment, out.subarray(filled, filled + read), position);
+    const served = servable(view, part, out.subarray(filled, filled + read));
     filled += served;
     if (served < bytes) break;
   }
@@ -159,13 +177,17 @@ export function readPlan(plan: ReadPlan, view: ReadView, out: Buffer): Buffer {
 }
 
 /** Like `readPlan`, without blocking the event loop. */
-export async function readPlanLater(plan: ReadPlan, view: ReadView, out: Buffer): Promise<Buffer> {
+export async function readPlanLater(plan: ReadPlan, viewNow: () => ReadView, out: Buffer): Promise<Buffer> {
   let filled = 0;
-  for (const { segment, position, bytes } of plan.parts) {
+  for (const part of plan.parts) {
+    const { segment, position, bytes } = part;
     if (segment.isRemoved) break;
     const read = await segment.readLater(out.subarray(filled, filled + bytes), position);
-    // The caller detects a truncation that happened in the meantime.
-    const served = segment.isRemoved ? 0 : servable(view, segment, out.subarray(filled, filled + read), position);
+    const view = viewNow();
+    const served =
+      segment.isRemoved || view.truncations !== plan.truncations
+        ? 0
+        : servable(view, part, out.subarray(filled, filled + read));
     filled += served;
     if (served < bytes) break;
   }

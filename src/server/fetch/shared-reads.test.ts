@@ -11,7 +11,7 @@ const planOf = (position: number, truncations = 0): ReadPlan => ({
   sizeInBytes: BYTES,
   endOffset: 1,
   truncations,
-  parts: [{ segment, position, bytes: BYTES }],
+  parts: [{ segment, position, bytes: BYTES, fromOffset: 0, endOffset: 1 }],
 });
 
 /** Fills each read with its number. */

@@ -41,6 +41,16 @@ export class VerifiedRanges {
     for (const at of this.#damages.keys()) if (at >= position) this.#damages.delete(at);
   }
 
+  /** The file has changed since it was written or verified, so its first `size` bytes must be verified again. */
+  distrust(size: number): void {
+    this.#trustedFrom = size;
+    this.#from = this.#to = -1;
+  }
+
+  markDamaged(position: number, problem: string): void {
+    this.#damages.set(position, problem);
+  }
+
   /** The problem of the batch at `position`; undefined if none is known. */
   damageAt(position: number): string | undefined {
     return this.#damages.size === 0 ? undefined : this.#damages.get(position);
@@ -102,14 +112,18 @@ function batchProblem(
   { atLeast, isSure }: { readonly atLeast: number; readonly isSure: boolean },
   { epochOf, endOffset, offsetAt }: SegmentPositions,
 ): string | undefined {
-  const { baseOffset, nextOffset, partitionLeaderEpoch } = batch;
+  const { baseOffset, nextOffset } = batch;
   if (!batch.isValid()) return `the crc of the batch at offset ${baseOffset} does not match`;
   const following = offsetAt(position + batch.sizeInBytes) ?? endOffset;
   if (baseOffset < atLeast && (isSure || nextOffset !== following))
     return `offset ${baseOffset} follows ${atLeast - 1}`;
   if (nextOffset > Math.min(following, endOffset)) return `offset ${nextOffset - 1} precedes ${following}`;
+  return epochProblem(batch, epochOf(baseOffset));
+}
+
+/** @param epoch the leader epoch that the log has for the batch's offset, or -1 */
+export function epochProblem({ partitionLeaderEpoch }: RecordBatch, epoch: number): string | undefined {
   // Batches of magic 0 and 1 have no leader epoch, nor have the batches that compaction makes from them.
-  const epoch = partitionLeaderEpoch === -1 ? -1 : epochOf(baseOffset);
-  if (epoch >= 0 && epoch !== partitionLeaderEpoch) return `leader epoch ${partitionLeaderEpoch} instead of ${epoch}`;
-  return undefined;
+  if (partitionLeaderEpoch === -1 || epoch < 0 || epoch === partitionLeaderEpoch) return undefined;
+  return `leader epoch ${partitionLeaderEpoch} instead of ${epoch}`;
 }

@@ -1,0 +1,81 @@
+import { batchAt, RecordBatch } from '../wire/records/index.ts';
+import type { LeaderEpochs } from './leader-epochs.ts';
+import { frameProblem } from './segments/segment-scan.ts';
+import type { Segment } from './segments/segment.ts';
+import { epochProblem } from './segments/verified-ranges.ts';
+
+/** A range of one segment file. It starts at a batch boundary; only the last part of a plan may end within a batch. */
+export interface ReadPart {
+  readonly segment: Segment;
+  readonly position: number;
+  readonly bytes: number;
+  /** The first batch contains this offset or follows it. */
+  readonly fromOffset: number;
+  /** The whole batches end before this offset. */
+  readonly endOffset: number;
+}
+
+/**
+ * Checks the batch headers of a part while it is read. The crc does not cover offset, length, leader epoch and magic, so a
+ * consumer cannot detect that they are damaged.
+ */
+export class HeaderCheck {
+  readonly #part: ReadPart;
+  readonly #epochs: Pick<LeaderEpochs, 'epochOf'>;
+  /** File position of the next header. */
+  #position: number;
+  #nextOffset: number;
+  #epoch = -1;
+  /** The start of a header that continues in the next piece. */
+  #begun: Buffer | undefined;
+  #problem: string | undefined;
+
+  constructor(part: ReadPart, epochs: Pick<LeaderEpochs, 'epochOf'>) {
+    this.#part = part;
+    this.#epochs = epochs;
+    this.#position = part.position;
+    this.#nextOffset = part.fromOffset;
+  }
+
+  /** Checks the next piece of the part, read at `position`. Returns the first header that is wrong or contradicts the one before. */
+  damageIn(piece: Buffer, position: number): { readonly position: number; readonly problem: string } | undefined {
+    if (this.#begun !== undefined)
+      this.#walk(Buffer.concat([this.#begun, piece.subarray(0, RecordBatch.HEADER_BYTES)]), this.#position);
+    if (this.#position >= position) this.#walk(piece, position);
+    return this.#problem === undefined ? undefined : { position: this.#position, problem: this.#problem };
+  }
+
+  #walk(bytes: Buffer, position: number): void {
+    this.#begun = undefined;
+    while (this.#position < position + bytes.length) {
+      const batch = batchAt(bytes, this.#position - position);
+      if (batch === undefined) {
+        this.#begun = Buffer.from(bytes.subarray(this.#position - position));
+        return;
+      }
+      this.#problem = frameProblem(batch, this.#part.segment.size - this.#position) ?? this.#contradiction(batch);
+      if (this.#problem !== undefined) return;
+      this.#position += batch.sizeInBytes;
+      this.#nextOffset = batch.nextOffset;
+      this.#epoch = batch.partitionLeaderEpoch;
+    }
+  }
+
+  #contradiction(batch: RecordBatch): string | undefined {
+    const { segment, position, bytes, endOffset } = this.#part;
+    const { baseOffset, nextOffset, sizeInBytes, partitionLeaderEpoch } = batch;
+    if (this.#position + sizeInBytes > position + bytes)
+      return baseOffset < endOffset ? `the batch at offset ${baseOffset} cannot have ${sizeInBytes} bytes` : undefined;
+    // With an older magic, the other fields have another meaning. Its crc covers the magic.
+    if (batch.magic < 2 && batch.at + sizeInBytes <= batch.buffer.length && !batch.isValid())
+      return `the crc of the batch at offset ${baseOffset} does not match`;
+    if (nextOffset > endOffset) return `offset ${nextOffset - 1} precedes ${endOffset}`;
+    if (baseOffset < this.#nextOffset) {
+      // A read may start within its first batch.
+      const lowest = this.#position === position ? segment.lowestOffsetAt(position) : this.#nextOffset;
+      if (baseOffset < lowest) return `offset ${baseOffset} follows ${lowest - 1}`;
+    }
+    if (partitionLeaderEpoch === this.#epoch) return undefined;
+    return epochProblem(batch, this.#epochs.epochOf(baseOffset));
+  }
+}
