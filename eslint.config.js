@@ -26,8 +26,10 @@ export default tseslint.config(
       'no-constant-condition': ['error', { checkLoops: false }],
       'no-constant-binary-expression': 'error',
       eqeqeq: 'error',
+      'no-restricted-imports': ['error', { name: 'fast-check', message: 'test/kit/fast-check.ts fixes the seed.' }],
     },
   },
+  { files: ['test/kit/fast-check.ts'], rules: { 'no-restricted-imports': 'off' } },
   // The one place that makes code: a function per message and version.
   { files: ['src/wire/codec.ts'], rules: { '@typescript-eslint/no-implied-eval': 'off' } },
 );

@@ -1,9 +1,10 @@
-/** Structure rules (docs/design/architecture.md), checked on every import and every use of a global in src. */
+/** Structure rules (docs/design/architecture.md). Each rule is checked on src, and on violations that it must find. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import ts from 'typescript';
+import { at, isGlobal, isProperty, moduleOf, parse, type Import, type Source } from './sources.ts';
 
 const root = fileURLToPath(new URL('../../src', import.meta.url));
 
@@ -52,198 +53,171 @@ const BUILTINS: Readonly<Record<string, readonly string[]>> = {
   'node:http': ['http'],
 };
 
-interface Source {
-  readonly path: string;
-  readonly module: string;
-  readonly tree: ts.SourceFile;
-  /** All nodes of the syntax tree. */
-  readonly nodes: readonly ts.Node[];
+/** Functions of node:crypto, Web Crypto and node:process. They are found by name, however they are imported. */
+const FUNCTIONS_OF_BASE = /^(random(Bytes|Int|UUID|Fill|FillSync)|getRandomValues|hrtime)$/;
+
+/** Returns the places that break a rule. */
+type Check = (sources: readonly Source[]) => string[];
+
+interface Rule {
+  readonly name: string;
+  readonly check: Check;
+  /** Each is the text of a file in the module `groups`, or several files by path. */
+  readonly violations: readonly (string | Readonly<Record<string, string>>)[];
 }
 
-const sources: Source[] = readdirSync(root, { recursive: true, encoding: 'utf8' })
+const noFile =
+  (isWrong: (source: Source) => boolean): Check =>
+  (sources) =>
+    sources.filter(isWrong).map(({ path }) => path);
+
+const noNode =
+  (isWrong: (node: ts.Node, source: Source) => boolean): Check =>
+  (sources) =>
+    sources.flatMap((source) => source.nodes.filter((node) => isWrong(node, source)).map((node) => at(source, node)));
+
+const noImport =
+  (isWrong: (each: Import, module: string) => boolean): Check =>
+  (sources) =>
+    sources.flatMap((source) =>
+      source.imports
+        .filter((each) => isWrong(each, source.module))
+        .map(({ node, target }) => `${at(source, node)} imports ${target}`),
+    );
+
+const noImportOfOtherModule = (isWrong: (target: string, module: string) => boolean): Check =>
+  noImport(({ isOwn, target }, module) => isOwn && moduleOf(target) !== module && isWrong(target, module));
+
+function importCircles(sources: readonly Source[]): string[] {
+  let edges = sources.flatMap(({ path, imports }) => imports.map(({ target }) => ({ from: path, to: target })));
+  for (let before = Infinity; edges.length < before;) {
+    before = edges.length;
+    const [importers, imported] = [new Set(edges.map(({ from }) => from)), new Set(edges.map(({ to }) => to))];
+    edges = edges.filter(({ from, to }) => imported.has(from) && importers.has(to));
+  }
+  return edges.map(({ from, to }) => `${from} imports ${to}`);
+}
+
+function handlersWithoutRoute(sources: readonly Source[]): string[] {
+  const routed = sources
+    .filter(({ path }) => /^server\/(controller-)?routes\.ts$/.test(path))
+    .flatMap(({ imports }) => imports.map(({ target }) => target));
+  return noFile(({ path }) => path.startsWith('server/handlers/') && !routed.includes(path))(sources);
+}
+
+const RULES: readonly Rule[] = [
+  {
+    name: 'every folder is a module with a layer',
+    check: noFile(({ module }) => LAYERS[module] === undefined),
+    violations: [{ 'other/a.ts': '' }, { 'a.ts': '' }],
+  },
+  {
+    name: 'a module imports only from lower layers',
+    check: noImportOfOtherModule((target, module) => (LAYERS[moduleOf(target)] ?? Infinity) >= (LAYERS[module] ?? -1)),
+    violations: ["import '../cli/index.ts'", "export * from '../transactions/index.ts'", "import('../cli/index.ts')"],
+  },
+  {
+    name: 'no file imports itself through others',
+    check: importCircles,
+    violations: [{ 'groups/a.ts': "import './b.ts'", 'groups/b.ts': "import './a.ts'" }],
+  },
+  {
+    name: 'another module is imported only through its index.ts',
+    check: noImportOfOtherModule((target) => !target.endsWith('/index.ts')),
+    violations: ["import '../base/clock.ts'"],
+  },
+  ...Object.entries(GLOBALS).map(([name, modules]) => ({
+    name: `${name} is used in ${modules.join(', ')} only`,
+    check: noNode((node, { module }) => isGlobal(node, name) && !modules.includes(module)),
+    violations: [`${name}()`, `globalThis.${name}()`, `use({ value: ${name} })`],
+  })),
+  ...Object.entries(BUILTINS).map(([name, modules]) => ({
+    name: `${name} is imported in ${modules.join(', ')} only`,
+    check: noImport(({ target }, module) => [target, `node:${target}`].includes(name) && !modules.includes(module)),
+    violations: [`import { a } from '${name}'`, `import('${name}')`, `import a from '${name.replace('node:', '')}'`],
+  })),
+  {
+    name: 'random numbers and hrtime are read in base only',
+    check: noNode(
+      (node, { module }) =>
+        module !== 'base' &&
+        (isProperty(node, 'Math', 'random') || (ts.isIdentifier(node) && FUNCTIONS_OF_BASE.test(node.text))),
+    ),
+    violations: [
+      'Math.random()',
+      'const { random } = Math',
+      "import { randomBytes as bytes } from 'node:crypto'",
+      "import * as all from 'node:crypto'; all.randomInt(2)",
+      'crypto.randomUUID()',
+      'process.hrtime.bigint()',
+    ],
+  },
+  {
+    name: 'code is generated in wire/codec.ts only',
+    check: noNode(
+      (node, { path }) => path !== 'wire/codec.ts' && (isGlobal(node, 'Function') || isGlobal(node, 'eval')),
+    ),
+    violations: ["new Function('')", "Function('')", "eval('')"],
+  },
+  {
+    name: 'every handler has a route',
+    check: handlersWithoutRoute,
+    violations: [{ 'server/handlers/a.ts': '' }],
+  },
+  {
+    name: 'no file has a vague name',
+    check: noFile(({ path }) => /\/(utils?|helpers?|common|types|misc|shared)\.ts$|[^a-z0-9./-]/.test(path)),
+    violations: [{ 'groups/utils.ts': '' }, { 'groups/JoinGroup.ts': '' }],
+  },
+  {
+    name: 'no file has more than 600 lines',
+    check: noFile(({ tree }) => tree.getLineStarts().length > 600),
+    violations: ['\n'.repeat(601)],
+  },
+  {
+    name: 'no source contains TODO, FIXME or a disabled check',
+    check: noFile(({ tree }) =>
+      /\b(TODO|FIXME|XXX)\b|@ts-(ignore|nocheck|expect-error)|eslint-disable/.test(tree.text),
+    ),
+    violations: ['// TODO', '// @ts-expect-error', '/* eslint-disable */'],
+  },
+];
+
+const paths = readdirSync(root, { recursive: true, encoding: 'utf8' });
+const sources = paths
   .filter((path) => path.endsWith('.ts') && !path.endsWith('.test.ts') && !path.endsWith('.check.ts'))
-  .map((path) => {
-    const tree = ts.createSourceFile(path, readFileSync(join(root, path), 'utf8'), ts.ScriptTarget.ES2023, true);
-    return { path, module: moduleOf(path), tree, nodes: nodes(tree) };
+  .map((path) => parse(path, readFileSync(join(root, path), 'utf8')));
+
+test('the sources are found', () => {
+  expect(sources.length).toBeGreaterThan(100);
+});
+
+describe.each(RULES)('$name', ({ check, violations }) => {
+  test('holds in src', () => {
+    expect(check(sources)).toEqual([]);
   });
 
-function moduleOf(path: string): string {
-  const [first = '', rest] = path.split('/', 2);
-  return rest === undefined ? '' : first;
-}
-
-function at({ path, tree }: Source, node: ts.Node): string {
-  return `src/${path}:${tree.getLineAndCharacterOfPosition(node.getStart()).line + 1}`;
-}
-
-function nodes(root: ts.Node): ts.Node[] {
-  const found: ts.Node[] = [];
-  const visit = (node: ts.Node): void => {
-    found.push(node);
-    ts.forEachChild(node, visit);
-  };
-  visit(root);
-  return found;
-}
-
-interface Import {
-  readonly from: Source;
-  readonly where: string;
-  readonly to: string;
-}
-
-const imports: Import[] = sources.flatMap((from) =>
-  from.nodes.flatMap((node) => {
-    const to =
-      (ts.isImportDeclaration(node) || ts.isExportDeclaration(node)) && node.moduleSpecifier !== undefined
-        ? node.moduleSpecifier
-        : ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword
-          ? node.arguments[0]
-          : undefined;
-    return to !== undefined && ts.isStringLiteral(to) ? [{ from, where: at(from, node), to: to.text }] : [];
-  }),
-);
-
-const own = imports
-  .filter(({ to }) => to.startsWith('.'))
-  .map((each) => ({ ...each, target: relative(root, resolve(root, dirname(each.from.path), each.to)) }));
-
-/** Finds identifiers that refer to a global, and not to a property, declaration or import with the same name. */
-function globalUses(source: Source, name: string): ts.Node[] {
-  return source.nodes.filter(
-    (node) =>
-      ts.isIdentifier(node) &&
-      node.text === name &&
-      !(ts.isPropertyAccessExpression(node.parent) && node.parent.name === node) &&
-      !ts.isPropertyAssignment(node.parent) &&
-      !ts.isTypeReferenceNode(node.parent),
-  );
-}
-
-function propertyUses(source: Source, object: string, property: string): ts.Node[] {
-  return source.nodes.filter(
-    (node) =>
-      ts.isPropertyAccessExpression(node) && node.expression.getText() === object && node.name.text === property,
-  );
-}
-
-describe('modules', () => {
-  test('the sources are found', () => {
-    expect(sources.length).toBeGreaterThan(100);
-    expect(own.length).toBeGreaterThan(300);
-  });
-
-  test('every folder is a module with a layer', () => {
-    expect(sources.filter(({ module }) => LAYERS[module] === undefined).map(({ path }) => path)).toEqual([]);
-  });
-
-  test('a module imports only from lower layers', () => {
-    const wrong = own.filter(({ from, target }) => {
-      const to = moduleOf(target);
-      return to !== from.module && (LAYERS[to] ?? Infinity) >= (LAYERS[from.module] ?? -1);
+  test('finds each violation', () => {
+    const missed = violations.filter((violation) => {
+      const files = typeof violation === 'string' ? { 'groups/a.ts': violation } : violation;
+      return check(Object.entries(files).map(([path, text]) => parse(path, text))).length === 0;
     });
-    expect(wrong.map(({ where, to }) => `${where} imports ${to}`)).toEqual([]);
-  });
-
-  test('no file imports itself through others', () => {
-    let edges = own.map(({ from, target }) => ({ from: from.path, to: target }));
-    for (let before = Infinity; edges.length < before;) {
-      before = edges.length;
-      const [importers, imported] = [new Set(edges.map(({ from }) => from)), new Set(edges.map(({ to }) => to))];
-      edges = edges.filter(({ from, to }) => imported.has(from) && importers.has(to));
-    }
-    expect(edges.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
-  });
-
-  test('another module is imported only through its index.ts', () => {
-    const wrong = own.filter(({ from, target }) => {
-      const to = moduleOf(target);
-      return to !== from.module && !target.endsWith('/index.ts');
-    });
-    expect(wrong.map(({ where, to }) => `${where} imports ${to}`)).toEqual([]);
+    expect(missed).toEqual([]);
   });
 });
 
-describe('access to time, disk and randomness', () => {
-  test.each(Object.entries(GLOBALS))('%s is used in %j only', (name, modules) => {
-    const wrong = sources
-      .filter(({ module }) => !modules.includes(module))
-      .flatMap((source) => globalUses(source, name).map((node) => at(source, node)));
-    expect(wrong).toEqual([]);
+describe('the files and folders that a page names exist', () => {
+  const missingIn = (text: string): string[] =>
+    [...text.matchAll(/`([a-z0-9./-]+(?:\.ts|\/))`/g)]
+      .map(([, name = '']) => name)
+      .filter((name) => !existsSync(join(root, '..', name)))
+      .filter((name) => !paths.some((path) => `/${path}`.endsWith(`/${name.replace(/\/$/, '')}`)));
+
+  test.each(['CONTRIBUTING.md', 'docs/design/architecture.md', 'docs/design/kafka-classes.md'])('in %s', (page) => {
+    expect(missingIn(readFileSync(join(root, '..', page), 'utf8'))).toEqual([]);
   });
 
-  test.each(Object.entries(BUILTINS))('%s is imported in %j only', (builtin, modules) => {
-    const wrong = imports.filter(({ from, to }) => to === builtin && !modules.includes(from.module));
-    expect(wrong.map(({ where }) => where)).toEqual([]);
-  });
-
-  test.each([
-    ['Math', 'random'],
-    ['process', 'hrtime'],
-    ['crypto', 'randomBytes'],
-  ])('%s.%s is used in base only', (object, property) => {
-    const wrong = sources
-      .filter(({ module }) => module !== 'base')
-      .flatMap((source) => propertyUses(source, object, property).map((node) => at(source, node)));
-    expect(wrong).toEqual([]);
-  });
-
-  test('code is generated in wire/codec.ts only', () => {
-    const wrong = sources
-      .filter(({ path }) => path !== 'wire/codec.ts')
-      .flatMap((source) =>
-        source.nodes
-          .filter((node) => ts.isNewExpression(node) && node.expression.getText() === 'Function')
-          .map((node) => at(source, node)),
-      );
-    expect(wrong).toEqual([]);
-  });
-});
-
-describe('files', () => {
-  test('every handler has a route', () => {
-    const routed = ['routes', 'controller-routes']
-      .map((name) => readFileSync(join(root, `server/${name}.ts`), 'utf8'))
-      .join();
-    const handlers = sources
-      .filter(({ path }) => path.startsWith('server/handlers/'))
-      .map(({ path }) => path.replace('server/', './'));
-    expect(handlers.filter((handler) => !routed.includes(`'${handler}'`))).toEqual([]);
-  });
-
-  test.each(['CONTRIBUTING.md', 'docs/design/architecture.md', 'docs/design/kafka-classes.md'])(
-    'the files and folders that %s names exist',
-    (page) => {
-      const repository = join(root, '..');
-      const paths = readdirSync(root, { recursive: true, encoding: 'utf8' }).map((path) => `/${path}`);
-      const text = readFileSync(join(repository, page), 'utf8');
-      const names = [...text.matchAll(/`([a-z0-9./-]+(?:\.ts|\/))`/g)].map(([, name = '']) => name);
-      const missing = names.filter(
-        (name) =>
-          !existsSync(join(repository, name)) && !paths.some((path) => path.endsWith(`/${name.replace(/\/$/, '')}`)),
-      );
-      expect(names.length).toBeGreaterThan(5);
-      expect(missing).toEqual([]);
-    },
-  );
-
-  test('no file has a vague name', () => {
-    const vague = /(^|\/)(utils?|helpers?|common|types|misc|shared)\.ts$/;
-    expect(sources.map(({ path }) => path).filter((path) => vague.test(path) || !/^[a-z0-9./-]+$/.test(path))).toEqual(
-      [],
-    );
-  });
-
-  test('no file has more than 600 lines', () => {
-    const long = sources.filter(({ tree }) => tree.getLineStarts().length > 600).map(({ path }) => path);
-    expect(long).toEqual([]);
-  });
-
-  test('no source contains TODO, FIXME or a disabled check', () => {
-    const marks = /\b(TODO|FIXME|XXX)\b|@ts-ignore|@ts-nocheck|eslint-disable/;
-    const wrong = sources.flatMap(({ path, tree }) =>
-      tree.text.split('\n').flatMap((line, i) => (marks.test(line) ? [`src/${path}:${i + 1}`] : [])),
-    );
-    expect(wrong).toEqual([]);
+  test('finds each violation', () => {
+    expect(missingIn('`groups/`, `gone/` and `groups/gone.ts`')).toEqual(['gone/', 'groups/gone.ts']);
   });
 });
