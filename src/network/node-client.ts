@@ -50,15 +50,17 @@ export class NodeClient {
   }
 
   /**
-   * Sends a request in the latest version that both nodes support. Rejects with NodeUnavailableError if there is no response
+   * Sends a request, by default in the latest common version. Rejects with NodeUnavailableError if there is no response
    * within `timeoutMs`; the connection is then closed. Rejects with WireError if that version cannot carry the body.
    */
   send<Q extends Message, P extends Message>(
     api: MessagePair<Q, P>,
     body: Input<Q>,
-    { timeoutMs }: { readonly timeoutMs: number },
+    { timeoutMs, version }: { readonly timeoutMs: number; readonly version?: number },
   ): Promise<Infer<P>> {
-    return this.#within(timeoutMs, api, async (connection) => connection.send(api, connection.versionOf(api), body));
+    return this.#within(timeoutMs, api, async (connection) =>
+      connection.send(api, version ?? connection.versionOf(api), body),
+    );
   }
 
   /** The latest version of the API that both nodes support. Rejects as `send` does. */

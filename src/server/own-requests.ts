@@ -10,7 +10,7 @@ import {
   type Message,
   type MessagePair,
 } from '../wire/index.ts';
-import { THIS_BROKER } from '../metadata/index.ts';
+import { THIS_BROKER, type Principal } from '../metadata/index.ts';
 import { ConnectionContext } from './connections/connection-context.ts';
 import type { Pipeline } from './pipeline.ts';
 
@@ -18,7 +18,7 @@ import type { Pipeline } from './pipeline.ts';
 export type OwnRequests = <Q extends Message, P extends Message>(
   api: MessagePair<Q, P>,
   body: Input<Q>,
-  options?: { readonly version?: number; readonly clientId?: string },
+  options?: { readonly version?: number; readonly clientId?: string; readonly principal?: Principal },
 ) => Promise<Infer<P>>;
 
 /** Requests of this process to its own broker: like those of a client, but without a socket and without an interceptor. */
@@ -26,8 +26,9 @@ export function ownRequests(
   pipeline: Pipeline,
   { listener, clock }: { readonly listener: string; readonly clock: Clock },
 ): OwnRequests {
-  const connection = new ConnectionContext({ id: 0, listener, clientAddress: '127.0.0.1', principal: THIS_BROKER });
   return async ({ request, response }, body, options = {}) => {
+    const { principal = THIS_BROKER } = options;
+    const connection = new ConnectionContext({ id: 0, listener, clientAddress: '127.0.0.1', principal });
     const version = options.version ?? pipeline.highestVersion(request.apiKey) ?? request.versions[1];
     const header = { correlationId: 0, clientId: options.clientId ?? 'ottla' };
     const frame = Buffer.concat(encodeRequestFrame(request, version, header, body)).subarray(4);

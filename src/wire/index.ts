@@ -36,6 +36,6 @@ export {
 } from './schema.ts';
 export { readInt64, writeInt64 } from './int64.ts';
 export { decodeMessage, encodeMessage, explain } from './whole-message.ts';
-export { decodeVersioned, encodeVersioned } from './versioned.ts';
+export { compatibleVersion, decodeCompatible, decodeVersioned, encodeVersioned } from './versioned.ts';
 export { WireError } from './wire-error.ts';
 export { Writer } from './writer.ts';

@@ -18,11 +18,13 @@ export interface PropertiesFile {
 /**
  * Reads a properties file in the encodings that editors use: ASCII, Latin-1, UTF-8 and UTF-16, with or without a
  * byte-order mark. Returns undefined for other content.
+ * @param options.hasEscapes false if a backslash is an ordinary character
  */
-export function readPropertiesFile(content: Buffer): PropertiesFile | undefined {
+export function readPropertiesFile(content: Buffer, { hasEscapes = true } = {}): PropertiesFile | undefined {
+  const linesOf = (text: string) => propertyLines(hasEscapes ? text : text.replaceAll('\\', '\\\\'));
   const wide = decodeUtf16(content);
   if (wide !== undefined) {
-    const lines = propertyLines(wide).map(({ text }) => trimName(parseProperty(text)));
+    const lines = linesOf(wide).map(({ text }) => trimName(parseProperty(text)));
     return { properties: new Map(lines), ambiguous: [] };
   }
   if (content.includes(0)) return undefined;
@@ -30,7 +32,7 @@ export function readPropertiesFile(content: Buffer): PropertiesFile | undefined 
   const ambiguous = new Map<string, AmbiguousLine>();
   const isMarked = content.subarray(0, 3).equals(UTF8_MARK);
   // Decodes each line separately, so that a comment in Latin-1 does not change how the other lines are read.
-  for (const { number, text } of propertyLines(content.toString('latin1', isMarked ? 3 : 0))) {
+  for (const { number, text } of linesOf(content.toString('latin1', isMarked ? 3 : 0))) {
     const utf8 = asUtf8(text);
     const [name, value] = trimName(parseProperty(utf8 ?? text));
     properties.set(name, value);

@@ -1,37 +1,16 @@
 /** Decodes and encodes subscriptions and assignments of the classic protocol's embedded consumer protocol. */
 import type { Topics } from '../../metadata/index.ts';
-import { decodeMessage, encodeMessage, WireError, type Message } from '../../wire/index.ts';
+import { compatibleVersion, decodeCompatible, encodeMessage } from '../../wire/index.ts';
 import { ConsumerProtocolAssignment, ConsumerProtocolSubscription } from '../../wire/messages/index.ts';
-import type { Infer } from '../../wire/index.ts';
 import { sorted, type ListedPartitions } from '../partitions.ts';
 
 /** Undefined if the bytes are malformed. */
 export const subscriptionIn = (metadata: Buffer): ConsumerProtocolSubscription | undefined =>
-  decoded(ConsumerProtocolSubscription, metadata);
+  decodeCompatible(ConsumerProtocolSubscription, metadata);
 
 /** Undefined if the bytes are malformed. */
 export const assignmentIn = (assignment: Buffer): ConsumerProtocolAssignment | undefined =>
-  decoded(ConsumerProtocolAssignment, assignment);
-
-/**
- * The int16 version at the start of the bytes, or the latest known one if it is later. Undefined if the bytes are
- * malformed.
- */
-function versionOf(message: Message, bytes: Buffer): number | undefined {
-  const version = bytes.length < 2 ? -1 : bytes.readInt16BE(0);
-  return version < 0 ? undefined : Math.min(version, message.versions[1]);
-}
-
-function decoded<M extends Message>(message: M, bytes: Buffer): Infer<M> | undefined {
-  const version = versionOf(message, bytes);
-  if (version === undefined) return undefined;
-  try {
-    return decodeMessage(message, version, bytes, 2);
-  } catch (error) {
-    if (error instanceof WireError) return undefined;
-    throw error;
-  }
-}
+  decodeCompatible(ConsumerProtocolAssignment, assignment);
 
 /**
  * Encodes an assignment in the version of the member's subscription; in version 0 if that is malformed, because only the
@@ -42,7 +21,7 @@ export function encodedAssignment(
   topics: Topics,
   metadata: Buffer,
 ): Buffer {
-  const version = versionOf(ConsumerProtocolAssignment, metadata) ?? 0;
+  const version = compatibleVersion(ConsumerProtocolAssignment, metadata) ?? 0;
   const head = Buffer.alloc(2);
   head.writeInt16BE(version);
   const assignedPartitions = [...assigned].flatMap(([topicId, partitions]) => {

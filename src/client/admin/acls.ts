@@ -1,0 +1,38 @@
+import type { Acl } from '../../metadata/index.ts';
+import { CreateAcls, DeleteAcls, DescribeAcls, type DescribeAclsRequest } from '../../wire/messages/index.ts';
+import type { Client } from '../client.ts';
+import { checked, errorIn, type Outcome } from '../kafka-error.ts';
+
+/** An omitted field matches every ACL. The codes are in the module `metadata`. */
+export type AclFilter = { readonly [Field in keyof Acl]?: Acl[Field] | undefined };
+
+const ANY = 1;
+
+export async function describeAcls(client: Client, filter: AclFilter = {}): Promise<Acl[]> {
+  const { resources } = checked(await client.toAny(DescribeAcls, onWire(filter)));
+  return resources.flatMap(({ acls, ...resource }) => acls.map((entry) => ({ ...resource, ...entry })));
+}
+
+export async function createAcls(client: Client, acls: readonly Acl[]): Promise<(Acl & Outcome)[]> {
+  const creations = acls.map((acl) => ({ ...acl, resourcePatternType: acl.patternType }));
+  const { results } = await client.toAny(CreateAcls, { creations });
+  return acls.map((acl, index) => ({ ...acl, error: errorIn(results[index]) }));
+}
+
+/** Returns the ACLs that match one of the filters. Rejects if a filter is refused. */
+export async function deleteAcls(client: Client, filters: readonly AclFilter[]): Promise<(Acl & Outcome)[]> {
+  const { filterResults } = await client.toAny(DeleteAcls, { filters: filters.map(onWire) });
+  return filterResults
+    .flatMap((result) => checked(result).matchingAcls)
+    .map(({ errorCode, errorMessage, ...acl }) => ({ ...acl, error: errorIn({ errorCode, errorMessage }) }));
+}
+
+const onWire = (filter: AclFilter): DescribeAclsRequest => ({
+  resourceTypeFilter: filter.resourceType ?? ANY,
+  resourceNameFilter: filter.resourceName ?? null,
+  patternTypeFilter: filter.patternType ?? ANY,
+  principalFilter: filter.principal ?? null,
+  hostFilter: filter.host ?? null,
+  operation: filter.operation ?? ANY,
+  permissionType: filter.permissionType ?? ANY,
+});

@@ -1,0 +1,112 @@
+import type { Infer, Input, Message, MessagePair } from '../../wire/index.ts';
+import { DescribeConfigs, IncrementalAlterConfigs, type DescribeConfigsResponse } from '../../wire/messages/index.ts';
+import type { Client } from '../client.ts';
+import { errorIn, type Outcome } from '../kafka-error.ts';
+import { compareNames, groupBy } from '../partitions.ts';
+import type { ChangeOptions } from './topics.ts';
+
+/** Codes of org.apache.kafka.common.config.ConfigResource.Type. */
+export const CONFIG_RESOURCE_TYPES = {
+  topic: 2,
+  broker: 4,
+  'broker-logger': 8,
+  'client-metrics': 16,
+  group: 32,
+} as const;
+
+const OPERATIONS = { set: 0, delete: 1, append: 2, subtract: 3 } as const;
+
+export interface ConfigResource {
+  readonly type: keyof typeof CONFIG_RESOURCE_TYPES;
+  /** For a broker its id, or the empty string for the defaults of all brokers. */
+  readonly name: string;
+}
+
+/** `configSource` has the codes of `configSource` in the module `config`. */
+export type ConfigEntry = DescribeConfigsResponse['results'][number]['configs'][number];
+
+export interface ResourceConfigs extends ConfigResource, Outcome {
+  /** Sorted by name. */
+  readonly configs: readonly ConfigEntry[];
+}
+
+export async function describeConfigs(
+  client: Client,
+  resources: readonly ConfigResource[],
+  options: { readonly includeSynonyms?: boolean; readonly includeDocumentation?: boolean } = {},
+): Promise<ResourceConfigs[]> {
+  const responses = await toOwners(client, resources, DescribeConfigs, (share) => ({
+    ...options,
+    resources: share.map((resource) => ({ ...onWire(resource), configurationKeys: null })),
+  }));
+  const partOf = byResource(responses.flatMap(({ results }) => results));
+  return resources.map(({ type, name }) => {
+    const part = partOf({ type, name });
+    const configs = part?.configs.sort((one, other) => compareNames(one.name, other.name)) ?? [];
+    return { type, name, configs, error: errorIn(part, `${type} ${name}`.trim()) };
+  });
+}
+
+export interface ConfigChange {
+  readonly operation: keyof typeof OPERATIONS;
+  readonly name: string;
+  readonly value?: string | null;
+}
+
+/** Changes the named configs and keeps the others. */
+export async function alterConfigs(
+  client: Client,
+  resources: readonly (ConfigResource & { readonly changes: readonly ConfigChange[] })[],
+  { validateOnly = false }: ChangeOptions = {},
+): Promise<(ConfigResource & Outcome)[]> {
+  const answers = await toOwners(client, resources, IncrementalAlterConfigs, (share) => ({
+    validateOnly,
+    resources: share.map((resource) => ({
+      ...onWire(resource),
+      configs: resource.changes.map(({ name, operation, value = null }) => ({
+        name,
+        configOperation: OPERATIONS[operation],
+        value,
+      })),
+    })),
+  }));
+  const partOf = byResource(answers.flatMap(({ responses }) => responses));
+  return resources.map(({ type, name }) => ({
+    type,
+    name,
+    error: errorIn(partOf({ type, name }), `${type} ${name}`.trim()),
+  }));
+}
+
+interface WireResource {
+  readonly resourceType: number;
+  readonly resourceName: string;
+}
+
+const onWire = ({ type, name }: ConfigResource): WireResource => ({
+  resourceType: CONFIG_RESOURCE_TYPES[type],
+  resourceName: name,
+});
+
+function byResource<P extends WireResource>(parts: readonly P[]): (resource: ConfigResource) => P | undefined {
+  const keyOf = ({ resourceType, resourceName }: WireResource): string => `${resourceType} ${resourceName}`;
+  const index = new Map(parts.map((part) => [keyOf(part), part]));
+  return (resource) => index.get(keyOf(onWire(resource)));
+}
+
+/** Only a broker itself knows its configs and loggers. Every broker knows the other resources. */
+function toOwners<T extends ConfigResource, Q extends Message, P extends Message>(
+  client: Client,
+  resources: readonly T[],
+  api: MessagePair<Q, P>,
+  bodyOf: (share: readonly T[]) => Input<Q>,
+): Promise<Infer<P>[]> {
+  const shares = groupBy(resources, ({ type, name }) =>
+    type.startsWith('broker') && /^\d+$/.test(name) ? Number(name) : undefined,
+  );
+  return Promise.all(
+    [...shares].map(([owner, share]) =>
+      owner === undefined ? client.toAny(api, bodyOf(share)) : client.toBroker(owner, api, bodyOf(share)),
+    ),
+  );
+}

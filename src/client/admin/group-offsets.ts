@@ -1,0 +1,148 @@
+import { ErrorCode, isRetriable } from '../../wire/index.ts';
+import { OffsetCommit, OffsetDelete, OffsetFetch } from '../../wire/messages/index.ts';
+import type { CallOptions, Client } from '../client.ts';
+import { checked, errorIn, isKafkaError, type KafkaError, type Outcome, type WithErrorCode } from '../kafka-error.ts';
+import type { Send } from '../lane.ts';
+import {
+  byPartition,
+  byTopic,
+  comparePartitions,
+  partitionName,
+  partitionsIn,
+  type PartitionOffset,
+  type TopicPartition,
+} from '../partitions.ts';
+import { byGroup } from './groups.ts';
+
+/** The last version of OffsetFetch and OffsetCommit with topic names. */
+const WITH_NAMES = { maxVersion: 9 };
+/** The first version of OffsetFetch with several groups (KIP-709), and the first with `requireStable` (KIP-447). */
+const BATCHED_VERSION = 8;
+const STABLE_VERSION = 7;
+
+export interface CommittedOffset extends PartitionOffset {
+  /** -1 if it is unknown. */
+  readonly leaderEpoch: number;
+  readonly metadata: string;
+}
+
+export interface GroupOffsets extends Outcome {
+  readonly groupId: string;
+  /** Sorted. Empty for a missing group. */
+  readonly offsets: readonly CommittedOffset[];
+}
+
+/**
+ * All committed offsets of the groups.
+ * @param options.requireStable whether the call waits for offsets of open transactions
+ */
+export async function committedOffsets(
+  client: Client,
+  groupIds: readonly string[],
+  { requireStable = false }: { readonly requireStable?: boolean } = {},
+): Promise<GroupOffsets[]> {
+  const results = await client.toCoordinators('group', groupIds, (send, share) =>
+    fetchOffsets(send, share, requireStable),
+  );
+  return results.map((each, index) => {
+    const groupId = groupIds[index] ?? '';
+    return isKafkaError(each) ? { groupId, offsets: [], error: each } : { groupId, offsets: each, error: undefined };
+  });
+}
+
+async function fetchOffsets(
+  send: Send,
+  groupIds: readonly string[],
+  requireStable: boolean,
+): Promise<(CommittedOffset[] | KafkaError)[]> {
+  const parts = [];
+  for (const groupId of groupIds) {
+    const response = await send(
+      OffsetFetch,
+      (version) =>
+        version < BATCHED_VERSION
+          ? { groupId, topics: null, requireStable: requireStable && version >= STABLE_VERSION }
+          : { groups: groupIds.map((groupId) => ({ groupId, topics: null })), requireStable },
+      WITH_NAMES,
+    );
+    parts.push(response.groups.length > 0 ? response.groups : [{ ...response, groupId }]);
+    if (response.groups.length > 0) break;
+  }
+  return groupIds.map(byGroup(parts.flat())).map((group) => {
+    if (isKafkaError(group)) return group;
+    const partitions = partitionsIn(group.topics);
+    const unstable = partitions.find(({ errorCode }) => errorCode === ErrorCode.UNSTABLE_OFFSET_COMMIT);
+    const offsets = partitions
+      .filter(({ committedOffset }) => committedOffset >= 0)
+      .map(({ topic, partition, committedOffset: offset, committedLeaderEpoch: leaderEpoch, metadata }) => ({
+        topic,
+        partition,
+        offset,
+        leaderEpoch,
+        metadata: metadata ?? '',
+      }));
+    return (unstable && errorIn(unstable, `group ${group.groupId}`)) ?? offsets.sort(comparePartitions);
+  });
+}
+
+/** Identifies a member to its coordinator. */
+export interface Membership {
+  readonly memberId: string;
+  readonly generationIdOrMemberEpoch: number;
+  readonly groupInstanceId: string | null;
+}
+
+/** Without `member`, a group that has members refuses the offsets with UNKNOWN_MEMBER_ID. */
+export async function commitOffsets(
+  client: Client,
+  groupId: string,
+  offsets: readonly (PartitionOffset & Partial<CommittedOffset>)[],
+  { member, timeoutMs }: CallOptions & { readonly member?: Membership | undefined } = {},
+): Promise<(TopicPartition & Outcome)[]> {
+  if (offsets.length === 0) return [];
+  const topics = byTopic(offsets, ({ partition, offset, leaderEpoch, metadata = '' }) => ({
+    partitionIndex: partition,
+    committedOffset: offset,
+    committedLeaderEpoch: leaderEpoch,
+    committedMetadata: metadata,
+  }));
+  const response = await client.toCoordinator(
+    'group',
+    groupId,
+    OffsetCommit,
+    { groupId, memberId: '', ...member, topics },
+    {
+      ...WITH_NAMES,
+      timeoutMs,
+      errorCodeOf: ({ topics }) =>
+        partitionsIn(topics).find(
+          ({ errorCode }) => isRetriable(errorCode) && errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+        )?.errorCode,
+    },
+  );
+  return outcomes(groupId, offsets, partitionsIn(response.topics));
+}
+
+/** Rejects with an error of the whole group. */
+export async function deleteOffsets(
+  client: Client,
+  groupId: string,
+  partitions: readonly TopicPartition[],
+): Promise<(TopicPartition & Outcome)[]> {
+  const topics = byTopic(partitions, ({ partition }) => ({ partitionIndex: partition }));
+  const response = await client.toCoordinator('group', groupId, OffsetDelete, { groupId, topics });
+  return outcomes(groupId, partitions, partitionsIn(checked(response, `group ${groupId}`).topics));
+}
+
+function outcomes(
+  groupId: string,
+  requested: readonly TopicPartition[],
+  parts: readonly (TopicPartition & WithErrorCode)[],
+): (TopicPartition & Outcome)[] {
+  const partOf = byPartition(parts);
+  return requested.map((each) => ({
+    topic: each.topic,
+    partition: each.partition,
+    error: errorIn(partOf(each), `group ${groupId}, ${partitionName(each)}`),
+  }));
+}

@@ -1,0 +1,186 @@
+import { decodeCompatible, ErrorCode } from '../../wire/index.ts';
+import {
+  ConsumerGroupDescribe,
+  ConsumerProtocolAssignment,
+  ConsumerProtocolSubscription,
+  DeleteGroups,
+  DescribeGroups,
+  ListGroups,
+  type ConsumerGroupDescribeResponse,
+  type DescribeGroupsResponse,
+} from '../../wire/messages/index.ts';
+import type { Client } from '../client.ts';
+import {
+  asValue,
+  checked,
+  isKafkaError,
+  KafkaError,
+  partOrError,
+  type Outcome,
+  type WithErrorCode,
+} from '../kafka-error.ts';
+import type { Send } from '../lane.ts';
+import { compareNames, comparePartitions, type TopicPartition } from '../partitions.ts';
+import type { BrokerAddress } from '../transport.ts';
+import { askEachBroker } from './cluster.ts';
+
+export interface ListedGroup {
+  readonly groupId: string;
+  /** `classic`, `consumer`, `share` or `streams`. */
+  readonly type: string;
+  /** Such as `Stable`. */
+  readonly state: string;
+  /** Such as `consumer` or `connect`; empty for a group that only stores offsets. */
+  readonly protocolType: string;
+}
+
+/** The groups of all brokers, sorted by id. */
+export async function listGroups(
+  client: Client,
+  { states = [], types = [] }: { readonly states?: readonly string[]; readonly types?: readonly string[] } = {},
+): Promise<ListedGroup[]> {
+  const answers = await askEachBroker(client, async (nodeId, options) =>
+    checked(await client.toBroker(nodeId, ListGroups, { statesFilter: states, typesFilter: types }, options)),
+  );
+  const groups = new Map(answers.flatMap(({ groups }) => groups).map((group) => [group.groupId, group]));
+  return [...groups.values()]
+    .map(({ groupId, groupType, groupState, protocolType }) => ({
+      groupId,
+      type: groupType.toLowerCase() || 'classic',
+      state: groupState,
+      protocolType,
+    }))
+    .sort((one, other) => compareNames(one.groupId, other.groupId));
+}
+
+export interface MemberDescription {
+  readonly memberId: string;
+  readonly instanceId: string | null;
+  readonly clientId: string;
+  readonly clientHost: string;
+  readonly topics: readonly string[];
+  readonly assignment: readonly TopicPartition[];
+  /** These three exist only in groups of type `consumer`. */
+  readonly targetAssignment?: readonly TopicPartition[];
+  readonly epoch?: number;
+  readonly isUpgraded?: boolean | undefined;
+}
+
+export interface GroupDescription extends ListedGroup, Outcome {
+  /** Undefined with an error. */
+  readonly coordinator: BrokerAddress | undefined;
+  readonly assignor: string;
+  readonly members: readonly MemberDescription[];
+  /** These two exist only in groups of type `consumer`. */
+  readonly epoch?: number;
+  readonly assignmentEpoch?: number;
+}
+
+type Described = Omit<GroupDescription, 'coordinator' | 'error'>;
+
+/** Describes classic and consumer groups, in the given order. A missing group has the error GROUP_ID_NOT_FOUND. */
+export async function describeGroups(client: Client, groupIds: readonly string[]): Promise<GroupDescription[]> {
+  const results = await client.toCoordinators('group', groupIds, async (send, share, { nodeId, host, port }) =>
+    (await describeAtCoordinator(send, share)).map((each) =>
+      isKafkaError(each) ? each : { ...each, coordinator: { nodeId, host, port }, error: undefined },
+    ),
+  );
+  const unknown = { type: '', state: '', protocolType: '', assignor: '', members: [], coordinator: undefined };
+  return results.map((each, index) =>
+    isKafkaError(each) ? { ...unknown, groupId: groupIds[index] ?? '', error: each } : each,
+  );
+}
+
+/** Asks for consumer groups first, and for classic groups with the remaining ids (DescribeConsumerGroupsHandler). */
+async function describeAtCoordinator(send: Send, groupIds: readonly string[]): Promise<(Described | KafkaError)[]> {
+  const includeAuthorizedOperations = false;
+  const answer = await send(ConsumerGroupDescribe, { groupIds, includeAuthorizedOperations }).catch(asValue);
+  const consumerOf = isKafkaError(answer) ? () => answer : byGroup(answer.groups);
+  const mayBeClassic = (groupId: string): boolean => {
+    const found = consumerOf(groupId);
+    return (
+      isKafkaError(found) &&
+      (found.code === ErrorCode.GROUP_ID_NOT_FOUND || found.code === ErrorCode.UNSUPPORTED_VERSION)
+    );
+  };
+  const others = new Set(groupIds.filter(mayBeClassic));
+  const classicOf = byGroup(others.size === 0 ? [] : (await send(DescribeGroups, { groups: [...others] })).groups);
+  return groupIds.map((groupId) => {
+    const found = others.has(groupId) ? classicOf(groupId) : consumerOf(groupId);
+    if (isKafkaError(found)) return found;
+    return 'groupEpoch' in found ? consumerGroup(found) : classicGroup(found);
+  });
+}
+
+function consumerGroup(group: ConsumerGroupDescribeResponse['groups'][number]): Described {
+  const assigned = ({ topicPartitions }: (typeof group.members)[number]['assignment']): TopicPartition[] =>
+    flattened(topicPartitions.map(({ topicName, partitions }) => ({ topic: topicName, partitions })));
+  return {
+    groupId: group.groupId,
+    type: 'consumer',
+    state: group.groupState,
+    protocolType: 'consumer',
+    assignor: group.assignorName,
+    epoch: group.groupEpoch,
+    assignmentEpoch: group.assignmentEpoch,
+    members: group.members.map(({ memberId, instanceId, clientId, clientHost, ...member }) => ({
+      memberId,
+      instanceId,
+      clientId,
+      clientHost,
+      topics: member.subscribedTopicNames,
+      assignment: assigned(member.assignment),
+      targetAssignment: assigned(member.targetAssignment),
+      epoch: member.memberEpoch,
+      isUpgraded: member.memberType < 0 ? undefined : member.memberType === 1,
+    })),
+  };
+}
+
+function classicGroup(group: DescribeGroupsResponse['groups'][number]): Described | KafkaError {
+  const { groupId, groupState: state, protocolType, protocolData: assignor } = group;
+  // Before version 6, a missing group is reported as dead (KIP-1043).
+  if (state === 'Dead') return new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND, `group ${groupId}`);
+  const isConsumer = protocolType === 'consumer';
+  const members = group.members.map(({ memberId, groupInstanceId, clientId, clientHost, ...member }) => ({
+    memberId,
+    instanceId: groupInstanceId,
+    clientId,
+    clientHost,
+    topics: isConsumer ? (decodeCompatible(ConsumerProtocolSubscription, member.memberMetadata)?.topics ?? []) : [],
+    assignment: isConsumer ? assignedIn(member.memberAssignment) : [],
+  }));
+  return { groupId, type: 'classic', state, protocolType, assignor, members };
+}
+
+/** The partitions in an assignment of the classic consumer protocol. */
+export const assignedIn = (assignment: Buffer): TopicPartition[] =>
+  flattened(decodeCompatible(ConsumerProtocolAssignment, assignment)?.assignedPartitions ?? []);
+
+const flattened = (
+  topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[],
+): TopicPartition[] =>
+  topics
+    .flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })))
+    .sort(comparePartitions);
+
+export async function deleteGroups(
+  client: Client,
+  groupIds: readonly string[],
+): Promise<(Outcome & { readonly groupId: string })[]> {
+  const results = await client.toCoordinators('group', groupIds, async (send, share) =>
+    share.map(byGroup((await send(DeleteGroups, { groupsNames: share })).results)),
+  );
+  return results.map((each, index) => ({
+    groupId: groupIds[index] ?? '',
+    error: isKafkaError(each) ? each : undefined,
+  }));
+}
+
+/** Returns a function that finds the part of a response for a group, or its error. */
+export function byGroup<P extends WithErrorCode & { readonly groupId: string }>(
+  parts: readonly P[],
+): (groupId: string) => P | KafkaError {
+  const index = new Map(parts.map((part) => [part.groupId, part]));
+  return (groupId) => partOrError(index.get(groupId), `group ${groupId}`);
+}

@@ -1,0 +1,65 @@
+import type { CallOptions, Client } from '../client.ts';
+import type { Outcome } from '../kafka-error.ts';
+import { byPartition, comparePartitions, partitionName, type TopicPartition } from '../partitions.ts';
+import { committedOffsets, type CommittedOffset } from './group-offsets.ts';
+import { describeGroups, type GroupDescription, type MemberDescription } from './groups.ts';
+import { listOffsets } from './log-offsets.ts';
+
+interface Progress extends TopicPartition {
+  readonly committed: CommittedOffset | undefined;
+  readonly member: MemberDescription | undefined;
+}
+
+export interface Lag extends Outcome {
+  /** The high watermark; undefined with an error. */
+  readonly end: number | undefined;
+  /** Undefined without a committed offset or with an error. Never negative. */
+  readonly lag: number | undefined;
+}
+
+export interface PartitionLag extends Progress, Lag {}
+
+export interface GroupLag extends GroupDescription {
+  /** The partitions that have a committed offset or are assigned, sorted. */
+  readonly partitions: readonly PartitionLag[];
+  /** The sum of the known lags. */
+  readonly lag: number;
+}
+
+/** A partition without a leader delays the lag of the others by at most this time, ms. */
+const END_OFFSETS_MS = 5_000;
+
+export async function groupLags(client: Client, groupIds: readonly string[]): Promise<GroupLag[]> {
+  const [groups, offsets] = await Promise.all([describeGroups(client, groupIds), committedOffsets(client, groupIds)]);
+  const progress = groups.map(({ members }, index) => progressOf(members, offsets[index]?.offsets ?? []));
+  const lagOf = await measureLag(client, progress.flat(), { timeoutMs: Math.min(client.timeoutMs, END_OFFSETS_MS) });
+  return groups.map((group, index) => {
+    const partitions = (progress[index] ?? []).map((each) => ({ ...each, ...lagOf(each, each.committed?.offset) }));
+    const lag = partitions.reduce((sum, each) => sum + (each.lag ?? 0), 0);
+    return { ...group, partitions, lag, error: group.error ?? offsets[index]?.error };
+  });
+}
+
+/** Requests the ends of the partitions. Returns a function that computes the lag of a committed offset in one of them. */
+export async function measureLag(
+  client: Client,
+  partitions: readonly TopicPartition[],
+  options: CallOptions,
+): Promise<(partition: TopicPartition, committed: number | undefined) => Lag> {
+  const endOf = byPartition(await listOffsets(client, partitions, 'latest', options));
+  return (partition, committed) => {
+    const { offset, error } = endOf(partition) ?? {};
+    const end = error === undefined ? offset : undefined;
+    return { end, lag: end === undefined || committed === undefined ? undefined : Math.max(0, end - committed), error };
+  };
+}
+
+function progressOf(members: readonly MemberDescription[], offsets: readonly CommittedOffset[]): Progress[] {
+  const committedOf = byPartition(offsets);
+  const all = [
+    ...offsets.map(({ topic, partition }) => ({ topic, partition, member: undefined })),
+    ...members.flatMap((member) => member.assignment.map((each) => ({ ...each, member }))),
+  ];
+  const distinct = new Map(all.map((each) => [partitionName(each), { ...each, committed: committedOf(each) }]));
+  return [...distinct.values()].sort(comparePartitions);
+}

@@ -1,0 +1,77 @@
+import { pbkdf2Sync } from 'node:crypto';
+import type { Random } from '../../base/index.ts';
+import { AlterUserScramCredentials, DescribeUserScramCredentials } from '../../wire/messages/index.ts';
+import type { Client } from '../client.ts';
+import { checked, errorIn, type Outcome } from '../kafka-error.ts';
+import { compareNames } from '../partitions.ts';
+
+const MECHANISMS = {
+  'SCRAM-SHA-256': { code: 1, hash: 'sha256', keyBytes: 32 },
+  'SCRAM-SHA-512': { code: 2, hash: 'sha512', keyBytes: 64 },
+} as const;
+export type ScramMechanism = keyof typeof MECHANISMS;
+
+/** Brokers accept this range. */
+const MIN_ITERATIONS = 4096;
+const MAX_ITERATIONS = 16_384;
+
+export interface UserOutcome extends Outcome {
+  readonly user: string;
+}
+
+export interface UserDescription extends UserOutcome {
+  readonly credentials: readonly { readonly mechanism: ScramMechanism; readonly iterations: number }[];
+}
+
+/** The SCRAM credentials of the named users, or of all. Sorted by name. */
+export async function describeUsers(client: Client, names?: readonly string[]): Promise<UserDescription[]> {
+  const users = names?.map((name) => ({ name })) ?? null;
+  const { results } = checked(await client.toAny(DescribeUserScramCredentials, { users }));
+  return results
+    .map((result): UserDescription => ({
+      user: result.user,
+      credentials: result.credentialInfos.map(({ mechanism, iterations }) => ({
+        mechanism: mechanism === MECHANISMS['SCRAM-SHA-256'].code ? 'SCRAM-SHA-256' : 'SCRAM-SHA-512',
+        iterations,
+      })),
+      error: errorIn(result, `user ${result.user}`),
+    }))
+    .sort((one, other) => compareNames(one.user, other.user));
+}
+
+export interface CredentialChange {
+  readonly user: string;
+  readonly mechanism: ScramMechanism;
+  /** Null deletes the credential. */
+  readonly password: string | null;
+  readonly iterations?: number | undefined;
+}
+
+/** Returns a result for each user. Brokers accept one change for each user in a call. */
+export async function alterUsers(
+  client: Client,
+  changes: readonly CredentialChange[],
+  random: Random,
+): Promise<UserOutcome[]> {
+  const deletions = changes
+    .filter(({ password }) => password === null)
+    .map(({ user, mechanism }) => ({ name: user, mechanism: MECHANISMS[mechanism].code }));
+  const upsertions = changes.flatMap(({ user, mechanism, password, iterations = MIN_ITERATIONS }) => {
+    if (password === null) return [];
+    const { code, hash, keyBytes } = MECHANISMS[mechanism];
+    const salt = random.bytes(32);
+    // The broker refuses other numbers, so their hash is not worth its time.
+    const rounds = iterations >= MIN_ITERATIONS && iterations <= MAX_ITERATIONS ? iterations : 1;
+    return [
+      {
+        name: user,
+        mechanism: code,
+        iterations,
+        salt,
+        saltedPassword: pbkdf2Sync(password, salt, rounds, keyBytes, hash),
+      },
+    ];
+  });
+  const { results } = await client.toAny(AlterUserScramCredentials, { deletions, upsertions });
+  return results.map((result) => ({ user: result.user, error: errorIn(result, `user ${result.user}`) }));
+}

@@ -1,0 +1,139 @@
+import { ErrorCode, isRetriable } from '../wire/index.ts';
+import { FindCoordinator, Metadata, type MetadataResponse } from '../wire/messages/index.ts';
+import type { Deadline } from './deadline.ts';
+import { asValue, errorIn, isKafkaError, KafkaError, partOrError } from './kafka-error.ts';
+import type { Lane, Send } from './lane.ts';
+import { partitionName, type TopicPartition } from './partitions.ts';
+import type { BrokerAddress, Transport } from './transport.ts';
+
+export type CoordinatorType = 'group' | 'transaction';
+
+/** The broker for an item of a request, or the reason why there is none. */
+export type Route = BrokerAddress | KafkaError;
+
+const KEY_TYPES = { group: 0, transaction: 1 } as const;
+/** The first version of FindCoordinator with several keys (KIP-699). */
+const BATCHED_VERSION = 4;
+
+/** What a client knows of brokers, leaders and coordinators. It asks the cluster for what it does not know. */
+export class ClusterView {
+  readonly #transport: Transport;
+  readonly #lane: Lane;
+  #brokers: ReadonlyMap<number, BrokerAddress> = new Map();
+  /** The id of each partition's leader, or the error code of the topic. */
+  readonly #leaders = new Map<string, readonly number[] | number>();
+  readonly #coordinators = { group: new Map<string, Route>(), transaction: new Map<string, Route>() };
+  /** Selects the broker for requests that every broker can answer. It changes only after a failure. */
+  #turn = 0;
+  #wasReached = false;
+
+  constructor(transport: Transport, lane: Lane) {
+    this.#transport = transport;
+    this.#lane = lane;
+  }
+
+  /** Whether a broker has ever answered. */
+  get wasReached(): boolean {
+    return this.#wasReached;
+  }
+
+  get brokerCount(): number {
+    return this.#brokers.size;
+  }
+
+  /** Tries each broker once, until one answers. */
+  async askAny<T>(deadline: Deadline, ask: (send: Send) => Promise<T>): Promise<T> {
+    const candidates = [...this.#transport.bootstrap(), ...this.#brokers.values()];
+    const first = this.#turn;
+    let failure: KafkaError | undefined;
+    for (let turn = first; turn < first + candidates.length; turn++) {
+      try {
+        const answer = await ask(this.#lane.sender(candidates[turn % candidates.length] as BrokerAddress, deadline));
+        this.#wasReached = true;
+        return answer;
+      } catch (error) {
+        failure = asValue(error);
+        if (!isRetriable(failure.code)) break;
+        this.#turn = (turn + 1) % candidates.length;
+        if (failure.code === ErrorCode.REQUEST_TIMED_OUT && deadline.leftMs === 0) break;
+      }
+    }
+    throw failure ?? new KafkaError(ErrorCode.NETWORK_EXCEPTION, undefined, 'no broker is running');
+  }
+
+  /** Uses another broker for the next questions, because the metadata of this one may be outdated. */
+  askAnother(): void {
+    if (this.#brokers.size > 1) this.#turn++;
+  }
+
+  /** @param names null for all topics */
+  async refresh(names: readonly string[] | null, deadline: Deadline, creates = false): Promise<MetadataResponse> {
+    const topics = names && [...new Set(names)].map((name) => ({ name }));
+    const response = await this.askAny(deadline, async (send) => {
+      const answer = await send(Metadata, { topics, allowAutoTopicCreation: creates });
+      if (answer.brokers.length > 0) return answer;
+      throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, undefined, 'the cluster has no active broker');
+    });
+    this.#brokers = new Map(response.brokers.map((broker) => [broker.nodeId, broker]));
+    for (const { name, errorCode, partitions } of response.topics) {
+      partitions.sort((one, other) => one.partitionIndex - other.partitionIndex);
+      this.#leaders.set(name ?? '', errorCode || partitions.map(({ leaderId }) => leaderId));
+    }
+    return response;
+  }
+
+  async broker(nodeId: number, deadline: Deadline, isStale: boolean): Promise<Route> {
+    if (isStale || !this.#brokers.has(nodeId)) await this.refresh([], deadline);
+    const detail = 'the cluster has no active broker with this id';
+    return this.#brokers.get(nodeId) ?? new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE, `broker ${nodeId}`, detail);
+  }
+
+  async leaders(partitions: readonly TopicPartition[], deadline: Deadline, isStale: boolean): Promise<Route[]> {
+    const unknown = partitions.filter((each) => isStale || this.leader(each) === undefined).map(({ topic }) => topic);
+    if (unknown.length > 0) await this.refresh(unknown, deadline);
+    return partitions.map((each) => this.leader(each) ?? this.#whyNoLeader(each));
+  }
+
+  /** The last known leader. */
+  leader({ topic, partition }: TopicPartition): BrokerAddress | undefined {
+    const leaders = this.#leaders.get(topic);
+    return typeof leaders === 'object' ? this.#brokers.get(leaders[partition] ?? -1) : undefined;
+  }
+
+  #whyNoLeader(wanted: TopicPartition): KafkaError {
+    const leaders = this.#leaders.get(wanted.topic) ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    if (typeof leaders === 'number') return topicError(wanted.topic, leaders);
+    if (leaders[wanted.partition] === undefined) return missingPartition(wanted, leaders.length);
+    return new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, partitionName(wanted));
+  }
+
+  async coordinators(
+    type: CoordinatorType,
+    keys: readonly string[],
+    deadline: Deadline,
+    isStale: boolean,
+  ): Promise<Route[]> {
+    const known = this.#coordinators[type];
+    const unknown = [...new Set(keys)].filter((key) => isStale || !known.has(key) || isKafkaError(known.get(key)));
+    while (unknown.length > 0) {
+      const [keyType, key = ''] = [KEY_TYPES[type], unknown[0]];
+      const response = await this.askAny(deadline, (send) =>
+        send(FindCoordinator, (version) =>
+          version < BATCHED_VERSION ? { keyType, key } : { keyType, coordinatorKeys: unknown },
+        ),
+      );
+      const found = response.coordinators.length > 0 ? response.coordinators : [{ ...response, key }];
+      for (const each of found) known.set(each.key, partOrError(each, `${type} ${each.key}`));
+      unknown.splice(0, found.length);
+    }
+    return keys.map((key) => known.get(key) ?? (errorIn(undefined, `${type} ${key}`) as KafkaError));
+  }
+}
+
+export const topicError = (topic: string, code: number): KafkaError => new KafkaError(code, `topic ${topic}`);
+
+export function missingPartition({ topic, partition }: TopicPartition, count: number): KafkaError {
+  const existing = count === 1 ? 'only partition 0' : `partitions 0 to ${count - 1}`;
+  const detail = `partition ${partition} does not exist: the topic has ${existing}`;
+  return new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `topic ${topic}`, detail);
+}

@@ -1,0 +1,33 @@
+import type { Clock } from '../base/index.ts';
+import type { Wakeup } from './wakeup.ts';
+
+/** The pause before a retry doubles from the first value to the second, ms. */
+const MIN_BACKOFF_MS = 10;
+const MAX_BACKOFF_MS = 250;
+
+/** The time that one call has for all of its attempts. */
+export class Deadline {
+  readonly #clock: Clock;
+  readonly #closing: Wakeup;
+  readonly #end: number;
+  #backoffMs = MIN_BACKOFF_MS;
+
+  /** @param closing ends a pause early */
+  constructor(timeoutMs: number, clock: Clock, closing: Wakeup) {
+    this.#clock = clock;
+    this.#closing = closing;
+    this.#end = clock.elapsed() + timeoutMs;
+  }
+
+  get leftMs(): number {
+    return Math.max(0, Math.ceil(this.#end - this.#clock.elapsed()));
+  }
+
+  /** Waits before the next attempt. Resolves to false if no time is left for one. */
+  async backOff(): Promise<boolean> {
+    if (this.leftMs === 0) return false;
+    await this.#closing.wait(Math.min(this.#backoffMs, this.leftMs));
+    this.#backoffMs = Math.min(2 * this.#backoffMs, MAX_BACKOFF_MS);
+    return this.leftMs > 0;
+  }
+}

@@ -1,0 +1,95 @@
+export { createAcls, deleteAcls, describeAcls, type AclFilter } from './admin/acls.ts';
+export {
+  askEachBroker,
+  describeCluster,
+  describeLogDirs,
+  describeQuorum,
+  type BrokerDescription,
+  type ClusterDescription,
+  type LogDirDescription,
+  type QuorumDescription,
+} from './admin/cluster.ts';
+export {
+  alterConfigs,
+  CONFIG_RESOURCE_TYPES,
+  describeConfigs,
+  type ConfigChange,
+  type ConfigEntry,
+  type ConfigResource,
+  type ResourceConfigs,
+} from './admin/configs.ts';
+export {
+  commitOffsets,
+  committedOffsets,
+  deleteOffsets,
+  type CommittedOffset,
+  type GroupOffsets,
+} from './admin/group-offsets.ts';
+export {
+  deleteGroups,
+  describeGroups,
+  listGroups,
+  type GroupDescription,
+  type ListedGroup,
+  type MemberDescription,
+} from './admin/groups.ts';
+export { groupLags, measureLag, type GroupLag, type PartitionLag } from './admin/lag.ts';
+export {
+  deleteRecords,
+  listOffsets,
+  resultsFor,
+  type Isolation,
+  type ListedOffset,
+  type OffsetSpec,
+} from './admin/log-offsets.ts';
+export { planOffsetReset, type PlannedOffset, type ResetStrategy } from './admin/offset-reset.ts';
+export { alterQuotas, describeQuotas, type Quota, type QuotaEntity } from './admin/quotas.ts';
+export {
+  createPartitions,
+  createTopics,
+  deleteTopics,
+  describeTopics,
+  partitionsOf,
+  type NewTopic,
+  type PartitionDescription,
+  type TopicDescription,
+} from './admin/topics.ts';
+export {
+  alterUsers,
+  describeUsers,
+  type CredentialChange,
+  type ScramMechanism,
+  type UserDescription,
+} from './admin/users.ts';
+export { Client, type CallOptions, type ClientOptions } from './client.ts';
+export {
+  allSucceeded,
+  asValue,
+  checked,
+  errorIn,
+  isKafkaError,
+  KafkaError,
+  partOrError,
+  type Outcome,
+} from './kafka-error.ts';
+export {
+  byPartition,
+  byTopic,
+  compareNames,
+  comparePartitions,
+  groupBy,
+  partitionName,
+  partitionsIn,
+  type PartitionOffset,
+  type TopicPartition,
+} from './partitions.ts';
+export { clientProperties, readClientProperties } from './properties/client-properties.ts';
+export { createClient, parseBootstrapServers, type ClientEnvironment } from './properties/create-client.ts';
+export { ClientPropertiesError } from './properties/values.ts';
+export {
+  inProcessTransport,
+  networkTransport,
+  type BrokerAddress,
+  type LocalBroker,
+  type Transport,
+} from './transport.ts';

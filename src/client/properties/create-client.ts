@@ -1,0 +1,75 @@
+import type { Clock, Random } from '../../base/index.ts';
+import { BrokerConfig, type Properties } from '../../config/index.ts';
+import { connectTcp, type Address, type Connect } from '../../network/index.ts';
+import { Client, type ClientOptions } from '../client.ts';
+import { networkTransport } from '../transport.ts';
+import type { PropertySources } from './client-properties.ts';
+import { choiceIn, ClientPropertiesError, numberIn } from './values.ts';
+
+export interface ClientEnvironment extends PropertySources {
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+const DEFAULT_PORT = 9092;
+
+/**
+ * Creates a client, which connects for its first request. Rejects with ClientPropertiesError.
+ * @param properties from `clientProperties` or `readClientProperties`
+ * @param defaults for options that the properties do not set
+ */
+export async function createClient(
+  properties: Properties,
+  environment: ClientEnvironment,
+  defaults: Pick<ClientOptions, 'clientId' | 'timeoutMs' | 'failsFast'> = {},
+): Promise<Client> {
+  const bootstrap = parseBootstrapServers(properties.get('bootstrap.servers') ?? '');
+  return new Client({
+    transport: networkTransport(bootstrap, await connectOf(properties, environment)),
+    clock: environment.clock,
+    clientId: properties.get('client.id') ?? defaults.clientId,
+    timeoutMs: numberIn(properties, 'default.api.timeout.ms') ?? defaults.timeoutMs,
+    requestTimeoutMs: numberIn(properties, 'request.timeout.ms'),
+    failsFast: defaults.failsFast,
+  });
+}
+
+/** Reads a list such as `a:9092, SSL://[::1]:9093, b`. Throws ClientPropertiesError. */
+export function parseBootstrapServers(list: string): Address[] {
+  const servers = list.split(/[\s,]+/).filter((server) => server !== '');
+  if (servers.length === 0) throw new ClientPropertiesError('bootstrap.servers is missing');
+  return servers.map((server) => {
+    const match = /^(?:[\w.-]+:\/\/)?(?:\[([\w:.%]+)\]|([\w.-]*))(?::(\d+))?\/?$/.exec(server);
+    const port = Number(match?.[3] ?? DEFAULT_PORT);
+    if (match === null || port < 1 || port > 0xffff || /^\d+$/.test(server))
+      throw new ClientPropertiesError(`the bootstrap server ${server} is not of the form host:port`);
+    return { host: match[1] ?? (match[2] || 'localhost'), port };
+  });
+}
+
+async function connectOf(properties: Properties, environment: ClientEnvironment): Promise<Connect> {
+  const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
+  const protocol = choiceIn(properties, 'security.protocol', protocols) ?? 'PLAINTEXT';
+  if (protocol === 'PLAINTEXT') return connectTcp;
+  const authentication = await import('../../authentication/index.ts');
+  try {
+    const tls = protocol.endsWith('SSL')
+      ? authentication.readTlsSettings(tlsConfig(properties), 'client', { files: environment.fs, hasSasl: false })
+      : undefined;
+    if (protocol.startsWith('SASL')) throw new ClientPropertiesError('SASL is not supported');
+    return authentication.secureConnect({ tls, login: undefined });
+  } catch (error) {
+    throw error instanceof authentication.SecuritySettingsError ? new ClientPropertiesError(error.message) : error;
+  }
+}
+
+/** The `ssl.*` properties of clients have the same names and defaults as those of brokers. */
+function tlsConfig(properties: Properties): BrokerConfig {
+  const tls = [...properties]
+    .filter(([name]) => name.startsWith('ssl.'))
+    .map(([name, value]): [string, string] => [name, name.endsWith('store.type') ? value.toUpperCase() : value]);
+  const { config, problems } = BrokerConfig.from(new Map(tls));
+  const problem = problems.find(({ name }) => name.startsWith('ssl.'));
+  if (problem !== undefined) throw new ClientPropertiesError(problem.message);
+  return config;
+}

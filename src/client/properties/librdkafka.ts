@@ -1,0 +1,120 @@
+/** Translates the properties of librdkafka and kcat into those of Kafka's Java client. */
+import type { FileSystem } from '../../base/index.ts';
+import type { Properties } from '../../config/index.ts';
+import { booleanIn, ClientPropertiesError } from './values.ts';
+
+const RENAMED: ReadonlyMap<string, string> = new Map([
+  ['metadata.broker.list', 'bootstrap.servers'],
+  ['sasl.mechanisms', 'sasl.mechanism'],
+  ['socket.timeout.ms', 'request.timeout.ms'],
+  ['request.required.acks', 'acks'],
+  ['compression.codec', 'compression.type'],
+  ['queue.buffering.max.ms', 'linger.ms'],
+  ['message.timeout.ms', 'delivery.timeout.ms'],
+  ['message.send.max.retries', 'retries'],
+  ['message.max.bytes', 'max.request.size'],
+  ['fetch.wait.max.ms', 'fetch.max.wait.ms'],
+  ['fetch.message.max.bytes', 'max.partition.fetch.bytes'],
+  ['sasl.oauthbearer.client.id', 'sasl.oauthbearer.client.credentials.client.id'],
+  ['sasl.oauthbearer.client.secret', 'sasl.oauthbearer.client.credentials.client.secret'],
+]);
+
+/** librdkafka has `.location` and `.pem` for each of these. */
+const PEM = [
+  ['ssl.ca', 'ssl.truststore.certificates', 'ssl.truststore.type'],
+  ['ssl.certificate', 'ssl.keystore.certificate.chain', 'ssl.keystore.type'],
+  ['ssl.key', 'ssl.keystore.key', 'ssl.keystore.type'],
+] as const;
+
+/** Whether a file is meant for librdkafka, in whose files a backslash is an ordinary character. */
+export const isForLibrdkafka = (properties: Properties): boolean =>
+  !properties.has('sasl.jaas.config') &&
+  ['sasl.password', 'sasl.oauthbearer.client.secret', ...PEM.map(([name]) => `${name}.location`)].some((name) =>
+    properties.has(name),
+  );
+
+/** Keeps the properties that have no other name. If both names are set, librdkafka's counts. Throws ClientPropertiesError. */
+export function inJavaSpelling(given: Properties, fs: Pick<FileSystem, 'readFile'>): Properties {
+  if (booleanIn(given, 'enable.ssl.certificate.verification') === false)
+    throw new ClientPropertiesError(
+      'enable.ssl.certificate.verification=false is not supported: set ssl.ca.location to the certificate of the authority',
+    );
+  const properties = new Map(given);
+  const take = (name: string): string | undefined => (properties.delete(name) ? given.get(name) : undefined);
+  take('enable.ssl.certificate.verification');
+  for (const [name, java] of RENAMED) {
+    const value = take(name);
+    if (value !== undefined) properties.set(java, value);
+  }
+  for (const [name, java, type] of PEM) {
+    const path = take(`${name}.location`);
+    const isFile = path !== undefined && path !== 'probe';
+    const pem = take(`${name}.pem`) ?? (isFile ? readFile(fs, path, `${name}.location: `).toString() : undefined);
+    if (pem !== undefined) properties.set(java, pem.replaceAll('\\n', '\n')).set(type, 'PEM');
+  }
+  if (given.get('ssl.endpoint.identification.algorithm')?.toLowerCase() === 'none')
+    properties.set('ssl.endpoint.identification.algorithm', '');
+  const jaas = passwordJaas(take, properties.get('sasl.mechanism') ?? '') ?? bearerJaas(take);
+  if (jaas !== undefined) properties.set('sasl.jaas.config', jaas);
+  return properties;
+}
+
+/** Throws ClientPropertiesError. */
+export function readFile(fs: Pick<FileSystem, 'readFile'>, path: string, prefix = ''): Buffer {
+  try {
+    return fs.readFile(path);
+  } catch (error) {
+    const { code } = error as { readonly code?: string };
+    if (code === undefined) throw error;
+    throw new ClientPropertiesError(
+      `${prefix}${path} ${code === 'ENOENT' ? 'does not exist' : `cannot be read: ${code}`}`,
+    );
+  }
+}
+
+type Take = (name: string) => string | undefined;
+type JaasOption = readonly [name: string, value: string];
+
+function passwordJaas(take: Take, mechanism: string): string | undefined {
+  const [username, password] = [take('sasl.username'), take('sasl.password')];
+  if (username === undefined && password === undefined) return undefined;
+  if (username === undefined || password === undefined)
+    throw new ClientPropertiesError(`sasl.${username === undefined ? 'username' : 'password'} is missing`);
+  const module = /^scram/i.test(mechanism) ? 'scram.ScramLoginModule' : 'plain.PlainLoginModule';
+  return jaasText(module, Object.entries({ username, password }));
+}
+
+function bearerJaas(take: Take): string | undefined {
+  const [method, config, extensions] = ['method', 'config', 'extensions'].map((name) =>
+    take(`sasl.oauthbearer.${name}`),
+  );
+  take('enable.sasl.oauthbearer.unsecure.jwt');
+  if ((method ?? config ?? extensions) === undefined) return undefined;
+  const claims = pairs(config, /\s+/);
+  const claimName = (name: string, fallback: string): string => new Map(claims).get(`${name}ClaimName`) ?? fallback;
+  const names = new Map([
+    ['principal', `unsecuredLoginStringClaim_${claimName('principal', 'sub')}`],
+    ['principalClaimName', 'unsecuredLoginPrincipalClaimName'],
+    ['scope', `unsecuredLoginListClaim_${claimName('scope', 'scope')}`],
+    ['scopeClaimName', 'unsecuredLoginScopeClaimName'],
+    ['lifeSeconds', 'unsecuredLoginLifetimeSeconds'],
+  ]);
+  return jaasText('oauthbearer.OAuthBearerLoginModule', [
+    ...claims.map(([name, value]): JaasOption => [
+      names.get(name) ?? name.replace(/^extension_/, 'unsecuredLoginExtension_'),
+      // The first character of a list claim is its separator.
+      name === 'scope' ? `,${value}` : value,
+    ]),
+    ...pairs(extensions, /,/).map(([name, value]): JaasOption => [`extension_${name}`, value]),
+  ]);
+}
+
+const pairs = (text: string | undefined, separator: RegExp): JaasOption[] =>
+  (text?.split(separator) ?? [])
+    .filter((pair) => pair.includes('='))
+    .map((pair) => [pair.slice(0, pair.indexOf('=')).trim(), pair.slice(pair.indexOf('=') + 1)]);
+
+function jaasText(module: string, options: readonly JaasOption[]): string {
+  const texts = options.map(([name, value]) => ` ${name}="${value.replace(/["\\]/g, '\\$&')}"`);
+  return `org.apache.kafka.common.security.${module} required${texts.join('')};`;
+}
