@@ -51,7 +51,7 @@ export async function openCluster(options: RemoteClusterOptions): Promise<Opened
     const properties = new Map(config.layers.flatMap((layer) => [...layer.properties]));
     const cluster = await LocalCluster.open({ ...options, rack: config.get('broker.rack'), config: properties });
     const { controller } = cluster;
-    return { cluster, controller, serve: async () => {}, leave: async () => {}, forward: undefined };
+    return { cluster, controller, serve: () => cluster.serve(), leave: async () => {}, forward: undefined };
   }
   const cluster = await joinCluster(options);
   return {

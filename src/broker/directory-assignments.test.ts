@@ -14,7 +14,7 @@ class Stage {
   readonly assignments = new DirectoryAssignments({
     nodeId: 1,
     cluster: {
-      image: () => ({ brokers: new Map([[1, { epoch: 101 }]]) }),
+      brokerEpoch: 101,
       request: (_api: unknown, { directories }: AssignReplicasToDirsRequest) => {
         this.requests.push(directories);
         const next = this.script.shift() ?? { partitions: ErrorCode.NONE };

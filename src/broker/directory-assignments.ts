@@ -6,7 +6,7 @@ import type { AssignReplicasToDirsRequest, AssignReplicasToDirsResponse } from '
 
 export interface DirectoryAssignmentsOptions {
   readonly nodeId: number;
-  readonly cluster: Pick<Cluster, 'request' | 'image'>;
+  readonly cluster: Pick<Cluster, 'request' | 'brokerEpoch'>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -89,7 +89,7 @@ export class DirectoryAssignments {
     try {
       response = await cluster.request('assignReplicasToDirs', {
         brokerId: nodeId,
-        brokerEpoch: cluster.image().brokers.get(nodeId)?.epoch ?? -1,
+        brokerEpoch: cluster.brokerEpoch,
         directories: byDirectory(assignments),
       });
     } catch (error) {

@@ -1,5 +1,5 @@
 import { unsupportedConfigs } from '../config/index.ts';
-import { ConfigResourceType, type Cluster, type MetadataImage } from '../metadata/index.ts';
+import { ConfigResourceType, MetadataLogError, type Cluster, type MetadataImage } from '../metadata/index.ts';
 import { recoveredPartitions } from '../replication/index.ts';
 import type { BrokerContext } from './context.ts';
 import { coordinatorTopicProblems, missingBrokers } from './coordinators.ts';
@@ -17,6 +17,8 @@ export async function followMetadata(
   await coordinators.prepareCodecs(cluster.image());
   await replicas.prepare(cluster.image());
   const unsubscribe = cluster.subscribe((delta, image) => {
+    // The roles in these metadata are those of the other process.
+    if (isReplaced(cluster, image, nodeId)) return void replicas.close();
     const follow = (): Promise<void> | undefined => {
       const busy = replicas.apply(delta, image);
       coordinators.follow(delta, image);
@@ -34,6 +36,23 @@ export async function followMetadata(
   cleanups.add(unsubscribe);
 }
 
+const isReplaced = ({ brokerEpoch }: Cluster, { brokers }: MetadataImage, nodeId: number): boolean =>
+  (brokers.get(nodeId)?.epoch ?? -1) > brokerEpoch;
+
+/** Calls `fail` when another process has registered with the id of this broker, for example while this one was suspended. */
+export function failWhenReplaced(
+  { nodeId, cleanups }: BrokerContext,
+  cluster: Cluster,
+  fail: (error: Error) => void,
+): void {
+  const message = `another process has registered with node.id ${nodeId} and replaces this one: do not start this one again while the other is in use`;
+  cleanups.add(
+    cluster.subscribe((_, image) => {
+      if (isReplaced(cluster, image, nodeId)) fail(new MetadataLogError(message));
+    }),
+  );
+}
+
 /**
  * For a broker with its own controller: reports the partitions that have recovered after an unclean election, and checks whether the
  * internal topics can be created. Rejects with UnusableConfigError.
@@ -44,7 +63,7 @@ export async function checkClusterAtStart(
   cluster: Cluster,
   mayBeJoined: boolean,
 ): Promise<void> {
-  const recovered = recoveredPartitions(cluster.image(), nodeId);
+  const recovered = recoveredPartitions(cluster.image(), nodeId, cluster.brokerEpoch);
   if (recovered.topics.length > 0) await cluster.request('alterPartition', recovered);
   const problems = coordinatorTopicProblems(current.value, cluster.image());
   const tooFew = missingBrokers(current.value, cluster.image());

@@ -1,4 +1,5 @@
 import type { FileSystem } from '../base/index.ts';
+import type { Cluster } from '../metadata/index.ts';
 import { LogDirectories } from '../storage/index.ts';
 import type { BrokerContext } from './context.ts';
 import { LOGGERS } from './loggers.ts';
@@ -10,10 +11,12 @@ export interface OpenedDirectories {
   readonly failed: Promise<Error>;
   /** The failure, if there was one. */
   readonly failure: () => Error | undefined;
+  /** Waits for a step of the start, which may never end after a failure. Rejects with that failure. */
+  readonly unlessFailed: (step: Promise<void> | undefined) => Promise<void> | undefined;
   /** Reports a failed metadata log. */
   readonly metadataFailed: (error: Error) => void;
-  /** Sets the epoch of this broker's registration, which a clean shutdown stores. */
-  readonly registeredWith: (brokerEpoch: number | undefined) => void;
+  /** Must be called after the registration, whose epoch a clean shutdown stores. */
+  readonly registeredWith: (cluster: Cluster) => void;
 }
 
 /**
@@ -44,16 +47,21 @@ export function openDirectories(
     metadataFailed = fail;
   });
   void failed.then((error) => (failure = error));
-  let brokerEpoch = directories.previousBrokerEpoch;
+  const { previousBrokerEpoch } = directories;
+  let cluster: Cluster | undefined;
   cleanups.add(async () => {
     await directories.prepareClose();
-    directories.close({ brokerEpoch });
+    directories.close({
+      brokerEpoch: cluster?.brokerEpoch ?? previousBrokerEpoch,
+      listsSegments: cluster?.image().brokers.size !== 1,
+    });
   });
   return {
     directories,
     failed,
     failure: () => failure,
+    unlessFailed: (step) => step && Promise.race([step, failed.then((error) => Promise.reject(error))]),
     metadataFailed,
-    registeredWith: (epoch) => (brokerEpoch = epoch),
+    registeredWith: (joined) => (cluster = joined),
   };
 }

@@ -1,5 +1,5 @@
 import { every, type Clock } from '../base/index.ts';
-import { readListeners } from '../config/index.ts';
+import { readListeners, topicConfig } from '../config/index.ts';
 import { ConfigResourceType, type Cluster } from '../metadata/index.ts';
 import type { Connect } from '../network/index.ts';
 import { IsrChanges, Replicas, type ReplicationThrottles } from '../replication/index.ts';
@@ -39,8 +39,7 @@ export function openPartitions(
 ): OpenedPartitions {
   const { nodeId, staticConfig, current, clock, networkClock, random, levels, cleanups } = context;
   const config = () => current.value;
-  const registeredEpoch = cluster.image().brokers.get(nodeId)?.epoch ?? -1;
-  const brokerEpoch = (): number => registeredEpoch;
+  const brokerEpoch = (): number => cluster.brokerEpoch;
   const isrChanges = new IsrChanges({
     nodeId,
     brokerEpoch,
@@ -59,6 +58,7 @@ export function openPartitions(
   const throttles = replicationThrottles(nodeId, config, clock);
   const replicas = new Replicas({
     nodeId,
+    brokerEpoch,
     isrChanges,
     maxLagMs: () => staticConfig.get('replica.lag.time.max.ms'),
     directories,
@@ -68,7 +68,9 @@ export function openPartitions(
     moveBytesPerSecond: () => config().get('replica.alter.log.dirs.io.max.bytes.per.second') ?? undefined,
     maxMoves: config().get('num.replica.alter.log.dirs.threads'),
     logConfig: (topic, image) => logConfig(config(), image.configs.of(ConfigResourceType.topic, topic)),
-    following: followingSettings(config, connect),
+    allowsUncleanElection: (topic, { configs }) =>
+      topicConfig(config(), configs.of(ConfigResourceType.topic, topic)).get('unclean.leader.election.enable'),
+    following: followingSettings(config, connect, cluster),
     throttles,
   });
   const producerIds = producerIdSource({

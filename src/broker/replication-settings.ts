@@ -1,14 +1,20 @@
 /** The settings for replication between brokers, read from the configs. */
 import type { Clock } from '../base/index.ts';
 import { readListeners, type BrokerConfig } from '../config/index.ts';
+import type { ControllerRequests } from '../metadata/index.ts';
 import type { Connect } from '../network/index.ts';
 import { ReplicationThrottles, type FollowingSettings } from '../replication/index.ts';
 
-export function followingSettings(config: () => BrokerConfig, connect: Connect): FollowingSettings {
+export function followingSettings(
+  config: () => BrokerConfig,
+  connect: Connect,
+  controller: ControllerRequests,
+): FollowingSettings {
   const started = config();
   const listener = readListeners(started).listeners.interBrokerName;
   return {
     connect,
+    controller,
     addressOf: (id, { brokers }) => brokers.get(id)?.endpoints.find((endpoint) => endpoint.listener === listener),
     fetchersPerLeader: () => config().get('num.replica.fetchers'),
     config: {

@@ -12,7 +12,7 @@ import { CurrentConfig, type BrokerContext } from './context.ts';
 import { reportCordoned, reportFailures } from './controller-reports.ts';
 import { quotaWindows } from './effective-configs.ts';
 import { removeExpiredTokens } from './expired-tokens.ts';
-import { followMetadata, checkClusterAtStart, unsupportedDynamicConfigs } from './follow-metadata.ts';
+import { failWhenReplaced, followMetadata, checkClusterAtStart, unsupportedDynamicConfigs } from './follow-metadata.ts';
 import { scheduleLogWork, startCleaner } from './log-maintenance.ts';
 import { LOGGERS } from './loggers.ts';
 import { BrokerMetrics } from './metrics.ts';
@@ -105,7 +105,8 @@ async function start(
   cleanups.add(() => cluster.close({ fence: movesLeaders }));
   if (controller !== undefined)
     cleanups.add(removeExpiredTokens(cluster, { image: () => cluster.image(), config: staticConfig, clock }));
-  storage.registeredWith(cluster.image().brokers.get(nodeId)?.epoch);
+  storage.registeredWith(cluster);
+  failWhenReplaced(context, cluster, storage.metadataFailed);
   current.update(cluster.image());
 
   const partitions = openPartitions(context, { directories, cluster, connect, clusterClock, controls });
@@ -116,7 +117,11 @@ async function start(
     if (isOfThisBroker) security.reload(current.value);
   });
   cleanups.add(reportCordoned(cluster, directories, environment));
-  if (controller !== undefined) await checkClusterAtStart(context, cluster, controllerListeners.length > 0);
+  await storage.unlessFailed(replicas.directoriesReported());
+  if (controller !== undefined) {
+    await serve();
+    await checkClusterAtStart(context, cluster, controllerListeners.length > 0);
+  }
   warnOfUnsupported(context, cluster.image());
 
   const { groups, transactions, markers, membership } = coordinators;
@@ -145,7 +150,7 @@ async function start(
     },
     { staticConfig, clock, random, metrics: metrics.requests, interceptor: controls?.interceptor },
   );
-  await serve();
+  if (controller === undefined) await storage.unlessFailed(serve());
   await openFixedPorts();
   const rates = new ConnectionRates(
     () => cluster.image().clientQuotas,

@@ -39,6 +39,8 @@ export interface ControllerRequests {
 
 /** A broker's access to its cluster: the metadata, and the active controller on this node or on another. */
 export interface Cluster extends ControllerRequests {
+  /** The epoch of this process's registration. The metadata may have that of a later process with the same id. */
+  readonly brokerEpoch: number;
   /** The latest metadata that all listeners have handled. */
   image(): MetadataImage;
   /** Calls `listener` with the current metadata, then with each change. Returns a function that removes it. */

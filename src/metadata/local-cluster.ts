@@ -19,13 +19,16 @@ export interface LocalClusterOptions
 export class LocalCluster implements Cluster {
   readonly controller: LocalController;
   readonly #options: LocalClusterOptions;
+  #brokerEpoch = -1;
+  /** Among other brokers, this one stays fenced until it has checked its logs. */
+  #wantsFence = false;
   readonly #failedDirectoryIds: string[] = [];
   #cordonedDirectoryIds: readonly string[];
   #isClosed = false;
 
   /**
-   * Opens the controller, then registers and unfences this broker. Resolves when the image contains the unfenced
-   * broker. Rejects as LocalController.open does.
+   * Opens the controller, then registers this broker, and unfences it if it is the only one. Resolves when the image
+   * contains it. Rejects as LocalController.open does.
    */
   static async open(options: LocalClusterOptions): Promise<LocalCluster> {
     const wasStoppedCleanly = options.previousBrokerEpoch !== undefined;
@@ -46,11 +49,23 @@ export class LocalCluster implements Cluster {
     this.#cordonedDirectoryIds = options.cordonedDirectoryIds ?? [];
   }
 
-  /** Registers and unfences this broker. */
+  get brokerEpoch(): number {
+    return this.#brokerEpoch;
+  }
+
+  /** Unfences this broker, so that it can lead partitions. */
+  async serve(): Promise<void> {
+    if (!this.#wantsFence) return;
+    this.#wantsFence = false;
+    await this.#heartbeat(false);
+  }
+
   async #join(): Promise<void> {
     const incarnationId = randomUuid(this.#options.random);
     const request = registrationRequest(this.#options, incarnationId, SERVED_FEATURES);
     const registration = await this.request('registerBroker', request);
+    this.#brokerEpoch = registration.brokerEpoch ?? -1;
+    this.#wantsFence = this.image().brokers.size > 1;
     if (registration.errorCode !== ErrorCode.NONE)
       throw new MetadataLogError(`this broker could not register: ${errorName(registration.errorCode)}`);
     await this.#heartbeat(false);
@@ -61,9 +76,9 @@ export class LocalCluster implements Cluster {
     const image = this.image();
     await this.request('brokerHeartbeat', {
       brokerId,
-      brokerEpoch: image.brokers.get(brokerId)?.epoch ?? -1,
+      brokerEpoch: this.#brokerEpoch,
       currentMetadataOffset: image.position.offset,
-      wantFence: false,
+      wantFence: this.#wantsFence,
       wantShutDown,
       offlineLogDirs: [...this.#failedDirectoryIds],
       cordonedLogDirs: [...this.#cordonedDirectoryIds],

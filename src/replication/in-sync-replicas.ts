@@ -8,6 +8,8 @@ import type { IsrChange, IsrChanged, IsrChanges } from './isr-changes.ts';
 /** State that all partition leaders of a broker share. */
 export interface LeaderContext {
   readonly nodeId: number;
+  /** The epoch of this process's registration. The metadata may have that of another process with the same id. */
+  readonly brokerEpoch: () => number;
   readonly clock: Clock;
   readonly logger: Logger;
   /** A registered broker in the latest metadata. */
@@ -251,8 +253,8 @@ export class InSyncReplicas {
   }
 
   #epochOf(brokerId: number): number {
-    const { nodeId, broker } = this.#context;
-    return (brokerId === nodeId ? broker(nodeId)?.epoch : this.#followers.get(brokerId)?.brokerEpoch) ?? -1;
+    const { nodeId, brokerEpoch } = this.#context;
+    return (brokerId === nodeId ? brokerEpoch() : this.#followers.get(brokerId)?.brokerEpoch) ?? -1;
   }
 
   #submit(pending: PendingChange): void {

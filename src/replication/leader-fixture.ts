@@ -80,6 +80,7 @@ export class LeaderFixture {
       logger: silentLogger,
       broker: (id) => this.brokers.get(id),
       isrChanges: { submit: (change, answer) => void this.proposals.push({ change, answer }) },
+      brokerEpoch: () => this.brokers.get(1)?.epoch ?? -1,
       maxLagMs: () => 30_000,
     });
   }

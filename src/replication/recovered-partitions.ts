@@ -7,8 +7,7 @@ const RECOVERED = 0;
  * An AlterPartition request that reports partitions whose leader has recovered after an unclean election (KIP-704). This broker's
  * log is recovered before it becomes leader. If there are no topics in the request, it need not be sent.
  */
-export function recoveredPartitions(image: MetadataImage, nodeId: number): AlterPartitionRequest {
-  const brokerEpoch = image.brokers.get(nodeId)?.epoch ?? -1;
+export function recoveredPartitions(image: MetadataImage, nodeId: number, brokerEpoch: number): AlterPartitionRequest {
   const topics = [];
   for (const topic of image.topics) {
     const partitions = topic.partitions

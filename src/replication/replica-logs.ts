@@ -1,39 +1,60 @@
-import { FileError, type Clock, type Logger } from '../base/index.ts';
-import type { MetadataImage, Partition, Topic } from '../metadata/index.ts';
+import { FileError, type Clock } from '../base/index.ts';
+import {
+  directoryOf,
+  LOST,
+  MIGRATING,
+  NO_LEADER,
+  UNASSIGNED,
+  type MetadataImage,
+  type Partition,
+  type Topic,
+} from '../metadata/index.ts';
 import {
   CorruptSegmentError,
   DuplicateLogError,
   isSameTopicId,
   TopicIdMismatchError,
   type LogConfig,
-  type LogDirectories,
   type PartitionLog,
 } from '../storage/index.ts';
 import { ErrorCode } from '../wire/index.ts';
+import type { PartitionFollower } from './following/follower.ts';
 import type { Assignment } from './replica-moves.ts';
+import {
+  knowsDirectories,
+  WithheldReplicas,
+  type ReplicaName,
+  type WithheldReplicasOptions,
+} from './withheld-replicas.ts';
 
-export interface ReplicaLogsOptions {
-  readonly nodeId: number;
-  readonly directories: LogDirectories;
+export interface ReplicaLogsOptions extends WithheldReplicasOptions {
   /** The effective log config of a topic: its own configs, with the broker's as defaults. */
   readonly logConfig: (topic: string, image: MetadataImage) => LogConfig;
   /** Reports assignments to the controller; resolves when it has confirmed them. */
   readonly assign: (assignments: readonly Assignment[]) => Promise<void>;
   readonly clock: Clock;
-  readonly logger: Logger;
 }
 
 /** Opens, configures and deletes the logs of this broker's replicas, according to the metadata. */
 export class ReplicaLogs {
+  readonly withheld: WithheldReplicas;
   readonly #options: ReplicaLogsOptions;
   /** Replicas that are in another directory than the controller has recorded. */
-  #misplaced: Assignment[] = [];
+  readonly #misplaced: Assignment[] = [];
   /** Cached while metadata are applied, because consecutive partitions usually belong to the same topic. */
   #lastConfig: { readonly topic: string; readonly image: MetadataImage; readonly config: LogConfig } | undefined;
+  #reportedAtStart: Promise<void> | undefined;
+  #isStarting = true;
   #isClosed = false;
 
   constructor(options: ReplicaLogsOptions) {
     this.#options = options;
+    this.withheld = new WithheldReplicas(options);
+  }
+
+  /** Resolves when the controller knows the directories of the replicas in the first metadata; undefined if it knew them before. */
+  get reportedAtStart(): Promise<void> | undefined {
+    return this.#reportedAtStart;
   }
 
   /** Whether the logs are closed or about to be, so that none may be opened or deleted. */
@@ -58,14 +79,32 @@ export class ReplicaLogs {
     const directoryId = this.#assignedTo(partition);
     const config = this.#configOf(topic.name, image);
     try {
-      const log = directories.openLog({ ...where, topicId: topic.id, config, directoryId });
-      if (log === undefined) logger.warn('a partition may be in an offline log directory', { ...where, directoryId });
-      return log ?? ErrorCode.NOT_LEADER_OR_FOLLOWER;
+      const log = directories.openLog({
+        ...where,
+        topicId: topic.id,
+        config,
+        directoryId: directoryId === UNASSIGNED ? undefined : directoryId,
+      });
+      if (log !== undefined) {
+        // The log may have been open without a role, in which it gets no changes of its config.
+        log.config = config;
+        return log;
+      }
+      logger.warn('a partition may be in an offline log directory', { ...where, directoryId });
+      if (directoryId === MIGRATING) this.#reportOffline(topic, partition, image);
+      return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     } catch (error) {
       if (!isOfOneLog(error)) throw error;
       logger.error('cannot open a partition', { ...where, error });
+      if (partition.replicas.length > 1 && directoryId !== LOST) this.#reportOffline(topic, partition, image);
       return ErrorCode.KAFKA_STORAGE_ERROR;
     }
+  }
+
+  /** Without this report, the controller would elect a replica that accepts nothing. */
+  #reportOffline({ id: topicId }: Topic, { index }: Partition, image: MetadataImage): void {
+    if (knowsDirectories(image, this.#options.nodeId))
+      this.#misplaced.push({ topicId, partition: index, directoryId: LOST });
   }
 
   #configOf(topic: string, image: MetadataImage): LogConfig {
@@ -76,32 +115,69 @@ export class ReplicaLogs {
     return config;
   }
 
-  #assignedTo({ directories, replicas }: Partition): string {
-    return directories[replicas.indexOf(this.#options.nodeId)] ?? '';
+  #assignedTo(partition: Partition): string {
+    return directoryOf(partition, this.#options.nodeId);
   }
 
   /** Compares the directory of an opened log with the one in the metadata. `finishUpdate` reports the difference. */
-  checkDirectory({ id: topicId }: Topic, partition: Partition, log: PartitionLog): void {
-    const directoryId = this.#options.directories.directoryOf(log)?.directoryId;
+  checkDirectory(log: PartitionLog, partition: Partition, image: MetadataImage): void {
+    if (this.#isStarting) this.withheld.check(log, partition, image);
+    const directoryId = this.withheld.has(log) ? LOST : this.#options.directories.directoryOf(log)?.directoryId;
     if (directoryId !== undefined && directoryId !== this.#assignedTo(partition))
-      this.#misplaced.push({ topicId, partition: partition.index, directoryId });
+      this.#misplaced.push({ topicId: log.topicId, partition: partition.index, directoryId });
+  }
+
+  /** Truncates a follower at its first lost record, if there is a leader to copy from: fetches do not fill a gap. */
+  truncateAtLoss(follower: Pick<PartitionFollower, 'log' | 'leader' | 'truncateTo'>): void {
+    const { log, leader } = follower;
+    const offset = this.#options.directories.directoryOf(log)?.incomplete.offsetOf(log.topic, log.partition);
+    if (offset === undefined || leader === NO_LEADER) return;
+    follower.truncateTo(offset);
+    log.syncTruncation();
   }
 
   /** Must be called after each metadata update. Reports misplaced replicas to the controller. */
-  finishUpdate(): void {
+  finishUpdate(image: MetadataImage): void {
     this.#lastConfig = undefined;
-    if (this.#misplaced.length === 0) return;
+    for (const replica of this.withheld.all()) {
+      const partition = image.topics.byId(replica.topicId)?.partitions[replica.partition];
+      if (partition === undefined || !this.withheld.mustWait(replica.topic, partition, image)) this.release(replica);
+    }
+    this.#forgetResolvedLosses(image);
+    const reported = this.#misplaced.length === 0 ? undefined : this.#report(this.#misplaced.splice(0));
+    if (this.#isStarting && knowsDirectories(image, this.#options.nodeId)) this.#reportedAtStart = reported;
+    this.#isStarting = false;
+  }
+
+  /** Lets a withheld replica take part in elections again. */
+  release(replica: ReplicaName): void {
+    const assignments = this.withheld.release(replica);
+    // Twice, because Apache Kafka's controller elects by the directories from before a request.
+    void this.#report(assignments).then(() => this.#report(assignments));
+  }
+
+  async #report(assignments: readonly Assignment[]): Promise<void> {
     const { clock, logger, assign } = this.#options;
-    const assignments = this.#misplaced;
-    this.#misplaced = [];
-    clock.endOfTurn(() => {
-      assign(assignments).catch((error: unknown) =>
-        logger.warn('cannot report the log directories of replicas to the controller', {
-          count: assignments.length,
-          error,
-        }),
-      );
-    });
+    await new Promise<void>((resolve) => clock.endOfTurn(resolve));
+    await assign(assignments).catch((error: unknown) =>
+      logger.warn('cannot report the log directories of replicas to the controller', {
+        count: assignments.length,
+        error,
+      }),
+    );
+  }
+
+  /** A loss is resolved when the replica leads, was truncated to follow a leader, or is no longer on this broker. */
+  #forgetResolvedLosses({ topics }: MetadataImage): void {
+    const { directories, nodeId } = this.#options;
+    for (const directory of directories.online) {
+      directory.incomplete.remove((topic, index) => {
+        const partition = topics.partition(topic, index);
+        if (partition?.replicas.includes(nodeId) !== true) return true;
+        return partition.leader !== NO_LEADER && directories.log(topic, index) !== undefined;
+      });
+      if (directory.incomplete.hasChanged) directory.checkpoint();
+    }
   }
 
   /** Applies the topic's current config to the logs of its replicas. */

@@ -79,6 +79,11 @@ export class ReplicaMove {
   /** Stops copying. */
   cancel(): void {
     this.#isStopped = true;
+    this.wake();
+  }
+
+  /** Computes the end of the current pause again, because the rate may have changed. */
+  wake(): void {
     this.#timer?.cancel();
     this.#wake?.();
   }
@@ -151,14 +156,17 @@ export class ReplicaMove {
   }
 
   /** Yields to the event loop, or waits longer if the rate is limited. */
-  #pause(copiedBytes: number): Promise<void> {
+  async #pause(copiedBytes: number): Promise<void> {
     const { clock, bytesPerSecond } = this.#options;
-    const rate = bytesPerSecond();
-    return new Promise((resolve) => {
-      if (rate === undefined) return clock.endOfTurn(resolve);
-      this.#wake = resolve;
-      this.#timer = clock.after((copiedBytes / Math.max(rate, 1)) * 1000, resolve);
-    });
+    if (bytesPerSecond() === undefined) return new Promise((resolve) => clock.endOfTurn(resolve));
+    const startMs = clock.elapsed();
+    for (let isOver = false; !isOver && !this.#isStopped;) {
+      const pauseMs = (copiedBytes / Math.max(bytesPerSecond() ?? Infinity, 1)) * 1000;
+      isOver = await new Promise<boolean>((resolve) => {
+        this.#wake = () => resolve(false);
+        this.#timer = clock.after(Math.max(0, startMs + pauseMs - clock.elapsed()), () => resolve(true));
+      });
+    }
   }
 
   /** Replaces the log at the start of a turn, when no planned read is outstanding. */

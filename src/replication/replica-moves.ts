@@ -144,6 +144,11 @@ export class ReplicaMoves {
     );
   }
 
+  /** Applies a changed rate to the moves that pause. */
+  configChanged(): void {
+    for (const move of this.#moves.values()) move.wake();
+  }
+
   /** Must be called after the replica's log was truncated. */
   truncated(replica: MovableReplica): void {
     this.#moves.get(replica)?.truncate();

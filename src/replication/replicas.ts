@@ -72,7 +72,10 @@ export class Replicas {
     this.#clock = options.clock;
     this.#logger = options.logger;
     this.#logs = new ReplicaLogs(options);
-    this.#moves = new ReplicaMoves(options);
+    this.#moves = new ReplicaMoves({
+      ...options,
+      assign: (assignments) => options.assign(assignments.filter((each) => !this.#logs.withheld.has(each))),
+    });
     // The metadata that are being applied, because the high watermark depends on whether a follower is fenced in them.
     this.#leaderContext = { ...options, broker: (id) => this.#image?.brokers.get(id) };
     this.#followingSettings = options.following;
@@ -158,7 +161,7 @@ export class Replicas {
     this.#following ??= new Following({
       ...this.#followingSettings,
       nodeId: this.#nodeId,
-      brokerEpoch: () => this.#image?.brokers.get(this.#nodeId)?.epoch ?? -1,
+      brokerEpoch: this.#leaderContext.brokerEpoch,
       addressOf: (id) => (this.#image === undefined ? undefined : this.#followingSettings.addressOf(id, this.#image)),
       throttle: this.#throttles.follower,
       checkpointRecovery: () => this.#directories.checkpointRecoveryPointsLater(),
@@ -184,7 +187,18 @@ export class Replicas {
     while (steps.next().done !== true);
     this.#logs.setStraysAside(image);
     this.#loaded = true;
+    this.#following?.recoverLeaders({
+      directories: this.#directories,
+      image: () => this.#image ?? image,
+      withheld: () => this.#logs.withheld.all(),
+      release: (replica) => this.#logs.release(replica),
+    });
     return undefined;
+  }
+
+  /** Must be awaited after the first `apply`, before this broker is unfenced: the directories decide which replicas can be elected. */
+  directoriesReported(): Promise<void> | undefined {
+    return this.#logs.reportedAtStart;
   }
 
   *#steps(delta: MetadataDelta, image: MetadataImage): Generator<void, void, undefined> {
@@ -201,7 +215,8 @@ export class Replicas {
     }
     yield* this.#logs.delete(removed);
     this.#reconfigure(delta, image);
-    this.#logs.finishUpdate();
+    if (this.#logs.isClosed) return;
+    this.#logs.finishUpdate(image);
     this.#following?.settle();
   }
 
@@ -226,6 +241,11 @@ export class Replicas {
     } else {
       this.#set(topic.name, partition.index, ErrorCode.NOT_LEADER_OR_FOLLOWER);
       if (former !== undefined) this.#end(former, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+      if (known !== undefined) return;
+      // The only replica is elected when the controller knows its directory, which is a new one after a disk was replaced.
+      const log = this.#logs.open(topic, partition, image);
+      if (typeof log === 'number') this.#set(topic.name, partition.index, log);
+      else this.#logs.checkDirectory(log, partition, image);
     }
   }
 
@@ -235,7 +255,7 @@ export class Replicas {
     if (typeof log === 'number') return this.#set(topic.name, partition.index, log);
     const leader = new PartitionLeader(log, partition, this.#leaderContext, this.#trafficOf(topic.name));
     this.#set(topic.name, partition.index, leader);
-    this.#logs.checkDirectory(topic, partition, log);
+    this.#logs.checkDirectory(log, partition, image);
     for (const listener of this.#listeners) listener.elected(topic.name, partition.index, leader);
     this.#moves.resume(leader);
   }
@@ -253,6 +273,7 @@ export class Replicas {
     const isNeeded = !isLeaving || (partition.leader !== NO_LEADER && partition.isr.includes(this.#nodeId));
     if (former !== undefined && !(former instanceof PartitionLeader)) {
       const isNewEpoch = former.update(partition);
+      this.#logs.truncateAtLoss(former);
       if (!isNeeded) following.stop(former);
       else if (isNewEpoch) following.start(former);
       return;
@@ -267,7 +288,8 @@ export class Replicas {
       onTruncated: () => this.#moves.truncated(follower),
     });
     this.#set(topic.name, partition.index, follower);
-    this.#logs.checkDirectory(topic, partition, log);
+    this.#logs.checkDirectory(log, partition, image);
+    this.#logs.truncateAtLoss(follower);
     if (isNeeded) following.start(follower);
     this.#moves.resume(follower);
   }
@@ -365,6 +387,7 @@ export class Replicas {
       if (type === ConfigResourceType.topic) changed.add(name);
       else if (type === ConfigResourceType.broker) for (const topic of this.#partitions.keys()) changed.add(topic);
     }
+    if (delta.configs.changed.length > 0) this.#moves.configChanged();
     for (const topic of changed) this.#logs.configure(topic, image, this.#replicasOf(topic));
   }
 }

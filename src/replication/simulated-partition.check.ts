@@ -229,6 +229,7 @@ class SimulatedBroker {
         logger: silentLogger,
         broker: (id) => this.#image?.brokers.get(id),
         isrChanges: this.#isrChanges,
+        brokerEpoch: () => this.#epoch,
         maxLagMs: () => MAX_LAG_MS,
       });
     }

@@ -222,7 +222,7 @@ export function routes(services: Services): Route[] {
     addOffsetsToTxn({ transactions, groups }),
     txnOffsetCommit({ groups, replicas, membership, image }),
     endTxn({ transactions }),
-    writeTxnMarkers({ markers }),
+    writeTxnMarkers({ markers, replicas, image }),
     describeTransactions({ transactions }),
     listTransactions({ transactions }),
     findCoordinator({ image, groups, transactions, autoTopics, clock }),

@@ -152,6 +152,7 @@ export class LogState {
 
   setHighWatermark(offset: number): void {
     this.highWatermark = Math.min(Math.max(offset, this.logStartOffset), this.logEndOffset);
+    this.producers.forgetCompletedBefore(this.highWatermark);
   }
 
   get lastStableOffset(): number {

@@ -123,6 +123,10 @@ export class PartitionLog {
     return this.#state.segments.all.length;
   }
 
+  get segmentSizes(): (readonly [baseOffset: number, bytes: number])[] {
+    return this.#state.segments.all.map(({ baseOffset, size }) => [baseOffset, size]);
+  }
+
   get producers(): readonly Readonly<ProducerEntry>[] {
     return [...this.#state.producers.entries()];
   }
@@ -284,7 +288,7 @@ export class PartitionLog {
   }
 
   /** Checks of a producer's state before its batches are appended. */
-  get producerChecks(): Pick<ProducerStates, 'checkProducer' | 'startVerification'> {
+  get producerChecks(): Pick<ProducerStates, 'checkProducer' | 'entry' | 'startVerification'> {
     return this.#state.producers;
   }
 
@@ -353,6 +357,17 @@ export class PartitionLog {
    */
   truncateToEpochEnd(end: EpochEnd): void {
     this.truncateTo(divergenceFrom(this.#state, end));
+  }
+
+  /** Makes a truncation durable, so that the deleted records do not return after a power loss. */
+  syncTruncation(): void {
+    const { disk, segments, context, isUnavailable } = this.#state;
+    if (isUnavailable || !this.hasFolder) return;
+    disk.attempt(() => {
+      segments.active.sync();
+      context.entries.changed();
+      context.entries.sync();
+    });
   }
 
   /** Deletes all records and continues at `offset`, for a follower whose log end is below its leader's log start. */

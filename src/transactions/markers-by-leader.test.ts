@@ -23,7 +23,9 @@ class Fixture {
   localErrorCode: number = ErrorCode.NONE;
   /** If set, broker 2 answers only after this promise is resolved. */
   gate: Promise<void> | undefined;
+  readonly brokers = new Map([[2, { fenced: false }]]);
   readonly image = {
+    brokers: this.brokers,
     topics: {
       partition: (topic: string, partition: number) => {
         const leader = this.leaders.get(`${topic}-${partition}`);
@@ -63,8 +65,8 @@ class Fixture {
     requestTimeoutMs: () => 1_000,
   });
 
-  write(partitions: string, producerId = 7) {
-    const marker = { producerId, producerEpoch: 3, isCommit: true, coordinatorEpoch: 4, transactionVersion: 2 };
+  write(partitions: string, producerId = 7, transactionVersion = 2) {
+    const marker = { producerId, producerEpoch: 3, isCommit: true, coordinatorEpoch: 4, transactionVersion };
     return this.markers.write({ ...marker, partitions: partitionsOf(partitions) });
   }
 }
@@ -139,6 +141,18 @@ describe('markers by leader', () => {
       { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER },
       { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER },
     ]);
+  });
+
+  test('a marker of transactions v1 is not repeated while a former leader that is not fenced may still receive it', async () => {
+    const fixture = new Fixture();
+    fixture.gate = new Promise(() => {});
+    const written = fixture.write('orders-1', 7, 1);
+    fixture.leaders.set('orders-1', 3);
+    fixture.markers.follow(fixture.image);
+    expect(await Promise.race([written, new Promise((resolve) => setImmediate(resolve, 'waits'))])).toBe('waits');
+    fixture.brokers.set(2, { fenced: true });
+    fixture.markers.follow(fixture.image);
+    expect(await written).toMatchObject([{ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER }]);
   });
 
   test('a suspended broker gets no markers after a change of leader, even if `image` still returns older metadata', async () => {

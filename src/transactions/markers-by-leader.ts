@@ -20,8 +20,10 @@ type Answer = WriteTxnMarkersResponse['markers'][number];
 
 interface Sent {
   readonly brokerId: number;
-  readonly partitions: Partitions;
+  readonly marker: TransactionMarker;
   readonly stopWaiting: () => void;
+  /** Whether one of the partitions has had another leader since. */
+  hasMoved: boolean;
 }
 
 /** Writes each marker to the current leaders of its partitions: on this broker directly, on others with WriteTxnMarkers. */
@@ -60,15 +62,17 @@ export class MarkersByLeader implements MarkerChannel {
 
   /**
    * Stops waiting for brokers that no longer lead any partition of their request, so that the marker writer retries with the new
-   * leaders before the request times out. Must be called with every change of the metadata.
+   * leaders before the request times out. Up to transactions v1 only for fenced brokers: if the retry overtakes the request, a leader
+   * of Apache Kafka ends the producer's next transaction with it. Must be called with every change of the metadata.
    */
   follow(image: MetadataImage): void {
     this.#followed = image;
-    const { topics } = image;
-    for (const { brokerId, partitions, stopWaiting } of this.#sent) {
-      const isLeader = ([topic, ids]: readonly [string, ReadonlySet<number>]): boolean =>
-        [...ids].some((id) => topics.partition(topic, id)?.leader === brokerId);
-      if (![...partitions].some(isLeader)) stopWaiting();
+    for (const sent of this.#sent) {
+      const { brokerId, marker } = sent;
+      const leaders = this.#byLeader(marker.partitions);
+      sent.hasMoved ||= leaders.size > 1 || !leaders.has(brokerId);
+      if (leaders.has(brokerId)) continue;
+      if (marker.transactionVersion >= 2 || image.brokers.get(brokerId)?.fenced !== false) sent.stopWaiting();
     }
   }
 
@@ -91,11 +95,11 @@ export class MarkersByLeader implements MarkerChannel {
     const failed = sameForAll(partitions, ErrorCode.NOT_LEADER_OR_FOLLOWER);
     let sent: Sent | undefined;
     const stopped = new Promise<undefined>((resolve) => {
-      sent = { brokerId, partitions, stopWaiting: () => resolve(undefined) };
+      sent = { brokerId, marker, hasMoved: false, stopWaiting: () => resolve(undefined) };
       this.#sent.add(sent);
     });
     // Up to transactions v1, a marker that is sent too late would end the next transaction of its producer.
-    const isNeeded = (): boolean => sent !== undefined && this.#sent.has(sent);
+    const isNeeded = (): boolean => sent?.hasMoved === false;
     try {
       const answer = await Promise.race([this.#requests.send(brokerId, marker, isNeeded), stopped]);
       return answer === undefined ? failed : outcomesOf(answer, partitions);

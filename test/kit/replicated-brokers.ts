@@ -160,9 +160,10 @@ export class ReplicatedBroker {
     });
     const publisher = new ImagePublisher({ image: emptyImage(controller.image.clusterId), logger });
     publisher.replaceBySnapshot(controller.image, clock.now());
+    const brokerEpoch = controller.image.brokers.get(this.id)?.epoch ?? -1;
     const isrChanges = new IsrChanges({
       nodeId: this.id,
-      brokerEpoch: () => publisher.image.brokers.get(this.id)?.epoch ?? -1,
+      brokerEpoch: () => brokerEpoch,
       alterPartition: async (request) => {
         const response = controller.request('alterPartition', request);
         this.#world.publish();
@@ -181,6 +182,8 @@ export class ReplicatedBroker {
     });
     this.replicas = new Replicas({
       nodeId: this.id,
+      brokerEpoch: () => brokerEpoch,
+      allowsUncleanElection: () => false,
       isrChanges,
       maxLagMs: () => MAX_LAG_MS,
       directories: this.directories,
@@ -191,6 +194,7 @@ export class ReplicatedBroker {
       maxMoves: 1,
       logConfig: () => ({ ...defaultLogConfig, minInSyncReplicas: 2, ...options.logConfig }),
       following: {
+        controller: { request: async (api, request) => controller.request(api, request) },
         connect: this.#connect,
         addressOf: (id, image) => image.brokers.get(id)?.endpoints[0],
         fetchersPerLeader: () => 1,

@@ -5,11 +5,11 @@ import type { Partition } from '../topics.ts';
 // Reserved ids in place of a directory's uuid: 0, 1 and 2 (Kafka's DirectoryId).
 
 /** The broker has the replica but has not reported its directory yet. */
-const MIGRATING = ZERO_UUID;
+export const MIGRATING = ZERO_UUID;
 /** A new replica: a broker with several directories chooses one and reports it (KIP-858). */
 export const UNASSIGNED = 'AAAAAAAAAAAAAAAAAAAAAQ';
-/** The directory is offline. */
-const LOST = 'AAAAAAAAAAAAAAAAAAAAAg';
+/** The replica is offline, in an unspecified directory. */
+export const LOST = 'AAAAAAAAAAAAAAAAAAAAAg';
 
 /** Whether a directory cannot have this id: 0 to 99 are reserved. */
 export function isReserved(directoryId: string): boolean {

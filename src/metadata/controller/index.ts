@@ -9,4 +9,4 @@ export {
 } from './machine.ts';
 export { tokenHmac } from './delegation-tokens.ts';
 export type { ControllerState } from './state.ts';
-export { directoryOf, isOnline } from './directories.ts';
+export { directoryOf, isOnline, LOST, MIGRATING, UNASSIGNED } from './directories.ts';

@@ -221,6 +221,8 @@ export class BrokerLifecycle {
     });
     if (response.errorCode !== ErrorCode.NONE) {
       this.#report(`the controller refuses the heartbeats of this broker: ${this.#explanationOf(response.errorCode)}`);
+      // A process without a registration has no partitions to hand over.
+      if (response.errorCode === ErrorCode.STALE_BROKER_EPOCH && this.#state === 'leaving') this.close();
       return undefined;
     }
     this.#problem = undefined;

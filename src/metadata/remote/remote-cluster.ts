@@ -177,6 +177,10 @@ export class RemoteCluster implements Cluster {
     return this.#lifecycle.leave();
   }
 
+  get brokerEpoch(): number {
+    return this.#lifecycle.epoch ?? -1;
+  }
+
   image(): MetadataImage {
     return this.#store.publisher.image;
   }

@@ -1,8 +1,10 @@
 import type { Clock, Logger } from '../../base/index.ts';
 import { javaHashCode } from '../../coordinator/index.ts';
-import { NodeClient, type Address, type Connect } from '../../network/index.ts';
+import type { ControllerRequests } from '../../metadata/index.ts';
+import { NodeClient, Peers, type Address, type Connect } from '../../network/index.ts';
 import type { ReplicationThrottle } from '../replication-throttle.ts';
 import { PartitionFollower, type FollowerOptions } from './follower.ts';
+import { LeaderRecovery, type LeaderRecoveryOptions } from './leader-recovery.ts';
 import { ResponseBuffer } from './response-buffer.ts';
 import { ReplicaFetcher, type FetcherConfig } from './replica-fetcher.ts';
 
@@ -12,6 +14,7 @@ export interface FollowingOptions {
   /** The address of a broker on the listener between brokers; undefined if the metadata have none. */
   readonly addressOf: (nodeId: number) => Address | undefined;
   readonly connect: Connect;
+  readonly controller: ControllerRequests;
   readonly config: FetcherConfig;
   /** `num.replica.fetchers` */
   readonly fetchersPerLeader: () => number;
@@ -37,6 +40,7 @@ export class Following {
   /** The key in `#running` of each follower that fetches. */
   readonly #keys = new Map<PartitionFollower, string>();
   #fetchersPerLeader: number;
+  #recovery: LeaderRecovery | undefined;
 
   constructor(options: FollowingOptions) {
     this.#options = options;
@@ -91,7 +95,14 @@ export class Following {
     }
   }
 
+  /** Starts to find leaders for the partitions of withheld replicas. */
+  recoverLeaders(options: Omit<LeaderRecoveryOptions, keyof FollowingOptions | 'peers'>): void {
+    const peers = new Peers({ ...this.#options, clientId: `broker-${this.#options.nodeId}-leader-recovery` });
+    this.#recovery = new LeaderRecovery({ ...this.#options, ...options, peers });
+  }
+
   close(): void {
+    this.#recovery?.close();
     for (const { fetcher } of this.#running.values()) fetcher.close();
     this.#running.clear();
     this.#keys.clear();

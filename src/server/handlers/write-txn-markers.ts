@@ -4,19 +4,22 @@
  * determines whether the marker's epoch must be higher than that of the records.
  */
 import type { MarkerChannel, MarkerOutcome } from '../../transactions/index.ts';
-import type { Input } from '../../wire/index.ts';
+import { ErrorCode, type Input } from '../../wire/index.ts';
 import { WriteTxnMarkers, WriteTxnMarkersResponse, type WriteTxnMarkersRequest } from '../../wire/messages/index.ts';
+import { LateMarkers, type LateMarkersServices, type MayBeLate } from '../coordinators/late-markers.ts';
 import { route, type Route } from '../route.ts';
 
 type RequestedMarker = WriteTxnMarkersRequest['markers'][number];
 type Answer = Input<typeof WriteTxnMarkersResponse>['markers'][number];
 
-export function writeTxnMarkers(services: { readonly markers: MarkerChannel }): Route {
+export function writeTxnMarkers(services: LateMarkersServices & { readonly markers: MarkerChannel }): Route {
+  const lateMarkers = new LateMarkers(services);
   return route(
     WriteTxnMarkers,
     { documentedRight: { operation: 'ClusterAction', resource: 'Cluster' } },
-    async ({ markers }) => {
-      const written = await Promise.all(markers.map((marker) => write(services.markers, marker)));
+    async ({ markers }, context) => {
+      const mayBeLate = lateMarkers.received(context);
+      const written = await Promise.all(markers.map((marker) => write(services.markers, marker, mayBeLate)));
       // As in Kafka, the response has one entry per producer id, and each partition once.
       const byProducer = new Map<number, Map<string, Map<number, number>>>();
       for (const [i, outcomes] of written.entries())
@@ -29,12 +32,21 @@ export function writeTxnMarkers(services: { readonly markers: MarkerChannel }): 
   );
 }
 
-function write(channel: MarkerChannel, requested: RequestedMarker): Promise<readonly MarkerOutcome[]> {
+async function write(
+  channel: MarkerChannel,
+  requested: RequestedMarker,
+  mayBeLate: MayBeLate,
+): Promise<readonly MarkerOutcome[]> {
   const { producerId, producerEpoch, transactionResult: isCommit, coordinatorEpoch, transactionVersion } = requested;
   const partitions = new Map<string, Set<number>>();
-  for (const { name, partitionIndexes } of requested.topics)
-    partitions.set(name, new Set([...(partitions.get(name) ?? []), ...partitionIndexes]));
-  return channel.write({ producerId, producerEpoch, isCommit, coordinatorEpoch, transactionVersion, partitions });
+  const marker = { producerId, producerEpoch, isCommit, coordinatorEpoch, transactionVersion, partitions };
+  const refused: MarkerOutcome[] = [];
+  for (const { name: topic, partitionIndexes } of requested.topics)
+    for (const partition of partitionIndexes)
+      if (mayBeLate(marker, topic, partition))
+        refused.push({ topic, partition, errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER });
+      else partitions.set(topic, (partitions.get(topic) ?? new Set()).add(partition));
+  return [...(await channel.write(marker)), ...refused];
 }
 
 const topicResults = (topics: ReadonlyMap<string, ReadonlyMap<number, number>>): Answer['topics'] =>

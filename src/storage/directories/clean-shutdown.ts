@@ -1,10 +1,21 @@
 import { join } from 'node:path';
 import type { FileSystem, Logger } from '../../base/index.ts';
 import { withChecksum, withoutChecksum } from '../segments/blank-checksum.ts';
+import { fileName, SUFFIX } from '../segments/file-names.ts';
 
 const FILE = '.kafka_cleanshutdown';
 
-export interface CleanShutdown {
+export type SegmentSizes = readonly (readonly [baseOffset: number, bytes: number])[];
+
+/** The files that a broker had at its shutdown. Apache Kafka ignores these fields of the marker, and does not write them. */
+export interface Inventory {
+  /** The ids of all its log directories. */
+  readonly directoryIds?: readonly string[] | undefined;
+  /** The segments in this directory, by `<topic>-<partition>`. */
+  readonly segments?: Readonly<Record<string, SegmentSizes>> | undefined;
+}
+
+export interface CleanShutdown extends Inventory {
   /** Undefined if an earlier version of the broker wrote an empty file. */
   readonly brokerEpoch: number | undefined;
 }
@@ -14,24 +25,42 @@ export function wasStoppedCleanly(fs: FileSystem, directory: string): boolean {
   return fs.info(join(directory, FILE)) !== undefined;
 }
 
-/**
- * Reads and removes the clean shutdown marker, which is valid for one start only. Returns undefined after an unclean shutdown.
- */
-export function takeCleanShutdown(fs: FileSystem, directory: string, logger: Logger): CleanShutdown | undefined {
+/** Reads the clean shutdown marker. Returns undefined after an unclean shutdown. */
+export function readCleanShutdown(fs: FileSystem, directory: string, logger: Logger): CleanShutdown | undefined {
   const path = join(directory, FILE);
   if (fs.info(path) === undefined) return undefined;
-  const text = withoutChecksum(fs.readFile(path).toString('utf8'));
-  fs.remove(path);
-  fs.syncDirectory(directory);
+  const content = fs.readFile(path).toString('utf8');
+  const text = withoutChecksum(content);
   if (text === undefined) {
     logger.warn('the clean shutdown marker is damaged: recovering as after a crash', { path, position: 0 });
     return undefined;
   }
   const epoch = /"brokerEpoch"\s*:\s*"?(-?\d{1,16})"?/.exec(text)?.[1];
-  return { brokerEpoch: epoch === undefined ? undefined : Number(epoch) };
+  // A valid checksum shows that `writeCleanShutdown` wrote the text.
+  const inventory = text === content ? {} : (JSON.parse(text) as Inventory);
+  return { ...inventory, brokerEpoch: epoch === undefined ? undefined : Number(epoch) };
+}
+
+/** Removes the marker, which is valid for one start only. */
+export function removeCleanShutdown(fs: FileSystem, directory: string): void {
+  if (!wasStoppedCleanly(fs, directory)) return;
+  fs.remove(join(directory, FILE));
+  fs.syncDirectory(directory);
 }
 
 /** Writes the clean shutdown marker. Must be the broker's last write to the directory. */
-export function writeCleanShutdown(fs: FileSystem, directory: string, brokerEpoch: number): void {
-  fs.replaceFile(join(directory, FILE), withChecksum(JSON.stringify({ version: 0, brokerEpoch })));
+export function writeCleanShutdown(
+  fs: FileSystem,
+  directory: string,
+  brokerEpoch: number,
+  inventory: Inventory = {},
+): void {
+  fs.replaceFile(join(directory, FILE), withChecksum(JSON.stringify({ version: 0, brokerEpoch, ...inventory })));
+}
+
+/** The base offset of the first segment that is missing in a partition's folder or has become shorter; undefined if there is none. */
+export function firstLostSegment(fs: FileSystem, folder: string, segments: SegmentSizes): number | undefined {
+  return segments.find(
+    ([offset, bytes]) => (fs.info(join(folder, fileName(offset, SUFFIX.log)))?.size ?? 0) < bytes,
+  )?.[0];
 }

@@ -30,6 +30,8 @@ export interface DirectoryCheckpointsOptions {
   readonly path: string;
   /** Whether the partition had a folder at startup. Offsets of deleted partitions must not apply to new ones of the same name. */
   readonly isFound: (partition: string) => boolean;
+  /** Called at startup for a partition without a folder that had records. */
+  readonly onMissing: (partition: string) => void;
   readonly logs: () => Iterable<PartitionLog>;
   readonly futureLogs: () => Iterable<PartitionLog>;
   /** Whether the directory is offline or closed, so that nothing may be written. */
@@ -65,10 +67,14 @@ export class DirectoryCheckpoints {
 
   /** Returns undefined if the file is damaged. Recovery then starts at the first segment, which only takes longer. */
   #read(name: CheckpointName): Map<string, number> | undefined {
-    const { fs, path, logger, isFound } = this.#options;
+    const { fs, path, logger, isFound, onMissing } = this.#options;
     try {
       const offsets = readOffsetCheckpoint(fs, join(path, name));
-      for (const partition of offsets.keys()) if (!isFound(partition)) offsets.delete(partition);
+      for (const [partition, offset] of offsets) {
+        if (isFound(partition)) continue;
+        offsets.delete(partition);
+        if (offset > 0) onMissing(partition);
+      }
       return offsets;
     } catch (error) {
       if (!(error instanceof CheckpointError)) throw error;

@@ -1,12 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import {
-  FileError,
-  MemoryFileSystem,
-  RecordingLogger,
-  SeededRandom,
-  SimulatedClock,
-  ZERO_UUID,
-} from '../../base/index.ts';
+import { FileError, MemoryFileSystem, RecordingLogger, SeededRandom, SimulatedClock } from '../../base/index.ts';
 import { defaultLogConfig as config } from '../segments/log-config.ts';
 import { DuplicateLogError, LogDirectories, type LogDirectoriesOptions } from './log-directories.ts';
 import { append, LogFixture } from '../log-fixture.ts';
@@ -41,7 +34,7 @@ class Disks {
   }
 }
 
-function open(directories: LogDirectories, partition: number, directoryId = ZERO_UUID): PartitionLog {
+function open(directories: LogDirectories, partition: number, directoryId?: string): PartitionLog {
   const log = directories.openLog({ topic: 'orders', partition, topicId: TOPIC_ID, config, directoryId });
   if (log === undefined) throw new Error('the log may lie in a directory that is offline');
   return log;

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { FileError, ZERO_UUID, type Logger } from '../../base/index.ts';
 import { claimDirectory, type DirectoryClaim } from './directory-claim.ts';
 import { LogDirectoryError } from './log-directory-error.ts';
-import { LogDirectory, type LogDirectoryOptions, type OpenLogOptions } from './log-directory.ts';
+import { LogDirectory, type CloseOptions, type LogDirectoryOptions, type OpenLogOptions } from './log-directory.ts';
 import { identityOf } from './meta-properties.ts';
 import type { FoundPartition } from './unopened-partitions.ts';
 import type { PartitionLog } from '../partition-log.ts';
@@ -23,8 +23,8 @@ export interface LogDirectoriesOptions extends Omit<LogDirectoryOptions, 'path' 
 }
 
 export interface OpenAssignedOptions extends Omit<OpenLogOptions, 'makeFolder'> {
-  /** The directory assigned in the cluster metadata; the zero UUID if unassigned. */
-  readonly directoryId: string;
+  /** The directory assigned in the cluster metadata; undefined for a new replica, which has none yet. */
+  readonly directoryId: string | undefined;
 }
 
 /** One of `log.dirs`. */
@@ -178,15 +178,26 @@ export class LogDirectories {
       .sort(byUuid);
   }
 
-  /** The broker epoch of the last shutdown, if it was clean in all directories. */
+  /**
+   * The broker epoch of the last shutdown, if it was clean in all directories. -1 if records may have been lost since, so that the
+   * controller no longer counts the replicas as complete (KIP-966).
+   */
   get previousBrokerEpoch(): number | undefined {
     if (this.hasOffline) return undefined;
-    // New directories have no previous shutdown and cannot have lost data.
+    // New directories have no previous shutdown.
     const epochs = this.online
       .filter(({ isEmpty, previousBrokerEpoch }) => !isEmpty || previousBrokerEpoch !== undefined)
       .map(({ previousBrokerEpoch }) => previousBrokerEpoch);
     const [first] = epochs;
-    return epochs.every((epoch) => epoch === first) ? first : undefined;
+    if (first === undefined || epochs.some((epoch) => epoch !== first)) return undefined;
+    return this.#lacksDirectory() || this.online.some(({ incomplete }) => incomplete.size > 0) ? -1 : first;
+  }
+
+  /** Whether a directory of the last shutdown is gone or was emptied. If they were not recorded, each new one may replace another. */
+  #lacksDirectory(): boolean {
+    const kept = this.online.filter(({ previousBrokerEpoch }) => previousBrokerEpoch !== undefined);
+    const recorded = kept[0]?.previousDirectoryIds ?? this.directoryIds;
+    return recorded.some((id) => !kept.some(({ directoryId }) => directoryId === id));
   }
 
   /** All of `log.dirs`, with paths as configured. */
@@ -233,16 +244,16 @@ export class LogDirectories {
     if (holder !== undefined) return holder.openLog(options);
     const assigned = this.online.find((directory) => directory.directoryId === directoryId);
     if (assigned !== undefined) return assigned.openLog(options);
-    if (directoryId !== ZERO_UUID && this.hasOffline) return undefined;
+    if (directoryId !== undefined && this.hasOffline) return undefined;
     return this.#make(options);
   }
 
   /**
-   * The directory that contains the partition's log. After an interrupted move there may be two; the one assigned in the metadata
-   * is valid.
+   * The directory that contains the partition's log. There may be two after an interrupted move, or when a replaced disk returns.
+   * The one assigned in the metadata is valid. The other is kept, because it may have the only copy of older records.
    */
-  #holder(directoryId: string, options: OpenLogOptions): LogDirectory | undefined {
-    const { topic, partition, topicId, config } = options;
+  #holder(directoryId: string | undefined, options: OpenLogOptions): LogDirectory | undefined {
+    const { topic, partition, topicId } = options;
     const holders = this.online.filter((directory) => {
       const found = directory.unopened.get(topic, partition);
       if (found === undefined) return false;
@@ -266,8 +277,12 @@ export class LogDirectories {
       );
     for (const other of holders) {
       if (other === valid) continue;
-      this.#logger.warn('removing the former folder of a moved partition', { path: other.path, topic, partition });
-      other.unopened.delete(topic, partition, config.fileDeleteDelayMs);
+      this.#logger.warn(
+        'renaming the former folder of a partition that is in another log directory: it ends in -stray now, and nothing removes it',
+        { path: other.path, topic, partition },
+      );
+      const former = other.unopened.get(topic, partition);
+      other.unopened.setStraysAside((each) => each === former);
     }
     return valid;
   }
@@ -364,8 +379,9 @@ export class LogDirectories {
   }
 
   /** Closes all directories, including offline ones. */
-  close(how: { readonly brokerEpoch?: number | undefined } = {}): void {
-    for (const { directory } of this.#places) directory?.close(how);
+  close(how: Omit<CloseOptions, 'directoryIds'> = {}): void {
+    const { directoryIds } = this;
+    for (const { directory } of this.#places) directory?.close({ ...how, directoryIds });
     this.#metadataClaim?.release();
   }
 }

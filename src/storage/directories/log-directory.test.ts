@@ -332,7 +332,7 @@ describe('deleting a partition', () => {
     const again = disk.open();
     const other = { topic: 't', partition: 0, topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', config };
     expect(() => again.openLog(other)).toThrow(TopicIdMismatchError);
-    again.unopened.delete('t', 0, 0);
+    again.unopened.setStraysAside(({ partition }) => partition === 0);
     expect(again.openLog(other).topicId).toBe(other.topicId);
   });
 });

@@ -1,9 +1,16 @@
 import { join, sep } from 'node:path';
 import { FileError, type Clock, type FileSystem, type Logger, type Random } from '../../base/index.ts';
-import { takeCleanShutdown, writeCleanShutdown } from './clean-shutdown.ts';
+import {
+  firstLostSegment,
+  readCleanShutdown,
+  removeCleanShutdown,
+  writeCleanShutdown,
+  type SegmentSizes,
+} from './clean-shutdown.ts';
 import { DeletedFolders } from './deleted-folders.ts';
 import { asLogDirectoryError, claimDirectory, type DirectoryClaim } from './directory-claim.ts';
 import { CHECKPOINT, DirectoryCheckpoints, type CheckpointName } from './directory-checkpoints.ts';
+import { IncompleteLogs } from './incomplete-logs.ts';
 import { UnopenedPartitions, type FoundPartition } from './unopened-partitions.ts';
 import { futureDirectoryName, partitionDirectoryName } from '../segments/file-names.ts';
 import type { LogConfig } from '../segments/log-config.ts';
@@ -33,6 +40,15 @@ export interface OpenLogOptions {
   readonly makeFolder?: boolean;
 }
 
+/** The content of the clean shutdown marker. */
+export interface CloseOptions {
+  readonly brokerEpoch?: number | undefined;
+  /** The ids of all log directories of the broker. */
+  readonly directoryIds?: readonly string[];
+  /** Whether the next start checks the size of each segment. That is of use only if other brokers have copies. */
+  readonly listsSegments?: boolean;
+}
+
 /**
  * One of a broker's `log.dirs`: its lock, meta.properties, checkpoints and logs. A disk failure takes all its logs offline. It
  * has no timers: the broker calls `checkpoint`, `flushDue` and `enforceRetention` periodically.
@@ -43,11 +59,15 @@ export class LogDirectory {
   readonly wasCleanShutdown: boolean;
   /** The broker epoch recorded at that clean shutdown. */
   readonly previousBrokerEpoch: number | undefined;
+  /** The ids of the broker's log directories at that shutdown, if they were recorded. */
+  readonly previousDirectoryIds: readonly string[] | undefined;
+  /** The logs that have lost records. `checkpoint` stores changes. */
+  readonly incomplete: IncompleteLogs;
   /** The partition folders found at startup. */
   readonly found: readonly FoundPartition[];
   /** The partition folders of `found` whose logs are not open yet. */
   readonly unopened: UnopenedPartitions;
-  /** Whether the directory was empty at startup, so that no data can have been lost. */
+  /** Whether the directory had no partition at startup. */
   readonly isEmpty: boolean;
 
   /** The directory path with a separator, computed once for thousands of logs. */
@@ -64,6 +84,8 @@ export class LogDirectory {
   readonly #logs = new Map<string, PartitionLog>();
   readonly #futures = new Map<string, PartitionLog>();
   readonly #checkpoints: DirectoryCheckpoints;
+  /** The segments at the last clean shutdown, for logs that are not open yet. */
+  readonly #listedSegments: Map<string, SegmentSizes>;
   readonly #deleted: DeletedFolders;
   readonly #failedListeners: ((error: Error) => void)[] = [];
   #retiredSegments = 0;
@@ -98,7 +120,9 @@ export class LogDirectory {
     this.#logger = options.logger;
     this.#producerIdExpirationMs = options.producerIdExpirationMs;
     this.#claim = claim;
-    const shutdown = takeCleanShutdown(fs, path, options.logger);
+    const shutdown = readCleanShutdown(fs, path, options.logger);
+    this.incomplete = new IncompleteLogs(options, path);
+    this.#listedSegments = new Map(Object.entries(shutdown?.segments ?? {}));
     this.#deleted = new DeletedFolders({
       ...options,
       parent: this.#parent,
@@ -124,13 +148,26 @@ export class LogDirectory {
     this.isEmpty = this.found.length === 0;
     this.wasCleanShutdown = shutdown !== undefined || this.isEmpty;
     this.previousBrokerEpoch = shutdown?.brokerEpoch;
+    this.previousDirectoryIds = shutdown?.directoryIds;
     this.#checkpoints = new DirectoryCheckpoints({
       ...options,
       isFound: (partition) => this.unopened.has(partition),
+      onMissing: (partition) => this.incomplete.add(partition, 0, 'its folder is missing'),
       logs: () => this.#logs.values(),
       futureLogs: () => this.#futures.values(),
       isUnavailable: () => this.#isOffline || this.#isClosed,
     });
+    this.#findLostSegments();
+    this.incomplete.write();
+    removeCleanShutdown(fs, path);
+  }
+
+  #findLostSegments(): void {
+    for (const [name, segments] of this.#listedSegments) {
+      const offset = firstLostSegment(this.#fs, `${this.#prefix}${name}`, segments);
+      if (offset !== undefined)
+        this.incomplete.add(name, offset, 'a segment is missing, or shorter than at the shutdown');
+    }
   }
 
   get clusterId(): string {
@@ -203,7 +240,11 @@ export class LogDirectory {
     const name = partitionDirectoryName(options.topic, options.partition);
     const open = this.#logs.get(name);
     if (open !== undefined) return open;
+    const { recoveryPoint = 0, highWatermark = 0 } = this.#checkpoints.offsetsOf(name);
     const log = this.#open(name, options, { folder: name, cleanShutdown: this.wasCleanShutdown });
+    if (log.logEndOffset < Math.max(recoveryPoint, highWatermark))
+      this.incomplete.add(name, log.logEndOffset, 'it ends before its last checkpoint');
+    this.#listedSegments.delete(name);
     this.#logs.set(name, log);
     this.unopened.opened(name);
     return log;
@@ -329,8 +370,9 @@ export class LogDirectory {
     }
   }
 
-  /** Writes all checkpoint files: recovery points, log start offsets, high watermarks and cleaner offsets. */
+  /** Writes all checkpoint files: incomplete logs, recovery points, log start offsets, high watermarks and cleaner offsets. */
   checkpoint(): void {
+    if (!this.#isOffline && !this.#isClosed) this.#attempt(() => this.incomplete.write());
     this.#attempt(() => this.#checkpoints.write());
   }
 
@@ -398,7 +440,7 @@ export class LogDirectory {
    * Closes all logs and writes the clean shutdown marker, unless a log failed or still needs recovery. If startup failed before
    * the broker had an epoch, the previous one is recorded again.
    */
-  close({ brokerEpoch = this.previousBrokerEpoch ?? -1 }: { readonly brokerEpoch?: number | undefined } = {}): void {
+  close({ brokerEpoch = this.previousBrokerEpoch ?? -1, directoryIds, listsSegments }: CloseOptions = {}): void {
     if (this.#isClosed) return;
     this.#deleted.close();
     for (const log of this.#allLogs()) log.close();
@@ -407,10 +449,17 @@ export class LogDirectory {
       const isHealthy = !this.#isOffline && [...this.#allLogs()].every((log) => !log.isOffline);
       const isRecovered = this.wasCleanShutdown || this.unopened.size === 0;
       if (isHealthy && isRecovered) {
-        writeCleanShutdown(this.#fs, this.path, brokerEpoch);
+        const segments = listsSegments === true ? this.#segmentSizes() : undefined;
+        writeCleanShutdown(this.#fs, this.path, brokerEpoch, { directoryIds, segments });
       }
     });
     this.#isClosed = true;
     this.#attempt(() => this.#claim.release());
+  }
+
+  #segmentSizes(): Record<string, SegmentSizes> {
+    const sizes = [...this.#listedSegments].filter(([name]) => this.unopened.has(name));
+    for (const [name, log] of this.#logs) if (log.hasFolder) sizes.push([name, log.segmentSizes]);
+    return Object.fromEntries(sizes);
   }
 }

@@ -92,15 +92,6 @@ export class UnopenedPartitions {
     if (this.#futures.delete(name)) this.#progress.advance();
   }
 
-  /** Deletes the folder of a partition that no longer exists in the cluster metadata, or was moved to another log directory. */
-  delete(topic: string, partition: number, delayMs: number): void {
-    const { path, deleted, onDeleted } = this.#options;
-    const name = partitionDirectoryName(topic, partition);
-    const isFound = this.#partitions.delete(name);
-    if (isFound) deleted.add(join(path, name), { topic, partition }, delayMs);
-    onDeleted(isFound ? [name] : []);
-  }
-
   /** Deletes the folder of a future replica. */
   deleteFuture(topic: string, partition: number, delayMs: number): void {
     const { path, deleted, onDeleted } = this.#options;

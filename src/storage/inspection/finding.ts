@@ -4,6 +4,8 @@ export interface Finding {
   /** Position in the file in bytes; undefined if the problem concerns the whole file. */
   readonly position?: number;
   readonly problem: string;
+  /** Set if the problem shows that a partition, `<topic>-<partition>`, has lost its records from this offset on. */
+  readonly lost?: { readonly partition: string; readonly offset: number };
   /**
    * What a repair does: `rebuild` creates the file again from the records, without loss; `cut out` removes damaged batches, whose
    * records are lost; `none` means that a repair is not possible.

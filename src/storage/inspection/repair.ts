@@ -1,5 +1,6 @@
 import { basename, dirname, join } from 'node:path';
-import { type Clock, type FileSystem, type Logger, type Random } from '../../base/index.ts';
+import { silentLogger, type Clock, type FileSystem, type Logger, type Random } from '../../base/index.ts';
+import { IncompleteLogs } from '../directories/incomplete-logs.ts';
 import { parsePartitionDirectoryName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
 import { defaultLogConfig } from '../segments/log-config.ts';
 import { PartitionLog } from '../partition-log.ts';
@@ -38,6 +39,7 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
     ({ remedy, path }) => remedy !== 'none' && basename(dirname(path)) !== METADATA_PARTITION,
   );
   const damaged = new Set(repairable.filter(({ remedy }) => remedy === 'cut out').map(({ path }) => path));
+  recordLosses(repairable, options);
   const repairs: Repair[] = [];
   for (const path of damaged) repairs.push(...cutOut(path, options));
   for (const path of new Set(repairable.filter(({ remedy }) => remedy === 'rebuild').map((each) => each.path))) {
@@ -47,6 +49,17 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
   const partitions = new Set(repairable.map(({ path }) => dirname(path)).filter((path) => path !== options.directory));
   for (const partition of partitions) recoverPartition(partition, damaged, options);
   return repairs;
+}
+
+/** Tells the broker which logs it must copy from other replicas, because a repaired log looks complete. */
+function recordLosses(findings: readonly Finding[], options: RepairOptions): void {
+  const incomplete = new IncompleteLogs({ fs: options.fs, logger: silentLogger }, options.directory);
+  for (const { path, problem, remedy, lost } of findings) {
+    if (lost !== undefined) incomplete.add(lost.partition, lost.offset, problem);
+    if (remedy === 'cut out')
+      incomplete.add(basename(dirname(path)), offsetOfFileName(basename(path), SUFFIX.log) ?? 0, problem);
+  }
+  incomplete.write();
 }
 
 /** Rewrites the segment with its valid batches only. */
@@ -112,7 +125,8 @@ function recoverPartition(directory: string, damaged: ReadonlySet<string>, optio
     random,
     logger,
     directory,
-    config: defaultLogConfig,
+    // As in a compacted log, a gap between two segments is no reason to delete the later ones.
+    config: { ...defaultLogConfig, cleanupPolicy: { ...defaultLogConfig.cleanupPolicy, compact: true } },
     producerIdExpirationMs: Number.MAX_SAFE_INTEGER,
     cleanShutdown: false,
     recoveryPoint: 0,

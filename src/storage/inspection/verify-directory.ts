@@ -99,7 +99,7 @@ function verifyOffsets(
       const extent = extents.get(partition);
       if (extent === undefined || offset <= extent.endOffset) continue;
       const problem = `has offset ${offset} for ${partition}, which ends at ${extent.endOffset}`;
-      report({ path, problem, remedy: 'rebuild' });
+      report({ path, problem, remedy: 'rebuild', lost: { partition, offset: extent.endOffset } });
     }
   } catch (error) {
     if (!(error instanceof CheckpointError)) throw error;

@@ -109,6 +109,7 @@ class ProducerCheck {
   pass(batch: RecordBatch): void {
     this.reach(batch.baseOffset);
     const completed = this.#states.update(batch);
+    this.#states.forgetCompletedBefore(batch.nextOffset);
     if (completed?.isAborted === true) this.#aborted.push(completed);
   }
 

@@ -170,11 +170,16 @@ export class ProducerStates {
     return undefined;
   }
 
+  /** Removes the completed transactions whose marker is below the high watermark or the log start offset. */
+  forgetCompletedBefore(offset: number): void {
+    // They are in the order of their markers.
+    if ((this.#unreplicated[0]?.lastOffset ?? offset) >= offset) return;
+    this.#unreplicated = this.#unreplicated.filter(({ lastOffset }) => lastOffset >= offset);
+  }
+
   /** The lowest first offset of transactions that are open or end at or above the high watermark; undefined if there are none. */
   firstUnstableOffset(highWatermark: number): number | undefined {
-    if (this.#unreplicated.length > 0) {
-      this.#unreplicated = this.#unreplicated.filter(({ lastOffset }) => lastOffset >= highWatermark);
-    }
+    this.forgetCompletedBefore(highWatermark);
     let first = this.firstOpenOffset();
     for (const { firstOffset } of this.#unreplicated) {
       if (first === undefined || firstOffset < first) first = firstOffset;
@@ -196,7 +201,7 @@ export class ProducerStates {
 
   /** Removes state that refers to deleted records, after the log start offset has moved. */
   startAt(logStartOffset: number): void {
-    this.#unreplicated = this.#unreplicated.filter(({ lastOffset }) => lastOffset >= logStartOffset);
+    this.forgetCompletedBefore(logStartOffset);
     this.endOffset = Math.max(this.endOffset, logStartOffset);
   }
 }

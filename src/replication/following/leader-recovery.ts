@@ -1,0 +1,177 @@
+import type { Clock, Logger, Timer } from '../../base/index.ts';
+import {
+  directoryOf,
+  LOST,
+  NO_LEADER,
+  type ControllerRequests,
+  type MetadataImage,
+  type Partition,
+} from '../../metadata/index.ts';
+import type { Peers } from '../../network/index.ts';
+import type { LogDirectories } from '../../storage/index.ts';
+import { ErrorCode, errorName } from '../../wire/index.ts';
+import type { ReplicaName } from '../withheld-replicas.ts';
+import { compareEnds, logEndAt, type LogEnd } from './log-ends.ts';
+
+const INTERVAL_MS = 500;
+const TIMEOUT_MS = 30_000;
+const UNCLEAN_ELECTION = 1;
+
+export interface LeaderRecoveryOptions {
+  readonly nodeId: number;
+  readonly directories: LogDirectories;
+  readonly image: () => MetadataImage;
+  /** The replicas on this broker that are kept out of elections. */
+  readonly withheld: () => readonly ReplicaName[];
+  /** Lets the controller elect a withheld replica. */
+  readonly release: (replica: ReplicaName) => void;
+  readonly controller: ControllerRequests;
+  readonly peers: Peers;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+interface Candidate extends LogEnd {
+  readonly brokerId: number;
+  readonly isWithheld: boolean;
+}
+
+/**
+ * Finds leaders for partitions whose last candidate is a withheld replica on this broker. When the brokers of all replicas run, the
+ * most complete log is elected, as in the unclean recovery of KIP-966. Uses only requests that Apache Kafka's nodes answer too.
+ */
+export class LeaderRecovery {
+  readonly #options: LeaderRecoveryOptions;
+  /** Replicas for which a failure was logged. */
+  readonly #reported = new WeakSet<ReplicaName>();
+  #timer: Timer | undefined;
+  #isClosed = false;
+
+  constructor(options: LeaderRecoveryOptions) {
+    this.#options = options;
+    this.#schedule();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+    this.#options.peers.close();
+  }
+
+  #schedule(): void {
+    if (this.#isClosed || this.#options.withheld().length === 0) return this.close();
+    this.#timer = this.#options.clock.after(INTERVAL_MS, () => void this.#recoverAll());
+  }
+
+  async #recoverAll(): Promise<void> {
+    for (const replica of this.#options.withheld())
+      await this.#recover(replica).catch((error: unknown) => this.#failed(replica, error));
+    this.#schedule();
+  }
+
+  /** The state of the partition, if it has no leader and no other candidate for which the controller waits. */
+  #withoutCandidate({ topicId, partition }: ReplicaName): Partition | undefined {
+    const state = this.#options.image().topics.byId(topicId)?.partitions[partition];
+    if (this.#isClosed || state?.leader !== NO_LEADER) return undefined;
+    return [...state.isr, ...state.eligibleLeaderReplicas].every((id) => directoryOf(state, id) === LOST)
+      ? state
+      : undefined;
+  }
+
+  async #recover(replica: ReplicaName): Promise<void> {
+    const { nodeId, release, logger } = this.#options;
+    const state = this.#withoutCandidate(replica);
+    if (state === undefined) return;
+    const candidates = await this.#candidates(replica, state);
+    if (this.#withoutCandidate(replica)?.partitionEpoch !== state.partitionEpoch) return;
+    const best = this.#best(replica, candidates);
+    // Another withheld replica is released by its own broker.
+    if (best === undefined || (best.isWithheld && best.brokerId !== nodeId)) return;
+    if (best.brokerId === nodeId) release(replica);
+    else {
+      const isFirst = best === candidates.find(({ isWithheld }) => !isWithheld);
+      const errorCode = await (isFirst ? this.#electFirst(replica) : this.#elect(replica, state, best.brokerId));
+      if (errorCode === ErrorCode.ELECTION_NOT_NEEDED) return;
+      if (errorCode !== ErrorCode.NONE) return this.#failed(replica, errorName(errorCode));
+    }
+    logger.warn('no replica of a partition is known to be complete: the one with the most complete log leads', {
+      topic: replica.topic,
+      partition: replica.partition,
+      leader: best.brokerId,
+      logEndOffsets: candidates.map(({ brokerId, offset }) => `${brokerId}:${offset}`).join(),
+    });
+  }
+
+  /** The replicas on registered brokers, in their order; none if one of them cannot be compared. */
+  async #candidates({ topic, partition }: ReplicaName, state: Partition): Promise<readonly Candidate[]> {
+    const { image, peers } = this.#options;
+    const brokers = state.replicas.flatMap((id) => image().brokers.get(id) ?? []);
+    if (brokers.some(({ fenced, inControlledShutdown }) => fenced || inControlledShutdown)) return [];
+    const candidates = await Promise.all(
+      brokers.map(async ({ id }) => {
+        const client = peers.to(id);
+        const end = client && (await logEndAt(client, topic, partition));
+        return end && { ...end, brokerId: id, isWithheld: directoryOf(state, id) === LOST };
+      }),
+    );
+    return candidates.every((candidate) => candidate !== undefined) ? candidates : [];
+  }
+
+  #best({ topic, partition }: ReplicaName, candidates: readonly Candidate[]): Candidate | undefined {
+    const { nodeId, directories } = this.#options;
+    const [first, second] = [...candidates].sort(
+      (one, other) => compareEnds(other, one) || Number(one.isWithheld) - Number(other.isWithheld),
+    );
+    const log = directories.log(topic, partition);
+    if (first?.brokerId !== nodeId || second?.isWithheld !== false || log === undefined) return first;
+    // A log with a gap is worse than a shorter one that has all committed records.
+    const hasGap =
+      (directories.directoryOf(log)?.incomplete.offsetOf(topic, partition) ?? Infinity) < log.highWatermark;
+    return hasGap && second.offset >= log.highWatermark && second.epoch >= log.epochOf(log.highWatermark - 1)
+      ? second
+      : first;
+  }
+
+  /** An unclean election takes the first available replica, so the wanted one is put first for the time of the election. */
+  async #elect(
+    replica: ReplicaName,
+    { replicas, addingReplicas, removingReplicas }: Partition,
+    brokerId: number,
+  ): Promise<number> {
+    if (addingReplicas.length + removingReplicas.length > 0) return ErrorCode.REASSIGNMENT_IN_PROGRESS;
+    const errorCode = await this.#reorder(replica, [brokerId, ...replicas.filter((id) => id !== brokerId)]);
+    if (errorCode !== ErrorCode.NONE) return errorCode;
+    try {
+      return await this.#electFirst(replica);
+    } finally {
+      await this.#reorder(replica, [...replicas]);
+    }
+  }
+
+  async #electFirst({ topic, partition }: ReplicaName): Promise<number> {
+    const { errorCode, replicaElectionResults } = await this.#options.controller.request('electLeaders', {
+      electionType: UNCLEAN_ELECTION,
+      topicPartitions: [{ topic, partitions: [partition] }],
+      timeoutMs: TIMEOUT_MS,
+    });
+    return replicaElectionResults[0]?.partitionResult[0]?.errorCode ?? errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
+  }
+
+  async #reorder({ topic, partition }: ReplicaName, replicas: number[]): Promise<number> {
+    const { errorCode, responses } = await this.#options.controller.request('alterPartitionReassignments', {
+      topics: [{ name: topic, partitions: [{ partitionIndex: partition, replicas }] }],
+      allowReplicationFactorChange: true,
+      timeoutMs: TIMEOUT_MS,
+    });
+    return responses[0]?.partitions[0]?.errorCode ?? errorCode;
+  }
+
+  #failed(replica: ReplicaName, error: unknown): void {
+    if (this.#isClosed || this.#reported.has(replica)) return;
+    this.#reported.add(replica);
+    this.#options.logger.warn(
+      'cannot elect the replica with the most complete log; trying again. kafka-leader-election.sh --election-type unclean elects the first running replica',
+      { topic: replica.topic, partition: replica.partition, error },
+    );
+  }
+}

@@ -1,0 +1,108 @@
+import type { Logger } from '../base/index.ts';
+import {
+  directoryOf,
+  LOST,
+  MIGRATING,
+  NO_LEADER,
+  UNASSIGNED,
+  type MetadataImage,
+  type Partition,
+} from '../metadata/index.ts';
+import type { LogDirectories, PartitionLog } from '../storage/index.ts';
+import type { Assignment } from './replica-moves.ts';
+
+export interface WithheldReplicasOptions {
+  readonly nodeId: number;
+  readonly directories: LogDirectories;
+  /** `unclean.leader.election.enable` */
+  readonly allowsUncleanElection: (topic: string, image: MetadataImage) => boolean;
+  readonly logger: Logger;
+}
+
+export type ReplicaName = Pick<PartitionLog, 'topic' | 'topicId' | 'partition'>;
+type ReplicaId = Pick<Assignment, 'topicId' | 'partition'>;
+
+/**
+ * Keeps replicas that have lost records out of elections, because their followers would delete the same records. To register as
+ * after a crash is not enough: a controller still elects the last known leader (KIP-966), or the last member of the ISR. So the
+ * broker assigns such a replica to the directory LOST (KIP-858), from which no controller elects, until it is no candidate any more.
+ */
+export class WithheldReplicas {
+  readonly #options: WithheldReplicasOptions;
+  readonly #replicas = new Map<string, ReplicaName>();
+  /** Whether the broker has registered with a known loss, which explains why the controller does not count its shutdown as clean. */
+  readonly #hasReportedLoss: boolean;
+
+  constructor(options: WithheldReplicasOptions) {
+    this.#options = options;
+    this.#hasReportedLoss = options.directories.hasOffline || options.directories.previousBrokerEpoch === -1;
+  }
+
+  all(): readonly ReplicaName[] {
+    return [...this.#replicas.values()];
+  }
+
+  has(replica: ReplicaId): boolean {
+    return this.#replicas.size > 0 && this.#replicas.has(keyOf(replica));
+  }
+
+  /** Withholds a replica if that is necessary. Must be called at the start, while the broker is fenced. */
+  check(log: PartitionLog, state: Partition, image: MetadataImage): void {
+    const { topic, topicId, partition } = log;
+    if (!this.mustWait(topic, state, image)) return;
+    const reason = this.#signOfLoss(log, state);
+    if (reason === undefined) return;
+    this.#replicas.set(keyOf(log), { topic, topicId, partition });
+    this.#options.logger.warn(`a replica will not lead before its log is compared with the other replicas: ${reason}`, {
+      topic,
+      partition,
+      replicas: state.replicas.join(),
+    });
+  }
+
+  /** Whether a controller could elect this broker without a comparison of logs, although the topic does not accept a loss. */
+  mustWait(topic: string, partition: Partition, image: MetadataImage): boolean {
+    const { nodeId, allowsUncleanElection } = this.#options;
+    if (partition.replicas.length < 2 || !partition.replicas.includes(nodeId)) return false;
+    const isCandidate =
+      partition.eligibleLeaderReplicas.includes(nodeId) ||
+      (partition.leader === NO_LEADER &&
+        (partition.isr.includes(nodeId) || partition.lastKnownEligibleLeaderReplicas.includes(nodeId)));
+    return isCandidate && knowsDirectories(image, nodeId) && !allowsUncleanElection(topic, image);
+  }
+
+  #signOfLoss(log: PartitionLog, partition: Partition): string | undefined {
+    const { nodeId, directories } = this.#options;
+    const { online } = directories;
+    if (online.some(({ incomplete }) => incomplete.offsetOf(log.topic, log.partition) !== undefined))
+      return 'it has lost records';
+    const assigned = directoryOf(partition, nodeId);
+    if (assigned === LOST) return 'it was incomplete at an earlier start';
+    if (
+      assigned !== UNASSIGNED &&
+      assigned !== MIGRATING &&
+      !online.some(({ directoryId }) => directoryId === assigned)
+    )
+      return 'its log directory was replaced or removed';
+    const hasCleanMarker = (directories.directoryOf(log)?.previousBrokerEpoch ?? -1) >= 0;
+    const isEligible = partition.isr.includes(nodeId) || partition.eligibleLeaderReplicas.includes(nodeId);
+    return hasCleanMarker && !isEligible && !this.#hasReportedLoss
+      ? 'its log directory may be an older copy'
+      : undefined;
+  }
+
+  /** Ends the wait of a replica. Returns the assignment to its real directory, unless its log is deleted or offline. */
+  release({ topic, topicId, partition }: ReplicaName): Assignment[] {
+    const { directories } = this.#options;
+    if (!this.#replicas.delete(keyOf({ topicId, partition }))) return [];
+    const log = directories.log(topic, partition);
+    const directory = log?.topicId === topicId ? directories.directoryOf(log) : undefined;
+    return directory === undefined ? [] : [{ topicId, partition, directoryId: directory.directoryId }];
+  }
+}
+
+/** Whether the controllers accept assignments to directories: from metadata.version 3.7 on. */
+export const knowsDirectories = ({ brokers }: MetadataImage, nodeId: number): boolean =>
+  (brokers.get(nodeId)?.directories.length ?? 0) > 0;
+
+const keyOf = ({ topicId, partition }: ReplicaId): string => `${topicId}-${partition}`;

@@ -1,0 +1,86 @@
+import { join } from 'node:path';
+import type { FileSystem, Logger } from '../../base/index.ts';
+import { CheckpointError, readOffsetCheckpoint, writeOffsetCheckpoint } from '../checkpoint-file.ts';
+import { parsePartitionDirectoryName, partitionDirectoryName } from '../segments/file-names.ts';
+
+const FILE = 'incomplete-offset-checkpoint';
+
+/**
+ * The logs of a directory that have lost records, each with the offset from which it must be copied again. They are stored in a file,
+ * because the signs of a loss do not outlast the next checkpoint or shutdown. Partitions are named `<topic>-<partition>`.
+ */
+export class IncompleteLogs {
+  readonly #fs: FileSystem;
+  readonly #logger: Logger;
+  readonly #directory: string;
+  readonly #offsets: Map<string, number>;
+  #hasChanged = false;
+
+  /** @throws FileError */
+  constructor({ fs, logger }: { readonly fs: FileSystem; readonly logger: Logger }, directory: string) {
+    this.#fs = fs;
+    this.#logger = logger;
+    this.#directory = directory;
+    this.#offsets = this.#read();
+  }
+
+  #read(): Map<string, number> {
+    try {
+      return readOffsetCheckpoint(this.#fs, join(this.#directory, FILE));
+    } catch (error) {
+      if (!(error instanceof CheckpointError)) throw error;
+      this.#logger.warn('the list of incomplete logs is damaged: all logs of its directory count as incomplete', {
+        path: error.path,
+        error,
+      });
+      const names = this.#fs.list(this.#directory).filter((name) => parsePartitionDirectoryName(name) !== undefined);
+      return new Map(names.map((name) => [name, 0]));
+    }
+  }
+
+  get size(): number {
+    return this.#offsets.size;
+  }
+
+  /** The offset from which records may be missing; undefined if no loss is known. */
+  offsetOf(topic: string, partition: number): number | undefined {
+    return this.#offsets.get(partitionDirectoryName(topic, partition));
+  }
+
+  add(partition: string, offset: number, reason: string): void {
+    if (offset >= (this.#offsets.get(partition) ?? Infinity)) return;
+    this.#logger.warn(`a log has lost records: ${reason}`, { path: join(this.#directory, partition), offset });
+    this.#offsets.set(partition, offset);
+    this.#hasChanged = true;
+  }
+
+  /** Removes the partitions for which `isResolved` returns true. */
+  remove(isResolved: (topic: string, partition: number) => boolean): void {
+    for (const name of this.#offsets.keys()) {
+      const parsed = parsePartitionDirectoryName(name);
+      if (parsed !== undefined && !isResolved(parsed.topic, parsed.partition)) continue;
+      this.#offsets.delete(name);
+      this.#hasChanged = true;
+    }
+  }
+
+  get hasChanged(): boolean {
+    return this.#hasChanged;
+  }
+
+  /** Makes the changes durable. @throws FileError */
+  write(): void {
+    if (!this.#hasChanged) return;
+    const path = join(this.#directory, FILE);
+    const offsets = [...this.#offsets].flatMap(([name, offset]) => {
+      const parsed = parsePartitionDirectoryName(name);
+      return parsed === undefined ? [] : [{ ...parsed, offset }];
+    });
+    if (offsets.length > 0) writeOffsetCheckpoint(this.#fs, path, offsets);
+    else {
+      this.#fs.remove(path);
+      this.#fs.syncDirectory(this.#directory);
+    }
+    this.#hasChanged = false;
+  }
+}
