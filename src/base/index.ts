@@ -1,6 +1,7 @@
 export { AdvancingClock } from './advancing-clock.ts';
 export { assert, InvariantError, never } from './assert.ts';
 export { systemClock, type Clock, type Timer } from './clock.ts';
+export { withinCpuTime } from './cpu-time.ts';
 export { EventLoopDelay } from './event-loop-delay.ts';
 export { every } from './every.ts';
 export { diskFileSystem } from './disk-file-system.ts';

@@ -13,6 +13,7 @@ const LAYERS: Readonly<Record<string, number>> = {
   base: 0,
   wire: 1,
   http: 1,
+  regex: 1,
   config: 2,
   storage: 2,
   network: 2,

@@ -26,3 +26,11 @@ test.each([
 ])('the rules %s are refused', (rules, why) => {
   expect(principalMapping(rules)).toMatch(why);
 });
+
+test.each([
+  ['RULE:(?i)^cn=(.*)$/$1/L', 'app-1'],
+  ['RULE:^CN=(\\p{Alpha}+)\\-\\p{Alnum}$/$1/', 'App'],
+])('%s has the syntax of Java', (rules, user) => {
+  const mapping = principalMapping(rules);
+  expect(typeof mapping === 'string' ? mapping : mapping('CN=App-1')).toBe(user);
+});

@@ -1,7 +1,8 @@
+import { compileJavaPattern, unlessTimeout, type JavaPattern } from '../../regex/index.ts';
+
 interface Rule {
   /** Matches the whole name; undefined for DEFAULT, which keeps the name. */
-  readonly whole: RegExp | undefined;
-  readonly pattern: RegExp;
+  readonly pattern: JavaPattern | undefined;
   readonly replacement: string;
   readonly letters: string;
 }
@@ -24,52 +25,21 @@ export function principalMapping(text: string): PrincipalMapping | string {
     const match = RULE.exec(all);
     if (match === null)
       return `'${all.slice(at)}' is neither DEFAULT nor of the form RULE:pattern/replacement/[L or U]`;
-    const [, , pattern = '', replacement = '', letters = ''] = match;
-    try {
-      const isDefault = match[1] !== undefined;
-      const whole = isDefault ? undefined : new RegExp(`^(?:${pattern})$`);
-      rules.push({ whole, pattern: new RegExp(pattern, 'g'), replacement, letters });
-    } catch {
-      return `'${pattern}' is not a regular expression`;
-    }
+    const [, , source, replacement = '', letters = ''] = match;
+    const pattern = source === undefined ? undefined : compileJavaPattern(source);
+    if (typeof pattern === 'string') return `'${source}' is not a regular expression: ${pattern}`;
+    rules.push({ pattern, replacement, letters });
   }
-  return (name) => {
-    const rule = rules.find(({ whole }) => whole?.test(name) ?? true);
-    return rule === undefined ? undefined : apply(rule, name);
-  };
+  // If a rule takes too long, no later rule applies: it could name another user.
+  return (name) =>
+    unlessTimeout(() => {
+      const rule = rules.find(({ pattern }) => pattern?.matches(name) ?? true);
+      return rule === undefined ? undefined : apply(rule, name);
+    });
 }
 
-function apply({ whole, pattern, replacement, letters }: Rule, name: string): string {
-  if (whole === undefined) return name;
-  const mapped = name.replace(pattern, (...parts: unknown[]) => {
-    const groups = parts.slice(
-      0,
-      parts.findIndex((part) => typeof part === 'number'),
-    ) as (string | undefined)[];
-    const last = parts.at(-1);
-    return expand(replacement, groups, typeof last === 'object' ? (last as Readonly<Record<string, string>>) : {});
-  });
+function apply({ pattern, replacement, letters }: Rule, name: string): string {
+  const mapped = pattern?.replaceAll(name, replacement) ?? name;
   if (letters === 'L') return mapped.toLowerCase();
   return letters === 'U' ? mapped.toUpperCase() : mapped;
-}
-
-/**
- * Replaces `$1` and `${name}` by groups, as Java does: `$12` is group 12 if it exists, otherwise group 1 and the digit 2. `\`
- * quotes a character.
- */
-function expand(
-  replacement: string,
-  groups: readonly (string | undefined)[],
-  named: Readonly<Record<string, string | undefined>>,
-): string {
-  const reference = /\\(.)|\$\{(\w+)\}|\$(\d+)/gs;
-  return replacement.replace(reference, (text: string, quoted?: string, name?: string, digits = '') => {
-    if (quoted !== undefined) return quoted;
-    if (name !== undefined) return Object.hasOwn(named, name) ? (named[name] ?? '') : text;
-    for (let length = (digits as string).length; length > 0; length--) {
-      const number = Number((digits as string).slice(0, length));
-      if (number < groups.length) return (groups[number] ?? '') + (digits as string).slice(length);
-    }
-    return text;
-  });
 }

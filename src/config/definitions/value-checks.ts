@@ -2,6 +2,7 @@
  * Validators for values that a range or a list of allowed values cannot describe. Each returns an error message or
  * undefined.
  */
+import { javaPatternProblem } from '../../regex/index.ts';
 
 /** `*`, or partition:broker pairs (Kafka's ThrottledReplicaListValidator). */
 export function throttledReplicas(items: readonly string[]): string | undefined {
@@ -66,16 +67,8 @@ export function clientMatch(items: readonly string[]): string | undefined {
     if (pattern === undefined || pattern === '' || more.length > 0)
       return `'${item}' is not of the form attribute=pattern`;
     if (!clientAttributes.includes(attribute)) return `'${attribute}' is not one of ${clientAttributes.join(', ')}`;
-    if (!isPattern(pattern)) return `'${pattern}' is not a pattern`;
+    const problem = javaPatternProblem(pattern);
+    if (problem !== undefined) return `'${pattern}' is not a pattern: ${problem}`;
   }
   return undefined;
-}
-
-function isPattern(text: string): boolean {
-  try {
-    new RegExp(text);
-    return true;
-  } catch {
-    return false;
-  }
 }

@@ -1,3 +1,5 @@
+import { assert } from '../../base/index.ts';
+import { compileJavaPattern, type JavaPattern } from '../../regex/index.ts';
 import { clientMetricsTable } from '../definitions/client-metrics.ts';
 import type { ConfigSpec, ConfigValue, Properties } from '../definitions/definition.ts';
 
@@ -13,15 +15,17 @@ export interface ClientMetricsConfig {
 /** Selects clients whose attribute matches the whole pattern. */
 export interface ClientSelector {
   readonly attribute: string;
-  readonly pattern: RegExp;
+  readonly pattern: JavaPattern;
 }
 
 /** Returns the effective configs of a subscription. Invalid values are ignored in favour of the defaults. */
 export function clientMetricsConfig(overrides: Properties): ClientMetricsConfig {
-  const patterns = new Map<string, RegExp>();
+  const patterns = new Map<string, JavaPattern>();
   for (const item of valueOf('match', clientMetricsTable.match, overrides)) {
     const [attribute = '', pattern = ''] = item.split('=').map((part) => part.trim());
-    patterns.set(attribute, new RegExp(`^(?:${pattern})$`, 's'));
+    const compiled = compileJavaPattern(pattern);
+    assert(typeof compiled !== 'string', 'the definition of the config accepts only valid patterns');
+    patterns.set(attribute, compiled);
   }
   return {
     intervalMs: valueOf('interval.ms', clientMetricsTable['interval.ms'], overrides),

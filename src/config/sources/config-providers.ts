@@ -1,5 +1,6 @@
 import { resolve, sep } from 'node:path';
 import { FileError, type FileSystem } from '../../base/index.ts';
+import { compileJavaPattern, unlessTimeout } from '../../regex/index.ts';
 import type { ConfigProblem, Properties } from '../definitions/definition.ts';
 import { splitList } from '../definitions/text.ts';
 import { readPropertiesFile } from './properties-file.ts';
@@ -88,8 +89,12 @@ function providerOf(
         return isFile ? fs.readFile(file).toString('utf8') : undefined;
       };
     case `${PACKAGE}EnvVarConfigProvider`:
-      return (_path, key) =>
-        new RegExp(`^(?:${param('allowlist.pattern') ?? '.*'})$`).test(key) ? environment[key] : undefined;
+      return (_path, key) => {
+        const pattern = compileJavaPattern(param('allowlist.pattern') ?? '.*');
+        if (typeof pattern === 'string')
+          throw new SyntaxError(`allowlist.pattern is not a regular expression: ${pattern}`);
+        return unlessTimeout(() => pattern.matches(key)) === true ? environment[key] : undefined;
+      };
     default:
       return undefined;
   }

@@ -1,6 +1,7 @@
 import { randomUuid, ZERO_UUID, type Clock, type Logger, type Random } from '../../base/index.ts';
 import { clientMetricsConfig, type ClientMetricsConfig } from '../../config/index.ts';
 import { ConfigResourceType, type MetadataImage } from '../../metadata/index.ts';
+import { unlessTimeout } from '../../regex/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import {
   COMPRESSION_TYPES,
@@ -225,7 +226,7 @@ export class ClientTelemetry {
     const isMatch = ({ match }: ClientMetricsConfig): boolean =>
       match.every(({ attribute, pattern }) => {
         const value = attributes[attribute] ?? null;
-        return value !== null && pattern.test(value);
+        return value !== null && unlessTimeout(() => pattern.matches(value)) === true;
       });
     const matching = this.#subscriptions.map(([, config]) => config).filter(isMatch);
     const named = new Set(matching.flatMap(({ metrics }) => metrics));

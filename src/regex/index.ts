@@ -1,0 +1,2 @@
+export { compileJavaPattern, PatternTimeoutError, unlessTimeout, type JavaPattern } from './java-pattern.ts';
+export { javaPatternProblem } from './translation.ts';
