@@ -1,5 +1,11 @@
 export type { RegistryListener } from './schema-registry.ts';
-export { UnusableConfigError, readNodeSettings, type ListenerPlan, type NodeSettings } from './settings.ts';
+export {
+  UnusableConfigError,
+  listenerForHttp,
+  readNodeSettings,
+  type ListenerPlan,
+  type NodeSettings,
+} from './settings.ts';
 export type { Address, Broker, BrokerControls, Environment } from './broker.ts';
 export { startBroker } from './start-broker.ts';
 export { startController, type Controller } from './start-controller.ts';

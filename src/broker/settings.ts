@@ -4,6 +4,7 @@ import {
   listenerProtocol,
   memberProperties,
   mergeProperties,
+  NODE_LISTENER,
   readListeners,
   resolveVariables,
   standaloneProperties,
@@ -110,7 +111,7 @@ export function readNodeSettings(texts: Properties, { wildcardHost }: { readonly
  * first one.
  */
 export function listenerForHttp(config: BrokerConfig): string {
-  const { listeners } = readListeners(config).listeners;
+  const listeners = readListeners(config).listeners.listeners.filter(({ name }) => name !== NODE_LISTENER);
   return (listeners.find(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT') ?? listeners[0])?.name ?? '';
 }
 

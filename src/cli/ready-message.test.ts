@@ -46,6 +46,29 @@ describe('the ready message', () => {
     expect(lines(configs, { SSL: 41000 }).includes(OPEN_TO_OTHERS)).toBe(isOpen);
   });
 
+  test('names each open listener where --host would not close them all', () => {
+    expect(lines({ listeners: 'PLAINTEXT://localhost:1,PLAINTEXT_HOST://:2,CONTROLLER://:3' }, {}).slice(-2)).toEqual([
+      'Other machines can connect to listener PLAINTEXT_HOST without signing in',
+      'Other machines can connect to listener CONTROLLER without signing in',
+    ]);
+  });
+
+  test('of a broker with passwords names every way around them', () => {
+    const configs = {
+      listeners: 'SASL_PLAINTEXT://:0,PLAINTEXT://localhost:0',
+      'sasl.enabled.mechanisms': 'PLAIN,OAUTHBEARER',
+      'listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config':
+        'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;',
+      'ottla.schema.registry.listener': 'localhost:0',
+      'ottla.schema.registry.authentication': 'none',
+    };
+    expect(lines(configs, {}).slice(1, -1)).toEqual([
+      'Other machines can sign in to listener SASL_PLAINTEXT as any user, because it accepts tokens without a signature',
+      'Programs on this machine can connect to listener PLAINTEXT without signing in',
+      'Programs on this machine can use the schema registry without signing in',
+    ]);
+  });
+
   test('contains the advertised address if it differs from the open port', () => {
     const configs = { listeners: 'PLAINTEXT://127.0.0.1:9092', 'advertised.listeners': 'PLAINTEXT://kafka:19092' };
     expect(lines(configs, { PLAINTEXT: 9092 })).toEqual([
@@ -62,6 +85,7 @@ describe('the ready message', () => {
     };
     expect(lines(configs, { PLAINTEXT: 9092 })).toEqual([
       'Ottla is ready on [::1]:9092, data in memory (250 ms)',
+      'Other machines can read the metrics without signing in',
       'Metrics and health are on http://localhost:9404',
       'The schema registry is on http://[::1]:8081',
     ]);

@@ -1,9 +1,7 @@
 import type { Broker, Controller, NodeSettings } from '../broker/index.ts';
+import { NODE_LISTENER } from '../config/index.ts';
 import { formatAddress, formatUrl } from '../http/index.ts';
-
-/** Kafka's numbers of security protocols: SSL, and SASL_PLAINTEXT and SASL_SSL. */
-const SSL = 1;
-const WITH_SASL = new Set([2, 3]);
+import { openAccess } from './open-access.ts';
 
 /** The lines that `ottla start` prints when clients can connect. The first one contains the open ports. */
 export function readyMessage(
@@ -13,74 +11,86 @@ export function readyMessage(
     metricsPort,
     schemaRegistryPort,
   }: Pick<Broker, 'addresses' | 'openPorts' | 'metricsPort' | 'schemaRegistryPort'>,
-  { config, listeners, metrics, schemaRegistry }: NodeSettings,
+  settings: NodeSettings,
   where: string,
   elapsedMs: number,
 ): string {
   const open: string[] = [];
   const lines: string[] = [];
-  for (const { name, host } of listeners) {
+  for (const { name, host } of settings.listeners) {
     const port = openPorts.get(name) ?? 0;
     const advertised = addresses.find(({ listener }) => listener === name);
     open.push(address(advertised?.port === port ? advertised.host : host, port));
     if (advertised !== undefined && advertised.port !== port)
       lines.push(`Clients of ${open.at(-1)} connect to ${address(advertised.host, advertised.port)}`);
   }
-  const requiresSignIn = ({ name, securityProtocol }: NodeSettings['listeners'][number]): boolean =>
-    WITH_SASL.has(securityProtocol) ||
-    (securityProtocol === SSL && config.ofListener(name, 'ssl.client.auth') === 'required');
-  if (listeners.some((listener) => !isLoopback(listener.host) && !requiresSignIn(listener)))
-    lines.push('Other machines can connect without signing in; --host localhost keeps them out');
-  if (metrics.listener !== undefined && metricsPort !== undefined)
-    lines.push(`Metrics and health are on ${formatUrl({ ...metrics.listener, port: metricsPort })}`);
-  if (schemaRegistry !== undefined && schemaRegistryPort !== undefined)
-    lines.push(`The schema registry is on ${formatUrl({ ...schemaRegistry, port: schemaRegistryPort })}`);
+  lines.push(...interfaceLines(settings, metricsPort === undefined ? [] : [metricsPort], schemaRegistryPort));
   const ready = `Ottla is ready on ${open.join(', ')}, data ${where} (${Math.round(elapsedMs)} ms)`;
   return [ready, ...lines, ''].join('\n');
 }
 
-/** The lines that `ottla start --brokers` prints when clients can connect to all brokers. */
+/**
+ * The lines that `ottla start --brokers` prints when clients can connect to all brokers.
+ * @param settings those of the first broker
+ */
 export function clusterReadyMessage(
-  brokers: readonly {
-    readonly port: number;
-    readonly metricsPort: number | undefined;
-    readonly schemaRegistryPort: number | undefined;
-  }[],
-  host: string,
+  brokers: readonly Pick<Broker, 'addresses' | 'metricsPort'>[],
+  registryPort: number | undefined,
+  settings: NodeSettings,
   where: string,
   elapsedMs: number,
 ): string {
-  const ports = brokers.map(({ port }) => address(host, port));
-  const metrics = brokers.flatMap(({ metricsPort }) => metricsPort ?? []);
-  const registry = brokers.flatMap(({ schemaRegistryPort }) => schemaRegistryPort ?? []);
-  const lines = [
-    `Ottla is ready: ${brokers.length === 1 ? '1 broker' : `${brokers.length} brokers`} on ${ports.join(',')}, data ${where} (${Math.round(elapsedMs)} ms)`,
-  ];
-  if (!isLoopback(host)) lines.push('Other machines can connect without signing in; --host localhost keeps them out');
-  if (metrics.length > 0)
-    lines.push(`Metrics and health are on ${metrics.map((port) => `http://${address('', port)}`).join(', ')}`);
-  if (registry.length > 0) lines.push(`The schema registry is on http://${address('', registry[0] ?? 0)}`);
-  return [...lines, ''].join('\n');
+  const [first = '', ...others] = settings.listeners.map(({ name }) => name).filter((name) => name !== NODE_LISTENER);
+  const count = brokers.length === 1 ? '1 broker' : `${brokers.length} brokers`;
+  const metricsPorts = brokers.flatMap(({ metricsPort }) => metricsPort ?? []);
+  return [
+    `Ottla is ready: ${count} on ${bootstrapServers(brokers, first)}, data ${where} (${Math.round(elapsedMs)} ms)`,
+    ...others.map((name) => `Listener ${name} is on ${bootstrapServers(brokers, name)}`),
+    ...interfaceLines(settings, metricsPorts, registryPort),
+    '',
+  ].join('\n');
+}
+
+/** The advertised addresses of a listener, with commas between them. */
+export const bootstrapServers = (brokers: readonly Pick<Broker, 'addresses'>[], name: string): string =>
+  brokers
+    .flatMap(({ addresses }) => addresses.filter(({ listener }) => listener === name).map(formatAddress))
+    .join(',');
+
+/** What is open without signing in, and the addresses of the HTTP interfaces that could open their ports. */
+function interfaceLines(
+  settings: NodeSettings,
+  metricsPorts: readonly number[],
+  registryPort: number | undefined,
+): string[] {
+  const listener = metricsPorts.length === 0 ? undefined : settings.metrics.listener;
+  const schemaRegistry =
+    settings.schemaRegistry && registryPort !== undefined
+      ? { ...settings.schemaRegistry, port: registryPort }
+      : undefined;
+  const lines = openAccess({ ...settings, metrics: { ...settings.metrics, listener }, schemaRegistry });
+  if (listener !== undefined)
+    lines.push(`Metrics and health are on ${metricsPorts.map((port) => formatUrl({ ...listener, port })).join(', ')}`);
+  if (schemaRegistry !== undefined) lines.push(`The schema registry is on ${formatUrl(schemaRegistry)}`);
+  return lines;
 }
 
 /** The lines that `ottla start` prints when a controller without a broker is ready. */
 export function controllerReadyMessage(
   { port }: Pick<Controller, 'port'>,
-  { controllerListeners }: Pick<NodeSettings, 'controllerListeners'>,
+  settings: NodeSettings,
   where: string,
   elapsedMs: number,
 ): string {
-  const [{ host, advertised } = { host: '', advertised: undefined }] = controllerListeners;
+  const [{ host, advertised } = { host: '', advertised: undefined }] = settings.controllerListeners;
   const reached = address(advertised?.host ?? host, advertised?.port === 0 ? port : (advertised?.port ?? port));
   return [
     `The Ottla controller is ready on ${address(host, port)}, data ${where} (${Math.round(elapsedMs)} ms)`,
     `Brokers join with process.roles=broker and controller.quorum.bootstrap.servers=${reached}`,
+    ...interfaceLines(settings, [], undefined),
     '',
   ].join('\n');
 }
 
 /** @param host empty for all interfaces */
 const address = (host: string, port: number): string => formatAddress({ host, port });
-
-const isLoopback = (host: string): boolean =>
-  host === 'localhost' || host === '::1' || /^127\.\d+\.\d+\.\d+$/.test(host);

@@ -3,11 +3,22 @@ import { resolve } from 'node:path';
 import { diskFileSystem, systemClock, systemRandom } from '../base/index.ts';
 import { UnusableConfigError } from '../broker/index.ts';
 import { readPropertiesFile, type Properties } from '../config/index.ts';
+import { propertiesText, writePrivateFiles } from './private-files.ts';
 
 export const DEFAULT_SECURE_FOLDER = './ottla-security';
 
 const USER = 'admin';
 const BROKER_FILE = 'broker.properties';
+const FILES = [
+  BROKER_FILE,
+  'broker.pem',
+  'ca.pem',
+  'client.properties',
+  'librdkafka.conf',
+  'client.py',
+  'kafkajs.cjs',
+  'schema-registry.cjs',
+];
 const PLAIN = 'listener.name.sasl_ssl.plain.sasl.jaas.config';
 
 /** A folder with keys, certificates and settings for the broker and its clients (`--secure`). */
@@ -17,8 +28,9 @@ export interface SecureFolder {
   /**
    * Writes the settings of clients, and returns lines that explain them.
    * @param registryUrl undefined without a schema registry
+   * @param clients who needs these settings
    */
-  describe(bootstrapServers: string, registryUrl: string | undefined): string;
+  describe(bootstrapServers: string, registryUrl: string | undefined, clients?: string): string;
 }
 
 /** Opens the folder, or creates it with new keys and a new password. Only the owner can read its files. */
@@ -26,6 +38,7 @@ export async function openSecureFolder(path: string, host: string | undefined): 
   const folder = resolve(path);
   const file = `${folder}/${BROKER_FILE}`;
   if (diskFileSystem.info(file) === undefined) await create(folder, host);
+  ignoreInGit(folder);
   const read = readPropertiesFile(diskFileSystem.readFile(file));
   if (read === undefined) throw new UnusableConfigError([{ name: '--secure', message: `${file} is not a text file` }]);
   const properties = new Map(read.properties);
@@ -34,16 +47,15 @@ export async function openSecureFolder(path: string, host: string | undefined): 
   const password = typeof jaas === 'string' ? undefined : jaas.options.get(`user_${USER}`);
   return {
     properties,
-    describe: (bootstrapServers, registryUrl) => {
-      if (password !== undefined) {
-        const options = { folder, bootstrapServers, registryUrl, password };
-        write(folder, {
-          ...clientFiles(options),
-          ...(registryUrl && { 'schema-registry.cjs': registryModule(options) }),
-        });
-      }
+    describe: (bootstrapServers, registryUrl, clients = 'Clients') => {
+      if (password === undefined) return `${clients} need TLS and a password\n`;
+      const options = { folder, bootstrapServers, registryUrl, password };
+      writePrivateFiles(folder, {
+        ...clientFiles(options),
+        ...(registryUrl && { 'schema-registry.cjs': registryModule(options) }),
+      });
       return [
-        `Clients need TLS and a password. Their settings for user ${USER} are in ${folder}:`,
+        `${clients} need TLS and a password. Their settings for user ${USER} are in ${folder}:`,
         `  Java, and Apache Kafka's tools   kafka-topics.sh --bootstrap-server ${bootstrapServers} --command-config ${folder}/client.properties --list`,
         `  librdkafka, kcat                 kcat -F ${folder}/librdkafka.conf -L`,
         `  kafkajs                          new Kafka(require('${folder}/kafkajs.cjs'))`,
@@ -55,6 +67,16 @@ export async function openSecureFolder(path: string, host: string | undefined): 
       ].join('\n');
     },
   };
+}
+
+/** Lists the files by name, because the folder may have other files of the user. Keeps the lines of an existing `.gitignore`. */
+function ignoreInGit(folder: string): void {
+  const path = `${folder}/.gitignore`;
+  const before =
+    diskFileSystem.info(path) === undefined ? '/.gitignore\n' : diskFileSystem.readFile(path).toString('utf8');
+  const lines = before.split(/\r?\n/);
+  const missing = FILES.map((name) => `/${name}`).filter((line) => !lines.includes(line));
+  if (missing.length > 0) writePrivateFiles(folder, { '.gitignore': [before.trimEnd(), ...missing, ''].join('\n') });
 }
 
 async function create(folder: string, host: string | undefined): Promise<void> {
@@ -72,24 +94,11 @@ async function create(folder: string, host: string | undefined): Promise<void> {
     ['ssl.keystore.location', `${folder}/broker.pem`],
     ['ssl.truststore.location', `${folder}/ca.pem`],
   ];
-  write(folder, {
+  writePrivateFiles(folder, {
     'ca.pem': authority.certificatePem,
     'broker.pem': server.keyPem + server.certificatePem,
     [BROKER_FILE]: propertiesText(settings),
   });
-}
-
-const propertiesText = (settings: readonly (readonly string[])[]): string =>
-  settings.map(([name, value = '']) => `${name}=${value.replaceAll('\\', '\\\\')}\n`).join('');
-
-function write(folder: string, files: Readonly<Record<string, string>>): void {
-  const before = process.umask(0o077);
-  try {
-    diskFileSystem.makeDirectory(folder);
-    for (const [name, text] of Object.entries(files)) diskFileSystem.replaceFile(`${folder}/${name}`, text);
-  } finally {
-    process.umask(before);
-  }
 }
 
 interface ClientOptions {
@@ -101,7 +110,7 @@ interface ClientOptions {
 
 function clientFiles({ folder, bootstrapServers, registryUrl, password }: ClientOptions): Record<string, string> {
   const ca = `${folder}/ca.pem`;
-  const login = `org.apache.kafka.common.security.plain.PlainLoginModule required username="${USER}" password="${password}";`;
+  const login = `org.apache.kafka.common.security.plain.PlainLoginModule required username="${USER}" password=${JSON.stringify(password)};`;
   const librdkafka = {
     'bootstrap.servers': bootstrapServers,
     'security.protocol': 'SASL_SSL',
@@ -141,9 +150,9 @@ function clientFiles({ folder, bootstrapServers, registryUrl, password }: Client
     'kafkajs.cjs': `const { readFileSync } = require('node:fs');
 
 module.exports = {
-  brokers: [${JSON.stringify(bootstrapServers)}],
+  brokers: ${JSON.stringify(bootstrapServers.split(','))},
   ssl: { ca: [readFileSync(${JSON.stringify(ca)}, 'utf8')] },
-  sasl: { mechanism: 'plain', username: '${USER}', password: '${password}' },
+  sasl: { mechanism: 'plain', username: '${USER}', password: ${JSON.stringify(password)} },
 };
 `,
   };
@@ -162,11 +171,11 @@ const agent = new Agent({ ca: readFileSync(${JSON.stringify(`${folder}/ca.pem`)}
 
 module.exports = {
   // new SchemaRegistry(options) of @kafkajs/confluent-schema-registry
-  kafkajs: { host: url, auth: { username: '${USER}', password: '${password}' }, agent },
+  kafkajs: { host: url, auth: { username: '${USER}', password: ${JSON.stringify(password)} }, agent },
   // new SchemaRegistryClient(options) of @confluentinc/schemaregistry
   confluent: {
     baseURLs: [url],
-    basicAuthCredentials: { credentialsSource: 'USER_INFO', userInfo: '${USER}:${password}' },
+    basicAuthCredentials: { credentialsSource: 'USER_INFO', userInfo: ${JSON.stringify(`${USER}:${password}`)} },
     createAxiosDefaults: { httpsAgent: agent },
   },
 };

@@ -24,9 +24,7 @@ export function startCommand(): Command {
       new Option(
         '--brokers <count>',
         'run a cluster of this many brokers on this machine, each in its own process, on consecutive ports',
-      )
-        .argParser(parseBrokerCount)
-        .conflicts('secure'),
+      ).argParser(parseBrokerCount),
     )
     .option('--memory', 'keep all data in memory; it is lost when the broker stops')
     .option('--properties <file>', 'a server.properties file of Apache Kafka')
@@ -59,6 +57,7 @@ export function startCommand(): Command {
         'JSON files with topics, records, users and groups to create if they do not exist (docs/testing.md)',
       ).conflicts('brokers'),
     )
+    .addOption(new Option('--secrets <file>', 'secret configs of a broker that --brokers starts').hideHelp())
     .option('--as <release>', 'offer clients the APIs and versions of an older Apache Kafka, such as 2.8')
     .option(
       '--strict',

@@ -38,6 +38,8 @@ export interface StartOptions {
   /** A folder, or true for the default one. */
   readonly secure?: string | true;
   readonly config?: Properties;
+  /** A properties file with the precedence of `config`. */
+  readonly secrets?: string;
   /** The release of Apache Kafka whose APIs and versions are offered to clients. */
   readonly as?: string;
   readonly strict?: true;
@@ -67,7 +69,7 @@ export function readStartSettings(
 ): StartSettings {
   refuseContradictions(options);
   const { given, clusterId, notes } = gatherConfigs(options, environment, defaults);
-  chooseMetricsListener(given, options);
+  given.set(metricsConfigs.listener, metricsListener(given, options));
   const isRegistryOptional = chooseRegistryListener(given, options);
   chooseListeners(given, options);
   if (options.memory === true) given.set('log.dirs', '/memory');
@@ -93,18 +95,19 @@ export function readStartSettings(
 
 /** Merges the configs from files, environment variables and flags. Throws UnusableConfigError for an unreadable file. */
 export function gatherConfigs(
-  { properties: path, config: flags = new Map(), as, strict }: StartOptions,
+  { properties: path, config: flags = new Map(), secrets, as, strict }: StartOptions,
   environment: Readonly<Record<string, string | undefined>>,
   defaults: Properties = new Map(),
 ): { readonly given: Map<string, string>; readonly clusterId: string | undefined; readonly notes: readonly string[] } {
-  const file = path === undefined ? { properties: new Map(), notes: [] } : readFile(path);
+  const file = path === undefined ? { properties: new Map(), notes: [] } : readFile(path, '--properties');
   const variables = readEnvironment(environment);
   const ofOttla = mergeProperties(
     metricsEnvironment(environment),
     registryEnvironment(environment),
     imitationEnvironment(environment),
   );
-  const given = mergeProperties(defaults, file.properties, variables.properties, ofOttla, flags);
+  const ofSecrets = secrets === undefined ? [] : [readFile(secrets, '--secrets').properties];
+  const given = mergeProperties(defaults, file.properties, variables.properties, ofOttla, ...ofSecrets, flags);
   if (as !== undefined) given.set(imitationConfigs.release, as);
   if (strict === true) given.set(imitationConfigs.strict, 'true');
   return {
@@ -115,12 +118,11 @@ export function gatherConfigs(
 }
 
 /** By default, metrics are available only on this machine; with `--metrics-port`, on the addresses of the broker. */
-function chooseMetricsListener(given: Map<string, string>, { host = '', metricsPort, metrics }: StartOptions): void {
-  const { listener } = metricsConfigs;
-  const address = given.get(listener) || `${host.includes(':') ? `[${host}]` : host}:0`;
-  if (metricsPort !== undefined) given.set(listener, withPort(address, metricsPort));
-  else if (!metrics) given.set(listener, '');
-  else if (!given.has(listener)) given.set(listener, `localhost:${DEFAULT_METRICS_PORT}`);
+export function metricsListener(given: Properties, { host = '', metricsPort, metrics }: StartOptions): string {
+  const configured = given.get(metricsConfigs.listener);
+  if (metricsPort !== undefined)
+    return withPort(configured || `${host.includes(':') ? `[${host}]` : host}:0`, metricsPort);
+  return metrics ? (configured ?? `localhost:${DEFAULT_METRICS_PORT}`) : '';
 }
 
 /** Returns whether the default applies, because no config or flag sets or disables the listener. */
@@ -184,11 +186,11 @@ const contradiction = (flag: string, other: string): ConfigProblem[] => [
 
 const FOLDERS = new Set(['log.dirs', 'log.dir', 'metadata.log.dir']);
 
-function readFile(path: string): { readonly properties: Properties; readonly notes: readonly string[] } {
-  const file = readPropertiesFile(readBytes(path));
+function readFile(path: string, flag: string): { readonly properties: Properties; readonly notes: readonly string[] } {
+  const file = readPropertiesFile(readBytes(path, flag));
   if (file === undefined) {
-    const message = `--properties ${path} is not a text file: save it as UTF-8`;
-    throw new UnusableConfigError([{ name: '--properties', message }]);
+    const message = `${flag} ${path} is not a text file: save it as UTF-8`;
+    throw new UnusableConfigError([{ name: flag, message }]);
   }
   const properties = new Map(file.properties);
   const notes = file.ambiguous.map(({ number, name, latin1 }) => {
@@ -211,12 +213,12 @@ function isOnDisk(folders: string): boolean {
   }
 }
 
-function readBytes(path: string): Buffer {
+function readBytes(path: string, flag: string): Buffer {
   try {
     return diskFileSystem.readFile(path);
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
-    const message = `--properties ${path} cannot be read: ${adviceOn(error) ?? error.code}`;
-    throw new UnusableConfigError([{ name: '--properties', message }]);
+    const message = `${flag} ${path} cannot be read: ${adviceOn(error) ?? error.code}`;
+    throw new UnusableConfigError([{ name: flag, message }]);
   }
 }

@@ -11,11 +11,14 @@ import { mergeProperties, testProperties } from '../config/index.ts';
 import { startBroker, startController, type Broker, type Environment, type NodeSettings } from '../broker/index.ts';
 import { imitationConfigs, missingApis, unreachable } from '../server/index.ts';
 import { refuseBrokerFolder, refuseClusterFolder, refuseFile } from './cluster/folders.ts';
+import { removeSecretsFile } from './cluster/secrets-file.ts';
 import { supervisor } from './cluster/supervisor.ts';
 import { printError } from './print-error.ts';
 import { openLog, type LogOptions } from './log-options.ts';
-import { DEFAULT_SECURE_FOLDER, openSecureFolder, type SecureFolder } from './secure-folder.ts';
-import { formatAddress, formatUrl } from '../http/index.ts';
+import { hasSecurity, OPEN_CONTROL_API } from './open-access.ts';
+import type { SecureFolder } from './secure-folder.ts';
+import { describeSecure, refusePlainListeners, secureFolder } from './secure-start.ts';
+import { formatAddress } from '../http/index.ts';
 import { controllerReadyMessage, readyMessage } from './ready-message.ts';
 import { readStartSettings, type StartSettings, type StartOptions } from './start-settings.ts';
 import { Stopping } from './stopping.ts';
@@ -30,7 +33,10 @@ export async function start(options: StartCommandOptions): Promise<void> {
   const cluster = supervisor();
   const { logger, forBroker } = openLog(options, cluster && { broker: cluster.nodeId });
   const stopping = new Stopping(logger);
-  cluster?.onEnded(() => stopping.supervisorEnded());
+  cluster?.onEnded(() => {
+    if (options.secrets !== undefined) removeSecretsFile(options.secrets);
+    stopping.supervisorEnded();
+  });
   if (options.stopWithStdin === true) stopping.followInput(process.stdin);
   try {
     if (options.brokers !== undefined) {
@@ -41,6 +47,7 @@ export async function start(options: StartCommandOptions): Promise<void> {
     const ofTest = options.control === undefined || options.strict === true ? [] : [testProperties];
     const defaults = mergeProperties(...ofTest, secure?.properties ?? new Map<string, string>());
     const settings = readStartSettings(options, process.env, defaults);
+    if (secure !== undefined) refusePlainListeners(settings);
     for (const note of settings.notes) logger.warn(note);
     const fs = options.memory === true ? new MemoryFileSystem() : diskFileSystem;
     refuseUnusableFolders(fs, settings);
@@ -121,12 +128,10 @@ async function printReady(
   settings: StartSettings,
   { where, secure }: { readonly where: string; readonly secure: SecureFolder | undefined },
 ): Promise<void> {
-  process.stdout.write(readyMessage(broker, settings, where, systemClock.elapsed()));
-  const [address] = broker.addresses;
-  const { schemaRegistry } = settings;
-  const port = broker.schemaRegistryPort;
-  const registryUrl = schemaRegistry && port !== undefined ? formatUrl({ ...schemaRegistry, port }) : undefined;
-  if (address !== undefined) process.stdout.write(secure?.describe(formatAddress(address), registryUrl) ?? '');
+  const ofControl = options.control !== undefined && hasSecurity(settings) ? `${OPEN_CONTROL_API}\n` : '';
+  // The settings of clients must exist before a script sees the first line.
+  const ofSecure = secure === undefined ? '' : describeSecure(secure, settings, [broker], broker.schemaRegistryPort);
+  process.stdout.write(readyMessage(broker, settings, where, systemClock.elapsed()) + ofControl + ofSecure);
   if (options.as !== undefined) process.stdout.write(await describeRelease(options.as, broker));
 }
 
@@ -145,11 +150,6 @@ async function fillBroker(broker: Broker, contents: readonly string[]): Promise<
     await broker.close();
     throw error;
   }
-}
-
-async function secureFolder({ secure, host }: StartOptions): Promise<SecureFolder | undefined> {
-  if (secure === undefined) return undefined;
-  return openSecureFolder(secure === true ? DEFAULT_SECURE_FOLDER : secure, host);
 }
 
 /** Whether the advertised address was configured, instead of derived from this machine's name. */

@@ -30,9 +30,11 @@ export { groupConfigs, type GroupConfigName, type GroupConfigValues } from './de
 export {
   clusterProperties,
   memberProperties,
+  NODE_LISTENER,
   standaloneProperties,
   testProperties,
 } from './definitions/node-defaults.ts';
+export { HIDDEN, isSecretConfig } from './definitions/secrets.ts';
 export { canonicalDouble } from './definitions/text.ts';
 export { topicConfigs, topicSynonyms, type TopicConfigName, type TopicConfigValues } from './definitions/topics.ts';
 export type { BrokerConfigValues } from './effective/broker-config-values.ts';
@@ -50,6 +52,7 @@ export {
 } from './effective/client-metrics-config.ts';
 export { groupConfig, type GroupConfig } from './effective/group-config.ts';
 export {
+  endpointText,
   listenerProtocol,
   listenersForAdvertised,
   moveListener,

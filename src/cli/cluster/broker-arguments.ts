@@ -1,7 +1,10 @@
-import type { Properties } from '../../config/index.ts';
+import { endpointText, isSecretConfig, type Properties } from '../../config/index.ts';
+import { withPort } from '../../http/index.ts';
+import { metricsConfigs } from '../../metrics/index.ts';
 import { registryConfigs } from '../../registry/index.ts';
 import type { LogOptions } from '../log-options.ts';
-import { DEFAULT_METRICS_PORT, DEFAULT_PORT, type StartOptions } from '../start-settings.ts';
+import { DEFAULT_METRICS_PORT, metricsListener, type StartOptions } from '../start-settings.ts';
+import type { ClusterLayout } from './layout.ts';
 import type { BrokerStartedMessage } from './messages.ts';
 
 export interface BrokerOfCluster {
@@ -12,45 +15,62 @@ export interface BrokerOfCluster {
   readonly folder: string | undefined;
   /** `id@host:port` of the controller. */
   readonly controller: string;
-  /** Defaults for clusters, without the configs that the user has set. */
-  readonly defaults: Properties;
+  readonly layout: ClusterLayout;
+  /** The configs of all brokers that neither their properties file nor their environment has. */
+  readonly shared: Properties;
+  /** The file with the secret ones of `shared`. */
+  readonly secrets: string | undefined;
   /** Configs from files, environment variables and flags. */
   readonly given: Properties;
 }
 
-/** The arguments of `ottla` for one broker: the user's options for the cluster, with the broker's own ports and data folder. */
-export function brokerArguments(
-  options: StartOptions & LogOptions,
-  { nodeId, index, folder, controller, defaults, given }: BrokerOfCluster,
+/** The configs of one broker that take precedence over its properties file and its environment. */
+export function brokerConfigs(
+  options: StartOptions,
+  { nodeId, index, folder, controller, layout, shared, given }: Omit<BrokerOfCluster, 'secrets'>,
   ready: BrokerStartedMessage | undefined,
-): string[] {
-  const { host = '', port = DEFAULT_PORT, properties, metrics, metricsPort = DEFAULT_METRICS_PORT } = options;
+): Properties {
   /** A free port that the system chose is used again; ports that the user chose are consecutive. */
   const portFrom = (first: number, found: number | undefined): number => found ?? (first === 0 ? 0 : first + index);
-  const own = portFrom(port, ready?.port);
-  const written = host.includes(':') ? `[${host}]` : host;
-  const configs = new Map([
-    ...defaults,
-    ...[...(options.config ?? [])].filter(([name]) => index === 0 || name !== registryConfigs.listener),
+  const listeners = layout.listeners.map((each, at) => ({
+    ...each,
+    port: portFrom(each.port, ready?.addresses[at]?.port),
+  }));
+  const metrics = metricsListener(given, options).trim();
+  const metricsPort = portFrom(options.metricsPort ?? DEFAULT_METRICS_PORT, ready?.metricsPort);
+  return new Map([
+    ...[...shared].filter(([name]) => index === 0 || name !== registryConfigs.listener),
     ['process.roles', 'broker'],
     ['node.id', String(nodeId)],
-    ['listeners', `PLAINTEXT://${written}:${own}`],
-    ['advertised.listeners', `PLAINTEXT://${written || 'localhost'}:${own}`],
-    ['controller.listener.names', 'CONTROLLER'],
+    ['listeners', listeners.map(endpointText).join(',')],
+    ['advertised.listeners', listeners.map((each) => endpointText({ ...each, host: each.advertisedHost })).join(',')],
+    [metricsConfigs.listener, metrics && withPort(metrics, metricsPort)],
+    ['controller.listener.names', layout.controller.name],
     ['controller.quorum.voters', controller],
     // These would take precedence over the cluster's own controller and over the data folder of the broker.
     ...(given.has('controller.quorum.bootstrap.servers') ? [['controller.quorum.bootstrap.servers', ''] as const] : []),
     ...(given.has('metadata.log.dir') && folder !== undefined ? [['metadata.log.dir', folder] as const] : []),
   ]);
+}
+
+/** The arguments of `ottla` for one broker: the user's options for the cluster, with the broker's own ports and data folder. */
+export function brokerArguments(
+  options: StartOptions & LogOptions,
+  broker: BrokerOfCluster,
+  ready: BrokerStartedMessage | undefined,
+): string[] {
+  const { properties } = options;
+  const { index, folder, secrets } = broker;
+  const configs = [...brokerConfigs(options, broker, ready)].filter(([name]) => !isSecretConfig(name));
   return [
     'start',
     ...(properties === undefined ? [] : ['--properties', properties]),
     ...(folder === undefined ? ['--memory'] : ['--data-dir', folder]),
-    ...(metrics ? ['--metrics-port', String(portFrom(metricsPort, ready?.metricsPort))] : ['--no-metrics']),
+    ...(secrets === undefined ? [] : ['--secrets', secrets]),
     ...registryArguments(options, index === 0, ready?.schemaRegistryPort),
     ...(options.as === undefined ? [] : ['--as', options.as]),
     ...(options.strict === true ? ['--strict'] : []),
-    ...[...configs].flatMap(([name, value]) => ['--config', `${name}=${value}`]),
+    ...configs.flatMap(([name, value]) => ['--config', `${name}=${value}`]),
     '--log-level',
     options.logLevel,
     ...(options.logFormat === undefined ? [] : ['--log-format', options.logFormat]),

@@ -1,6 +1,11 @@
+import type { Address } from '../../broker/index.ts';
+
 /** The message of a local cluster's broker to the process that started it, sent when clients can connect. */
 export interface BrokerStartedMessage {
+  /** The port of the first listener. */
   readonly port: number;
+  /** In the order of `ClusterLayout.listeners`. */
+  readonly addresses: readonly Address[];
   readonly metricsPort: number | undefined;
   readonly schemaRegistryPort: number | undefined;
 }

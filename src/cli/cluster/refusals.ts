@@ -5,7 +5,8 @@ import type { ConfigProblem, Properties } from '../../config/index.ts';
 import { metricsConfigs } from '../../metrics/index.ts';
 import { registryConfigs } from '../../registry/index.ts';
 import { ListenError } from '../../server/index.ts';
-import { DEFAULT_METRICS_PORT, DEFAULT_PORT, DEFAULT_REGISTRY_PORT, type StartOptions } from '../start-settings.ts';
+import { DEFAULT_METRICS_PORT, DEFAULT_REGISTRY_PORT, type StartOptions } from '../start-settings.ts';
+import type { ClusterListener } from './listeners.ts';
 
 /** Configs that must differ between the nodes. They are refused only in --config, because properties files often set them. */
 export const BY_NODE = [
@@ -14,8 +15,6 @@ export const BY_NODE = [
   'process.roles',
   'controller.quorum.voters',
   'controller.quorum.bootstrap.servers',
-  'listeners',
-  'advertised.listeners',
   'log.dirs',
   'log.dir',
   'metadata.log.dir',
@@ -40,7 +39,12 @@ interface Ports {
  * Throws UnusableConfigError for settings that a cluster of `count` brokers cannot have.
  * @param given configs from files, environment variables and flags
  */
-export function refuseForCluster(options: StartOptions, given: Properties, count: number): void {
+export function refuseForCluster(
+  options: StartOptions,
+  given: Properties,
+  listeners: readonly ClusterListener[],
+  count: number,
+): void {
   const problems = [
     ...BY_NODE.filter((name) => options.config?.has(name)).map((name) => ({
       name,
@@ -50,35 +54,36 @@ export function refuseForCluster(options: StartOptions, given: Properties, count
       name,
       message: `${name} is ${given.get(name)}, and the cluster has ${count} brokers: start it with --brokers ${given.get(name)}`,
     })),
-    ...portProblems(options, count, given.has(registryConfigs.listener)),
+    ...portProblems(options, listeners, count, given.has(registryConfigs.listener)),
   ];
   if (problems.length > 0) throw new UnusableConfigError(problems);
 }
 
 /** Throws ListenError for the first port in use. Without this check, the brokers on other ports would start first. */
-export async function refuseBusyPorts({ host = '', port = DEFAULT_PORT }: StartOptions, count: number): Promise<void> {
-  if (port === 0) return;
-  for (let each = port; each < port + count; each++) {
-    const address = { name: 'PLAINTEXT', host, port: each };
-    await probePort(address).catch((error: NodeJS.ErrnoException) => {
-      throw new ListenError(address, error);
-    });
+export async function refuseBusyPorts(listeners: readonly ClusterListener[], count: number): Promise<void> {
+  for (const { name, host, port } of listeners.filter((each) => each.port !== 0)) {
+    for (let each = port; each < port + count; each++) {
+      const address = { name, host, port: each };
+      await probePort(address).catch((error: NodeJS.ErrnoException) => {
+        throw new ListenError(address, error);
+      });
+    }
   }
 }
 
 function portProblems(
   {
-    port = DEFAULT_PORT,
     metrics,
     metricsPort = DEFAULT_METRICS_PORT,
     schemaRegistry,
     schemaRegistryPort = DEFAULT_REGISTRY_PORT,
   }: StartOptions,
+  listeners: readonly ClusterListener[],
   count: number,
   hasRegistryListener: boolean,
 ): ConfigProblem[] {
   const wanted: Ports[] = [
-    { flag: '--port', first: port, count },
+    ...listeners.map(({ name, port }, at) => ({ flag: at === 0 ? '--port' : `listener ${name}`, first: port, count })),
     ...(metrics ? [{ flag: '--metrics-port', first: metricsPort, count }] : []),
     ...(schemaRegistry && !hasRegistryListener
       ? [{ flag: '--schema-registry-port', first: schemaRegistryPort, count: 1 }]

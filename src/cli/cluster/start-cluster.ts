@@ -1,13 +1,15 @@
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { diskFileSystem, MemoryFileSystem, systemClock, systemRandom } from '../../base/index.ts';
-import { readNodeSettings, startController, UnusableConfigError, type Controller } from '../../broker/index.ts';
-import { clusterProperties, mergeProperties, type Properties } from '../../config/index.ts';
+import { startController, UnusableConfigError, type Controller } from '../../broker/index.ts';
+import type { Properties } from '../../config/index.ts';
 import type { LogOptions, OpenedLog } from '../log-options.ts';
 import { clusterReadyMessage } from '../ready-message.ts';
-import { DEFAULT_DATA_DIR, gatherConfigs, refuseContradictions, type StartOptions } from '../start-settings.ts';
+import { describeSecure } from '../secure-start.ts';
+import { DEFAULT_DATA_DIR, type StartOptions } from '../start-settings.ts';
 import type { Stopping } from '../stopping.ts';
 import { brokerArguments } from './broker-arguments.ts';
 import { BrokerProcess } from './broker-process.ts';
+import { controllerSettings, readClusterSettings } from './cluster-settings.ts';
 import { ClusterStartError } from './cluster-start-error.ts';
 import {
   brokersIn,
@@ -19,7 +21,8 @@ import {
   type ClusterFolders,
 } from './folders.ts';
 import type { BrokerStartedMessage } from './messages.ts';
-import { BY_NODE, refuseBusyPorts, refuseForCluster } from './refusals.ts';
+import { refuseBusyPorts } from './refusals.ts';
+import { writeSecretsFile } from './secrets-file.ts';
 
 export type ClusterOptions = StartOptions & LogOptions & { readonly brokers: number };
 
@@ -32,10 +35,9 @@ export async function startCluster(
   { logger, forBroker }: OpenedLog,
   stopping: Stopping,
 ): Promise<void> {
-  const { given, clusterId, notes } = gatherConfigs(options, process.env);
-  refuseContradictions(options);
-  refuseForCluster(options, given, options.brokers);
-  await refuseBusyPorts(options, options.brokers);
+  const settings = await readClusterSettings(options);
+  const { given, shared, layout, clusterId, secure, firstBroker, notes } = settings;
+  await refuseBusyPorts(layout.listeners, options.brokers);
   for (const note of notes) logger.warn(note);
   const named = options.memory === true ? undefined : dataFolder(options, given);
   if (named !== undefined) refuseFile(diskFileSystem, named);
@@ -54,10 +56,7 @@ export async function startCluster(
       `${folder} has the data of ${existing} brokers, but only ${options.brokers} will start: use --brokers ${existing} to start all`,
     );
   const fs = folder === undefined ? new MemoryFileSystem() : diskFileSystem;
-  const defaults = clusterProperties(options.brokers);
-  const nodeSettings = readNodeSettings(controllerConfigs(mergeProperties(defaults, given), folders.controller), {
-    wildcardHost: 'localhost',
-  });
+  const nodeSettings = controllerSettings(settings, folders.controller);
   const environment = { fs, clock: systemClock, random: systemRandom, ...forBroker };
   const controller = await startController(nodeSettings.config, nodeSettings.controllerListeners, environment, {
     newClusterId: folders.clusterId ?? clusterId,
@@ -65,7 +64,7 @@ export async function startCluster(
   // If this process was killed before, the metadata still lists its brokers as running. The first broker is reported last, so
   // that it becomes the last leader of all partitions that it has.
   for (const id of [...controller.image().brokers.keys()].sort((a, b) => b - a)) await controller.brokerEnded(id);
-  const unset = new Map([...defaults].filter(([name]) => !given.has(name)));
+  const secrets = writeSecretsFile(shared);
   const brokers = folders.brokers.map(
     ({ nodeId, folder: own }, index) =>
       new BrokerProcess({
@@ -82,8 +81,10 @@ export async function startCluster(
               nodeId,
               index,
               folder: own,
-              controller: `${CONTROLLER_ID}@127.0.0.1:${controller.port}`,
-              defaults: unset,
+              controller: `${CONTROLLER_ID}@${layout.controller.host}:${controller.port}`,
+              layout,
+              shared,
+              secrets,
               given,
             },
             ready,
@@ -99,7 +100,11 @@ export async function startCluster(
     throw new ClusterStartError(brokers.filter((_, index) => ready[index] === undefined).map(({ nodeId }) => nodeId));
   }
   const where = folder === undefined ? 'in memory' : `in ${folder}`;
-  process.stdout.write(clusterReadyMessage(started, options.host ?? '', where, systemClock.elapsed()));
+  const registryPort = started[0]?.schemaRegistryPort;
+  const ofSecure = secure === undefined ? '' : describeSecure(secure, firstBroker, started, registryPort);
+  process.stdout.write(
+    clusterReadyMessage(started, registryPort, firstBroker, where, systemClock.elapsed()) + ofSecure,
+  );
 }
 
 /** The brokers stop first: a controlled shutdown needs the controller. */
@@ -127,19 +132,3 @@ const inMemory = (
   controller: '/controller',
   brokers: Array.from({ length: count }, (_, index) => ({ nodeId: index + 1, folder: undefined })),
 });
-
-/** The controller listens on the loopback interface only. */
-function controllerConfigs(given: Properties, folder: string): Properties {
-  const own = new Map(given);
-  for (const name of [...BY_NODE, 'inter.broker.listener.name']) own.delete(name);
-  return mergeProperties(
-    own,
-    new Map([
-      ['process.roles', 'controller'],
-      ['node.id', String(CONTROLLER_ID)],
-      ['listeners', 'CONTROLLER://127.0.0.1:0'],
-      ['controller.listener.names', 'CONTROLLER'],
-      ['log.dirs', join(folder)],
-    ]),
-  );
-}

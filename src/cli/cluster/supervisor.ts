@@ -14,8 +14,8 @@ export function supervisor(): Supervisor | undefined {
   if (nodeId === undefined || process.send === undefined) return undefined;
   return {
     nodeId: Number(nodeId),
-    ready: ({ port, metricsPort, schemaRegistryPort }) =>
-      void process.send?.({ port, metricsPort, schemaRegistryPort }),
+    ready: ({ port, addresses, metricsPort, schemaRegistryPort }) =>
+      void process.send?.({ port, addresses, metricsPort, schemaRegistryPort }),
     onEnded: (then) => {
       if (process.connected) process.once('disconnect', then);
       else then();

@@ -50,3 +50,6 @@ export function clusterProperties(count: number): Properties {
     ['group.initial.rebalance.delay.ms', '0'],
   ]);
 }
+
+/** The listener that a cluster on one machine adds for its own nodes if it has security. */
+export const NODE_LISTENER = 'OTTLA_NODES';

@@ -1,4 +1,5 @@
 import type { ConfigProblem } from '../definitions/definition.ts';
+import { NODE_LISTENER } from '../definitions/node-defaults.ts';
 import { splitList } from '../definitions/text.ts';
 import type { BrokerConfigReader } from './broker-config-values.ts';
 
@@ -165,7 +166,8 @@ export function moveListener(
   };
 }
 
-const endpointText = ({ name, host, port }: { name: string; host: string; port: number }): string =>
+/** Formats `NAME://host:port`. */
+export const endpointText = ({ name, host, port }: { name: string; host: string; port: number }): string =>
   `${name}://${host.includes(':') ? `[${host}]` : host}:${port}`;
 
 function isProtocol(text: string): text is SecurityProtocol {
@@ -297,7 +299,7 @@ function interBroker(
     return protocol;
   }
   const wanted = chosen.toUpperCase();
-  if (config.isSet('security.inter.broker.protocol')) {
+  if (config.isSet('security.inter.broker.protocol') && wanted !== NODE_LISTENER) {
     problems.push({ name, message: `${name} and security.inter.broker.protocol cannot both be set` });
   }
   if (!protocols.has(wanted)) {

@@ -1,0 +1,74 @@
+import { readNodeSettings, type NodeSettings } from '../../broker/index.ts';
+import { clusterProperties, endpointText, mergeProperties, type Properties } from '../../config/index.ts';
+import type { SecureFolder } from '../secure-folder.ts';
+import { refusePlainListeners, secureFolder } from '../secure-start.ts';
+import {
+  gatherConfigs,
+  readStartSettings,
+  refuseContradictions,
+  type StartOptions,
+  type StartSettings,
+} from '../start-settings.ts';
+import { brokerConfigs, type BrokerOfCluster } from './broker-arguments.ts';
+import { CONTROLLER_ID } from './folders.ts';
+import { clusterLayout } from './layout.ts';
+import { BY_NODE, refuseForCluster } from './refusals.ts';
+
+/** Valid settings to start a cluster on this machine with. */
+export interface ClusterSettings extends Pick<BrokerOfCluster, 'given' | 'shared' | 'layout'> {
+  /** The cluster id of a new data folder; random if undefined. */
+  readonly clusterId: string | undefined;
+  readonly secure: SecureFolder | undefined;
+  /** The listeners and HTTP interfaces of the other brokers differ only in their ports. */
+  readonly firstBroker: StartSettings;
+  readonly notes: readonly string[];
+}
+
+/** Rejects with UnusableConfigError. */
+export async function readClusterSettings(
+  options: StartOptions & { readonly brokers: number },
+): Promise<ClusterSettings> {
+  const { given: ofUser, clusterId, notes } = gatherConfigs(options, process.env);
+  refuseContradictions(options);
+  const secure = await secureFolder(options);
+  const defaults = mergeProperties(clusterProperties(options.brokers), secure?.properties ?? new Map());
+  const given = mergeProperties(defaults, ofUser);
+  const layout = clusterLayout(options, given, secure?.properties);
+  refuseForCluster(options, given, layout.listeners, options.brokers);
+  const unset = [...defaults].filter(([name]) => !ofUser.has(name) && !BY_NODE.includes(name));
+  const shared = new Map([...unset, ...(options.config ?? []), ...layout.configs]);
+  const firstBroker = firstBrokerSettings(options, { given, shared, layout });
+  if (secure !== undefined) refusePlainListeners(firstBroker);
+  return { given, shared, layout, clusterId, secure, firstBroker, notes: [...notes, ...layout.notes] };
+}
+
+function firstBrokerSettings(
+  options: StartOptions,
+  cluster: Pick<BrokerOfCluster, 'given' | 'shared' | 'layout'>,
+): StartSettings {
+  const { schemaRegistry, schemaRegistryPort } = options;
+  // The controller has no port yet; nothing connects to this one.
+  const broker = { ...cluster, nodeId: 1, index: 0, folder: undefined, controller: `${CONTROLLER_ID}@127.0.0.1:1` };
+  const config = brokerConfigs(options, broker, undefined);
+  const flags = {
+    config,
+    metrics: true,
+    schemaRegistry,
+    ...(schemaRegistryPort !== undefined && { schemaRegistryPort }),
+  };
+  return readStartSettings(flags, {}, cluster.given);
+}
+
+/** Throws UnusableConfigError. */
+export function controllerSettings({ given, layout }: ClusterSettings, folder: string): NodeSettings {
+  const common = mergeProperties(given, layout.configs);
+  for (const name of [...BY_NODE, 'advertised.listeners', 'inter.broker.listener.name']) common.delete(name);
+  const own: Properties = new Map([
+    ['process.roles', 'controller'],
+    ['node.id', String(CONTROLLER_ID)],
+    ['listeners', endpointText({ ...layout.controller, port: 0 })],
+    ['controller.listener.names', layout.controller.name],
+    ['log.dirs', folder],
+  ]);
+  return readNodeSettings(mergeProperties(common, own), { wildcardHost: 'localhost' });
+}

@@ -1,0 +1,16 @@
+import { definitionOf } from './brokers.ts';
+
+/** Stands for a secret value, as in the logs of Apache Kafka (Password.HIDDEN). */
+export const HIDDEN = '[hidden]';
+
+/** Configs outside of the table of broker configs that have no secret. */
+const PUBLIC = /^(ottla\..+|super\.users|allow\.everyone\.if\.no\.acl\.found)$/;
+
+/**
+ * Whether the value of a broker config must stay out of logs, command lines and recordings: its type is PASSWORD, or unknown
+ * (KafkaConfig.maybeSensitive).
+ */
+export function isSecretConfig(name: string): boolean {
+  const definition = definitionOf(name);
+  return definition === undefined ? !PUBLIC.test(name) : definition.sensitive;
+}
