@@ -22,8 +22,10 @@ export interface ClientOptions {
 }
 
 export interface CallOptions {
-  /** Replaces `ClientOptions.timeoutMs`. With 0, the call makes one attempt. */
+  /** Replaces `ClientOptions.timeoutMs`. With 0, the call makes one short attempt. */
   readonly timeoutMs?: number | undefined;
+  /** False for one attempt that may take the whole time. */
+  readonly isRepeated?: boolean;
 }
 
 export interface RequestOptions<Response> extends CallOptions, SendOptions {
@@ -163,14 +165,14 @@ export class Client {
   }
 
   async #repeat<R extends object>(
-    { timeoutMs, errorCodeOf = topLevelCode }: RequestOptions<R>,
+    { timeoutMs, isRepeated = true, errorCodeOf = topLevelCode }: RequestOptions<R>,
     attempt: (deadline: Deadline, isRetry: boolean) => Promise<R>,
   ): Promise<R> {
     const deadline = this.deadline(timeoutMs);
     for (let isRetry = false; ; isRetry = true) {
       const result = await attempt(deadline, isRetry).catch(asValue);
       const code = isKafkaError(result) ? result.code : (errorCodeOf(result) ?? ErrorCode.NONE);
-      if (this.#mayRetry(code) && (await deadline.backOff())) this.#view.askAnother();
+      if (isRepeated && this.#mayRetry(code) && (await deadline.backOff())) this.#view.askAnother();
       else if (isKafkaError(result)) throw result;
       else return result;
     }
@@ -180,7 +182,7 @@ export class Client {
     items: readonly T[],
     findRoutes: FindRoutes<T>,
     ask: (send: Send, items: readonly T[], broker: BrokerAddress) => ReturnType<AskBroker<T, R>>,
-    { timeoutMs }: CallOptions,
+    { timeoutMs, isRepeated = true }: CallOptions,
   ): Promise<(R | KafkaError)[]> {
     const deadline = this.deadline(timeoutMs);
     const results = new Array<R | KafkaError>(items.length);
@@ -203,7 +205,7 @@ export class Client {
       open = routed
         .filter(({ index, route }) => this.#isOpen(results[index], route, retries))
         .map(({ index }) => index);
-      if (open.length === 0 || !(await deadline.backOff())) return results;
+      if (open.length === 0 || !isRepeated || !(await deadline.backOff())) return results;
       this.#view.askAnother();
     }
   }

@@ -93,3 +93,11 @@ export {
   type LocalBroker,
   type Transport,
 } from './transport.ts';
+export { Consumer, type ConsumerOptions } from './consumer/consumer.ts';
+export type { ConsumedRecord, OffsetRange } from './consumer/fetched-records.ts';
+export { offsetsAt, type Position } from './consumer/positions.ts';
+export { readRanges, type ReaderOptions } from './consumer/reader.ts';
+export { ClassicMember } from './group/classic-member.ts';
+export { partitionOfKey } from './producer/partitioner.ts';
+export { Producer, type ProducerOptions, type ProducerRecord } from './producer/producer.ts';
+export { consumerOptions, producerOptions } from './properties/record-options.ts';

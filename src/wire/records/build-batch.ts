@@ -153,7 +153,7 @@ function sealed(batch: Buffer): Buffer {
   return batch;
 }
 
-function sizeOfBody(record: RecordInput, offsetDelta: number, timestampDelta: number): number {
+export function sizeOfBody(record: RecordInput, offsetDelta: number, timestampDelta: number): number {
   const headers = record.headers ?? [];
   let size = 1 + sizeOfVarlong(timestampDelta) + sizeOfVarint(offsetDelta);
   size += sizeOfBytes(record.key) + sizeOfBytes(record.value) + sizeOfVarint(headers.length);
@@ -164,7 +164,13 @@ function sizeOfBody(record: RecordInput, offsetDelta: number, timestampDelta: nu
   return size;
 }
 
-function writeBody(out: Buffer, record: RecordInput, offsetDelta: number, timestampDelta: number, at: number): number {
+export function writeBody(
+  out: Buffer,
+  record: RecordInput,
+  offsetDelta: number,
+  timestampDelta: number,
+  at: number,
+): number {
   const headers = record.headers ?? [];
   let position = out.writeInt8(0, at);
   position = writeVarlong(out, timestampDelta, position);

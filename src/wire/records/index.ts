@@ -1,4 +1,5 @@
 export { incrementSequence, RecordBatch, type TimestampType } from './batch.ts';
+export { BatchBuilder } from './batch-builder.ts';
 export {
   buildBatch,
   packBatch,

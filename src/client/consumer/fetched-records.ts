@@ -1,0 +1,111 @@
+import { ErrorCode } from '../../wire/index.ts';
+import type { FetchResponse } from '../../wire/messages/index.ts';
+import {
+  batchesOf,
+  controlRecordTypeOf,
+  isCompressionReady,
+  MAX_DECOMPRESSED_BYTES,
+  openRecords,
+  prepareCompression,
+  type RecordBatch,
+  type RecordCursor,
+  type RecordHeader,
+  type TimestampType,
+} from '../../wire/records/index.ts';
+import { KafkaError } from '../kafka-error.ts';
+import { partitionName, type PartitionOffset } from '../partitions.ts';
+
+/** Key, value and header values are views of a whole response. Copy them to keep a few records for long. */
+export interface ConsumedRecord extends PartitionOffset {
+  readonly timestampMs: number;
+  readonly timestampType: TimestampType;
+  readonly leaderEpoch: number;
+  readonly key: Buffer | null;
+  readonly value: Buffer | null;
+  readonly headers: readonly RecordHeader[];
+}
+
+export type FetchedPartition = FetchResponse['responses'][number]['partitions'][number];
+
+/** The offsets from `offset` to before `end`. */
+export interface OffsetRange extends PartitionOffset {
+  readonly end: number;
+}
+
+export interface Decoded {
+  readonly records: ConsumedRecord[];
+  /** The offset from which to continue. */
+  readonly next: number;
+}
+
+/** Limits of one piece. They bound the memory, also for highly compressed batches. */
+const MAX_RECORDS = 500;
+const MAX_BYTES = 1024 * 1024;
+
+/** Decodes the records of a range piece by piece, without markers and aborted transactions (CompletedFetch). */
+export async function* decodeFetched(fetched: FetchedPartition, range: OffsetRange): AsyncGenerator<Decoded, void> {
+  const aborted = new AbortedTransactions(fetched);
+  let records: ConsumedRecord[] = [];
+  let [next, bytes] = [range.offset, 0];
+  try {
+    for (const batch of batchesOf(fetched.records ?? Buffer.alloc(0))) {
+      if (!batch.isValid()) throw new Error('the checksum is wrong');
+      if (!isCompressionReady(batch.compressionType)) await prepareCompression(batch.compressionType);
+      if (aborted.isVisible(batch)) {
+        const cursor = cursorOf(batch);
+        bytes += cursor.bytes.length;
+        while (fill(records, cursor, batch, range)) {
+          yield { records, next: (next = cursor.offset + 1) };
+          records = [];
+        }
+      }
+      next = Math.min(Math.max(next, batch.nextOffset), range.end);
+      if (next === range.end) break;
+      if (bytes < MAX_BYTES) continue;
+      yield { records, next };
+      [records, bytes] = [[], 0];
+    }
+  } catch (error) {
+    yield { records: records.filter(({ offset }) => offset < next), next };
+    const detail = `the batch at offset ${next} cannot be read: ${(error as Error).message}`;
+    throw new KafkaError(ErrorCode.CORRUPT_MESSAGE, partitionName(range), detail);
+  }
+  yield { records, next };
+}
+
+const cursorOf = (batch: RecordBatch): RecordCursor =>
+  openRecords(batch, { maxBytes: MAX_DECOMPRESSED_BYTES, offsets: 'any offsets' });
+
+/** Returns true if `records` is full, and false at the end of the batch or range. */
+function fill(records: ConsumedRecord[], cursor: RecordCursor, batch: RecordBatch, range: OffsetRange): boolean {
+  const { topic, partition } = range;
+  const { timestampType, partitionLeaderEpoch: leaderEpoch } = batch;
+  while (cursor.next() && cursor.offset < range.end) {
+    if (cursor.offset < range.offset) continue;
+    const { offset, timestampMs, key, value } = cursor;
+    const headers = cursor.headers();
+    records.push({ topic, partition, offset, timestampMs, timestampType, leaderEpoch, key, value, headers });
+    if (records.length === MAX_RECORDS) return true;
+  }
+  return false;
+}
+
+class AbortedTransactions {
+  /** By descending first offset. */
+  readonly #ahead: { readonly producerId: number; readonly firstOffset: number }[];
+  readonly #producers = new Set<number>();
+
+  constructor({ abortedTransactions }: FetchedPartition) {
+    this.#ahead = (abortedTransactions ?? []).toSorted((one, other) => other.firstOffset - one.firstOffset);
+  }
+
+  /** Must be called for every batch, in order. */
+  isVisible(batch: RecordBatch): boolean {
+    while ((this.#ahead.at(-1)?.firstOffset ?? Infinity) <= batch.lastOffset)
+      this.#producers.add(this.#ahead.pop()?.producerId ?? -1);
+    if (!batch.isControl) return !(batch.isTransactional && this.#producers.has(batch.producerId));
+    const marker = cursorOf(batch);
+    if (marker.next() && controlRecordTypeOf(marker.key) === 'ABORT') this.#producers.delete(batch.producerId);
+    return false;
+  }
+}

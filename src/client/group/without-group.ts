@@ -1,0 +1,44 @@
+import type { TopicDescription } from '../admin/topics.ts';
+import { missingPartition } from '../cluster-view.ts';
+import type { TopicPartition } from '../partitions.ts';
+import type { Assign, AssignmentSource } from './assignment-source.ts';
+
+const STEP_MS = 500;
+
+/** Assigns all partitions of the topics, or those with the given numbers. */
+export class WithoutGroup implements AssignmentSource {
+  readonly membership = undefined;
+  readonly #numbers: readonly number[] | undefined;
+  /** A topic stays here while it is missing, because the metadata of one broker may be outdated. */
+  readonly #known = new Map<string, TopicDescription>();
+  #isStarted = false;
+
+  constructor(numbers: readonly number[] | undefined) {
+    this.#numbers = numbers && [...new Set(numbers)];
+  }
+
+  async step(topics: readonly TopicDescription[], assign: Assign): Promise<number> {
+    const changed = topics.filter(({ name, id, partitions, error }) => {
+      const known = this.#known.get(name);
+      return error === undefined && (known?.id !== id || known.partitions.length < partitions.length);
+    });
+    if (changed.length === 0 && this.#isStarted) return STEP_MS;
+    const recreated = changed.filter(({ name, id }) => this.#known.get(name)?.id !== id && this.#known.delete(name));
+    if (recreated.length > 0) await assign(this.#partitionsOf(this.#known), 'rebalancing');
+    const all = new Map([...this.#known, ...changed.map((topic) => [topic.name, topic] as const)]);
+    await assign(this.#partitionsOf(all), this.#isStarted ? 'new' : undefined);
+    for (const topic of changed) this.#known.set(topic.name, topic);
+    this.#isStarted = true;
+    return STEP_MS;
+  }
+
+  async leave(): Promise<void> {}
+
+  #partitionsOf(topics: ReadonlyMap<string, TopicDescription>): TopicPartition[] {
+    return [...topics.values()].flatMap(({ name: topic, partitions }): readonly TopicPartition[] => {
+      const partition = this.#numbers?.find((number) => partitions[number] === undefined);
+      if (partition !== undefined) throw missingPartition({ topic, partition }, partitions.length);
+      return this.#numbers?.map((partition) => ({ topic, partition })) ?? partitions;
+    });
+  }
+}

@@ -1,0 +1,120 @@
+import { ErrorCode, isRetriable } from '../../wire/index.ts';
+import { InitProducerId, Produce } from '../../wire/messages/index.ts';
+import { incrementSequence, prepareCompression, type CompressionType } from '../../wire/records/index.ts';
+import { resultsFor } from '../admin/log-offsets.ts';
+import type { Client } from '../client.ts';
+import { checked, isKafkaError, type KafkaError } from '../kafka-error.ts';
+import type { Send } from '../lane.ts';
+import { byTopic } from '../partitions.ts';
+import type { PartitionQueue, ProducerId } from './partition-queue.ts';
+
+export interface SenderOptions {
+  /** By default `all`. */
+  readonly acks?: 'all' | 'leader' | undefined;
+  /** Whether brokers drop the duplicates that retries cause. By default true with `acks: 'all'`. */
+  readonly isIdempotent?: boolean | undefined;
+  readonly compression?: CompressionType | undefined;
+  /** Limit from `write` to the acknowledgement, ms. By default the timeout of the client. */
+  readonly deliveryTimeoutMs?: number | undefined;
+}
+
+/** The last version of Produce with topic names. */
+const WITH_NAMES = { maxVersion: 12 };
+
+/** The leader has lost the sequence of this producer, and has not appended the batch. */
+const SEQUENCE_LOST: ReadonlySet<number> = new Set([
+  ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+  ErrorCode.UNKNOWN_PRODUCER_ID,
+  ErrorCode.INVALID_PRODUCER_EPOCH,
+]);
+
+/** Gets the base offset of a queue's first batch, or its final error. */
+type Settle = (queue: PartitionQueue, result: number | Error) => void;
+
+/** Sends batches with their producer ids and sequence numbers. */
+export class BatchSender {
+  readonly #client: Client;
+  readonly #options: SenderOptions;
+  #producer: Promise<ProducerId> | undefined;
+
+  constructor(client: Client, options: SenderOptions) {
+    this.#client = client;
+    this.#options = options;
+  }
+
+  /** Sends the first batch of each queue, and settles each as soon as its result is known. Never rejects. */
+  async send(queues: readonly PartitionQueue[], settle: Settle): Promise<void> {
+    const open = new Set(queues);
+    const finish: Settle = (queue, result) => {
+      if (open.delete(queue)) settle(queue, result);
+    };
+    try {
+      await prepareCompression(this.#options.compression ?? 'none');
+      while (open.size > 0) await this.#deliver([...open], finish);
+    } catch (error) {
+      for (const queue of open) {
+        this.#restartSequence(queue);
+        finish(queue, error as Error);
+      }
+    }
+  }
+
+  /** Leaves those queues unsettled that need a new producer id. */
+  async #deliver(queues: readonly PartitionQueue[], settle: Settle): Promise<void> {
+    const { acks = 'all', isIdempotent = acks === 'all', deliveryTimeoutMs = this.#client.timeoutMs } = this.#options;
+    const oldest = queues.reduce((least, { first }) => Math.min(least, first.createdAt), Infinity);
+    const leftMs = (): number => Math.max(0, oldest + deliveryTimeoutMs - this.#client.clock.elapsed());
+    if (isIdempotent) for (const queue of queues) queue.producer ??= await (this.#producer ??= this.#newId(leftMs()));
+    const results = await this.#client.toLeaders(queues, (send, share) => this.#produce(send, share, settle), {
+      timeoutMs: leftMs(),
+    });
+    for (const [at, queue] of queues.entries()) {
+      const error = results[at];
+      if (error === undefined) continue;
+      const startsAgain = SEQUENCE_LOST.has(error.code) && queue.sequence > 0;
+      // After a timeout the batch may be in the log; the broker would then drop the next one as its duplicate.
+      if (startsAgain || isRetriable(error.code) || error.code === ErrorCode.UNKNOWN_SERVER_ERROR)
+        this.#restartSequence(queue);
+      if (!startsAgain) settle(queue, error);
+    }
+  }
+
+  #restartSequence(queue: PartitionQueue): void {
+    this.#producer = queue.producer = undefined;
+    queue.sequence = 0;
+  }
+
+  async #newId(timeoutMs: number): Promise<ProducerId> {
+    const body = { transactionalId: null, transactionTimeoutMs: 0x7fffffff };
+    const { producerId, producerEpoch } = checked(
+      await this.#client.toAny(InitProducerId, body, { timeoutMs }),
+      'producing',
+    );
+    return { producerId, producerEpoch };
+  }
+
+  async #produce(send: Send, queues: readonly PartitionQueue[], settle: Settle): Promise<(KafkaError | undefined)[]> {
+    const { acks, compression: compressionType = 'none' } = this.#options;
+    const topicData = byTopic(queues, ({ partition, first, producer, sequence }) => ({
+      index: partition,
+      records: first.builder.build({ compressionType, ...(producer && { ...producer, baseSequence: sequence }) }),
+    })).map(({ name, partitions }) => ({ name, partitionData: partitions }));
+    const body = { acks: acks === 'leader' ? 1 : -1, timeoutMs: this.#client.requestTimeoutMs, topicData };
+    const parts = (await send(Produce, body, WITH_NAMES)).responses.flatMap(({ name, partitionResponses }) =>
+      partitionResponses.map(({ index, errorCode, errorMessage, recordErrors, baseOffset }) => ({
+        topic: name,
+        partition: index,
+        errorCode: errorCode === ErrorCode.DUPLICATE_SEQUENCE_NUMBER ? ErrorCode.NONE : errorCode,
+        errorMessage: recordErrors[0]?.batchIndexErrorMessage ?? errorMessage,
+        baseOffset,
+      })),
+    );
+    return resultsFor(queues, parts).map((result, at) => {
+      if (isKafkaError(result)) return result;
+      const queue = queues[at] as PartitionQueue;
+      queue.sequence = incrementSequence(queue.sequence, queue.first.tags.length);
+      settle(queue, result.baseOffset);
+      return undefined;
+    });
+  }
+}

@@ -1,0 +1,77 @@
+import { BatchBuilder, RecordBatch, recordsOf, type RecordInput } from '../../wire/records/index.ts';
+import type { PartitionOffset, TopicPartition } from '../partitions.ts';
+
+/** Gets the result of records. `tag` is the number that the caller gave to the record. */
+export interface Receipt {
+  delivered?(place: PartitionOffset, tag: number): void;
+  failed(error: Error, tag: number): void;
+}
+
+/** The memory of a record beside its bytes: its entries in the two lists of its batch. */
+const ENTRY_BYTES = 16;
+
+export class PendingBatch {
+  readonly builder = new BatchBuilder();
+  readonly receipts: Receipt[] = [];
+  readonly tags: number[] = [];
+  /** On the monotonic clock. */
+  readonly createdAt: number;
+  /** A batch that was sent once must not change. */
+  isSealed = false;
+
+  constructor(createdAt: number) {
+    this.createdAt = createdAt;
+  }
+
+  get memoryBytes(): number {
+    return this.builder.bytes + ENTRY_BYTES * this.tags.length;
+  }
+
+  add(record: RecordInput, receipt: Receipt, tag: number, maxBytes: number): boolean {
+    if (this.isSealed || !this.builder.add(record, maxBytes)) return false;
+    this.receipts.push(receipt);
+    this.tags.push(tag);
+    return true;
+  }
+
+  halves(): readonly PendingBatch[] {
+    const records = recordsOf(new RecordBatch(this.builder.build({}), 0), { maxBytes: Infinity });
+    const [first, second] = [new PendingBatch(this.createdAt), new PendingBatch(this.createdAt)];
+    for (const [at, record] of records.entries())
+      (2 * at < records.length ? first : second).add(
+        record,
+        this.receipts[at] as Receipt,
+        this.tags[at] ?? 0,
+        Infinity,
+      );
+    first.isSealed = second.isSealed = true;
+    return [first, second];
+  }
+}
+
+export interface ProducerId {
+  readonly producerId: number;
+  readonly producerEpoch: number;
+}
+
+/** The unacknowledged batches of a partition. Only the first is sent, so retries cannot change their order. */
+export class PartitionQueue implements TopicPartition {
+  readonly topic: string;
+  readonly partition: number;
+  readonly batches: PendingBatch[] = [];
+  isSending = false;
+  /** The id to which `sequence` belongs. */
+  producer: ProducerId | undefined;
+  sequence = 0;
+  /** Lowered when the broker refuses a batch as too large. */
+  maxBatchBytes = Infinity;
+
+  constructor(topic: string, partition: number) {
+    this.topic = topic;
+    this.partition = partition;
+  }
+
+  get first(): PendingBatch {
+    return this.batches[0] as PendingBatch;
+  }
+}

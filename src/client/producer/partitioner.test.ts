@@ -1,0 +1,17 @@
+import { expect, test } from '@jest/globals';
+import { murmur2, partitionOfKey } from './partitioner.ts';
+
+test.each([
+  ['21', -973932308],
+  ['foobar', -790332482],
+  ['a-little-bit-long-string', -985981536],
+  ['a-little-bit-longer-string', -1486304829],
+  ['lkjh234lh9fiuh90y23oiuhsafujhadof229phr9h19h89h8', -58897971],
+  ['abc', 479470107],
+])('%s has the hash of Apache Kafka', (key, hash) => {
+  expect(murmur2(Buffer.from(key))).toBe(hash);
+});
+
+test('a key is assigned to an existing partition of the topic', () => {
+  expect(partitionOfKey(Buffer.from('21'), 3)).toBe((-973932308 & 0x7fffffff) % 3);
+});

@@ -1,0 +1,240 @@
+import { assert, type Timer } from '../../base/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
+import type { RecordHeader, RecordInput } from '../../wire/records/index.ts';
+import type { Client } from '../client.ts';
+import { missingPartition } from '../cluster-view.ts';
+import { isKafkaError, KafkaError } from '../kafka-error.ts';
+import { groupBy, type PartitionOffset } from '../partitions.ts';
+import { Wakeup } from '../wakeup.ts';
+import { BatchSender, type SenderOptions } from './batch-sender.ts';
+import { PendingBatch, type PartitionQueue, type Receipt } from './partition-queue.ts';
+import { TopicPartitions } from './topic-partitions.ts';
+
+export interface ProducerRecord {
+  readonly topic: string;
+  /** By default that of the key, as in Java; without a key, one partition for each batch. */
+  readonly partition?: number | undefined;
+  readonly key: Buffer | null;
+  readonly value: Buffer | null;
+  readonly headers?: readonly RecordHeader[] | undefined;
+  /** By default the current time. */
+  readonly timestampMs?: number | undefined;
+}
+
+export interface ProducerOptions extends SenderOptions {
+  readonly lingerMs?: number | undefined;
+  readonly batchBytes?: number | undefined;
+  /** `write` returns false from this number of unacknowledged bytes. */
+  readonly bufferBytes?: number | undefined;
+  /** Limit of key plus value. */
+  readonly maxRecordBytes?: number | undefined;
+  /** Limit of `open`, ms. By default the timeout of the client. */
+  readonly openTimeoutMs?: number | undefined;
+  /** Called for each record of `write` that fails; the producer then continues. Without it, the first failure stops the producer. */
+  readonly onFailed?: ((error: Error, tag: number) => void) | undefined;
+}
+
+const LINGER_MS = 5;
+const BATCH_BYTES = 256 * 1024;
+const REQUEST_BYTES = 1024 * 1024;
+const BUFFER_BYTES = 2 * 1024 * 1024;
+/** Brokers close the connection at a request of 100 MiB (`socket.request.max.bytes`). */
+const MAX_RECORD_BYTES = 96 * 1024 * 1024;
+/** Kafka's default of `metadata.max.age.ms`. */
+const METADATA_AGE_MS = 300_000;
+const NO_HEADERS: readonly RecordHeader[] = [];
+
+const TOO_LARGE: readonly number[] = [ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.RECORD_LIST_TOO_LARGE];
+/** After these errors a batch is split, until only the records fail that cause them. */
+const CAUSED_BY_RECORDS: readonly number[] = [...TOO_LARGE, ErrorCode.INVALID_RECORD, ErrorCode.INVALID_TIMESTAMP];
+
+/** Collects records in batches and appends each once, in the order of its partition. */
+export class Producer {
+  /** The number of acknowledged records. */
+  delivered = 0;
+  /** The record that has stopped the producer. */
+  failure: { readonly error: Error; readonly tag: number } | undefined;
+
+  readonly #client: Client;
+  readonly #options: ProducerOptions;
+  readonly #sender: BatchSender;
+  readonly #topics = new Map<string, TopicPartitions>();
+  /** The queues that have a batch and are not sending. */
+  readonly #ready = new Set<PartitionQueue>();
+  readonly #progress: Wakeup;
+  readonly #receipt: Receipt;
+  #memoryBytes = 0;
+  #linger: Timer | undefined;
+  #isSendDue = false;
+  #refreshedAt: number;
+
+  constructor(client: Client, options: ProducerOptions = {}) {
+    this.#client = client;
+    this.#options = options;
+    this.#sender = new BatchSender(client, options);
+    this.#progress = new Wakeup(client.clock);
+    this.#refreshedAt = client.clock.elapsed();
+    const stop = (error: Error, tag: number): void => {
+      if (this.failure === undefined || tag < this.failure.tag) this.failure = { error, tag };
+    };
+    this.#receipt = { failed: options.onFailed ?? stop };
+  }
+
+  /** Prepares a topic for `write`, and resolves to its number of partitions. The broker may create a missing topic. */
+  async open(topic: string): Promise<number> {
+    const partitions = this.#topics.get(topic) ?? new TopicPartitions(this.#client, topic);
+    this.#topics.set(topic, partitions);
+    await partitions.refresh(this.#options.openTimeoutMs);
+    return partitions.count;
+  }
+
+  /**
+   * Copies a record into a batch. Returns false if the caller must await `drained` before it continues.
+   * @param tag identifies the record in `onFailed` and `failure`
+   */
+  write(record: ProducerRecord, tag = 0): boolean {
+    if (this.failure === undefined) this.#add(record, this.#receipt, tag);
+    return this.#hasRoom();
+  }
+
+  /** Resolves when there is room for more records. Rejects as `flush` does. */
+  drained(): Promise<void> {
+    return this.#until(() => this.#hasRoom());
+  }
+
+  /** Resolves when all records have a result. Rejects with the error of `failure`; `delivered` is then final. */
+  flush(): Promise<void> {
+    return this.#until(() => false);
+  }
+
+  /** Appends records and resolves to their offsets. Rejects with the first error, which does not stop the producer. */
+  async send(records: readonly ProducerRecord[]): Promise<PartitionOffset[]> {
+    for (const topic of new Set(records.map(({ topic }) => topic))) await this.open(topic);
+    const places = new Array<PartitionOffset>(records.length);
+    const errors: Error[] = [];
+    let open = 0;
+    const receipt: Receipt = {
+      delivered: (place, at) => {
+        places[at] = place;
+        open--;
+      },
+      failed: (error) => {
+        errors.push(error);
+        open--;
+      },
+    };
+    for (let at = 0; at < records.length && errors.length === 0; at++) {
+      open++;
+      this.#add(records[at] as ProducerRecord, receipt, at);
+      if (!this.#hasRoom()) await this.drained();
+    }
+    await this.#until(() => open === 0);
+    if (errors[0] !== undefined) throw errors[0];
+    return places;
+  }
+
+  #hasRoom(): boolean {
+    return this.failure === undefined && this.#memoryBytes < (this.#options.bufferBytes ?? BUFFER_BYTES);
+  }
+
+  async #until(isDone: () => boolean): Promise<void> {
+    while (this.#memoryBytes > 0 && !isDone()) {
+      this.#sendReady();
+      await this.#progress.wait();
+    }
+    if (this.failure !== undefined) throw this.failure.error;
+  }
+
+  #add(record: ProducerRecord, receipt: Receipt, tag: number): void {
+    const { topic, key, value, headers = NO_HEADERS, timestampMs = this.#client.clock.now() } = record;
+    const { batchBytes = BATCH_BYTES, maxRecordBytes = MAX_RECORD_BYTES } = this.#options;
+    const partitions = this.#topics.get(topic);
+    assert(partitions !== undefined, 'a topic is opened before its first record');
+    const bytes = (key?.length ?? 0) + (value?.length ?? 0);
+    const partition = record.partition ?? partitions.choose(key, bytes, batchBytes);
+    const queue = partitions.queue(partition);
+    if (queue === undefined) return receipt.failed(missingPartition({ topic, partition }, partitions.count), tag);
+    if (bytes > maxRecordBytes) {
+      const detail = `the record has ${bytes} bytes, but max.request.size is ${maxRecordBytes}`;
+      return receipt.failed(new KafkaError(ErrorCode.MESSAGE_TOO_LARGE, `topic ${topic}`, detail), tag);
+    }
+    this.#enqueue(queue, { key, value, headers, timestampMs }, receipt, tag, Math.min(batchBytes, queue.maxBatchBytes));
+  }
+
+  #enqueue(queue: PartitionQueue, record: RecordInput, receipt: Receipt, tag: number, maxBytes: number): void {
+    const last = queue.batches.at(-1);
+    const before = last?.memoryBytes ?? 0;
+    if (last?.add(record, receipt, tag, maxBytes) === true) {
+      this.#memoryBytes += last.memoryBytes - before;
+      return;
+    }
+    const batch = new PendingBatch(this.#client.clock.elapsed());
+    batch.add(record, receipt, tag, maxBytes);
+    queue.batches.push(batch);
+    this.#memoryBytes += batch.memoryBytes;
+    this.#schedule(queue);
+  }
+
+  #schedule(queue: PartitionQueue): void {
+    if (queue.isSending || queue.batches.length === 0) return;
+    const { clock } = this.#client;
+    this.#ready.add(queue);
+    if (queue.batches.length === 1)
+      this.#linger ??= clock.after(this.#options.lingerMs ?? LINGER_MS, () => this.#sendReady());
+    else if (!this.#isSendDue) {
+      this.#isSendDue = true;
+      clock.endOfTurn(() => this.#sendReady());
+    }
+  }
+
+  #sendReady(): void {
+    this.#linger?.cancel();
+    this.#linger = undefined;
+    this.#isSendDue = false;
+    for (const queue of this.#ready) queue.isSending = queue.first.isSealed = true;
+    const byLeader = groupBy(this.#ready, (queue) => this.#client.knownLeader(queue));
+    this.#ready.clear();
+    for (const queues of byLeader.values()) {
+      let bytes = 0;
+      const requests = groupBy(queues, ({ first }) => Math.floor((bytes += first.builder.bytes) / REQUEST_BYTES));
+      for (const request of requests.values())
+        void this.#sender.send(request, (queue, result) => this.#settle(queue, result));
+    }
+    this.#noticeNewPartitions();
+  }
+
+  #noticeNewPartitions(): void {
+    const now = this.#client.clock.elapsed();
+    if (now < this.#refreshedAt + METADATA_AGE_MS) return;
+    this.#refreshedAt = now;
+    // After an error, the known partitions stay in use.
+    for (const partitions of this.#topics.values()) partitions.refresh(0).catch(() => undefined);
+  }
+
+  #settle(queue: PartitionQueue, result: number | Error): void {
+    const { topic, partition } = queue;
+    const { receipts, tags } = queue.first;
+    if (typeof result === 'number') {
+      this.#replace(queue, 1, []);
+      this.delivered += tags.length;
+      receipts.forEach((each, at) => each.delivered?.({ topic, partition, offset: result + at }, tags[at] ?? 0));
+    } else if (isKafkaError(result) && CAUSED_BY_RECORDS.includes(result.code) && tags.length > 1) {
+      if (TOO_LARGE.includes(result.code))
+        queue.maxBatchBytes = Math.min(queue.maxBatchBytes, queue.first.builder.bytes / 2);
+      this.#replace(queue, 1, queue.first.halves());
+    } else {
+      receipts.forEach((each, at) => each.failed(result, tags[at] ?? 0));
+      // A stopped producer leaves no gap in a partition.
+      this.#replace(queue, this.failure === undefined ? 1 : Infinity, []);
+    }
+    queue.isSending = false;
+    this.#schedule(queue);
+    this.#progress.notify();
+  }
+
+  /** Replaces the first `count` batches of a queue. */
+  #replace(queue: PartitionQueue, count: number, by: readonly PendingBatch[]): void {
+    for (const removed of queue.batches.splice(0, count, ...by)) this.#memoryBytes -= removed.memoryBytes;
+    for (const added of by) this.#memoryBytes += added.memoryBytes;
+  }
+}

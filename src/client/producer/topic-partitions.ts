@@ -1,0 +1,58 @@
+import { isRetriable } from '../../wire/index.ts';
+import type { Client } from '../client.ts';
+import { checked } from '../kafka-error.ts';
+import { PartitionQueue } from './partition-queue.ts';
+import { partitionOfKey } from './partitioner.ts';
+
+/** The queues of a topic's partitions, and the choice among them. */
+export class TopicPartitions {
+  readonly #client: Client;
+  readonly #topic: string;
+  readonly #queues: PartitionQueue[] = [];
+  #count = 0;
+  /** The partition for records without a key. It changes after each batch (KIP-794). */
+  #sticky: number;
+  #stickyBytes = Infinity;
+
+  constructor(client: Client, topic: string) {
+    this.#client = client;
+    this.#topic = topic;
+    // Short-lived producers must not all begin with the same partition.
+    this.#sticky = Math.floor(client.clock.now());
+  }
+
+  get count(): number {
+    return this.#count;
+  }
+
+  /** Reads the number of partitions. Lets the broker create a missing topic, and waits for it. */
+  async refresh(timeoutMs: number | undefined): Promise<void> {
+    const deadline = this.#client.deadline(timeoutMs);
+    for (;;) {
+      const [topic] = (await this.#client.metadata([this.#topic], { creates: true, timeoutMs: deadline.leftMs }))
+        .topics;
+      if (topic !== undefined && isRetriable(topic.errorCode) && (await deadline.backOff())) continue;
+      this.#count = checked(topic, `topic ${this.#topic}`).partitions.length;
+      return;
+    }
+  }
+
+  /** Undefined if there is no such partition. */
+  queue(partition: number): PartitionQueue | undefined {
+    if (!(Number.isInteger(partition) && partition >= 0 && partition < this.#count)) return undefined;
+    return (this.#queues[partition] ??= new PartitionQueue(this.#topic, partition));
+  }
+
+  choose(key: Buffer | null, bytes: number, batchBytes: number): number {
+    if (key !== null) return partitionOfKey(key, this.#count);
+    if (this.#stickyBytes >= batchBytes || this.#sticky >= this.#count) {
+      this.#stickyBytes = 0;
+      for (let tried = 0; tried < this.#count; tried++) {
+        this.#sticky = (this.#sticky + 1) % this.#count;
+        if (this.#client.knownLeader({ topic: this.#topic, partition: this.#sticky }) >= 0) break;
+      }
+    }
+    this.#stickyBytes += bytes;
+    return this.#sticky;
+  }
+}
