@@ -1,4 +1,6 @@
+import { systemClock, type Clock } from './clock.ts';
 import type { LogFields, Logger, LogLevel } from './logger.ts';
+import { RepeatLimit } from './repeat-limit.ts';
 
 /** Kafka's levels, from most to least verbose (LogLevelConfig). */
 export const LOG_LEVELS = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL'] as const;
@@ -18,11 +20,13 @@ const severity: Readonly<Record<LogLevel, number>> = {
 /** The named loggers of a broker, each with a level that can change at runtime. All write to one logger. */
 export class LogLevels {
   readonly #sink: Logger;
+  readonly #repeats: RepeatLimit;
   readonly #own: Map<string, LoggerLevel>;
   readonly #names: readonly string[];
 
   /** @param names the loggers besides the root */
-  constructor(sink: Logger, names: readonly string[], rootLevel: LoggerLevel = 'INFO') {
+  constructor(sink: Logger, names: readonly string[], rootLevel: LoggerLevel = 'INFO', clock: Clock = systemClock) {
+    this.#repeats = new RepeatLimit(sink, clock);
     this.#sink = sink;
     this.#own = new Map([[ROOT_LOGGER, rootLevel]]);
     this.#names = [ROOT_LOGGER, ...names];
@@ -47,12 +51,24 @@ export class LogLevels {
     if (name !== ROOT_LOGGER) this.#own.delete(name);
   }
 
-  /** Returns the logger with this name, which drops messages below its level. */
-  logger(name: string): Logger {
+  /** Logs the number of repeated messages that were left out so far. */
+  flush(): void {
+    this.#repeats.flush();
+  }
+
+  /**
+   * Returns the logger with this name, which drops messages below its level. Above the level DEBUG, it limits repeated
+   * messages (RepeatLimit).
+   * @param options.isComplete for messages that carry data, of which none may be left out
+   */
+  logger(name: string, { isComplete = false } = {}): Logger {
     const log =
       (level: LogLevel) =>
       (message: string, fields?: LogFields): void => {
-        if (severity[level] >= LOG_LEVELS.indexOf(this.level(name))) this.#sink[level](message, fields);
+        const lowest = LOG_LEVELS.indexOf(this.level(name));
+        if (severity[level] < lowest) return;
+        if (isComplete || lowest <= severity.debug) this.#sink[level](message, fields);
+        else this.#repeats.log(level, message, fields);
       };
     return { debug: log('debug'), info: log('info'), warn: log('warn'), error: log('error') };
   }

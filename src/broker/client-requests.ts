@@ -50,7 +50,7 @@ export async function clientRequests(
 ): Promise<ClientRequests> {
   const { cluster, forward, config, levels, clock: networkClock } = services;
   const staticProperties = new Map(staticConfig.layers.flatMap(({ properties }) => [...properties]));
-  const receiver = loggingReceiver(levels.logger(LOGGERS.telemetry));
+  const receiver = loggingReceiver(levels.logger(LOGGERS.telemetry, { isComplete: true }));
   const telemetry = new ClientTelemetry({
     image: () => cluster.image(),
     clock,

@@ -54,7 +54,8 @@ async function start(
 ): Promise<Broker> {
   const { clock, random } = environment;
   const networkClock = controls?.networkClock ?? clock;
-  const levels = new LogLevels(environment.logger, Object.values(LOGGERS), environment.logLevel);
+  const levels = new LogLevels(environment.logger, Object.values(LOGGERS), environment.logLevel, networkClock);
+  cleanups.add(() => levels.flush());
   const nodeId = staticConfig.get('node.id');
   const current = new CurrentConfig(staticConfig, nodeId);
   const context: BrokerContext = { nodeId, staticConfig, current, clock, networkClock, random, levels, cleanups };
