@@ -1,4 +1,5 @@
 import { connect } from 'node:net';
+import { lookUpName } from './name-lookup.ts';
 
 export interface Address {
   readonly host: string;
@@ -40,7 +41,14 @@ export const connectTcp: Connect = ({ host, port }, events) =>
         return true;
       },
     };
-    const socket = connect({ host, port, noDelay: true, keepAlive: true, ...(onread && { onread }) });
+    const socket = connect({
+      host,
+      port,
+      lookup: lookUpName,
+      noDelay: true,
+      keepAlive: true,
+      ...(onread && { onread }),
+    });
     if (onread === undefined) socket.on('data', (bytes: Buffer) => events.data(bytes));
     let error: Error | undefined;
     socket.setTimeout(SETUP_TIMEOUT_MS, () => socket.destroy(new Error(`no connection within ${SETUP_TIMEOUT_MS} ms`)));

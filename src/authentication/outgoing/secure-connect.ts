@@ -1,5 +1,5 @@
 import { connect as connectTls, type TLSSocket } from 'node:tls';
-import { connectTcp, type Address, type Connect, type Link, type LinkEvents } from '../../network/index.ts';
+import { connectTcp, lookUpName, type Address, type Connect, type Link, type LinkEvents } from '../../network/index.ts';
 import { clientOptions } from '../tls/tls-acceptor.ts';
 import type { TlsSettings } from '../tls/tls-settings.ts';
 import { signIn } from './client-sign-in.ts';
@@ -23,7 +23,7 @@ const overTls =
   (settings: TlsSettings): Connect =>
   (to, events) =>
     new Promise((connected, failed) => {
-      const socket = connectTls({ ...clientOptions(settings), ...to });
+      const socket = connectTls({ ...clientOptions(settings), ...to, lookup: lookUpName });
       socket.setNoDelay(true);
       socket.setKeepAlive(true);
       follow(socket, to, events, { connected, failed });
