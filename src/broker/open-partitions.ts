@@ -77,6 +77,7 @@ export function openPartitions(
     cluster,
     nodeId,
     brokerEpoch,
+    clock: networkClock,
     used: controls?.usedProducerIds,
     logger: levels.logger(LOGGERS.broker),
   });

@@ -1,49 +1,62 @@
-import type { Logger } from '../../base/index.ts';
-import type { Cluster } from '../../metadata/index.ts';
+import type { Clock, Logger } from '../../base/index.ts';
+import { PRODUCER_ID_BLOCK_SIZE, type ControllerRequests } from '../../metadata/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 
+/** The next block is requested when this many ids are left, as in Kafka's RPCProducerIdManager. */
+const RESERVE = PRODUCER_ID_BLOCK_SIZE / 10;
+/**
+ * Clients wait for a block until this long after it was requested, ms. Apache Kafka never waits, which costs the first
+ * producer a retry. After this time they get an error at once, and can ask a broker that still has ids.
+ */
+const WAIT_MS = 1_000;
+
 export interface ProducerIdSource {
-  /** A new producer id, or undefined if the controller returned an error; the client retries. */
+  /** A new producer id, or undefined if the controller has not reserved any; the client retries. */
   next(): Promise<number | undefined>;
 }
 
 /** Allocates producer ids from blocks that the controller reserves, so that an id is unique across restarts. */
 export function producerIdSource(options: {
-  readonly cluster: Cluster;
+  readonly cluster: ControllerRequests;
   readonly nodeId: number;
   readonly brokerEpoch: () => number;
   /** Ids to skip. Each new id is added. */
   readonly used?: Set<number> | undefined;
+  readonly clock: Clock;
   readonly logger: Logger;
 }): ProducerIdSource {
-  let nextId = 0;
-  let left = 0;
-  let pending: Promise<void> | undefined;
-  const refill = async (): Promise<void> => {
+  const { cluster, nodeId: brokerId, brokerEpoch, used, clock, logger } = options;
+  const ids: number[] = [];
+  /** Set while a block is requested. Resolves to whether it arrived within WAIT_MS. */
+  let pending: Promise<boolean> | undefined;
+  const allocate = async (): Promise<boolean> => {
     try {
-      const { errorCode, producerIdStart, producerIdLen } = await options.cluster.request('allocateProducerIds', {
-        brokerId: options.nodeId,
-        brokerEpoch: options.brokerEpoch(),
-      });
-      if (errorCode !== ErrorCode.NONE)
-        return options.logger.warn('the controller reserved no producer ids', { errorCode });
-      nextId = producerIdStart;
-      left = producerIdLen;
+      const response = await cluster.request('allocateProducerIds', { brokerId, brokerEpoch: brokerEpoch() });
+      const { errorCode, producerIdStart: start, producerIdLen: length } = response;
+      if (errorCode === ErrorCode.NONE) for (let id = start; id < start + length; id++) ids.push(id);
+      else logger.warn('the controller reserved no producer ids', { errorCode });
     } catch (error) {
-      options.logger.warn('the controller reserved no producer ids', { error });
-    } finally {
-      pending = undefined;
+      logger.warn('the controller reserved no producer ids', { error });
     }
+    return ids.length > 0;
   };
+  const refill = (): Promise<boolean> =>
+    (pending ??= new Promise((resolve) => {
+      const timer = clock.after(WAIT_MS, () => resolve(false));
+      void allocate().then((hasIds) => {
+        timer.cancel();
+        pending = undefined;
+        resolve(hasIds);
+      });
+    }));
   return {
     async next() {
       for (;;) {
-        if (left === 0) await (pending ??= refill());
-        if (left === 0) return undefined;
-        left--;
-        const id = nextId++;
-        if (options.used?.has(id) === true) continue;
-        options.used?.add(id);
+        if (ids.length === 0 && !(await refill())) return undefined;
+        const id = ids.shift();
+        if (ids.length < RESERVE) void refill();
+        if (id === undefined || used?.has(id) === true) continue;
+        used?.add(id);
         return id;
       }
     },
