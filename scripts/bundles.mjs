@@ -30,6 +30,7 @@ const banner = { js: 'const __url = require("node:url").pathToFileURL(__filename
 const apart = {
   registry: { entry: 'src/registry/request-handler.ts', imported: /\/request-handler\.ts$/ },
   authentication: { entry: 'src/authentication/index.ts', imported: /\/authentication\/index\.ts$/ },
+  rebuild: { entry: 'src/cli/controller/rebuild.ts', imported: /\/rebuild\.ts$/ },
   releases: { entry: 'src/server/imitation/releases.ts', imported: /\/releases\.ts$/ },
   codecs: { entry: 'src/serde/codecs/codec-of.ts', imported: /\/codec-of\.ts$/ },
 };

@@ -3,6 +3,7 @@ import {
   clusterIdOfControllers,
   joinCluster,
   LocalCluster,
+  refuseMissingLog,
   type Cluster,
   type LocalController,
   type RemoteClusterOptions,
@@ -48,10 +49,11 @@ export async function clusterIdToJoin(
 export async function openCluster(options: RemoteClusterOptions): Promise<OpenedCluster> {
   const { config } = options;
   if (!hasRemoteController(config)) {
+    refuseMissingLog(options.fs, config.get('metadata.log.dir'), config.get('log.dirs'));
     const properties = new Map(config.layers.flatMap((layer) => [...layer.properties]));
     const cluster = await LocalCluster.open({ ...options, rack: config.get('broker.rack'), config: properties });
     const { controller } = cluster;
-    return { cluster, controller, serve: () => cluster.serve(), leave: async () => {}, forward: undefined };
+    return { cluster, controller, serve: () => cluster.serve(), leave: () => cluster.leave(), forward: undefined };
   }
   const cluster = await joinCluster(options);
   return {

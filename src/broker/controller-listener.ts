@@ -1,5 +1,6 @@
+import { hostname } from 'node:os';
 import type { Clock, Logger, LogLevels, Random } from '../base/index.ts';
-import type { BrokerConfig } from '../config/index.ts';
+import { readListeners, type BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType, type LocalController } from '../metadata/index.ts';
 import {
   answerFrame,
@@ -19,6 +20,7 @@ const MAX_REPLY_BYTES = 16 * 1024 * 1024;
 const MAX_UNSENT_BYTES = 64 * 1024 * 1024;
 /** Limit in bytes of the large buffers that are kept for reuse. */
 const MAX_SPARE_BYTES = 1024 * 1024;
+const LOOPBACK = /^(127\.|::1$)/;
 
 export interface ControllerListenerOptions {
   readonly nodeId: number;
@@ -71,6 +73,7 @@ export async function openControllerListener(options: ControllerListenerOptions)
       logsAllowed: () => false,
       clock,
     }));
+  const withoutHost = readListeners(config).listeners.advertisedControllers.filter(({ host }) => host === '');
   const pipeline: Pipeline = new Pipeline(
     await loadControllerRoutes({
       nodeId,
@@ -78,10 +81,13 @@ export async function openControllerListener(options: ControllerListenerOptions)
       clock,
       config: () => effectiveConfig(config, controller.publisher.image, nodeId),
       levels,
-      address: (listener) => {
+      address: (listener, clientAddress) => {
         const plan = plans.find(({ name }) => name === listener);
         if (plan?.advertised === undefined) return undefined;
-        const { host, port } = plan.advertised;
+        const { port } = plan.advertised;
+        // The default, localhost, would send a broker on another machine to itself.
+        const needsName = !LOOPBACK.test(clientAddress) && withoutHost.some(({ name }) => name === listener);
+        const host = needsName ? hostname() : plan.advertised.host;
         return { host, port: port === 0 ? (openPorts.get(listener) ?? 0) : port };
       },
       authorization: authorization?.ofRoutes,

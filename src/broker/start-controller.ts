@@ -1,8 +1,9 @@
-import { LogLevels } from '../base/index.ts';
+import { assert, LogLevels } from '../base/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
-import { LocalController, type MetadataImage } from '../metadata/index.ts';
+import { ConfigResourceType, LocalController, type MetadataImage } from '../metadata/index.ts';
 import { answerFrame, type ConnectionContext } from '../server/index.ts';
 import { LogDirectories } from '../storage/index.ts';
+import { ErrorCode } from '../wire/index.ts';
 import type { Environment } from './broker.ts';
 import { Cleanups } from './cleanups.ts';
 import { removeExpiredTokens } from './expired-tokens.ts';
@@ -18,9 +19,11 @@ export interface Controller {
   image(): MetadataImage;
   /** Fences a broker whose process has ended. Without this call, the controller fences it when its session times out. */
   brokerEnded(brokerId: number): Promise<void>;
+  /** Stores a valid config for all brokers. Resolves when they have it. */
+  setClusterConfig(name: string, value: string): Promise<void>;
   /** Returns the response that a client with this connection context would get. Both frames are without their size. */
   answerFrame(frame: Buffer, client: ConnectionContext): Promise<Buffer>;
-  /** Resolves when the controller must be closed, because its disk has failed. */
+  /** Resolves when the controller must be closed, because its disk has failed or has lost metadata. */
   readonly failed: Promise<Error>;
   /** Stops answering requests and unlocks the log directory. A second call waits for the first. */
   close(): Promise<void>;
@@ -56,7 +59,8 @@ async function start(
   cleanups: Cleanups,
 ): Promise<Controller> {
   const { fs, clock, random } = environment;
-  const levels = new LogLevels(environment.logger, Object.values(LOGGERS), environment.logLevel);
+  const levels = new LogLevels(environment.logger, Object.values(LOGGERS), environment.logLevel, clock);
+  cleanups.add(() => levels.flush());
   const nodeId = config.get('node.id');
   const metadataPath = config.get('metadata.log.dir');
   let fail: (error: Error) => void = () => {};
@@ -116,8 +120,20 @@ async function start(
         cordonedLogDirs: null,
       });
     },
+    setClusterConfig: (name, value) => setClusterConfig(controller, name, value),
     answerFrame: (frame, client) => answerFrame(listener.pipeline, frame, client, clock),
     failed,
     close: () => (closing ??= cleanups.run()),
   };
+}
+
+/** The operation SET of IncrementalAlterConfigs. */
+const SET = 0;
+
+async function setClusterConfig(controller: LocalController, name: string, value: string): Promise<void> {
+  const configs = [{ name, configOperation: SET, value }];
+  const resources = [{ resourceType: ConfigResourceType.broker, resourceName: '', configs }];
+  const { responses } = await controller.request('incrementalAlterConfigs', { resources, validateOnly: false });
+  assert(responses[0]?.errorCode === ErrorCode.NONE, `the controller accepts ${name}=${value}`);
+  await controller.untilBrokersKnow();
 }

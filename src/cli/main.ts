@@ -1,5 +1,6 @@
 import { createRequire } from 'node:module';
 import { Command } from 'commander';
+import { controllerCommand } from './controller/controller-command.ts';
 import { logCommand } from './log.ts';
 import { configureUsageErrors } from './misuse.ts';
 import { explainCommand } from './explain.ts';
@@ -13,6 +14,7 @@ const program = new Command('ottla')
   .version(version)
   .addCommand(startCommand())
   .addCommand(logCommand())
+  .addCommand(controllerCommand())
   .addCommand(explainCommand())
   .addCommand(traceCommand());
 configureUsageErrors(program);

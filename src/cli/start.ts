@@ -13,6 +13,7 @@ import { imitationConfigs, missingApis, unreachable } from '../server/index.ts';
 import { refuseBrokerFolder, refuseClusterFolder, refuseFile } from './cluster/folders.ts';
 import { removeSecretsFile } from './cluster/secrets-file.ts';
 import { supervisor } from './cluster/supervisor.ts';
+import { warnOfLowerMinIsr } from './min-insync-replicas.ts';
 import { printError } from './print-error.ts';
 import { openLog, type LogOptions } from './log-options.ts';
 import { hasSecurity, OPEN_CONTROL_API } from './open-access.ts';
@@ -62,6 +63,7 @@ export async function start(options: StartCommandOptions): Promise<void> {
     }
     const broker = await startWithContents(options, settings, environment);
     stopping.started(broker);
+    if (cluster === undefined) warnOfLowerMinIsr(broker.image(), settings.config, logger);
     if (cluster === undefined) await printReady(broker, options, settings, { where, secure });
     else cluster.ready({ ...broker, port: broker.addresses[0]?.port ?? 0 });
     const { clusterId } = settings;

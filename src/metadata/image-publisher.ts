@@ -2,7 +2,7 @@ import type { Logger } from '../base/index.ts';
 import { MetadataDelta, type MetadataListener } from './delta.ts';
 import { recordsBetween } from './image-difference.ts';
 import type { MetadataImage } from './image.ts';
-import type { MetadataBatch } from './metadata-log.ts';
+import type { MetadataBatch } from './metadata-batch.ts';
 import { TransactionFilter } from './transaction-filter.ts';
 
 export interface ImagePublisherOptions {

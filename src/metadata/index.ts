@@ -30,6 +30,7 @@ export { MetadataDelta, type MetadataListener } from './delta.ts';
 export { GROUP_VERSION, SERVED_FEATURES, TRANSACTION_VERSION, type Features, type ServedFeature } from './features.ts';
 export { emptyImage, type MetadataImage, type MetadataPosition } from './image.ts';
 export type { LeaderAddress, LogServer } from './log-server.ts';
+export { METADATA_FOLDER, metadataEndOffset, refuseMissingLog } from './log-files.ts';
 export { MetadataLogError } from './metadata-log-error.ts';
 export { ANONYMOUS, THIS_BROKER, principalText, type Principal } from './principal.ts';
 export { PRODUCER_ID_BLOCK_SIZE, type ProducerIds } from './producer-ids.ts';

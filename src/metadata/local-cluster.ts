@@ -24,6 +24,7 @@ export class LocalCluster implements Cluster {
   #wantsFence = false;
   readonly #failedDirectoryIds: string[] = [];
   #cordonedDirectoryIds: readonly string[];
+  #isLeaving = false;
   #isClosed = false;
 
   /**
@@ -57,7 +58,7 @@ export class LocalCluster implements Cluster {
   async serve(): Promise<void> {
     if (!this.#wantsFence) return;
     this.#wantsFence = false;
-    await this.#heartbeat(false);
+    await this.#heartbeat();
   }
 
   async #join(): Promise<void> {
@@ -68,10 +69,10 @@ export class LocalCluster implements Cluster {
     this.#wantsFence = this.image().brokers.size > 1;
     if (registration.errorCode !== ErrorCode.NONE)
       throw new MetadataLogError(`this broker could not register: ${errorName(registration.errorCode)}`);
-    await this.#heartbeat(false);
+    await this.#heartbeat();
   }
 
-  async #heartbeat(wantShutDown: boolean): Promise<void> {
+  async #heartbeat(): Promise<void> {
     const { nodeId: brokerId } = this.#options;
     const image = this.image();
     await this.request('brokerHeartbeat', {
@@ -79,7 +80,7 @@ export class LocalCluster implements Cluster {
       brokerEpoch: this.#brokerEpoch,
       currentMetadataOffset: image.position.offset,
       wantFence: this.#wantsFence,
-      wantShutDown,
+      wantShutDown: this.#isLeaving,
       offlineLogDirs: [...this.#failedDirectoryIds],
       cordonedLogDirs: [...this.#cordonedDirectoryIds],
     });
@@ -87,12 +88,12 @@ export class LocalCluster implements Cluster {
 
   async directoryFailed(directoryId: string): Promise<void> {
     this.#failedDirectoryIds.push(directoryId);
-    await this.#heartbeat(false);
+    await this.#heartbeat();
   }
 
   async cordon(directoryIds: readonly string[]): Promise<void> {
     this.#cordonedDirectoryIds = directoryIds;
-    await this.#heartbeat(false);
+    await this.#heartbeat();
   }
 
   image(): MetadataImage {
@@ -116,13 +117,28 @@ export class LocalCluster implements Cluster {
     return response;
   }
 
+  /**
+   * Moves the leadership of this broker's partitions to other brokers, and waits until they know it, because the
+   * controller stops with this broker. Until it resolves, the node must serve its clients and its metadata log.
+   */
+  async leave(): Promise<void> {
+    const { nodeId } = this.#options;
+    if ([...this.image().brokers.values()].every(({ id, fenced }) => id === nodeId || fenced)) return;
+    await this.#fence();
+    await this.controller.untilBrokersKnow();
+  }
+
+  async #fence(): Promise<void> {
+    if (!this.controller.isActive) return;
+    this.#isLeaving = true;
+    await this.#heartbeat().catch((error: unknown) =>
+      this.#options.logger.warn('the broker could not be fenced before it stopped', { error }),
+    );
+  }
+
   async close({ fence = false }: { readonly fence?: boolean } = {}): Promise<void> {
     if (this.#isClosed) return;
-    if (fence && this.controller.isActive) {
-      await this.#heartbeat(true).catch((error: unknown) =>
-        this.#options.logger.warn('the broker could not be fenced before it stopped', { error }),
-      );
-    }
+    if (fence) await this.#fence();
     this.#isClosed = true;
     this.controller.close();
   }

@@ -18,9 +18,10 @@ import { featuresIn, METADATA_VERSION } from './features.ts';
 import type { ImagePublisher } from './image-publisher.ts';
 import type { LogServer } from './log-server.ts';
 import { MetadataStore } from './metadata-store.ts';
-import { readLeaderEpoch, writeQuorumState } from './quorum-state.ts';
+import { readQuorumState, writeQuorumState } from './quorum-state.ts';
 import { checkOnlyVoter } from './quorum-voters.ts';
 import type { MetadataRecord } from './record.ts';
+import { untilKnown } from './until-known.ts';
 
 export interface LocalControllerOptions {
   readonly fs: FileSystem;
@@ -37,7 +38,7 @@ export interface LocalControllerOptions {
   readonly config: ReadonlyMap<string, string>;
   /** Whether the node's previous run ended with a clean stop. If so, the log must be valid to its end. */
   readonly wasStoppedCleanly: boolean;
-  /** Called once if a write to the metadata log fails, after which the node must stop. */
+  /** Called if a write to the metadata log fails or the log has lost records, after which the node must stop. */
   readonly onFailed?: (error: Error) => void;
 }
 
@@ -55,6 +56,9 @@ export class LocalController {
   readonly #options: LocalControllerOptions;
   readonly #store: MetadataStore;
   readonly #epoch: number;
+  /** See LogReaders. Only a node that serves its log stores it. */
+  readonly #unreadFrom: number;
+  #storedUnreadFrom: number | undefined;
   #shard: ControllerShard | undefined;
   #server: LogServer | undefined;
   /** Rejects `open` while the controller starts. */
@@ -90,12 +94,13 @@ export class LocalController {
     try {
       const { log, publisher } = store;
       checkOnlyVoter(directory, log.voters, nodeId);
-      const quorumState = `${directory}/quorum-state`;
-      this.#epoch = Math.max(readLeaderEpoch(fs, quorumState, logger), log.latestEpoch) + 1;
+      const stored = readQuorumState(fs, directory, logger);
+      this.#unreadFrom = Math.min(stored.unreadFrom ?? Infinity, log.endOffset);
+      this.#epoch = Math.max(stored.leaderEpoch, log.latestEpoch) + 1;
       const isNew = !publisher.image.features.has(METADATA_VERSION);
       const formatted = isNew ? formattedRecords(fs, `${dirname(directory)}/bootstrap.checkpoint`, clock.now()) : [];
       store.checkFeatures(featuresIn(formatted));
-      writeQuorumState(fs, quorumState, { leaderId: nodeId, leaderEpoch: this.#epoch, ...log.voters });
+      this.#writeQuorumState(stored.unreadFrom);
       const { isWithinTransaction } = publisher;
       store.beginEpoch(nodeId, this.#epoch);
       if (isWithinTransaction) this.#append([{ type: 'AbortTransactionRecord', value: { reason: null } }]);
@@ -156,9 +161,39 @@ export class LocalController {
 
   /** Serves the metadata log to other nodes. */
   async serveLog(): Promise<LogServer> {
-    const { nodeId, clusterId, clock } = this.#options;
     const { LogServer } = await import('./log-server.ts');
-    return (this.#server ??= new LogServer({ store: this.#store, nodeId, clusterId, leaderEpoch: this.#epoch, clock }));
+    if (this.#server !== undefined) return this.#server;
+    if (this.#storedUnreadFrom !== this.#unreadFrom) this.#writeQuorumState(this.#unreadFrom);
+    return (this.#server = new LogServer({
+      ...this.#options,
+      store: this.#store,
+      leaderEpoch: this.#epoch,
+      unreadFrom: this.#unreadFrom,
+      onFirst: () => this.#writeQuorumState(undefined),
+      onLost: (error) => this.#failed(error),
+    }));
+  }
+
+  /**
+   * Resolves when all unfenced brokers in other processes have fetched what is committed now, and none of them is in a
+   * controlled shutdown. A broker that has died delays this until it is fenced.
+   */
+  async untilBrokersKnow(): Promise<void> {
+    const { clock, config, ownBrokerId } = this.#options;
+    const server = this.#server;
+    if (server === undefined) return;
+    let offset = this.committedOffset;
+    let { brokers } = this.publisher.image;
+    const hasFetched = (id: number): boolean =>
+      server.observers.some((observer) => observer.id === id && observer.logEndOffset >= offset);
+    const isKnown = (): boolean => {
+      // The others also need the elections for a broker that is fenced meanwhile.
+      if (brokers !== this.publisher.image.brokers) offset = this.committedOffset;
+      brokers = this.publisher.image.brokers;
+      const others = [...brokers.values()].filter(({ id, fenced }) => id !== ownBrokerId && !fenced);
+      return !this.isActive || others.every(({ id, inControlledShutdown }) => !inControlledShutdown && hasFetched(id));
+    };
+    await untilKnown(clock, isKnown, 2 * BrokerConfig.from(config).config.get('broker.session.timeout.ms'));
   }
 
   /** All records below this offset are committed. */
@@ -193,6 +228,12 @@ export class LocalController {
     this.#server?.close();
     this.#shard?.close();
     this.#store.close();
+  }
+
+  #writeQuorumState(unreadFrom: number | undefined): void {
+    const { fs, directory, nodeId: leaderId } = this.#options;
+    writeQuorumState(fs, directory, { leaderId, leaderEpoch: this.#epoch, ...this.#store.log.voters, unreadFrom });
+    this.#storedUnreadFrom = unreadFrom;
   }
 
   #append(records: readonly MetadataRecord[]): void {

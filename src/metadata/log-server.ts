@@ -7,6 +7,8 @@ import type {
   FetchSnapshotResponse,
 } from '../wire/messages/index.ts';
 import type { QuorumReplica } from './cluster.ts';
+import { LogReaders, type LogReadersOptions } from './log-readers.ts';
+import type { MetadataLogEnd } from './metadata-log.ts';
 import type { MetadataStore } from './metadata-store.ts';
 import { METADATA_TOPIC, METADATA_TOPIC_ID } from './topic-name.ts';
 
@@ -21,7 +23,7 @@ export interface LeaderAddress {
   readonly port: number;
 }
 
-export interface LogServerOptions {
+export interface LogServerOptions extends LogReadersOptions {
   readonly store: MetadataStore;
   readonly nodeId: number;
   readonly clusterId: string;
@@ -35,6 +37,8 @@ const FIRST_SNAPSHOT_WITH_ENDPOINTS = 1;
 /** Time without a fetch after which a replica is no longer listed as an observer, ms (LeaderState in Kafka). */
 const REPLICA_EXPIRY_MS = 300_000;
 const NO_RECORDS = Buffer.alloc(0);
+/** With this response, a broker of any release keeps its copy of the log, learns no leader, and tries again. */
+const OTHER_CLUSTER: FetchAnswer = { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID, responses: [] };
 
 /**
  * Serves the metadata log to brokers, as the leader of the quorum (KafkaRaftClient in Kafka). Returns committed records
@@ -44,6 +48,7 @@ const NO_RECORDS = Buffer.alloc(0);
 export class LogServer {
   readonly #options: LogServerOptions;
   readonly #replicas = new Map<string, QuorumReplica & { readonly leaderEndOffset: number }>();
+  readonly #readers: LogReaders;
   #isClosed = false;
   /** Requests that wait for a commit. */
   readonly #waiting = new Set<() => void>();
@@ -51,6 +56,7 @@ export class LogServer {
 
   constructor(options: LogServerOptions) {
     this.#options = options;
+    this.#readers = new LogReaders(options);
     this.#unfollow = options.store.onCommitted(() => this.#wakeAll());
   }
 
@@ -64,8 +70,12 @@ export class LogServer {
   /** Responds when a batch is committed that the replica does not have, or after `maxWaitMs`. */
   async fetch(request: FetchRequest, version: number, address: LeaderAddress | undefined): Promise<FetchAnswer> {
     const { clusterId, topics, maxWaitMs, maxBytes } = request;
-    if (clusterId !== null && clusterId !== this.#options.clusterId)
-      return { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID, responses: [] };
+    if (clusterId !== null && clusterId !== this.#options.clusterId) {
+      this.#options.logger.warn(
+        `broker ${brokerIdOf(request)} belongs to another cluster: if this controller has lost its folder, stop it and run \`ottla controller rebuild\``,
+      );
+      return OTHER_CLUSTER;
+    }
     const [topic] = topics;
     const [wanted] = topic?.partitions ?? [];
     const isMetadata =
@@ -77,6 +87,7 @@ export class LogServer {
       wanted.fetchOffset >= 0 &&
       wanted.lastFetchedEpoch >= 0 &&
       wanted.lastFetchedEpoch <= wanted.currentLeaderEpoch;
+    if (isValid && !this.#isClosed && !this.#admits(request, wanted)) return OTHER_CLUSTER;
     const answer = (): PartitionAnswer =>
       isValid ? this.#read(wanted, maxBytes) : this.#failed(ErrorCode.INVALID_REQUEST);
     let partition = answer();
@@ -165,40 +176,58 @@ export class LogServer {
     };
   }
 
-  #read({ currentLeaderEpoch, fetchOffset, lastFetchedEpoch }: RequestedPartition, maxBytes: number): PartitionAnswer {
-    const problem = this.#epochProblem(currentLeaderEpoch);
+  #admits(request: FetchRequest, wanted: RequestedPartition): boolean {
+    const { fetchOffset: endOffset, replicaDirectoryId } = wanted;
+    // Tools name no log directory, and have no copy that could be lost.
+    if (request.clusterId === null || replicaDirectoryId === '' || replicaDirectoryId === ZERO_UUID) {
+      this.#readers.add(-1);
+      return true;
+    }
+    const diverges = (): boolean => this.#snapshotFor(wanted) === undefined && this.#divergence(wanted) !== undefined;
+    return this.#readers.admit(brokerIdOf(request), { endOffset, diverges });
+  }
+
+  #read(wanted: RequestedPartition, maxBytes: number): PartitionAnswer {
+    const problem = this.#epochProblem(wanted.currentLeaderEpoch);
     if (problem !== undefined) return this.#failed(problem);
-    const { store } = this.#options;
-    const { log, latestSnapshot } = store;
+    const { log } = this.#options.store;
     const answer: PartitionAnswer = {
       ...this.#failed(ErrorCode.NONE),
       highWatermark: log.committedOffset,
       logStartOffset: log.startOffset,
     };
-    // The log starts at the end of the latest snapshot or earlier, so the snapshot covers all deleted records.
-    const isNeeded =
-      latestSnapshot !== undefined &&
-      (fetchOffset === 0 ||
-        fetchOffset < log.startOffset ||
-        (log.startOffset > 0 && lastFetchedEpoch < latestSnapshot.epoch));
-    if (isNeeded) return { ...answer, snapshotId: latestSnapshot };
-    if (fetchOffset > 0 || lastFetchedEpoch > 0) {
-      const end = log.endOfEpoch(lastFetchedEpoch);
-      if (end.epoch !== lastFetchedEpoch || end.endOffset < fetchOffset) return { ...answer, divergingEpoch: end };
-    }
-    return { ...answer, records: log.readCommitted(fetchOffset, maxBytes) };
+    const snapshotId = this.#snapshotFor(wanted);
+    if (snapshotId !== undefined) return { ...answer, snapshotId };
+    const divergingEpoch = this.#divergence(wanted);
+    if (divergingEpoch !== undefined) return { ...answer, divergingEpoch };
+    return { ...answer, records: log.readCommitted(wanted.fetchOffset, maxBytes) };
+  }
+
+  /** The snapshot that a replica needs first. The log starts at its end or earlier, so it covers all deleted records. */
+  #snapshotFor({ fetchOffset, lastFetchedEpoch }: RequestedPartition): MetadataLogEnd | undefined {
+    const { log, latestSnapshot } = this.#options.store;
+    if (latestSnapshot === undefined) return undefined;
+    const isEpochDeleted = log.startOffset > 0 && lastFetchedEpoch < latestSnapshot.epoch;
+    return fetchOffset === 0 || fetchOffset < log.startOffset || isEpochDeleted ? latestSnapshot : undefined;
+  }
+
+  /** The end of the replica's last epoch in this log, if the replica has records beyond it. */
+  #divergence({ fetchOffset, lastFetchedEpoch }: RequestedPartition): MetadataLogEnd | undefined {
+    if (fetchOffset === 0 && lastFetchedEpoch === 0) return undefined;
+    const end = this.#options.store.log.endOfEpoch(lastFetchedEpoch);
+    return end.epoch !== lastFetchedEpoch || end.endOffset < fetchOffset ? end : undefined;
   }
 
   /**
    * Updates the log end offset of a replica, and the time at which it last had the whole log (Kafka's ReplicaState).
    */
   #fetched(
-    { replicaId, replicaState }: FetchRequest,
+    request: FetchRequest,
     { fetchOffset, replicaDirectoryId }: RequestedPartition,
     { errorCode, divergingEpoch, snapshotId }: PartitionAnswer,
   ): void {
     if (errorCode !== ErrorCode.NONE || divergingEpoch !== undefined || snapshotId !== undefined) return;
-    const id = Math.max(replicaId, replicaState.replicaId);
+    const id = brokerIdOf(request);
     if (id < 0) return;
     const now = this.#options.clock.now();
     const { endOffset } = this.#options.store.log;
@@ -236,6 +265,8 @@ export class LogServer {
     for (const wake of [...this.#waiting]) wake();
   }
 }
+
+const brokerIdOf = ({ replicaId, replicaState }: FetchRequest): number => Math.max(replicaId, replicaState.replicaId);
 
 /** Whether the response must be sent at once instead of waiting for new records. */
 function mustAnswerNow(answer: PartitionAnswer, { highWatermark }: RequestedPartition): boolean {

@@ -1,8 +1,7 @@
 import type { FileSystem } from '../base/index.ts';
 import { RecordBatch, scanBatches } from '../wire/records/index.ts';
+import { segmentsFrom } from './log-files.ts';
 import { MetadataLogError } from './metadata-log-error.ts';
-
-const SEGMENT = /^(\d{20})\.log$/;
 
 interface Damage {
   readonly position: number;
@@ -28,29 +27,23 @@ export interface DamageCheck {
  * @throws MetadataLogError for a damaged log
  */
 export function refuseDamagedLog({ fs, directory, from, wasStoppedCleanly }: DamageCheck): void {
-  const names = fs.list(directory).filter((name) => SEGMENT.test(name));
-  const bases = names.map((name) => Number(name.slice(0, 20)));
-  const first = Math.max(
-    0,
-    bases.findLastIndex((base) => base <= from),
-  );
-  const end = { offset: bases[first] ?? 0, epoch: -1 };
-  for (let i = first; i < names.length; i++) {
-    const path = `${directory}/${names[i]}`;
+  const segments = segmentsFrom(fs, directory, from);
+  const end = { offset: segments[0]?.baseOffset ?? 0, epoch: -1 };
+  for (const [i, { path, baseOffset }] of segments.entries()) {
     const content = fs.readFile(path);
     const damage =
-      bases[i] === end.offset
+      baseOffset === end.offset
         ? findDamage(content, end)
         : { position: 0, reason: `offset ${end.offset} is missing`, epoch: undefined, isCertain: false };
     if (damage === undefined) continue;
     const { position, reason, epoch } = damage;
-    const rest = names.slice(i + 1).map((name) => fs.readFile(`${directory}/${name}`));
+    const rest = segments.slice(i + 1).map((later) => fs.readFile(later.path));
     const epochs = new Set([content.subarray(position + 1), ...rest].flatMap(epochsIn));
     const isTorn = epoch === undefined ? epochs.size < 2 : Math.max(...epochs, epoch) === epoch;
     if (!wasStoppedCleanly && isTorn && !damage.isCertain) return;
     throw new MetadataLogError(
       `${path} is damaged at position ${position}: ${reason}. ` +
-        'Recovery would also delete all records after it: restore the folder from a copy',
+        'Recovery would also delete all records after it: restore the folder from a copy, or, in a cluster, run `ottla controller rebuild`',
     );
   }
 }

@@ -1,37 +1,14 @@
 import { assert, type Clock, type FileSystem, type Logger, type Random } from '../base/index.ts';
 import { defaultLogConfig, PartitionLog } from '../storage/index.ts';
-import { encodeMessage, WireError } from '../wire/index.ts';
-import { decodeMetadataRecord, LeaderChangeMessage } from '../wire/messages/index.ts';
-import {
-  batchesOf,
-  buildBatch,
-  controlRecordKey,
-  controlRecordTypeOf,
-  recordsOf,
-  type RecordBatch,
-  type RecordInput,
-} from '../wire/records/index.ts';
+import { encodeMessage } from '../wire/index.ts';
+import { LeaderChangeMessage } from '../wire/messages/index.ts';
+import { batchesOf, buildBatch, controlRecordKey, type RecordBatch, type RecordInput } from '../wire/records/index.ts';
+import { decodeBatch, MAX_BATCH_BYTES, type MetadataBatch } from './metadata-batch.ts';
 import { MetadataLogError } from './metadata-log-error.ts';
-import {
-  isVotersControl,
-  STATIC_VOTERS,
-  votersControlRecords,
-  withControlRecord,
-  type QuorumVoters,
-} from './quorum-voters.ts';
+import { STATIC_VOTERS, votersControlRecords, withControlRecord, type QuorumVoters } from './quorum-voters.ts';
 import { encodeRecord, type MetadataRecord } from './record.ts';
 import type { SnapshotId } from './snapshot.ts';
 import { METADATA_TOPIC, METADATA_TOPIC_ID } from './topic-name.ts';
-
-const MAX_BATCH_BYTES = 256 * 1024 * 1024;
-
-/** A batch of the log. A control batch has offsets but no metadata records. */
-export interface MetadataBatch {
-  readonly records: readonly MetadataRecord[];
-  readonly lastOffset: number;
-  readonly epoch: number;
-  readonly timestampMs: number;
-}
 
 /** A leader epoch and its end offset, which follows the offset of its last record. */
 export interface MetadataLogEnd {
@@ -210,6 +187,11 @@ export class MetadataLog {
     return batches;
   }
 
+  /** Resolves when the appended batches survive a power loss, or the log has failed. */
+  flushLater(): Promise<void> {
+    return this.#log.flushLater();
+  }
+
   /** Advances the committed offset to the leader's high watermark, or to the end of this log if that is lower. */
   commitTo(highWatermark: number): void {
     const committed = Math.min(highWatermark, this.endOffset);
@@ -227,14 +209,16 @@ export class MetadataLog {
     return { epoch: leaderEpoch, endOffset };
   }
 
-  /**
-   * Truncates the log to the part that it shares with the leader's log, in which `diverging.epoch` ends at
-   * `diverging.endOffset`. Returns the new end offset.
-   */
-  truncateToCommon(diverging: MetadataLogEnd): number {
+  /** The end of the part that this log shares with the leader's, in which `diverging.epoch` ends at `diverging.endOffset`. */
+  commonEnd(diverging: MetadataLogEnd): number {
     const own = this.endOfEpoch(diverging.epoch);
     const isBoth = diverging.epoch === 0 || own.epoch === diverging.epoch;
-    const offset = isBoth ? Math.min(own.endOffset, diverging.endOffset) : own.endOffset;
+    return isBoth ? Math.min(own.endOffset, diverging.endOffset) : own.endOffset;
+  }
+
+  /** Truncates the log to `commonEnd`. Returns the new end offset. */
+  truncateToCommon(diverging: MetadataLogEnd): number {
+    const offset = this.commonEnd(diverging);
     assert(offset >= this.#committed, 'committed metadata are never deleted');
     this.#log.truncateTo(offset);
     this.#voters = this.#voters.filter(({ from }, at) => at === 0 || from < offset);
@@ -286,31 +270,8 @@ export class MetadataLog {
   }
 
   #decode(batch: RecordBatch): MetadataBatch {
-    const { lastOffset, partitionLeaderEpoch: epoch, maxTimestamp: timestampMs } = batch;
-    const records: MetadataRecord[] = [];
-    for (const { key, value, offset } of recordsOf(batch, { maxBytes: MAX_BATCH_BYTES })) {
-      if (batch.isControl) {
-        const type = controlRecordTypeOf(key);
-        if (value !== null && isVotersControl(type))
-          this.#voters.push({ from: offset, voters: withControlRecord(this.voters, type, value) });
-        continue;
-      }
-      if (value === null) throw new MetadataLogError(`${this.#directory}: the record at ${offset} has no value`);
-      records.push(this.#decodeRecord(value, offset));
-    }
-    return { records, lastOffset, epoch, timestampMs };
-  }
-
-  #decodeRecord(value: Buffer, offset: number): MetadataRecord {
-    try {
-      return decodeMetadataRecord(value);
-    } catch (cause) {
-      if (!(cause instanceof WireError)) throw cause;
-      throw new MetadataLogError(
-        `${this.#directory}: the record at ${offset} is damaged, or was written by a later release (${cause.message}): ` +
-          'use the release that wrote it, or another directory',
-        { cause },
-      );
-    }
+    return decodeBatch(this.#directory, batch, (type, value, from) =>
+      this.#voters.push({ from, voters: withControlRecord(this.voters, type, value) }),
+    );
   }
 }

@@ -7,7 +7,7 @@ import { ImagePublisher } from './image-publisher.ts';
 import { refuseDamagedLog } from './metadata-damage.ts';
 import { MetadataLogError } from './metadata-log-error.ts';
 import { MetadataLog, type MetadataLogEnd } from './metadata-log.ts';
-import { STATIC_VOTERS } from './quorum-voters.ts';
+import { STATIC_VOTERS, type QuorumVoters } from './quorum-voters.ts';
 import type { MetadataRecord } from './record.ts';
 import { decodeSnapshot, listSnapshots, snapshotFileName, type Snapshot, type SnapshotId } from './snapshot.ts';
 import { Snapshots } from './snapshots.ts';
@@ -49,27 +49,22 @@ export class MetadataStore {
     this.#options = options;
     const { fs, directory, clusterId, config, committedBy, logger } = options;
     fs.makeDirectory(directory);
-    const snapshot = listSnapshots(fs, directory).at(-1);
+    const { id: snapshot, image, voters } = readLatestSnapshot(fs, directory, clusterId);
     this.#latestSnapshot = snapshot;
     const from = snapshot?.endOffset ?? 0;
     if (committedBy === 'sync') refuseDamagedLog({ fs, directory, from, wasStoppedCleanly: options.wasStoppedCleanly });
-    const path = snapshot === undefined ? undefined : `${directory}/${snapshotFileName(snapshot)}`;
-    const content = path === undefined ? undefined : decodeSnapshot(path, fs.readFile(path));
     this.log = new MetadataLog({
       ...options,
       snapshot,
-      voters: content?.voters ?? STATIC_VOTERS,
+      voters,
       segmentBytes: config.get('metadata.log.segment.bytes'),
       segmentMs: config.get('metadata.log.segment.ms'),
     });
     try {
       this.publisher = new ImagePublisher({
-        image:
-          snapshot === undefined || content === undefined
-            ? emptyImage(clusterId)
-            : imageOfSnapshot(clusterId, snapshot, content),
+        image,
         logger,
-        onPublished: (image, lastTimestampMs) => this.#planSnapshot(image, lastTimestampMs),
+        onPublished: (next, lastTimestampMs) => this.#planSnapshot(next, lastTimestampMs),
       });
       if (committedBy === 'sync') this.publisher.load(this.log.read(from));
       else for (const batch of this.log.read(from)) this.publisher.append(batch);
@@ -142,9 +137,14 @@ export class MetadataStore {
     this.publisher.append(this.log.beginEpoch(leaderId, epoch));
   }
 
-  /** Appends batches fetched from the leader of the quorum. Throws MetadataLogError or WireError. */
-  appendFetched(records: Buffer, leaderEpoch: number): void {
-    for (const batch of this.log.appendFetched(records, leaderEpoch)) this.publisher.append(batch);
+  /**
+   * Appends batches fetched from the leader of the quorum. Resolves when their changes are synced: a lost controller is
+   * rebuilt from these copies, so they must have all that a broker has applied. Rejects with MetadataLogError or WireError.
+   */
+  async appendFetched(records: Buffer, leaderEpoch: number): Promise<void> {
+    const batches = this.log.appendFetched(records, leaderEpoch);
+    for (const batch of batches) this.publisher.append(batch);
+    if (batches.some((batch) => batch.records.some(({ type }) => type !== 'NoOpRecord'))) await this.log.flushLater();
   }
 
   /** Truncates the log to the part that it shares with the leader's log: see MetadataLog. */
@@ -216,6 +216,20 @@ export class MetadataStore {
       }
     });
   }
+}
+
+/** The metadata of the latest snapshot; empty if there is none. Throws FileError, or the errors of decodeSnapshot. */
+export function readLatestSnapshot(
+  fs: FileSystem,
+  directory: string,
+  clusterId: string,
+): { id: SnapshotId | undefined; image: MetadataImage; voters: QuorumVoters; lastTimestampMs: number } {
+  const id = listSnapshots(fs, directory).at(-1);
+  if (id === undefined) return { id, image: emptyImage(clusterId), voters: STATIC_VOTERS, lastTimestampMs: 0 };
+  const path = `${directory}/${snapshotFileName(id)}`;
+  const snapshot = decodeSnapshot(path, fs.readFile(path));
+  const { voters, lastTimestampMs } = snapshot;
+  return { id, image: imageOfSnapshot(clusterId, id, snapshot), voters, lastTimestampMs };
 }
 
 function imageOfSnapshot(clusterId: string, { endOffset, epoch }: SnapshotId, { records }: Snapshot): MetadataImage {

@@ -2,16 +2,25 @@ import { ZERO_UUID, type FileSystem, type Logger } from '../base/index.ts';
 import { withChecksum, withoutChecksum } from '../storage/index.ts';
 import { MetadataLogError } from './metadata-log-error.ts';
 
+const FILE = 'quorum-state';
+
+export interface QuorumState {
+  readonly leaderEpoch: number;
+  /** No broker has fetched the log from this offset on: see LogReaders. Apache Kafka ignores and drops this field. */
+  readonly unreadFrom?: number | undefined;
+}
+
 /**
- * Reads the leader epoch from the file `quorum-state`. Returns 0 if the file is missing or damaged: the log of the only
- * voter contains the last epoch too. Throws MetadataLogError for an unknown format.
+ * Reads the file `quorum-state`. The epoch is 0 if the file is missing or damaged: the log of the only voter contains
+ * the last epoch too. Throws MetadataLogError for an unknown format.
  */
-export function readLeaderEpoch(fs: FileSystem, path: string, logger: Logger): number {
-  if (fs.info(path) === undefined) return 0;
+export function readQuorumState(fs: FileSystem, directory: string, logger: Logger): QuorumState {
+  const path = `${directory}/${FILE}`;
+  if (fs.info(path) === undefined) return { leaderEpoch: 0 };
   const text = withoutChecksum(fs.readFile(path).toString('utf8'));
   if (text === undefined) {
     logger.warn('the quorum state is damaged and will be replaced', { path, position: 0 });
-    return 0;
+    return { leaderEpoch: 0 };
   }
   let state: unknown;
   try {
@@ -19,12 +28,12 @@ export function readLeaderEpoch(fs: FileSystem, path: string, logger: Logger): n
   } catch (cause) {
     throw new MetadataLogError(`${path} is not JSON`, { cause });
   }
-  const { leaderEpoch, data_version: version } = (state ?? {}) as Readonly<Record<string, unknown>>;
+  const { leaderEpoch, unreadFrom, data_version: version } = (state ?? {}) as Readonly<Record<string, unknown>>;
   if (version !== 0 && version !== 1)
     throw new MetadataLogError(`${path} has data_version ${String(version)}; only 0 and 1 are supported`);
   if (typeof leaderEpoch !== 'number' || !Number.isSafeInteger(leaderEpoch))
     throw new MetadataLogError(`${path} has no leader epoch`);
-  return Math.max(leaderEpoch, 0);
+  return { leaderEpoch: Math.max(leaderEpoch, 0), unreadFrom: typeof unreadFrom === 'number' ? unreadFrom : undefined };
 }
 
 /**
@@ -33,8 +42,8 @@ export function readLeaderEpoch(fs: FileSystem, path: string, logger: Logger): n
  */
 export function writeQuorumState(
   fs: FileSystem,
-  path: string,
-  { leaderId, leaderEpoch, kraftVersion }: { leaderId: number; leaderEpoch: number; kraftVersion: number },
+  directory: string,
+  { leaderId, leaderEpoch, kraftVersion, unreadFrom }: QuorumState & { leaderId: number; kraftVersion: number },
 ): void {
   const state =
     kraftVersion === 0
@@ -48,5 +57,5 @@ export function writeQuorumState(
           data_version: 0,
         }
       : { leaderId, leaderEpoch, votedId: -1, votedDirectoryId: ZERO_UUID, data_version: 1 };
-  fs.replaceFile(path, withChecksum(JSON.stringify(state)));
+  fs.replaceFile(`${directory}/${FILE}`, withChecksum(JSON.stringify({ ...state, unreadFrom })));
 }

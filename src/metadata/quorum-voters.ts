@@ -18,7 +18,7 @@ export interface QuorumVoters {
 export const STATIC_VOTERS: QuorumVoters = { kraftVersion: 0, voters: [] };
 
 /** The types of control records that change the voters. */
-type VotersControl = 'KRAFT_VERSION' | 'KRAFT_VOTERS';
+export type VotersControl = 'KRAFT_VERSION' | 'KRAFT_VOTERS';
 
 export const isVotersControl = (type: string): type is VotersControl =>
   type === 'KRAFT_VERSION' || type === 'KRAFT_VOTERS';

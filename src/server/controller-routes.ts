@@ -53,7 +53,7 @@ export interface ControllerServices {
   readonly config: () => BrokerConfig;
   readonly levels: LogLevels;
   /** The address of this node on a listener; undefined for an unknown listener. */
-  readonly address: (listener: string) => LeaderAddress | undefined;
+  readonly address: (listener: string, clientAddress: string) => LeaderAddress | undefined;
   /** Answers a request frame without its size. Rejects if the client's connection must be closed. */
   readonly answer: (frame: Buffer, client: ConnectionContext) => Promise<Buffer>;
   /** Undefined without an authorizer. */

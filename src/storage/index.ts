@@ -1,6 +1,6 @@
 export { withChecksum, withoutChecksum } from './segments/blank-checksum.ts';
 export { defaultLogConfig, type LogCompressionType, type LogConfig } from './segments/log-config.ts';
-export { canMove } from './segments/file-names.ts';
+export { canMove, parsePartitionDirectoryName, strayDirectoryName } from './segments/file-names.ts';
 export { DuplicateLogError, LogDirectories, type DescribedDirectory } from './directories/log-directories.ts';
 export {
   LogCleaner,
@@ -9,7 +9,7 @@ export {
   type LogCleanerOptions,
 } from './compaction/log-cleaner.ts';
 export { LogDirectoryError } from './directories/log-directory-error.ts';
-export { identityOf } from './directories/meta-properties.ts';
+export { checkMetaProperties, identityOf } from './directories/meta-properties.ts';
 export { LogDirectory, type LogDirectoryOptions, type OpenLogOptions } from './directories/log-directory.ts';
 export type {
   AbortedTransaction,

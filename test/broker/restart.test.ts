@@ -72,15 +72,17 @@ test('a stopped broker releases its data directory for immediate reuse', async (
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('a broker without its metadata log keeps the records of topics that have become unknown', async () => {
+test('a broker with an older metadata log keeps the records of topics that have become unknown', async () => {
   const fs = new MemoryFileSystem();
   const clock = new AdvancingClock();
   const first = await startBrokerIn({ clock, fs });
+  const segment = '/data/__cluster_metadata-0/00000000000000000000.log';
+  const older = Buffer.from(fs.readFile(segment));
   const wire = await client(first);
   await createTopic(wire, 'orders');
   await produceTo(wire, 'orders', batchOf(['a']));
   await first.broker.close();
-  for (const name of fs.list('/data/__cluster_metadata-0')) fs.remove(`/data/__cluster_metadata-0/${name}`);
+  fs.replaceFile(segment, older);
   for (let start = 0; start < 2; start++) {
     const again = await startBrokerIn({ clock, fs });
     clock.advance(3_600_000);

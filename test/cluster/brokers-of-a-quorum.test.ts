@@ -185,9 +185,11 @@ test('the topic _schemas has default.replication.factor replicas', async () => {
 });
 
 test('a broker that cannot reach the controller reports the address', async () => {
-  const unreachable = await controller({ 'advertised.listeners': 'CONTROLLER://127.0.0.1:1' });
+  const [unreachable, fs] = [await controller(), new MemoryFileSystem()];
+  await (await member(2, unreachable, { fs })).broker.close();
+  await unreachable.close();
   const configs = { 'initial.broker.registration.timeout.ms': '1000' };
-  await expect(member(2, unreachable, { configs })).rejects.toThrow(
-    /could not join .*: no connection to 127.0.0.1:1: /,
+  await expect(member(2, unreachable, { configs, fs })).rejects.toThrow(
+    new RegExp(`could not join .*: no connection to 127.0.0.1:${unreachable.port}: `),
   );
 });

@@ -1,5 +1,6 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { FileError, type FileSystem } from '../../base/index.ts';
+import { METADATA_FOLDER } from '../../metadata/index.ts';
 import { identityOf, LogDirectoryError } from '../../storage/index.ts';
 
 /** The data folders of a cluster on this machine, all inside one folder. */
@@ -18,7 +19,6 @@ const CONTROLLER = 'controller';
 /** Without a dash, because `broker-1` would be the folder of partition 1 of a topic `broker`. */
 const brokerFolder = (number: number): string => `broker${number}`;
 const BROKER_FOLDER = /^broker\d+$/;
-const METADATA_LOG = '__cluster_metadata-0';
 const META_PROPERTIES = 'meta.properties';
 const LOCK = '.lock';
 
@@ -32,9 +32,10 @@ export function clusterFolders(fs: FileSystem, folder: string, count: number): C
   if (isSingleNode(fs, folder)) adoptSingleNode(fs, folder);
   for (const name of [CONTROLLER, ...Array.from({ length: count }, (_, index) => brokerFolder(index + 1))])
     refuseFile(fs, join(folder, name));
-  const first = join(folder, brokerFolder(1));
-  const identity = identityOf(fs, first);
-  const firstId = identity?.nodeId ?? 1;
+  // Any broker shows the ids, also if the folder of the first one was lost.
+  const [known = join(folder, brokerFolder(1))] = nodeFoldersIn(fs, folder).brokers;
+  const identity = identityOf(fs, known);
+  const firstId = identity === undefined ? 1 : identity.nodeId - Number(/\d+$/.exec(known)?.[0]) + 1;
   return {
     clusterId: identity?.clusterId ?? identityOf(fs, join(folder, CONTROLLER))?.clusterId,
     controller: join(folder, CONTROLLER),
@@ -74,6 +75,13 @@ export function brokersIn(fs: FileSystem, folder: string): number {
   return count;
 }
 
+/** The folder of the controller, which may be missing, and those of all brokers that have started before. */
+export function nodeFoldersIn(fs: FileSystem, folder: string): { controller: string; brokers: string[] } {
+  const names = fs.info(folder)?.isDirectory === true ? fs.list(folder).filter((name) => BROKER_FOLDER.test(name)) : [];
+  const brokers = names.map((name) => join(folder, name)).filter((path) => identityOf(fs, path) !== undefined);
+  return { controller: join(folder, CONTROLLER), brokers };
+}
+
 /** The data folders of all nodes if `folder` belongs to a cluster, otherwise `folder` itself. */
 export function dataFoldersIn(fs: FileSystem, folder: string): readonly string[] {
   const count = brokersIn(fs, folder);
@@ -111,7 +119,7 @@ export function refuseClusterFolder(fs: FileSystem, folder: string): void {
  */
 export function refuseSeparateMetadata(fs: FileSystem, folder: string, metadataFolder = folder): void {
   if (resolve(metadataFolder) === resolve(folder)) return;
-  const metadata = join(metadataFolder, METADATA_LOG);
+  const metadata = join(metadataFolder, METADATA_FOLDER);
   if (fs.info(metadata) === undefined) return;
   throw new LogDirectoryError(
     folder,
@@ -124,11 +132,11 @@ function adoptSingleNode(fs: FileSystem, folder: string): void {
   const lock = lockFolder(fs, folder);
   try {
     const [controller, first] = [join(folder, CONTROLLER), join(folder, brokerFolder(1))];
-    const metadata = join(folder, METADATA_LOG);
+    const metadata = join(folder, METADATA_FOLDER);
     fs.makeDirectory(first);
     if (fs.info(metadata) !== undefined) {
       fs.makeDirectory(controller);
-      fs.rename(metadata, join(controller, METADATA_LOG));
+      fs.rename(metadata, join(controller, METADATA_FOLDER));
       fs.syncDirectory(controller);
     }
     const stay = new Set([CONTROLLER, brokerFolder(1), LOCK, META_PROPERTIES]);

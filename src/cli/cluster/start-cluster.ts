@@ -3,6 +3,7 @@ import { diskFileSystem, MemoryFileSystem, systemClock, systemRandom } from '../
 import { startController, UnusableConfigError, type Controller } from '../../broker/index.ts';
 import type { Properties } from '../../config/index.ts';
 import type { LogOptions, OpenedLog } from '../log-options.ts';
+import { updateMinIsr } from '../min-insync-replicas.ts';
 import { clusterReadyMessage } from '../ready-message.ts';
 import { describeSecure } from '../secure-start.ts';
 import { DEFAULT_DATA_DIR, type StartOptions } from '../start-settings.ts';
@@ -20,6 +21,7 @@ import {
   refuseSeparateMetadata,
   type ClusterFolders,
 } from './folders.ts';
+import { refuseLostMetadata } from './lost-metadata.ts';
 import type { BrokerStartedMessage } from './messages.ts';
 import { refuseBusyPorts } from './refusals.ts';
 import { writeSecretsFile } from './secrets-file.ts';
@@ -50,6 +52,7 @@ export async function startCluster(
     logger.warn(
       `${folder} held the data of a single node; they now belong to the first broker of the cluster, so later starts need --brokers`,
     );
+  if (folder !== undefined) refuseLostMetadata(diskFileSystem, folder);
   const existing = folder === undefined ? 0 : brokersIn(diskFileSystem, folder);
   if (existing > options.brokers)
     logger.warn(
@@ -64,6 +67,7 @@ export async function startCluster(
   // If this process was killed before, the metadata still lists its brokers as running. The first broker is reported last, so
   // that it becomes the last leader of all partitions that it has.
   for (const id of [...controller.image().brokers.keys()].sort((a, b) => b - a)) await controller.brokerEnded(id);
+  const before = controller.image();
   const secrets = writeSecretsFile(shared);
   const brokers = folders.brokers.map(
     ({ nodeId, folder: own }, index) =>
@@ -99,6 +103,7 @@ export async function startCluster(
     await stopAll(brokers, controller);
     throw new ClusterStartError(brokers.filter((_, index) => ready[index] === undefined).map(({ nodeId }) => nodeId));
   }
+  await updateMinIsr(controller, before, options, nodeSettings.config, logger);
   const where = folder === undefined ? 'in memory' : `in ${folder}`;
   const registryPort = started[0]?.schemaRegistryPort;
   const ofSecure = secure === undefined ? '' : describeSecure(secure, firstBroker, started, registryPort);

@@ -7,6 +7,7 @@ import { StripedPlacement } from './striped-placement.ts';
 
 /**
  * Spreads replicas over brokers and racks. Excludes brokers that are shutting down or have only cordoned directories.
+ * A stopped broker counts, although it stays marked as in controlled shutdown until it registers again.
  */
 export function placeReplicas(
   context: ControllerContext,
@@ -14,7 +15,7 @@ export function placeReplicas(
   replicationFactor: number,
 ): (readonly number[])[] | Refusal {
   const usable = [...context.image.brokers.values()].filter(
-    (broker) => !broker.inControlledShutdown && acceptsReplicas(broker),
+    (broker) => (broker.fenced || !broker.inControlledShutdown) && acceptsReplicas(broker),
   );
   if (usable.every(({ fenced }) => fenced))
     return refused(ErrorCode.INVALID_REPLICATION_FACTOR, 'no broker is available for a replica');

@@ -17,6 +17,9 @@ const LOG_AFTER_MS = 5_000;
 /** The pause after a failure grows up to this multiple of the configured one. */
 const MAX_PAUSE_FACTOR = 16;
 
+const HAS_LOST_METADATA =
+  'has lost metadata that this broker has and keeps: put its current folder back, or run `ottla controller rebuild`';
+
 export interface ObserverOptions {
   readonly nodeId: number;
   readonly clusterId: string;
@@ -52,6 +55,9 @@ export class Observer {
    * which may know the new leader.
    */
   #isLeaderLost = false;
+  #isFollowing = false;
+  /** Why the last request got no response. */
+  #connectionProblem: string | undefined;
   #nextBootstrap = 0;
   /** Number of failures since the last successful fetch. */
   #failures = 0;
@@ -67,7 +73,12 @@ export class Observer {
 
   /** The reason why no controller sends the metadata; undefined if one does, or if no reason is known yet. */
   get problem(): string | undefined {
-    return this.#problem?.message;
+    return this.#problem?.message ?? this.#connectionProblem;
+  }
+
+  /** Whether the last fetch succeeded, which shows that the active controller has all metadata of this broker. */
+  get isFollowing(): boolean {
+    return this.#isFollowing;
   }
 
   start(): void {
@@ -101,19 +112,29 @@ export class Observer {
       response = await this.#clientOf(to).send(Fetch, this.#request(), { timeoutMs: limits.requestTimeoutMs });
     } catch (error) {
       if (!(error instanceof NodeUnavailableError)) throw error;
-      this.#isLeaderLost = true;
+      this.#failedAt(to);
+      this.#connectionProblem = error.message;
       if (clock.elapsed() - this.#lastAnswerAt >= LOG_AFTER_MS) this.#reportNoResponse(error);
       return false;
     }
+    this.#connectionProblem = undefined;
     const partition = response.responses[0]?.partitions[0];
     if (response.errorCode !== ErrorCode.NONE || partition === undefined) {
+      this.#failedAt(to);
       this.#reportError(response.errorCode, to);
+      return false;
+    }
+    if (this.#lacksCommitted(partition)) {
+      this.#failedAt(to);
+      this.#report(ErrorCode.OFFSET_OUT_OF_RANGE, `the controller at ${formatAddress(to)} ${HAS_LOST_METADATA}`);
       return false;
     }
     const { current: before, epoch } = leader;
     const isCurrent = leader.update(partition.currentLeader, response.nodeEndpoints);
-    const now = leader.current;
     const isAnswer = isCurrent && leader.epoch === epoch && partition.errorCode === ErrorCode.NONE;
+    this.#isFollowing = isAnswer;
+    if (isAnswer) leader.answeredAt(to);
+    const now = leader.current;
     if (now !== undefined && (now.nodeId !== before?.nodeId || (isAnswer && this.#problem !== undefined)))
       this.#found(now);
     if (isAnswer) {
@@ -126,6 +147,21 @@ export class Observer {
     // The response only names the leader. If that leader is already known, another controller may know a newer one.
     this.#isLeaderLost = now === undefined || now.nodeId === knownLeader?.nodeId;
     return !this.#isLeaderLost;
+  }
+
+  #failedAt(address: Address): void {
+    this.#isLeaderLost = true;
+    this.#isFollowing = false;
+    this.#options.leader.failedAt(address);
+  }
+
+  /** Whether the response would remove metadata that no election can have removed. */
+  #lacksCommitted({ divergingEpoch, snapshotId, currentLeader }: FetchedPartition): boolean {
+    const { log } = this.#options.store;
+    if (snapshotId.endOffset >= 0) return snapshotId.endOffset < log.committedOffset;
+    if (divergingEpoch.epoch < 0) return false;
+    // A leader never removes records of its own epoch.
+    return log.latestEpoch === currentLeader.leaderEpoch || log.commonEnd(divergingEpoch) < log.committedOffset;
   }
 
   #found({ nodeId, host, port }: ActiveController): void {
@@ -143,8 +179,8 @@ export class Observer {
     } else if (snapshotId.endOffset >= 0 && snapshotId.epoch >= 0) {
       await this.#fetchSnapshot(snapshotId);
     } else {
-      if (records !== null && records.length > 0) store.appendFetched(records, leader.epoch);
-      if (highWatermark >= 0) store.log.commitTo(highWatermark);
+      if (records !== null && records.length > 0) await store.appendFetched(records, leader.epoch);
+      if (highWatermark >= 0 && !this.#isClosed) store.log.commitTo(highWatermark);
     }
   }
 
@@ -177,7 +213,7 @@ export class Observer {
         response = await this.#clientOf(to).send(FetchSnapshot, request, { timeoutMs: limits.requestTimeoutMs });
       } catch (error) {
         if (!(error instanceof NodeUnavailableError)) throw error;
-        this.#isLeaderLost = true;
+        this.#failedAt(to);
         return;
       }
       const piece = response.topics[0]?.partitions[0];
@@ -244,7 +280,7 @@ export class Observer {
       errorCode,
       errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID
         ? `the controller at ${host}:${port} belongs to another cluster: the data folder of this broker has the cluster id ${clusterId}. ` +
-            'Correct the addresses of the controllers, or use the data folder of that cluster'
+            `Correct the addresses of the controllers, or use the data folder of that cluster. If both are right, the controller ${HAS_LOST_METADATA}`
         : `the controller at ${host}:${port} refuses to send the metadata: ${errorName(errorCode)}`,
     );
   }

@@ -13,7 +13,12 @@ interface NodeEndpoint extends Address {
 export class QuorumLeader {
   readonly #staticVoters: ReadonlyMap<number, Address>;
   #epoch: number;
+  /** The leader with its advertised address. */
   #leader: ActiveController | undefined;
+  /** Whether the advertised address has answered in this epoch; undefined before the first attempt. */
+  #isReachable: boolean | undefined;
+  /** The leader with a configured address, if its advertised one, such as localhost, does not work from this machine. */
+  #substitute: ActiveController | undefined;
 
   /**
    * @param epoch the last known epoch
@@ -31,7 +36,20 @@ export class QuorumLeader {
 
   /** Undefined until it is known, and during an election. */
   get current(): ActiveController | undefined {
-    return this.#leader;
+    return this.#substitute ?? this.#leader;
+  }
+
+  /** The leader has served its log at this address. */
+  answeredAt(address: Address): void {
+    if (isSame(address, this.#leader)) this.#isReachable = true;
+    else if (this.#isReachable === false && this.#leader !== undefined)
+      this.#substitute = { nodeId: this.#leader.nodeId, host: address.host, port: address.port };
+  }
+
+  /** No controller of this cluster has answered at this address. */
+  failedAt(address: Address): void {
+    if (isSame(address, this.#leader)) this.#isReachable ??= false;
+    if (isSame(address, this.#substitute)) this.#substitute = undefined;
   }
 
   /** Updates the leader from a response. Ignores a response with an earlier epoch, and returns false. */
@@ -40,10 +58,13 @@ export class QuorumLeader {
     endpoints: readonly NodeEndpoint[],
   ): boolean {
     if (leaderEpoch < this.#epoch) return false;
-    if (leaderEpoch > this.#epoch) this.#leader = undefined;
+    if (leaderEpoch > this.#epoch) this.#leader = this.#substitute = this.#isReachable = undefined;
     this.#epoch = leaderEpoch;
     const address = endpoints.find(({ nodeId }) => nodeId === leaderId) ?? this.#staticVoters.get(leaderId);
     if (address !== undefined) this.#leader = { nodeId: leaderId, host: address.host, port: address.port };
     return true;
   }
 }
+
+const isSame = (one: Address, other: Address | undefined): boolean =>
+  one.host === other?.host && one.port === other.port;

@@ -1,7 +1,7 @@
 import type { Clock, FileSystem, Logger, Random } from '../../base/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
-import type { Connect } from '../../network/index.ts';
-import type { Message, MessagePair } from '../../wire/index.ts';
+import { NodeUnavailableError, type Connect } from '../../network/index.ts';
+import { ErrorCode, type Message, type MessagePair } from '../../wire/index.ts';
 import * as messages from '../../wire/messages/index.ts';
 import type { Endpoint } from '../brokers.ts';
 import type { Cluster } from '../cluster.ts';
@@ -118,7 +118,11 @@ export class RemoteCluster implements Cluster {
       new ControllerChannel({
         clientId: String(nodeId),
         activeController: () => leader.current,
-        connect,
+        // A new connection may lead to a controller that has lost metadata, and would give out epochs and ids again.
+        connect: (to, events) =>
+          this.#observer.isFollowing
+            ? connect(to, events)
+            : Promise.reject(new Error('it does not serve the metadata log to this broker')),
         clock,
         giveUpAfterMs,
         attemptTimeoutMs: config.get('controller.socket.timeout.ms'),
@@ -197,7 +201,25 @@ export class RemoteCluster implements Cluster {
     // `APIS` has the messages of each API, but the compiler only infers their union.
     const pair = APIS[api] as MessagePair<Message, Message>;
     const response = await this.#channelOf(api).send(pair, request);
+    if (api === 'alterPartition') await this.#untilStored(response as messages.AlterPartitionResponse);
     return response as ControllerApis[Api]['response'];
+  }
+
+  /**
+   * Waits until this broker's copy of the metadata has the new ISRs. If a leader used a smaller ISR that no copy has, a
+   * rebuilt controller could elect a replica without the acknowledged records.
+   */
+  async #untilStored({ topics }: messages.AlterPartitionResponse): Promise<void> {
+    const { publisher } = this.#store;
+    for (const { topicId, partitions } of topics)
+      for (const { partitionIndex, errorCode, partitionEpoch } of partitions) {
+        const storedEpoch = (): number =>
+          publisher.image.topics.byId(topicId)?.partitions[partitionIndex]?.partitionEpoch ?? Infinity;
+        while (errorCode === ErrorCode.NONE && storedEpoch() < partitionEpoch) {
+          if (this.#isClosed) throw new NodeUnavailableError('closed', 'this broker has left the cluster');
+          await publisher.published(publisher.image.position.offset + 2);
+        }
+      }
   }
 
   /** Sends a client's request to the active controller: see `forward`. */

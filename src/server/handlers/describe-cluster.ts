@@ -49,7 +49,10 @@ export function describeCluster(services: { readonly nodeId: number; readonly im
 export function describeControllers(services: {
   readonly nodeId: number;
   readonly image: () => MetadataImage;
-  readonly address: (listener: string) => { readonly host: string; readonly port: number } | undefined;
+  readonly address: (
+    listener: string,
+    clientAddress: string,
+  ) => { readonly host: string; readonly port: number } | undefined;
 }): Route {
   return route(
     DescribeCluster,
@@ -66,7 +69,7 @@ export function describeControllers(services: {
         };
       }
       const { nodeId, image, address } = services;
-      const reached = address(connection.listener);
+      const reached = address(connection.listener, connection.clientAddress);
       return {
         errorCode: ErrorCode.NONE,
         endpointType: CONTROLLERS,

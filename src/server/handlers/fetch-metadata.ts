@@ -9,12 +9,13 @@ import { route, type Route } from '../route.ts';
 
 export function fetchMetadata(services: {
   readonly log: LogServer;
-  readonly address: (listener: string) => LeaderAddress | undefined;
+  readonly address: (listener: string, clientAddress: string) => LeaderAddress | undefined;
 }): Route {
   const { log, address } = services;
   return route(
     Fetch,
     { documentedRight: { operation: 'ClusterAction', resource: 'Cluster' } },
-    (request, { version, connection }) => log.fetch(request, version, address(connection.listener)),
+    (request, { version, connection }) =>
+      log.fetch(request, version, address(connection.listener, connection.clientAddress)),
   );
 }

@@ -5,12 +5,13 @@ import { route, type Route } from '../route.ts';
 
 export function fetchSnapshot(services: {
   readonly log: LogServer;
-  readonly address: (listener: string) => LeaderAddress | undefined;
+  readonly address: (listener: string, clientAddress: string) => LeaderAddress | undefined;
 }): Route {
   const { log, address } = services;
   return route(
     FetchSnapshot,
     { documentedRight: { operation: 'ClusterAction', resource: 'Cluster' } },
-    (request, { version, connection }) => log.fetchSnapshot(request, version, address(connection.listener)),
+    (request, { version, connection }) =>
+      log.fetchSnapshot(request, version, address(connection.listener, connection.clientAddress)),
   );
 }

@@ -1,0 +1,52 @@
+import type { Logger } from '../base/index.ts';
+import { MetadataLogError } from './metadata-log-error.ts';
+
+export interface LogReadersOptions {
+  readonly directory: string;
+  /** No broker has fetched the records from this offset on before this run. */
+  readonly unreadFrom: number;
+  /** Called before the first broker gets records. Must store that `unreadFrom` no longer holds. */
+  readonly onFirst: () => void;
+  readonly onLost: (error: MetadataLogError) => void;
+  readonly logger: Logger;
+}
+
+/**
+ * Finds brokers with metadata that the controller lacks, because its folder was lost or restored from a backup. Offsets
+ * and epochs alone do not show this: such a controller uses the same ones again for other records. But no copy of this
+ * log can be longer than what the controller has served.
+ */
+export class LogReaders {
+  readonly #options: LogReadersOptions;
+  readonly #admitted = new Set<number>();
+
+  constructor(options: LogReadersOptions) {
+    this.#options = options;
+  }
+
+  /** Admits a reader without a check. Throws FileError. */
+  add(brokerId: number): void {
+    if (this.#admitted.size === 0) this.#options.onFirst();
+    this.#admitted.add(brokerId);
+  }
+
+  /** Whether a broker may continue its copy from this log. Throws FileError. */
+  admit(brokerId: number, copy: { readonly endOffset: number; readonly diverges: () => boolean }): boolean {
+    if (this.#admitted.has(brokerId)) return true;
+    const isPrefix = copy.endOffset <= this.#options.unreadFrom && !copy.diverges();
+    if (isPrefix) this.add(brokerId);
+    else this.#refuse(brokerId, copy.endOffset);
+    return isPrefix;
+  }
+
+  #refuse(brokerId: number, endOffset: number): void {
+    const { directory, onLost, logger } = this.#options;
+    const message =
+      `broker ${brokerId} has metadata up to offset ${endOffset} that ${directory} lacks: the folder of this controller ` +
+      'was lost, or is an older backup. Put the current folder back, or run `ottla controller rebuild`. ' +
+      "To give up that metadata instead, stop the broker and remove the broker's folder __cluster_metadata-0";
+    // One broker with a wrong folder must not stop a controller that others follow.
+    if (this.#admitted.size > 0) logger.error(message);
+    else onLost(new MetadataLogError(message));
+  }
+}
