@@ -13,7 +13,7 @@ import {
 import { homedir } from 'node:os';
 import { basename, dirname, join, relative } from 'node:path';
 import { promisify } from 'node:util';
-import { reference } from './brokers.ts';
+import { reference, repository } from './brokers.ts';
 
 const run = promisify(execFile);
 const cache = process.env['OTTLA_COMPAT_CACHE'] ?? join(homedir(), '.cache/ottla-compat');
@@ -223,6 +223,22 @@ async function nodePackage(
     moveInPlace(unfinished, folder);
   }
   return { folder, version };
+}
+
+/** Builds a commit of this repository, once. Returns the path of its command. */
+export function releasedOttla(commit: string): Promise<string> {
+  return orMissing(`the commit ${commit} (git fetch --unshallow), and its dependencies from npm`, async () => {
+    const folder = join(cache, `ottla-${commit}`);
+    if (!existsSync(folder)) {
+      const fresh = `${folder}.${process.pid}`;
+      mkdirSync(fresh, { recursive: true });
+      await run('git', ['archive', '--output', join(fresh, 'sources.tar'), commit], { cwd: repository });
+      await run('tar', ['-xf', 'sources.tar'], { cwd: fresh });
+      await run('npm', ['ci', '--no-audit', '--no-fund'], { cwd: fresh, maxBuffer });
+      moveInPlace(fresh, folder);
+    }
+    return join(folder, 'dist/cli/main.js');
+  });
 }
 
 function replaceIn(file: string, from: string, to: string): void {

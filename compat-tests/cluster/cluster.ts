@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -36,11 +36,16 @@ const CONFIGS = [
   'replica.lag.time.max.ms=10000',
 ];
 
+/** The command of this checkout. */
+export const OTTLA = join(repository, 'dist/cli/main.js');
+
 /** A node of a cluster. It has the same id, port and folder after each restart. */
 export class ClusterNode {
   readonly id: number;
   readonly port: number;
   readonly folder: string;
+  /** The command that runs it as a node of Ottla. */
+  ottla = OTTLA;
   readonly #jvm: readonly string[];
   #kind: BrokerKind;
   #program: Program | undefined;
@@ -100,6 +105,16 @@ export class ClusterNode {
     }
   }
 
+  /** Adds lines to the properties file. From the next start on, they override earlier lines. */
+  configure(...lines: readonly string[]): void {
+    appendFileSync(join(this.folder, 'server.properties'), lines.map((line) => `${line}\n`).join(''));
+  }
+
+  /** Waits until the process ends by itself. Returns its exit code; null if it had to be killed. */
+  async ended(): Promise<number | null | undefined> {
+    return this.#program?.ended(60_000);
+  }
+
   /** Sends SIGKILL. */
   async kill(): Promise<void> {
     await this.#program?.kill();
@@ -126,11 +141,10 @@ export class ClusterNode {
         command: 'java',
         args: [...this.#jvm, LOGGING, '-cp', await kafkaClassPath(), 'kafka.Kafka', properties],
       };
-    const main = join(repository, 'dist/cli/main.js');
-    if (!existsSync(main)) throw new Error('dist/cli/main.js is missing: run `npm run build` first');
+    if (!existsSync(this.ottla)) throw new Error('dist/cli/main.js is missing: run `npm run build` first');
     return {
       command: process.execPath,
-      args: [main, 'start', '--properties', properties, '--no-metrics', '--no-schema-registry'],
+      args: [this.ottla, 'start', '--properties', properties, '--no-metrics', '--no-schema-registry'],
     };
   }
 }
@@ -143,37 +157,49 @@ export interface ClusterOptions {
   readonly configs?: readonly string[];
   /** Options of Apache Kafka's JVMs. Default: for a fast start and little memory. */
   readonly jvm?: readonly string[];
+  /** The command of another release of Ottla. */
+  readonly ottla?: string;
 }
+
+type Role = 'broker' | 'controller';
 
 const CONTROLLER_ID = 101;
 
 /** A controller and several brokers, each in its own process. Their common folder is removed at the end. */
 export class Cluster {
   readonly controller: ClusterNode;
-  readonly brokers: readonly ClusterNode[];
+  brokers: readonly ClusterNode[] = [];
+  /** All nodes, also those that were replaced. */
+  readonly nodes: ClusterNode[];
   readonly #folder: string;
+  readonly #options: ClusterOptions;
+  readonly #clusterId = newId();
 
-  private constructor(folder: string, controller: ClusterNode, brokers: readonly ClusterNode[]) {
+  private constructor(folder: string, controller: ClusterNode, options: ClusterOptions) {
     this.#folder = folder;
+    this.#options = options;
     this.controller = controller;
-    this.brokers = brokers;
+    this.nodes = [controller];
   }
 
-  static async start({
-    brokers: kinds,
-    controller: kind,
-    configs = [],
-    jvm = SMALL_JVM,
-  }: ClusterOptions): Promise<Cluster> {
+  static async start(options: ClusterOptions): Promise<Cluster> {
+    const { jvm = SMALL_JVM, ottla = OTTLA } = options;
     const folder = mkdtempSync(join(tmpdir(), 'ottla-cluster-'));
     process.on('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));
-    const make = async (id: number, kind: BrokerKind): Promise<ClusterNode> =>
-      new ClusterNode(id, kind, await freePort(), join(folder, String(id)), jvm);
-    const controller = await make(CONTROLLER_ID, kind);
-    const brokers = await Promise.all(kinds.map((kind, i) => make(i + 1, kind)));
-    const clusterId = newId();
-    for (const node of [controller, ...brokers]) await prepare(node, { controller, clusterId, configs });
-    const cluster = new Cluster(folder, controller, brokers);
+    const controller = new ClusterNode(
+      CONTROLLER_ID,
+      options.controller,
+      await freePort(),
+      join(folder, 'controller'),
+      jvm,
+    );
+    const cluster = new Cluster(folder, controller, options);
+    cluster.#configure(controller, 'controller');
+    await cluster.format(controller, 'controller');
+    const brokers = await Promise.all(options.brokers.map((kind, i) => cluster.newNode(i + 1, kind, 'broker')));
+    for (const broker of brokers) await cluster.format(broker, 'broker');
+    for (const node of cluster.nodes) node.ottla = ottla;
+    cluster.brokers = brokers;
     try {
       await controller.start();
       await Promise.all(brokers.map((broker) => broker.start()));
@@ -189,8 +215,32 @@ export class Cluster {
     return this.brokers.map(({ address }) => address).join(',');
   }
 
-  get nodes(): readonly ClusterNode[] {
-    return [this.controller, ...this.brokers];
+  /** A node with a properties file and an empty log directory. It is not started, and not one of `brokers`. */
+  async newNode(id: number, kind: BrokerKind, role: Role): Promise<ClusterNode> {
+    const folder = mkdtempSync(join(this.#folder, `node${id}-`));
+    const node = new ClusterNode(id, kind, await freePort(), folder, this.#options.jvm ?? SMALL_JVM);
+    this.nodes.push(node);
+    this.#configure(node, role);
+    return node;
+  }
+
+  /** Formats the node's log directory. */
+  async format(node: ClusterNode, role: Role): Promise<void> {
+    if (role === 'controller' && node.kind === 'apache') {
+      const tool = [
+        'kafka.tools.StorageTool',
+        'format',
+        '-t',
+        this.#clusterId,
+        '-c',
+        join(node.folder, 'server.properties'),
+      ];
+      await run('java', [...SMALL_JVM, LOGGING, '-cp', await kafkaClassPath(), ...tool]);
+      return;
+    }
+    // On other nodes the format tool would write only this file.
+    const meta = ['version=1', `cluster.id=${this.#clusterId}`, `node.id=${node.id}`, `directory.id=${newId()}`];
+    writeFileSync(join(node.dataFolder, 'meta.properties'), meta.map((line) => `${line}\n`).join(''));
   }
 
   /** Stops the brokers but not the controller, which they need for their shutdown. */
@@ -203,37 +253,21 @@ export class Cluster {
     await Promise.all(this.nodes.map((node) => node.kill()));
     rmSync(this.#folder, { recursive: true, force: true, maxRetries: 5 });
   }
-}
 
-/** Writes the node's properties file and formats its log directory. */
-async function prepare(
-  node: ClusterNode,
-  cluster: { readonly controller: ClusterNode; readonly clusterId: string; readonly configs: readonly string[] },
-): Promise<void> {
-  const { controller, clusterId, configs } = cluster;
-  const isController = node === controller;
-  const listener = `${isController ? 'CONTROLLER' : 'PLAINTEXT'}://127.0.0.1:${node.port}`;
-  mkdirSync(node.dataFolder, { recursive: true });
-  const properties = join(node.folder, 'server.properties');
-  const lines = [
-    `process.roles=${isController ? 'controller' : 'broker'}`,
-    `node.id=${node.id}`,
-    `controller.quorum.voters=${controller.id}@${controller.address}`,
-    `listeners=${listener}`,
-    `advertised.listeners=${listener}`,
-    `log.dirs=${node.dataFolder}`,
-    ...CONFIGS,
-    ...configs,
-  ];
-  writeFileSync(properties, lines.map((line) => `${line}\n`).join(''));
-  if (isController && node.kind === 'apache') {
-    const tool = ['kafka.tools.StorageTool', 'format', '-t', clusterId, '-c', properties];
-    await run('java', [...SMALL_JVM, LOGGING, '-cp', await kafkaClassPath(), ...tool]);
-    return;
+  #configure(node: ClusterNode, role: Role): void {
+    const listener = `${role === 'controller' ? 'CONTROLLER' : 'PLAINTEXT'}://${node.address}`;
+    mkdirSync(node.dataFolder, { recursive: true });
+    node.configure(
+      `process.roles=${role}`,
+      `node.id=${node.id}`,
+      `controller.quorum.voters=${this.controller.id}@${this.controller.address}`,
+      `listeners=${listener}`,
+      `advertised.listeners=${listener}`,
+      `log.dirs=${node.dataFolder}`,
+      ...CONFIGS,
+      ...(this.#options.configs ?? []),
+    );
   }
-  // On other nodes the format tool would write only this file.
-  const meta = ['version=1', `cluster.id=${clusterId}`, `node.id=${node.id}`, `directory.id=${newId()}`];
-  writeFileSync(join(node.dataFolder, 'meta.properties'), meta.map((line) => `${line}\n`).join(''));
 }
 
 /** Returns a random UUID in Kafka's base64 form. Its first byte is fixed, because the format tool reads an id that starts with `-` as an option. */
