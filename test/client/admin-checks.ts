@@ -1,0 +1,194 @@
+import { deepEqual, equal, ok, rejects } from 'node:assert/strict';
+import { systemRandom } from '../../src/base/index.ts';
+import * as admin from '../../src/client/index.ts';
+import { allSucceeded, Producer, type Outcome, type ResetStrategy } from '../../src/client/index.ts';
+import { AclOperation, AclPattern, AclPermission, AclResource } from '../../src/metadata/index.ts';
+import { ErrorCode, errorName } from '../../src/wire/index.ts';
+import { eventually, numbers, sortedValues, type Check } from './stage.ts';
+
+const errors = (results: readonly Outcome[]): string => results.map(({ error }) => errorName(error?.code ?? 0)).join();
+const offsets = (results: readonly { readonly offset: number }[]): number[] => results.map(({ offset }) => offset);
+
+export const adminChecks: readonly Check[] = [
+  [
+    'a change of topics is visible at once, and each topic has its own result',
+    async ({ client, name, disturb }) => {
+      equal(errors(await admin.createTopics(client, [{ name }], { validateOnly: true })), 'NONE');
+      equal(
+        errors(await admin.createTopics(client, [{ name, partitions: 2 }, { name: 'a b' }])),
+        'NONE,INVALID_TOPIC_EXCEPTION',
+      );
+      equal(errors(await admin.createPartitions(client, [{ name, count: 4 }])), 'NONE');
+      await disturb();
+      equal(errors(await admin.createTopics(client, [{ name }])), 'TOPIC_ALREADY_EXISTS');
+      deepEqual(
+        (await admin.partitionsOf(client, [name])).map(({ partition }) => partition),
+        [0, 1, 2, 3],
+      );
+      equal(errors(await admin.deleteTopics(client, [name, 'missing'])), 'NONE,UNKNOWN_TOPIC_OR_PARTITION');
+      ok((await admin.describeTopics(client)).every((topic) => topic.name !== name));
+    },
+  ],
+  [
+    'configs of topics and brokers are changed and described in one call',
+    async (stage) => {
+      const { client } = stage;
+      const topic = { type: 'topic', name: await stage.createTopic() } as const;
+      const brokers = (await client.metadata([])).brokers.map(
+        ({ nodeId }) => ({ type: 'broker', name: `${nodeId}` }) as const,
+      );
+      const described = allSucceeded(await admin.describeConfigs(client, [topic, ...brokers]));
+      deepEqual(
+        described.map(({ configs }) => configs.find(({ name }) => name === 'node.id')?.value),
+        [undefined, ...brokers.map(({ name }) => name)],
+      );
+      await stage.disturb();
+      const append = (value: string) =>
+        admin.alterConfigs(client, [{ ...topic, changes: [{ operation: 'append', name: 'cleanup.policy', value }] }]);
+      equal(errors(await append('never')), 'INVALID_CONFIG');
+      equal(errors(await append('compact')), 'NONE');
+      await eventually(async () => {
+        const [after] = await admin.describeConfigs(client, [topic]);
+        equal(after?.configs.find(({ name }) => name === 'cleanup.policy')?.value, 'delete,compact');
+      });
+    },
+  ],
+  [
+    'offsets are listed and records deleted at all leaders; a missing partition fails alone',
+    async (stage) => {
+      const { client } = stage;
+      const topic = await stage.createTopic();
+      await new Producer(client).send(stage.numbered(30));
+      await stage.disturb();
+      const partitions = [2, 7, 0, 1, 0].map((partition) => ({ topic, partition }));
+      const ends = await admin.listOffsets(client, partitions, 'latest');
+      deepEqual(offsets(ends), [10, -1, 10, 10, 10]);
+      equal(ends[1]?.error?.detail, 'partition 7 does not exist: the topic has partitions 0 to 2');
+      const all = await admin.partitionsOf(client, [topic]);
+      deepEqual(offsets(await admin.listOffsets(client, all, 28)), [-1, 9, 9]);
+      deepEqual(
+        offsets(
+          await admin.deleteRecords(
+            client,
+            all.map((each) => ({ ...each, offset: 4 })),
+          ),
+        ),
+        [4, 4, 4],
+      );
+      deepEqual(sortedValues(await stage.readAll()), numbers(18, 12));
+      await rejects(stage.readAll({ offsetReset: 'none' }), { code: ErrorCode.OFFSET_OUT_OF_RANGE });
+    },
+  ],
+  [
+    'groups are listed, measured and deleted at all coordinators',
+    async (stage) => {
+      const { client, name } = stage;
+      const partitions = await admin.partitionsOf(client, [await stage.createTopic()]);
+      await new Producer(client).send(stage.numbered(600));
+      const groups = ['a', 'b', 'c'].map((letter) => `${name}-${letter}`);
+      for (const [offset, group] of groups.entries())
+        allSucceeded(
+          await admin.commitOffsets(
+            client,
+            group,
+            partitions.map((each) => ({ ...each, offset })),
+          ),
+        );
+      await stage.disturb();
+      const lags = await admin.groupLags(client, [...groups, 'missing']);
+      deepEqual(
+        lags.map(({ lag }) => lag),
+        [600, 597, 594, 0],
+      );
+      equal(errors(lags), 'NONE,NONE,NONE,GROUP_ID_NOT_FOUND');
+      deepEqual(
+        (await admin.listGroups(client)).map(({ groupId }) => groupId).filter((id) => groups.includes(id)),
+        groups,
+      );
+      allSucceeded(await admin.deleteOffsets(client, `${name}-a`, partitions.slice(1)));
+      deepEqual(
+        (await admin.committedOffsets(client, groups)).map((each) => each.offsets.length),
+        [1, 3, 3],
+      );
+      equal(errors(await admin.deleteGroups(client, ['missing', ...groups])), 'GROUP_ID_NOT_FOUND,NONE,NONE,NONE');
+    },
+  ],
+  [
+    'a reset plan stays within the log and changes nothing',
+    async (stage) => {
+      const { client, name } = stage;
+      const all = await admin.partitionsOf(client, [await stage.createTopic()]);
+      await new Producer(client).send(stage.numbered(30));
+      await admin.commitOffsets(
+        client,
+        name,
+        [2, 8].map((offset, partition) => ({ topic: name, partition, offset })),
+      );
+      await stage.disturb();
+      const plan = async (strategy: ResetStrategy, scope?: typeof all) =>
+        offsets(await admin.planOffsetReset(client, name, strategy, scope));
+      deepEqual(await plan({ to: 'earliest' }), [0, 0]);
+      deepEqual(await plan({ to: 'latest' }, all), [10, 10, 10]);
+      deepEqual(await plan({ to: 'offset', offset: 99 }), [10, 10]);
+      deepEqual(await plan({ to: 'shift', by: -3 }), [0, 5]);
+      deepEqual(await plan({ to: 'time', timestampMs: 28 }, all), [10, 9, 9]);
+      deepEqual(await plan({ to: 'offsets', offsets: [{ topic: name, partition: 2, offset: 7 }] }), [7]);
+      deepEqual(await plan({ to: 'current' }, all), [2, 8, 10]);
+      await rejects(plan({ to: 'shift', by: 1 }, all), /-2: the group has no committed offset/);
+    },
+  ],
+  [
+    'ACLs, users and quotas are created, described and deleted',
+    async ({ client, name, disturb }) => {
+      const acl = {
+        resourceType: AclResource.Topic,
+        resourceName: name,
+        patternType: AclPattern.prefixed,
+        principal: `User:${name}`,
+        host: '*',
+        operation: AclOperation.Read,
+        permissionType: AclPermission.allow,
+      };
+      const credential = { user: name, mechanism: 'SCRAM-SHA-512' } as const;
+      const quota = { entity: { user: name, 'client-id': null }, values: { producer_byte_rate: 1_000 } };
+      const described = async () => [
+        await admin.describeAcls(client, { principal: acl.principal }),
+        (await admin.describeUsers(client, [name]))[0]?.credentials,
+        await admin.describeQuotas(client, { user: name }),
+      ];
+      allSucceeded(await admin.createAcls(client, [acl]));
+      allSucceeded(await admin.alterUsers(client, [{ ...credential, password: 'secret' }], systemRandom));
+      allSucceeded(await admin.alterQuotas(client, [quota]));
+      await disturb();
+      await eventually(async () =>
+        deepEqual(await described(), [[acl], [{ mechanism: 'SCRAM-SHA-512', iterations: 4096 }], [quota]]),
+      );
+      deepEqual(await admin.deleteAcls(client, [acl]), [{ ...acl, error: undefined }]);
+      allSucceeded(await admin.alterUsers(client, [{ ...credential, password: null }], systemRandom));
+      allSucceeded(await admin.alterQuotas(client, [{ ...quota, values: { producer_byte_rate: null } }]));
+      await eventually(async () => deepEqual(await described(), [[], [], []]));
+    },
+  ],
+  [
+    'the cluster, its quorum and its log directories are described',
+    async (stage) => {
+      const { client } = stage;
+      const partitions = await admin.partitionsOf(client, [await stage.createTopic()]);
+      await new Producer(client).send(stage.numbered(3));
+      await stage.disturb();
+      const directories = await admin.describeLogDirs(client, partitions);
+      await eventually(async () => {
+        const active = (await admin.describeCluster(client)).brokers.filter(({ isFenced }) => !isFenced);
+        deepEqual(
+          directories.map(({ nodeId, replicas }) => [nodeId, replicas.length]),
+          active.map(({ nodeId }) => [nodeId, 3]),
+        );
+      });
+      const { leaderId, currentVoters } = await admin.describeQuorum(client);
+      deepEqual(
+        currentVoters.map(({ replicaId }) => replicaId),
+        [leaderId],
+      );
+    },
+  ],
+];
