@@ -22,6 +22,8 @@ const LEADER_MS = 10_000;
 export interface RegistryListener extends HttpEndpoint {
   /** Whether the broker starts without the schema registry if it cannot listen. */
   readonly isOptional?: boolean;
+  /** Whether only one broker of the cluster gets requests at a time, so that its registry needs no election. */
+  readonly isOnlyWriter?: boolean;
 }
 
 export interface BrokerRegistryOptions {
@@ -61,7 +63,7 @@ export async function startSchemaRegistry(
 
 function schemaRegistry(
   { nodeId, staticConfig, current, clock, networkClock, random }: BrokerContext,
-  listener: HttpEndpoint,
+  listener: RegistryListener,
   options: BrokerRegistryOptions,
   logger: Logger,
 ): Pick<RegistryServer, 'open' | 'close'> {
@@ -119,7 +121,7 @@ function schemaRegistry(
       return send(coordinators[0]?.nodeId ?? -1, api, body);
     },
     isOnlyRegistry: async (groupId) => {
-      if (cluster.image().brokers.size > 1) return false;
+      if (cluster.image().brokers.size > 1 && listener.isOnlyWriter !== true) return false;
       const { groups } = await request(DescribeGroups, { groups: [groupId], includeAuthorizedOperations: false });
       return groups.every(({ members }) => members.length === 0);
     },

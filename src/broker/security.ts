@@ -24,6 +24,8 @@ interface Services {
   readonly random: Random;
   readonly logger: Logger;
   readonly image: () => MetadataImage;
+  /** Replaces the connections to other nodes, which then need no keys and no login. */
+  readonly connect?: Connect | undefined;
 }
 
 /** TLS and SASL of a broker. */
@@ -190,6 +192,7 @@ function connectTo(
   }: { readonly listener: string; readonly mechanism: LoginMechanism; readonly services: Services },
 ): Connect {
   const protocol = listenerProtocol(config, listener) ?? 'PLAINTEXT';
+  if (services.connect !== undefined) return services.connect;
   const secured = (): Connect =>
     authentication.secureConnect({
       tls: hasTls(protocol) ? keys.settingsOf(listener) : undefined,

@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from 'commander';
-import { parseHttpAddress, type HttpAddress } from '../http/index.ts';
+import { formatAddress, parseHttpAddress, type HttpAddress } from '../http/index.ts';
 
 const LOCAL = new Set(['localhost', '127.0.0.1', '::1']);
 
@@ -10,3 +10,7 @@ export function controlAddress(text: string): HttpAddress {
     throw new InvalidArgumentError('write 127.0.0.1:PORT: the API is for this machine only.');
   return address;
 }
+
+/** The line from which tests read the address of the API. */
+export const controlLine = (address: HttpAddress): string =>
+  `Control API: http://${formatAddress(address)}/openapi.json\n`;

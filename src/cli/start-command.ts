@@ -67,9 +67,7 @@ export function startCommand(): Command {
       new Option(
         '--control <address>',
         'host:port on this machine for an HTTP API through which tests control the broker (docs/testing.md)',
-      )
-        .argParser(controlAddress)
-        .conflicts('brokers'),
+      ).argParser(controlAddress),
     )
     .option(
       '--stop-with-stdin',

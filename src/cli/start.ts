@@ -19,7 +19,7 @@ import { openLog, type LogOptions } from './log-options.ts';
 import { hasSecurity, OPEN_CONTROL_API } from './open-access.ts';
 import type { SecureFolder } from './secure-folder.ts';
 import { describeSecure, refusePlainListeners, secureFolder } from './secure-start.ts';
-import { formatAddress } from '../http/index.ts';
+import { controlLine } from './control-address.ts';
 import { controllerReadyMessage, readyMessage } from './ready-message.ts';
 import { readStartSettings, type StartSettings, type StartOptions } from './start-settings.ts';
 import { Stopping } from './stopping.ts';
@@ -111,7 +111,7 @@ async function startWithContents(
       control,
       contents ?? [],
     );
-    process.stdout.write(`Control API: http://${formatAddress({ ...control, port })}/openapi.json\n`);
+    process.stdout.write(controlLine({ ...control, port }));
     return broker;
   }
   const broker = await startBroker(settings.config, settings.listeners, environment, settings.metrics, {

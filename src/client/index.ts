@@ -62,6 +62,7 @@ export {
   type UserDescription,
 } from './admin/users.ts';
 export { Client, type CallOptions, type ClientOptions } from './client.ts';
+export { missingPartition } from './cluster-view.ts';
 export {
   allSucceeded,
   asValue,

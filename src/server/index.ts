@@ -34,7 +34,7 @@ export { unreachable } from './connections/reachable.ts';
 export type { Route } from './route.ts';
 export { RequestQuotas } from './request-quotas.ts';
 export { routes, type Services } from './routes.ts';
-export { configPrefixOf, GROUPS_TOPIC, topicToCreate, TRANSACTIONS_TOPIC } from './internal-topics.ts';
+export { configPrefixOf, GROUPS_TOPIC, isInternalTopic, topicToCreate, TRANSACTIONS_TOPIC } from './internal-topics.ts';
 export { transactionCoordinator, type TransactionCoordinator } from './coordinators/transaction-coordinator.ts';
 export { localMarkers } from './coordinators/transaction-markers.ts';
 export { transactionMembership, type MembershipConfig } from './coordinators/transaction-membership.ts';

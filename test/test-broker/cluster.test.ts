@@ -93,8 +93,8 @@ describe('a cluster in a test process', () => {
 
   test('warns about an unknown option', async () => {
     const logger = new RecordingLogger();
-    const options: object = { brokers: 1, logger, security: true };
+    const options: object = { brokers: 1, logger, zookeeper: true };
     await cluster(options);
-    expect(logger.lines.map(({ message }) => message)).toContain('startCluster ignores the option security');
+    expect(logger.lines.map(({ message }) => message)).toContain('startCluster ignores the option zookeeper');
   });
 });

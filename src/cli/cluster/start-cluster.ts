@@ -12,6 +12,7 @@ import { brokerArguments } from './broker-arguments.ts';
 import { BrokerProcess } from './broker-process.ts';
 import { controllerSettings, readClusterSettings } from './cluster-settings.ts';
 import { ClusterStartError } from './cluster-start-error.ts';
+import { startControlledCluster } from './controlled-cluster.ts';
 import {
   brokersIn,
   clusterFolders,
@@ -58,6 +59,10 @@ export async function startCluster(
     logger.warn(
       `${folder} has the data of ${existing} brokers, but only ${options.brokers} will start: use --brokers ${existing} to start all`,
     );
+  const where = folder === undefined ? 'in memory' : `in ${folder}`;
+  const { control } = options;
+  if (control !== undefined)
+    return startControlledCluster({ ...options, control }, { settings, folders, where, log: forBroker, stopping });
   const fs = folder === undefined ? new MemoryFileSystem() : diskFileSystem;
   const nodeSettings = controllerSettings(settings, folders.controller);
   const environment = { fs, clock: systemClock, random: systemRandom, ...forBroker };
@@ -84,7 +89,7 @@ export async function startCluster(
             {
               nodeId,
               index,
-              folder: own,
+              folder: folder && own,
               controller: `${CONTROLLER_ID}@${layout.controller.host}:${controller.port}`,
               layout,
               shared,
@@ -104,7 +109,6 @@ export async function startCluster(
     throw new ClusterStartError(brokers.filter((_, index) => ready[index] === undefined).map(({ nodeId }) => nodeId));
   }
   await updateMinIsr(controller, before, options, nodeSettings.config, logger);
-  const where = folder === undefined ? 'in memory' : `in ${folder}`;
   const registryPort = started[0]?.schemaRegistryPort;
   const ofSecure = secure === undefined ? '' : describeSecure(secure, firstBroker, started, registryPort);
   process.stdout.write(
@@ -128,12 +132,8 @@ function dataFolder({ dataDir }: ClusterOptions, given: Properties): string {
   throw new UnusableConfigError([{ name: 'log.dirs', message }]);
 }
 
-const inMemory = (
-  count: number,
-): Omit<ClusterFolders, 'brokers'> & {
-  readonly brokers: readonly { readonly nodeId: number; readonly folder: undefined }[];
-} => ({
+const inMemory = (count: number): ClusterFolders => ({
   clusterId: undefined,
   controller: '/controller',
-  brokers: Array.from({ length: count }, (_, index) => ({ nodeId: index + 1, folder: undefined })),
+  brokers: Array.from({ length: count }, (_, index) => ({ nodeId: index + 1, folder: '/memory' })),
 });

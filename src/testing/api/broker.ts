@@ -1,9 +1,9 @@
 import type { Contents } from './contents.ts';
-import type { Fault, FaultRule } from './faults.ts';
+import type { Fault, FaultDecision, FaultRule } from './faults.ts';
 import type { RecordedRequest } from './recording.ts';
 import type { RecordMethods } from './records.ts';
 import type { Configs, TopicToCreate } from './topics.ts';
-import type { GroupMember, WaitOptions } from './waits.ts';
+import type { WaitMethods } from './waits.ts';
 
 declare global {
   interface SymbolConstructor {
@@ -95,11 +95,13 @@ export interface BrokerClock {
   advance(duration: string | number, options?: AdvanceOptions): Promise<void>;
 }
 
-export interface TestBroker extends RecordMethods {
+export interface TestBroker extends RecordMethods, WaitMethods {
   /** Defined with `security: true`. */
   readonly security: TestSecurity | undefined;
   readonly port: number;
-  /** `host:port`, for the configuration of clients. */
+  /** `host:port` of each broker, as kafkajs takes them: `new Kafka({ brokers: broker.addresses })`. */
+  readonly addresses: string[];
+  /** The addresses separated by commas, for `bootstrap.servers`. */
   readonly bootstrapServers: string;
   readonly clusterId: string;
   /** Port of `/metrics` and `/health` if `config` sets `ottla.metrics.listener`, whose port may be 0. */
@@ -113,6 +115,11 @@ export interface TestBroker extends RecordMethods {
   readonly clock: BrokerClock;
 
   /**
+   * Prepares the next test for an application that stays connected. Records, faults and recorded requests go. Connections,
+   * topics, groups, producers, schemas and the time stay, and offsets go on.
+   */
+  clear(): Promise<void>;
+  /**
    * Closes the connections of clients and returns to the state in which `startBroker` resolved: topics, records, groups,
    * transactions, configs, quotas, users and time. Ports stay the same.
    */
@@ -124,8 +131,8 @@ export interface TestBroker extends RecordMethods {
   /** Starts another broker in memory, on free ports, with the state of this one or of a snapshot. */
   fork(snapshot?: Snapshot): Promise<TestBroker>;
 
-  /** Makes requests fail, until `remove`, `clearFaults`, `reset` or `restore`. Of several rules that match, the first applies. */
-  addFault(rule: FaultRule): Fault;
+  /** Makes requests fail, until `remove`, `clearFaults`, `clear`, `reset` or `restore`. The first rule that matches applies. */
+  addFault(rule: FaultRule | FaultDecision): Fault;
   clearFaults(): void;
 
   /** Returns one line for each state change of a group: its reason, its duration and the last member. */
@@ -139,15 +146,6 @@ export interface TestBroker extends RecordMethods {
 
   /** Creates topics. They are ready for use when the promise resolves. */
   createTopics(...topics: readonly TopicToCreate[]): Promise<void>;
-
-  /** Resolves when the topic exists. */
-  waitForTopic(topic: string, options?: WaitOptions): Promise<void>;
-  /** Resolves when the group is stable and has `members` members; without a number, at least one. */
-  waitForGroup(group: string, options?: WaitOptions & { readonly members?: number }): Promise<readonly GroupMember[]>;
-  /** Resolves when the group has committed the end offsets of `topics`; by default, of all topics with committed offsets. */
-  waitForZeroLag(group: string, options?: WaitOptions & { readonly topics?: readonly string[] }): Promise<void>;
-  /** Resolves to the outcome of the producer's last transaction when it has ended. */
-  waitForTransaction(transactionalId: string, options?: WaitOptions): Promise<'committed' | 'aborted'>;
 
   /** Closes all connections and unlocks the data directory. Can be called repeatedly. */
   stop(): Promise<void>;

@@ -1,22 +1,20 @@
-import type { TestLogger } from './broker.ts';
-import type { Contents } from './contents.ts';
-import type { RecordMethods } from './records.ts';
-import type { Configs, TopicToCreate } from './topics.ts';
-import type { GroupMember, WaitOptions } from './waits.ts';
+import type { Snapshot, TestBroker, TestBrokerOptions } from './broker.ts';
+import type { Fault, FaultDecision, FaultRule } from './faults.ts';
+import type { WaitOptions } from './waits.ts';
 
-export interface TestClusterOptions extends Contents {
+/** `port` is that of the first broker; the others get the following ones. `config` also applies to the controller. */
+export interface TestClusterOptions extends TestBrokerOptions {
   /** The number of brokers. The default is 3. */
   readonly brokers?: number;
-  /** Any configs of Apache Kafka, for all brokers and the controller. */
-  readonly config?: Configs;
-  /** By default the cluster logs nothing. */
-  readonly logger?: TestLogger;
 }
 
 /** One broker of a cluster. Its port and node id stay the same. */
 export interface ClusterBroker {
   readonly nodeId: number;
   readonly port: number;
+  /** `host:port` */
+  readonly address: string;
+  readonly metricsPort: number | undefined;
   readonly state: 'running' | 'paused' | 'stopped';
   /** Ends the broker at once, as `kill -9` does. The cluster notices at once, as it does when a process ends. */
   kill(): Promise<void>;
@@ -27,26 +25,27 @@ export interface ClusterBroker {
   stop(): Promise<void>;
   /** Starts the broker with its data, and stops it first if it runs. Resolves when clients can connect. */
   restart(): Promise<void>;
+  /** Like `addFault` of the cluster, for the requests and the disk of this broker only. */
+  addFault(rule: FaultRule | FaultDecision): Fault;
 }
 
-export interface TestCluster extends RecordMethods {
-  readonly brokers: readonly ClusterBroker[];
-  readonly clusterId: string;
-  /** `host:port` of all brokers, separated by commas. */
-  readonly bootstrapServers: string;
+/** A broker, the node id of a broker, or the controller. */
+export type ClusterNode = ClusterBroker | number | 'controller';
+export type ClusterNodes = ClusterNode | readonly ClusterNode[];
 
-  /** The broker that leads a partition. Waits until there is a leader. */
-  leader(topic: string, partition?: number): Promise<ClusterBroker>;
-  /** Resolves when every replica of a topic is in sync; by default, of all topics. */
+/** Has everything of a test broker. `clear`, `reset` and `restore` also heal the network and bring all brokers back. */
+export interface TestCluster extends TestBroker {
+  readonly brokers: readonly ClusterBroker[];
+
+  /** The broker that leads a partition. Waits until there is one that runs and reaches the controller. */
+  leader(topic: string, partition?: number, options?: WaitOptions): Promise<ClusterBroker>;
+  /** Resolves when every replica of a topic runs and is in sync; by default, of all topics. */
   waitForReplicas(topic?: string, options?: WaitOptions): Promise<void>;
 
-  /** Creates topics. They have leaders when the promise resolves. */
-  createTopics(...topics: readonly TopicToCreate[]): Promise<void>;
-  /** Resolves when the group is stable and has `members` members; without a number, at least one. */
-  waitForGroup(group: string, options?: WaitOptions & { readonly members?: number }): Promise<readonly GroupMember[]>;
+  /** Stops the traffic between `nodes` and `from`; by default, all other nodes. Clients still reach every broker. */
+  cut(nodes: ClusterNodes, from?: ClusterNodes): void;
+  /** Ends all cuts. */
+  heal(): void;
 
-  /** Stops all brokers and the controller. Can be called repeatedly. */
-  stop(): Promise<void>;
-  /** For `await using cluster = await startCluster()`. */
-  [Symbol.asyncDispose](): Promise<void>;
+  fork(snapshot?: Snapshot): Promise<TestCluster>;
 }

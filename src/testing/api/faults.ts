@@ -1,5 +1,19 @@
 import type { WaitOptions } from './waits.ts';
 
+/** A request of a client, as the function of a fault sees it. */
+export interface FaultRequest {
+  /** Such as `Produce`. */
+  readonly api: string;
+  readonly version: number;
+  readonly clientId: string | null;
+  /** The broker that has received it. */
+  readonly nodeId: number;
+  readonly topics: readonly string[];
+  readonly partitions: readonly { readonly topic: string; readonly partition: number }[];
+  /** The fields of Kafka's message, such as `acks` or `groupId`. Its bytes are valid only during the call. */
+  readonly body: Readonly<Record<string, unknown>>;
+}
+
 /** Selects the requests that a rule changes. Without any property, it selects all. */
 export interface FaultFilter {
   /** Kafka's name of one or several APIs, such as `Produce` or `JoinGroup`. */
@@ -10,6 +24,10 @@ export interface FaultFilter {
   readonly partition?: number;
   readonly group?: string;
   readonly transactionalId?: string;
+  /** One broker of a cluster. */
+  readonly nodeId?: number;
+  /** Called for the requests that the properties above select. Must not be async. */
+  readonly when?: (request: FaultRequest) => boolean;
   /** Changes only the n-th matching request, from 1. */
   readonly call?: number;
   /** Changes at most this many requests. */
@@ -39,6 +57,11 @@ export interface FaultEffect {
 }
 
 export type FaultRule = FaultFilter & FaultEffect;
+
+/** Returns the effect on a request, or nothing. `topic` and `partition` limit an error to a part of it. Must not be async. */
+export type FaultDecision = (
+  request: FaultRequest,
+) => (Omit<FaultEffect, 'disk'> & Pick<FaultFilter, 'topic' | 'partition'>) | false | undefined;
 
 /** An active fault rule. */
 export interface Fault {

@@ -2,6 +2,8 @@
 export interface RecordedRequest {
   /** The broker's time when the request arrived. */
   readonly at: string;
+  /** In a cluster, the node id of the broker. */
+  readonly nodeId?: number;
   readonly connection: number;
   readonly clientId: string | null;
   readonly api: string;

@@ -10,3 +10,14 @@ export interface GroupMember {
   readonly memberId: string;
   readonly clientId: string;
 }
+
+export interface WaitMethods {
+  /** Resolves when the topic exists. */
+  waitForTopic(topic: string, options?: WaitOptions): Promise<void>;
+  /** Resolves when the group is stable and has `members` members; without a number, at least one. 0 waits until all have left. */
+  waitForGroup(group: string, options?: WaitOptions & { readonly members?: number }): Promise<readonly GroupMember[]>;
+  /** Resolves when the group has committed the end offsets of `topics`; by default, of its subscribed and committed topics. */
+  waitForZeroLag(group: string, options?: WaitOptions & { readonly topics?: readonly string[] }): Promise<void>;
+  /** Resolves to the outcome of the producer's last transaction when it has ended. */
+  waitForTransaction(transactionalId: string, options?: WaitOptions): Promise<'committed' | 'aborted'>;
+}

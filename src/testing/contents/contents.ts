@@ -1,13 +1,14 @@
 /** Puts topics, users and committed offsets into a broker, and reads them from files. */
 import { pbkdf2Sync } from 'node:crypto';
-import { diskFileSystem, systemClock, systemRandom, type FileError } from '../../base/index.ts';
+import { diskFileSystem, systemRandom, type FileError } from '../../base/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
 import { AlterUserScramCredentials, FindCoordinator, OffsetCommit } from '../../wire/messages/index.ts';
 import type { Contents, OffsetsToCommit } from '../api/index.ts';
 import { checkProperties, checkValues, type PropertyTypes } from '../input/checks.ts';
-import { hasCommitted } from '../access/groups.ts';
+import { offsetsOfGroup } from '../access/groups.ts';
 import { produce } from '../records/producing.ts';
-import type { BrokerOrCluster, TestTarget } from '../access/target.ts';
+import type { Broker } from '../../broker/index.ts';
+import { withTargetOf, type TestTarget } from '../access/target.ts';
 import { createTopics } from '../access/topics.ts';
 
 const FIRST_VERSION_WITH_TOPIC_IDS = 10;
@@ -39,7 +40,7 @@ export async function fill(broker: TestTarget, all: readonly Contents[]): Promis
         if (!existing.has(topic)) await produce(broker, topic, ofTopic);
       if (Object.keys(users).length > 0) await addUsers(broker, users);
       for (const [groupId, offsets] of Object.entries(groups))
-        if (!(await hasCommitted(broker, groupId))) await commitOffsets(broker, groupId, offsets);
+        if ((await offsetsOfGroup(broker, groupId)).length === 0) await commitOffsets(broker, groupId, offsets);
     }
   } catch (cause) {
     throw new ContentsError((cause as Error).message, { cause });
@@ -47,8 +48,8 @@ export async function fill(broker: TestTarget, all: readonly Contents[]): Promis
 }
 
 /** @internal For the command: fills a running broker from JSON files. */
-export async function fillFromFiles(broker: BrokerOrCluster, files: readonly string[]): Promise<void> {
-  await fill({ current: broker, ready: async () => broker, clock: systemClock }, files.map(readContents));
+export async function fillFromFiles(broker: Broker, files: readonly string[]): Promise<void> {
+  await withTargetOf(broker, (target) => fill(target, files.map(readContents)));
 }
 
 /** Reads a JSON file. Throws an error with the path and the reason. */
@@ -118,7 +119,10 @@ async function commitOffsets(broker: TestTarget, groupId: string, offsets: Offse
     };
   });
   const request = { groupId, memberId: '', topics };
-  const answer = await broker.current.request(OffsetCommit, request, { version: FIRST_VERSION_WITH_TOPIC_IDS });
+  const answer = await broker.client.toCoordinator('group', groupId, OffsetCommit, request, {
+    maxVersion: FIRST_VERSION_WITH_TOPIC_IDS,
+    errorCodeOf: ({ topics }) => topics[0]?.partitions[0]?.errorCode,
+  });
   const failed = answer.topics.flatMap(({ partitions }) => partitions).find(({ errorCode }) => errorCode !== 0);
   if (failed !== undefined)
     throw new Error(`offset of group ${groupId}, partition ${failed.partitionIndex}: ${errorName(failed.errorCode)}`);

@@ -1,11 +1,12 @@
 /** Checks of fault rules, which tests in other languages send as JSON. */
 import { encodeMessage, ErrorCode, WireError } from '../../wire/index.ts';
 import { apis, type Api } from '../../wire/messages/index.ts';
-import { checkProperties, type PropertyTypes } from '../input/checks.ts';
+import { ANY, checkProperties, type PropertyTypes } from '../input/checks.ts';
 import { milliseconds } from '../input/duration.ts';
 import type { FaultEffect, FaultRule } from '../api/index.ts';
 
-export const faultProperties: PropertyTypes<keyof FaultRule> = {
+export const faultProperties: PropertyTypes<Exclude<keyof FaultRule, 'when'>> = {
+  nodeId: ['number'],
   api: ['string', 'array'],
   version: ['number'],
   clientId: ['string'],
@@ -27,7 +28,16 @@ export const faultProperties: PropertyTypes<keyof FaultRule> = {
 };
 
 /** The properties that a fault rule with `disk` can have. */
-const OF_DISK: ReadonlySet<string> = new Set(['disk', 'topic', 'partition', 'call', 'times', 'probability', 'seed']);
+const OF_DISK: ReadonlySet<string> = new Set([
+  'disk',
+  'nodeId',
+  'topic',
+  'partition',
+  'call',
+  'times',
+  'probability',
+  'seed',
+]);
 
 /** Minimum values of integers. */
 const MINIMUMS = { call: 1, times: 1, truncate: 0 } as const;
@@ -40,7 +50,8 @@ const VALUES = { close: ['before', 'after'], disk: ['read', 'write', 'sync'] } a
 
 /** Throws an error with the reason if a rule is invalid. */
 export function checkRule(rule: FaultRule): void {
-  checkProperties('a fault', rule, faultProperties);
+  checkProperties('a fault', rule, { ...faultProperties, when: ANY });
+  if (rule.when !== undefined && typeof rule.when !== 'function') throw new Error('when must be a function');
   const { api, error, delay, throttle, probability = 1, disk, answer } = rule;
   const effects = EFFECTS.filter((name) => rule[name] !== undefined);
   const exclusive = EXCLUSIVE.filter((name) => rule[name] !== undefined);
@@ -68,6 +79,13 @@ export function checkRule(rule: FaultRule): void {
     throw new Error(`a disk fault does not support ${misplaced.join(', ')}`);
   if (typeof answer === 'object') checkAnswer(answer, chosen);
   else if (Boolean(answer)) throw new Error('answer must be false or an object');
+}
+
+/** Checks what the function of a fault has returned for a request. */
+export function checkDecided(effect: FaultRule, api: string): void {
+  const { error, delay, close, truncate, answer, throttle, topic, partition } = faultProperties;
+  checkProperties('its result', effect, { error, delay, close, truncate, answer, throttle, topic, partition });
+  checkRule({ ...effect, api });
 }
 
 function apiCalled(name: string): Api {

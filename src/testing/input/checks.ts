@@ -19,6 +19,12 @@ export function checkType(what: string, value: unknown, types: readonly JsonType
     throw new Error(`${what} must be of type ${types.join(' or ')}, not ${typeOf(value)}`);
 }
 
+export function checkWholeNumber(what: string, value: unknown): void {
+  checkType(what, value, ['number']);
+  if (!Number.isSafeInteger(value) || (value as number) < 0)
+    throw new Error(`${what} is ${String(value)}: it must be a whole number of at least 0`);
+}
+
 /** Checks the type of each property of an object, or of each element of a list. */
 export function checkValues(what: string, values: object, types: readonly JsonType[]): void {
   for (const [name, value] of Object.entries(values)) checkType(`${what}.${name}`, value, types);

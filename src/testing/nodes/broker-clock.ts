@@ -1,43 +1,58 @@
-import { ListTransactions } from '../../wire/messages/index.ts';
+import { ENDING, transactionalIdsIn } from '../access/transactions.ts';
 import type { AdvanceOptions, BrokerClock } from '../api/index.ts';
-import type { ConnectedMembers } from '../traffic/connected-members.ts';
+import { ANY, checkSpelling } from '../input/checks.ts';
 import { milliseconds } from '../input/duration.ts';
-import type { RestartableBroker } from './restartable-broker.ts';
-import type { BrokerOrCluster } from '../access/target.ts';
+import type { ConnectedMembers } from '../traffic/connected-members.ts';
 import type { Activity } from '../waits/waiting.ts';
+import { scheduleCompaction } from './logs.ts';
+import type { Nodes } from './nodes.ts';
+import { letReplicasCatchUp } from './replication.ts';
 
-/** Transactions whose markers are being written, such as those that have timed out. */
-async function endingTransactions(broker: BrokerOrCluster): Promise<readonly string[]> {
-  const { transactionStates } = await broker.request(ListTransactions, {
-    stateFilters: ['PrepareAbort', 'PrepareCommit'],
-    producerIdFilters: [],
-  });
-  return transactionStates.map(({ transactionalId }) => transactionalId);
-}
-
-/** The clock of a test broker: real time plus all advances. */
-export function brokerClock(broker: RestartableBroker, members: ConnectedMembers, activity: Activity): BrokerClock {
+/** The clock of all brokers of a test: real time plus all advances. */
+export function brokerClock(nodes: Nodes, members: ConnectedMembers, activity: Activity): BrokerClock {
   return {
-    now: () => broker.clock.now(),
+    now: () => nodes.clock.now(),
     get ahead() {
-      return broker.clock.aheadMs;
+      return nodes.clock.aheadMs;
     },
-    async advance(duration: string | number, { expire = [] }: AdvanceOptions = {}): Promise<void> {
+    async advance(duration: string | number, options: AdvanceOptions = {}): Promise<void> {
+      checkSpelling('advance', options, { expire: ANY });
+      const { expire = [] } = options;
       if (expire !== true && !Array.isArray(expire)) throw new Error('expire must be true or a list of groups');
       const ms = milliseconds(duration);
-      const running = await broker.ready();
-      if (expire !== true) running.postponeTimeouts(members.ids(expire), ms);
-      broker.clock.advance(ms);
-      let ending: readonly string[] = [];
-      await activity.until(
-        async () => {
-          ending = await endingTransactions(running);
-          return ending.length === 0 ? true : undefined;
-        },
-        { missing: () => `transactions are still being ended: ${ending.join(', ')}` },
-      );
-      await running.cleanLogs();
+      await nodes.exclusively(async () => {
+        // A write of a coordinator that waits for followers would time out.
+        await letReplicasCatchUp(nodes);
+        if (expire !== true)
+          for (const { broker } of nodes.brokerNodes) broker?.postponeTimeouts(members.ids(expire), ms);
+        nodes.advance(ms);
+        await letReplicasCatchUp(nodes);
+      });
+      await endTransactions(nodes, activity);
+      await nodes.exclusively(() => cleanLogs(nodes));
       activity.changed();
     },
   };
+}
+
+/** Waits for the markers of the transactions that have timed out. */
+async function endTransactions(nodes: Nodes, activity: Activity): Promise<void> {
+  let ending: readonly string[] = [];
+  await activity.until(
+    async () => {
+      ending = await transactionalIdsIn(nodes, ENDING);
+      return ending.length === 0 ? true : undefined;
+    },
+    { missing: () => `transactions are still being ended: ${ending.join(', ')}` },
+  );
+}
+
+async function cleanLogs(nodes: Nodes): Promise<void> {
+  await letReplicasCatchUp(nodes, 'highWatermark');
+  for (const broker of nodes.brokers()) {
+    // A compaction that the advance has started must end first, because it would overwrite the schedule.
+    await broker.cleanLogs();
+    scheduleCompaction(broker, nodes.clock.now());
+    await broker.cleanLogs();
+  }
 }

@@ -13,6 +13,8 @@ const MAX_ANSWER_BYTES = 1024 * 1024;
 /** A request and its answer as they were on the wire, without their sizes. */
 export interface RecordedFrames {
   readonly atMs: number;
+  /** In a cluster, the node id of the broker. Each broker numbers its own connections. */
+  readonly nodeId?: number | undefined;
   readonly connection: number;
   readonly request: Buffer;
   /** Undefined if there was no answer, or a larger one than MAX_ANSWER_BYTES. */
@@ -39,12 +41,13 @@ export class Recorder {
     this.#bytes = 0;
   }
 
-  recorded(next: Interceptor): Interceptor {
+  recorded(next: Interceptor, nodeId: number | undefined): Interceptor {
     return (frame, connection, run) => {
       const beganMs = systemClock.elapsed();
       // The buffers of frames and answers are reused.
       const recorded: RecordedFrames = {
         atMs: this.#clock.now(),
+        nodeId,
         connection: connection.id,
         request: Buffer.from(frame),
         answer: undefined,
@@ -55,9 +58,11 @@ export class Recorder {
       const answered = (chunks: readonly Chunk[]): readonly Chunk[] => {
         recorded.tookMs = systemClock.elapsed() - beganMs;
         const bytes = chunks.reduce((sum, { length }) => sum + length, 0);
-        if (bytes > 0 && bytes <= MAX_ANSWER_BYTES && chunks.every(isInMemory)) {
+        // A request that `clear` or the limits have removed must not count.
+        const isKept = this.#frames.lastIndexOf(recorded) >= 0;
+        if (isKept && bytes > 0 && bytes <= MAX_ANSWER_BYTES && chunks.every(isInMemory)) {
           recorded.answer = Buffer.concat(chunks).subarray(4);
-          this.#bytes += bytes;
+          this.#bytes += recorded.answer.length;
           this.#trim();
         }
         return chunks;
@@ -81,12 +86,20 @@ export class Recorder {
 }
 
 /** Decodes a recorded request; undefined if its API is unknown. */
-export function decoded({ atMs, connection, request, answer, tookMs }: RecordedFrames): RecordedRequest | undefined {
+export function decoded({
+  atMs,
+  nodeId,
+  connection,
+  request,
+  answer,
+  tookMs,
+}: RecordedFrames): RecordedRequest | undefined {
   const exchange = Exchange.of(request);
   if (exchange === undefined) return undefined;
   const { api, version, clientId, body } = exchange;
   return {
     at: isoTime(atMs),
+    ...(nodeId !== undefined && { nodeId }),
     connection,
     clientId,
     api: api.name,

@@ -38,8 +38,9 @@ export function transcript(frames: readonly RecordedFrames[]): string {
     .join('\n');
 }
 
-function describe({ at, connection, clientId, api, version, request, answer, took }: RecordedRequest): string {
+function describe({ at, nodeId, connection, clientId, api, version, request, answer, took }: RecordedRequest): string {
   const outcome = answer === undefined ? 'no answer recorded' : JSON.stringify(answer);
   const time = took === undefined ? '' : ` after ${Math.round(took)} ms`;
-  return `${at} #${connection} ${clientId ?? ''} → ${api} v${version} ${JSON.stringify(request)}\n  ←${time} ${outcome}`;
+  const where = nodeId === undefined ? '' : ` broker ${nodeId}`;
+  return `${at}${where} #${connection} ${clientId ?? ''} → ${api} v${version} ${JSON.stringify(request)}\n  ←${time} ${outcome}`;
 }

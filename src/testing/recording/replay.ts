@@ -25,7 +25,7 @@ const MAX_EXTRA_MS = 5_000;
 
 /** A replayed request, and the time of its recorded answer. */
 interface Sent {
-  readonly connection: number;
+  readonly connection: string;
   readonly answeredMs: number;
   readonly done: Promise<void>;
 }
@@ -35,12 +35,13 @@ interface Sent {
  * recording, so that requests of several clients overlap as before, for example in a rebalance.
  */
 export async function replay(frames: readonly RecordedFrames[], to: Address): Promise<ReplayDifference[]> {
-  const connections = new Map<number, Promise<Channel>>();
+  const connections = new Map<string, Promise<Channel>>();
   const translated: Values = new Map();
   const found: ReplayDifference[] = [];
   const sent: Sent[] = [];
   try {
-    for (const [i, { connection, request, answer, atMs, tookMs = 0 }] of frames.entries()) {
+    for (const [i, { nodeId, connection: id, request, answer, atMs, tookMs = 0 }] of frames.entries()) {
+      const connection = `${nodeId ?? ''} ${id}`;
       const exchange = Exchange.of(request);
       // The client may have closed the connection during a long poll, or a fault rule may have prevented the answer.
       if (exchange?.body === undefined || answer === undefined) continue;

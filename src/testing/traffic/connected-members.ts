@@ -13,7 +13,7 @@ interface OfMember {
 
 /** The members of groups whose last request came over a connection that is still open. */
 export class ConnectedMembers {
-  readonly #members = new Map<string, { readonly groupId: string; readonly connection: number }>();
+  readonly #members = new Map<string, { readonly groupId: string; readonly connection: object }>();
 
   /** @param except groups whose members are excluded */
   ids(except: readonly string[]): ReadonlySet<string> {
@@ -34,10 +34,10 @@ export class ConnectedMembers {
   #note({ body, connection }: Exchange, message: OfMember | undefined): void {
     const groupId = (body as OfMember | undefined)?.groupId ?? '';
     const memberId = message?.memberId ?? '';
-    if (memberId === '' || this.#members.get(memberId)?.connection === connection.id) return;
-    this.#members.set(memberId, { groupId, connection: connection.id });
+    if (memberId === '' || this.#members.get(memberId)?.connection === connection) return;
+    this.#members.set(memberId, { groupId, connection });
     connection.onClosed(() => {
-      if (this.#members.get(memberId)?.connection === connection.id) this.#members.delete(memberId);
+      if (this.#members.get(memberId)?.connection === connection) this.#members.delete(memberId);
     });
   }
 }

@@ -25,11 +25,11 @@ interface History {
 
 /** Records the state changes of groups, and the requests of their members that led to them. */
 export class GroupHistory {
-  readonly #clock: () => Pick<Clock, 'now'>;
+  readonly #clock: Pick<Clock, 'now'>;
   readonly #initialDelayMs: number;
   readonly #groups = new Map<string, History>();
 
-  constructor(clock: () => Pick<Clock, 'now'>, initialDelayMs: number) {
+  constructor(clock: Pick<Clock, 'now'>, initialDelayMs: number) {
     this.#clock = clock;
     this.#initialDelayMs = initialDelayMs;
   }
@@ -40,7 +40,7 @@ export class GroupHistory {
 
   readonly changed = (event: GroupEvent): void => {
     const { steps } = this.#of(event.groupId);
-    steps.push({ at: isoTime(this.#clock().now()), elapsedMs: systemClock.elapsed(), event });
+    steps.push({ at: isoTime(this.#clock.now()), elapsedMs: systemClock.elapsed(), event });
     if (steps.length > MAX_EVENTS) steps.shift();
   };
 

@@ -10,13 +10,13 @@ import { warn } from '../input/warnings.ts';
 export class RetentionWarning {
   readonly #config: BrokerConfig;
   readonly #logger: Logger;
-  readonly #clusterNow: () => { readonly image: MetadataImage; readonly now: number };
+  readonly #clusterNow: () => { readonly image: MetadataImage | undefined; readonly now: number };
   readonly #warned = new Set<string>();
 
   constructor(
     config: BrokerConfig,
     logger: Logger,
-    clusterNow: () => { readonly image: MetadataImage; readonly now: number },
+    clusterNow: () => { readonly image: MetadataImage | undefined; readonly now: number },
   ) {
     this.#config = config;
     this.#logger = logger;
@@ -27,6 +27,7 @@ export class RetentionWarning {
     const request = exchange.bodyOf(Produce.request);
     if (request === undefined) return;
     const { image, now } = this.#clusterNow();
+    if (image === undefined) return;
     for (const { name, topicId, partitionData } of request.topicData) {
       const topic = name === '' ? image.topics.byId(topicId)?.name : name;
       if (topic === undefined || this.#warned.has(topic)) continue;

@@ -1,25 +1,88 @@
+import type { Clock, FaultHook } from '../../base/index.ts';
+import type { BrokerConfig } from '../../config/index.ts';
+import type { GroupEvent } from '../../groups/index.ts';
+import type { MetadataImage } from '../../metadata/index.ts';
 import type { Interceptor } from '../../server/index.ts';
+import { Faults } from '../faults/faults.ts';
+import type { BrokerHooks } from '../nodes/broker-node.ts';
+import type { KitSettings } from '../nodes/settings.ts';
+import { Recorder } from '../recording/recorder.ts';
+import type { Activity } from '../waits/waiting.ts';
+import { ConnectedMembers } from './connected-members.ts';
+import { Consumers } from './consumers.ts';
 import { Exchange } from './exchange.ts';
+import { GroupHistory } from './group-history.ts';
+import { RetentionWarning } from './retention-warning.ts';
+import { ReturningClients } from './returning-clients.ts';
 
 /** Observes the requests of clients and their responses without changing them. */
-export interface Observer {
-  requested?(exchange: Exchange): void;
+interface Observer {
+  requested(exchange: Exchange): void;
   /** @param reply the decoded response, before it is sent */
   answered?(exchange: Exchange, reply: unknown): void;
 }
 
-/** Passes requests and responses to the observers. */
-export function withObservers(observers: readonly Observer[], next: Interceptor): Interceptor {
-  return (frame, connection, run) => {
-    const exchange = Exchange.read(frame, connection);
-    if (exchange === undefined) return next(frame, connection, run);
-    for (const observer of observers) observer.requested?.(exchange);
-    return next(frame, connection, (change, other) =>
-      run((given) => {
-        const reply = change === undefined ? given : change(given);
-        for (const observer of observers) observer.answered?.(exchange, reply);
-        return reply;
-      }, other),
-    );
+export interface TrafficOptions {
+  readonly settings: KitSettings;
+  readonly activity: Activity;
+  readonly clock: Pick<Clock, 'now'>;
+  /** Undefined while the nodes start or stop. */
+  readonly image: () => MetadataImage | undefined;
+  readonly usedProducerIds: Set<number>;
+}
+
+/** The path of each request of a client, on any broker: recorder, observers, faults, and then the handler. */
+export class Traffic implements BrokerHooks {
+  readonly recorder: Recorder;
+  readonly members = new ConnectedMembers();
+  readonly consumers: Consumers;
+  readonly history: GroupHistory;
+  readonly returning: ReturningClients;
+  readonly faults: Faults;
+  readonly usedProducerIds: Set<number>;
+  readonly #activity: Activity;
+  readonly #observers: readonly Observer[];
+  readonly #isCluster: boolean;
+
+  constructor({ settings, activity, clock, image, usedProducerIds }: TrafficOptions) {
+    const { brokers, logger, isInMemory } = settings;
+    const config = brokers[0]?.config as BrokerConfig;
+    const names = (topicId: string): string | undefined => image()?.topics.byId(topicId)?.name;
+    const nodeIds = brokers.map((broker) => broker.config.get('node.id'));
+    this.recorder = new Recorder(clock);
+    this.consumers = new Consumers(names);
+    this.history = new GroupHistory(clock, config.get('group.initial.rebalance.delay.ms'));
+    this.returning = new ReturningClients(logger);
+    this.faults = new Faults({ activity, names, nodeIds, isInMemory, logger });
+    this.usedProducerIds = usedProducerIds;
+    this.#activity = activity;
+    this.#isCluster = settings.controller !== undefined;
+    const retention = new RetentionWarning(config, logger, () => ({ image: image(), now: clock.now() }));
+    this.#observers = [this.members, this.consumers, this.history, this.returning, retention];
+  }
+
+  readonly onGroupEvent = (event: GroupEvent): void => {
+    this.history.changed(event);
+    this.#activity.changed();
   };
+
+  diskFaultOf(nodeId: number): FaultHook {
+    return this.faults.ofDisk(nodeId);
+  }
+
+  interceptorOf(nodeId: number): Interceptor {
+    const observed = this.#activity.observed((frame, connection, run) => {
+      const exchange = Exchange.read(frame, connection);
+      if (exchange === undefined) return run();
+      for (const observer of this.#observers) observer.requested(exchange);
+      return this.faults.intercept(nodeId, exchange, (change, other) =>
+        run((given) => {
+          const reply = change === undefined ? given : change(given);
+          for (const observer of this.#observers) observer.answered?.(exchange, reply);
+          return reply;
+        }, other),
+      );
+    });
+    return this.recorder.recorded(observed, this.#isCluster ? nodeId : undefined);
+  }
 }

@@ -1,5 +1,8 @@
 import { systemClock } from '../../base/index.ts';
+import { isKafkaError } from '../../client/index.ts';
 import type { Interceptor } from '../../server/index.ts';
+import { isRetriable } from '../../wire/index.ts';
+import { checkProperties, type PropertyTypes } from '../input/checks.ts';
 import { milliseconds } from '../input/duration.ts';
 
 /** Less than the 5 s after which Jest and Vitest end a test, so that the error can describe what is missing. */
@@ -8,25 +11,45 @@ const DEFAULT_TIMEOUT_MS = 4_000;
 /** Maximum time between two checks, because some changes follow from timeouts instead of requests, ms. */
 const RECHECK_MS = 20;
 
+/** The time that a check gets during an outage even if the timeout is shorter, ms. It covers the election after a kill. */
+const MIN_CHECK_MS = 500;
+
 /** The condition of a wait was checked, and was still false at the timeout. */
 export class WaitTimeoutError extends Error {
   override name = 'WaitTimeoutError';
 }
 
+/** Refuses unknown options, because a wait without the intended one could pass. */
+export function checkWaitOptions(method: string, options: unknown, others: PropertyTypes = {}): void {
+  checkProperties(`the last argument of ${method}`, options, { ...others, timeout: ['string', 'number'] });
+}
+
+/** The brokers on which a test waits. */
+export interface Watched {
+  /** Resolves after a reset in progress. Rejects if the brokers are stopped. */
+  ready(): Promise<void>;
+  /** The reason why a request may get no answer, if there is one. */
+  outage(): string | undefined;
+}
+
+export interface UntilOptions {
+  readonly timeout?: string | number | undefined;
+  /** Describes what was still missing at the timeout. */
+  readonly missing: (timeoutMs: number) => Promise<string> | string;
+}
+
 /** Wakes waiting tests when something may have changed. */
 export class Activity {
   readonly #waiting = new Set<() => void>();
-  #isStopped = false;
+  readonly #watched: Watched;
+
+  constructor(watched: Watched) {
+    this.#watched = watched;
+  }
 
   readonly changed = (): void => {
     for (const wake of this.#waiting) wake();
   };
-
-  /** Ends all waits, because nothing will change any more. */
-  stop(): void {
-    this.#isStopped = true;
-    this.changed();
-  }
 
   /** Wakes waiting tests after each answered request. */
   observed(next: Interceptor): Interceptor {
@@ -40,8 +63,50 @@ export class Activity {
     };
   }
 
+  /**
+   * Resolves to the first result of `check` that is not undefined. Rejects with WaitTimeoutError only after a complete check,
+   * and with another error if the brokers could not answer.
+   */
+  async until<T>(
+    check: () => Promise<T | undefined>,
+    { timeout = DEFAULT_TIMEOUT_MS, missing }: UntilOptions,
+  ): Promise<T> {
+    const timeoutMs = milliseconds(timeout);
+    const end = systemClock.elapsed() + timeoutMs;
+    const after = `after ${timeoutMs} ms`;
+    for (;;) {
+      await this.#watched.ready();
+      const result = await this.#unlessStuck(check(), end, after).catch(async (error: unknown) => {
+        await this.#watched.ready();
+        // The client gives up on an outage earlier than a long wait does.
+        if (isKafkaError(error) && isRetriable(error.code) && systemClock.elapsed() + MIN_CHECK_MS < end)
+          return undefined;
+        throw error;
+      });
+      if (result !== undefined) return result;
+      if (systemClock.elapsed() >= end) break;
+      await this.#next();
+    }
+    throw new WaitTimeoutError(`${after}: ${await this.#unlessStuck(missing(timeoutMs), end, after)}`);
+  }
+
+  /** Gives up on `work` after `end` if there is an outage. Work that is only slow, such as reading many records, completes. */
+  #unlessStuck<T>(work: Promise<T> | T, end: number, after: string): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const look = (): void => {
+        const outage = this.#watched.outage();
+        if (outage === undefined) timer = systemClock.after(MIN_CHECK_MS, look);
+        else reject(new Error(`${after}: the condition cannot be checked, because ${outage}`));
+      };
+      let timer = systemClock.after(Math.max(end - systemClock.elapsed(), MIN_CHECK_MS), look);
+      void Promise.resolve(work)
+        .then(resolve, reject)
+        .then(() => timer.cancel());
+    });
+  }
+
   /** Resolves after the next change, or after a short time. */
-  next(): Promise<void> {
+  #next(): Promise<void> {
     return new Promise((done) => {
       const wake = (): void => {
         timer.cancel();
@@ -51,27 +116,5 @@ export class Activity {
       const timer = systemClock.after(RECHECK_MS, wake);
       this.#waiting.add(wake);
     });
-  }
-
-  /**
-   * Resolves to the first result of `check` that is not undefined.
-   * @param missing describes what was still missing at the timeout
-   */
-  async until<T>(
-    check: () => Promise<T | undefined>,
-    {
-      timeout = DEFAULT_TIMEOUT_MS,
-      missing,
-    }: { readonly timeout?: string | number | undefined; readonly missing: () => Promise<string> | string },
-  ): Promise<T> {
-    const timeoutMs = milliseconds(timeout);
-    const end = systemClock.elapsed() + timeoutMs;
-    for (;;) {
-      const result = await check();
-      if (result !== undefined) return result;
-      if (this.#isStopped) throw new Error('the broker is stopped');
-      if (systemClock.elapsed() >= end) throw new WaitTimeoutError(`after ${timeoutMs} ms: ${await missing()}`);
-      await this.next();
-    }
   }
 }

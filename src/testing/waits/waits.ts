@@ -1,89 +1,76 @@
-/** Implements the `waitFor…` methods of test brokers and clusters. */
-import { DescribeTransactions } from '../../wire/messages/index.ts';
-import type { GroupMember, WaitOptions } from '../api/index.ts';
-import { describeGroup, lagOf } from '../access/groups.ts';
-import type { TestTarget } from '../access/target.ts';
-import type { Activity } from './waiting.ts';
+/** The waits for topics, groups and transactions. */
+import { describeGroup } from '../access/groups.ts';
+import { spreadMetadata } from '../access/settling.ts';
+import { lastTransaction } from '../access/transactions.ts';
+import type { GroupMember, WaitMethods, WaitOptions } from '../api/index.ts';
+import { checkType, checkWholeNumber } from '../input/checks.ts';
+import type { Kit } from '../kit.ts';
+import { checkWaitOptions } from './waiting.ts';
+import { waitForZeroLag } from './zero-lag.ts';
 
-export class WaitMethods {
-  readonly #broker: TestTarget;
-  readonly #activity: Activity;
+export const waitMethods = (kit: Kit): WaitMethods => ({
+  waitForTopic: (topic, options = {}) => waitForTopic(kit, topic, options),
+  waitForGroup: (group, options = {}) => waitForGroup(kit, group, options),
+  waitForZeroLag: (group, options = {}) => waitForZeroLag(kit, group, options),
+  waitForTransaction: (id, options = {}) => waitForTransaction(kit, id, options),
+});
 
-  readonly #explain: (groupId: string) => readonly string[];
+async function waitForTopic({ nodes, activity }: Kit, topic: string, options: WaitOptions): Promise<void> {
+  checkType('topic', topic, ['string']);
+  checkWaitOptions('waitForTopic', options);
+  await activity.until(async () => nodes.image().topics.byName(topic), {
+    timeout: options.timeout,
+    missing: () => `topic ${topic} does not exist`,
+  });
+  await spreadMetadata(nodes);
+}
 
-  constructor(broker: TestTarget, activity: Activity, explain: (groupId: string) => readonly string[]) {
-    this.#explain = explain;
-    this.#broker = broker;
-    this.#activity = activity;
-  }
-
-  async topic(name: string, { timeout }: WaitOptions): Promise<void> {
-    await this.#activity.until(async () => (await this.#broker.ready()).image().topics.byName(name), {
+async function waitForGroup(
+  { nodes, activity, traffic }: Kit,
+  groupId: string,
+  options: WaitOptions & { readonly members?: number },
+): Promise<readonly GroupMember[]> {
+  checkType('group', groupId, ['string']);
+  checkWaitOptions('waitForGroup', options, { members: ['number'] });
+  const { members, timeout } = options;
+  if (members !== undefined) checkWholeNumber('members', members);
+  const size = members === undefined ? 'members' : `${members} ${members === 1 ? 'member' : 'members'}`;
+  const wanted = members === 0 ? 'Empty' : `Stable with ${size}`;
+  let found = '';
+  return activity.until(
+    async () => {
+      const group = await describeGroup(nodes, groupId);
+      found = group === undefined ? 'does not exist' : `is ${group.state} with ${group.members.length}`;
+      // A deleted group has no members. One that never existed is more likely a wrong name.
+      if (group === undefined) return members === 0 && traffic.history.explain(groupId).length > 0 ? [] : undefined;
+      const count = group.members.length;
+      const isWanted =
+        members === 0 ? count === 0 : group.state === 'Stable' && count > 0 && count === (members ?? count);
+      return isWanted ? group.members.map(({ memberId, clientId }) => ({ memberId, clientId })) : undefined;
+    },
+    {
       timeout,
-      missing: () => `topic ${name} does not exist`,
-    });
-  }
+      missing: () => [`group ${groupId} ${found}, not ${wanted}`, ...traffic.history.explain(groupId)].join('\n'),
+    },
+  );
+}
 
-  async group(
-    groupId: string,
-    { members, timeout }: WaitOptions & { readonly members?: number },
-  ): Promise<readonly GroupMember[]> {
-    const wanted = members === undefined ? 'members' : `${members} ${members === 1 ? 'member' : 'members'}`;
-    return this.#activity.until(
-      async () => {
-        const group = await describeGroup(await this.#broker.ready(), groupId);
-        const isWanted = members === undefined ? group?.members.length !== 0 : group?.members.length === members;
-        if (group?.state !== 'Stable' || !isWanted) return undefined;
-        return group.members.map(({ memberId, clientId }) => ({ memberId, clientId }));
-      },
-      {
-        timeout,
-        missing: async () => {
-          const group = await describeGroup(await this.#broker.ready(), groupId);
-          const now = group === undefined ? 'does not exist' : `is ${group.state} with ${group.members.length}`;
-          return [`group ${groupId} ${now}, not Stable with ${wanted}`, ...this.#explain(groupId)].join('\n');
-        },
-      },
-    );
-  }
-
-  async zeroLag(
-    groupId: string,
-    { topics, timeout }: WaitOptions & { readonly topics?: readonly string[] },
-  ): Promise<void> {
-    const lag = async (): Promise<ReadonlyMap<string, number> | undefined> =>
-      lagOf(await this.#broker.ready(), groupId, topics);
-    await this.#activity.until(
-      async () => {
-        const now = await lag();
-        return now !== undefined && [...now.values()].every((records) => records === 0) ? true : undefined;
-      },
-      {
-        timeout,
-        missing: async () => {
-          const behind = [...((await lag()) ?? [])].filter(([, records]) => records > 0);
-          if (behind.length === 0) return `group ${groupId} has committed nothing`;
-          return `group ${groupId} has unread records: ${behind.map(([at, records]) => `${records} in ${at}`).join(', ')}`;
-        },
-      },
-    );
-  }
-
-  async transaction(transactionalId: string, { timeout }: WaitOptions): Promise<'committed' | 'aborted'> {
-    const stateNow = async (): Promise<string> => {
-      const broker = await this.#broker.ready();
-      const answer = await broker.request(DescribeTransactions, { transactionalIds: [transactionalId] });
-      return answer.transactionStates[0]?.transactionState ?? '';
-    };
-    return this.#activity.until(
-      async () => {
-        const state = await stateNow();
-        return state === 'CompleteCommit' ? 'committed' : state === 'CompleteAbort' ? 'aborted' : undefined;
-      },
-      {
-        timeout,
-        missing: async () => `the transaction of ${transactionalId} has not ended: ${(await stateNow()) || 'unknown'}`,
-      },
-    );
-  }
+async function waitForTransaction(
+  { nodes, activity, clearedTransactions }: Kit,
+  id: string,
+  options: WaitOptions,
+): Promise<'committed' | 'aborted'> {
+  checkType('transactionalId', id, ['string']);
+  checkWaitOptions('waitForTransaction', options);
+  let state = '';
+  return activity.until(
+    async () => {
+      const last = await lastTransaction(nodes, id);
+      state = clearedTransactions.has(last?.identity ?? '')
+        ? 'none has begun since clear()'
+        : (last?.state ?? 'unknown');
+      return state === 'CompleteCommit' ? 'committed' : state === 'CompleteAbort' ? 'aborted' : undefined;
+    },
+    { timeout: options.timeout, missing: () => `the transaction of ${id} has not ended: ${state}` },
+  );
 }

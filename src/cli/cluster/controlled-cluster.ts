@@ -1,0 +1,49 @@
+import { systemClock } from '../../base/index.ts';
+import type { HttpAddress } from '../../http/index.ts';
+import { controlLine } from '../control-address.ts';
+import type { OpenedLog } from '../log-options.ts';
+import { hasSecurity, OPEN_CONTROL_API } from '../open-access.ts';
+import { clusterReadyMessage } from '../ready-message.ts';
+import { describeSecure } from '../secure-start.ts';
+import type { StartOptions } from '../start-settings.ts';
+import type { Stopping } from '../stopping.ts';
+import type { ClusterSettings } from './cluster-settings.ts';
+import type { ClusterFolders } from './folders.ts';
+
+export interface ControlledClusterOptions {
+  readonly settings: ClusterSettings;
+  readonly folders: ClusterFolders;
+  /** The place of the data, for the ready message. */
+  readonly where: string;
+  readonly log: OpenedLog['forBroker'];
+  readonly stopping: Stopping;
+}
+
+/** Runs the cluster of `--brokers` with `--control`. All nodes are in this process, where they share one clock and the faults. */
+export async function startControlledCluster(
+  { control, contents = [], memory }: StartOptions & { readonly control: HttpAddress },
+  { settings, folders, where, log, stopping }: ControlledClusterOptions,
+): Promise<void> {
+  const { firstBroker, secure, clusterId } = settings;
+  const { startControlled } = await import('../../testing/index.ts');
+  const { broker, brokers, port } = await startControlled(
+    {
+      ...log,
+      nodeSettings: firstBroker,
+      clusterFolders: folders,
+      newClusterId: folders.clusterId ?? clusterId,
+      isInMemory: memory === true,
+    },
+    control,
+    contents,
+  );
+  stopping.started(broker);
+  const { schemaRegistryPort } = broker;
+  const lines = [
+    controlLine({ ...control, port }),
+    clusterReadyMessage(brokers, schemaRegistryPort, firstBroker, where, systemClock.elapsed()),
+    hasSecurity(firstBroker) ? `${OPEN_CONTROL_API}\n` : '',
+    secure === undefined ? '' : describeSecure(secure, firstBroker, brokers, schemaRegistryPort),
+  ];
+  process.stdout.write(lines.join(''));
+}

@@ -1,0 +1,26 @@
+import { systemClock } from '../../base/index.ts';
+import type { TestTarget } from './target.ts';
+
+/** Far above the milliseconds that nodes in one process need, ms. */
+const TIMEOUT_MS = 30_000;
+
+/**
+ * Waits for something that the nodes do by themselves.
+ * @param pending describes what has not happened yet
+ */
+export async function settle(pending: () => string | undefined): Promise<void> {
+  const end = systemClock.elapsed() + TIMEOUT_MS;
+  for (let problem = pending(); problem !== undefined; problem = pending()) {
+    if (systemClock.elapsed() > end) throw new Error(`after ${TIMEOUT_MS} ms: ${problem}`);
+    await new Promise<void>((done) => systemClock.after(1, done));
+  }
+}
+
+/** Resolves when the available brokers know what the controller knows now. */
+export function spreadMetadata(target: TestTarget): Promise<void> {
+  const { offset } = target.image().position;
+  return settle(() => {
+    const late = target.brokers().find((broker) => broker.image().position.offset < offset);
+    return late && `broker ${late.nodeId} has old metadata`;
+  });
+}

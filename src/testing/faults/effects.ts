@@ -1,0 +1,120 @@
+/** What a fault does to a request. */
+import {
+  RefusedRequestError,
+  wholeAnswer,
+  type BegunRequest,
+  type ChangeReply,
+  type RunRequest,
+} from '../../server/index.ts';
+import { encodeRequestFrame, encodeResponseFrame, type Chunk } from '../../wire/index.ts';
+import { Fetch, Metadata } from '../../wire/messages/index.ts';
+import type { FaultRule } from '../api/index.ts';
+import { milliseconds } from '../input/duration.ts';
+import { errorReply } from './error-replies.ts';
+import type { Exchange } from '../traffic/exchange.ts';
+import { errorCodeOf } from './fault-checks.ts';
+import {
+  withTopicsOf,
+  partitionsIn,
+  withErrors,
+  withPartitions,
+  type TopicNames,
+  type TopicPartition,
+} from './partitions.ts';
+import { isAt } from './selecting.ts';
+
+type Struct = Readonly<Record<string, unknown>>;
+
+export const CLOSED = 'a fault of the test closes it';
+
+/** Requests that are handled even if they fail, because clients need the rest of the response. */
+const ALWAYS_HANDLED: ReadonlySet<number> = new Set([Metadata.request.apiKey, Fetch.request.apiKey]);
+
+export interface SelectedRequest {
+  readonly exchange: Exchange;
+  readonly partitions: readonly TopicPartition[];
+  readonly names: TopicNames;
+  /** Resolves at the end of the test. A connection without an answer then closes, so that its client can go on. */
+  readonly ended: () => Promise<void>;
+}
+
+export function applyEffect(rule: FaultRule, request: SelectedRequest, run: RunRequest): BegunRequest {
+  const { exchange } = request;
+  const throttled = throttle(rule);
+  const runs: RunRequest = (change, frame) =>
+    run((reply) => throttled(change === undefined ? reply : change(reply)), frame);
+  if (rule.close === 'before') return refused();
+  if (rule.answer === false) return { ready: undefined, reply: request.ended().then(closed), timing: undefined };
+  if (rule.answer !== undefined) return answered(exchange, throttled(rule.answer));
+  if (rule.error !== undefined) return fail(rule, request, runs, throttled);
+  const begun = runs();
+  if (rule.close === 'after') return { ...begun, reply: Promise.resolve(begun.reply).then(closed) };
+  if (rule.truncate === undefined) return begun;
+  const { truncate } = rule;
+  const cut = async (): Promise<readonly Chunk[]> => [(await wholeAnswer(await begun.reply)).subarray(0, truncate)];
+  return { ...begun, reply: cut(), closing: CLOSED };
+}
+
+function fail(
+  rule: FaultRule,
+  { exchange, partitions, names }: SelectedRequest,
+  run: RunRequest,
+  throttled: ChangeReply,
+): BegunRequest {
+  const { api, version, body, correlationId, clientId } = exchange;
+  const errorCode = errorCodeOf(rule.error ?? 0);
+  const fails = (at: TopicPartition): boolean => isAt(rule, at);
+  if (ALWAYS_HANDLED.has(api.apiKey) && partitions.length > 0) {
+    const isFetch = api.apiKey === Fetch.request.apiKey;
+    const request = isFetch ? { ...(body as Struct), maxWaitMs: 0 } : (body as Struct);
+    const frame = encodeRequestFrame(api.request, version, { correlationId, clientId }, request);
+    return run((reply) => {
+      const missing = isFetch ? missingPartitions(reply, partitions.filter(fails), names, exchange) : [];
+      return withErrors(withTopicsOf(reply, { responses: missing }), names, errorCode, fails);
+    }, Buffer.concat(frame).subarray(4));
+  }
+  const rest = partitions.filter((at) => !fails(at));
+  if (rest.length === 0 || rest.length === partitions.length)
+    return answered(exchange, throttled(errorReply(api, version, body, errorCode)));
+  const handled = withPartitions(body, names, (at) => !fails(at));
+  const failed = errorReply(api, version, withPartitions(body, names, fails), errorCode);
+  const frame = encodeRequestFrame(api.request, version, { correlationId, clientId }, handled as Struct);
+  return run((reply) => withTopicsOf(reply, failed), Buffer.concat(frame).subarray(4));
+}
+
+/** Response entries for the partitions of a fetch session that the response leaves out because they have no new data. */
+function missingPartitions(
+  reply: unknown,
+  wanted: readonly TopicPartition[],
+  names: TopicNames,
+  { version }: Exchange,
+): unknown[] {
+  const known = new Set(partitionsIn(reply, names).map(({ topic, partition }) => `${topic}-${partition}`));
+  return wanted
+    .filter(({ topic, partition }) => !known.has(`${topic}-${partition}`))
+    .map(({ topic, topicId, partition }) => ({
+      ...(version >= FIRST_FETCH_WITH_TOPIC_IDS ? { topicId } : { topic }),
+      partitions: [{ partitionIndex: partition, highWatermark: -1, records: Buffer.alloc(0) }],
+    }));
+}
+
+const FIRST_FETCH_WITH_TOPIC_IDS = 13;
+
+function throttle({ throttle: duration }: FaultRule): ChangeReply {
+  if (duration === undefined) return (reply) => reply;
+  const throttleTimeMs = milliseconds(duration);
+  return (reply) => ({ ...(reply as object), throttleTimeMs });
+}
+
+function answered({ api, version, correlationId }: Exchange, reply: unknown): BegunRequest {
+  const frame = encodeResponseFrame(api.response, version, correlationId, reply as Struct);
+  return { ready: undefined, reply: frame, timing: undefined };
+}
+
+const closed = (): never => {
+  throw new RefusedRequestError(CLOSED);
+};
+
+function refused(): BegunRequest {
+  return { ready: undefined, reply: Promise.resolve().then(closed), timing: undefined };
+}

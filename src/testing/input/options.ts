@@ -1,0 +1,73 @@
+/** Turns the options of `startBroker` and `startCluster` into the settings of nodes. */
+import { join } from 'node:path';
+import { silentLogger } from '../../base/index.ts';
+import { readNodeSettings } from '../../broker/index.ts';
+import { mergeProperties, testProperties, type Properties } from '../../config/index.ts';
+import { registryConfigs } from '../../registry/index.ts';
+import { imitationConfigs } from '../../server/index.ts';
+import type { TestBrokerOptions, TestClusterOptions } from '../api/index.ts';
+import { contentsProperties } from '../contents/contents.ts';
+import { secure } from '../nodes/security.ts';
+import { clusterTopology, type KitSettings, type Topology } from '../nodes/settings.ts';
+import { checkSpelling, type PropertyTypes } from './checks.ts';
+import { propertiesOf } from './properties.ts';
+import { warn } from './warnings.ts';
+
+const MAX_BROKERS = 99;
+const IN_MEMORY = '/memory';
+
+const OPTIONS: PropertyTypes<keyof TestBrokerOptions> = {
+  ...contentsProperties,
+  as: ['string'],
+  strict: ['boolean'],
+  config: ['object'],
+  port: ['number', 'string'],
+  dataDir: ['string'],
+  schemaRegistry: ['boolean'],
+  security: ['boolean'],
+  files: ['array'],
+  stampRecords: ['boolean'],
+  logger: ['object'],
+};
+
+export function brokerSettings(options: TestBrokerOptions): Promise<KitSettings> {
+  const ignored = checkSpelling('a test broker', options, OPTIONS);
+  const { strict = false, dataDir = IN_MEMORY, logger = silentLogger } = options;
+  for (const name of ignored) warn(logger, `startBroker ignores the option ${name}`);
+  return settingsOf(options, (given) => {
+    const configs = mergeProperties(strict ? new Map() : testProperties, given).set('log.dirs', dataDir);
+    return { brokers: [readNodeSettings(configs, { wildcardHost: 'localhost' })] };
+  });
+}
+
+export function clusterSettings(options: TestClusterOptions): Promise<KitSettings> {
+  const ignored = checkSpelling('a test cluster', options, { ...OPTIONS, brokers: ['number'] });
+  const { brokers: count = 3, dataDir, logger = silentLogger } = options;
+  if (!Number.isInteger(count) || count < 1 || count > MAX_BROKERS)
+    throw new Error(`a cluster has 1 to ${MAX_BROKERS} brokers, not ${count}`);
+  for (const name of ignored) warn(logger, `startCluster ignores the option ${name}`);
+  // The folders are those of `ottla start --brokers`.
+  const folder = (name: string): string => (dataDir === undefined ? IN_MEMORY : join(dataDir, name));
+  const brokers = Array.from({ length: count }, (_, index) => ({
+    nodeId: index + 1,
+    folder: folder(`broker${index + 1}`),
+  }));
+  return settingsOf(options, (given) => clusterTopology(given, { controller: folder('controller'), brokers }));
+}
+
+async function settingsOf(
+  options: TestBrokerOptions,
+  topologyOf: (given: Properties) => Topology,
+): Promise<KitSettings> {
+  const { config, port = 0, dataDir, logger = silentLogger } = options;
+  const given = propertiesOf(config);
+  const security = options.security === true ? await secure(given, { port, users: options.users ?? {} }) : undefined;
+  if (!given.has('listeners')) given.set('listeners', `PLAINTEXT://127.0.0.1:${port}`);
+  if (options.stampRecords === true) given.set('log.message.timestamp.type', 'LogAppendTime');
+  if (options.schemaRegistry === true) given.set(registryConfigs.listener, '127.0.0.1:0');
+  if (options.as !== undefined) given.set(imitationConfigs.release, options.as);
+  if (options.strict === true) given.set(imitationConfigs.strict, 'true');
+  const topology = topologyOf(given);
+  for (const note of topology.brokers[0]?.notes ?? []) warn(logger, note);
+  return { ...topology, isInMemory: dataDir === undefined, logger, security };
+}

@@ -1,0 +1,137 @@
+import { missingApis } from '../server/index.ts';
+import { settle } from './access/settling.ts';
+import { ENDING, lastTransaction, transactionalIdsIn } from './access/transactions.ts';
+import type { Contents } from './api/index.ts';
+import { fill } from './contents/contents.ts';
+import { isApplicationTopic } from './nodes/logs.ts';
+import { Nodes, type SavedNodes } from './nodes/nodes.ts';
+import { balance, letReplicasCatchUp, logEnds, outageOf, uncommitted } from './nodes/replication.ts';
+import { forkSettings, staticProperties, type KitSettings } from './nodes/settings.ts';
+import { Traffic } from './traffic/traffic.ts';
+import { Activity } from './waits/waiting.ts';
+
+/** The parts of a test broker or cluster, and the changes of its whole state. */
+export class Kit {
+  readonly nodes: Nodes;
+  readonly traffic: Traffic;
+  readonly activity: Activity;
+  /** The identities of the transactions that had ended at the last `clear`. A wait must not report them to the next test. */
+  readonly clearedTransactions = new Set<string>();
+  #missing: readonly string[] = [];
+  /** The state to which `reset` returns. */
+  #initial: SavedNodes | undefined;
+
+  /** @param usedProducerIds shared with forks, because each can restore the snapshots of the others */
+  private constructor(settings: KitSettings, usedProducerIds: Set<number>) {
+    this.activity = new Activity({ ready: () => this.nodes.ready(), outage: () => outageOf(this.nodes) });
+    this.traffic = new Traffic({
+      settings,
+      usedProducerIds,
+      activity: this.activity,
+      clock: { now: () => this.nodes.clock.now() },
+      image: () => this.nodes.latestImage,
+    });
+    this.nodes = new Nodes(settings, this.traffic);
+  }
+
+  static start(settings: KitSettings, contents: readonly Contents[]): Promise<Kit> {
+    return new Kit(settings, new Set()).#start(contents);
+  }
+
+  async #start(contents: readonly Contents[], saved?: SavedNodes): Promise<this> {
+    const { nodes } = this;
+    try {
+      await nodes.start(saved);
+      await balance(nodes);
+      await fill(nodes, contents);
+      await balance(nodes);
+      this.#missing = await missingApis(staticProperties(nodes.first.settings), nodes.current.request);
+      this.#initial = await this.save();
+      return this;
+    } catch (error) {
+      await nodes.stop();
+      throw error;
+    }
+  }
+
+  /** APIs and versions of the imitated release that Ottla does not have. */
+  get missing(): readonly string[] {
+    return this.#missing;
+  }
+
+  save(): Promise<SavedNodes> {
+    return this.nodes.exclusively(async () => {
+      await letReplicasCatchUp(this.nodes);
+      return this.nodes.save();
+    });
+  }
+
+  async fork(saved: SavedNodes | undefined): Promise<Kit> {
+    const state = saved ?? (await this.save());
+    return new Kit(forkSettings(this.nodes.settings), this.traffic.usedProducerIds).#start([], state);
+  }
+
+  async reset(): Promise<void> {
+    if (this.#initial !== undefined) await this.restore(this.#initial);
+  }
+
+  restore(saved: SavedNodes): Promise<void> {
+    const { faults, history, consumers, returning } = this.traffic;
+    return this.nodes.exclusively(async () => {
+      this.nodes.checkFits(saved);
+      faults.end();
+      const disconnected = returning.beforeReset();
+      await this.nodes.replace(saved, () => {
+        disconnected();
+        for (const each of [history, consumers, this.clearedTransactions]) each.clear();
+      });
+      await balance(this.nodes);
+    });
+  }
+
+  clear(): Promise<void> {
+    const { nodes, traffic } = this;
+    return nodes.exclusively(async () => {
+      traffic.faults.end();
+      await this.#repair();
+      await this.#noteEndedTransactions();
+      // The requests that faults and pauses have held are appended first, so that their records go too.
+      await letReplicasCatchUp(nodes);
+      const ends = logEnds(nodes).filter(isApplicationTopic);
+      await settle(() => uncommitted(nodes, ends));
+      nodes.clearLogs(ends);
+      traffic.recorder.clear();
+    });
+  }
+
+  stop(): Promise<void> {
+    const stopped = this.nodes.stop();
+    this.traffic.faults.end();
+    this.activity.changed();
+    return stopped;
+  }
+
+  /** Undoes the failures of nodes, disks and the network. */
+  async #repair(): Promise<void> {
+    const { nodes, traffic } = this;
+    nodes.heal();
+    await Promise.all(
+      nodes.brokerNodes.map(async (node) => {
+        node.resume();
+        // Only a restart brings a failed log directory back.
+        if (traffic.faults.hasFailedDisk(node.nodeId)) await node.stop({ keepsPorts: true });
+        await node.start();
+      }),
+    );
+    await balance(nodes);
+  }
+
+  async #noteEndedTransactions(): Promise<void> {
+    this.clearedTransactions.clear();
+    for (const id of await transactionalIdsIn(this.nodes, [...ENDING, 'CompleteCommit', 'CompleteAbort'])) {
+      const transaction = await lastTransaction(this.nodes, id);
+      if (transaction !== undefined && transaction.state !== 'Ongoing')
+        this.clearedTransactions.add(transaction.identity);
+    }
+  }
+}

@@ -1,0 +1,188 @@
+import { assert, systemClock, systemRandom, type Clock, type FaultHook } from '../../base/index.ts';
+import { startBroker, type Broker, type BrokerControls, type NodeSettings } from '../../broker/index.ts';
+import { KeptPorts, ListenError, type Interceptor } from '../../server/index.ts';
+import type { ClusterBroker } from '../api/index.ts';
+import { NodeDisk } from './node-disk.ts';
+import type { NodeNetwork } from './node-network.ts';
+import { NodeProcess } from './node-process.ts';
+import { Sequence } from './sequence.ts';
+import { withPortsOf, type KitSettings } from './settings.ts';
+
+/** The hooks through which a test observes and disturbs its brokers. */
+export interface BrokerHooks extends Pick<BrokerControls, 'onGroupEvent' | 'usedProducerIds'> {
+  interceptorOf(nodeId: number): Interceptor;
+  diskFaultOf(nodeId: number): FaultHook;
+}
+
+export interface BrokerNodeOptions {
+  readonly kit: KitSettings;
+  readonly hooks: BrokerHooks;
+  readonly time: Pick<Clock, 'now'> & { readonly aheadMs: number };
+  /** Undefined for a single node. */
+  readonly network: NodeNetwork | undefined;
+  readonly onStarted: (broker: Broker) => void;
+  readonly onKilled: (nodeId: number) => Promise<void>;
+  /** Called when the state of the broker has changed. */
+  readonly onChanged: () => void;
+}
+
+/** While the broker is stopped, another process can use its port for a moment. */
+const PORT = { tries: 50, pauseMs: 100 } as const;
+
+/** A broker of a test. It keeps its ports and its disk from one start to the next. */
+export class BrokerNode {
+  readonly nodeId: number;
+  readonly disk: NodeDisk;
+  readonly #options: BrokerNodeOptions;
+  readonly #steps = new Sequence();
+  readonly #ports = new KeptPorts();
+  #settings: NodeSettings;
+  #process: NodeProcess | undefined;
+  #broker: Broker | undefined;
+  #identity: BrokerIdentity | undefined;
+
+  constructor(settings: NodeSettings, options: BrokerNodeOptions) {
+    this.nodeId = settings.config.get('node.id');
+    this.disk = new NodeDisk(settings, options.kit.isInMemory, options.time);
+    this.#settings = settings;
+    this.#options = options;
+  }
+
+  get settings(): NodeSettings {
+    return this.#settings;
+  }
+
+  /** The cluster id and the addresses at the last start. */
+  get identity(): BrokerIdentity {
+    assert(this.#identity !== undefined, 'the broker has started once');
+    return this.#identity;
+  }
+
+  /** Defined from the beginning of a start. */
+  get process(): NodeProcess | undefined {
+    return this.#process;
+  }
+
+  /** Also defined during a pause. */
+  get broker(): Broker | undefined {
+    return this.#broker;
+  }
+
+  get state(): ClusterBroker['state'] {
+    if (this.#broker === undefined) return 'stopped';
+    return this.#process?.isPaused === true ? 'paused' : 'running';
+  }
+
+  pause(): void {
+    if (this.#broker !== undefined) this.#process?.pause();
+    this.#options.onChanged();
+  }
+
+  resume(): void {
+    this.#process?.resume();
+    this.#options.onChanged();
+  }
+
+  /** Does nothing if the broker runs. */
+  start(): Promise<void> {
+    return this.#steps.run(async () => {
+      for (let tries = 1; this.#broker === undefined; tries++) {
+        try {
+          await this.#start();
+        } catch (error) {
+          const isPortTaken = error instanceof ListenError && error.code === 'EADDRINUSE';
+          if (!isPortTaken || this.#identity === undefined || tries === PORT.tries) throw error;
+          await new Promise<void>((done) => systemClock.after(PORT.pauseMs, done));
+        }
+      }
+    });
+  }
+
+  /**
+   * @param options.handsOver whether other brokers take over the partitions first
+   * @param options.keepsPorts whether new connections wait for the next start instead of being refused
+   */
+  stop({ handsOver = false, keepsPorts = false } = {}): Promise<void> {
+    this.resume();
+    return this.#steps.run(async () => {
+      const [broker, process] = [this.#broker, this.#process];
+      this.#broker = undefined;
+      await broker?.close({ handsOver });
+      this.#end();
+      process?.cancelTimers();
+      if (!keepsPorts) await this.#ports.close();
+    });
+  }
+
+  async kill(): Promise<void> {
+    // A start or stop in progress ends first.
+    if (this.#broker === undefined) await this.#steps.idle();
+    const [broker, process] = [this.#broker, this.#process];
+    if (broker === undefined || process === undefined) return;
+    this.#end();
+    this.disk.detach();
+    process.resume();
+    const closed = Promise.allSettled([this.#ports.close(), broker.close({ handsOver: false })]);
+    await this.#steps.run(async () => {
+      await this.#options.onKilled(this.nodeId);
+      await closed;
+      process.cancelTimers();
+    });
+  }
+
+  #end(): void {
+    if (this.#process !== undefined) this.#process.hasEnded = true;
+    this.#process = this.#broker = undefined;
+    this.#options.onChanged();
+  }
+
+  async #start(): Promise<void> {
+    const { time, network, onStarted, onChanged } = this.#options;
+    const process = (this.#process = new NodeProcess(this.nodeId, time.aheadMs));
+    const broker = await this.#open(process).catch(async (error: unknown) => {
+      this.#end();
+      process.cancelTimers();
+      await this.#ports.close();
+      throw error;
+    });
+    const { clusterId, addresses, openPorts, metricsPort, schemaRegistryPort } = broker;
+    this.#identity = { clusterId, addresses, openPorts, metricsPort, schemaRegistryPort };
+    this.#settings = withPortsOf(broker, this.#settings);
+    this.#broker = process.server = broker;
+    // In a cluster, a broker without a disk ends, so that others take over. A single node keeps returning errors.
+    if (network !== undefined) void broker.failed.then(() => (this.#broker === broker ? this.kill() : undefined));
+    onStarted(broker);
+    onChanged();
+  }
+
+  #open(process: NodeProcess): Promise<Broker> {
+    const { kit, hooks, network } = this.#options;
+    const { config, listeners, metrics, schemaRegistry } = this.#settings;
+    if (this.disk.memory !== undefined) this.disk.memory.fault = hooks.diskFaultOf(this.nodeId);
+    const environment = {
+      fs: this.disk.files,
+      clock: process.clock,
+      random: systemRandom,
+      logger: kit.logger,
+      ...(kit.logLevel && { logLevel: kit.logLevel }),
+      ...(network && { connect: network.connectFrom(process) }),
+    };
+    return startBroker(config, listeners, environment, metrics, {
+      // The brokers of a cluster get the id from the controller.
+      newClusterId: network === undefined ? kit.newClusterId : undefined,
+      schemaRegistry,
+      controls: {
+        interceptor: process.gate(hooks.interceptorOf(this.nodeId)),
+        onGroupEvent: hooks.onGroupEvent,
+        usedProducerIds: hooks.usedProducerIds,
+        keptPorts: this.#ports,
+        networkClock: process.networkClock,
+      },
+    });
+  }
+}
+
+export type BrokerIdentity = Pick<
+  Broker,
+  'clusterId' | 'addresses' | 'openPorts' | 'metricsPort' | 'schemaRegistryPort'
+>;

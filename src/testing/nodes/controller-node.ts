@@ -1,0 +1,58 @@
+import { systemRandom, type Clock } from '../../base/index.ts';
+import { startController, type Controller, type NodeSettings } from '../../broker/index.ts';
+import { NodeDisk } from './node-disk.ts';
+import { NodeProcess } from './node-process.ts';
+import { CONTROLLER_ID, type KitSettings } from './settings.ts';
+
+/** The controller of a test cluster. */
+export class ControllerNode {
+  readonly nodeId = CONTROLLER_ID;
+  readonly disk: NodeDisk;
+  readonly #settings: NodeSettings;
+  readonly #kit: KitSettings;
+  readonly #time: Pick<Clock, 'now'>;
+  #running: { readonly controller: Controller; readonly process: NodeProcess } | undefined;
+
+  constructor(settings: NodeSettings, kit: KitSettings, time: Pick<Clock, 'now'>) {
+    this.disk = new NodeDisk(settings, kit.isInMemory, time);
+    this.#settings = settings;
+    this.#kit = kit;
+    this.#time = time;
+  }
+
+  get controller(): Controller | undefined {
+    return this.#running?.controller;
+  }
+
+  get process(): NodeProcess | undefined {
+    return this.#running?.process;
+  }
+
+  async start(): Promise<void> {
+    const { logger, logLevel, newClusterId } = this.#kit;
+    const process = new NodeProcess(this.nodeId, 0);
+    const real = process.networkClock;
+    // Only dates follow the advances of the test. The sessions of brokers follow real time, as their heartbeats do.
+    const clock: Clock = {
+      now: () => this.#time.now(),
+      elapsed: () => real.elapsed(),
+      after: (delayMs, then) => real.after(delayMs, then),
+      endOfTurn: (then) => real.endOfTurn(then),
+    };
+    const environment = { fs: this.disk.files, clock, random: systemRandom, logger, ...(logLevel && { logLevel }) };
+    const controller = await startController(this.#settings.config, [], environment, { newClusterId });
+    process.server = controller;
+    this.#running = { controller, process };
+    // Stored metadata can list brokers as running, and they could not register again before their sessions expire.
+    for (const id of controller.image().brokers.keys()) await controller.brokerEnded(id);
+  }
+
+  async stop(): Promise<void> {
+    if (this.#running === undefined) return;
+    const { controller, process } = this.#running;
+    this.#running = undefined;
+    process.hasEnded = true;
+    await controller.close();
+    process.cancelTimers();
+  }
+}

@@ -1,0 +1,57 @@
+/** Direct access to the logs of test brokers, for what no request can do. */
+import type { Broker } from '../../broker/index.ts';
+import type { TopicPartition } from '../../client/index.ts';
+import type { MetadataImage } from '../../metadata/index.ts';
+import { SCHEMAS_TOPIC } from '../../registry/index.ts';
+import { isInternalTopic } from '../../server/index.ts';
+import type { PartitionLog } from '../../storage/index.ts';
+
+/** A cleared log above this size gives up its segments. For a smaller one, new files would cost more than they free. */
+const MAX_KEPT_BYTES = 256 * 1024;
+
+export interface LogEnd extends TopicPartition {
+  readonly topicId: string;
+  readonly offset: number;
+}
+
+/** Whether a topic has the records of applications, instead of groups, transactions or schemas. */
+export const isApplicationTopic = ({ topic }: Pick<TopicPartition, 'topic'>): boolean =>
+  !isInternalTopic(topic) && topic !== SCHEMAS_TOPIC;
+
+export const allPartitions = ({ topics }: MetadataImage) =>
+  [...topics].flatMap(({ name, partitions }) =>
+    partitions.map((state) => ({ topic: name, partition: state.index, state })),
+  );
+
+export function logOf({ replicas }: Broker, { topic, partition }: TopicPartition): PartitionLog | undefined {
+  const replica = replicas.replica(topic, partition);
+  return typeof replica === 'number' ? undefined : replica.log;
+}
+
+export function clearLogs(broker: Broker, ends: readonly LogEnd[]): void {
+  let hasChanged = false;
+  for (const end of ends) {
+    const log = logOf(broker, end);
+    if (log?.topicId !== end.topicId) continue;
+    hasChanged ||= log.logStartOffset < end.offset;
+    log.clearBefore(end.offset);
+    if (log.sizeInBytes <= MAX_KEPT_BYTES) continue;
+    log.roll();
+    // At the time 0 no record is too old, so only segments below the log start offset go.
+    log.deleteOldSegments(0);
+  }
+  if (hasChanged) broker.replicas.checkpointLogStarts();
+}
+
+/**
+ * Makes the cleaner compact whole logs whose active segment is older than `segment.ms`. Apache Kafka would wait for the next
+ * record and for `min.cleanable.dirty.ratio`; in the time that a test skips, no records arrive.
+ */
+export function scheduleCompaction(broker: Broker, now: number): void {
+  for (const partition of allPartitions(broker.image()).filter(isApplicationTopic)) {
+    const log = logOf(broker, partition);
+    if (log?.config.cleanupPolicy.compact !== true || !log.hasOldActiveSegment(now)) continue;
+    log.roll();
+    log.compaction.firstDirtyOffset = undefined;
+  }
+}

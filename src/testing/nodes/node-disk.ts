@@ -1,0 +1,93 @@
+import { diskFileSystem, MemoryFileSystem, type Clock, type FileSystem } from '../../base/index.ts';
+import type { NodeSettings } from '../../broker/index.ts';
+
+/** Names of partition folders (`orders-0`, also while they are moved or deleted), checkpoints and markers. Excludes the lock. */
+const BELONGS_TO_NODE =
+  /-\d+(\.[\w-]+)?$|\.[\da-f]{32}-\w+$|^[a-z-]+-checkpoint$|^bootstrap\.checkpoint$|^meta\.properties$|^\.kafka_/;
+
+export interface SavedDisk {
+  /** Never modified: nodes get copies. */
+  readonly files: MemoryFileSystem;
+  readonly folders: readonly string[];
+}
+
+interface Place {
+  readonly files: FileSystem;
+  readonly path: string;
+}
+
+/** The log directories of a node, in memory or on disk. Files of others in them are neither saved nor removed. */
+export class NodeDisk {
+  readonly #folders: readonly string[];
+  readonly #clock: Pick<Clock, 'now'>;
+  #memory: MemoryFileSystem | undefined;
+
+  constructor({ config }: NodeSettings, isInMemory: boolean, clock: Pick<Clock, 'now'>) {
+    this.#folders = [...new Set([...config.get('log.dirs'), config.get('metadata.log.dir')])];
+    this.#clock = clock;
+    this.#memory = isInMemory ? new MemoryFileSystem({ clock }) : undefined;
+  }
+
+  get files(): FileSystem {
+    return this.#memory ?? diskFileSystem;
+  }
+
+  /** Undefined if the data is on disk. */
+  get memory(): MemoryFileSystem | undefined {
+    return this.#memory;
+  }
+
+  /** In memory, everything that the running node writes from now on is lost. */
+  detach(): void {
+    this.#memory = this.#memory?.copy();
+  }
+
+  /** Copies the files as a crash of the process would leave them. */
+  save(): SavedDisk {
+    const folders = this.#folders;
+    if (this.#memory !== undefined) return { files: this.#memory.copy(), folders };
+    const files = new MemoryFileSystem();
+    for (const path of folders) copyLogDirectory({ files: diskFileSystem, path }, { files, path });
+    return { files, folders };
+  }
+
+  restore(saved: SavedDisk): void {
+    if (this.#memory !== undefined) {
+      const hasSamePaths = saved.folders.join() === this.#folders.join();
+      this.#memory = hasSamePaths ? saved.files.copy(this.#clock) : new MemoryFileSystem({ clock: this.#clock });
+      if (hasSamePaths) return;
+    }
+    const { files } = this;
+    for (const [index, path] of this.#folders.entries()) {
+      for (const name of ownNamesIn({ files, path })) files.removeTree(`${path}/${name}`);
+      copyLogDirectory({ files: saved.files, path: saved.folders[index] ?? path }, { files, path });
+    }
+  }
+}
+
+const inside = ({ files, path }: Place, name: string): Place => ({ files, path: `${path}/${name}` });
+
+function ownNamesIn({ files, path }: Place): readonly string[] {
+  return files.info(path) === undefined ? [] : files.list(path).filter((name) => BELONGS_TO_NODE.test(name));
+}
+
+function copyLogDirectory(from: Place, to: Place): void {
+  to.files.makeDirectory(to.path);
+  for (const name of ownNamesIn(from)) copy(inside(from, name), inside(to, name));
+}
+
+function copy(from: Place, to: Place): void {
+  const info = from.files.info(from.path);
+  // The broker can delete a segment at any time.
+  if (info === undefined) return;
+  if (info.isDirectory) {
+    to.files.makeDirectory(to.path);
+    for (const name of from.files.list(from.path)) copy(inside(from, name), inside(to, name));
+    return;
+  }
+  const file = to.files.open(to.path, { create: true });
+  file.truncate(0);
+  file.write([from.files.readFile(from.path)], 0);
+  file.close();
+  to.files.setModified(to.path, info.modifiedMs);
+}

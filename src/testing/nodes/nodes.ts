@@ -1,0 +1,242 @@
+import { assert, holdProcess, systemClock } from '../../base/index.ts';
+import type { Broker } from '../../broker/index.ts';
+import type { Client } from '../../client/index.ts';
+import { formatUrl } from '../../http/index.ts';
+import type { MetadataImage } from '../../metadata/index.ts';
+import { PortForwarder, type Address } from '../../network/index.ts';
+import { ListenError } from '../../server/index.ts';
+import { helperClient, type TestTarget } from '../access/target.ts';
+import { BrokerNode, type BrokerHooks } from './broker-node.ts';
+import { ControllerNode } from './controller-node.ts';
+import { clearLogs, type LogEnd } from './logs.ts';
+import type { SavedDisk } from './node-disk.ts';
+import { NodeNetwork, type NodeListener } from './node-network.ts';
+import { Sequence } from './sequence.ts';
+import { CONTROLLER_ADDRESS, CONTROLLER_ID, CONTROLLER_LISTENER, type KitSettings } from './settings.ts';
+
+/** The files and the time of all nodes. */
+export interface SavedNodes {
+  /** By node id. */
+  readonly disks: ReadonlyMap<number, SavedDisk>;
+  readonly aheadMs: number;
+  readonly cleared: readonly LogEnd[];
+}
+
+/** The nodes of a test: one that is broker and controller, or any number of brokers with a separate controller. */
+export class Nodes implements TestTarget {
+  readonly settings: KitSettings;
+  readonly brokerNodes: readonly BrokerNode[];
+  readonly first: BrokerNode;
+  readonly client: Client = helperClient(() => this.brokers());
+  /** Real time plus all advances. */
+  readonly clock = { aheadMs: 0, now: (): number => systemClock.now() + this.clock.aheadMs };
+  readonly #controller: ControllerNode | undefined;
+  readonly #network = new NodeNetwork((address) => this.#listenerAt(address));
+  readonly #registry = new PortForwarder(() => this.brokers()[0]?.schemaRegistryPort);
+  readonly #steps = new Sequence();
+  #registryPort: number | undefined;
+  /** The broker that serves the schema registry, for as long as it is available. */
+  #preferred: Broker | undefined;
+  /** The offsets of the last `clear`. Logs do not store them, so a broker gets them again at each start. */
+  #cleared: readonly LogEnd[] = [];
+  #stopping: Promise<void> | undefined;
+  #releaseProcess = (): void => {};
+
+  constructor(settings: KitSettings, hooks: BrokerHooks) {
+    this.settings = settings;
+    this.#controller = settings.controller && new ControllerNode(settings.controller, settings, this.clock);
+    this.brokerNodes = settings.brokers.map(
+      (own) =>
+        new BrokerNode(own, {
+          kit: settings,
+          hooks,
+          time: this.clock,
+          network: this.#controller && this.#network,
+          onStarted: (broker) => clearLogs(broker, this.#cleared),
+          onKilled: async (nodeId) => this.#controller?.controller?.brokerEnded(nodeId),
+          onChanged: () => this.#changed(),
+        }),
+    );
+    const [first] = this.brokerNodes;
+    assert(first !== undefined, 'a test has a broker');
+    this.first = first;
+  }
+
+  get isCluster(): boolean {
+    return this.#controller !== undefined;
+  }
+
+  get schemaRegistryPort(): number | undefined {
+    return this.isCluster ? this.#registryPort : this.first.identity.schemaRegistryPort;
+  }
+
+  get schemaRegistryUrl(): string | undefined {
+    const endpoint = this.settings.sharedRegistry ?? this.first.settings.schemaRegistry;
+    const port = this.schemaRegistryPort;
+    return port === undefined ? undefined : endpoint && formatUrl({ ...endpoint, port });
+  }
+
+  brokers(): readonly Broker[] {
+    const available = this.brokerNodes.flatMap(({ nodeId, state, broker }) =>
+      state === 'running' && !this.#network.isCut(nodeId, CONTROLLER_ID) ? (broker ?? []) : [],
+    );
+    return available.sort((one, other) => Number(other === this.#preferred) - Number(one === this.#preferred));
+  }
+
+  /** Undefined while the controller starts or stops. */
+  get latestImage(): MetadataImage | undefined {
+    return (this.#controller?.controller ?? this.first.broker)?.image();
+  }
+
+  image(): MetadataImage {
+    const image = this.latestImage;
+    if (image === undefined) throw this.#stoppedError();
+    return image;
+  }
+
+  get current(): Broker {
+    this.checkRunning();
+    const [broker] = this.brokers();
+    if (broker === undefined) throw new Error('no broker is running');
+    return broker;
+  }
+
+  async ready(): Promise<void> {
+    await this.#steps.idle();
+    this.checkRunning();
+  }
+
+  /** Throws after `stop`. */
+  checkRunning(): void {
+    if (this.#stopping !== undefined) throw this.#stoppedError();
+  }
+
+  /** Runs a change of the whole state. Other such changes and `ready` wait for it. */
+  async exclusively<T>(change: () => Promise<T>): Promise<T> {
+    this.checkRunning();
+    return this.#steps.run(change);
+  }
+
+  /** The caller must call `stop` if this rejects. */
+  async start(saved?: SavedNodes): Promise<void> {
+    // A cluster whose brokers are all killed has no socket that would keep the process running.
+    void holdProcess(new Promise<void>((release) => (this.#releaseProcess = release)));
+    if (saved !== undefined) this.checkFits(saved);
+    await this.#startNodes(saved);
+    await this.#openRegistry();
+  }
+
+  /** Copies all disks at the same instant. */
+  save(): SavedNodes {
+    const disks = new Map(this.#all().map(({ nodeId, disk }) => [nodeId, disk.save()]));
+    return { disks, aheadMs: this.clock.aheadMs, cleared: this.#cleared };
+  }
+
+  /** Throws if the state is that of other nodes. */
+  checkFits({ disks }: SavedNodes): void {
+    const [saved, own] = [
+      [...disks.keys()].join(', '),
+      this.#all()
+        .map(({ nodeId }) => nodeId)
+        .join(', '),
+    ];
+    if (saved !== own)
+      throw new Error(`the snapshot has the nodes ${saved}, and cannot be restored on the nodes ${own}`);
+  }
+
+  /**
+   * Closes all connections, and starts all nodes with this state.
+   * @param onStopped called while no node runs
+   */
+  async replace(saved: SavedNodes, onStopped: () => void): Promise<void> {
+    await this.#stopNodes({ keepsPorts: true });
+    onStopped();
+    await this.#startNodes(saved);
+  }
+
+  /** Deletes the records before these offsets on all replicas. */
+  clearLogs(ends: readonly LogEnd[]): void {
+    this.#cleared = ends;
+    for (const broker of this.brokers()) clearLogs(broker, ends);
+  }
+
+  advance(ms: number): void {
+    this.clock.aheadMs += ms;
+    for (const { process } of this.brokerNodes) process?.advance(ms);
+  }
+
+  cut(side: readonly number[], otherSide: readonly number[]): void {
+    for (const one of side) for (const other of otherSide) this.#network.cut(one, other);
+    this.#changed();
+  }
+
+  heal(): void {
+    this.#network.heal();
+    this.#changed();
+  }
+
+  stop(): Promise<void> {
+    return (this.#stopping ??= this.#steps
+      .run(async () => {
+        this.client.close();
+        await this.#registry.close();
+        await this.#stopNodes({ keepsPorts: false });
+      })
+      .finally(this.#releaseProcess));
+  }
+
+  #all(): readonly (BrokerNode | ControllerNode)[] {
+    return this.#controller === undefined ? this.brokerNodes : [...this.brokerNodes, this.#controller];
+  }
+
+  #stoppedError(): Error {
+    return new Error(`the ${this.isCluster ? 'cluster' : 'broker'} is stopped`);
+  }
+
+  #changed(): void {
+    [this.#preferred] = this.brokers();
+    this.#network.changed();
+    this.#registry.targetChanged();
+  }
+
+  async #startNodes(saved: SavedNodes | undefined): Promise<void> {
+    this.clock.aheadMs = saved?.aheadMs ?? 0;
+    this.#cleared = saved?.cleared ?? [];
+    for (const { nodeId, disk } of this.#all()) {
+      const files = saved?.disks.get(nodeId);
+      if (files !== undefined) disk.restore(files);
+    }
+    await this.#controller?.start();
+    await Promise.all(this.brokerNodes.map((node) => node.start()));
+  }
+
+  async #stopNodes(options: { readonly keepsPorts: boolean }): Promise<void> {
+    this.heal();
+    await Promise.all(this.brokerNodes.map((node) => node.stop(options)));
+    await this.#controller?.stop();
+  }
+
+  async #openRegistry(): Promise<void> {
+    const { sharedRegistry, logger } = this.settings;
+    if (sharedRegistry === undefined) return;
+    try {
+      this.#registryPort = await this.#registry.open(sharedRegistry);
+    } catch (cause) {
+      const error = new ListenError({ name: 'schema-registry', ...sharedRegistry }, cause as NodeJS.ErrnoException);
+      if (sharedRegistry.isOptional !== true) throw error;
+      logger.warn(`the cluster runs without the schema registry: ${error.message} (--schema-registry-port)`);
+    }
+  }
+
+  #listenerAt({ host, port }: Address): NodeListener | undefined {
+    const ofController = this.#controller?.process;
+    if (host === CONTROLLER_ADDRESS.host)
+      return ofController && { process: ofController, listener: CONTROLLER_LISTENER };
+    for (const { nodeId, process } of this.brokerNodes) {
+      const endpoints = this.latestImage?.brokers.get(nodeId)?.endpoints;
+      const endpoint = endpoints?.find((each) => each.host === host && each.port === port);
+      if (endpoint !== undefined) return process && { process, listener: endpoint.listener };
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,114 @@
+import { formatAddress } from '../http/index.ts';
+import { spreadMetadata } from './access/settling.ts';
+import type { ClusterBroker, ClusterNodes, TestBroker, TestCluster, WaitOptions } from './api/index.ts';
+import { checkType } from './input/checks.ts';
+import type { Kit } from './kit.ts';
+import type { BrokerNode } from './nodes/broker-node.ts';
+import type { Nodes } from './nodes/nodes.ts';
+import { leaderOf, logEnds, missingReplicas, uncommitted } from './nodes/replication.ts';
+import { CONTROLLER_ID } from './nodes/settings.ts';
+import { addressOf, stateOf, testBroker } from './test-broker.ts';
+import { checkWaitOptions } from './waits/waiting.ts';
+
+/** The object that a test gets for a cluster: that of a broker, and the failures of nodes and of the network. */
+export function testCluster(kit: Kit): TestCluster {
+  const brokers = kit.nodes.brokerNodes.map((node) => clusterBroker(kit, node));
+  const own: Omit<TestCluster, Exclude<keyof TestBroker, 'fork'>> = {
+    brokers,
+    fork: async (snapshot) => testCluster(await kit.fork(snapshot && stateOf(snapshot))),
+    async leader(topic, partition = 0, options = {}) {
+      const id = await waitForLeader(kit, topic, partition, options);
+      return brokers.find(({ nodeId }) => nodeId === id) as ClusterBroker;
+    },
+    waitForReplicas: (topic, options = {}) => waitForReplicas(kit, topic, options),
+    cut: (side, otherSide) => cut(kit.nodes, side, otherSide),
+    heal: () => kit.nodes.heal(),
+  };
+  return Object.assign<Omit<TestBroker, 'fork'>, typeof own>(testBroker(kit), own);
+}
+
+function clusterBroker({ nodes, traffic }: Kit, node: BrokerNode): ClusterBroker {
+  const { nodeId } = node;
+  return {
+    nodeId,
+    port: addressOf(node).port,
+    address: formatAddress(addressOf(node)),
+    metricsPort: node.identity.metricsPort,
+    get state() {
+      return node.state;
+    },
+    kill: () => node.kill(),
+    pause: () => node.pause(),
+    resume: () => node.resume(),
+    stop: () => node.stop({ handsOver: true }),
+    async restart() {
+      await nodes.ready();
+      // Both steps are queued at once, so that a reset or the end of the cluster cannot come between them.
+      await Promise.all([node.stop({ handsOver: true }), node.start()]);
+    },
+    addFault: (rule) => traffic.faults.add(rule, nodeId),
+  };
+}
+
+async function waitForLeader(
+  { nodes, activity }: Kit,
+  topic: string,
+  partition: number,
+  options: WaitOptions,
+): Promise<number> {
+  checkType('topic', topic, ['string']);
+  checkType('partition', partition, ['number']);
+  checkWaitOptions('leader', options);
+  const elected = (): number | undefined => nodes.image().topics.partition(topic, partition)?.leader;
+  return activity.until(
+    async () => {
+      await spreadMetadata(nodes);
+      return leaderOf(nodes, { topic, partition }) && elected();
+    },
+    {
+      timeout: options.timeout,
+      missing: () =>
+        `${topic}-${partition} has no running leader${elected() === undefined ? ': it does not exist' : ''}`,
+    },
+  );
+}
+
+async function waitForReplicas(
+  { nodes, activity }: Kit,
+  topic: string | undefined,
+  options: WaitOptions,
+): Promise<void> {
+  if (topic !== undefined) checkType('topic', topic, ['string']);
+  checkWaitOptions('waitForReplicas', options);
+  await nodes.ready();
+  const ends = logEnds(nodes).filter((end) => topic === undefined || end.topic === topic);
+  const problem = (): string | undefined => {
+    if (topic !== undefined && nodes.image().topics.byName(topic) === undefined) return `topic ${topic} does not exist`;
+    // A leader that is replaced meanwhile can lose the end of its log.
+    const remaining = ends.filter((end) => end.offset <= (leaderOf(nodes, end)?.log.logEndOffset ?? 0));
+    return missingReplicas(nodes, topic) ?? uncommitted(nodes, remaining, 'highWatermark');
+  };
+  await activity.until(async () => (problem() === undefined ? true : undefined), {
+    timeout: options.timeout,
+    missing: () => problem() ?? '',
+  });
+  await spreadMetadata(nodes);
+}
+
+function cut(nodes: Nodes, side: ClusterNodes, otherSide: ClusterNodes | undefined): void {
+  nodes.checkRunning();
+  const brokerIds = nodes.brokerNodes.map(({ nodeId }) => nodeId);
+  const idsOf = (given: ClusterNodes): number[] =>
+    [given].flat().map((node) => {
+      const id = typeof node === 'object' ? node.nodeId : node;
+      if (id === 'controller') return CONTROLLER_ID;
+      if (brokerIds.includes(id)) return id;
+      throw new Error(`the cluster has no node ${JSON.stringify(id)}, only ${brokerIds.join(', ')} and "controller"`);
+    });
+  const ids = idsOf(side);
+  const others =
+    otherSide === undefined ? [...brokerIds, CONTROLLER_ID].filter((id) => !ids.includes(id)) : idsOf(otherSide);
+  if (ids.length === 0 || others.length === 0) throw new Error('a cut needs a node on each side');
+  if (ids.some((id) => others.includes(id))) throw new Error('a node cannot be on both sides of a cut');
+  nodes.cut(ids, others);
+}
