@@ -38,7 +38,7 @@ for (const [name, [type, path]] of Object.entries(stores.keyStores)) {
       const { config } = BrokerConfig.from(properties);
       const settings = readTlsSettings(config, 'SSL', { files: diskFileSystem, hasSasl: false });
       ok(settings.key?.includes('PRIVATE KEY'));
-      deepStrictEqual(settings.ca.length, 1);
+      deepStrictEqual(settings.trust?.pem.length, 1);
     });
   }
 }

@@ -13,7 +13,9 @@ export const hasSasl = (protocol: string): boolean => protocol.startsWith('SASL_
 /** The TLS settings of the listeners. Their keys and certificates can be replaced while the broker runs (KIP-226). */
 export class ListenerKeys {
   readonly #authentication: typeof Authentication;
-  readonly #config: BrokerConfig;
+  #config: BrokerConfig;
+  /** By listener, also for one that this node only connects to. */
+  readonly #settings = new Map<string, TlsSettings>();
   readonly #acceptors = new Map<string, TlsAcceptor>();
 
   constructor(authentication: typeof Authentication, config: BrokerConfig) {
@@ -21,8 +23,14 @@ export class ListenerKeys {
     this.#config = config;
   }
 
-  /** Throws SecuritySettingsError. */
-  settingsOf(listener: string, config = this.#config): TlsSettings {
+  /** The current settings, for incoming and outgoing connections. Throws SecuritySettingsError. */
+  settingsOf(listener: string): TlsSettings {
+    const settings = this.#settings.get(listener) ?? this.#read(listener, this.#config);
+    this.#settings.set(listener, settings);
+    return settings;
+  }
+
+  #read(listener: string, config: BrokerConfig): TlsSettings {
     const protocol = listenerProtocol(this.#config, listener) ?? 'PLAINTEXT';
     return this.#authentication.readTlsSettings(config, listener, {
       files: diskFileSystem,
@@ -61,10 +69,10 @@ export class ListenerKeys {
     }
     const clusterDefaults = configs.of(ConfigResourceType.broker, '');
     const next = this.#config.with({ clusterDefaults, brokerOverrides: own });
-    for (const [listener, acceptor] of this.#acceptors) {
+    for (const [listener, before] of this.#settings) {
       const prefix = `listener.name.${listener.toLowerCase()}.ssl.`;
       if (![...changes.keys()].some((name) => name.startsWith(prefix))) continue;
-      const result = this.#replacement(next, listener, acceptor.settings);
+      const result = this.#replacement(next, listener, before);
       if (typeof result === 'string') return `listener ${listener}: ${result}`;
     }
     return undefined;
@@ -72,17 +80,21 @@ export class ListenerKeys {
 
   /** Reloads keys and certificates for new connections. */
   reload(config: BrokerConfig, logger: Logger): void {
-    for (const [listener, acceptor] of this.#acceptors) {
-      const result = this.#replacement(config, listener, acceptor.settings);
-      if (typeof result !== 'string') acceptor.use(result);
-      else logger.error(`listener ${listener} keeps its certificate: ${result}`);
+    this.#config = config;
+    for (const [listener, before] of this.#settings) {
+      const result = this.#replacement(config, listener, before);
+      if (typeof result === 'string') logger.error(`listener ${listener} keeps its certificate: ${result}`);
+      else {
+        this.#settings.set(listener, result);
+        this.#acceptors.get(listener)?.use(result);
+      }
     }
   }
 
   /** The new settings of a listener, or the reason if it cannot use them. */
   #replacement(config: BrokerConfig, listener: string, before: TlsSettings): TlsSettings | string {
     try {
-      const after = this.settingsOf(listener, config);
+      const after = this.#read(listener, config);
       return this.#authentication.replacementProblem(config, before, after) ?? after;
     } catch (error) {
       if (!(error instanceof this.#authentication.SecuritySettingsError)) throw error;

@@ -134,10 +134,10 @@ class IncomingSecurity {
       ? this.#authentication.readSaslSettings(this.#config, listener, this.#saslServices())
       : undefined;
     if (sasl !== undefined) this.#sasl.set(listener, sasl);
-    const { clock } = this.#services;
+    const { clock, logger } = this.#services;
     return {
       secure: acceptor && ((socket) => acceptor.accept(socket)),
-      signIn: sasl && ((context, requests) => new SignIn(context, { requests, sasl, clock })),
+      signIn: sasl && ((context, requests) => new SignIn(context, { requests, sasl, clock, logger })),
     };
   }
 
@@ -193,13 +193,17 @@ function connectTo(
 ): Connect {
   const protocol = listenerProtocol(config, listener) ?? 'PLAINTEXT';
   if (services.connect !== undefined) return services.connect;
+  const environment = { ...services, fs: diskFileSystem, environment: process.env };
+  let login: ReturnType<typeof authentication.readLogin> | undefined;
+  /** With the current keys, which may have been reloaded. */
   const secured = (): Connect =>
     authentication.secureConnect({
       tls: hasTls(protocol) ? keys.settingsOf(listener) : undefined,
-      login: hasSasl(protocol) ? authentication.readLogin(config, listener, mechanism, services.random) : undefined,
+      login: hasSasl(protocol)
+        ? (login ??= authentication.readLogin(config, listener, mechanism, environment))
+        : undefined,
     });
-  if (hasRemoteController(config)) return secured();
-  // Reads the login at the first connection, because a broker on the controller's node may be the only one and need none.
-  let connect: Connect | undefined;
-  return async (to, events) => (connect ??= secured())(to, events);
+  // Invalid configs prevent the start, except on the controller's node, whose broker may be the only one and need no login.
+  if (hasRemoteController(config)) secured();
+  return async (to, events) => secured()(to, events);
 }

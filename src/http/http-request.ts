@@ -5,6 +5,8 @@ export interface HttpRequest {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
   readonly timeoutMs: number;
+  /** By default, there is no limit. */
+  readonly maxResponseBytes?: number;
 }
 
 /** Sends a request to another node. Redirects are not followed. */
@@ -13,27 +15,40 @@ export type SendHttpRequest = (url: string, request: HttpRequest) => Promise<Res
 /** @param tls returns the options for a request to an `https:` URL */
 export const httpSender =
   (tls: () => RequestOptions): SendHttpRequest =>
-  async (url, { method, headers, body, timeoutMs }) => {
+  async (url, { method, headers, body, timeoutMs, maxResponseBytes = Infinity }) => {
     const isSecure = url.startsWith('https:');
     const { request } = isSecure ? await import('node:https') : await import('node:http');
+    const secure = isSecure ? tls() : {};
     const options: RequestOptions = {
-      ...(isSecure && tls()),
+      ...secure,
       method,
       headers: { ...headers, 'content-length': String(body.byteLength) },
-      agent: false,
+      // An agent would open the connection itself.
+      ...(secure.createConnection === undefined && { agent: false }),
       signal: AbortSignal.timeout(timeoutMs),
     };
     return new Promise((done, failed) => {
       const sent = request(url, options, (response) => {
         const chunks: Buffer[] = [];
-        response.on('data', (chunk: Buffer) => chunks.push(chunk));
+        let bytes = 0;
+        response.on('data', (chunk: Buffer) => {
+          bytes += chunk.length;
+          if (bytes <= maxResponseBytes) chunks.push(chunk);
+          else response.destroy(new Error(`the response has more than ${maxResponseBytes} bytes`));
+        });
         response.on('error', failed);
         response.on('end', () => {
           const { statusCode: status = 502, headers: received } = response;
-          const type = received['content-type'];
+          if (status < 200 || status > 599) return failed(new Error(`the response has the invalid status ${status}`));
+          const { 'content-type': type, location } = received;
           // Responses with these status codes must not have a body.
-          const content = status === 204 || status === 304 ? null : Buffer.concat(chunks);
-          done(new Response(content, { status, ...(type !== undefined && { headers: { 'content-type': type } }) }));
+          const content = [204, 205, 304].includes(status) ? null : Buffer.concat(chunks);
+          done(
+            new Response(content, {
+              status,
+              headers: { ...(type && { 'content-type': type }), ...(location && { location }) },
+            }),
+          );
         });
       });
       sent.on('error', failed);

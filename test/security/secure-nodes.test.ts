@@ -24,7 +24,12 @@ function clientOf(other: TestBroker, mechanism: string, password: string): NodeC
   const { config } = BrokerConfig.from(given);
   const connect = secureConnect({
     tls: readTlsSettings(config, 'X', { files: diskFileSystem, hasSasl: true }),
-    login: readLogin(config, 'X', 'sasl.mechanism.inter.broker.protocol', systemRandom),
+    login: readLogin(config, 'X', 'sasl.mechanism.inter.broker.protocol', {
+      fs: diskFileSystem,
+      clock: systemClock,
+      random: systemRandom,
+      environment: {},
+    }),
   });
   return new NodeClient({ host: '127.0.0.1', port: other.port, clientId: '2', connect, clock: systemClock });
 }

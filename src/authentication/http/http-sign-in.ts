@@ -1,5 +1,7 @@
 import type { Random } from '../../base/index.ts';
-import { passwordLogin, type Account, type Login } from '../outgoing/login.ts';
+import { bearerLogin } from '../outgoing/bearer-login.ts';
+import type { Login } from '../outgoing/login.ts';
+import { passwordLogin, type Account } from '../outgoing/password-login.ts';
 import { refused, type SaslMechanisms, type SignedIn, type SignInRefused } from '../sasl/exchange.ts';
 
 const WITH_PASSWORD = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
@@ -29,7 +31,7 @@ export class HttpSignIn {
     const [, scheme, credentials = ''] = CREDENTIALS.exec(authorization) ?? [];
     if (scheme?.toLowerCase() === 'bearer')
       return this.#has(BEARER)
-        ? converse(bearer(credentials), this.#mechanisms)
+        ? converse(bearerLogin({ get: () => credentials }), this.#mechanisms)
         : refused(`tokens need the mechanism ${BEARER}`);
     const text = Buffer.from(credentials, 'base64').toString('utf8');
     const [, username = '', password = ''] = /^([^:]*):(.*)$/s.exec(text) ?? [];
@@ -58,7 +60,7 @@ export class HttpSignIn {
 
 /** Performs both sides of the SASL exchange. */
 async function converse(login: Login, mechanisms: SaslMechanisms): Promise<SignedIn | SignInRefused> {
-  const client = login.begin();
+  const client = await login.begin('localhost');
   const server = mechanisms.begin(login.mechanism);
   let step = await server.next(client.first);
   while (step.kind === 'continue') {
@@ -68,12 +70,3 @@ async function converse(login: Login, mechanisms: SaslMechanisms): Promise<Signe
   }
   return step;
 }
-
-const bearer = (token: string): Login => ({
-  mechanism: BEARER,
-  begin: () => ({
-    first: Buffer.from(`n,,\x01auth=Bearer ${token}\x01\x01`),
-    // Acknowledges an error, which ends the exchange (RFC 7628).
-    next: async () => Buffer.from('\x01'),
-  }),
-});

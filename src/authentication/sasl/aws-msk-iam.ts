@@ -3,7 +3,7 @@ import { verifySignedUrl, type SignedUrl } from './aws-signature.ts';
 import { refused, type SaslMechanism, type SaslStep } from './exchange.ts';
 import type { TokenValidator } from './oauthbearer.ts';
 
-const VERSION = '2020_10_22';
+export const AWS_MESSAGE_VERSION = '2020_10_22';
 /** Fields that are not part of the signature. */
 const UNSIGNED: ReadonlySet<string> = new Set(['version', 'host', 'user-agent', 'x-amz-signature']);
 
@@ -25,7 +25,7 @@ export function awsMskIam(
     if (url === undefined) return refused('the message is malformed');
     const result = verifySignedUrl(url, secretOf, clock.now());
     if ('reason' in result) return refused(result.reason, { user: result.accessKeyId });
-    const answer = Buffer.from(JSON.stringify({ version: VERSION, 'request-id': randomUuid(random) }));
+    const answer = Buffer.from(JSON.stringify({ version: AWS_MESSAGE_VERSION, 'request-id': randomUuid(random) }));
     return { kind: 'signed in', answer, user: result.accessKeyId };
   };
   return () => ({ next: check });
@@ -47,7 +47,7 @@ function fromJson(text: string): SignedUrl | undefined {
     values.set(name.toLowerCase(), String(value));
   }
   const [host, signature] = [values.get('host'), values.get('x-amz-signature')];
-  if (values.get('version') !== VERSION || host === undefined || signature === undefined) return undefined;
+  if (values.get('version') !== AWS_MESSAGE_VERSION || host === undefined || signature === undefined) return undefined;
   const signed = [...values].filter(([name]) => !UNSIGNED.has(name));
   return { host, signature, parameters: new Map(signed.map(([name, value]) => [originalName(name), value])) };
 }

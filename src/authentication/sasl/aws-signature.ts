@@ -1,5 +1,5 @@
 import { createHash, createHmac } from 'node:crypto';
-import { parseTime } from '../../base/index.ts';
+import { isoTime, parseTime } from '../../base/index.ts';
 import { isSameText } from './same-text.ts';
 
 /** Allowed difference between the clocks of client and broker, ms. */
@@ -43,19 +43,51 @@ export function verifySignedUrl(
   if (nowMs > signedAtMs + validity * 1000 || nowMs < signedAtMs - SKEW_MS)
     return { reason: 'the signature has expired, or the clocks differ', accessKeyId };
   const secret = secretOf(accessKeyId);
+  const expected = signatureOf(host, parameters, scopeOf(day, region), secret ?? '');
+  if (!isSameText(signature, expected) || secret === undefined)
+    return { reason: 'the access key is unknown, or the client has another secret for it', accessKeyId };
+  return { accessKeyId };
+}
+
+export interface AwsKeys {
+  readonly accessKeyId: string;
+  readonly secret: string;
+  /** Only temporary keys have one. */
+  readonly sessionToken: string | undefined;
+}
+
+/** Returns the query parameters of a presigned URL for `kafka-cluster:Connect`. */
+export function signUrl(host: string, region: string, keys: AwsKeys, nowMs: number): [name: string, value: string][] {
+  const date = isoTime(nowMs).replace(/[-:]|\.\d+/g, '');
+  const scope = scopeOf(date.slice(0, 8), region);
+  const parameters = new Map([
+    ['Action', ACTION],
+    ['X-Amz-Algorithm', ALGORITHM],
+    ['X-Amz-Credential', `${keys.accessKeyId}/${scope}`],
+    ['X-Amz-Date', date],
+    ['X-Amz-Expires', String(MAX_VALIDITY_S)],
+    ['X-Amz-SignedHeaders', 'host'],
+  ]);
+  if (keys.sessionToken !== undefined) parameters.set('X-Amz-Security-Token', keys.sessionToken);
+  return [...parameters, ['X-Amz-Signature', signatureOf(host, parameters, scope, keys.secret)]];
+}
+
+const scopeOf = (day: string, region: string): string => `${day}/${region}/${SERVICE}/aws4_request`;
+
+function signatureOf(host: string, parameters: SignedUrl['parameters'], scope: string, secret: string): string {
   const query = [...parameters]
     .map(([name, value]) => `${encoded(name)}=${encoded(value)}`)
     .sort()
     .join('&');
   const request = ['GET', '/', query, `host:${host}`, '', 'host', EMPTY_HASH].join('\n');
-  const scope = `${day}/${region}/${SERVICE}/aws4_request`;
-  const text = [ALGORITHM, date, scope, createHash('sha256').update(request).digest('hex')].join('\n');
+  const text = [
+    ALGORITHM,
+    parameters.get('X-Amz-Date'),
+    scope,
+    createHash('sha256').update(request).digest('hex'),
+  ].join('\n');
   const hmac = (key: Buffer | string, value: string): Buffer => createHmac('sha256', key).update(value).digest();
-  const key = [day, region, SERVICE, 'aws4_request'].reduce<Buffer | string>(hmac, `AWS4${secret ?? ''}`);
-  const expected = hmac(key, text).toString('hex');
-  if (!isSameText(signature, expected) || secret === undefined)
-    return { reason: 'the access key is unknown, or the client has another secret for it', accessKeyId };
-  return { accessKeyId };
+  return hmac(scope.split('/').reduce<Buffer | string>(hmac, `AWS4${secret}`), text).toString('hex');
 }
 
 /** Percent-encoding of everything but letters, digits and `-._~`. */

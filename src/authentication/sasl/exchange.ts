@@ -21,7 +21,15 @@ export interface SignInRefused {
   readonly user?: string | undefined;
 }
 
-export type SaslStep = SignedIn | SignInRefused | { readonly kind: 'continue'; readonly answer: Buffer };
+/** The client must send another token. */
+interface Challenge {
+  readonly kind: 'continue';
+  readonly answer: Buffer;
+  /** For the log, if the answer is an error: some clients end the exchange without acknowledging it. */
+  readonly problem?: string;
+}
+
+export type SaslStep = SignedIn | SignInRefused | Challenge;
 
 /** The server's side of one authentication. Call `next` with the client's tokens in order. */
 export interface SaslExchange {

@@ -5,8 +5,8 @@ export interface JaasModule {
   readonly options: ReadonlyMap<string, string>;
 }
 
-/** A word, a text in quotes, or one of `=` and `;`. */
-const TOKEN = /\s*(?:"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)'|([=;])|([^\s=;"']+))/y;
+/** Space or a comment, a text in quotes, one of `=` and `;`, or a word. */
+const TOKEN = /\s+|\/\/.*|\/\*[^]*?(?:\*\/|$)|"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)'|([=;])|((?:(?!\/\*)[^\s=;"'])+)/y;
 const FLAGS: ReadonlySet<string> = new Set(['required', 'requisite', 'sufficient', 'optional']);
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r' };
 
@@ -28,6 +28,7 @@ export function readJaas(text: string): JaasModule | string {
     if (match === null) return 'a quotation mark is missing';
     const [, double, single, sign, word] = match;
     const quoted = double ?? single;
+    if ((quoted ?? sign ?? word) === undefined) continue;
     const unescaped = quoted?.replace(/\\(.)/gs, (_, letter: string) => ESCAPES[letter] ?? letter);
     tokens.push({ text: unescaped ?? sign ?? word ?? '', isSign: sign !== undefined });
   }
@@ -45,3 +46,7 @@ export function readJaas(text: string): JaasModule | string {
   if (rest.length > 1) return 'it has more than one login module';
   return { module: module.text, options };
 }
+
+/** The options whose names begin with the prefix, without it. */
+export const optionsAfter = (prefix: string, { options }: JaasModule): [name: string, value: string][] =>
+  [...options].filter(([name]) => name.startsWith(prefix)).map(([name, value]) => [name.slice(prefix.length), value]);

@@ -53,7 +53,7 @@ class BearerExchange implements SaslExchange {
           ? '{"status":"invalid_token"}'
           : `{"status":"insufficient_scope", "scope":"${missingScope}"}`;
       this.#failure = { message, reason };
-      return { kind: 'continue', answer: Buffer.from(message) };
+      return { kind: 'continue', answer: Buffer.from(message), problem: reason };
     }
     const { user, expiresAtMs } = result;
     if (authorizationId !== undefined && authorizationId !== user) {

@@ -5,7 +5,7 @@ import { readJaas, type JaasModule } from './jaas.ts';
 import type { MechanismConfig, SaslEnvironment } from './mechanism-config.ts';
 import { awsMskIam, awsTokens } from './aws-msk-iam.ts';
 import { oauthBearer } from './oauthbearer.ts';
-import { signedTokens, unsecuredTokens } from './token-validation.ts';
+import { signedTokens, unsecuredTokens } from '../oauth/token-validation.ts';
 import { plain } from './plain.ts';
 import { scram, type ScramName } from './scram.ts';
 
@@ -66,11 +66,42 @@ export function readSaslSettings(config: BrokerConfig, listener: string, environ
   const names = config.ofListener(listener, 'sasl.enabled.mechanisms');
   if (names.length === 0) throw new SecuritySettingsError(`sasl.enabled.mechanisms is empty for listener ${listener}`);
   return {
-    ...mechanismsOf(config, listener, names, environment),
+    ...mechanismsOf(config, listener, usableMechanisms(config, listener, names, environment), environment),
     maxSessionMs: (name) => config.ofListener(listener, 'connections.max.reauth.ms', name),
     maxRequestBytes: config.ofListener(listener, 'sasl.server.max.receive.size'),
     failureDelayMs: config.get('connection.failed.authentication.delay.ms'),
   };
+}
+
+/** Whether the users of a mechanism are defined elsewhere: in the metadata, or by an identity provider. */
+const needsNoJaas = (config: BrokerConfig, listener: string, mechanism: string): boolean =>
+  mechanism.startsWith('SCRAM-') || callbackHandlerOf(config, listener, mechanism) === SIGNED_TOKENS;
+
+const callbackHandlerOf = (config: BrokerConfig, listener: string, mechanism: string): string | undefined =>
+  config.ownOfListener(listener, `${mechanism.toLowerCase()}.sasl.server.callback.handler.class`)?.trim();
+
+/**
+ * Leaves out mechanisms without users: Apache Kafka starts with them if its JAAS file has a module for any mechanism. If none has
+ * users, returns all, so that the first one reports what it needs.
+ */
+function usableMechanisms(
+  config: BrokerConfig,
+  listener: string,
+  names: readonly string[],
+  { logger }: SaslEnvironment,
+): readonly string[] {
+  const unused = names.filter(
+    (name) =>
+      (name === 'GSSAPI' || Object.hasOwn(READERS, name)) &&
+      config.ownOfListener(listener, `${name.toLowerCase()}.sasl.jaas.config`) === undefined &&
+      !needsNoJaas(config, listener, name),
+  );
+  if (unused.length === names.length) return names;
+  for (const name of unused) {
+    const reason = name === 'GSSAPI' ? 'Ottla does not support Kerberos' : 'it has no sasl.jaas.config';
+    logger.warn(`listener ${listener} does not offer ${name}, because ${reason}`);
+  }
+  return names.filter((name) => !unused.includes(name));
 }
 
 /**
@@ -125,18 +156,15 @@ function readMechanism(
     throw new SecuritySettingsError(`sasl.enabled.mechanisms: ${mechanism} is not supported; there are ${supported}`);
   const prefix = `listener.name.${listener.toLowerCase()}.${mechanism.toLowerCase()}`;
   const text = config.ownOfListener(listener, `${mechanism.toLowerCase()}.sasl.jaas.config`);
-  if (text === undefined)
+  if (text === undefined && !needsNoJaas(config, listener, mechanism))
     throw new SecuritySettingsError(`${prefix}.sasl.jaas.config must be set: ${reader.modules[0]} required ...;`);
-  const jaas = readJaas(text);
+  const jaas = readJaas(text ?? `${reader.modules[0]} required;`);
   if (typeof jaas === 'string') throw new SecuritySettingsError(`${prefix}.sasl.jaas.config: ${jaas}`);
   if (!reader.modules.includes(jaas.module))
     throw new SecuritySettingsError(
       `${prefix}.sasl.jaas.config: only ${reader.modules.join(' or ')} is supported, not ${jaas.module}`,
     );
-  const callbackHandler = config.ownOfListener(
-    listener,
-    `${mechanism.toLowerCase()}.sasl.server.callback.handler.class`,
-  );
+  const callbackHandler = callbackHandlerOf(config, listener, mechanism);
   if (callbackHandler !== undefined && reader.handlers?.includes(callbackHandler) !== true)
     throw new SecuritySettingsError(
       `${prefix}.sasl.server.callback.handler.class is ${callbackHandler}, a Java class that Ottla cannot run: leave it out`,

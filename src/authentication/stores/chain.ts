@@ -11,15 +11,20 @@ const MAX_CHAIN = 10;
  */
 export function orderedChain(key: Buffer, certificates: readonly Buffer[]): Buffer[] {
   const publicKey = createPublicKey(createPrivateKey({ key, format: 'der', type: 'pkcs8' }));
-  const left = certificates.map((der) => ({ der, certificate: new X509Certificate(der) }));
-  let next = left.find(({ certificate }) => certificate.publicKey.equals(publicKey));
-  if (next === undefined) throw new StoreError('no certificate belongs to the private key');
-  const chain: Buffer[] = [];
-  while (next !== undefined && chain.length < MAX_CHAIN) {
-    const current: (typeof left)[number] = next;
-    chain.push(current.der);
-    left.splice(left.indexOf(current), 1);
-    next = left.find(({ certificate }) => current.certificate.checkIssued(certificate));
+  const own = certificates.find((der) => new X509Certificate(der).publicKey.equals(publicKey));
+  if (own === undefined) throw new StoreError('no certificate belongs to the private key');
+  return [own, ...issuersOf(own, certificates)];
+}
+
+/** The certificate of the issuer, then the one of its issuer, and so on. */
+export function issuersOf(first: Buffer, certificates: readonly Buffer[]): Buffer[] {
+  const all = certificates.map((der) => new X509Certificate(der));
+  const chain = [new X509Certificate(first)];
+  for (const current of chain) {
+    const isNew = ({ raw }: X509Certificate): boolean => !chain.some((each) => each.raw.equals(raw));
+    // Names are not enough, because several certificates can have the same subject.
+    const issuer = all.find((each) => isNew(each) && current.checkIssued(each) && current.verify(each.publicKey));
+    if (issuer !== undefined && chain.length < MAX_CHAIN) chain.push(issuer);
   }
-  return chain;
+  return chain.slice(1).map(({ raw }) => raw);
 }

@@ -13,10 +13,10 @@ export const isJks = (bytes: Buffer): boolean => bytes.length > 12 && bytes.read
 
 /**
  * Reads Java's own store format (JKS, sun.security.provider.JavaKeyStore).
- * @param password without it, the checksum is not verified and keys are not read
- * @param keyPassword `password` by default
+ * @param password without it, the checksum is not verified
+ * @param keyPassword without it, keys are not read
  */
-export function readJks(bytes: Buffer, password: string | undefined, keyPassword = password): SecurityStore {
+export function readJks(bytes: Buffer, password: string | undefined, keyPassword: string | undefined): SecurityStore {
   if (password !== undefined) verify(bytes, password);
   const end = bytes.length - SHA1_BYTES;
   let at = 4;
@@ -42,6 +42,7 @@ export function readJks(bytes: Buffer, password: string | undefined, keyPassword
       const sealed = take(int());
       const chain: Buffer[] = [];
       for (let links = int(); links > 0; links--) chain.push(certificate());
+      trusted.push(...chain.slice(0, 1));
       if (keyPassword !== undefined) keys.push({ key: unseal(sealed, keyPassword), chain });
     } else throw new StoreError(`the store has an entry of unknown kind ${tag}`);
   }

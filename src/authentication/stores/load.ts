@@ -1,4 +1,5 @@
-import { FileError, type FileSystem } from '../../base/index.ts';
+import type { FileSystem } from '../../base/index.ts';
+import { decodeTextFile } from '../../config/index.ts';
 import { DerError } from './der.ts';
 import { isJks, readJks } from './jks.ts';
 import { readPemCertificates, readPemKey } from './pem.ts';
@@ -20,7 +21,11 @@ type Get<Name> = (name: Name) => string | null;
 
 /** Reads the private key; undefined if no key store is configured. Throws StoreError (DefaultSslEngineFactory). */
 export function loadKeyStore(get: Get<KeyStoreConfig>, files: FileSystem): KeyEntry | undefined {
-  const [type, path, password] = [get('ssl.keystore.type'), get('ssl.keystore.location'), get('ssl.keystore.password')];
+  const [type, path, password] = [
+    get('ssl.keystore.type')?.toUpperCase(),
+    get('ssl.keystore.location'),
+    get('ssl.keystore.password'),
+  ];
   const [key, chain] = [get('ssl.keystore.key'), get('ssl.keystore.certificate.chain')];
   const keyPassword = get('ssl.key.password') ?? undefined;
   if (key === null && chain !== null)
@@ -38,11 +43,12 @@ export function loadKeyStore(get: Get<KeyStoreConfig>, files: FileSystem): KeyEn
   if (path === null) return undefined;
   const bytes = read(files, path);
   if (type === 'PEM') {
-    const text = bytes.toString('utf8');
+    const text = decodeTextFile(bytes);
     return at(path, () => readPemKey(text, text, keyPassword));
   }
+  refusePem(path, bytes, 'ssl.keystore.type');
   if (password === null) throw new StoreError('ssl.keystore.location is set without ssl.keystore.password');
-  const [entry] = at(path, () => readStore(type, bytes, password, keyPassword)).keys;
+  const [entry] = at(path, () => readStore(type, bytes, password, keyPassword ?? password)).keys;
   if (entry === undefined) throw new StoreError(`${path} contains no private key`);
   return entry;
 }
@@ -50,7 +56,7 @@ export function loadKeyStore(get: Get<KeyStoreConfig>, files: FileSystem): KeyEn
 /** Reads the trusted certificates (DER); undefined if no trust store is configured. Throws StoreError. */
 export function loadTrustStore(get: Get<TrustStoreConfig>, files: FileSystem): readonly Buffer[] | undefined {
   const [type, path, password] = [
-    get('ssl.truststore.type'),
+    get('ssl.truststore.type')?.toUpperCase(),
     get('ssl.truststore.location'),
     get('ssl.truststore.password'),
   ];
@@ -66,17 +72,20 @@ export function loadTrustStore(get: Get<TrustStoreConfig>, files: FileSystem): r
     throw new StoreError('ssl.truststore.password is set without ssl.truststore.location');
   if (path === null) return undefined;
   const bytes = read(files, path);
-  if (type === 'PEM') return at(path, () => readPemCertificates(bytes.toString('utf8')));
-  const store = at(path, () => readStore(type, bytes, password ?? undefined));
-  // Java also trusts the certificates of keys in the store.
-  const trusted = [...store.trusted, ...store.keys.flatMap(({ chain }) => chain.slice(0, 1))];
+  if (type === 'PEM') return at(path, () => readPemCertificates(decodeTextFile(bytes)));
+  refusePem(path, bytes, 'ssl.truststore.type');
+  const { trusted } = at(path, () => readStore(type, bytes, password ?? undefined));
   if (trusted.length === 0) throw new StoreError(`${path} contains no trusted certificate`);
   return trusted;
 }
 
+function refusePem(path: string, bytes: Buffer, config: string): void {
+  if (bytes.includes('-----BEGIN ')) throw new StoreError(`${path} is a PEM file: set ${config}=PEM`);
+}
+
 /** The types `JKS` and `PKCS12` accept files of both formats, as in Java. */
-function readStore(type: string | null, bytes: Buffer, password?: string, keyPassword?: string): SecurityStore {
-  if (!['JKS', 'PKCS12'].includes(type?.toUpperCase() ?? ''))
+function readStore(type: string | undefined, bytes: Buffer, password?: string, keyPassword?: string): SecurityStore {
+  if (!['JKS', 'PKCS12'].includes(type ?? ''))
     throw new StoreError(`the store type ${type} is not supported: use JKS, PKCS12 or PEM`);
   return isJks(bytes) ? readJks(bytes, password, keyPassword) : readPkcs12(bytes, password, keyPassword);
 }
@@ -85,18 +94,23 @@ function read(files: FileSystem, path: string): Buffer {
   try {
     return files.readFile(path);
   } catch (error) {
-    if (!(error instanceof FileError)) throw error;
-    throw new StoreError(`${path} cannot be read: ${error.code}`);
+    throw new StoreError(`${path} cannot be read: ${(error as NodeJS.ErrnoException).code}`);
   }
 }
 
-/** Adds the path to an error. Replaces the messages of other errors, because they may contain parts of the file. */
+/** Adds the path to an error. */
 function at<T>(path: string, work: () => T): T {
   try {
     return work();
   } catch (error) {
-    if (error instanceof StoreError) throw new StoreError(`${path}: ${error.message}`);
-    if (error instanceof DerError) throw new StoreError(`${path}: it is not a key store, or it is damaged`);
-    throw new StoreError(`${path}: it contains an unsupported or damaged key or certificate`);
+    throw new StoreError(`${path}: ${storeProblem(error)}`);
   }
+}
+
+/** The reason why a store cannot be read. Replaces the messages of other errors, because they may contain parts of the store. */
+export function storeProblem(error: unknown): string {
+  if (error instanceof StoreError) return error.message;
+  return error instanceof DerError
+    ? 'it is not a key store, or it is damaged'
+    : 'it contains an unsupported or damaged key or certificate';
 }

@@ -1,7 +1,8 @@
 /** Password-based encryption as in key stores and encrypted private keys (RFC 8018 and RFC 7292). */
-import { createDecipheriv, createHash, pbkdf2Sync } from 'node:crypto';
+import { createDecipheriv, createHash, getCipherInfo, pbkdf2Sync } from 'node:crypto';
 import type { DerValue } from './der.ts';
 import { decryptRc2 } from './rc2.ts';
+import { decryptRc4 } from './rc4.ts';
 import { StoreError } from './security-store.ts';
 
 /** Limit of the iterations of a key derivation. Common programs use fewer, and more would block the broker. */
@@ -15,6 +16,7 @@ const CIPHERS: Readonly<Record<string, readonly [name: string, keyBytes: number]
   '2.16.840.1.101.3.4.1.2': ['aes-128-cbc', 16],
   '2.16.840.1.101.3.4.1.22': ['aes-192-cbc', 24],
   '2.16.840.1.101.3.4.1.42': ['aes-256-cbc', 32],
+  '1.3.14.3.2.7': ['des-cbc', 8],
   '1.2.840.113549.3.7': ['des-ede3-cbc', 24],
 };
 
@@ -29,10 +31,20 @@ const HMACS: Readonly<Record<string, string>> = {
 
 /** The older algorithms of PKCS #12, all with SHA-1. */
 const OLDER: Readonly<Record<string, readonly [name: string, keyBytes: number]>> = {
+  '1.2.840.113549.1.12.1.1': ['rc4', 16],
+  '1.2.840.113549.1.12.1.2': ['rc4', 5],
   '1.2.840.113549.1.12.1.3': ['des-ede3-cbc', 24],
   '1.2.840.113549.1.12.1.4': ['des-ede-cbc', 16],
   '1.2.840.113549.1.12.1.5': ['rc2', 16],
   '1.2.840.113549.1.12.1.6': ['rc2', 5],
+};
+
+/** PBES1. The first one is the default of `openssl pkcs8` before version 1.1. */
+const PBES1: Readonly<Record<string, readonly [hash: string, cipher: string]>> = {
+  '1.2.840.113549.1.5.3': ['md5', 'des-cbc'],
+  '1.2.840.113549.1.5.6': ['md5', 'rc2'],
+  '1.2.840.113549.1.5.10': ['sha1', 'des-cbc'],
+  '1.2.840.113549.1.5.11': ['sha1', 'rc2'],
 };
 
 /**
@@ -79,6 +91,8 @@ export function decrypt(algorithm: DerValue, data: Buffer, password: string): Bu
   const id = algorithm.child(0).objectId();
   const parameters = algorithm.child(1);
   if (id === PBES2) return decryptPbes2(parameters, data, password);
+  const pbes1 = PBES1[id];
+  if (pbes1 !== undefined) return decryptPbes1(pbes1, parameters, data, password);
   const older = OLDER[id];
   if (older === undefined) throw new StoreError(`the encryption ${id} is not supported`);
   const [name, keyBytes] = older;
@@ -86,10 +100,32 @@ export function decrypt(algorithm: DerValue, data: Buffer, password: string): Bu
   const iterations = checkIterations(parameters.child(1).integer());
   const key = deriveKey(password, salt, iterations, { purpose: 1, hash: 'sha1', bytes: keyBytes });
   const iv = deriveKey(password, salt, iterations, { purpose: 2, hash: 'sha1', bytes: 8 });
-  if (name === 'rc2') return withoutPadding(decryptRc2(key, iv, data));
-  // OpenSSL has no CBC mode of two-key DES under this name in all versions: the third key is the first one.
-  const key3 = keyBytes === 16 ? Buffer.concat([key, key.subarray(0, 8)]) : key;
-  return decipher('des-ede3-cbc', key3, iv, data);
+  return decipher(name, key, iv, data);
+}
+
+/** Decrypts a key with the header `DEK-Info`, whose key derivation is OpenSSL's EVP_BytesToKey. Throws StoreError. */
+export function decryptTraditional(cipher: string, iv: Buffer, data: Buffer, password: string): Buffer {
+  const keyBytes = cipher === 'des-cbc' ? 8 : getCipherInfo(cipher)?.keyLength;
+  if (keyBytes === undefined) throw new StoreError(`the encryption ${cipher} is not supported`);
+  let key = Buffer.alloc(0);
+  while (key.length < keyBytes)
+    key = Buffer.concat([
+      key,
+      createHash('md5').update(key.subarray(-16)).update(password).update(iv.subarray(0, 8)).digest(),
+    ]);
+  return decipher(cipher, key.subarray(0, keyBytes), iv, data);
+}
+
+function decryptPbes1(
+  [hash, cipher]: readonly [string, string],
+  parameters: DerValue,
+  data: Buffer,
+  password: string,
+): Buffer {
+  let derived: Buffer = Buffer.concat([Buffer.from(password), parameters.child(0).octets()]);
+  for (let left = checkIterations(parameters.child(1).integer()); left > 0; left--)
+    derived = createHash(hash).update(derived).digest();
+  return decipher(cipher, derived.subarray(0, 8), derived.subarray(8, 16), data);
 }
 
 function decryptPbes2(parameters: DerValue, data: Buffer, password: string): Buffer {
@@ -108,7 +144,12 @@ function decryptPbes2(parameters: DerValue, data: Buffer, password: string): Buf
 }
 
 function decipher(name: string, key: Buffer, iv: Buffer, data: Buffer): Buffer {
-  const cipher = createDecipheriv(name, key, iv);
+  if (name === 'rc2') return withoutPadding(decryptRc2(key, iv, data));
+  if (name === 'rc4') return decryptRc4(key, data);
+  // OpenSSL 3 has only DES with three keys. With repeated keys, it is the same as DES with one or two.
+  const cipher = /^des-.*cbc$/.test(name)
+    ? createDecipheriv('des-ede3-cbc', Buffer.alloc(24, key), iv)
+    : createDecipheriv(name, key, iv);
   try {
     return Buffer.concat([cipher.update(data), cipher.final()]);
   } catch {

@@ -1,7 +1,7 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { DerTag, DerValue } from './der.ts';
 import { checkIterations, decrypt, deriveKey } from './password-encryption.ts';
-import { orderedChain } from './chain.ts';
+import { issuersOf, orderedChain } from './chain.ts';
 import { StoreError, type KeyEntry, type SecurityStore } from './security-store.ts';
 
 const DATA = '1.2.840.113549.1.7.1';
@@ -9,6 +9,9 @@ const ENCRYPTED_DATA = '1.2.840.113549.1.7.6';
 const KEY_BAG = '1.2.840.113549.1.12.10.1.1';
 const ENCRYPTED_KEY_BAG = '1.2.840.113549.1.12.10.1.2';
 const CERTIFICATE_BAG = '1.2.840.113549.1.12.10.1.3';
+/** Attributes of the certificate of a key, and of a trusted entry of keytool. */
+const LOCAL_KEY_ID = '1.2.840.113549.1.9.21';
+const TRUSTED_USAGE = '2.16.840.1.113894.746875.1.1';
 
 const HASHES: Readonly<Record<string, string>> = {
   '1.3.14.3.2.26': 'sha1',
@@ -21,28 +24,52 @@ const HASHES: Readonly<Record<string, string>> = {
 /**
  * Reads a PKCS #12 file (RFC 7292), as written by keytool, OpenSSL and other programs.
  * @param password without one, only unencrypted certificates can be read
+ * @param keyPassword without it, keys are not read
  */
-export function readPkcs12(bytes: Buffer, password: string | undefined, keyPassword = password): SecurityStore {
+export function readPkcs12(
+  bytes: Buffer,
+  password: string | undefined,
+  keyPassword: string | undefined,
+): SecurityStore {
   const [, content, mac] = DerValue.read(bytes).children();
   if (content === undefined || content.child(0).objectId() !== DATA)
     throw new StoreError('it is not a PKCS #12 file with a password');
   const safe = content.child(1).child(0).octets();
   if (mac !== undefined && password !== undefined) verify(mac, safe, password);
-  const keys: Buffer[] = [];
-  const certificates: Buffer[] = [];
-  for (const part of DerValue.read(safe).children()) {
-    for (const bag of DerValue.read(contentOf(part, password)).children()) {
-      const kind = bag.child(0).objectId();
-      const value = bag.child(1).child(0);
-      if (kind === KEY_BAG) keys.push(value.whole);
-      else if (kind === CERTIFICATE_BAG) certificates.push(value.child(1).child(0).octets());
-      else if (kind === ENCRYPTED_KEY_BAG && keyPassword !== undefined)
-        keys.push(decrypt(value.child(0), value.child(1).octets(), keyPassword));
-    }
-  }
-  const entries = keys.map((key): KeyEntry => ({ key, chain: orderedChain(key, certificates) }));
-  const own = new Set(entries.flatMap(({ chain }) => chain));
-  return { keys: entries, trusted: certificates.filter((each) => !own.has(each)) };
+  const bags = DerValue.read(safe)
+    .children()
+    .flatMap((part) => DerValue.read(contentOf(part, password)).children());
+  const keyBags = bags.filter((bag) => [KEY_BAG, ENCRYPTED_KEY_BAG].includes(kindOf(bag)));
+  const certificateBags = bags.filter((bag) => kindOf(bag) === CERTIFICATE_BAG);
+  const keys = keyPassword === undefined ? [] : keyBags.map((bag) => keyOf(bag, keyPassword));
+  return {
+    keys: keys.map((key): KeyEntry => ({ key, chain: orderedChain(key, certificateBags.map(certificateOf)) })),
+    trusted: trustedIn(certificateBags, keyBags.length > 0),
+  };
+}
+
+const kindOf = (bag: DerValue): string => bag.child(0).objectId();
+const certificateOf = (bag: DerValue): Buffer => bag.child(1).child(0).child(1).child(0).octets();
+const hasAttribute = (bag: DerValue, id: string): boolean =>
+  bag
+    .children()[2]
+    ?.children()
+    .some((each) => kindOf(each) === id) === true;
+
+function keyOf(bag: DerValue, password: string): Buffer {
+  const value = bag.child(1).child(0);
+  return kindOf(bag) === KEY_BAG ? value.whole : decrypt(value.child(0), value.child(1).octets(), password);
+}
+
+/** All certificates except those that are only in the file as issuers in the chain of a key. */
+function trustedIn(bags: readonly DerValue[], hasKeys: boolean): Buffer[] {
+  const marked = bags.filter((bag) => hasAttribute(bag, LOCAL_KEY_ID));
+  const ofKeys = hasKeys && marked.length === 0 ? bags.slice(0, 1) : marked;
+  const issuers = ofKeys.flatMap((bag) => issuersOf(certificateOf(bag), bags.map(certificateOf)));
+  const isEntry = (bag: DerValue): boolean => ofKeys.includes(bag) || hasAttribute(bag, TRUSTED_USAGE);
+  return bags
+    .filter((bag) => isEntry(bag) || !issuers.some((der) => der.equals(certificateOf(bag))))
+    .map(certificateOf);
 }
 
 function contentOf(part: DerValue, password: string | undefined): Buffer {

@@ -8,8 +8,9 @@ export interface KeyEntry {
 
 /** The content of a key store or trust store. */
 export interface SecurityStore {
+  /** Empty without the password of the keys. */
   readonly keys: readonly KeyEntry[];
-  /** Certificates without a key, X.509 in DER. */
+  /** What Java trusts: trusted entries, and the first certificate of each key (TrustStoreUtil). X.509 in DER. */
   readonly trusted: readonly Buffer[];
 }
 

@@ -30,3 +30,7 @@ export function cipherSuite(name: string): string | undefined {
   const translated = start === undefined || end === undefined ? name : start + end;
   return getCiphers().includes(translated.toLowerCase()) ? translated : undefined;
 }
+
+/** Whether this is Java's name of a suite that old configs list and current clients do not choose. */
+export const isObsolete = (name: string): boolean =>
+  /^(TLS|SSL)_(\w+_)?(3?DES|RC4|DSS|ECDH|EMPTY_RENEGOTIATION)_/.test(name);

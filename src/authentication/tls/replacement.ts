@@ -8,7 +8,9 @@ import type { TlsSettings } from './tls-settings.ts';
  * same subject, and at least the same hosts.
  */
 export function replacementProblem(config: BrokerConfig, before: TlsSettings, after: TlsSettings): string | undefined {
-  if (before.cert === undefined || after.cert === undefined) return 'the key store of a listener cannot be removed';
+  if (before.cert === after.cert) return undefined;
+  if (before.cert === undefined || after.cert === undefined)
+    return 'the key store of a listener cannot be added or removed';
   const [old, fresh] = [new X509Certificate(before.cert), new X509Certificate(after.cert)];
   const [oldName, newName] = [subjectOf(old), subjectOf(fresh)];
   if (!config.get('ssl.allow.dn.changes') && oldName.toLowerCase() !== newName.toLowerCase())

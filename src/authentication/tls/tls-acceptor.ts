@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
-import { createServer, type ConnectionOptions, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
+import { createServer, type Server, type TLSSocket } from 'node:tls';
 import { subjectOf } from './distinguished-name.ts';
-import type { TlsSettings } from './tls-settings.ts';
+import { contextOptions, type TlsSettings } from './tls-settings.ts';
 
 /** An accepted connection after its handshake. */
 export interface Secured {
@@ -13,6 +13,8 @@ export interface Secured {
 /** Longest time for a handshake, ms. */
 const HANDSHAKE_TIMEOUT_MS = 120_000;
 
+const NO_CERTIFICATE = 'the client has no certificate, and ssl.client.auth is required';
+
 interface Waiting {
   secured(socket: TLSSocket): void;
   failed(reason: string): void;
@@ -21,7 +23,8 @@ interface Waiting {
 /** Performs the TLS handshakes of a listener whose sockets are accepted elsewhere. */
 export class TlsAcceptor {
   /** Does not listen. It receives the sockets by its event 'connection', as documented by Node. */
-  readonly #server: Server;
+  #server: Server;
+  readonly #handshakeTimeoutMs: number;
   /** By `peerOf`, because the events of `#server` have another socket object than `accept`. */
   readonly #waiting = new Map<string, Waiting>();
   #settings: TlsSettings;
@@ -29,19 +32,8 @@ export class TlsAcceptor {
   /** @param maxIdleMs `connections.max.idle.ms`; negative for no limit */
   constructor(settings: TlsSettings, maxIdleMs: number) {
     this.#settings = settings;
-    const handshakeTimeout = maxIdleMs < 0 ? HANDSHAKE_TIMEOUT_MS : Math.min(maxIdleMs, HANDSHAKE_TIMEOUT_MS);
-    const isRequired = settings.clientAuth === 'required';
-    this.#server = createServer({
-      ...contextOptions(settings),
-      requestCert: settings.clientAuth !== 'none',
-      // If a certificate is required, a client without one gets a TLS alert with the reason. `#identityOf` refuses invalid ones.
-      rejectUnauthorized: isRequired,
-      handshakeTimeout,
-    });
-    this.#server.on('secureConnection', (socket) => this.#waiting.get(peerOf(socket))?.secured(socket));
-    this.#server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) =>
-      this.#waiting.get(peerOf(socket))?.failed(explain(error)),
-    );
+    this.#handshakeTimeoutMs = maxIdleMs < 0 ? HANDSHAKE_TIMEOUT_MS : Math.min(maxIdleMs, HANDSHAKE_TIMEOUT_MS);
+    this.#server = this.#createServer(settings);
   }
 
   get settings(): TlsSettings {
@@ -50,7 +42,7 @@ export class TlsAcceptor {
 
   /** Uses other keys and authorities for new connections. */
   use(settings: TlsSettings): void {
-    this.#server.setSecureContext(contextOptions(settings));
+    this.#server = this.#createServer(settings);
     this.#settings = settings;
   }
 
@@ -87,31 +79,31 @@ export class TlsAcceptor {
     });
   }
 
+  #createServer(settings: TlsSettings): Server {
+    return createServer({
+      ...contextOptions(settings),
+      requestCert: settings.clientAuth !== 'none',
+      // With this option, a client without a certificate gets a TLS alert with the reason. `#identityOf` checks all clients.
+      rejectUnauthorized: settings.clientAuth === 'required' && (settings.trust?.isOpenSslEnough ?? true),
+      handshakeTimeout: this.#handshakeTimeoutMs,
+    })
+      .on('secureConnection', (socket) => this.#waiting.get(peerOf(socket))?.secured(socket))
+      .on('tlsClientError', (error: NodeJS.ErrnoException, socket) =>
+        this.#waiting.get(peerOf(socket))?.failed(explain(error)),
+      );
+  }
+
   #identityOf(socket: TLSSocket): { readonly user: string | undefined } | { readonly problem: string } {
-    const certificate = this.#settings.clientAuth === 'none' ? undefined : socket.getPeerX509Certificate();
-    if (certificate === undefined) return { user: undefined };
+    const { clientAuth, trust } = this.#settings;
+    const certificate = clientAuth === 'none' ? undefined : socket.getPeerX509Certificate();
+    if (certificate === undefined) return clientAuth === 'required' ? { problem: NO_CERTIFICATE } : { user: undefined };
     const name = subjectOf(certificate);
-    if (!socket.authorized)
+    if (!socket.authorized && trust?.accepts(certificate, 'client', socket) !== true)
       return { problem: `the client's certificate of ${name} is not trusted: ${String(socket.authorizationError)}` };
     const user = this.#settings.mapping(name);
     return user === undefined ? { problem: `no rule of ssl.principal.mapping.rules matches ${name}` } : { user };
   }
 }
-
-const contextOptions = ({ key, cert, ca, ciphers, minVersion, maxVersion }: TlsSettings): SecureContextOptions => ({
-  key,
-  cert,
-  ca: [...ca],
-  ...(ciphers !== undefined && { ciphers }),
-  minVersion,
-  maxVersion,
-});
-
-/** Options of a connection to another node. */
-export const clientOptions = (settings: TlsSettings): ConnectionOptions => ({
-  ...contextOptions(settings),
-  ...(!settings.checksHostName && { checkServerIdentity: () => undefined }),
-});
 
 /** Includes the local port, because a client may connect from one port to several listeners with the same keys. */
 const peerOf = ({ remoteAddress, remotePort, localPort }: Socket): string =>
@@ -125,7 +117,7 @@ function explain({ code, message }: NodeJS.ErrnoException): string {
     case 'ERR_SSL_PACKET_LENGTH_TOO_LONG':
       return 'the client does not speak TLS: set security.protocol in the client';
     case 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE':
-      return 'the client has no certificate, and ssl.client.auth is required';
+      return NO_CERTIFICATE;
     case 'ERR_TLS_HANDSHAKE_TIMEOUT':
       return 'the TLS handshake took too long';
     default:

@@ -1,20 +1,20 @@
-import { rootCertificates, type SecureVersion } from 'node:tls';
+import { createSecureContext, type SecureContextOptions, type SecureVersion } from 'node:tls';
 import type { FileSystem } from '../../base/index.ts';
-import type { BrokerConfig, BrokerConfigName } from '../../config/index.ts';
-import { loadKeyStore, loadTrustStore } from '../stores/load.ts';
+import { BrokerConfig, type BrokerConfigName, type Properties } from '../../config/index.ts';
+import { loadKeyStore, loadTrustStore, storeProblem } from '../stores/load.ts';
 import { toPem } from '../stores/pem.ts';
-import { StoreError } from '../stores/security-store.ts';
 import { SecuritySettingsError } from '../security-settings-error.ts';
-import { cipherSuite } from './cipher-suites.ts';
+import { cipherSuite, isObsolete } from './cipher-suites.ts';
 import { principalMapping, type PrincipalMapping } from './principal-mapping.ts';
+import { TrustAnchors } from './trust.ts';
 
 /** The settings of a TLS listener, or of TLS connections to other nodes. */
 export interface TlsSettings {
   /** PEM, as Node requires it. Undefined without a key store. */
   readonly key: string | undefined;
   readonly cert: string | undefined;
-  /** Trusted authorities, PEM. */
-  readonly ca: readonly string[];
+  /** Undefined without a trust store: the authorities of Node apply. */
+  readonly trust: TrustAnchors | undefined;
   readonly ciphers: string | undefined;
   readonly minVersion: SecureVersion;
   readonly maxVersion: SecureVersion;
@@ -25,6 +25,8 @@ export interface TlsSettings {
 }
 
 const VERSIONS = ['TLSv1.2', 'TLSv1.3'] as const;
+/** Java accepts these names, but has disabled the versions (jdk.tls.disabledAlgorithms). */
+const OLD_VERSIONS = ['SSLv2Hello', 'SSLv3', 'TLSv1', 'TLSv1.1'];
 
 /** Configs that exist only for Java classes. */
 const JAVA_ONLY = ['ssl.engine.factory.class', 'ssl.provider'] as const satisfies readonly BrokerConfigName[];
@@ -50,37 +52,74 @@ export function readTlsSettings(
   const mapping = principalMapping(get('ssl.principal.mapping.rules'));
   if (typeof mapping === 'string') throw new SecuritySettingsError(`ssl.principal.mapping.rules: ${mapping}`);
   const entry = reading('ssl.keystore', () => loadKeyStore(get, files));
-  const trusted = reading('ssl.truststore', () => loadTrustStore(get, files));
+  const trust = reading('ssl.truststore', () => {
+    const trusted = loadTrustStore(get, files);
+    return trusted && new TrustAnchors(trusted);
+  });
   const suites = cipherSuites(get('ssl.cipher.suites'));
-  return {
+  return usable({
     key: entry && toPem('PRIVATE KEY', entry.key),
     cert: entry?.chain.map(certificatePem).join(''),
-    ca: trusted?.map(certificatePem) ?? rootCertificates,
+    trust,
     ciphers: suites.length === 0 ? undefined : suites.join(':'),
     ...versions(get('ssl.enabled.protocols'), suites),
     clientAuth: clientAuth,
     mapping,
     checksHostName: get('ssl.endpoint.identification.algorithm') !== '',
-  };
+  });
 }
 
-/** Adds the name of the config to a StoreError. */
+/** Reads the `ssl.*` properties of a client, which have the names and defaults of a broker's. Throws SecuritySettingsError. */
+export function readClientTls(properties: Properties, files: FileSystem): TlsSettings {
+  const { config, problems } = BrokerConfig.from(new Map([...properties].filter(([name]) => name.startsWith('ssl.'))));
+  const problem = problems.find(({ name }) => name.startsWith('ssl.'));
+  if (problem !== undefined) throw new SecuritySettingsError(problem.message);
+  return readTlsSettings(config, 'client', { files, hasSasl: false });
+}
+
+export const contextOptions = ({
+  key,
+  cert,
+  trust,
+  ciphers,
+  minVersion,
+  maxVersion,
+}: TlsSettings): SecureContextOptions => ({
+  key,
+  cert,
+  ca: trust && [...trust.pem],
+  ...(ciphers !== undefined && { ciphers }),
+  minVersion,
+  maxVersion,
+});
+
+/** OpenSSL refuses some valid stores, such as those with a short key. */
+function usable(settings: TlsSettings): TlsSettings {
+  try {
+    if (settings.key !== undefined) createSecureContext({ ...contextOptions(settings), ca: [] });
+    return settings;
+  } catch (error) {
+    throw new SecuritySettingsError(
+      `ssl.keystore: OpenSSL refuses the key or its certificate: ${(error as Error).message}`,
+    );
+  }
+}
+
+/** Adds the name of the config to an error. */
 function reading<T>(what: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    if (error instanceof StoreError) throw new SecuritySettingsError(`${what}: ${error.message}`);
-    throw error;
+    throw new SecuritySettingsError(`${what}: ${storeProblem(error)}`);
   }
 }
 
-/** OpenSSL's names of the suites. */
+/** OpenSSL's names of the suites. Obsolete ones are left out, as Java does, unless there is no other. */
 function cipherSuites(names: readonly string[]): readonly string[] {
-  return names.map((name) => {
-    const suite = cipherSuite(name);
-    if (suite === undefined) throw new SecuritySettingsError(`ssl.cipher.suites: ${name} is not supported`);
-    return suite;
-  });
+  const suites = names.flatMap((name) => cipherSuite(name) ?? []);
+  const unknown = names.find((name) => cipherSuite(name) === undefined && (suites.length === 0 || !isObsolete(name)));
+  if (unknown !== undefined) throw new SecuritySettingsError(`ssl.cipher.suites: ${unknown} is not supported`);
+  return suites;
 }
 
 /**
@@ -91,15 +130,15 @@ function versions(
   suites: readonly string[],
 ): Pick<TlsSettings, 'minVersion' | 'maxVersion'> {
   const known = VERSIONS.filter((version) => enabled.includes(version));
-  if (known.length === 0 || known.length < enabled.length)
+  if (known.length === 0 || enabled.some((version) => ![...VERSIONS, ...OLD_VERSIONS].includes(version)))
     throw new SecuritySettingsError(
       `ssl.enabled.protocols is ${enabled.join()}: only ${VERSIONS.join(' and ')} are supported`,
     );
   const hasSuite = (version: string): boolean =>
     suites.length === 0 || suites.some((suite) => suite.startsWith('TLS_') === (version === 'TLSv1.3'));
-  const usable = known.filter(hasSuite);
-  const [minVersion] = usable;
-  const maxVersion = usable.at(-1);
+  const offered = known.filter(hasSuite);
+  const [minVersion] = offered;
+  const maxVersion = offered.at(-1);
   if (minVersion === undefined || maxVersion === undefined)
     throw new SecuritySettingsError(`ssl.cipher.suites has no suite for ${known.join(' or ')} (ssl.enabled.protocols)`);
   return { minVersion, maxVersion };

@@ -1,5 +1,5 @@
 import type { Clock, Random } from '../../base/index.ts';
-import { BrokerConfig, type Properties } from '../../config/index.ts';
+import type { Properties } from '../../config/index.ts';
 import { connectTcp, type Address, type Connect } from '../../network/index.ts';
 import { Client, type ClientOptions } from '../client.ts';
 import { networkTransport } from '../transport.ts';
@@ -53,23 +53,11 @@ async function connectOf(properties: Properties, environment: ClientEnvironment)
   if (protocol === 'PLAINTEXT') return connectTcp;
   const authentication = await import('../../authentication/index.ts');
   try {
-    const tls = protocol.endsWith('SSL')
-      ? authentication.readTlsSettings(tlsConfig(properties), 'client', { files: environment.fs, hasSasl: false })
-      : undefined;
-    if (protocol.startsWith('SASL')) throw new ClientPropertiesError('SASL is not supported');
-    return authentication.secureConnect({ tls, login: undefined });
+    return authentication.secureConnect({
+      tls: protocol.endsWith('SSL') ? authentication.readClientTls(properties, environment.fs) : undefined,
+      login: protocol.startsWith('SASL') ? authentication.readClientLogin(properties, environment) : undefined,
+    });
   } catch (error) {
     throw error instanceof authentication.SecuritySettingsError ? new ClientPropertiesError(error.message) : error;
   }
-}
-
-/** The `ssl.*` properties of clients have the same names and defaults as those of brokers. */
-function tlsConfig(properties: Properties): BrokerConfig {
-  const tls = [...properties]
-    .filter(([name]) => name.startsWith('ssl.'))
-    .map(([name, value]): [string, string] => [name, name.endsWith('store.type') ? value.toUpperCase() : value]);
-  const { config, problems } = BrokerConfig.from(new Map(tls));
-  const problem = problems.find(({ name }) => name.startsWith('ssl.'));
-  if (problem !== undefined) throw new ClientPropertiesError(problem.message);
-  return config;
 }

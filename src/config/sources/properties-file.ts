@@ -43,6 +43,10 @@ export function readPropertiesFile(content: Buffer, { hasEscapes = true } = {}):
   return { properties, ambiguous: [...ambiguous.values()] };
 }
 
+/** Decodes another text file of the user: UTF-8 or UTF-16, with or without a byte-order mark. */
+export const decodeTextFile = (content: Buffer): string =>
+  decodeUtf16(content) ?? content.toString('utf8').replace(/^\ufeff/, '');
+
 const UTF8_MARK = Buffer.from([0xef, 0xbb, 0xbf]);
 
 /**

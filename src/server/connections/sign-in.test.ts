@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { SimulatedClock } from '../../base/index.ts';
+import { SimulatedClock, silentLogger } from '../../base/index.ts';
 import type { SaslExchange } from '../../authentication/index.ts';
 import {
   decodeMessage,
@@ -31,6 +31,7 @@ function connection({ sessionMs = 0 } = {}) {
   const clock = new SimulatedClock();
   const context = new ConnectionContext({ id: 1, listener: 'SASL_PLAINTEXT', clientAddress: '127.0.0.1' });
   const signIn = new SignIn(context, {
+    logger: silentLogger,
     clock,
     requests: {
       isCrowded: false,

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/index.ts';
+import type { Clock, Logger } from '../../base/index.ts';
 import type { SaslExchange, SaslSettings, SaslStep, SignedIn, SignInRefused } from '../../authentication/index.ts';
 import { principalText, type Principal } from '../../metadata/index.ts';
 import {
@@ -46,18 +46,25 @@ export class SignIn implements Requests {
   readonly #requests: Requests;
   readonly #sasl: SaslSettings;
   readonly #clock: Clock;
+  readonly #logger: Logger;
   #state: State = { name: 'new' };
   #session: Session | undefined;
   #lastRestartMs: number | undefined;
 
   constructor(
     context: ConnectionContext,
-    { requests, sasl, clock }: { readonly requests: Requests; readonly sasl: SaslSettings; readonly clock: Clock },
+    {
+      requests,
+      sasl,
+      clock,
+      logger,
+    }: { readonly requests: Requests; readonly sasl: SaslSettings; readonly clock: Clock; readonly logger: Logger },
   ) {
     this.#context = context;
     this.#requests = requests;
     this.#sasl = sasl;
     this.#clock = clock;
+    this.#logger = logger;
     context.maxRequestBytes = sasl.maxRequestBytes;
   }
 
@@ -172,7 +179,12 @@ export class SignIn implements Requests {
 
   #answer(step: SaslStep, mechanism: string, header: RequestFrameHeader | undefined): BegunRequest {
     if (step.kind === 'refused') return this.#refuse(step, header, mechanism);
-    if (step.kind === 'continue') return begun(tokenFrame(step.answer, 0, header));
+    if (step.kind === 'continue') {
+      const { clientAddress: address, listener } = this.#context;
+      if (step.problem !== undefined)
+        this.#logger.info(`failed authentication: ${step.problem}`, { address, listener });
+      return begun(tokenFrame(step.answer, 0, header));
+    }
     const principal: Principal = { type: 'User', name: step.user };
     const previous = this.#session?.principal;
     if (previous !== undefined && previous.name !== principal.name) {

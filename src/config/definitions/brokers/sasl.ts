@@ -40,13 +40,18 @@ export const saslConfigs = {
   'sasl.login.class': className({ default: null, doc: 'A Java class that logs in.' }),
   'sasl.login.callback.handler.class': className({
     default: null,
+    supported: true,
     doc: 'A Java class with the callbacks of the login.',
   }),
   'sasl.login.connect.timeout.ms': int({
     default: null,
     doc: 'Timeout for connecting to the identity provider.',
   }),
-  'sasl.login.read.timeout.ms': int({ default: null, doc: 'Timeout for a response of the identity provider.' }),
+  'sasl.login.read.timeout.ms': int({
+    default: null,
+    supported: true,
+    doc: 'Timeout for a response of the identity provider.',
+  }),
   'sasl.login.retry.backoff.ms': long({ default: 100, doc: 'Initial delay before a login is retried.' }),
   'sasl.login.retry.backoff.max.ms': long({ default: 10000, doc: 'Maximum delay before a login is retried.' }),
   'sasl.login.refresh.window.factor': double({
@@ -95,7 +100,11 @@ export const saslConfigs = {
     scope: 'per-broker',
     doc: 'Rules that map Kerberos principals to short names; the first match applies.',
   }),
-  'sasl.oauthbearer.token.endpoint.url': string({ default: null, doc: 'URL of the OAuth token endpoint.' }),
+  'sasl.oauthbearer.token.endpoint.url': string({
+    default: null,
+    supported: true,
+    doc: 'URL of the OAuth token endpoint.',
+  }),
   'sasl.oauthbearer.jwks.endpoint.url': string({
     default: null,
     supported: true,
@@ -108,14 +117,17 @@ export const saslConfigs = {
   }),
   'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms': long({
     default: 100,
+    supported: true,
     doc: 'Initial delay before fetching the key set is retried.',
   }),
   'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms': long({
     default: 10000,
+    supported: true,
     doc: 'Maximum delay before fetching the key set is retried.',
   }),
   'sasl.oauthbearer.jwt.retriever.class': className({
     default: 'org.apache.kafka.common.security.oauthbearer.DefaultJwtRetriever',
+    supported: true,
     doc: 'The Java class that retrieves tokens.',
   }),
   'sasl.oauthbearer.jwt.validator.class': className({
@@ -137,7 +149,7 @@ export const saslConfigs = {
     supported: true,
     doc: 'Allowed difference between the clocks of the broker and the identity provider.',
   }),
-  'sasl.oauthbearer.scope': string({ default: null, doc: 'The scope requested for a token.' }),
+  'sasl.oauthbearer.scope': string({ default: null, supported: true, doc: 'The scope requested for a token.' }),
   'sasl.oauthbearer.scope.claim.name': string({
     default: 'scope',
     supported: true,
@@ -150,10 +162,12 @@ export const saslConfigs = {
   }),
   'sasl.oauthbearer.client.credentials.client.id': string({
     default: null,
+    supported: true,
     doc: 'Client id sent to the identity provider.',
   }),
   'sasl.oauthbearer.client.credentials.client.secret': password({
     default: null,
+    supported: true,
     doc: 'Client secret sent to the identity provider.',
   }),
   'sasl.oauthbearer.assertion.algorithm': string({

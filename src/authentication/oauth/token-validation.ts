@@ -1,26 +1,41 @@
 import type { BrokerConfigName, BrokerConfigValues } from '../../config/index.ts';
 import { SecuritySettingsError } from '../security-settings-error.ts';
-import { isSignedBy, keysFor, readJwt, type Jwt } from './jwt.ts';
+import { readEndpoint } from './identity-provider.ts';
+import type { Jwt } from './jwt.ts';
 import { KeySet } from './key-set.ts';
-import type { BearerToken, InvalidToken, TokenValidator } from './oauthbearer.ts';
-import type { MechanismConfig, SaslEnvironment } from './mechanism-config.ts';
+import type { BearerToken, InvalidToken, TokenValidator } from '../sasl/oauthbearer.ts';
+import type { MechanismConfig, SaslEnvironment } from '../sasl/mechanism-config.ts';
 
 const invalid = (reason: string): InvalidToken => ({ reason: `the token ${reason}` });
+
+const KEYS_URL = 'sasl.oauthbearer.jwks.endpoint.url';
+
+const SIGNATURE_PROBLEMS = {
+  'no keys': `cannot be verified, because the key set cannot be read (${KEYS_URL})`,
+  'unknown key': 'is signed with an unknown key, or with one that is not for signatures',
+  unsupported: 'is not signed, or has an unsupported algorithm, key or header',
+  invalid: 'has an invalid signature',
+} as const;
+
+const readJwt = async (text: string): Promise<Jwt | undefined> => (await import('./jwt.ts')).readJwt(text);
 
 const numberOf = (value: unknown): number | undefined => (typeof value === 'number' && value >= 0 ? value : undefined);
 
 /** Tokens with a signature, verified with the keys of `sasl.oauthbearer.jwks.endpoint.url` (BrokerJwtValidator). */
 export function signedTokens(
-  { config, listener, mechanism }: MechanismConfig,
+  { config, listener, mechanism, jaas }: MechanismConfig,
   environment: SaslEnvironment,
 ): TokenValidator {
   const get = <N extends BrokerConfigName>(name: N): BrokerConfigValues[N] =>
     config.ofListener(listener, name, mechanism);
-  const keys = new KeySet(
-    endpoint(get('sasl.oauthbearer.jwks.endpoint.url')),
-    get('sasl.oauthbearer.jwks.endpoint.refresh.ms'),
-    environment,
-  );
+  const url = get(KEYS_URL);
+  if (url === null) throw new SecuritySettingsError(`${KEYS_URL} must be set, for the keys that verify tokens`);
+  const times = {
+    refreshMs: get('sasl.oauthbearer.jwks.endpoint.refresh.ms'),
+    backoffMs: get('sasl.oauthbearer.jwks.endpoint.retry.backoff.ms'),
+    maxBackoffMs: get('sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms'),
+  };
+  const keys = new KeySet(readEndpoint(KEYS_URL, url, jaas, environment.files), times, environment);
   const rules = {
     audiences: get('sasl.oauthbearer.expected.audience'),
     issuer: get('sasl.oauthbearer.expected.issuer'),
@@ -29,22 +44,12 @@ export function signedTokens(
     scopeClaim: get('sasl.oauthbearer.scope.claim.name'),
   };
   return async (text) => {
-    const jwt = readJwt(text);
+    const jwt = await readJwt(text);
     if (jwt === undefined) return invalid('is not a JSON Web Token');
-    const candidates = await keys.find((all) => keysFor(jwt, all));
-    if (candidates.length === 0) return invalid('is signed with an unknown key, or not signed');
-    if (!candidates.some((key) => isSignedBy(jwt, key))) return invalid('has an invalid signature');
+    const verdict = await keys.verify(text);
+    if (verdict !== 'valid') return invalid(SIGNATURE_PROBLEMS[verdict]);
     return checkClaims(jwt, rules, environment.clock.now());
   };
-}
-
-function endpoint(text: string | null): URL {
-  const name = 'sasl.oauthbearer.jwks.endpoint.url';
-  if (text === null) throw new SecuritySettingsError(`${name} must be set, for the keys that verify tokens`);
-  const url = URL.canParse(text) ? new URL(text) : undefined;
-  if (url === undefined || !['http:', 'https:', 'file:'].includes(url.protocol))
-    throw new SecuritySettingsError(`${name} must be an http, https or file URL`);
-  return url;
 }
 
 function checkClaims(
@@ -93,11 +98,11 @@ export function unsecuredTokens({ jaas }: MechanismConfig, { clock }: SaslEnviro
   const skewMs = Number(option('AllowableClockSkewMs') || 0);
   if (!Number.isInteger(skewMs) || skewMs < 0)
     throw new SecuritySettingsError('unsecuredValidatorAllowableClockSkewMs must be a whole number of milliseconds');
-  return (text) => {
-    const jwt = readJwt(text);
+  return async (text) => {
+    const jwt = await readJwt(text);
     if (jwt === undefined) return invalid('is not a JSON Web Token');
-    const { header, claims, signature } = jwt;
-    if (header['alg'] !== 'none' || signature.length > 0)
+    const { header, claims } = jwt;
+    if (header['alg'] !== 'none' || !text.endsWith('.'))
       return invalid(
         'is signed, and this listener takes only unsecured tokens: configure OAuthBearerValidatorCallbackHandler',
       );
