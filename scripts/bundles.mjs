@@ -31,6 +31,7 @@ const apart = {
   registry: { entry: 'src/registry/request-handler.ts', imported: /\/request-handler\.ts$/ },
   authentication: { entry: 'src/authentication/index.ts', imported: /\/authentication\/index\.ts$/ },
   rebuild: { entry: 'src/cli/controller/rebuild.ts', imported: /\/rebuild\.ts$/ },
+  lag: { entry: 'src/metrics/remote-lag.ts', imported: /\/remote-lag\.ts$/ },
   releases: { entry: 'src/server/imitation/releases.ts', imported: /\/releases\.ts$/ },
   codecs: { entry: 'src/serde/codecs/codec-of.ts', imported: /\/codec-of\.ts$/ },
 };

@@ -1,4 +1,5 @@
 import type { Clock, FileSystem, Logger, LoggerLevel, Random } from '../base/index.ts';
+import type { BrokerAccess } from '../client/index.ts';
 import type { GroupEvent } from '../groups/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
 import type { Connect } from '../network/index.ts';
@@ -38,6 +39,8 @@ export interface Broker {
   image(): MetadataImage;
   /** Sends a request to this broker without a connection. */
   readonly request: OwnRequests;
+  /** For a client that reaches the whole cluster with the rights of this broker. */
+  readonly access: BrokerAccess;
   /** The partitions on this broker. */
   readonly replicas: Pick<Replicas, 'replica' | 'leader' | 'checkpointLogStarts'>;
   /** Gives these group members more time to send heartbeats and to rejoin. */

@@ -1,20 +1,16 @@
 import type { Logger } from '../base/index.ts';
-import { readListeners } from '../config/index.ts';
+import type { BrokerAccess } from '../client/index.ts';
 import type { HttpEndpoint, HttpSecurity, SendHttpRequest } from '../http/index.ts';
 import { ANONYMOUS, NO_LEADER, untilKnown, type Cluster } from '../metadata/index.ts';
-import { Peers, type Connect } from '../network/index.ts';
 import { RegistryServer, SCHEMAS_TOPIC } from '../registry/index.ts';
 import type { Replicas } from '../replication/index.ts';
 import { ListenError, topicToCreate, type OwnRequests, type TopicRights } from '../server/index.ts';
-import { ErrorCode, errorName, type Infer, type Input, type Message, type MessagePair } from '../wire/index.ts';
-import { DescribeGroups, FindCoordinator } from '../wire/messages/index.ts';
+import { ErrorCode, errorName } from '../wire/index.ts';
+import { DescribeGroups } from '../wire/messages/index.ts';
 import type { BrokerContext } from './context.ts';
 import { LOGGERS } from './loggers.ts';
 
 const CREATE_TIMEOUT_MS = 30_000;
-/** Longer than a rebalance of the registries' group, which waits for a registry that stopped without leaving the group. */
-const REQUEST_TIMEOUT_MS = 60_000;
-const GROUP = 0;
 /** Maximum wait of a request for a leader of `_schemas`. */
 const LEADER_MS = 10_000;
 
@@ -37,7 +33,7 @@ export interface BrokerRegistryOptions {
   /** Sends a request to this broker. */
   readonly request: OwnRequests;
   readonly clusterId: string;
-  readonly connect: Connect;
+  readonly access: BrokerAccess;
 }
 
 /** Starts the schema registry of a broker. Resolves to its port, or to undefined if an optional listener cannot be opened. */
@@ -62,41 +58,14 @@ export async function startSchemaRegistry(
 }
 
 function schemaRegistry(
-  { nodeId, staticConfig, current, clock, networkClock, random }: BrokerContext,
+  { current, clock, networkClock, random }: BrokerContext,
   listener: RegistryListener,
   options: BrokerRegistryOptions,
   logger: Logger,
-): Pick<RegistryServer, 'open' | 'close'> {
-  const { cluster, replicas, request, connect, topicRights } = options;
-  const { interBrokerName: interBrokerListener } = readListeners(staticConfig).listeners;
-  const peers = new Peers({
-    addressOf: (id) =>
-      cluster
-        .image()
-        .brokers.get(id)
-        ?.endpoints.find(({ listener }) => listener === interBrokerListener),
-    clientId: `schema-registry-${nodeId}`,
-    connect,
-    clock,
-  });
+): RegistryServer {
+  const { cluster, replicas, request, topicRights } = options;
   const topic = () => cluster.image().topics.byName(SCHEMAS_TOPIC);
-  const leader = async (): Promise<number> => {
-    const id = (): number => topic()?.partitions[0]?.leader ?? NO_LEADER;
-    await untilKnown(clock, () => id() !== NO_LEADER, LEADER_MS);
-    if (id() === NO_LEADER) throw new Error('the partition has no leader');
-    return id();
-  };
-  const send = async <Q extends Message, P extends Message>(
-    to: number,
-    api: MessagePair<Q, P>,
-    body: Input<Q>,
-  ): Promise<Infer<P>> => {
-    if (to === nodeId) return request(api, body);
-    const peer = peers.to(to);
-    if (peer === undefined) throw new Error(`broker ${to} is not available`);
-    return peer.send(api, body, { timeoutMs: REQUEST_TIMEOUT_MS });
-  };
-  const server = new RegistryServer({
+  return new RegistryServer({
     ...options,
     listener,
     clock,
@@ -113,12 +82,6 @@ function schemaRegistry(
     partition: () => {
       const leader = replicas.leader(SCHEMAS_TOPIC, 0);
       return typeof leader === 'number' ? undefined : leader;
-    },
-    toLeader: async (api, body) => send(await leader(), api, body),
-    toCoordinator: async (api, body) => {
-      const key = body as { readonly groupId?: string };
-      const { coordinators } = await request(FindCoordinator, { keyType: GROUP, coordinatorKeys: [key.groupId ?? ''] });
-      return send(coordinators[0]?.nodeId ?? -1, api, body);
     },
     isOnlyRegistry: async (groupId) => {
       if (cluster.image().brokers.size > 1 && listener.isOnlyWriter !== true) return false;
@@ -141,14 +104,7 @@ function schemaRegistry(
       if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS)
         throw new Error(`${SCHEMAS_TOPIC} could not be created: ${errorName(errorCode)}`);
       // Waits until this broker's metadata contain the topic, because later requests need its id.
-      await leader();
+      await untilKnown(clock, () => (topic()?.partitions[0]?.leader ?? NO_LEADER) !== NO_LEADER, LEADER_MS);
     },
   });
-  return {
-    open: () => server.open(),
-    close: async () => {
-      await server.close();
-      peers.close();
-    },
-  };
 }

@@ -1,6 +1,6 @@
 import { assert, holdProcess, LogLevels } from '../base/index.ts';
-import type { BrokerConfig } from '../config/index.ts';
-import type { MetadataImage } from '../metadata/index.ts';
+import { readListeners, type BrokerConfig } from '../config/index.ts';
+import { THIS_BROKER, type MetadataImage } from '../metadata/index.ts';
 import { noMetrics, type MetricsSettings } from '../metrics/index.ts';
 import { ConnectionRates } from '../security/index.ts';
 import { answerFrame, ownRequests } from '../server/index.ts';
@@ -180,13 +180,15 @@ async function start(
   scheduleLogWork(directories, context);
   const cleaner = startCleaner(directories, context);
 
+  const betweenBrokers = { listener: readListeners(staticConfig).listeners.interBrokerName, clock: networkClock };
+  const access = { local: { nodeId, request: ownRequests(pipeline, betweenBrokers) }, principal: THIS_BROKER, connect };
   const request = ownRequests(pipeline, { listener: endpoints[0]?.listener ?? '', clock: networkClock });
   const schemaRegistryPort =
     registryListener &&
     (await startSchemaRegistry(context, registryListener, {
       advertisedHost: endpoints[0]?.host ?? 'localhost',
       cluster,
-      connect,
+      access,
       security: security.http(registryListener),
       httpRequest: security.httpRequest,
       topicRights,
@@ -206,6 +208,7 @@ async function start(
       image: () => cluster.image(),
       replicas,
       directories,
+      access,
       groups: coordinators.groupShards,
       transactions: coordinators.transactionShards,
       cleaner: () => cleaner?.figures,
@@ -232,6 +235,7 @@ async function start(
     openPorts,
     image: () => cluster.image(),
     request,
+    access,
     replicas,
     postponeTimeouts: (memberIds, byMs) => groups.postponeTimeouts(memberIds, byMs),
     async cleanLogs() {

@@ -88,6 +88,8 @@ export { clientProperties, readClientProperties } from './properties/client-prop
 export { createClient, parseBootstrapServers, type ClientEnvironment } from './properties/create-client.ts';
 export { ClientPropertiesError } from './properties/values.ts';
 export {
+  brokerTransport,
+  type BrokerAccess,
   inProcessTransport,
   networkTransport,
   type BrokerAddress,

@@ -44,6 +44,20 @@ export const inProcessTransport = (running: () => readonly LocalBroker[], princi
   open: ({ nodeId }, { clientId, clock }) => new LocalChannel({ running, nodeId, principal, clientId, clock }),
 });
 
+/** What code inside a broker needs to reach the cluster. */
+export interface BrokerAccess {
+  /** Its responses must have the addresses of the listener between brokers. */
+  readonly local: LocalBroker;
+  readonly principal: Principal;
+  readonly connect: Connect;
+}
+
+/** Reaches the local broker in this process, and the others over the network. */
+export function brokerTransport({ local, principal, connect }: BrokerAccess): Transport {
+  const [own, others] = [inProcessTransport(() => [local], principal), networkTransport([], connect)];
+  return { ...own, open: (to, client) => (to.nodeId === local.nodeId ? own : others).open(to, client) };
+}
+
 interface LocalChannelOptions {
   readonly running: () => readonly LocalBroker[];
   readonly nodeId: number;

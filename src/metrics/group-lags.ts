@@ -1,7 +1,8 @@
 import type { Clock } from '../base/index.ts';
+import type { BrokerAccess, TopicPartition } from '../client/index.ts';
 import type { ShardSet } from '../coordinator/index.ts';
 import type { GroupApi, GroupApis, GroupReply, GroupRequest, RequestContext } from '../groups/index.ts';
-import type { PartitionLeader } from '../replication/index.ts';
+import type { Replicas } from '../replication/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 
 /** The shards of the group coordinator. */
@@ -15,9 +16,7 @@ export interface GroupFigures {
     readonly topic: string;
     readonly partition: number;
     readonly committed: number;
-    /**
-     * Number of offsets from the committed offset to the high watermark; undefined if this broker does not lead the partition.
-     */
+    /** Number of offsets from the committed offset to the high watermark; undefined if no leader answers. */
     readonly lag: number | undefined;
   }[];
 }
@@ -27,15 +26,31 @@ const GROUPS_PER_TURN = 20;
 
 const BROKER_CONTEXT: RequestContext = { version: 5, clientId: '', clientHost: '' };
 
+interface LagSources {
+  readonly groups: GroupShards;
+  readonly replicas: Pick<Replicas, 'leader'>;
+  readonly access: BrokerAccess;
+  readonly clock: Clock;
+}
+
+/** The groups that this broker coordinates. It loads the client only if other brokers lead some of their partitions. */
+export async function groupLags(sources: LagSources, maxOffsets: number): Promise<GroupFigures[]> {
+  const groups = await localLags(sources, maxOffsets);
+  const remote: TopicPartition[] = groups.flatMap(({ offsets }) => offsets.filter(({ lag }) => lag === undefined));
+  if (remote.length === 0) return groups;
+  const { remoteLag } = await import('./remote-lag.ts');
+  const lagOf = await remoteLag(remote, sources);
+  return groups.map((group) => ({
+    ...group,
+    offsets: group.offsets.map((each) => ({ ...each, lag: each.lag ?? lagOf(each, each.committed).lag })),
+  }));
+}
+
 /**
  * Requests groups and offsets from the coordinator as a client would, a few per turn. Skips shards that are loading or closed.
  * Once `maxOffsets` offsets are collected, further groups are returned without offsets.
  */
-export async function groupLags(
-  shards: GroupShards,
-  leader: (topic: string, partition: number) => PartitionLeader | number,
-  { clock, maxOffsets }: { readonly clock: Clock; readonly maxOffsets: number },
-): Promise<GroupFigures[]> {
+async function localLags({ groups: shards, replicas, clock }: LagSources, maxOffsets: number): Promise<GroupFigures[]> {
   const figures: GroupFigures[] = [];
   let offsets = 0;
   for (const shard of shards.partitions) {
@@ -47,7 +62,7 @@ export async function groupLags(
         offsets < maxOffsets ? await requestFromShard(shards, shard, 'offsetFetch', request) : undefined;
       const lags = (committed?.topics ?? []).flatMap(({ name = '', partitions }) =>
         partitions.map(({ partitionIndex, committedOffset }) => {
-          const led = leader(name, partitionIndex);
+          const led = replicas.leader(name, partitionIndex);
           const lag = typeof led === 'number' ? undefined : Math.max(0, led.highWatermark - committedOffset);
           return { topic: name, partition: partitionIndex, committed: committedOffset, lag };
         }),

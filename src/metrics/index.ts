@@ -43,10 +43,9 @@ export function brokerPage(sources: MetricsSources, settings: MetricsSettings): 
   return metricsPage(families, {
     clock,
     prepare: async () => {
-      const leader = sources.replicas.leader.bind(sources.replicas);
       partitions = await partitionCounts(sources);
       transactions = await transactionCounts(sources.transactions);
-      groups = await groupLags(sources.groups, leader, { clock, maxOffsets: settings.maxSeries });
+      groups = await groupLags(sources, settings.maxSeries);
     },
   });
 }

@@ -1,4 +1,5 @@
 import type { Clock, EventLoopDelay, FileSystemFigures, Histogram } from '../base/index.ts';
+import type { BrokerAccess } from '../client/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
 import type { Replicas } from '../replication/index.ts';
 import type { LogCleanerFigures, LogDirectories } from '../storage/index.ts';
@@ -39,6 +40,7 @@ export interface MetricsSources {
   readonly image: () => MetadataImage;
   readonly replicas: Pick<Replicas, 'leader' | 'leaders' | 'counts' | 'traffic' | 'topicTraffic'>;
   readonly directories: Pick<LogDirectories, 'describe'>;
+  readonly access: BrokerAccess;
   readonly groups: GroupShards;
   readonly transactions: TransactionShards;
   /** Undefined without a log cleaner. */

@@ -1,4 +1,3 @@
-import type { Clock } from '../base/index.ts';
 import { HttpListener, type HttpEndpoint, type HttpSecurity, type RequestHandler } from '../http/index.ts';
 import type { Registry, RequestHandlerOptions } from './request-handler.ts';
 
@@ -7,8 +6,6 @@ export interface RegistryServerOptions extends RequestHandlerOptions {
   readonly security: HttpSecurity | undefined;
   /** The name of this machine for other registries, if the listener is on all interfaces. */
   readonly advertisedHost: string;
-  /** For the timeouts of connections: a test that advances the broker's clock does not advance this one. */
-  readonly networkClock: Clock;
 }
 
 const MAX_CONNECTIONS = 1_000;

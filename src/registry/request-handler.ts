@@ -1,7 +1,8 @@
 /** Handles the requests to the schema registry. This module is bundled into a separate file: see scripts/bundles.mjs. */
 import type { Clock, Logger, Random } from '../base/index.ts';
+import { brokerTransport, Client, type BrokerAccess, type Transport } from '../client/index.ts';
 import type { RequestHandler, SendHttpRequest } from '../http/index.ts';
-import { Elections, GROUP_ID, type Identity, type SendToCoordinator } from './election/index.ts';
+import { Elections, GROUP_ID, type Identity } from './election/index.ts';
 import { randomGuid } from './guid.ts';
 import { registryApp } from './http/app.ts';
 import type { IsAuthorized } from './http/rights.ts';
@@ -13,7 +14,9 @@ export interface RequestHandlerOptions extends SchemasLogOptions {
   readonly clusterId: string;
   /** Creates the topic. Resolves when its partition has a leader. */
   readonly createTopic: () => Promise<void>;
-  readonly toCoordinator: SendToCoordinator;
+  readonly access: BrokerAccess | Transport;
+  /** For the timeouts of connections: a test that advances the broker's clock does not advance this one. */
+  readonly networkClock: Clock;
   /** Whether no other registry can be running: the cluster has one broker, and the group has no members. */
   readonly isOnlyRegistry: (groupId: string) => Promise<boolean>;
   /** Sends a request to another registry. */
@@ -31,16 +34,23 @@ export interface Registry {
   close(): Promise<void>;
 }
 
+/** Maximum wait of a request for a leader of `_schemas`. */
+const LEADER_MS = 10_000;
+
 /** @param address the address at which other registries reach this one */
 export function openRegistry(options: RequestHandlerOptions, address: Omit<Identity, 'canLead'>): Registry {
+  const { access, networkClock } = options;
+  const transport = 'local' in access ? brokerTransport(access) : access;
+  const client = new Client({ transport, clock: networkClock, clientId: 'schema-registry', timeoutMs: LEADER_MS });
   const elections = new Elections({
     ...options,
+    client,
     isOnlyRegistry: () => options.isOnlyRegistry(GROUP_ID),
     identity: { ...address, canLead: true },
   });
-  const registry = new SchemaRegistry(new RegistryStore({ ...options, log: new SchemasLog(options) }), () =>
+  const registry = new SchemaRegistry(new RegistryStore({ ...options, log: new SchemasLog(client, options) }), () =>
     randomGuid(options.random),
   );
   const { fetch } = registryApp(registry, { ...options, elections, groupId: GROUP_ID });
-  return { fetch, close: () => elections.close() };
+  return { fetch, close: () => elections.close().finally(() => client.close()) };
 }

@@ -3,19 +3,17 @@
  * is brought up to date with it before each read and change.
  */
 import type { Clock, Logger } from '../base/index.ts';
+import { isKafkaError, type ConsumedRecord } from '../client/index.ts';
 import { ErrorCode } from '../wire/index.ts';
-import { isCompressionReady, prepareCompression, recordsOf } from '../wire/records/index.ts';
 import { registryRecordSerializer } from './records.ts';
 import type { Change } from './registration.ts';
 import { RegistryError } from './registry-error.ts';
-import { SchemasLogError, type SchemasLog, type Slice } from './schemas-log.ts';
+import type { SchemasLog } from './schemas-log.ts';
 import { RegistryState } from './state.ts';
 import { SCHEMAS_TOPIC } from './topic.ts';
 
-/** Records replayed within one turn of the event loop. */
-const SLICE_RECORDS = 500;
-/** Limit for the decompressed records of one batch. */
-const MAX_BATCH_BYTES = 64 * 1024 * 1024;
+/** Bytes of the records that are replayed within one turn of the event loop. */
+const SLICE_BYTES = 128 * 1024;
 
 export interface RegistryStoreOptions {
   readonly log: SchemasLog;
@@ -92,30 +90,28 @@ export class RegistryStore {
       this.#next = 0;
     }
     if (this.#isCurrent()) return this.#state;
-    for (let end = Infinity; this.#next < end;) {
-      const before = this.#next;
-      const slice = await log.read(before).catch((error: unknown) => {
-        throw new RegistryError(50001, `${SCHEMAS_TOPIC} cannot be read: ${messageOf(error)}`);
-      });
-      end = slice.end;
-      await this.#replayAll(slice);
-      // If no record was replayed, compaction removed all records up to `end`.
-      if (this.#next === before) this.#next = end;
+    try {
+      const end = await log.end();
+      await this.#replayAll(log.read(this.#next, end));
+      this.#next = Math.max(this.#next, end);
+    } catch (error) {
+      throw new RegistryError(50001, `${SCHEMAS_TOPIC} cannot be read: ${messageOf(error)}`);
     }
     return this.#state;
   }
 
-  async #replayAll({ batches, end }: Slice): Promise<void> {
-    let replayed = 0;
-    for (const batch of batches) {
-      if (batch.baseOffset >= end) return;
-      if (!isCompressionReady(batch.compressionType)) await prepareCompression(batch.compressionType);
-      for (const { offset, key, value, timestampMs } of recordsOf(batch, { maxBytes: MAX_BATCH_BYTES })) {
-        if (offset < this.#next || key === null) continue;
+  async #replayAll(pieces: AsyncIterable<readonly ConsumedRecord[]>): Promise<void> {
+    let bytes = 0;
+    for await (const records of pieces) {
+      for (const { offset, key, value, timestampMs } of records) {
+        this.#next = offset + 1;
+        if (key === null) continue;
         this.#replay(key, value, offset, timestampMs);
-        if (++replayed % SLICE_RECORDS === 0) await new Promise<void>((next) => this.#options.clock.endOfTurn(next));
+        bytes += key.length + (value?.length ?? 0);
+        if (bytes < SLICE_BYTES) continue;
+        bytes = 0;
+        await new Promise<void>((next) => this.#options.clock.endOfTurn(next));
       }
-      this.#next = batch.lastOffset + 1;
     }
   }
 
@@ -137,7 +133,7 @@ const messageOf = (error: unknown): string => (error instanceof Error ? error.me
 const TOO_LARGE: readonly number[] = [ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.RECORD_LIST_TOO_LARGE];
 
 function tooLarge(error: unknown): RegistryError | undefined {
-  return error instanceof SchemasLogError && TOO_LARGE.includes(error.code)
+  return isKafkaError(error) && TOO_LARGE.includes(error.code)
     ? new RegistryError(42209, 'Register operation failed because schema is too large')
     : undefined;
 }

@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok, rejects } from 'node:assert/strict';
+import { deepEqual, equal, rejects } from 'node:assert/strict';
 import {
   checked,
   createPartitions,
@@ -206,7 +206,7 @@ export const recordChecks: readonly Check[] = [
     'a consumer reads between two times, and reads a new topic from its start',
     async (stage) => {
       const tail = stage.consumer({ topics: (name) => name === stage.name, start: 'latest' });
-      await eventually(() => ok(tail.positions));
+      await tail.assigned();
       await stage.createTopic();
       await new Producer(stage.client).send(stage.numbered(30));
       await stage.disturb();

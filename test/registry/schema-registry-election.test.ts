@@ -2,10 +2,10 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { createServer, type Server } from 'node:http';
 import { silentLogger, systemClock } from '../../src/base/index.ts';
-import { GROUP_ID, GroupMember } from '../../src/registry/election/member.ts';
+import { Client, networkTransport } from '../../src/client/index.ts';
+import { connectTcp } from '../../src/network/index.ts';
+import { GroupMember } from '../../src/registry/election/member.ts';
 import { startBroker, type TestBroker } from '../../src/testing/index.ts';
-import { FindCoordinator } from '../../src/wire/messages/index.ts';
-import { WireClient } from '../kit/wire-client.ts';
 
 let broker: TestBroker;
 let other: Server;
@@ -41,15 +41,10 @@ async function until(holds: () => Promise<boolean>): Promise<void> {
 /** Lets the other registry join the group under a host name. It sends heartbeats every 100 ms. */
 async function join(host: string): Promise<void> {
   const { port } = other.address() as { port: number };
-  const wire = await WireClient.connect(broker.port);
-  // The first request creates `__consumer_offsets`.
-  await until(async () => {
-    const { coordinators } = await wire.request(FindCoordinator, 4, { keyType: 0, coordinatorKeys: [GROUP_ID] });
-    return coordinators[0]?.errorCode === 0;
-  });
+  const transport = networkTransport([{ host: '127.0.0.1', port: broker.port }], connectTcp);
   otherMember = new GroupMember({
     identity: { scheme: 'http', host, port, canLead: true },
-    toCoordinator: (api, body) => wire.request(api, api.request.versions[1], body),
+    client: new Client({ transport, clock: systemClock }),
     clock: { ...systemClock, after: (delayMs, then) => systemClock.after(delayMs / 30, then) },
     logger: silentLogger,
   });

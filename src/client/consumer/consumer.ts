@@ -8,7 +8,7 @@ import type { MemberOptions } from '../group/classic-member.ts';
 import { ConsumerGroup } from '../group/consumer-group.ts';
 import { WithoutGroup } from '../group/without-group.ts';
 import { allSucceeded, isKafkaError, KafkaError } from '../kafka-error.ts';
-import { byPartition, partitionName, type PartitionOffset, type TopicPartition } from '../partitions.ts';
+import { byPartition, partitionName, type TopicPartition } from '../partitions.ts';
 import { Wakeup } from '../wakeup.ts';
 import type { ConsumedRecord, OffsetRange } from './fetched-records.ts';
 import { offsetsAt, type Position } from './positions.ts';
@@ -56,6 +56,7 @@ export class Consumer {
   readonly #reader: Reader;
   readonly #source: AssignmentSource;
   readonly #closing: Wakeup;
+  readonly #changed: Wakeup;
   readonly #handedBack: Wakeup;
   /** The records of the last `poll` that are not yet processed. */
   #unprocessed: { readonly first: ConsumedRecord; offset: number; readonly end: number } | undefined;
@@ -70,16 +71,20 @@ export class Consumer {
     this.#reader = new Reader(client, options);
     this.#source = sourceOf(client, options);
     this.#closing = new Wakeup(client.clock);
+    this.#changed = new Wakeup(client.clock);
     this.#handedBack = new Wakeup(client.clock);
     this.#run().catch((error: Error) => {
       this.#error = error;
-      this.#reader.interrupt();
+      this.#wake();
     });
   }
 
-  /** The next offset of each assigned partition; undefined before the first assignment and during a rebalance. */
-  get positions(): PartitionOffset[] | undefined {
-    return this.#isAssigned ? this.#reader.positions : undefined;
+  /** Resolves when the consumer knows where to read, and after `interrupt`. */
+  async assigned(): Promise<void> {
+    while (!this.#isAssigned && !this.#isInterrupted && !this.#isClosed) {
+      if (this.#error !== undefined) throw this.#error;
+      await this.#changed.wait();
+    }
   }
 
   /** Whether all assigned partitions are read up to `end`. */
@@ -116,7 +121,7 @@ export class Consumer {
   /** Ends the current or the next `poll`. */
   interrupt(): void {
     this.#isInterrupted = true;
-    this.#reader.interrupt();
+    this.#wake();
   }
 
   /** Commits and leaves the group. Rejects if the commit fails. */
@@ -124,6 +129,7 @@ export class Consumer {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#reader.close();
+    this.#wake();
     this.#closing.notify();
     this.#handedBack.notify();
     try {
@@ -131,6 +137,11 @@ export class Consumer {
     } finally {
       await this.#source.leave();
     }
+  }
+
+  #wake(): void {
+    this.#reader.interrupt();
+    this.#changed.notify();
   }
 
   #handBack(): void {
@@ -173,7 +184,7 @@ export class Consumer {
     const added = partitions.filter((each) => isCurrent(each) === undefined);
     if (added.length > 0) this.#reader.add(await this.#rangesOf(added, state === 'new'));
     this.#isAssigned = state !== 'rebalancing';
-    this.#reader.interrupt();
+    this.#wake();
   };
 
   async #revoke(partitions: readonly TopicPartition[]): Promise<void> {

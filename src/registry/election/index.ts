@@ -1,7 +1,7 @@
 import { GroupMember, type GroupMemberOptions, type Leader } from './member.ts';
 
 export type { Identity } from './identity.ts';
-export { GROUP_ID, type Leader, type SendToCoordinator } from './member.ts';
+export { GROUP_ID, type Leader } from './member.ts';
 
 export interface ElectionsOptions extends GroupMemberOptions {
   /** Whether no other registry can be running. This one then writes without an election, which would take seconds. */
