@@ -51,14 +51,17 @@ export class Broker {
   /**
    * Starts a broker on a free port with an empty folder. Throws with the broker's output if it does not start.
    * @param isStandalone whether Apache Kafka keeps the voters in its metadata log (kraft.version 1)
+   * @param prepare fills the folder before the start
    */
   static async start(
     kind: BrokerKind,
     configs: Readonly<Record<string, string>> = {},
     isStandalone = false,
+    prepare?: (broker: Broker) => Promise<void>,
   ): Promise<Broker> {
     const broker = new Broker(kind, await freePort(), configs, isStandalone);
     running.add(broker);
+    await prepare?.(broker);
     await broker.up();
     return broker;
   }

@@ -16,6 +16,8 @@ const classes = {
   'metadata-quorum': 'org.apache.kafka.tools.MetadataQuorumCommand',
   'client-metrics': 'org.apache.kafka.tools.ClientMetricsCommand',
   cluster: 'org.apache.kafka.tools.ClusterTool',
+  acls: 'org.apache.kafka.tools.AclCommand',
+  storage: 'kafka.tools.StorageTool',
   transactions: 'org.apache.kafka.tools.TransactionsCommand',
   'console-producer': 'org.apache.kafka.tools.ConsoleProducer',
   'console-consumer': 'org.apache.kafka.tools.consumer.ConsoleConsumer',

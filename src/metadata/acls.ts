@@ -24,6 +24,16 @@ export const AclOperation = {
 } as const;
 export type AclOperation = keyof typeof AclOperation;
 
+/** The operations that apply to each type of resource (Kafka's AclEntry). */
+export const OPERATIONS_BY_RESOURCE: Readonly<Record<AclResource, readonly AclOperation[]>> = {
+  Topic: ['Read', 'Write', 'Create', 'Delete', 'Alter', 'Describe', 'DescribeConfigs', 'AlterConfigs'],
+  Group: ['Read', 'Delete', 'Describe', 'DescribeConfigs', 'AlterConfigs'],
+  Cluster: ['Create', 'Alter', 'Describe', 'ClusterAction', 'DescribeConfigs', 'AlterConfigs', 'IdempotentWrite'],
+  TransactionalId: ['Write', 'Describe', 'TwoPhaseCommit'],
+  DelegationToken: ['Describe'],
+  User: ['CreateTokens', 'DescribeTokens'],
+};
+
 /** Codes of org.apache.kafka.common.resource.PatternType. `any` and `match` are for filters. */
 export const AclPattern = { any: 1, match: 2, literal: 3, prefixed: 4 } as const;
 

@@ -1,8 +1,10 @@
 import type { FileSystem } from '../base/index.ts';
 import { ConfigResourceType } from './configs.ts';
 import { ELIGIBLE_LEADER_REPLICAS_VERSION, featuresIn, SERVED_FEATURES } from './features.ts';
+import type { QuorumVoters } from './quorum-voters.ts';
 import type { MetadataRecord } from './record.ts';
-import { decodeSnapshot, encodeSnapshot } from './snapshot.ts';
+import { decodeSnapshot, encodeSnapshot, snapshotFileName } from './snapshot.ts';
+import { METADATA_TOPIC } from './topic-name.ts';
 
 const INITIAL_FEATURES: readonly MetadataRecord[] = SERVED_FEATURES.map(({ name, initial: featureLevel }) => ({
   type: 'FeatureLevelRecord',
@@ -18,6 +20,22 @@ export function formattedRecords(fs: FileSystem, path: string, now: number): rea
   if (fs.info(path) !== undefined) return decodeSnapshot(path, fs.readFile(path)).records;
   fs.replaceFile(path, encodeSnapshot(INITIAL_FEATURES, { epoch: 0, lastTimestampMs: 0, now }));
   return INITIAL_FEATURES;
+}
+
+interface Bootstrap extends Pick<QuorumVoters, 'voters'> {
+  readonly records: readonly MetadataRecord[];
+  readonly now: number;
+}
+
+/** Writes `bootstrap.checkpoint` into a new log directory, and with voters the first snapshot of a dynamic quorum (KIP-853). */
+export function writeBootstrapFiles(fs: FileSystem, directory: string, { records, voters, now }: Bootstrap): void {
+  fs.makeDirectory(directory);
+  fs.replaceFile(`${directory}/bootstrap.checkpoint`, encodeSnapshot(records, { epoch: 0, lastTimestampMs: 0, now }));
+  if (voters.length === 0) return;
+  const log = `${directory}/${METADATA_TOPIC}-0`;
+  const snapshot = encodeSnapshot([], { epoch: 0, lastTimestampMs: now, now, voters: { kraftVersion: 1, voters } });
+  fs.makeDirectory(log);
+  fs.replaceFile(`${log}/${snapshotFileName({ endOffset: 0, epoch: 0 })}`, snapshot);
 }
 
 /**

@@ -1,5 +1,14 @@
 export { matchesAclFilter } from './acl-filter.ts';
-export { ACL_WILDCARD, AclOperation, AclPattern, AclPermission, AclResource, Acls, type Acl } from './acls.ts';
+export {
+  ACL_WILDCARD,
+  AclOperation,
+  AclPattern,
+  AclPermission,
+  AclResource,
+  Acls,
+  OPERATIONS_BY_RESOURCE,
+  type Acl,
+} from './acls.ts';
 export type { Broker, Brokers, Endpoint, SupportedFeature } from './brokers.ts';
 export {
   quotaEntityHash,
@@ -14,6 +23,7 @@ export { LocalCluster, type LocalClusterOptions } from './local-cluster.ts';
 export { LocalController, type LocalControllerOptions } from './local-controller.ts';
 export { Configs, ConfigResourceType, type ConfigResource } from './configs.ts';
 export {
+  credentialRecord,
   directoryOf,
   incrementalChanges,
   isOnline,
@@ -27,7 +37,16 @@ export {
 } from './controller/index.ts';
 export type { DelegationToken } from './delegation-tokens.ts';
 export { MetadataDelta, type MetadataListener } from './delta.ts';
-export { GROUP_VERSION, SERVED_FEATURES, TRANSACTION_VERSION, type Features, type ServedFeature } from './features.ts';
+export {
+  GROUP_VERSION,
+  KRAFT_VERSION,
+  METADATA_VERSION,
+  REGISTERED_FEATURES,
+  SERVED_FEATURES,
+  TRANSACTION_VERSION,
+  type Features,
+  type ServedFeature,
+} from './features.ts';
 export { emptyImage, type MetadataImage, type MetadataPosition } from './image.ts';
 export type { LeaderAddress, LogServer } from './log-server.ts';
 export { METADATA_FOLDER, metadataEndOffset, refuseMissingLog } from './log-files.ts';
@@ -40,3 +59,5 @@ export { NO_LEADER, Topics, type Partition, type Topic, type TopicChange } from 
 export { clusterIdOfControllers, joinCluster } from './join-cluster.ts';
 export type { ForwardedClient, NotForwarded, RemoteCluster, RemoteClusterOptions } from './remote/index.ts';
 export { untilKnown } from './until-known.ts';
+export { writeBootstrapFiles } from './bootstrap.ts';
+export type { MetadataRecord } from './record.ts';

@@ -10,3 +10,4 @@ export {
 export { tokenHmac } from './delegation-tokens.ts';
 export type { ControllerState } from './state.ts';
 export { directoryOf, isOnline, LOST, MIGRATING, UNASSIGNED } from './directories.ts';
+export { credentialRecord } from './scram-credentials.ts';

@@ -42,7 +42,7 @@ export function alterUserScramCredentials(
   };
   for (const deletion of deletions)
     settle(deletion.name, () => remove(deletion, image.scramCredentials.of(deletion.name).has(deletion.mechanism)));
-  for (const upsertion of upsertions) settle(upsertion.name, () => upsert(upsertion));
+  for (const upsertion of upsertions) settle(upsertion.name, () => credentialRecord(upsertion));
 
   const records: MetadataRecord[] = [];
   const results = [...outcomes].map(([user, outcome]) => {
@@ -73,7 +73,10 @@ function remove(deletion: Deletion, isThere: boolean): Refusal | MetadataRecord 
   return { type: 'RemoveUserScramCredentialRecord', value: { name, mechanism } };
 }
 
-function upsert(upsertion: Upsertion): Refusal | MetadataRecord {
+/** The record for a new credential, or the reason why it is not acceptable. */
+export function credentialRecord(
+  upsertion: Upsertion,
+): Refusal | Extract<MetadataRecord, { type: 'UserScramCredentialRecord' }> {
   const problem = problemOf(upsertion);
   if (problem !== undefined) return problem;
   const { name, mechanism, iterations, salt, saltedPassword } = upsertion;

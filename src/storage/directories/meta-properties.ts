@@ -18,16 +18,20 @@ export interface ExpectedMeta {
   readonly clusterId: string | undefined;
 }
 
+/** The unchecked fields of `meta.properties`; undefined if the directory has no such file. Throws FileError. */
+export function readMetaFields(fs: FileSystem, directory: string): ReadonlyMap<string, string> | undefined {
+  const path = join(directory, FILE);
+  return fs.info(path) && parse(fs.readFile(path).toString('utf8'));
+}
+
 /** The cluster and the node that a log directory belongs to; undefined if it is new or its file cannot be read. */
 export function identityOf(
   fs: FileSystem,
   directory: string,
 ): { readonly clusterId: string | undefined; readonly nodeId: number } | undefined {
   try {
-    const path = join(directory, FILE);
-    if (fs.info(path) === undefined) return undefined;
-    const fields = parse(fs.readFile(path).toString('utf8'));
-    return { clusterId: fields.get('cluster.id'), nodeId: Number(fields.get('node.id')) };
+    const fields = readMetaFields(fs, directory);
+    return fields && { clusterId: fields.get('cluster.id'), nodeId: Number(fields.get('node.id')) };
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
     return undefined;
@@ -51,7 +55,7 @@ export function checkMetaProperties(
       nodeId: expected.nodeId,
       directoryId: randomUuid(random),
     };
-    write(fs, path, created);
+    writeMetaProperties(fs, directory, created);
     return created;
   }
   const text = fs.readFile(path).toString('utf8');
@@ -89,13 +93,17 @@ export function checkMetaProperties(
   }
   const directoryId = fields.get('directory.id') ?? randomUuid(random);
   const found = { clusterId, nodeId: expected.nodeId, directoryId };
-  if (!fields.has('directory.id')) write(fs, path, found);
+  if (!fields.has('directory.id')) writeMetaProperties(fs, directory, found);
   return found;
 }
 
-function write(fs: FileSystem, path: string, { clusterId, nodeId, directoryId }: MetaProperties): void {
+export function writeMetaProperties(
+  fs: FileSystem,
+  directory: string,
+  { clusterId, nodeId, directoryId }: MetaProperties,
+): void {
   const lines = [`cluster.id=${clusterId}`, `directory.id=${directoryId}`, `node.id=${nodeId}`, `version=${VERSION}`];
-  fs.replaceFile(path, withChecksum(`#\n${lines.join('\n')}\n# checksum:\n`));
+  fs.replaceFile(join(directory, FILE), withChecksum(`#\n${lines.join('\n')}\n# checksum:\n`));
 }
 
 /** Parses the subset of Java's properties format that brokers write: `name=value`, comments, and backslash escapes. */

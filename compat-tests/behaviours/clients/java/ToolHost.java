@@ -31,6 +31,8 @@ public final class ToolHost {
     /** A tool that is running or has ended. */
     private static final class Run {
         final ByteArrayOutputStream output = new ByteArrayOutputStream();
+        /** The part of the output that a process would have printed on stdout before its exit. */
+        final ByteArrayOutputStream stdout = new ByteArrayOutputStream();
         final PrintStream printer = new PrintStream(output, true, StandardCharsets.UTF_8);
         private final Queue<Runnable> hooks = new ConcurrentLinkedQueue<>();
         final InputStream input;
@@ -53,24 +55,9 @@ public final class ToolHost {
     public static void main(String[] args) throws Exception {
         PrintStream answers = System.out;
         PrintStream hostOutput = System.err;
-        PrintStream router = new PrintStream(new OutputStream() {
-            private PrintStream printer() {
-                return CURRENT.get() == null ? hostOutput : CURRENT.get().printer;
-            }
-
-            @Override
-            public void write(int one) {
-                printer().write(one);
-            }
-
-            @Override
-            public void write(byte[] bytes, int from, int length) {
-                printer().write(bytes, from, length);
-            }
-        }, true, StandardCharsets.UTF_8);
         InputStream requests = System.in;
-        System.setOut(router);
-        System.setErr(router);
+        System.setOut(router(hostOutput, true));
+        System.setErr(router(hostOutput, false));
         System.setIn(new InputStream() {
             private InputStream input() {
                 return CURRENT.get() == null ? requests : CURRENT.get().input;
@@ -91,6 +78,23 @@ public final class ToolHost {
         Exit.setShutdownHookAdder((name, hook) -> CURRENT.get().hooks.add(hook));
         Lines.serve(answers, ToolHost::verb);
         System.exit(0);
+    }
+
+    /** Returns a stream that writes to the output of the calling tool. */
+    private static PrintStream router(PrintStream hostOutput, boolean isStdout) {
+        return new PrintStream(new OutputStream() {
+            @Override
+            public void write(int one) {
+                write(new byte[] {(byte) one}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int from, int length) {
+                Run run = CURRENT.get();
+                (run == null ? hostOutput : run.printer).write(bytes, from, length);
+                if (isStdout && run != null && run.code == null) run.stdout.write(bytes, from, length);
+            }
+        }, true, StandardCharsets.UTF_8);
     }
 
     private static Object verb(String verb, JsonNode args) throws Exception {
@@ -153,6 +157,7 @@ public final class ToolHost {
         String output = run.output.toString(StandardCharsets.UTF_8);
         result.put("code", run.code);
         result.put("output", output);
+        result.put("stdout", run.stdout.toString(StandardCharsets.UTF_8));
         result.put("error", errorCodeIn(output));
         return result;
     }
