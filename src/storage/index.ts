@@ -28,6 +28,6 @@ export type {
 } from './segments/log-types.ts';
 export { PartitionLog } from './partition-log.ts';
 export { isSameTopicId } from './segments/partition-metadata.ts';
-export { isInPageCache, isSameRead, startsDamaged, type ReadPlan } from './read-plan.ts';
+export { isInPageCache, isSameRead, type ReadPlan } from './read-plan.ts';
 export { TopicIdMismatchError } from './loading.ts';
 export { CorruptSegmentError } from './segments/corrupt-segment-error.ts';

@@ -120,11 +120,6 @@ export function isVerified(plan: ReadPlan): boolean {
   return plan.parts.every(({ segment, position, bytes }) => segment.verified.covers(position, position + bytes));
 }
 
-/** Whether reading the plan has shown that its first batch is damaged. */
-export function startsDamaged({ parts: [first] }: ReadPlan): boolean {
-  return first?.segment.verified.damageAt(first.position) !== undefined;
-}
-
 /** @throws CorruptSegmentError if the batch at `position` is known to be damaged */
 function assertServed(segment: Segment, position: number): void {
   const damage = segment.verified.damageAt(position);

@@ -1,5 +1,5 @@
 import { FileError } from '../../base/index.ts';
-import { isInPageCache, startsDamaged, type AbortedTransaction } from '../../storage/index.ts';
+import { isInPageCache, type AbortedTransaction } from '../../storage/index.ts';
 import { ErrorCode, type Chunk, type Input } from '../../wire/index.ts';
 import type { FetchRequest, FetchResponse } from '../../wire/messages/index.ts';
 import { CurrentLeaders, isOfStaleLeader } from '../current-leader.ts';
@@ -122,8 +122,17 @@ function partitionAnswer(
       plan.sizeInBytes === 0 ? [] : replica.log.abortedTransactions(target.fetchOffset, plan.endOffset);
   }
   const filled = (records: Chunk): PartitionAnswer => {
-    if (records.length === 0 && startsDamaged(plan))
-      return errorAnswer({ kind: 'error', target, errorCode: ErrorCode.CORRUPT_MESSAGE }, context.version);
+    if (records.length === 0 && plan.sizeInBytes > 0) {
+      // If the read has found the first batch damaged, a new plan logs and returns the error.
+      const again = replica.log.plan({
+        from: target.fetchOffset,
+        maxBytes: 1,
+        upTo: plan.endOffset,
+        minOneBatch: true,
+      });
+      if (again.kind === 'refused' && again.errorCode === ErrorCode.CORRUPT_MESSAGE)
+        return errorAnswer({ kind: 'error', target, errorCode: again.errorCode }, context.version);
+    }
     if (follower !== undefined) services.throttle.record(replica.log.topic, target.partition, records.length);
     else if (records.length > 0) replica.wasRead(records.length, plan.endOffset - target.fetchOffset);
     return { ...offsets, abortedTransactions, records };
