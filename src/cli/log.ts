@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { basename, dirname, join, resolve } from 'node:path';
 import { Command } from 'commander';
-import { diskFileSystem as fs, FileError, systemClock, systemRandom } from '../base/index.ts';
+import { diskFileSystem as fs, FileError, Progress, systemClock, systemRandom } from '../base/index.ts';
 import {
   bytesToVerify,
   dumpFile,
@@ -20,7 +20,6 @@ import {
 import { COMPRESSION_TYPES, prepareCompression } from '../wire/records/index.ts';
 import { dataFoldersIn } from './cluster/folders.ts';
 import { consoleLogger } from './console-logger.ts';
-import { Progress } from './progress.ts';
 
 /** Exit codes, as in docs/configuration.md. */
 const EXIT = { failed: 1, damaged: 3 } as const;
@@ -190,14 +189,19 @@ const count = (number: number, what: string): string => `${number} ${what}${numb
 
 function findingsIn(folder: string): Finding[] {
   const findings: Finding[] = [];
-  const progress = new Progress(`verifying ${folder}`, bytesToVerify(fs, folder));
+  const progress = new Progress(process.stderr, systemClock);
+  const total = Math.max(bytesToVerify(fs, folder), 1);
   const steps = verifyDirectory(fs, folder, (finding) => {
     findings.push(finding);
     progress.clear();
     const { path, position, problem, remedy } = finding;
     process.stdout.write(`${path}${position === undefined ? '' : ` at ${position}`}: ${problem} [${remedy}]\n`);
   });
-  for (const bytes of steps) progress.add(bytes);
+  let done = 0;
+  for (const bytes of steps) {
+    done += bytes;
+    progress.show(`verifying ${folder}: ${Math.floor((100 * done) / total)}% of ${(total / 2 ** 20).toFixed(0)} MiB`);
+  }
   progress.clear();
   return findings;
 }

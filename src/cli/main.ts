@@ -17,6 +17,14 @@ const program = new Command('ottla')
   .addCommand(controllerCommand())
   .addCommand(explainCommand())
   .addCommand(traceCommand());
-configureUsageErrors(program);
+
+async function run(): Promise<void> {
+  // The client commands would add to the start time and the memory of a broker.
+  if (!program.commands.some((command) => command.name() === process.argv[2]))
+    (await import('../commands/index.ts')).addClientCommands(program, process);
+  configureUsageErrors(program);
+  await program.parseAsync();
+}
+
 // No `await`, because the build output is a script.
-void program.parseAsync();
+void run();

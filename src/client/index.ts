@@ -61,6 +61,14 @@ export {
   type ScramMechanism,
   type UserDescription,
 } from './admin/users.ts';
+export { electPreferredLeaders, listReassignments, reassign, unregisterBroker } from './admin/reassignments.ts';
+export {
+  describeProducers,
+  describeTransactions,
+  fenceProducer,
+  listTransactions,
+  type TransactionDescription,
+} from './admin/transactions.ts';
 export { Client, type CallOptions, type ClientOptions } from './client.ts';
 export { missingPartition } from './cluster-view.ts';
 export {

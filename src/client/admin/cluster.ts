@@ -47,11 +47,11 @@ export async function describeCluster(client: Client): Promise<ClusterDescriptio
 export type QuorumDescription = DescribeQuorumResponse['topics'][number]['partitions'][number] &
   Pick<DescribeQuorumResponse, 'nodes'>;
 
-export async function describeQuorum(client: Client): Promise<QuorumDescription> {
+export async function describeQuorum(client: Client, options: CallOptions = {}): Promise<QuorumDescription> {
   const response = await client.toAny(
     DescribeQuorum,
     { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] },
-    { errorCodeOf: ({ errorCode, topics }) => errorCode || topics[0]?.partitions[0]?.errorCode },
+    { ...options, errorCodeOf: ({ errorCode, topics }) => errorCode || topics[0]?.partitions[0]?.errorCode },
   );
   return { ...checked(checked(response).topics[0]?.partitions[0]), nodes: response.nodes };
 }

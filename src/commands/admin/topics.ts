@@ -1,0 +1,153 @@
+import { Command } from 'commander';
+import {
+  allSucceeded,
+  createPartitions,
+  createTopics,
+  deleteRecords,
+  deleteTopics,
+  describeConfigs,
+  describeTopics,
+  listOffsets,
+  partitionName,
+  partitionsOf,
+  type TopicDescription,
+} from '../../client/index.ts';
+import { configSource } from '../../config/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
+import { counted } from '../output/text.ts';
+import { defaultCommand, type Define } from '../session/action.ts';
+import { assignment, listOf, repeated, wholeNumber, type Assignment } from '../session/arguments.ts';
+import type { Session } from '../session/session.ts';
+
+export function topicsCommand(define: Define): Command {
+  const topics = new Command('topics').description('list, describe, create, empty and delete topics');
+  define(defaultCommand(topics, 'list'), list)
+    .description('list the topics')
+    .option('-a, --all', 'include internal topics');
+  define(topics.command('describe <topic>'), describe).description('show partitions, offsets and changed configs');
+  define(topics.command('create <name...>'), create)
+    .description('create topics')
+    .option('-p, --partitions <count>', "default: the broker's num.partitions", wholeNumber(1))
+    .option(
+      '-r, --replication-factor <count>',
+      "default: the broker's default.replication.factor",
+      wholeNumber(1, 32_767),
+    )
+    .option('-c, --config <name=value>', 'a config of the topic; can be repeated', repeated(assignment))
+    .option('--if-not-exists', 'skip topics that exist');
+  define(topics.command('grow <topic>'), grow)
+    .description('add partitions; keys then map to other partitions')
+    .requiredOption('-p, --partitions <count>', 'the number of partitions afterwards', wholeNumber(1));
+  define(topics.command('empty <topic>'), empty)
+    .description('delete the records, and keep the topic and its offsets')
+    .option('-p, --partition <numbers>', 'only these partitions', listOf(wholeNumber(0)))
+    .option('--before <offset>', 'only the records before this offset', wholeNumber(0, Number.MAX_SAFE_INTEGER));
+  define(topics.command('delete <topic...>'), remove)
+    .description('delete topics with their records')
+    .option('--if-exists', 'skip missing topics');
+  return topics;
+}
+
+async function list(session: Session, { all = false }: { readonly all?: boolean }): Promise<void> {
+  const topics = (await describeTopics(await session.client()))
+    .filter(({ isInternal }) => all || !isInternal)
+    .map(({ partitions, error: _, ...topic }) => ({
+      ...topic,
+      partitions: partitions.length,
+      replicationFactor: partitions[0]?.replicas.length ?? 0,
+    }));
+  await session.output.list(
+    topics,
+    ({ name, partitions, replicationFactor }) => ({ name, partitions, replicas: replicationFactor }),
+    'There are no topics. Create one with `ottla topics create NAME`.',
+  );
+}
+
+async function describe(session: Session, name: string): Promise<void> {
+  const client = await session.client();
+  const [topic] = allSucceeded(await describeTopics(client, [name])) as [TopicDescription];
+  const online = topic.partitions.filter(({ leader }) => leader >= 0);
+  const offsets = async (at: 'earliest' | 'latest'): Promise<ReadonlyMap<number, number>> =>
+    new Map(
+      session.output
+        .succeeded(await listOffsets(client, online, at))
+        .map(({ partition, offset }) => [partition, offset]),
+    );
+  const [starts, ends, [described]] = await Promise.all([
+    offsets('earliest'),
+    offsets('latest'),
+    describeConfigs(client, [{ type: 'topic', name }]),
+  ]);
+  if (described?.error !== undefined) session.output.note(`The configs are not shown: ${described.error.message}`);
+  const changed = described?.configs.filter((config) => config.configSource === configSource.topic) ?? [];
+  const configs = Object.fromEntries(changed.map((config) => [config.name, config.value]));
+  const partitions = topic.partitions.map(({ partition, leader, replicas, isr }) => ({
+    partition,
+    leader: leader < 0 ? null : leader,
+    replicas,
+    isr,
+    start: starts.get(partition) ?? null,
+    end: ends.get(partition) ?? null,
+  }));
+  await session.output.result(
+    { name, id: topic.id, configs, partitions },
+    { Topic: name, Id: topic.id, ...configs },
+    partitions,
+  );
+}
+
+interface CreateOptions {
+  readonly partitions?: number;
+  readonly replicationFactor?: number;
+  readonly config?: readonly Assignment[];
+  readonly ifNotExists?: boolean;
+}
+
+async function create(session: Session, names: readonly string[], options: CreateOptions): Promise<void> {
+  const { partitions, replicationFactor, config = [], ifNotExists = false } = options;
+  const topics = [...new Set(names)].map((name) => ({
+    name,
+    partitions,
+    replicationFactor,
+    configs: Object.fromEntries(config),
+  }));
+  const results = await createTopics(await session.client(), topics);
+  await session.output.changes(
+    results.filter(({ error }) => !ifNotExists || error?.code !== ErrorCode.TOPIC_ALREADY_EXISTS),
+    ({ name, partitions }) => `Created ${name}${partitions > 0 ? ` with ${counted(partitions, 'partition')}` : ''}.`,
+  );
+}
+
+async function grow(session: Session, name: string, { partitions }: { readonly partitions: number }): Promise<void> {
+  allSucceeded(await createPartitions(await session.client(), [{ name, count: partitions }]));
+  await session.output.result({ name, partitions }, `${name} has ${partitions} partitions.`);
+}
+
+async function empty(
+  session: Session,
+  topic: string,
+  options: { readonly partition?: readonly number[]; readonly before?: number },
+): Promise<void> {
+  const client = await session.client();
+  const partitions =
+    options.partition?.map((partition) => ({ topic, partition })) ?? (await partitionsOf(client, [topic]));
+  const results = await deleteRecords(
+    client,
+    partitions.map((each) => ({ ...each, offset: options.before ?? -1 })),
+  );
+  await session.output.changes(results, (each) => `${partitionName(each)} starts at offset ${each.offset}.`);
+  if (results.some(({ error }) => error?.code === ErrorCode.POLICY_VIOLATION))
+    session.output.fail('records can be deleted only if cleanup.policy of the topic contains delete');
+}
+
+async function remove(
+  session: Session,
+  names: readonly string[],
+  { ifExists = false }: { readonly ifExists?: boolean },
+): Promise<void> {
+  const results = await deleteTopics(await session.client(), names);
+  await session.output.changes(
+    results.filter(({ error }) => !ifExists || error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION),
+    ({ name }) => `Deleted ${name}.`,
+  );
+}

@@ -1,0 +1,71 @@
+import { Command } from 'commander';
+import { allSucceeded, alterUsers, describeUsers, type ScramMechanism } from '../../client/index.ts';
+import { defaultCommand, type Define } from '../session/action.ts';
+import { oneOf, UsageError, wholeNumber } from '../session/arguments.ts';
+import type { Session } from '../session/session.ts';
+
+const MECHANISMS: readonly ScramMechanism[] = ['SCRAM-SHA-256', 'SCRAM-SHA-512'];
+
+interface UserOptions {
+  readonly mechanism?: ScramMechanism;
+  readonly password?: string;
+  readonly passwordFile?: string;
+  readonly iterations?: number;
+}
+
+export function usersCommand(define: Define): Command {
+  const users = new Command('users').description('list, create and delete SCRAM users');
+  const mechanism = ['--mechanism <name>', `${MECHANISMS.join(' or ')} (default: both)`, oneOf(MECHANISMS)] as const;
+  define(defaultCommand(users, 'list'), list).description('list the users');
+  define(users.command('set <user>').alias('create'), set)
+    .description('create a user or change its password; without a password, generate and print one')
+    .option('--password <text>', 'visible to other users of this machine while the command runs')
+    .option('--password-file <file>', 'read the password from the first line of a file, or of stdin with -')
+    .option(...mechanism)
+    .option('--iterations <count>', 'default 4096', wholeNumber(4096, 16_384));
+  define(users.command('delete <user>'), remove)
+    .description('delete a user; its ACLs and quotas stay')
+    .option(...mechanism);
+  return users;
+}
+
+async function list(session: Session): Promise<void> {
+  const users = session.output.succeeded(await describeUsers(await session.client()));
+  await session.output.list(
+    users,
+    ({ user, credentials }) => ({ user, mechanisms: credentials.map(({ mechanism }) => mechanism) }),
+    'There are no SCRAM users. Create one with `ottla users set NAME`.',
+  );
+}
+
+async function set(session: Session, user: string, options: UserOptions): Promise<void> {
+  const { passwordFile, iterations } = options;
+  if (passwordFile !== undefined && options.password !== undefined)
+    throw new UsageError('give --password or --password-file, not both');
+  const given =
+    passwordFile === undefined ? options.password : (await session.readText(passwordFile)).split(/[\r\n]/, 1)[0];
+  if (given === '') throw new UsageError('the password is empty');
+  const { random } = session.environment;
+  const password = given ?? random.bytes(18).toString('base64url');
+  const mechanisms = options.mechanism === undefined ? MECHANISMS : [options.mechanism];
+  for (const mechanism of mechanisms)
+    allSucceeded(await alterUsers(await session.client(), [{ user, mechanism, password, iterations }], random));
+  await session.output.result(
+    { user, mechanisms, ...(given === undefined && { password }) },
+    `${user} can sign in with ${mechanisms.join(' and ')}.`,
+    given === undefined ? { Password: password } : '',
+  );
+}
+
+async function remove(session: Session, user: string, options: UserOptions): Promise<void> {
+  const client = await session.client();
+  const mechanisms =
+    options.mechanism === undefined
+      ? allSucceeded(await describeUsers(client, [user])).flatMap(({ credentials }) =>
+          credentials.map(({ mechanism }) => mechanism),
+        )
+      : [options.mechanism];
+  for (const mechanism of mechanisms)
+    allSucceeded(await alterUsers(client, [{ user, mechanism, password: null }], session.environment.random));
+  await session.output.result({ user, mechanisms }, `Deleted the password of ${user} for ${mechanisms.join(' and ')}.`);
+}

@@ -1,0 +1,62 @@
+import { Command } from 'commander';
+import { listReassignments, partitionName, reassign, unregisterBroker } from '../../client/index.ts';
+import { counted } from '../output/text.ts';
+import { defaultCommand, type Define } from '../session/action.ts';
+import { listOf, wholeNumber } from '../session/arguments.ts';
+import type { Session } from '../session/session.ts';
+import { health } from './health.ts';
+import { readLayout } from './layout.ts';
+import { balance, drain } from './moving.ts';
+
+export function clusterCommand(define: Define): Command {
+  const cluster = new Command('cluster').description('show the health of the brokers, balance or drain them');
+  define(defaultCommand(cluster, 'health'), health)
+    .description('show the brokers and the partitions with problems; exit with 1 if there is a problem')
+    .option('--wait', 'wait until there is none, at most for --timeout');
+  for (const command of [
+    define(cluster.command('balance'), balance).description(
+      'preview or spread replicas and leaders evenly over the running brokers',
+    ),
+    define(cluster.command('drain'), drain)
+      .description('preview or move all replicas away from brokers')
+      .argument('<id...>', 'the brokers', listOf(wholeNumber(0))),
+  ])
+    command
+      .option('--execute', 'move the replicas, and wait until they are in sync')
+      .option(
+        '--throttle <bytes>',
+        'bytes per second that each broker copies at most',
+        wholeNumber(1024, Number.MAX_SAFE_INTEGER),
+      );
+  define(cluster.command('reassignments'), reassignments)
+    .description('list the reassignments in progress')
+    .option('--cancel', 'cancel them');
+  define(cluster.command('unregister'), unregister)
+    .description('remove a drained and stopped broker from the cluster')
+    .argument('<id>', 'the broker', wholeNumber(0));
+  return cluster;
+}
+
+async function reassignments(session: Session, { cancel = false }: { readonly cancel?: boolean }): Promise<void> {
+  const client = await session.client();
+  const running = await listReassignments(client);
+  if (!cancel || running.length === 0)
+    return session.output.list(running, (each) => ({ ...each }), 'No reassignment is in progress.');
+  const results = await reassign(
+    client,
+    running.map((each) => ({ ...each, replicas: null })),
+  );
+  await session.output.changes(results, (each) => `Cancelled the reassignment of ${partitionName(each)}.`);
+}
+
+async function unregister(session: Session, nodeId: number): Promise<void> {
+  const client = await session.client();
+  const broker = (await readLayout(client)).brokers.find(({ id }) => id === nodeId);
+  if (broker !== undefined && broker.replicas > 0)
+    throw new Error(
+      `broker ${nodeId} has ${counted(broker.replicas, 'replica')}; move them with \`ottla cluster drain ${nodeId}\``,
+    );
+  if (broker?.isUp === true) throw new Error(`broker ${nodeId} is running; stop it first`);
+  await unregisterBroker(client, nodeId);
+  await session.output.result({ id: nodeId }, `Unregistered broker ${nodeId}.`);
+}

@@ -1,0 +1,85 @@
+import { resolve } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { diskFileSystem, Progress, systemClock, systemRandom } from '../../base/index.ts';
+import { asValue, createClient, isKafkaError, type Client, type ClientEnvironment } from '../../client/index.ts';
+import { decodeTextFile, type Properties } from '../../config/index.ts';
+import type { RegistryClient } from '../../serde/index.ts';
+import { Output } from '../output/output.ts';
+import type { Terminal } from '../output/terminal.ts';
+import { readConnection, type ConnectionOptions } from './connection.ts';
+import { registryOf } from './registry.ts';
+
+export interface SessionOptions extends ConnectionOptions {
+  readonly json?: boolean;
+}
+
+const CLIENT_DEFAULTS = { timeoutMs: 30_000, failsFast: true } as const;
+
+/** One run of a command: its output, and its connections, which open on first use. */
+export class Session {
+  readonly terminal: Terminal;
+  readonly output: Output;
+  readonly progress: Progress;
+  readonly environment: ClientEnvironment;
+  readonly #options: SessionOptions;
+  readonly #stopping = new AbortController();
+  #properties: Promise<Properties> | undefined;
+  #client: Client | undefined;
+
+  constructor(terminal: Terminal, options: SessionOptions) {
+    this.terminal = terminal;
+    this.#options = options;
+    this.output = new Output(terminal, options.json ?? false, () => this.#stopping.abort());
+    this.progress = new Progress(terminal.stderr, systemClock);
+    this.environment = { fs: diskFileSystem, clock: systemClock, random: systemRandom, environment: terminal.env };
+  }
+
+  /** The client properties in Java's spelling. */
+  properties(): Promise<Properties> {
+    return (this.#properties ??= this.#chooseProperties());
+  }
+
+  async client(): Promise<Client> {
+    return (this.#client ??= await createClient(await this.properties(), this.environment, CLIENT_DEFAULTS));
+  }
+
+  async registry(): Promise<RegistryClient> {
+    return registryOf(await this.properties(), this.environment);
+  }
+
+  /** Reads a whole file, or stdin for `-`. */
+  async readText(path: string): Promise<string> {
+    const { fs } = this.environment;
+    return decodeTextFile(
+      path === '-' ? await buffer(this.terminal.stdin) : fs.readFile(resolve(this.terminal.cwd(), path)),
+    );
+  }
+
+  /** For a command that cleans up before it ends. Aborts at Ctrl-C, SIGTERM or a closed stdout; a second signal ends the process. */
+  stopSignal(): AbortSignal {
+    for (const signal of ['SIGINT', 'SIGTERM'] as const) this.terminal.once(signal, () => this.#stopping.abort());
+    return this.#stopping.signal;
+  }
+
+  close(): void {
+    this.progress.clear();
+    this.#client?.close();
+  }
+
+  async #chooseProperties(): Promise<Properties> {
+    const { properties, found } = readConnection(this.#options, this.environment, this.terminal.cwd());
+    if (found === undefined || (await this.#connects(properties))) return properties;
+    const isOpen = await this.#connects(found.without);
+    this.output.note(
+      isOpen ? `The broker runs without --secure, so ${found.file} is not used.` : `Using ${found.file}.`,
+    );
+    return isOpen ? found.without : properties;
+  }
+
+  async #connects(properties: Properties): Promise<boolean> {
+    const client = await createClient(properties, this.environment, CLIENT_DEFAULTS);
+    const answer = await client.metadata([]).catch(asValue);
+    client.close();
+    return !isKafkaError(answer);
+  }
+}

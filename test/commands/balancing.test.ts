@@ -1,0 +1,47 @@
+import { afterEach, expect, test } from '@jest/globals';
+import { startCluster, type TestCluster } from '../../src/testing/index.ts';
+import { commandsFor } from '../kit/client-command.ts';
+
+let cluster: TestCluster;
+afterEach(() => cluster.stop());
+
+async function started() {
+  cluster = await startCluster();
+  const commands = commandsFor(cluster.bootstrapServers);
+  await commands.json('topics create orders -p 6 -r 2');
+  await cluster.produce('orders', ...Array.from({ length: 60 }, (_, i) => ({ key: `${i}`, value: `${i}` })));
+  const replicas = async (): Promise<number[]> =>
+    (await commands.json<{ brokers: { replicas: number }[] }>('cluster health --wait')).brokers.map(
+      (each) => each.replicas,
+    );
+  return { ...commands, replicas, last: cluster.brokers[2]! };
+}
+
+test('drain empties a broker, balance fills it again, and both keep records and configs', async () => {
+  const { run, json, replicas, last } = await started();
+  await json('configs set -t orders follower.replication.throttled.replicas=0:9');
+  expect((await run(`cluster drain ${last.nodeId}`)).out).toMatch(/4 reassignments.*\nThis is a preview/);
+  expect(await replicas()).toEqual([4, 4, 4]);
+  await json(`cluster drain ${last.nodeId} --execute --throttle 10000000`);
+  expect(await replicas()).toEqual([6, 6, 0]);
+  await json('cluster balance --execute');
+  expect(await replicas()).toEqual([4, 4, 4]);
+  expect(await json('configs get -t orders follower.replication.throttled.replicas')).toMatchObject([{ value: '0:9' }]);
+  expect(await json('cluster balance')).toMatchObject({ moves: [] });
+  expect(await cluster.records('orders')).toHaveLength(60);
+});
+
+test('a dead broker is reported, and can be unregistered only after it is drained', async () => {
+  const { run, json, replicas, last } = await started();
+  await last.kill();
+  expect(await run('cluster')).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(/is down\n- 4 partitions below min.insync.replicas/),
+  });
+  expect((await run('cluster balance')).err).toContain('is down');
+  expect((await run(`cluster unregister ${last.nodeId}`)).err).toContain('has 4 replicas');
+  expect((await run(`cluster drain ${cluster.brokers[0]!.nodeId}`)).err).toContain('add a broker first');
+  await json(`cluster drain ${last.nodeId} --execute`);
+  await json(`cluster unregister ${last.nodeId}`);
+  expect(await replicas()).toEqual([6, 6]);
+});

@@ -1,0 +1,59 @@
+/** Runs `ottla topics` and the other client commands in this process, which is much faster than `command.ts`. */
+import { tmpdir } from 'node:os';
+import { PassThrough, Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { expect } from '@jest/globals';
+import { Command, CommanderError } from 'commander';
+import { addClientCommands, type Terminal } from '../../src/commands/index.ts';
+
+export interface Ran {
+  readonly code: number;
+  readonly out: string;
+  readonly err: string;
+}
+
+export interface Surroundings extends Partial<Pick<Terminal, 'env' | 'cwd' | 'once'>> {
+  readonly input?: string | Buffer;
+}
+
+/** @param line split at spaces */
+export async function runCommand(line: string, { input = '', ...surroundings }: Surroundings = {}): Promise<Ran> {
+  const [stdout, stderr] = [new PassThrough(), new PassThrough()];
+  const printed = Promise.all([text(stdout), text(stderr)]);
+  const stdin = Readable.from([Buffer.from(input)]);
+  const terminal: Terminal = { stdin, stdout, stderr, env: {}, cwd: tmpdir, once: () => {}, ...surroundings };
+  const program = new Command('ottla');
+  addClientCommands(program, terminal);
+  const capture = (command: Command): void =>
+    command
+      .exitOverride()
+      .configureOutput({ writeErr: (text) => stderr.write(text) })
+      .commands.forEach(capture);
+  capture(program);
+  await program.parseAsync(line.split(' '), { from: 'user' }).catch((error: unknown) => {
+    if (!(error instanceof CommanderError)) throw error;
+    terminal.exitCode = 2;
+  });
+  for (const stream of [stdout, stderr]) stream.end();
+  const [out, err] = await printed;
+  return { code: Number(terminal.exitCode ?? 0), out, err };
+}
+
+export interface Commands {
+  readonly run: typeof runCommand;
+  /** Runs a command that must succeed with --json, and returns what it prints. */
+  readonly json: <T = unknown>(line: string, surroundings?: Surroundings) => Promise<T>;
+}
+
+export function commandsFor(bootstrapServers: string, registryUrl?: string): Commands {
+  const env = { KAFKA_BOOTSTRAP_SERVERS: bootstrapServers, SCHEMA_REGISTRY_URL: registryUrl };
+  const run: Commands['run'] = (line, surroundings) => runCommand(line, { env, ...surroundings });
+  return {
+    run,
+    async json<T>(line: string, surroundings?: Surroundings) {
+      const { code, out, err } = await run(`${line} --json`, surroundings);
+      expect({ line, code, err }).toEqual({ line, code: 0, err: '' });
+      return JSON.parse(out) as T;
+    },
+  };
+}
