@@ -29,6 +29,8 @@ const banner = { js: 'const __url = require("node:url").pathToFileURL(__filename
  */
 const apart = {
   registry: { entry: 'src/registry/request-handler.ts', imported: /\/request-handler\.ts$/ },
+  // The registry starts this one as a child process.
+  'schema-process': { entry: 'src/registry/schema-process/main.ts', imported: /\/schema-process\/main\.ts$/ },
   authentication: { entry: 'src/authentication/index.ts', imported: /\/authentication\/index\.ts$/ },
   rebuild: { entry: 'src/cli/controller/rebuild.ts', imported: /\/rebuild\.ts$/ },
   lag: { entry: 'src/metrics/remote-lag.ts', imported: /\/remote-lag\.ts$/ },
@@ -95,7 +97,8 @@ async function bundles() {
     entryPoints: ['src/cli/main.ts'],
     plugins: [testingApart, loadedApart],
   });
-  const programApart = await buildApart('cli', { ...forProgram, banner });
+  // Loading the many files of Hono would block the event loop for longer.
+  const programApart = await buildApart('cli', { ...forProgram, banner, external: externalBut('commander', 'hono') });
   const body = program.outputFiles[0].text.replaceAll(/(?<![\w$.])import\(/g, '__import(');
   return {
     files: {

@@ -34,12 +34,12 @@ export interface RemovalOptions {
 
 export class AssociationChanges {
   readonly #store: RegistryStore;
-  readonly #scopeOf: (subject: string, state: RegistryState) => Promise<RegistrationContext>;
+  readonly #scopeOf: (subject: string, state: RegistryState) => RegistrationContext;
   readonly #newGuid: () => string;
 
   constructor(
     store: RegistryStore,
-    scopeOf: (subject: string, state: RegistryState) => Promise<RegistrationContext>,
+    scopeOf: (subject: string, state: RegistryState) => RegistrationContext,
     newGuid: () => string,
   ) {
     this.#store = store;
@@ -107,7 +107,7 @@ export class AssociationChanges {
     for (const { subject, associationType, schema, normalize } of planned) {
       if (schema === undefined) continue;
       const registered = await step(async (state) => {
-        const scope = await this.#scopeOf(subject, state);
+        const scope = this.#scopeOf(subject, state);
         return scope.mode === 'IMPORT'
           ? { records: [], result: undefined }
           : registerNew(subject, schema, { normalize, force: false }, scope);

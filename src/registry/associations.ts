@@ -65,7 +65,7 @@ export async function planAssociations(
   state: RegistryState,
   request: AssociationRequest,
   { isCreate, dryRun, context }: AssociationOptions,
-  scopeOf: (subject: string) => Promise<RegistrationContext>,
+  scopeOf: (subject: string) => RegistrationContext,
   newGuid: () => string,
 ): Promise<readonly Planned[]> {
   const named = request.associations.map((wanted) => {
@@ -95,10 +95,10 @@ export async function planAssociations(
     );
   for (const { subject, schema, normalize } of planned) {
     if (schema === undefined) continue;
-    const scope = await scopeOf(subject);
+    const scope = scopeOf(subject);
     const live = state.versions(subject).filter(({ isDeleted }) => !isDeleted);
-    const content = parse(subject, schema, { normalize, isNew: isStrict(schema, scope) }, scope);
-    const messages = incompatibilities(content, live, scope.config, (version) => scope.parser.stored(version, state));
+    const content = await parse(subject, schema, { normalize, isNew: isStrict(schema, scope) }, scope);
+    const messages = await incompatibilities(content, live, scope);
     if (messages.length > 0) throw new RegistryError(40901, `[${messages.join(', ')}]`);
   }
   return planned;
@@ -117,7 +117,7 @@ function existing(state: RegistryState, resource: Resource, isByName: boolean): 
 interface Circumstances {
   readonly before: Association | undefined;
   readonly isCreate: boolean;
-  readonly scopeOf: (subject: string) => Promise<RegistrationContext>;
+  readonly scopeOf: (subject: string) => RegistrationContext;
   readonly newGuid: () => string;
 }
 
@@ -139,7 +139,7 @@ async function plan(
   checkSubject(subject, own, { lifecycle, frozen });
   const hasSchema = async (): Promise<boolean> =>
     wanted.schema !== undefined &&
-    lookUp(subject, wanted.schema, { normalize: wanted.normalize, withDeleted: false }, await scopeOf(subject)) !==
+    (await lookUp(subject, wanted.schema, { normalize: wanted.normalize, withDeleted: false }, scopeOf(subject))) !==
       undefined;
   const { associationType } = wanted;
   const { resourceName, resourceNamespace, resourceId, resourceType } = before ?? resource;

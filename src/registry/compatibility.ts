@@ -1,7 +1,8 @@
 /** Checks whether a schema is compatible with the versions of its subject. The messages are those of Confluent's registry. */
 import type { Config } from './records.ts';
-import type { ParsedSchema, SchemaTypeName } from './schemas/schema-type.ts';
-import type { Version } from './state.ts';
+import { storedSource, type SchemaParser } from './schema-parser.ts';
+import type { SchemaSource } from './schema-process/index.ts';
+import type { RegistryState, Version } from './state.ts';
 
 export const COMPATIBILITY_LEVELS = [
   'NONE',
@@ -18,9 +19,14 @@ const RESERVED_PROPERTY = 'confluent:reserved';
 /** Characters of an old schema that a message contains at most. */
 const MAX_SHOWN = 10 * 1024;
 
+export interface ComparisonContext {
+  readonly state: RegistryState;
+  readonly parser: SchemaParser;
+  readonly config: Config;
+}
+
 export interface Candidate {
-  readonly schemaType: SchemaTypeName;
-  readonly parsed: ParsedSchema;
+  readonly source: SchemaSource;
   readonly metadata: Version['metadata'];
 }
 
@@ -28,16 +34,16 @@ export interface Candidate {
  * Messages about all incompatibilities; empty if there are none.
  * @param versions earlier versions, the oldest first
  */
-export function incompatibilities(
+export async function incompatibilities(
   candidate: Candidate,
   versions: readonly Version[],
-  config: Config,
-  parse: (version: Version) => ParsedSchema,
-): string[] {
+  scope: ComparisonContext,
+): Promise<string[]> {
+  const { config, parser } = scope;
   const level = (config.compatibilityLevel ?? 'BACKWARD').toUpperCase();
   const messages = [
-    ...(config.validateFields === true ? reservedFields(candidate, versions.at(-1)) : []),
-    ...(level === 'NONE' ? [] : differences(candidate, versions, level, config, parse)),
+    ...(config.validateFields === true ? await reservedFields(candidate, versions.at(-1), parser) : []),
+    ...(level === 'NONE' ? [] : await differences(candidate, versions, level, scope)),
   ];
   return messages.length === 0
     ? []
@@ -45,38 +51,40 @@ export function incompatibilities(
 }
 
 /** Messages about reserved fields that the new schema defines or no longer reserves. */
-function reservedFields({ metadata, parsed }: Candidate, latest: Version | undefined): string[] {
+async function reservedFields(
+  { metadata, source }: Candidate,
+  latest: Version | undefined,
+  parser: SchemaParser,
+): Promise<string[]> {
   const reserved = (of: Version['metadata']): string[] =>
     (of?.properties?.[RESERVED_PROPERTY] ?? '')
       .split(',')
       .map((name) => name.trim())
       .filter((name) => name !== '');
-  const own = reserved(metadata);
+  const own = new Set(reserved(metadata));
+  const defined = await parser.run('fieldsAmong', source, [...own]);
   return [
     ...reserved(latest?.metadata)
-      .filter((name) => !own.includes(name))
+      .filter((name) => !own.has(name))
       .map(
         (name) =>
           `The new schema has reserved field ${name} removed from its metadata which is present in the old schema's metadata.`,
       ),
-    ...own
-      .filter((name) => parsed.hasField(name))
-      .map((name) => `The new schema has field that conflicts with the reserved field ${name}.`),
+    ...defined.map((name) => `The new schema has field that conflicts with the reserved field ${name}.`),
   ];
 }
 
 /** Messages about the newest compared version with which the schema is incompatible. */
-function differences(
+async function differences(
   candidate: Candidate,
   versions: readonly Version[],
   level: string,
-  config: Config,
-  parse: (version: Version) => ParsedSchema,
-): string[] {
-  const newestFirst = versions.filter((version) => isInGroup(candidate, version, config)).reverse();
+  scope: ComparisonContext,
+): Promise<string[]> {
+  const newestFirst = versions.filter((version) => isInGroup(candidate, version, scope.config)).reverse();
   const compared = level.endsWith('_TRANSITIVE') ? newestFirst : newestFirst.slice(0, 1);
   for (const version of compared) {
-    const messages = compare(candidate, version, level.replace('_TRANSITIVE', ''), config, parse);
+    const messages = await compare(candidate, version, level.replace('_TRANSITIVE', ''), scope);
     if (messages.length > 0) return messages;
   }
   return [];
@@ -88,21 +96,23 @@ function isInGroup({ metadata }: Candidate, version: Version, { compatibilityGro
   return metadata?.properties?.[compatibilityGroup] === version.metadata?.properties?.[compatibilityGroup];
 }
 
-function compare(
-  { schemaType, parsed }: Candidate,
+async function compare(
+  { source }: Candidate,
   version: Version,
   level: string,
-  { compatibilityPolicy }: Config,
-  parse: (version: Version) => ParsedSchema,
-): string[] {
-  if (schemaType !== version.schemaType) return ['Incompatible because of different schema type'];
-  const policy = compatibilityPolicy?.toUpperCase() === 'LENIENT' ? 'LENIENT' : 'STRICT';
-  const old = parse(version);
-  const forward = level === 'BACKWARD' ? [] : named(old.incompatibilities(parsed, policy), 'old', 'new');
-  const backward = level === 'FORWARD' ? [] : named(parsed.incompatibilities(old, policy), 'new', 'old');
+  { config, parser, state }: ComparisonContext,
+): Promise<string[]> {
+  if (source.schemaType !== version.schemaType) return ['Incompatible because of different schema type'];
+  const policy = config.compatibilityPolicy?.toUpperCase() === 'LENIENT' ? 'LENIENT' : 'STRICT';
+  const old = storedSource(version, state);
+  const forward =
+    level === 'BACKWARD' ? [] : named(await parser.run('incompatibilities', old, source, policy), 'old', 'new');
+  const backward =
+    level === 'FORWARD' ? [] : named(await parser.run('incompatibilities', source, old, policy), 'new', 'old');
   // With FULL, Confluent shows the old schema only if the new one cannot read its data.
   if ((level === 'FORWARD' ? forward : backward).length === 0) return forward;
-  const shown = old.text.length <= MAX_SHOWN ? `'${old.text}'` : `<truncated> '${old.text.slice(0, MAX_SHOWN)}...'`;
+  const text = await parser.text(old);
+  const shown = text.length <= MAX_SHOWN ? `'${text}'` : `<truncated> '${text.slice(0, MAX_SHOWN)}...'`;
   return [...forward, ...backward, `{oldSchemaVersion: ${version.version}}`, `{oldSchema: ${shown}}`];
 }
 

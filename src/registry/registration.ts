@@ -1,11 +1,12 @@
 /** Registers and looks up schemas, with the checks in the order of Confluent's registry. */
-import { incompatibilities } from './compatibility.ts';
+import { incompatibilities, type ComparisonContext } from './compatibility.ts';
 import { guidOf } from './guid.ts';
 import { mergeMetadata, mergeRuleSets, VERSION_PROPERTY, withoutVersion, withVersion } from './merging.ts';
 import type { Config, Metadata, Mode, Reference, RegistryRecord, RuleSet } from './records.ts';
 import { errors, RegistryError } from './registry-error.ts';
-import { withNumbers, type SchemaParser } from './schema-parser.ts';
-import type { ParsedSchema, SchemaTag, SchemaTypeName, TagChanges } from './schemas/schema-type.ts';
+import { sourceOf, storedSource, withNumbers } from './schema-parser.ts';
+import type { SchemaSource } from './schema-process/index.ts';
+import type { SchemaTag, SchemaTypeName, TagChanges } from './schemas/schema-type.ts';
 import type { RegistryState, Version } from './state.ts';
 import { contextPrefix, DEFAULT_CONTEXT, parseSubject } from './subject.ts';
 
@@ -26,10 +27,7 @@ export interface SchemaRequest {
   readonly keepsTags: boolean;
 }
 
-export interface RegistrationContext {
-  readonly state: RegistryState;
-  readonly parser: SchemaParser;
-  readonly config: Config;
+export interface RegistrationContext extends ComparisonContext {
   readonly mode: Mode;
 }
 
@@ -48,46 +46,46 @@ interface Content {
   readonly references: readonly Reference[];
   readonly metadata: Metadata | null | undefined;
   readonly ruleSet: RuleSet | null | undefined;
-  readonly parsed: ParsedSchema;
+  readonly source: SchemaSource;
 }
 
 /** Requests the latest version if it has the same schema, otherwise the next one. */
 const LATEST = -1;
 
-export function register(
+export async function register(
   subject: string,
   request: SchemaRequest,
   options: { readonly normalize: boolean; readonly force: boolean },
   scope: RegistrationContext,
-): Change<Registered> {
-  const existing = registered(subject, request, options, scope);
+): Promise<Change<Registered>> {
+  const existing = await registered(subject, request, options, scope);
   return existing === undefined ? registerNew(subject, request, options, scope) : { records: [], result: existing };
 }
 
 /** Registers a schema after adding metadata, rules and tags. Returns the existing version if there is an equal one. */
-export function registerNew(
+export async function registerNew(
   subject: string,
   requested: SchemaRequest,
   options: { readonly normalize: boolean; readonly force: boolean },
   scope: RegistrationContext,
-): Change<Registered> {
+): Promise<Change<Registered>> {
   const { state, config, mode } = scope;
   const isImport = isImporting(scope);
   const versions = state.versions(subject);
   const live = versions.filter(({ isDeleted }) => !isDeleted);
-  const request = withRequestedTags(subject, requested, scope);
+  const request = await withRequestedTags(subject, requested, scope);
   checkMode(subject, request, mode);
   const next = (versions.at(-1)?.version ?? 0) + 1;
   const completed = isImport
     ? request
-    : withTagsOfLatest(subject, completedBy(config, request, live.at(-1), next), live.at(-1), scope);
+    : await withTagsOfLatest(subject, completedBy(config, request, live.at(-1), next), live.at(-1), scope);
   const isNew = isStrict(completed, scope);
-  const content = parse(subject, completed, { normalize: options.normalize && !isImport, isNew }, scope);
-  const known = request.version === 0 ? findSame(content, live.toReversed(), request.id, scope) : undefined;
+  const content = await parse(subject, completed, { normalize: options.normalize && !isImport, isNew }, scope);
+  const known = request.version === 0 ? await findSame(content, live.toReversed(), request.id, scope) : undefined;
   if (known !== undefined) return { records: [], result: known };
 
   if (!isImport && !options.force) {
-    const messages = incompatibilities(content, live, config, (version) => scope.parser.stored(version, state));
+    const messages = await incompatibilities(content, live, scope);
     if (messages.length > 0)
       throw new RegistryError(
         40901,
@@ -115,12 +113,12 @@ export function registerNew(
  * The existing version that a request registers again, as producers do at each start. This succeeds in any mode, and also for a
  * schema that violates the rules for new ones.
  */
-function registered(
+async function registered(
   subject: string,
   request: SchemaRequest,
   { normalize }: { readonly normalize: boolean },
   scope: RegistrationContext,
-): Version | undefined {
+): Promise<Version | undefined> {
   const live = scope.state.versions(subject).filter(({ isDeleted }) => !isDeleted);
   const { defaultMetadata, overrideMetadata, defaultRuleSet, overrideRuleSet } = scope.config;
   if ((request.schema ?? '').trim() === '') return undefined;
@@ -133,51 +131,54 @@ function registered(
           ({ version }) => request.version === 0 || (version === request.version && request.id !== undefined),
         );
   // Parsed even if there is no version to compare, so that an invalid schema gets the same error in any mode.
-  const content = parse(subject, request, { normalize: normalize && !isImporting(scope), isNew: false }, scope);
+  const content = await parse(subject, request, { normalize: normalize && !isImporting(scope), isNew: false }, scope);
   return findSame(content, wanted.toReversed(), request.id, scope);
 }
 
 /** The version of a subject that has this schema. */
-export function lookUp(
+export async function lookUp(
   subject: string,
   request: SchemaRequest,
   options: { readonly normalize: boolean; readonly withDeleted: boolean },
   scope: RegistrationContext,
-): Version | undefined {
+): Promise<Version | undefined> {
   if ((request.schema ?? '').trim() === '') return undefined;
   const versions = scope.state.versions(subject).filter(({ isDeleted }) => !isDeleted || options.withDeleted);
-  const found = (requested: SchemaRequest): Version | undefined =>
+  const found = async (requested: SchemaRequest): Promise<Version | undefined> =>
     findSame(
-      parse(subject, requested, { normalize: options.normalize, isNew: false }, scope),
+      await parse(subject, requested, { normalize: options.normalize, isNew: false }, scope),
       versions.toReversed(),
       undefined,
       scope,
     );
   // Registration adds metadata and rules from the config and the latest version, so the second look-up adds them too.
-  const version = found(request) ?? found(completedBy(scope.config, request, scope.state.latest(subject), undefined));
+  const version =
+    (await found(request)) ?? (await found(completedBy(scope.config, request, scope.state.latest(subject), undefined)));
   // An invalid schema is reported as invalid, not as unknown.
   if (version === undefined && request.schemaType !== 'AVRO' && isStrict(request, scope))
-    scope.parser.parse({ ...request, schema: request.schema ?? '' }, subject, scope.state, true, true);
+    await scope.parser.text({
+      ...sourceOf({ ...request, schema: request.schema ?? '' }, subject, scope.state, false),
+      isNew: true,
+    });
   return version;
 }
 
-export function parse(
+export async function parse(
   subject: string,
   request: SchemaRequest,
   { normalize, isNew }: { readonly normalize: boolean; readonly isNew: boolean },
   scope: RegistrationContext,
-): Content {
+): Promise<Content> {
   const { state, parser, config } = scope;
   const { schemaType, metadata, ruleSet } = request;
   const schema = request.schema ?? '';
   if (schema.trim() === '') throw errors.invalidSchema('Empty schema');
-  const parsed = parser.parse({ schema, schemaType, references: request.references }, subject, state, isNew);
-  const problem = config.validateFields === true && !isImporting(scope) ? parsed.fieldProblem() : undefined;
-  if (problem !== undefined) throw errors.invalidSchema(`Invalid schema of type ${schemaType}, details: ${problem}`);
-  const printed = normalize ? parsed.normalized() : parsed;
+  const given = sourceOf({ ...request, schema }, subject, state, isNew);
   const numbered = withNumbers(request.references, subject, state);
   const references = normalize ? normalizedReferences(numbered) : numbered;
-  return { schema: printed.text, schemaType, references, metadata, ruleSet, parsed: printed };
+  if (config.validateFields === true && !isImporting(scope)) await parser.run('checkFields', given);
+  const source = { ...given, normalize };
+  return { schema: await parser.text(source), schemaType, references, metadata, ruleSet, source };
 }
 
 /** Whether a schema must be valid by the rules for new ones. The config `validateNewSchemas` applies to Avro only. */
@@ -203,35 +204,41 @@ function checkMode(subject: string, { id }: SchemaRequest, mode: Mode): void {
 }
 
 /** Applies the requested changes of tags. The new version then has its number in the metadata. */
-function withRequestedTags(subject: string, request: SchemaRequest, scope: RegistrationContext): SchemaRequest {
+async function withRequestedTags(
+  subject: string,
+  request: SchemaRequest,
+  scope: RegistrationContext,
+): Promise<SchemaRequest> {
   const changes = { added: request.tagsToAdd, removed: request.tagsToRemove };
   if (changes.added.length === 0 && changes.removed.length === 0) return request;
-  return { ...request, schema: withChangedTags(subject, request, changes, scope), version: request.version || LATEST };
+  return {
+    ...request,
+    schema: await withChangedTags(subject, request, changes, scope),
+    version: request.version || LATEST,
+  };
 }
 
-function withTagsOfLatest(
+async function withTagsOfLatest(
   subject: string,
   request: SchemaRequest,
   latest: Version | undefined,
   scope: RegistrationContext,
-): SchemaRequest {
-  const added = request.keepsTags && latest ? scope.parser.stored(latest, scope.state).tags() : [];
+): Promise<SchemaRequest> {
+  const added = request.keepsTags && latest ? await scope.parser.run('tags', storedSource(latest, scope.state)) : [];
   return added.length === 0
     ? request
-    : { ...request, schema: withChangedTags(subject, request, { added, removed: [] }, scope) };
+    : { ...request, schema: await withChangedTags(subject, request, { added, removed: [] }, scope) };
 }
 
 /** The text of a schema with changed tags. Throws RegistryError 42201 if the record or field of a tag is missing. */
-export function withChangedTags(
+export async function withChangedTags(
   subject: string,
   { schema, schemaType, references }: Pick<SchemaRequest, 'schema' | 'schemaType' | 'references'>,
   changes: TagChanges,
   { parser, state }: RegistrationContext,
-): string {
+): Promise<string> {
   if (!schema) throw errors.invalidSchema('Empty schema');
-  const text = parser.parse({ schema, schemaType, references }, subject, state, false).withTags(changes);
-  if (typeof text !== 'string') throw errors.invalidSchema(text.problem);
-  return text;
+  return parser.run('withTags', sourceOf({ schema, schemaType, references }, subject, state, false), changes);
 }
 
 /** Takes a missing schema from the latest version, and missing metadata and rules from there and from the config. */
@@ -258,39 +265,43 @@ const pick = ({ schema, schemaType, references }: Version) => ({ schema, schemaT
  * The first of these versions with the same content. Otherwise the first that differs only in the version number in its metadata,
  * or in references to types that the request contains itself.
  */
-function findSame(
+async function findSame(
   content: Content,
   versions: readonly Version[],
   id: number | undefined,
   scope: RegistrationContext,
-): Version | undefined {
+): Promise<Version | undefined> {
   const guid = guidOf(content);
   const candidates = versions.filter(
     (version) => version.schemaType === content.schemaType && (id === undefined || id === version.id),
   );
   const equal = candidates.find((version) => version.guid === guid);
   if (equal !== undefined) return equal;
-  return candidates.find((version) => {
-    const [own, others] = [versionProperty(content.metadata), versionProperty(version.metadata)];
-    if (own !== undefined && others === undefined && own !== String(version.version)) return false;
-    const ignoresVersion = (own === undefined) !== (others === undefined);
-    const metadata = (of: Metadata | null | undefined) => (ignoresVersion ? withoutVersion(of) : of);
-    const areReferencesResolved = content.references.length === 0 && version.references.length > 0;
-    if (!ignoresVersion && !areReferencesResolved) return false;
-    const references = areReferencesResolved ? [] : content.references;
-    const text = areReferencesResolved
-      ? scope.parser.stored(version, scope.state).formatted('resolved')
-      : version.schema;
-    return (
-      guidOf({ ...content, references, metadata: metadata(content.metadata) }) ===
-      guidOf({
-        schema: text,
-        references: areReferencesResolved ? [] : version.references,
-        metadata: metadata(version.metadata),
-        ruleSet: version.ruleSet,
-      })
-    );
-  });
+  for (const version of candidates) if (await isEquivalent(content, version, scope)) return version;
+  return undefined;
+}
+
+async function isEquivalent(
+  content: Content,
+  version: Version,
+  { parser, state }: RegistrationContext,
+): Promise<boolean> {
+  const [own, others] = [versionProperty(content.metadata), versionProperty(version.metadata)];
+  if (own !== undefined && others === undefined && own !== String(version.version)) return false;
+  const ignoresVersion = (own === undefined) !== (others === undefined);
+  const areReferencesResolved = content.references.length === 0 && version.references.length > 0;
+  if (!ignoresVersion && !areReferencesResolved) return false;
+  const text = areReferencesResolved
+    ? await parser.run('formatted', storedSource(version, state), 'resolved')
+    : version.schema;
+  const guidOfRest = ({ references, metadata, ruleSet }: Content | Version): string =>
+    guidOf({
+      schema: '',
+      references: areReferencesResolved ? [] : references,
+      metadata: ignoresVersion ? withoutVersion(metadata) : metadata,
+      ruleSet,
+    });
+  return text === content.schema && guidOfRest(content) === guidOfRest(version);
 }
 
 const versionProperty = (metadata: Metadata | null | undefined): string | undefined =>

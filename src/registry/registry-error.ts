@@ -16,6 +16,9 @@ export const errors = {
   schemaNotFound: (id?: number | string) =>
     new RegistryError(40403, id === undefined ? 'Schema not found' : `Schema ${id} not found`),
   invalidSchema: (message: string) => new RegistryError(42201, message),
+  schemaTooComplex: (reason: string) => new RegistryError(42201, `The schema is too complex: ${reason}`),
+  schemaTooLarge: (reason: string) => new RegistryError(42209, `The schema is too large: ${reason}`),
+  stopping: () => new RegistryError(503, 'The schema registry is stopping'),
   invalidVersion: (version: string) =>
     new RegistryError(
       42202,
@@ -41,3 +44,13 @@ export const errors = {
     ),
   invalidSubject: (subject: string) => new RegistryError(42208, `The specified subject '${subject}' is not a valid.`),
 };
+
+/** The error for the client; undefined if the cause is a fault of the registry. */
+export function asRegistryError(error: unknown): RegistryError | undefined {
+  if (error instanceof RegistryError) return error;
+  if (!(error instanceof RangeError)) return undefined;
+  // Parsers and comparisons are recursive: some thousand definitions that refer to each other in a chain exceed the stack.
+  if (error.message.includes('call stack'))
+    return errors.invalidSchema('Invalid schema: its definitions are nested too deeply');
+  return error.message === 'Invalid string length' ? errors.schemaTooLarge('it cannot be printed') : undefined;
+}

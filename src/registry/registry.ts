@@ -22,8 +22,8 @@ import {
   type RegistrationContext,
 } from './registration.ts';
 import { errors, RegistryError } from './registry-error.ts';
-import { SchemaParser } from './schema-parser.ts';
-import type { SchemaTag, SchemaTypeName } from './schemas/schema-type.ts';
+import { storedSource, type SchemaParser } from './schema-parser.ts';
+import type { SchemaTag } from './schemas/schema-type.ts';
 import { inScope, type RegistryState, type Version } from './state.ts';
 import type { RegistryStore } from './store.ts';
 import { changeTags, type TagRequest } from './tagging.ts';
@@ -47,19 +47,15 @@ export interface Filter {
 
 export class SchemaRegistry {
   readonly #store: RegistryStore;
-  readonly #parser = new SchemaParser();
+  readonly #parser: SchemaParser;
 
   readonly associations: AssociationChanges;
 
   /** @param newGuid generates the id of an association */
-  constructor(store: RegistryStore, newGuid: () => string) {
+  constructor(store: RegistryStore, parser: SchemaParser, newGuid: () => string) {
     this.#store = store;
+    this.#parser = parser;
     this.associations = new AssociationChanges(store, (subject, state) => this.#scope(subject, state), newGuid);
-  }
-
-  /** Loads the libraries of a schema type. Must be awaited before `associations` gets a schema of this type. */
-  load(type: SchemaTypeName): Promise<void> {
-    return this.#parser.load(type);
   }
 
   /** The current state, for simple look-ups. */
@@ -67,30 +63,28 @@ export class SchemaRegistry {
     return this.#store.read();
   }
 
-  async register(
+  register(
     subject: string,
     request: SchemaRequest,
     options: { readonly normalize: boolean; readonly force: boolean },
   ): Promise<Registered> {
-    await this.#parser.load(request.schemaType);
-    return this.#store.change(async (state) => {
-      const scope = await this.#scope(subject, state);
+    return this.#store.changeOptimistically((state) => {
+      const scope = this.#scope(subject, state);
       return register(subject, request, { ...options, normalize: normalizes(options, scope) }, scope);
     });
   }
 
   /** Registers a version with other tags as the next one. */
   changeTags(subject: string, version: number, request: TagRequest): Promise<Registered> {
-    return this.#store.change(async (state) => {
+    return this.#store.changeOptimistically((state) => {
       const found = findVersion(state, subject, version, false);
-      return changeTags(found, request, await this.#scope(found.subject, state));
+      return changeTags(found, request, this.#scope(found.subject, state));
     });
   }
 
   /** The tags that a version has for its records and fields. */
   async tags(version: Version): Promise<readonly SchemaTag[]> {
-    await this.#parser.load(version.schemaType);
-    return this.#parser.stored(version, await this.#store.read()).tags();
+    return this.#parser.run('tags', storedSource(version, await this.#store.read()));
   }
 
   async lookUp(
@@ -98,12 +92,11 @@ export class SchemaRegistry {
     request: SchemaRequest,
     options: { readonly normalize: boolean; readonly deleted: boolean },
   ): Promise<Version> {
-    await this.#parser.load(request.schemaType);
     const state = await this.#store.read();
     for (const each of inContexts(state, subject)) {
-      const scope = await this.#scope(each, state);
+      const scope = this.#scope(each, state);
       const normalize = normalizes(options, scope);
-      const found = lookUp(each, request, { normalize, withDeleted: options.deleted }, scope);
+      const found = await lookUp(each, request, { normalize, withDeleted: options.deleted }, scope);
       if (found !== undefined) return found;
     }
     if (!hasVersions(state, subject, options.deleted)) throw errors.subjectNotFound(subject);
@@ -146,9 +139,14 @@ export class SchemaRegistry {
     return found;
   }
 
-  /** All versions with an id. Throws if there are none, not even deleted ones. */
+  /**
+   * All versions with an id. Throws if there are none, not even deleted ones.
+   * @param subject only selects the context
+   */
   async versionsWithId(id: number, subject: string | undefined, withDeleted: boolean): Promise<readonly Version[]> {
-    const versions = withId(await this.#store.read(), id, subject);
+    const state = await this.#store.read();
+    const [found] = withId(state, id, subject);
+    const versions = state.withId(parseSubject(found?.subject ?? subject ?? '').context, id);
     if (versions.length === 0) throw errors.schemaNotFound();
     return versions.filter(({ isDeleted }) => !isDeleted || withDeleted);
   }
@@ -167,8 +165,7 @@ export class SchemaRegistry {
   /** The text of a version in the requested format. */
   async formatted(version: Registered, format: string): Promise<string> {
     if (format.trim() === '') return version.schema;
-    await this.#parser.load(version.schemaType);
-    return this.#parser.stored(version, await this.#store.read()).formatted(format);
+    return this.#parser.run('formatted', storedSource(version, await this.#store.read()), format);
   }
 
   /** Messages about incompatibilities with one version, or by default with those that the compatibility level selects. */
@@ -178,21 +175,20 @@ export class SchemaRegistry {
     request: SchemaRequest,
     options: { readonly normalize: boolean },
   ): Promise<readonly string[]> {
-    await this.#parser.load(request.schemaType);
     const state = await this.#store.read();
-    const scope = await this.#scope(subject, state);
+    const scope = this.#scope(subject, state);
     const one = version === LATEST ? state.latest(subject) : state.version(subject, version ?? 0);
     if (version !== undefined && version !== LATEST && (one === undefined || one.isDeleted))
       throw errors.versionNotFound(version);
     const versions = version === undefined ? state.versions(subject) : one === undefined ? [] : [one];
-    const content = parse(
+    const content = await parse(
       subject,
       request,
       { normalize: normalizes(options, scope), isNew: isStrict(request, scope) },
       scope,
     );
     const live = versions.filter(({ isDeleted }) => !isDeleted);
-    return incompatibilities(content, live, scope.config, (each) => this.#parser.stored(each, state));
+    return incompatibilities(content, live, scope);
   }
 
   /** Sorted subjects. A plain prefix selects subjects of the default context, a prefix with `:*:` those of all contexts. */
@@ -283,10 +279,7 @@ export class SchemaRegistry {
     return this.#store.change((state) => deleteContext(state, context));
   }
 
-  async #scope(subject: string, state: RegistryState): Promise<RegistrationContext> {
-    // Compatibility checks parse the stored versions, which may have other schema types.
-    for (const type of new Set(state.versions(subject).map(({ schemaType }) => schemaType)))
-      await this.#parser.load(type);
+  #scope(subject: string, state: RegistryState): RegistrationContext {
     return { state, parser: this.#parser, config: configInScope(state, subject), mode: modeInScope(state, subject) };
   }
 }

@@ -7,6 +7,8 @@ import { randomGuid } from './guid.ts';
 import { registryApp } from './http/app.ts';
 import type { IsAuthorized } from './http/rights.ts';
 import { SchemaRegistry } from './registry.ts';
+import { SchemaParser } from './schema-parser.ts';
+import { schemaProcesses } from './schema-process/index.ts';
 import { SchemasLog, type SchemasLogOptions } from './schemas-log.ts';
 import { RegistryStore } from './store.ts';
 
@@ -48,9 +50,16 @@ export function openRegistry(options: RequestHandlerOptions, address: Omit<Ident
     isOnlyRegistry: () => options.isOnlyRegistry(GROUP_ID),
     identity: { ...address, canLead: true },
   });
-  const registry = new SchemaRegistry(new RegistryStore({ ...options, log: new SchemasLog(client, options) }), () =>
-    randomGuid(options.random),
+  const tasks = schemaProcesses.open();
+  const registry = new SchemaRegistry(
+    new RegistryStore({ ...options, log: new SchemasLog(client, options) }),
+    new SchemaParser(tasks.run),
+    () => randomGuid(options.random),
   );
-  const { fetch } = registryApp(registry, { ...options, elections, groupId: GROUP_ID });
-  return { fetch, close: () => elections.close().finally(() => client.close()) };
+  const { fetch } = registryApp(registry, { ...options, elections, groupId: GROUP_ID, runTask: tasks.run });
+  const close = (): Promise<void> => {
+    tasks.close();
+    return elections.close().finally(() => client.close());
+  };
+  return { fetch, close };
 }

@@ -1,7 +1,9 @@
 /** Parses schemas with the schemas that they refer to. */
+import { MAX_SIZE_WITH_REFERENCES } from './limits.ts';
 import { errors, RegistryError } from './registry-error.ts';
 import type { Reference } from './records.ts';
-import { isProblem, type ParsedSchema, type SchemaType, type SchemaTypeName } from './schemas/schema-type.ts';
+import { keyOf, SizedCache, sizeOf, type RunTask, type SchemaSource } from './schema-process/index.ts';
+import type { SchemaTypeName } from './schemas/schema-type.ts';
 import type { RegistryState, Version } from './state.ts';
 import { subjectInContextOf } from './subject.ts';
 
@@ -12,59 +14,44 @@ export interface SchemaInput {
   readonly references: readonly Reference[];
 }
 
-/** Parsed schemas in the cache: as many as a compatibility check of a long history needs. */
-const KEPT = 1_000;
-
-const loaders: Readonly<Record<SchemaTypeName, () => Promise<SchemaType>>> = {
-  AVRO: async () => (await import('./schemas/avro/index.ts')).avro,
-  JSON: async () => (await import('./schemas/json-schema/index.ts')).jsonSchema,
-  PROTOBUF: async () => (await import('./schemas/protobuf/index.ts')).protobuf,
-};
+/** Characters of the printed texts in the cache, and of the largest schema that it takes. */
+const KEPT_CHARACTERS = 8 * 1024 * 1024;
+const MAX_KEPT_SIZE = 256 * 1024;
 
 export class SchemaParser {
-  readonly #types = new Map<SchemaTypeName, SchemaType>();
-  /** Stored schemas by type and guid, the most recently used last. */
-  readonly #parsed = new Map<string, ParsedSchema>();
+  readonly run: RunTask;
+  /** Producers send the same schemas at each start; these requests need no task. */
+  readonly #texts = new SizedCache<string>(KEPT_CHARACTERS);
 
-  /** Loads the libraries of a schema type. Must be awaited before the other methods get a schema of this type. */
-  async load(name: SchemaTypeName): Promise<void> {
-    if (!this.#types.has(name)) this.#types.set(name, await loaders[name]());
+  constructor(run: RunTask) {
+    this.run = run;
   }
 
-  /**
-   * Parses a new schema. Throws RegistryError 42201 for an invalid schema or an unknown reference.
-   * @param subject references without a context are in the context of this subject
-   * @param withDeleted whether references to deleted versions are allowed
-   */
-  parse(input: SchemaInput, subject: string, state: RegistryState, isNew: boolean, withDeleted = !isNew): ParsedSchema {
-    const result = this.#type(input.schemaType).parse(
-      input.schema,
-      textsOf(input.references, subject, state, withDeleted),
-      isNew,
-    );
-    if (isProblem(result)) throw errors.invalidSchema(invalid(input, result.problem));
-    return result;
-  }
-
-  /** Parses a stored schema. */
-  stored(version: Omit<Version, 'isDeleted' | 'timestampMs'>, state: RegistryState): ParsedSchema {
-    const key = `${version.schemaType} ${version.guid}`;
-    const parsed = this.#parsed.get(key) ?? this.parse(version, version.subject, state, false);
-    this.#parsed.delete(key);
-    this.#parsed.set(key, parsed);
-    if (this.#parsed.size > KEPT) this.#parsed.delete(this.#parsed.keys().next().value as string);
-    return parsed;
-  }
-
-  #type(name: SchemaTypeName): SchemaType {
-    const type = this.#types.get(name);
-    if (type === undefined) throw new Error(`the schema type ${name} is not loaded`);
-    return type;
+  /** The text to store. Rejects with RegistryError 42201 for an invalid schema. */
+  async text(source: SchemaSource): Promise<string> {
+    if (sizeOf(source) > MAX_KEPT_SIZE) return this.run('text', source);
+    const key = keyOf(source);
+    const text = this.#texts.get(key) ?? (await this.run('text', source));
+    this.#texts.set(key, text, key.length + text.length);
+    return text;
   }
 }
 
-const invalid = ({ schemaType }: SchemaInput, details: string): string =>
-  `Invalid schema of type ${schemaType}, details: ${details}`;
+/**
+ * A schema with the texts of its references. Throws RegistryError 42201 for an unknown reference.
+ * @param subject references without a context are in the context of this subject
+ * @param isNew whether the schema is validated strictly, and must not refer to deleted versions
+ */
+export function sourceOf(input: SchemaInput, subject: string, state: RegistryState, isNew: boolean): SchemaSource {
+  const references = [...textsOf(input.references, subject, state, !isNew)];
+  const source = { schemaType: input.schemaType, text: input.schema, references, isNew, normalize: false };
+  if (sizeOf(source) > MAX_SIZE_WITH_REFERENCES)
+    throw errors.schemaTooLarge(`with its references it has more than ${MAX_SIZE_WITH_REFERENCES} characters`);
+  return source;
+}
+
+export const storedSource = (version: SchemaInput & Pick<Version, 'subject'>, state: RegistryState): SchemaSource =>
+  sourceOf(version, version.subject, state, false);
 
 /** The texts of all directly and indirectly referenced schemas by name. Each one follows those that it refers to itself. */
 function textsOf(

@@ -32,8 +32,11 @@ export class RegistryStore {
   #state = new RegistryState();
   /** Offset of the next record to replay. */
   #next = 0;
-  /** Settles when the last read or change has ended. Reads and changes run one after another. */
-  #last: Promise<unknown> = Promise.resolve();
+  /** Counts the changes of the state. */
+  #revision = 0;
+  /** Reads do not wait for changes, whose decisions can take seconds. */
+  readonly #readInTurn = oneAtATime();
+  readonly #changeInTurn = oneAtATime();
 
   constructor(options: RegistryStoreOptions) {
     this.#options = options;
@@ -41,7 +44,7 @@ export class RegistryStore {
 
   /** The state after all committed records. */
   read(): Promise<RegistryState> {
-    return this.#isCurrent() ? Promise.resolve(this.#state) : this.#inTurn(() => this.#catchUp());
+    return this.#isCurrent() ? Promise.resolve(this.#state) : this.#readInTurn(() => this.#catchUp());
   }
 
   /**
@@ -52,14 +55,34 @@ export class RegistryStore {
     return this.steps((step) => step(decide));
   }
 
+  /**
+   * Like `change`, but decides while other changes go on, and again if one of them came first. So a slow decision that fails or
+   * writes nothing delays no other request.
+   */
+  async changeOptimistically<T>(decide: Decide<T>): Promise<T> {
+    const { change, revision } = await this.#decide(decide);
+    if (change.records.length === 0) return change.result;
+    return this.change((state) => (revision === this.#revision ? change : decide(state)));
+  }
+
   /** Makes several changes, each on the state after the previous one. No other change can come between them. */
   steps<T>(run: (step: Step) => Promise<T>): Promise<T> {
-    return this.#inTurn(() => run((decide) => this.#step(decide)));
+    return this.#changeInTurn(() => run((decide) => this.#step(decide)));
+  }
+
+  async #decide<T>(decide: Decide<T>): Promise<{ readonly change: Change<T>; readonly revision: number }> {
+    const state = await this.read();
+    const revision = this.#revision;
+    return { change: await decide(state), revision };
   }
 
   async #step<T>(decide: Decide<T>): Promise<T> {
-    const { records, result } = await decide(await this.#catchUp());
+    const { change, revision } = await this.#decide(decide);
+    const { records, result } = change;
     if (records.length === 0) return result;
+    // Another registry may have written during the decision.
+    await this.read();
+    if (revision !== this.#revision) return this.#step(decide);
     const { log, createTopic } = this.#options;
     if (log.topicId === undefined) await createTopic();
     try {
@@ -67,14 +90,8 @@ export class RegistryStore {
     } catch (error) {
       throw tooLarge(error) ?? new RegistryError(50001, `Write to ${SCHEMAS_TOPIC} failed: ${messageOf(error)}`);
     }
-    await this.#catchUp();
+    await this.read();
     return result;
-  }
-
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#last.then(work, work);
-    this.#last = done.catch(() => undefined);
-    return done;
   }
 
   #isCurrent(): boolean {
@@ -88,6 +105,7 @@ export class RegistryStore {
       this.#topicId = log.topicId;
       this.#state = new RegistryState();
       this.#next = 0;
+      this.#revision++;
     }
     if (this.#isCurrent()) return this.#state;
     try {
@@ -117,6 +135,7 @@ export class RegistryStore {
 
   /** A record that cannot be read is skipped and logged, as in Confluent's registry. */
   #replay(key: Buffer, value: Buffer | null, offset: number, timestampMs: number): void {
+    this.#revision++;
     try {
       const record = registryRecordSerializer.fromRecord(key, value, NO_PRODUCER);
       if (record !== undefined) this.#state.replay(record, timestampMs);
@@ -124,6 +143,16 @@ export class RegistryStore {
       this.#options.logger.warn(`the record of ${SCHEMAS_TOPIC} at offset ${offset} cannot be read`, { error });
     }
   }
+}
+
+/** Returns a function that starts each work when the one before has ended. */
+function oneAtATime(): <T>(work: () => Promise<T>) => Promise<T> {
+  let last: Promise<unknown> = Promise.resolve();
+  return (work) => {
+    const done = last.then(work);
+    last = done.catch(() => undefined);
+    return done;
+  };
 }
 
 const NO_PRODUCER = { producerId: -1, producerEpoch: -1, isControl: false };

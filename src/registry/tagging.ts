@@ -24,12 +24,16 @@ export interface TagRequest {
   readonly rulesToRemove: readonly string[] | null;
 }
 
-export function changeTags(found: Version, request: TagRequest, scope: RegistrationContext): Change<Registered> {
+export async function changeTags(
+  found: Version,
+  request: TagRequest,
+  scope: RegistrationContext,
+): Promise<Change<Registered>> {
   const { subject, schemaType, references } = found;
   const { newVersion, tagsToAdd, tagsToRemove } = request;
   const next = {
     ...{
-      schema: withChangedTags(subject, found, { added: tagsToAdd, removed: tagsToRemove }, scope),
+      schema: await withChangedTags(subject, found, { added: tagsToAdd, removed: tagsToRemove }, scope),
       schemaType,
       references,
     },

@@ -1,13 +1,14 @@
 /** The REST API of Confluent's Schema Registry. */
 import { Hono, type Context, type Next } from 'hono';
-import type { Logger } from '../../base/index.ts';
+import type { Clock, Logger } from '../../base/index.ts';
 import type { SendHttpRequest } from '../../http/index.ts';
 import type { Elections } from '../election/index.ts';
 import type { SchemaRegistry } from '../registry.ts';
-import { RegistryError } from '../registry-error.ts';
+import { asRegistryError } from '../registry-error.ts';
+import type { RunTask } from '../schema-process/index.ts';
 import { subjectInContextOf } from '../subject.ts';
 import { associationRoutes, guardAssociations } from './associations.ts';
-import { bodyOf, checkHeaders, failure, reply } from './exchange.ts';
+import { bodyOf, checkHeaders, failure, prepareBody, reply } from './exchange.ts';
 import { forwardWrites, isWrite } from './forwarding.ts';
 import { configUpdate, schemaRequest } from './json-body.ts';
 import { contextOf, page, subjectOf, TARGET } from './parameters.ts';
@@ -26,12 +27,14 @@ export interface RegistryAppOptions {
   readonly groupId: string;
   readonly httpRequest: SendHttpRequest;
   readonly isAuthorized: IsAuthorized | undefined;
+  readonly runTask: RunTask;
+  readonly clock: Clock;
   readonly logger: Logger;
 }
 
 export function registryApp(
   registry: SchemaRegistry,
-  { clusterId, elections, groupId, httpRequest, isAuthorized, logger }: RegistryAppOptions,
+  { clusterId, elections, groupId, httpRequest, isAuthorized, runTask, clock, logger }: RegistryAppOptions,
 ): Hono {
   const api = new Hono();
   const rights = new Rights(isAuthorized);
@@ -43,7 +46,7 @@ export function registryApp(
   guard(api, rights);
   guardAssociations(api, registry, rights);
   api.use(forwardWrites(elections, httpRequest));
-  schemaRoutes(api, registry, rights);
+  schemaRoutes(api, registry, rights, clock);
   subjectRoutes(api, registry, rights);
   settingRoutes(api, registry);
   api.get('/contexts', async (context) => {
@@ -72,6 +75,7 @@ export function registryApp(
   const app = new Hono({ strict: false });
   app.use(async (context, next) => {
     checkHeaders(context);
+    prepareBody(context, runTask);
     return next();
   });
   // Clients request this path only to check that the registry is available.
@@ -83,10 +87,8 @@ export function registryApp(
     return failure(context, code, code === 405 ? 'HTTP 405 Method Not Allowed' : 'HTTP 404 Not Found');
   });
   app.onError((error, context) => {
-    if (error instanceof RegistryError) return failure(context, error.code, error.message);
-    // Parsers and comparisons are recursive: some thousand definitions that refer to each other in a chain exceed the stack.
-    if (error instanceof RangeError && error.message.includes('call stack'))
-      return failure(context, 42201, 'Invalid schema: its definitions are nested too deeply');
+    const refusal = asRegistryError(error);
+    if (refusal !== undefined) return failure(context, refusal.code, refusal.message);
     logger.error('a request to the schema registry failed', { path: context.req.path, error });
     return failure(context, 500, 'Internal Server Error');
   });

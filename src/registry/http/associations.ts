@@ -111,7 +111,6 @@ export function associationRoutes(api: Hono, registry: SchemaRegistry, rights: R
   });
   const associate = async (context: Context, id: string | undefined): Promise<Response> => {
     const request = await requestOf(context, id);
-    await load(registry, [request]);
     const options = { isCreate: id === undefined, ...optionsOf(context) };
     return reply(context, resultBody(await registry.associations.associate(request, options)));
   };
@@ -151,10 +150,6 @@ function batchRoutes(api: Hono, registry: SchemaRegistry, rights: Rights): void 
       results.push(
         await inBatch('creating association', async () => {
           const { resource, operations } = change(options.dryRun);
-          await load(
-            registry,
-            operations.flatMap((operation) => (operation.kind === 'associate' ? operation.request : [])),
-          );
           return resultBody(await registry.associations.carryOut(resource, operations, options));
         }),
       );
@@ -202,11 +197,6 @@ function findAssociations(
 
 const named = <K extends keyof Resource>(name: K, value: string | undefined): Partial<Record<K, string>> =>
   value ? ({ [name]: value } as Partial<Record<K, string>>) : {};
-
-async function load(registry: SchemaRegistry, requests: readonly AssociationRequest[]): Promise<void> {
-  for (const { schema } of requests.flatMap(({ associations }) => associations))
-    if (schema !== undefined) await registry.load(schema.schemaType);
-}
 
 const requestOf = async (context: Context, id: string | undefined): Promise<AssociationRequest> =>
   associationRequest(await bodyOf(context), id, { isCreate: id === undefined, dryRun: flag(context, 'dryRun') });

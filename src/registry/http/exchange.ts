@@ -1,6 +1,9 @@
 /** Reads requests and writes responses of the REST API. */
 import type { Context } from 'hono';
+import type { Clock } from '../../base/index.ts';
+import { MAX_BODY_BYTES } from '../limits.ts';
 import { RegistryError } from '../registry-error.ts';
+import type { RunTask } from '../schema-process/index.ts';
 import { parseBody, type Body } from './fields.ts';
 
 /** Content types of a response, in order of preference. */
@@ -11,22 +14,38 @@ const JSON_TYPES = [
 ] as const;
 const BODY_TYPES: readonly string[] = [...JSON_TYPES, 'application/octet-stream'];
 
-/** Limit of a request body. A record of `_schemas` has 1 MiB at most. */
-const MAX_BODY_BYTES = 10 * 1024 * 1024;
+/** A larger body is parsed in the schema process. */
+const SMALL_BODY_BYTES = 128 * 1024;
+/** Characters of a long list that are written in one turn of the event loop. */
+const PIECE_LENGTH = 256 * 1024;
+/** Variable of Hono's context that contains the `RequestBody`. */
+const BODY = 'body';
 
-export const bodyOf = async (context: Context): Promise<Body> =>
-  parseBody(new TextDecoder().decode(await bytesOf(context)));
+/** Reads and parses the body on first use. */
+interface RequestBody {
+  bytes(): Promise<Uint8Array>;
+  parsed(): Promise<Body>;
+}
+
+/** Must be called for a request before `bytesOf` and `bodyOf`. */
+export function prepareBody(context: Context, runTask: RunTask): void {
+  let bytes: Promise<Uint8Array> | undefined;
+  let parsed: Promise<Body> | undefined;
+  const parse = (all: Uint8Array): Body | Promise<Body> =>
+    all.length > SMALL_BODY_BYTES ? runTask('body', all) : parseBody(all);
+  const body: RequestBody = {
+    bytes: () => (bytes ??= receive(context)),
+    parsed: () => (parsed ??= body.bytes().then(parse)),
+  };
+  context.set(BODY, body);
+}
+
+/** Rejects with RegistryError 413 above the limit. */
+export const bytesOf = (context: Context): Promise<Uint8Array> => (context.get(BODY) as RequestBody).bytes();
+
+export const bodyOf = (context: Context): Promise<Body> => (context.get(BODY) as RequestBody).parsed();
 
 const tooLarge = (): RegistryError => new RegistryError(413, `a request has at most ${MAX_BODY_BYTES} bytes`);
-
-const received = new WeakMap<Context, Promise<Uint8Array>>();
-
-/** The body of the request, which is read once. Rejects with RegistryError 413 above the limit. */
-export function bytesOf(context: Context): Promise<Uint8Array> {
-  const bytes = received.get(context) ?? receive(context);
-  received.set(context, bytes);
-  return bytes;
-}
 
 async function receive({ req }: Context): Promise<Uint8Array> {
   try {
@@ -73,6 +92,27 @@ function responseType(context: Context): string | undefined {
 
 export function reply(context: Context, body: unknown, status: 200 | 207 = 200): Response {
   return context.body(JSON.stringify(body), status, { 'content-type': responseType(context) ?? JSON_TYPES[0] });
+}
+
+/** Responds with a list that can have hundreds of megabytes, in pieces with other work of the event loop in between. */
+export function replyList<T>(
+  context: Context,
+  items: readonly T[],
+  bodyOfItem: (item: T) => object,
+  clock: Clock,
+): Response {
+  let next = 0;
+  const pieces = new ReadableStream<Uint8Array>({
+    pull: async (stream) => {
+      await new Promise<void>((goOn) => clock.endOfTurn(goOn));
+      let piece = next === 0 ? '[' : '';
+      for (; next < items.length && piece.length < PIECE_LENGTH; next++)
+        piece += (next === 0 ? '' : ',') + JSON.stringify(bodyOfItem(items[next] as T));
+      stream.enqueue(Buffer.from(next < items.length ? piece : `${piece}]`));
+      if (next === items.length) stream.close();
+    },
+  });
+  return context.body(pieces, 200, { 'content-type': responseType(context) ?? JSON_TYPES[0] });
 }
 
 export const text = (context: Context, body: string): Response =>

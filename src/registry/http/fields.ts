@@ -2,7 +2,8 @@
  * Reads fields of JSON bodies by the rules of Jackson, which Confluent's registry uses: a number can stand for a string, and a
  * string for a number or boolean. Unknown fields are ignored, unsuitable values are errors. A missing field is undefined.
  */
-import { RegistryError } from '../registry-error.ts';
+import { MAX_BODY_VALUES, MAX_SCHEMA_SIZE } from '../limits.ts';
+import { errors, RegistryError } from '../registry-error.ts';
 
 export type Body = Readonly<Record<string, unknown>>;
 
@@ -10,8 +11,9 @@ const MAX_INT = 2 ** 31 - 1;
 
 export const malformed = (details: string): RegistryError => new RegistryError(400, `Malformed request: ${details}`);
 
-/** Throws RegistryError 400 for invalid JSON, and 422 for an empty body. */
-export function parseBody(text: string): Body {
+/** Throws RegistryError 400 for invalid JSON, 422 for an empty body, and 413 or 42209 above a limit. */
+export function parseBody(bytes: Uint8Array): Body {
+  const text = new TextDecoder().decode(bytes);
   let body: unknown;
   try {
     body = text.trim() === '' ? null : JSON.parse(text);
@@ -20,7 +22,20 @@ export function parseBody(text: string): Body {
   }
   if (body === null) throw new RegistryError(422, 'request body must not be null');
   if (!isObject(body)) throw malformed('an object is expected');
+  checkSize(body);
   return body;
+}
+
+function checkSize(body: Body): void {
+  const values: unknown[] = [body];
+  for (const value of values) {
+    if (typeof value === 'string' && value.length > MAX_SCHEMA_SIZE)
+      throw errors.schemaTooLarge(`it has more than ${MAX_SCHEMA_SIZE} characters`);
+    const inner: unknown[] = typeof value === 'object' && value !== null ? Object.values(value) : [];
+    if (values.length + inner.length > MAX_BODY_VALUES)
+      throw new RegistryError(413, `a request has at most ${MAX_BODY_VALUES} JSON values`);
+    values.push(...inner);
+  }
 }
 
 export function textAt(body: Body, name: string): string | null | undefined {

@@ -1,17 +1,18 @@
 /** Schemas by id, by guid and in lists. */
 import type { Context, Hono } from 'hono';
+import type { Clock } from '../../base/index.ts';
 import { matchesFilter } from '../associations.ts';
 import type { SchemaRegistry } from '../registry.ts';
 import { SCHEMA_TYPE_NAMES } from '../schemas/schema-type.ts';
 import type { RegistryState, StoredAssociation, Version } from '../state.ts';
 import { contextPrefix, parseSubject, subjectInContextOf } from '../subject.ts';
 import { associationBody } from './associations.ts';
-import { reply, text } from './exchange.ts';
+import { reply, replyList, text } from './exchange.ts';
 import { filterOf, flag, formatOf, idOf, namesQuery, page, prefixOf, subjectQuery } from './parameters.ts';
 import type { Rights } from './rights.ts';
 import { inFormat, schemaBody, tagsFor, versionBody } from './schema-body.ts';
 
-export function schemaRoutes(api: Hono, registry: SchemaRegistry, rights: Rights): void {
+export function schemaRoutes(api: Hono, registry: SchemaRegistry, rights: Rights, clock: Clock): void {
   api.get('/schemas/types', (context) => reply(context, SCHEMA_TYPE_NAMES));
   api.get('/schemas', async (context) => {
     const prefix = prefixOf(context, '');
@@ -32,13 +33,15 @@ export function schemaRoutes(api: Hono, registry: SchemaRegistry, rights: Rights
         const associations = associationsOf(version.subject);
         return associations === undefined ? [] : [{ version, associations }];
       });
-    return reply(
+    return replyList(
       context,
-      page(context, selected).map(({ version, associations }) => ({
+      page(context, selected),
+      ({ version, associations }) => ({
         ...versionBody(version),
         ...(aliases.has(version.subject) && { aliases: aliases.get(version.subject) }),
         ...(associations.length > 0 && { associations: associations.map(associationBody) }),
-      })),
+      }),
+      clock,
     );
   });
   /** A version that the client may read. Throws RegistryError if there is none. */

@@ -66,3 +66,6 @@ export interface TagChanges {
 export type CompatibilityPolicy = 'STRICT' | 'LENIENT';
 
 export const isProblem = <T extends object>(result: T | SchemaProblem): result is SchemaProblem => 'problem' in result;
+
+/** Limit of the differences that a comparison reports, because their number can grow exponentially with nested references. */
+export const MAX_DIFFERENCES = 1000;
