@@ -290,10 +290,10 @@ async function isEquivalent(
   if (own !== undefined && others === undefined && own !== String(version.version)) return false;
   const ignoresVersion = (own === undefined) !== (others === undefined);
   const areReferencesResolved = content.references.length === 0 && version.references.length > 0;
-  if (!ignoresVersion && !areReferencesResolved) return false;
-  const text = areReferencesResolved
-    ? await parser.run('formatted', storedSource(version, state), 'resolved')
-    : version.schema;
+  // A stored Protobuf edition can have reserved names in quotes, so it is printed again.
+  const needsPrinting = areReferencesResolved || version.schema.startsWith('edition');
+  if (!ignoresVersion && !needsPrinting) return false;
+  const text = needsPrinting ? await parser.run('formatted', storedSource(version, state), 'resolved') : version.schema;
   const guidOfRest = ({ references, metadata, ruleSet }: Content | Version): string =>
     guidOf({
       schema: '',

@@ -1,4 +1,5 @@
 /** Whether a reader's schema can read data of a writer's schema: the rules of org.apache.avro.SchemaCompatibility 1.12. */
+import { MAX_DIFFERENCES } from '../schema-type.ts';
 import {
   fullNameOf,
   resolve,
@@ -27,6 +28,7 @@ export function avroIncompatibilities(reader: AvroType, writer: AvroType): strin
 class Comparison {
   /** Results by reader and writer. A pair that is being compared counts as compatible, which ends the recursion. */
   readonly #known = new Map<Resolved, Map<Resolved, string[]>>();
+  readonly #unions = new Map<readonly AvroType[], ReadonlyMap<string, readonly Resolved[]>>();
 
   compare(reader: Resolved, writer: Resolved, path: string): string[] {
     const byWriter = this.#known.get(reader) ?? new Map<Resolved, string[]>();
@@ -34,7 +36,7 @@ class Comparison {
     const known = byWriter.get(writer);
     if (known !== undefined) return known;
     byWriter.set(writer, []);
-    const found = this.#compare(reader, writer, path);
+    const found = this.#compare(reader, writer, path).slice(0, MAX_DIFFERENCES);
     byWriter.set(writer, found);
     return found;
   }
@@ -49,7 +51,9 @@ class Comparison {
       });
     }
     if (reader.kind === 'union') {
-      const isReadable = reader.branches.some((branch) => this.compare(resolve(branch), writer, '').length === 0);
+      const isReadable = this.#candidates(reader.branches, writer).some(
+        (branch) => this.compare(branch, writer, '').length === 0,
+      );
       return isReadable ? [] : [missingBranch(writer, path)];
     }
     if (reader.kind === 'array' && writer.kind === 'array')
@@ -66,6 +70,13 @@ class Comparison {
     return [typeMismatch(reader, writer, path)];
   }
 
+  /** The branches of a union whose names allow them to read a type. */
+  #candidates(branches: readonly AvroType[], writer: Resolved): readonly Resolved[] {
+    const named = this.#unions.get(branches) ?? byName(branches);
+    this.#unions.set(branches, named);
+    return ('name' in writer ? [writer.name.full, writer.name.simple] : ['']).flatMap((name) => named.get(name) ?? []);
+  }
+
   #fields(reader: RecordType, writer: RecordType, path: string): string[] {
     const written = new Map(writer.fields.map((field) => [field.name, field]));
     return reader.fields.flatMap((field, index) => {
@@ -79,6 +90,16 @@ class Comparison {
       return [difference('READER_FIELD_MISSING_DEFAULT_VALUE', description, field.name)];
     });
   }
+}
+
+/** Types by full name, short name and aliases; those without a name by the empty text. */
+function byName(types: readonly AvroType[]): ReadonlyMap<string, readonly Resolved[]> {
+  const found = new Map<string, Resolved[]>();
+  for (const type of types.map(resolve)) {
+    const keys = 'name' in type ? [type.name.full, type.name.simple, ...type.aliases.map(({ full }) => full)] : [''];
+    for (const key of keys) if (found.get(key)?.push(type) === undefined) found.set(key, [type]);
+  }
+  return found;
 }
 
 function writerField(

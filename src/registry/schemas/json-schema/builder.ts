@@ -9,7 +9,7 @@ import {
   type Json,
   type JsonObject,
 } from '../../json-text.ts';
-import type { Document } from './document.ts';
+import type { Document, ReferencedSchema } from './document.ts';
 import {
   resolved,
   type ArrayNode,
@@ -19,6 +19,7 @@ import {
   type Resolved,
   type StringNode,
 } from './model.ts';
+import { nameMatcher } from './patterns.ts';
 
 export type Draft = '4' | '6' | '7' | '2019-09' | '2020-12';
 
@@ -48,11 +49,15 @@ export class NodeBuilder {
   build(json: Json, document: Document): Node {
     const reference = isJsonObject(json) ? stringAt(json, '$ref') : undefined;
     if (!isJsonObject(json) || reference === undefined) return this.#resolved(json, document);
-    return { kind: 'reference', ...this.#common(json), target: () => this.#target(reference, document) };
+    let target: Resolved | undefined;
+    return {
+      kind: 'reference',
+      ...this.#common(json),
+      target: () => (target ??= this.#target(document.find(reference, json))),
+    };
   }
 
-  #target(reference: string, document: Document): Resolved {
-    const place = document.find(reference);
+  #target(place: ReferencedSchema): Resolved {
     return this.#built.get(place.json) ?? resolved(this.build(place.json, place.document));
   }
 
@@ -188,7 +193,7 @@ export class NodeBuilder {
       kind: 'object',
       properties: new Map(schemasAt('properties')),
       required: new Set(isJsonArray(required) ? required.map(String) : []),
-      patterns: schemasAt('patternProperties'),
+      patterns: schemasAt('patternProperties').map(([pattern, schema]) => [nameMatcher(pattern), schema]),
       additional: this.#additional(json, 'additionalProperties', document),
       unevaluated: json.has('unevaluatedProperties')
         ? this.build(json.get('unevaluatedProperties') ?? null, document)

@@ -1,7 +1,7 @@
 /** Finds the differences from one version of a JSON Schema to the next, by the rules of Confluent's registry. */
-import type { CompatibilityPolicy } from '../schema-type.ts';
+import { MAX_DIFFERENCES, type CompatibilityPolicy } from '../schema-type.ts';
 import { isCompatible, type Difference } from './difference.ts';
-import { maximumMatching } from './matching.ts';
+import { canPairAll, type Member } from './matching.ts';
 import {
   resolved,
   type ArrayNode,
@@ -13,11 +13,7 @@ import {
   type StringNode,
 } from './model.ts';
 
-type Member = readonly [text: string, schema: Node];
 type Pairs = Map<Resolved, Map<Resolved, readonly Difference[]>>;
-
-/** Limit of stored differences for one pair, because their number can grow exponentially with nested references. */
-const MAX_DIFFERENCES = 1000;
 
 /**
  * The differences that make an update incompatible. A pair of schemas that contains itself is first assumed to be compatible. If
@@ -148,28 +144,16 @@ class Comparison {
       differences.push(at(update.criterion === 'allOf' ? 'PRODUCT_TYPE_EXTENDED' : 'SUM_TYPE_EXTENDED'));
     if (before.length > after.length)
       differences.push(at(original.criterion === 'allOf' ? 'PRODUCT_TYPE_NARROWED' : 'SUM_TYPE_NARROWED'));
-    if (this.#pairs(before, after).size < Math.min(before.length, after.length))
-      differences.push(at('COMBINED_TYPE_SUBSCHEMAS_CHANGED'));
+    if (!this.#canPair(before, after)) differences.push(at('COMBINED_TYPE_SUBSCHEMAS_CHANGED'));
     return differences;
   }
 
-  /** Pairs as many members as possible with a compatible one, in any order. Equal text and equal positions are tried first. */
-  #pairs(before: readonly Member[], after: readonly Member[]): ReadonlyMap<number, number> {
-    const reads = (row: number, column: number): boolean =>
-      this.compare(before[row]?.[1] as Node, after[column]?.[1] as Node).length === 0;
-    const places = new Map(after.map(([text], place) => [text, place]));
-    const taken = new Set<number>();
-    const pairs = new Map<number, number>();
-    before.forEach(([text], row) => {
-      const column = [places.get(text) ?? row, row].find(
-        (place) => place < after.length && !taken.has(place) && reads(row, place),
-      );
-      if (column === undefined) return;
-      pairs.set(row, column);
-      taken.add(column);
-    });
-    const columnsOf = (row: number): number[] => [...after.keys()].filter((column) => reads(row, column));
-    return maximumMatching(before.length, columnsOf, pairs);
+  /** Whether each member of the shorter list has a compatible one of its own in the other. */
+  #canPair(before: readonly Member[], after: readonly Member[]): boolean {
+    const reads = ([, original]: Member, [, update]: Member): boolean => this.compare(original, update).length === 0;
+    return before.length <= after.length
+      ? canPairAll(before, after, reads)
+      : canPairAll(after, before, (update, original) => reads(original, update));
   }
 
   #compareObjects(original: ObjectNode, update: ObjectNode): Difference[] {
@@ -359,7 +343,7 @@ const at = (type: string, key?: string): Difference => ({
 const within = (key: string, { type, path }: Difference): Difference => ({ type, path: { key, below: path } });
 
 const changed = (original: unknown, update: unknown, type: string, path?: string): Difference[] =>
-  JSON.stringify(plain(original)) === JSON.stringify(plain(update)) ? [] : [at(type, path)];
+  original === update || JSON.stringify(plain(original)) === JSON.stringify(plain(update)) ? [] : [at(type, path)];
 
 /** Maps as arrays, so that they can be compared as text. */
 const plain = (value: unknown): unknown =>
@@ -434,13 +418,5 @@ function partialOf({ additional, unevaluated }: ObjectNode | ArrayNode): Node | 
 }
 
 function partialFor(node: ObjectNode, name: string): Node | undefined {
-  return node.patterns.find(([pattern]) => matches(pattern, name))?.[1] ?? partialOf(node);
-}
-
-function matches(pattern: string, name: string): boolean {
-  try {
-    return new RegExp(pattern, 'u').test(name);
-  } catch {
-    return false;
-  }
+  return node.patterns.find(([matches]) => matches(name))?.[1] ?? partialOf(node);
 }

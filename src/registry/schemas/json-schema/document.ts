@@ -1,5 +1,5 @@
 /** Resolves `$ref` in a document and in those that it refers to. */
-import { isJsonArray, isJsonObject, stringAt, type Json } from '../../json-text.ts';
+import { isJsonArray, isJsonObject, stringAt, type Json, type JsonObject } from '../../json-text.ts';
 
 export class UnresolvedReferenceError extends Error {
   override name = 'UnresolvedReferenceError';
@@ -10,47 +10,73 @@ export interface ReferencedSchema {
   readonly document: Document;
 }
 
+/** The root, or a subschema with an `$id`: references inside of it are relative to it (JSON Schema 2020-12, 8.2.1). */
+interface Resource {
+  readonly json: Json;
+  readonly uri: string;
+  readonly anchors: Map<string, Json>;
+}
+
+interface Index {
+  readonly root: Resource;
+  /** The innermost resource of each object. */
+  readonly resources: Map<Json, Resource>;
+  /** Subschemas by their ids, as written and as absolute URIs, and by `#anchor`. */
+  readonly named: Map<string, Json>;
+}
+
+const DEFAULT_BASE = 'mem://input';
+
 /** A schema document and the documents that it can refer to. */
 export class Document {
   readonly root: Json;
   readonly #others: ReadonlyMap<string, Document>;
-  /** Subschemas by `$id`, `id` and `$anchor`, collected on first use. */
-  #named: Map<string, Json> | undefined;
+  #indexed: Index | undefined;
+  #othersByUri: ReadonlyMap<string, Document> | undefined;
 
   constructor(root: Json, others: ReadonlyMap<string, Document>) {
     this.root = root;
     this.#others = others;
   }
 
-  /** Throws UnresolvedReferenceError. */
-  find(reference: string): ReferencedSchema {
+  /**
+   * Resolves a reference against the nearest `$id`, or else against the root, which schemas with generated ids rely on. Throws
+   * UnresolvedReferenceError.
+   * @param holder the object with the `$ref`
+   */
+  find(reference: string, holder: JsonObject): ReferencedSchema {
+    const { root, resources } = this.#index;
+    const found = this.#findFrom(resources.get(holder) ?? root, reference) ?? this.#findFrom(root, reference);
+    if (found === undefined) throw new UnresolvedReferenceError(`unable to resolve reference ${reference}`);
+    return found;
+  }
+
+  get #index(): Index {
+    return (this.#indexed ??= indexOf(this.root));
+  }
+
+  #findFrom(base: Resource, reference: string): ReferencedSchema | undefined {
     const hash = reference.indexOf('#');
     const [address, fragment] = hash < 0 ? [reference, ''] : [reference.slice(0, hash), reference.slice(hash + 1)];
-    const place =
-      address === '' || address === this.#id ? { json: this.root, document: this } : this.#elsewhere(address);
-    const json = place && (fragment === '' ? place.json : place.document.#within(place.json, fragment));
-    if (place === undefined || json === undefined)
-      throw new UnresolvedReferenceError(`unable to resolve reference ${reference}`);
-    return { json, document: place.document };
+    const place = address === '' ? { json: base.json, document: this } : this.#at(address, base);
+    if (place === undefined || fragment === '') return place;
+    const json = place.document.#within(place.json, fragment);
+    return json === undefined ? undefined : { json, document: place.document };
   }
 
-  get #id(): string | undefined {
-    const id = isJsonObject(this.root) ? (this.root.get('$id') ?? this.root.get('id')) : undefined;
-    return typeof id === 'string' ? id.replace(/#$/, '') : undefined;
-  }
-
-  #elsewhere(address: string): ReferencedSchema | undefined {
-    const own = this.#names().get(address);
+  #at(address: string, base: Resource): ReferencedSchema | undefined {
+    const { root, named } = this.#index;
+    const uri = absolute(address, base.uri);
+    const own = named.get(uri) ?? named.get(address);
     if (own !== undefined) return { json: own, document: this };
-    const base = this.#id;
-    for (const [name, other] of this.#others)
-      if (address === name || address === `./${name}` || absolute(address, base) === absolute(name, base))
-        return { json: other.root, document: other };
-    return undefined;
+    this.#othersByUri ??= new Map([...this.#others].map(([name, other]) => [absolute(name, root.uri), other]));
+    const other = this.#othersByUri.get(uri) ?? this.#others.get(address.replace(/^\.\//, ''));
+    return other && { json: other.root, document: other };
   }
 
   #within(json: Json, fragment: string): Json | undefined {
-    if (!fragment.startsWith('/')) return this.#names().get(`#${fragment}`);
+    const { resources, named } = this.#index;
+    if (!fragment.startsWith('/')) return resources.get(json)?.anchors.get(fragment) ?? named.get(`#${fragment}`);
     const keys = decode(fragment)
       .slice(1)
       .split('/')
@@ -58,10 +84,6 @@ export class Document {
     const found = step(json, keys);
     // `$defs` also finds definitions under its older name, `definitions`.
     return found === undefined && keys[0] === '$defs' ? step(json, ['definitions', ...keys.slice(1)]) : found;
-  }
-
-  #names(): Map<string, Json> {
-    return (this.#named ??= collectNames(this.root, this.#id, new Map()));
   }
 }
 
@@ -80,26 +102,43 @@ function step(json: Json, keys: readonly string[]): Json | undefined {
   return current;
 }
 
-function absolute(address: string, base: string | undefined): string {
+function absolute(address: string, base: string): string {
   try {
-    return new URL(address, base ?? 'mem://input').href;
+    return new URL(address, base).href;
   } catch {
     return address;
   }
 }
 
-function collectNames(json: Json, base: string | undefined, found: Map<string, Json>): Map<string, Json> {
-  if (isJsonArray(json)) for (const element of json) collectNames(element, base, found);
-  if (!isJsonObject(json)) return found;
-  for (const key of ['$id', 'id']) {
-    const id = stringAt(json, key);
-    if (id === undefined) continue;
-    for (const name of [id, absolute(id, base)]) if (!found.has(name)) found.set(name, json);
-  }
-  for (const key of ['$anchor', '$dynamicAnchor']) {
-    const anchor = stringAt(json, key);
-    if (anchor !== undefined) found.set(`#${anchor}`, json);
-  }
-  for (const value of json.values()) collectNames(value, base, found);
-  return found;
+const idAt = (json: Json, key: string): string | undefined =>
+  isJsonObject(json) ? stringAt(json, key)?.replace(/#$/, '') : undefined;
+
+function indexOf(document: Json): Index {
+  const idKey = idAt(document, '$schema')?.includes('draft-04') === true ? 'id' : '$id';
+  const uri = absolute(idAt(document, '$id') ?? idAt(document, 'id') ?? '', DEFAULT_BASE);
+  const index: Index = {
+    root: { json: document, uri, anchors: new Map() },
+    resources: new Map(),
+    named: new Map([[uri, document]]),
+  };
+  const visit = (json: Json, outer: Resource): void => {
+    if (isJsonArray(json)) for (const element of json) visit(element, outer);
+    if (!isJsonObject(json)) return;
+    const id = idAt(json, idKey) ?? '';
+    const isResource = json !== document && id !== '' && !id.includes('#');
+    const resource = isResource ? { json, uri: absolute(id, outer.uri), anchors: new Map<string, Json>() } : outer;
+    index.resources.set(json, resource);
+    for (const name of namesOf(json, json === document ? DEFAULT_BASE : outer.uri)) {
+      if (name.startsWith('#')) resource.anchors.set(name.slice(1), json);
+      if (!index.named.has(name)) index.named.set(name, json);
+    }
+    for (const value of json.values()) visit(value, resource);
+  };
+  visit(document, index.root);
+  return index;
 }
+
+const namesOf = (json: JsonObject, base: string): string[] => [
+  ...['$id', 'id'].flatMap((key) => idAt(json, key) ?? []).flatMap((id) => [id, absolute(id, base)]),
+  ...['$anchor', '$dynamicAnchor'].flatMap((key) => stringAt(json, key) ?? []).map((anchor) => `#${anchor}`),
+];

@@ -65,7 +65,7 @@ class JsonSchema implements ParsedSchema {
     if (found !== undefined) return found;
     for (const json of objectsIn(this.#json)) {
       const reference = stringAt(json, '$ref');
-      if (reference !== undefined) document.find(reference);
+      if (reference !== undefined) document.find(reference, json);
     }
     return undefined;
   }

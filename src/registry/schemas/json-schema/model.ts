@@ -79,7 +79,7 @@ export interface ObjectNode extends Common {
   readonly kind: 'object';
   readonly properties: ReadonlyMap<string, Node>;
   readonly required: ReadonlySet<string>;
-  readonly patterns: readonly (readonly [pattern: string, schema: Node])[];
+  readonly patterns: readonly (readonly [matches: (name: string) => boolean, schema: Node])[];
   /** Schema of additional properties. False allows none, undefined allows any. */
   readonly additional: Node | false | undefined;
   readonly unevaluated: Node | undefined;

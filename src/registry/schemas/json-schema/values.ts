@@ -1,9 +1,8 @@
 /** Checks the regular expressions and URIs in a schema, which meta-schemas do not check. */
 import { isJsonArray, isJsonObject, type Json, type JsonObject } from '../../json-text.ts';
 import type { Draft } from './builder.ts';
+import { isPattern } from './patterns.ts';
 
-/** Syntax that only Java's regular expressions have: inline flags, atomic groups, possessive quantifiers and quotations. */
-const JAVA_SYNTAX = /\(\?[idmsuxU>-]|[+*?}]\+|\\Q/;
 const URI = /^(?:(?![^/?#]*:)|[a-z][a-z\d+.-]*:[^#])(?:[^\s"<>\\^`{|}%]|%[\da-f]{2})*$/i;
 /** Keywords whose values are data, not schemas. */
 const DATA = new Set(['enum', 'const', 'default', 'example', 'examples']);
@@ -26,14 +25,4 @@ export function* objectsIn(json: Json): Generator<JsonObject> {
   if (!isJsonObject(json)) return;
   yield json;
   for (const [key, value] of json) if (!DATA.has(key)) yield* objectsIn(value);
-}
-
-function isPattern(text: string): boolean {
-  if (JAVA_SYNTAX.test(text)) return true;
-  try {
-    new RegExp(text);
-    return true;
-  } catch {
-    return false;
-  }
 }

@@ -51,6 +51,8 @@ class Comparison {
   readonly #differences: Difference[] = [];
   /** Messages that are being compared. They are not compared again, because a message can contain itself. */
   readonly #open = new Set<Message>();
+  /** Whether each compared type of a reference is compatible, by old and new name. Many fields can lead to the same type. */
+  readonly #referenced = new Map<string, boolean>();
 
   constructor(old: ComparedSchema, update: ComparedSchema) {
     this.#old = old;
@@ -73,11 +75,12 @@ class Comparison {
     const messages = (types: readonly TypeDefinition[]): Message[] => types.filter((type) => type.kind === 'message');
     const enums = (types: readonly TypeDefinition[]): Enum[] => types.filter((type) => type.kind === 'enum');
     const [oldMessages, newMessages] = [messages(old), messages(update)];
+    const unmoved = new Set(oldMessages.filter(({ name }, index) => newMessages[index]?.name === name));
     for (const [name, before, after] of pairs(oldMessages, newMessages, (message) => message.name)) {
       const own = inside(place, name);
       if (before !== undefined && after !== undefined) {
         this.#compareMessages(before, after, own);
-        if (oldMessages.indexOf(before) !== newMessages.indexOf(after)) this.#add('MESSAGE_MOVED', own);
+        if (!unmoved.has(before)) this.#add('MESSAGE_MOVED', own);
       } else if (before !== undefined && mapOf(before) === undefined) this.#add('MESSAGE_REMOVED', own);
       else if (after !== undefined && mapOf(after) === undefined) this.#add('MESSAGE_ADDED', own);
     }
@@ -103,10 +106,11 @@ class Comparison {
     this.#open.add(old);
     const [oldFields, newFields] = [membersOf(old), membersOf(update)];
     this.#compareOneofs(old, update, oldFields, place);
+    const kept = keptOneofs(old, update);
     for (const [number, before, after] of pairs(oldFields, newFields, ({ field }) => field.number)) {
       const own = at(place, ...(after?.oneof === undefined ? [] : [after.oneof]), `${number}`);
       if (after === undefined) {
-        if (before !== undefined) this.#removed(before, old, update, newFields, place);
+        if (before !== undefined) this.#removed(before, kept, place);
       } else if (before === undefined) {
         const isRequired = after.field.label === 'required';
         this.#add(
@@ -124,21 +128,19 @@ class Comparison {
   }
 
   /** A oneof can be removed as a whole, but its fields cannot be removed one by one. */
-  #removed({ field, oneof }: Member, old: Message, update: Message, newFields: readonly Member[], place: Place): void {
+  #removed({ field, oneof }: Member, kept: ReadonlySet<string>, place: Place): void {
     if (oneof === undefined) {
       this.#add(field.label === 'required' ? 'REQUIRED_FIELD_REMOVED' : 'FIELD_REMOVED', at(place, `${field.number}`));
       return;
     }
-    const wasKept = update.oneofs.some(({ name }) => name === oneof);
-    const members = old.oneofs.find(({ name }) => name === oneof)?.fields ?? [];
-    const hasSurvivors = members.some(({ number }) => newFields.some((member) => member.field.number === number));
-    if (wasKept || hasSurvivors) this.#add('ONEOF_FIELD_REMOVED', at(place, oneof, `${field.number}`));
+    if (kept.has(oneof)) this.#add('ONEOF_FIELD_REMOVED', at(place, oneof, `${field.number}`));
   }
 
   #compareOneofs(old: Message, update: Message, oldFields: readonly Member[], place: Place): void {
+    const byNumber = new Map(oldFields.map((member) => [member.field.number, member]));
     for (const { name, fields } of update.oneofs) {
       // Counts the fields of the new oneof that could be set at the same time before. The fields of an old oneof count as one.
-      const before = fields.flatMap(({ number }) => oldFields.find(({ field }) => field.number === number) ?? []);
+      const before = fields.flatMap(({ number }) => byNumber.get(number) ?? []);
       const moved = before.filter(({ oneof }) => oneof === undefined).length;
       const groups = moved + new Set(before.flatMap(({ oneof }) => oneof ?? [])).size;
       if (groups > 1)
@@ -179,10 +181,14 @@ class Comparison {
       old.definition.kind === 'message' &&
       update.definition.kind === 'message'
     ) {
-      const count = this.#differences.length;
-      const own = { path: name.split('.'), oldScope: old.fullName, newScope: update.fullName };
-      this.#compareMessages(old.definition, update.definition, own);
-      if (!this.#differences.slice(count).every(isCompatible)) this.#add('FIELD_NAMED_TYPE_CHANGED', place);
+      const key = `${old.fullName} ${update.fullName}`;
+      if (!this.#referenced.has(key)) {
+        const count = this.#differences.length;
+        const own = { path: name.split('.'), oldScope: old.fullName, newScope: update.fullName };
+        this.#compareMessages(old.definition, update.definition, own);
+        this.#referenced.set(key, this.#differences.slice(count).every(isCompatible));
+      }
+      if (this.#referenced.get(key) === false) this.#add('FIELD_NAMED_TYPE_CHANGED', place);
     }
   }
 }
@@ -197,6 +203,13 @@ const membersOf = ({ fields, oneofs }: Message): Member[] => [
   ...fields.map((field) => ({ field })),
   ...oneofs.flatMap((oneof) => oneof.fields.map((field) => ({ field, oneof: oneof.name }))),
 ];
+
+/** The names of the old oneofs whose name or one of whose fields the update still has. */
+function keptOneofs(old: Message, update: Message): ReadonlySet<string> {
+  const numbers = new Set(membersOf(update).map(({ field }) => field.number));
+  const withFields = old.oneofs.filter(({ fields }) => fields.some(({ number }) => numbers.has(number)));
+  return new Set([...update.oneofs, ...withFields].map(({ name }) => name));
+}
 
 /** Pairs of elements with the same key, sorted by key. */
 function pairs<K extends string | number, T>(

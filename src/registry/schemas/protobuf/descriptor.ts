@@ -11,6 +11,8 @@ export interface FileDescriptor {
   readonly dependency: readonly string[];
   /** Indexes in `dependency`. */
   readonly publicDependency: readonly number[];
+  readonly weakDependency: readonly number[];
+  readonly optionDependency: readonly string[];
   readonly messageType: readonly MessageDescriptor[];
   readonly enumType: readonly EnumDescriptor[];
   readonly service: readonly ServiceDescriptor[];
@@ -22,6 +24,8 @@ export interface FileDescriptor {
 export type OptionValues = Readonly<Record<string, unknown>>;
 
 export interface MessageDescriptor {
+  /** `VISIBILITY_LOCAL` */
+  readonly visibility?: string;
   readonly name: string;
   readonly field: readonly FieldDescriptor[];
   readonly extension: readonly FieldDescriptor[];
@@ -59,6 +63,7 @@ export interface FieldDescriptor {
 }
 
 export interface EnumDescriptor {
+  readonly visibility?: string;
   readonly name: string;
   readonly value: readonly { readonly name: string; readonly number: number; readonly options?: OptionValues }[];
   /** The end of each range is inclusive. */

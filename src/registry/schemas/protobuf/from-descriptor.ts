@@ -8,19 +8,34 @@ import type {
   MessageDescriptor,
   ServiceDescriptor,
 } from './descriptor.ts';
-import type { Enum, Extend, Field, Label, Message, Option, ProtoFile, Range, Service } from './model.ts';
+import {
+  isEdition,
+  type Enum,
+  type Extend,
+  type Field,
+  type Label,
+  type Message,
+  type Option,
+  type ProtoFile,
+  type Range,
+  type Service,
+} from './model.ts';
+import { unescaped } from './strings.ts';
 
-/** The syntax of a file: `proto3` has no label for singular fields. */
+/** The syntax of a file: `proto3` and editions have no label for singular fields. */
 type Syntax = string | undefined;
 
 export function fromDescriptor(file: FileDescriptor): ProtoFile {
   const isPublic = (_name: string, index: number): boolean => file.publicDependency.includes(index);
+  const isWeak = (_name: string, index: number): boolean => file.weakDependency.includes(index);
   const syntax = file.edition?.replace('EDITION_', '') ?? file.syntax;
   return {
     ...(syntax !== undefined && syntax !== '' && { syntax }),
     ...(file.package !== undefined && file.package !== '' && { package: file.package }),
-    imports: file.dependency.filter((name, index) => !isPublic(name, index)),
+    imports: file.dependency.filter((name, index) => !isPublic(name, index) && !isWeak(name, index)),
     publicImports: file.dependency.filter(isPublic),
+    weakImports: file.dependency.filter(isWeak),
+    optionImports: file.optionDependency,
     options: optionsOf(file.options, 'FileOptions'),
     types: [...file.messageType.map((message) => toMessage(message, syntax)), ...file.enumType.map(toEnum)],
     extends: toExtends(file.extension, syntax),
@@ -28,11 +43,17 @@ export function fromDescriptor(file: FileDescriptor): ProtoFile {
   };
 }
 
+function visibilityOf({ visibility }: MessageDescriptor | EnumDescriptor): Pick<Message, 'visibility'> {
+  if (visibility === 'VISIBILITY_EXPORT') return { visibility: 'export' };
+  return visibility === 'VISIBILITY_LOCAL' ? { visibility: 'local' } : {};
+}
+
 function toMessage(message: MessageDescriptor, syntax: Syntax): Message {
   const isInOneof = (field: FieldDescriptor): boolean =>
     field.oneofIndex !== undefined && field.proto3Optional !== true;
   return {
     kind: 'message',
+    ...visibilityOf(message),
     name: message.name,
     reserved: [
       ...message.reservedRange.map((range) => [toRange(range, 1)]),
@@ -73,7 +94,7 @@ function toField(field: FieldDescriptor, syntax: Syntax): Field {
     ...{ name, isCustom: false, path: [] },
     value: {
       kind: type === 'TYPE_STRING' || type === 'TYPE_BYTES' ? 'string' : /^[\d-]/.test(text) ? 'number' : 'word',
-      text,
+      text: type === 'TYPE_BYTES' ? unescaped(text) : text,
     },
   });
   return {
@@ -94,12 +115,13 @@ const withoutLabel = ({ label: _label, ...field }: Field): Field => field;
 function labelOf({ label, proto3Optional }: FieldDescriptor, syntax: Syntax): Label | undefined {
   if (proto3Optional === true) return 'optional';
   if (label === 'LABEL_REPEATED') return 'repeated';
-  if (syntax === 'proto3') return undefined;
+  if (syntax === 'proto3' || isEdition(syntax)) return undefined;
   return label === 'LABEL_REQUIRED' ? 'required' : 'optional';
 }
 
 const toEnum = (type: EnumDescriptor): Enum => ({
   kind: 'enum',
+  ...visibilityOf(type),
   name: type.name,
   reserved: [...type.reservedRange.map((range) => [toRange(range, 0)]), ...type.reservedName.map((name) => [name])],
   options: optionsOf(type.options, 'EnumOptions'),

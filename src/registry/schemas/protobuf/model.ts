@@ -6,6 +6,9 @@ export interface ProtoFile {
   readonly package?: string;
   readonly imports: readonly string[];
   readonly publicImports: readonly string[];
+  readonly weakImports: readonly string[];
+  /** Files that only define options (edition 2024). */
+  readonly optionImports: readonly string[];
   readonly options: readonly Option[];
   readonly types: readonly TypeDefinition[];
   readonly extends: readonly Extend[];
@@ -14,8 +17,12 @@ export interface ProtoFile {
 
 export type TypeDefinition = Message | Enum;
 
+/** Whether other files can use a type (edition 2024). */
+export type Visibility = 'export' | 'local';
+
 export interface Message {
   readonly kind: 'message';
+  readonly visibility?: Visibility;
   readonly name: string;
   readonly reserved: readonly (readonly Reserved[])[];
   readonly options: readonly Option[];
@@ -29,6 +36,7 @@ export interface Message {
 
 export interface Enum {
   readonly kind: 'enum';
+  readonly visibility?: Visibility;
   readonly name: string;
   readonly reserved: readonly (readonly Reserved[])[];
   readonly options: readonly Option[];
@@ -107,7 +115,7 @@ export interface Option {
   readonly name: string;
   /** Whether the option is an extension with its name in parentheses: `(confluent.field_meta)`. */
   readonly isCustom: boolean;
-  /** `["doc"]` in `(confluent.field_meta).doc`. */
+  /** `["doc"]` in `(confluent.field_meta).doc`. An extension keeps its parentheses. */
   readonly path: readonly string[];
   readonly value: OptionValue;
 }
@@ -118,6 +126,9 @@ export type OptionValue =
   | { readonly kind: 'list'; readonly items: readonly OptionValue[] };
 
 export const MAX_FIELD_NUMBER = 536_870_911;
+export const MAX_ENUM_NUMBER = 2 ** 31 - 1;
+
+export const isEdition = (syntax: string | undefined): boolean => /^\d/.test(syntax ?? '');
 
 export const SCALAR_TYPES: ReadonlySet<string> = new Set([
   ...['double', 'float', 'int32', 'int64', 'uint32', 'uint64', 'sint32', 'sint64'],

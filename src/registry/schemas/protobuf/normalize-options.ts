@@ -103,7 +103,7 @@ export class OptionNormalizer {
 
 export function withoutPath(option: Option): Option {
   const value = option.path.reduceRight<OptionValue>(
-    (inner, name) => ({ kind: 'map', entries: new Map([[name, inner]]) }),
+    (inner, name) => ({ kind: 'map', entries: new Map([[name.replace(/^\(\.?(.*)\)$/, '[$1]'), inner]]) }),
     option.value,
   );
   return { ...option, path: [], value };

@@ -38,6 +38,8 @@ export class Normalizer {
       ...(syntax !== undefined && syntax !== 'proto2' && { syntax }),
       imports: [...new Set(file.imports)].sort(byText),
       publicImports: [...new Set(file.publicImports)].sort(byText),
+      weakImports: [...new Set(file.weakImports)].sort(byText),
+      optionImports: [...new Set(file.optionImports)].sort(byText),
       options: this.#options.all(file.options, scope),
       types: this.#typesIn(file.types, scope),
       extends: this.#extends(file.extends, scope),

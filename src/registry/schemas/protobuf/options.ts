@@ -18,22 +18,25 @@ export function readOption(reader: ProtoReader, separator: '=' | ':'): Option {
   const name = readName(reader);
   if (isCustom) reader.expect(')');
   const path: string[] = [];
-  // `word` reads the dot together with the next part, unless a parenthesis follows the dot.
-  while (reader.next === '.') {
-    const part = reader.word().slice(1);
-    if (part !== '') path.push(...part.split('.').filter((each) => each !== ''));
+  // A name includes the dot before a parenthesis.
+  while (reader.next === '.' || reader.next === '(')
     if (reader.accept('(')) {
-      path.push(reader.word());
+      path.push(`(${reader.dottedName()})`);
       reader.expect(')');
-    }
-  }
-  if (separator === '=' || (reader.next !== '{' && reader.next !== '[')) reader.expect(separator);
+    } else
+      path.push(
+        ...reader
+          .dottedName()
+          .split('.')
+          .filter((part) => part !== ''),
+      );
+  if (separator === '=' || !/[{[<]/.test(reader.next)) reader.expect(separator);
   else reader.accept(separator);
   return { name, isCustom, path, value: readValue(reader) };
 }
 
 function readName(reader: ProtoReader): string {
-  if (!reader.accept('[')) return reader.word();
+  if (!reader.accept('[')) return reader.dottedName().replace(/\.$/, '');
   const name = reader.extensionName();
   reader.expect(']');
   return `[${name}]`;
@@ -41,7 +44,8 @@ function readName(reader: ProtoReader): string {
 
 function readValue(reader: ProtoReader): OptionValue {
   if (reader.isAtString) return { kind: 'string', text: reader.string() };
-  if (reader.next === '{') return readMap(reader);
+  if (reader.accept('{')) return readMap(reader, '}');
+  if (reader.accept('<')) return readMap(reader, '>');
   if (reader.accept('[')) {
     const items: OptionValue[] = [];
     while (!reader.accept(']')) {
@@ -55,18 +59,16 @@ function readValue(reader: ProtoReader): OptionValue {
 }
 
 /** The values of a repeated key become a list. */
-function readMap(reader: ProtoReader): OptionValue {
-  const entries = new Map<string, OptionValue>();
-  reader.expect('{');
-  while (!reader.accept('}')) {
+function readMap(reader: ProtoReader, end: '}' | '>'): OptionValue {
+  const values = new Map<string, [OptionValue, ...OptionValue[]]>();
+  while (!reader.accept(end)) {
     const { name, value } = readOption(reader, ':');
-    const previous = entries.get(name);
-    entries.set(
-      name,
-      previous === undefined ? value : { kind: 'list', items: [...itemsOf(previous), ...itemsOf(value)] },
-    );
+    if (values.get(name)?.push(value) === undefined) values.set(name, [value]);
     if (!reader.accept(',')) reader.accept(';');
   }
+  const entries = new Map<string, OptionValue>();
+  for (const [name, all] of values)
+    entries.set(name, all.length === 1 ? all[0] : { kind: 'list', items: all.flatMap(itemsOf) });
   return { kind: 'map', entries };
 }
 

@@ -1,5 +1,6 @@
 /** Parses the text of a .proto file, as leniently as the parser of Confluent's registry (Square Wire). */
 import {
+  MAX_ENUM_NUMBER,
   MAX_FIELD_NUMBER,
   type Enum,
   type EnumValue,
@@ -27,6 +28,13 @@ export const parseProto = (text: string): ProtoFile => new ProtoParser(text).fil
 
 const isLabel = (word: string): word is Label => word === 'optional' || word === 'required' || word === 'repeated';
 
+type ImportList = 'imports' | 'publicImports' | 'weakImports' | 'optionImports';
+const IMPORT_LISTS = new Map<string, ImportList>([
+  ['public', 'publicImports'],
+  ['weak', 'weakImports'],
+  ['option', 'optionImports'],
+]);
+
 class ProtoParser {
   readonly #reader: ProtoReader;
   #syntax: string | undefined;
@@ -38,7 +46,12 @@ class ProtoParser {
   file(): ProtoFile {
     const reader = this.#reader;
     let name: string | undefined;
-    const [imports, publicImports]: [string[], string[]] = [[], []];
+    const imports: Record<ImportList, string[]> = {
+      imports: [],
+      publicImports: [],
+      weakImports: [],
+      optionImports: [],
+    };
     const options: Option[] = [];
     const types: TypeDefinition[] = [];
     const extensions: Extend[] = [];
@@ -51,15 +64,14 @@ class ProtoParser {
         this.#syntax = this.#syntaxOf(word);
       } else if (word === 'package') {
         if (name !== undefined) throw reader.error('too many package names');
-        name = reader.word();
+        name = reader.dottedName();
         reader.expect(';');
       } else if (word === 'import') {
-        const modifier = reader.isAtString ? undefined : reader.word();
-        (modifier === 'public' ? publicImports : imports).push(reader.string());
+        const modifier = reader.isAtString ? '' : reader.word();
+        imports[IMPORT_LISTS.get(modifier) ?? 'imports'].push(reader.string());
         reader.expect(';');
       } else if (word === 'option') options.push(this.#option());
-      else if (word === 'message') types.push(this.#message());
-      else if (word === 'enum') types.push(this.#enum());
+      else if (this.#beginsDefinition(word)) types.push(this.#definition(word));
       else if (word === 'extend') extensions.push(this.#extend());
       else if (word === 'service') services.push(this.#service());
       else throw reader.error(`unexpected label: ${word}`);
@@ -67,7 +79,7 @@ class ProtoParser {
     return {
       ...(this.#syntax !== undefined && { syntax: this.#syntax }),
       ...(name !== undefined && { package: name }),
-      ...{ imports, publicImports, options, types, extends: extensions, services },
+      ...{ ...imports, options, types, extends: extensions, services },
     };
   }
 
@@ -92,6 +104,17 @@ class ProtoParser {
     return option;
   }
 
+  #beginsDefinition(word: string): boolean {
+    return (
+      word === 'message' || word === 'enum' || ((word === 'export' || word === 'local') && this.#reader.isAtDefinition)
+    );
+  }
+
+  #definition(word: string): TypeDefinition {
+    if (word === 'export' || word === 'local') return { ...this.#definition(this.#reader.word()), visibility: word };
+    return word === 'message' ? this.#message() : this.#enum();
+  }
+
   #message(): Message {
     const name = this.#reader.word();
     const reserved: Reserved[][] = [];
@@ -104,12 +127,11 @@ class ProtoParser {
     const types: TypeDefinition[] = [];
     this.#block((word) => {
       if (word === 'option') options.push(this.#option());
-      else if (word === 'reserved') reserved.push(this.#reserved());
+      else if (word === 'reserved') reserved.push(this.#reserved(MAX_FIELD_NUMBER));
       else if (word === 'oneof') oneofs.push(this.#oneof());
       else if (word === 'extensions') extensions.push(this.#extensions());
       else if (word === 'extend') extendsOthers.push(this.#extend());
-      else if (word === 'message') types.push(this.#message());
-      else if (word === 'enum') types.push(this.#enum());
+      else if (this.#beginsDefinition(word)) types.push(this.#definition(word));
       else this.#fieldOrGroup(word, fields, groups);
     });
     return {
@@ -151,10 +173,10 @@ class ProtoParser {
   }
 
   #type(word: string): string {
-    if (word !== 'map' || !this.#reader.accept('<')) return word;
+    if (word !== 'map' || !this.#reader.accept('<')) return this.#reader.dottedName(word);
     const key = this.#reader.word();
     this.#reader.expect(',');
-    const value = this.#reader.word();
+    const value = this.#reader.dottedName();
     this.#reader.expect('>');
     return `map<${key}, ${value}>`;
   }
@@ -184,7 +206,7 @@ class ProtoParser {
     this.#block((word) => {
       if (word === 'option') options.push(this.#option());
       else if (word === 'group') groups.push(this.#group());
-      else fields.push(this.#field(word));
+      else fields.push(this.#field(this.#reader.dottedName(word)));
     });
     return { name, options, fields, groups };
   }
@@ -196,7 +218,7 @@ class ProtoParser {
     const values: EnumValue[] = [];
     this.#block((word) => {
       if (word === 'option' && this.#reader.next !== '=') options.push(this.#option());
-      else if (word === 'reserved' && this.#reader.next !== '=') reserved.push(this.#reserved());
+      else if (word === 'reserved' && this.#reader.next !== '=') reserved.push(this.#reserved(MAX_ENUM_NUMBER));
       else {
         this.#reader.expect('=');
         values.push({ name: word, number: this.#reader.integer(), options: readOptions(this.#reader) });
@@ -207,7 +229,7 @@ class ProtoParser {
   }
 
   #extend(): Extend {
-    return { type: this.#reader.word(), fields: this.#fieldsOnly() };
+    return { type: this.#reader.dottedName(), fields: this.#fieldsOnly() };
   }
 
   #service(): Service {
@@ -241,16 +263,16 @@ class ProtoParser {
     this.#reader.expect('(');
     const word = this.#reader.word();
     const isStream = word === 'stream' && this.#reader.next !== ')';
-    const type = isStream ? this.#reader.word() : word;
+    const type = this.#reader.dottedName(isStream ? undefined : word);
     this.#reader.expect(')');
     return { type, isStream };
   }
 
-  #reserved(): Reserved[] {
+  #reserved(max: number): Reserved[] {
     const values: Reserved[] = [];
     do {
       const isName = this.#reader.isAtString || /[A-Za-z_]/.test(this.#reader.next);
-      if (!isName) values.push(this.#range());
+      if (!isName) values.push(this.#range(max));
       else values.push(this.#reader.isAtString ? this.#reader.string() : this.#reader.word());
     } while (this.#reader.accept(','));
     this.#reader.expect(';');
@@ -259,19 +281,19 @@ class ProtoParser {
 
   #extensions(): Extensions {
     const ranges: Range[] = [];
-    do ranges.push(this.#range());
+    do ranges.push(this.#range(MAX_FIELD_NUMBER));
     while (this.#reader.accept(','));
     const options = readOptions(this.#reader);
     this.#reader.expect(';');
     return { ranges, options };
   }
 
-  #range(): Range {
+  #range(max: number): Range {
     const from = this.#reader.integer();
     if (!/[A-Za-z]/.test(this.#reader.next)) return { from, to: from, isSingle: true };
     this.#reader.expectWord('to');
     const isMax = this.#reader.next === 'm';
     if (isMax) this.#reader.expectWord('max');
-    return { from, to: isMax ? MAX_FIELD_NUMBER : this.#reader.integer(), isSingle: false };
+    return { from, to: isMax ? max : this.#reader.integer(), isSingle: false };
   }
 }

@@ -1,5 +1,7 @@
 /** Prints a .proto file with the order and white space of Confluent's registry, because only equal texts share an id. */
 import {
+  isEdition,
+  MAX_ENUM_NUMBER,
   MAX_FIELD_NUMBER,
   type Enum,
   type Extend,
@@ -18,24 +20,32 @@ import {
   type Service,
   type TypeDefinition,
 } from './model.ts';
+import { escaped } from './strings.ts';
 
 export function printProto(file: ProtoFile): string {
-  const keyword = file.syntax?.startsWith('proto') === true ? 'syntax' : 'edition';
+  const keyword = isEdition(file.syntax) ? 'edition' : 'syntax';
+  // Editions write reserved names without quotes.
+  const quote = isEdition(file.syntax) ? '' : '"';
   return [
     file.syntax === undefined ? '' : `${keyword} = "${file.syntax}";\n`,
     file.package === undefined ? '' : `package ${file.package};\n`,
     ...sections([
       [
-        ...file.imports.map((name) => `import "${name}";\n`),
-        ...file.publicImports.map((name) => `import public "${name}";\n`),
+        ...printImports('import', file.imports),
+        ...printImports('import public', file.publicImports),
+        ...printImports('import weak', file.weakImports),
+        ...printImports('import option', file.optionImports),
       ],
       file.options.map(printOption),
-      printTypes(file.types),
+      printTypes(file.types, quote),
       file.extends.map(printExtend),
       file.services.map(printService),
     ]),
   ].join('');
 }
+
+const printImports = (keywords: string, names: readonly string[]): string[] =>
+  names.map((name) => `${keywords} "${escaped(name)}";\n`);
 
 /** Begins each section that is not empty with a line break. */
 const sections = (parts: readonly (readonly string[])[]): string[] =>
@@ -47,29 +57,32 @@ const block = (head: string, parts: readonly (readonly string[])[]): string =>
 /** Empty lines are indented too, as in Confluent's registry. */
 const indent = (text: string): string => `  ${text.replace(/\n$/, '').replaceAll('\n', '\n  ')}\n`;
 
-const printTypes = (types: readonly TypeDefinition[]): string[] => [
-  ...types.filter((type) => type.kind === 'message').map(printMessage),
-  ...types.filter((type) => type.kind === 'enum').map(printEnum),
+const printTypes = (types: readonly TypeDefinition[], quote: string): string[] => [
+  ...types.filter((type) => type.kind === 'message').map((type) => printMessage(type, quote)),
+  ...types.filter((type) => type.kind === 'enum').map((type) => printEnum(type, quote)),
 ];
 
-const printMessage = (message: Message): string =>
-  block(`message ${message.name}`, [
-    message.reserved.map(printReserved),
+const headOf = ({ visibility, kind, name }: TypeDefinition): string =>
+  `${visibility === undefined ? '' : `${visibility} `}${kind} ${name}`;
+
+const printMessage = (message: Message, quote: string): string =>
+  block(headOf(message), [
+    message.reserved.map((values) => printReserved(values, quote, MAX_FIELD_NUMBER)),
     message.options.map(printOption),
     message.fields.map(printField),
     message.oneofs.map(printOneof),
     message.groups.map(printGroup),
     message.extensions.map(printExtensions),
     message.extends.map(printExtend),
-    printTypes(message.types),
+    printTypes(message.types, quote),
   ]);
 
-const printEnum = ({ name, reserved, options, values }: Enum): string =>
-  block(`enum ${name}`, [
+const printEnum = (type: Enum, quote: string): string =>
+  block(headOf(type), [
     [
-      ...reserved.map(printReserved),
-      ...options.map(printOption),
-      ...values.map((value) => `${value.name} = ${value.number}${printOptions(value.options)};\n`),
+      ...type.reserved.map((values) => printReserved(values, quote, MAX_ENUM_NUMBER)),
+      ...type.options.map(printOption),
+      ...type.values.map((value) => `${value.name} = ${value.number}${printOptions(value.options)};\n`),
     ],
   ]);
 
@@ -84,14 +97,17 @@ const printExtend = ({ type, fields }: Extend): string => block(`extend ${type}`
 const printField = ({ label, type, name, number, options }: Field): string =>
   `${label === undefined ? '' : `${label} `}${type} ${name} = ${number}${printOptions(options)};\n`;
 
-const printReserved = (values: readonly Reserved[]): string =>
-  `reserved ${values.map((value) => (typeof value === 'string' ? `"${value}"` : printRange(value))).join(', ')};\n`;
+const printReserved = (values: readonly Reserved[], quote: string, max: number): string =>
+  `reserved ${values.map((value) => (typeof value === 'string' ? printName(value, quote) : printRange(value, max))).join(', ')};\n`;
+
+const printName = (name: string, quote: string): string =>
+  /^[A-Za-z_]\w*$/.test(name) ? quote + name + quote : `"${escaped(name)}"`;
 
 const printExtensions = ({ ranges, options }: Extensions): string =>
-  `extensions ${ranges.map(printRange).join(', ')}${printOptions(options)};\n`;
+  `extensions ${ranges.map((range) => printRange(range, MAX_FIELD_NUMBER)).join(', ')}${printOptions(options)};\n`;
 
-const printRange = ({ from, to, isSingle }: Range): string =>
-  isSingle ? `${from}` : `${from} to ${to < MAX_FIELD_NUMBER ? to : 'max'}`;
+const printRange = ({ from, to, isSingle }: Range, max: number): string =>
+  isSingle ? `${from}` : `${from} to ${to < max ? to : 'max'}`;
 
 const printService = ({ name, options, methods }: Service): string =>
   block(`service ${name}`, [options.map(printOption), methods.map(printMethod)]);
@@ -117,7 +133,7 @@ function assignment({ name, isCustom, path, value }: Option): string {
 const list = (items: readonly string[]): string => (items.length === 1 ? `[${items[0]}]` : lines('[', items, ']'));
 
 export function printValue(value: OptionValue): string {
-  if (value.kind === 'string') return `"${escape(value.text)}"`;
+  if (value.kind === 'string') return `"${escaped(value.text)}"`;
   if (value.kind === 'list') return lines('[', value.items.map(printValue), ']');
   if (value.kind !== 'map') return value.text;
   return lines(
@@ -129,11 +145,3 @@ export function printValue(value: OptionValue): string {
 
 const lines = (open: string, items: readonly string[], close: string): string =>
   `${open}\n${items.map((item, index) => indent(index < items.length - 1 ? `${item},` : item)).join('')}${close}`;
-
-const ESCAPES: Readonly<Record<string, string>> = {
-  ...{ '\x07': 'a', '\b': 'b', '\f': 'f', '\n': 'n', '\r': 'r', '\t': 't', '\v': 'v' },
-  ...{ '\\': '\\', "'": "'", '"': '"' },
-};
-
-const escape = (text: string): string =>
-  text.replace(/[\x07\b\f\n\r\t\v\\'"]/g, (character) => `\\${ESCAPES[character]}`);

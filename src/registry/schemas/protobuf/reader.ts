@@ -1,11 +1,11 @@
 /** Reads the words, strings and punctuation of a .proto file; comments and white space are skipped. */
+import { unescaped } from './strings.ts';
 
 export class ProtoSyntaxError extends Error {}
 
-const ESCAPES: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' };
-
 const SPACE = /(?:[ \t\r\n\f\v]+|\/\/[^\n]*|\/\*[^]*?\*\/|#[^\n]*)*/y;
-const WORD = /[A-Za-z0-9_.-]+/y;
+/** A plus sign occurs only in the exponent of a number. */
+const WORD = /[\w.-]+(?:(?<=[\d.][eE])\+\w+)?/y;
 const EXTENSION_NAME = /[A-Za-z0-9_./-]+/y;
 const INTEGER = /^-?(0[xX][0-9a-fA-F]+|\d+)$/;
 
@@ -18,7 +18,7 @@ export class ProtoReader {
   #depth = 0;
 
   constructor(text: string) {
-    this.#text = text;
+    this.#text = text.replace(/^\ufeff/, '');
     this.#skip();
   }
 
@@ -34,8 +34,8 @@ export class ProtoReader {
   /** Reads the character if it is the next one. Returns whether it was. */
   accept(character: string): boolean {
     if (this.next !== character) return false;
-    if (character === '{' || character === '[') this.#depth++;
-    if (character === '}' || character === ']') this.#depth--;
+    if (character === '{' || character === '[' || character === '<') this.#depth++;
+    if (character === '}' || character === ']' || character === '>') this.#depth--;
     if (this.#depth > MAX_DEPTH) throw this.error(`nested more than ${MAX_DEPTH} levels deep`);
     this.#at++;
     this.#skip();
@@ -47,7 +47,26 @@ export class ProtoReader {
   }
 
   word(): string {
-    return this.#match(WORD, 'expected a word');
+    const word = this.#match(WORD, 'expected a word');
+    return word === '-' ? word + this.#match(WORD, 'expected a number') : word;
+  }
+
+  /**
+   * A name with dots, which can have white space and comments around them.
+   * @param first the first word, if it is read already
+   */
+  dottedName(first = this.word()): string {
+    const words = [first];
+    while (this.next === '.' || (words.at(-1)?.endsWith('.') === true && /\w/.test(this.next))) words.push(this.word());
+    return words.join('');
+  }
+
+  /** Whether the next words begin a message or an enum, and not a field with such a name. */
+  get isAtDefinition(): boolean {
+    const start = this.#at;
+    const isDefinition = /^[me]/.test(this.next) && ['message', 'enum'].includes(this.word()) && this.next !== '=';
+    this.#at = start;
+    return isDefinition;
   }
 
   expectWord(expected: string): void {
@@ -56,12 +75,17 @@ export class ProtoReader {
 
   /** The name between brackets in `[com.example.extension]`. */
   extensionName(): string {
-    return this.#match(EXTENSION_NAME, 'expected a name');
+    let name = '';
+    do name += this.#match(EXTENSION_NAME, 'expected a name');
+    while (this.next !== ']');
+    return name;
   }
 
   integer(): number {
     const word = this.word();
-    const value = INTEGER.test(word) ? Number(word.replace('-', '')) * (word.startsWith('-') ? -1 : 1) : NaN;
+    const value = INTEGER.test(word)
+      ? Number(word.replace('-', '').replace(/^0(?=[0-7]+$)/, '0o')) * (word.startsWith('-') ? -1 : 1)
+      : NaN;
     if (Number.isNaN(value) || value > 2 ** 31 - 1 || value < -(2 ** 31))
       throw this.error(`expected an integer but was ${word}`);
     return value;
@@ -86,23 +110,12 @@ export class ProtoReader {
 
   #oneString(): string {
     const quote = this.next;
-    let value = '';
-    for (this.#at++; this.next !== quote; this.#at++) {
+    const start = ++this.#at;
+    for (; this.next !== quote; this.#at += this.next === '\\' ? 2 : 1)
       if (this.isAtEnd) throw this.error('unterminated string');
-      value += this.next === '\\' ? this.#escape() : this.next;
-    }
-    this.#at++;
+    const literal = this.#text.slice(start, this.#at++);
     this.#skip();
-    return value;
-  }
-
-  /** Leaves the position at the last character of the escape sequence. */
-  #escape(): string {
-    const [code, hex, octal] =
-      /^(?:[xX]([0-9a-fA-F]{1,2})|([0-7]{1,3}))/.exec(this.#text.slice(++this.#at, this.#at + 3)) ?? [];
-    if (code === undefined) return ESCAPES[this.next] ?? this.next;
-    this.#at += code.length - 1;
-    return String.fromCharCode(hex === undefined ? parseInt(octal ?? '', 8) : parseInt(hex, 16));
+    return unescaped(literal);
   }
 
   #match(pattern: RegExp, problem: string): string {

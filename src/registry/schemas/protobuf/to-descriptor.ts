@@ -10,6 +10,7 @@ import type {
 } from './descriptor.ts';
 import { isKnownFile } from './known-types.ts';
 import {
+  isEdition,
   mapTypes,
   SCALAR_TYPES,
   type Enum,
@@ -21,6 +22,7 @@ import {
   type Range,
   type Reserved,
 } from './model.ts';
+import { escapedBytes } from './strings.ts';
 import { within, type TypeNames } from './type-names.ts';
 
 /** @param references names of the referenced files; imports of other unknown files are left out */
@@ -29,14 +31,16 @@ export function toDescriptor(file: ProtoFile, types: TypeNames, references: Read
   const [imports, publicImports] = [file.imports.filter(isFound), file.publicImports.filter(isFound)];
   const scope = file.package ?? '';
   const converter = new Converter(types, file.syntax === 'proto3');
-  const isEdition = file.syntax !== undefined && !file.syntax.startsWith('proto');
+  const weakImports = file.weakImports.filter(isFound);
   return {
     name: 'default',
     ...(file.package !== undefined && { package: file.package }),
-    ...(file.syntax !== undefined && { syntax: isEdition ? 'editions' : file.syntax }),
-    ...(isEdition && { edition: `EDITION_${file.syntax}` }),
-    dependency: [...imports, ...publicImports],
+    ...(file.syntax !== undefined && { syntax: isEdition(file.syntax) ? 'editions' : file.syntax }),
+    ...(isEdition(file.syntax) && { edition: `EDITION_${file.syntax}` }),
+    dependency: [...imports, ...publicImports, ...weakImports],
     publicDependency: publicImports.map((_name, index) => imports.length + index),
+    weakDependency: weakImports.map((_name, index) => imports.length + publicImports.length + index),
+    optionDependency: file.optionImports,
     messageType: messagesOf(file.types).map((message) => converter.message(message, within(scope, message.name))),
     enumType: enumsOf(file.types).map(toEnum),
     extension: converter.extensions(file.extends, scope),
@@ -64,6 +68,9 @@ function withOptions(options: readonly Option[], kind: string): { readonly optio
   return values === undefined ? {} : { options: values };
 }
 
+const withVisibility = (visibility: string | undefined): { readonly visibility?: string } =>
+  visibility === undefined ? {} : { visibility: `VISIBILITY_${visibility.toUpperCase()}` };
+
 class Converter {
   readonly #types: TypeNames;
   readonly #isProto3: boolean;
@@ -77,19 +84,21 @@ class Converter {
   message(message: Message, scope: string): MessageDescriptor {
     const { oneofs, fields } = message;
     const optional = fields.filter(({ label }) => this.#isProto3 && label === 'optional');
+    const indexes = new Map(optional.map((field, index) => [field, index]));
     const maps = fields.flatMap((field) => {
       const types = mapTypes(field.type);
       return types === undefined ? [] : [this.#mapEntry(field.name, types, scope)];
     });
     return {
       name: message.name,
+      ...withVisibility(message.visibility),
       field: [
         ...oneofs.flatMap((oneof, oneofIndex) =>
           oneof.fields.map((field) => ({ ...this.#field(field, scope), oneofIndex })),
         ),
         ...fields.map((field) => {
-          const index = optional.indexOf(field);
-          const synthetic = index === -1 ? {} : { oneofIndex: oneofs.length + index, proto3Optional: true };
+          const index = indexes.get(field);
+          const synthetic = index === undefined ? {} : { oneofIndex: oneofs.length + index, proto3Optional: true };
           return { ...this.#field(field, scope), ...synthetic };
         }),
       ],
@@ -155,7 +164,7 @@ class Converter {
     return {
       ...{ name, number, ...typed },
       label: `LABEL_${(isMap ? 'repeated' : (label ?? 'optional')).toUpperCase()}`,
-      ...(defaultValue !== undefined && { defaultValue }),
+      ...(defaultValue !== undefined && { defaultValue: type === 'bytes' ? escapedBytes(defaultValue) : defaultValue }),
       ...(jsonName !== undefined && { jsonName }),
       ...withOptions(options, 'FieldOptions'),
     };
@@ -166,8 +175,9 @@ class Converter {
 const entryName = (field: string): string =>
   `${field.replace(/(?:^|_)([a-z0-9]?)/g, (_all, first: string) => first.toUpperCase())}Entry`;
 
-const toEnum = ({ name, values, reserved: numbers, options }: Enum): EnumDescriptor => ({
+const toEnum = ({ name, values, reserved: numbers, options, visibility }: Enum): EnumDescriptor => ({
   name,
+  ...withVisibility(visibility),
   value: values.map((value) => ({
     name: value.name,
     number: value.number,
