@@ -285,3 +285,12 @@ test.each([
   const request = { method: 'POST', body, duplex: 'half', headers: { 'content-type': REGISTRY_TYPE } } as const;
   expect((await fetch(`${other.schemaRegistryUrl}/subjects/chunks/versions`, request)).status).toBe(status);
 });
+
+test('the subject in a request for the versions of an id selects the context, and does not filter', async () => {
+  const subjects = [':.shared:a', ':.shared:b'];
+  for (const subject of subjects) await send('POST', `/subjects/${subject}/versions`, { schema: '"int"' });
+  expect((await send('GET', '/schemas/ids/1/versions?subject=:.shared:a')).body).toEqual(
+    subjects.map((subject) => ({ subject, version: 1 })),
+  );
+  expect((await send('GET', '/schemas/ids/1/subjects?subject=:.shared:other')).body).toEqual(subjects);
+});

@@ -324,3 +324,32 @@ test('the field check reports names that begin with $$', () => {
   expect(parsed(open({ $$id: string })).fieldProblem()).toContain('$$');
   expect(parsed(open({ id: string })).fieldProblem()).toBeUndefined();
 });
+
+describe('a $ref in a subschema with an $id', () => {
+  const bundle = ($ref: string, inner: object, outer: object): object => ({
+    $schema: 'https://json-schema.org/draft/2020-12/schema',
+    $id: 'https://shop.example/order',
+    properties: { to: { $ref: 'parts/address' } },
+    $defs: {
+      state: { $anchor: 'state', ...outer },
+      country: outer,
+      address: {
+        $id: 'parts/address',
+        properties: { state: { $ref } },
+        $defs: { state: { $anchor: 'state', ...inner }, zip: { $id: 'zip', ...inner } },
+      },
+    },
+  });
+
+  test.each([
+    ['#/$defs/state', 'inner'],
+    ['#state', 'inner'],
+    ['https://shop.example/parts/zip', 'inner'],
+    ['../order#state', 'outer'],
+    ['#/$defs/country', 'outer'],
+  ])('%s refers to the %s definition', (reference, expected) => {
+    const breaks = (inner: object, outer: object): boolean =>
+      incompatibilities(bundle(reference, inner, outer), bundle(reference, string, string)).length > 0;
+    expect([breaks(number, string), breaks(string, number)]).toEqual([expected === 'inner', expected === 'outer']);
+  });
+});

@@ -391,3 +391,36 @@ describe('a reader with the schema', () => {
     ]);
   });
 });
+
+describe('the stored text means the same to protoc', () => {
+  const edition = (text: string): string => `\ufeffedition = "2024"; package a . b; message M {} ${text}`;
+
+  test.each([
+    ['message N { a.b\n  .M m = 1; }', '  a.b.M m = 1;'],
+    ['message N { repeated .a. /* c */ b .M m = 1; }', 'repeated .a.b.M m = 1;'],
+    ['message N { map<string, b\n.M> m = 1; }', 'map<string, b.M>'],
+    ['message N { oneof o { b\n.M m = 1; } }', ' b.M m = 1;'],
+    ['service S { rpc R(stream .a .b.M) returns (b .M); }', '(stream .a.b.M) returns (b.M)'],
+    ['extend b .M { int32 n = 010; }', 'extend b.M {\n  int32 n = 8;'],
+    ['option features.(pb .cpp).string_type = VIEW;', 'option features.(pb.cpp).string_type = VIEW;'],
+    ['option (x).(y) = { z < n: - 1e+10 > };', '(x).(y) = {\n  z: {\n    n: -1e+10'],
+    ['message local { local enum = 1; }', 'local enum = 1;'],
+  ])('%j', (text, printed) => {
+    expect(parsed(edition(text)).text).toContain(printed);
+  });
+
+  test.each([
+    ['message N { reserved old; int32 n = 1; }', 'reserved old;\n\n  int32 n = 1;'],
+    ['export message N { local enum E { A = 0; } }', 'export message N {\n  local enum E {'],
+    ['enum E { A = 0; reserved 5 to 600000000; }', '5 to 600000000;'],
+    [
+      'import option "x.proto"; import weak "google/type/date.proto";',
+      'weak "google/type/date.proto";\nimport option "x',
+    ],
+    ['message N { bytes b = 1 [default = "\\xff\\0 \\u00e9\\303\\251"]; }', '"\\377\\000 éé"'],
+  ])('%j, also through its descriptor', (text, printed) => {
+    const schema = parsed(edition(text));
+    expect(schema.text).toContain(printed);
+    expect(parsed(schema.formatted('serialized')).text).toContain(printed);
+  });
+});
