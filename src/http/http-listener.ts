@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
 import { hostname } from 'node:os';
-import { assert, listen, type Clock, type Logger } from '../base/index.ts';
+import { assert, listen, systemClock, type Clock, type Logger } from '../base/index.ts';
 import { browserRefusal, corsHeaders, isPreflight, type BrowserRules } from './browser-guard.ts';
 import type { HttpAddress, HttpEndpoint } from './http-address.ts';
 import { HttpConnection } from './http-connection.ts';
@@ -157,10 +157,11 @@ export class HttpListener {
 
   async #load(): Promise<(socket: Socket) => void> {
     const { load, listener, security, timeoutMs, keepsAlive } = this.#options;
-    // Load them one after the other, because each blocks the event loop for about 20 ms.
-    const { createServer: createHttpServer } = await import('node:http');
-    const { getRequestListener } = await import('@hono/node-server');
-    const handle = await load();
+    const { createServer: createHttpServer } = await inOwnTurn(() => import('node:http'));
+    // Node loads the classes of `fetch` on first use.
+    await inOwnTurn(() => Response);
+    const { getRequestListener } = await inOwnTurn(() => import('@hono/node-server'));
+    const handle = await inOwnTurn(load);
     const respond = getRequestListener(
       (request, { incoming }) => this.#answer(request, incoming as IncomingMessage, handle),
       // A test broker runs in the process of its user, whose `Request` and `Response` must stay Node's.
@@ -183,4 +184,12 @@ export class HttpListener {
       socket.resume();
     };
   }
+}
+
+/** Lets Kafka requests pass after each library, because loading one blocks the event loop for about 20 ms. */
+async function inOwnTurn<T>(load: () => T | Promise<T>): Promise<T> {
+  const loaded = await load();
+  // The end of this turn can come before the next input is read.
+  for (let turns = 0; turns < 2; turns++) await new Promise<void>((goOn) => systemClock.endOfTurn(goOn));
+  return loaded;
 }

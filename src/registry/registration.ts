@@ -271,11 +271,13 @@ async function findSame(
   id: number | undefined,
   scope: RegistrationContext,
 ): Promise<Version | undefined> {
-  const guid = guidOf(content);
   const candidates = versions.filter(
     (version) => version.schemaType === content.schemaType && (id === undefined || id === version.id),
   );
-  const equal = candidates.find((version) => version.guid === guid);
+  let guid: string | undefined;
+  const equal = candidates.find(
+    (version) => version.schema === content.schema && version.guid === (guid ??= guidOf(content)),
+  );
   if (equal !== undefined) return equal;
   for (const version of candidates) if (await isEquivalent(content, version, scope)) return version;
   return undefined;
