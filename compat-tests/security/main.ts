@@ -15,6 +15,8 @@ import { readTlsSettings } from '../../src/authentication/index.ts';
 import { answersApiVersions, Broker, freePort, type BrokerKind } from '../brokers.ts';
 import { Tally } from '../tally.ts';
 import { compiledJava, confluentRegistryPython } from '../toolchain.ts';
+import { checkEncryptedKeys } from './encrypted-keys.ts';
+import { checkTrust } from './trust.ts';
 import { makeStores, PASSWORD } from './stores.ts';
 
 const run = promisify(execFile);
@@ -42,6 +44,9 @@ for (const [name, [type, path]] of Object.entries(stores.keyStores)) {
     });
   }
 }
+
+await checkEncryptedKeys(tally, stores.server);
+await checkTrust(tally, stores.folder);
 
 interface Ports {
   readonly SSL: number;

@@ -4,6 +4,7 @@ import { decodeMessage, isInMemory, readResponseHeader, WireError, type Chunk } 
 import { apis } from '../../wire/messages/index.ts';
 import type { RecordedRequest } from '../api/index.ts';
 import { Exchange } from '../traffic/exchange.ts';
+import { hiddenAnswer, hiddenRequest, mayHaveSecrets } from './secrets.ts';
 
 const MAX_REQUESTS = 1_000;
 const MAX_BYTES = 16 * 1024 * 1024;
@@ -20,6 +21,8 @@ export interface RecordedFrames {
   /** Undefined if there was no answer, or a larger one than MAX_ANSWER_BYTES. */
   answer: Buffer | undefined;
   tookMs: number | undefined;
+  /** Whether secrets of the request were replaced, so that it cannot be replayed. */
+  readonly hasHiddenSecrets?: true;
 }
 
 /** Keeps the last requests of clients and their answers. */
@@ -85,15 +88,19 @@ export class Recorder {
   }
 }
 
+/** Every recorded frame passes through here before it is shown or saved. */
+export function withoutSecrets(frames: RecordedFrames): RecordedFrames {
+  const exchange = Exchange.of(frames.request);
+  if (exchange === undefined || !mayHaveSecrets(exchange)) return frames;
+  const request = hiddenRequest(exchange);
+  const body = frames.answer && answerBody(exchange.api.apiKey, exchange.version, frames.answer);
+  const answer = body === undefined ? undefined : hiddenAnswer(exchange, body);
+  return { ...frames, answer, ...(request && { request, hasHiddenSecrets: true }) };
+}
+
 /** Decodes a recorded request; undefined if its API is unknown. */
-export function decoded({
-  atMs,
-  nodeId,
-  connection,
-  request,
-  answer,
-  tookMs,
-}: RecordedFrames): RecordedRequest | undefined {
+export function decoded(frames: RecordedFrames): RecordedRequest | undefined {
+  const { atMs, nodeId, connection, request, answer, tookMs } = withoutSecrets(frames);
   const exchange = Exchange.of(request);
   if (exchange === undefined) return undefined;
   const { api, version, clientId, body } = exchange;

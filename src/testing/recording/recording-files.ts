@@ -1,12 +1,14 @@
 /** Recordings as files: one JSON object in each line, with the frames in base64. */
 import { diskFileSystem } from '../../base/index.ts';
 import type { RecordedRequest } from '../api/index.ts';
-import { decoded, type RecordedFrames } from './recorder.ts';
+import { decoded, withoutSecrets, type RecordedFrames } from './recorder.ts';
 
 export function saveRecording(path: string, frames: readonly RecordedFrames[]): void {
-  const lines = frames.map(({ request, answer, ...facts }) =>
-    JSON.stringify({ ...facts, request: request.toString('base64'), answer: answer?.toString('base64') }),
-  );
+  const lines = frames
+    .map(withoutSecrets)
+    .map(({ request, answer, ...facts }) =>
+      JSON.stringify({ ...facts, request: request.toString('base64'), answer: answer?.toString('base64') }),
+    );
   diskFileSystem.replaceFile(path, `${lines.join('\n')}\n`);
 }
 

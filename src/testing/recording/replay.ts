@@ -12,6 +12,7 @@ const GENERATED = new Set(['memberId', 'leader', 'topicId', 'producerId', 'sessi
 /** Values that differ between brokers or over time. They are not compared. */
 const IGNORED = new Set([
   ...GENERATED,
+  'hmac',
   ...['clusterId', 'host', 'port', 'nodeId', 'controllerId', 'brokerId', 'rack', 'logAppendTimeMs', 'throttleTimeMs'],
   ...['errorMessage', 'logDir', 'usableBytes', 'totalBytes', 'leaderId', 'leaderEpoch', 'replicaNodes', 'isrNodes'],
 ]);
@@ -40,7 +41,12 @@ export async function replay(frames: readonly RecordedFrames[], to: Address): Pr
   const found: ReplayDifference[] = [];
   const sent: Sent[] = [];
   try {
-    for (const [i, { nodeId, connection: id, request, answer, atMs, tookMs = 0 }] of frames.entries()) {
+    for (const [
+      i,
+      { nodeId, connection: id, request, answer, atMs, tookMs = 0, hasHiddenSecrets },
+    ] of frames.entries()) {
+      // The request would set a password that everyone knows.
+      if (hasHiddenSecrets === true) continue;
       const connection = `${nodeId ?? ''} ${id}`;
       const exchange = Exchange.of(request);
       // The client may have closed the connection during a long poll, or a fault rule may have prevented the answer.
