@@ -78,7 +78,7 @@ async function bundles() {
     // module, so it is bundled. The HTTP server is bundled because a separate package would use the fake timers of a
     // test.
     supported: { 'dynamic-import': false },
-    external: externalBut('hysnappy', 'lossless-json', 'hono', '@hono/node-server'),
+    external: externalBut('hysnappy', 'jose', 'lossless-json', 'hono', '@hono/node-server'),
     inject: ['src/base/node-globals.ts'],
   };
   const testing = await build({ ...forTesting, entryPoints: ['src/testing/index.ts'], plugins: [loadedApart] });
@@ -88,7 +88,7 @@ async function bundles() {
   const forProgram = {
     ...shared,
     // Other packages stay external and are loaded on first use.
-    external: externalBut('commander'),
+    external: externalBut('commander', 'jose'),
     minifyWhitespace: true,
     minifySyntax: true,
   };
@@ -98,7 +98,11 @@ async function bundles() {
     plugins: [testingApart, loadedApart],
   });
   // Loading the many files of Hono would block the event loop for longer.
-  const programApart = await buildApart('cli', { ...forProgram, banner, external: externalBut('commander', 'hono') });
+  const programApart = await buildApart('cli', {
+    ...forProgram,
+    banner,
+    external: externalBut('commander', 'jose', 'hono'),
+  });
   const body = program.outputFiles[0].text.replaceAll(/(?<![\w$.])import\(/g, '__import(');
   return {
     files: {
