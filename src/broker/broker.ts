@@ -53,6 +53,8 @@ export interface Broker {
   readonly metricsPort: number | undefined;
   /** Port of the schema registry; undefined if it is off. */
   readonly schemaRegistryPort: number | undefined;
+  /** Sends a request to the schema registry without a connection and with all rights; undefined if it is off. */
+  readonly schemaRegistry: ((request: Request) => Promise<Response>) | undefined;
   /** Resolves when the broker must be closed, because its disk or its metadata log has failed. */
   readonly failed: Promise<Error>;
   /**

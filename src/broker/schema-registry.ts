@@ -36,18 +36,18 @@ export interface BrokerRegistryOptions {
   readonly access: BrokerAccess;
 }
 
-/** Starts the schema registry of a broker. Resolves to its port, or to undefined if an optional listener cannot be opened. */
+/** Starts the schema registry of a broker. Resolves to undefined if an optional listener cannot be opened. */
 export async function startSchemaRegistry(
   context: BrokerContext,
   listener: RegistryListener,
   options: BrokerRegistryOptions,
-): Promise<number | undefined> {
+): Promise<{ readonly port: number; readonly answer: RegistryServer['answer'] } | undefined> {
   const { levels, cleanups } = context;
   const logger = levels.logger(LOGGERS.schemaRegistry);
   const registry = schemaRegistry(context, listener, options, logger);
   cleanups.add(() => registry.close());
   try {
-    return await registry.open();
+    return { port: await registry.open(), answer: registry.answer };
   } catch (cause) {
     const error = new ListenError({ name: 'schema-registry', ...listener }, cause as NodeJS.ErrnoException);
     if (listener.isOptional !== true) throw error;

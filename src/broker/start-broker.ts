@@ -183,7 +183,7 @@ async function start(
   const betweenBrokers = { listener: readListeners(staticConfig).listeners.interBrokerName, clock: networkClock };
   const access = { local: { nodeId, request: ownRequests(pipeline, betweenBrokers) }, principal: THIS_BROKER, connect };
   const request = ownRequests(pipeline, { listener: endpoints[0]?.listener ?? '', clock: networkClock });
-  const schemaRegistryPort =
+  const registry =
     registryListener &&
     (await startSchemaRegistry(context, registryListener, {
       advertisedHost: endpoints[0]?.host ?? 'localhost',
@@ -245,7 +245,8 @@ async function start(
     },
     answerFrame: (frame, client) => answerFrame(pipeline, frame, client, networkClock),
     metricsPort,
-    schemaRegistryPort,
+    schemaRegistryPort: registry?.port,
+    schemaRegistry: registry?.answer,
     failed: storage.failed,
     close(options = {}) {
       handsOver = options.handsOver ?? true;

@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { formatAddress, type HttpAddress } from '../http/index.ts';
 import { printError } from './print-error.ts';
-import { controlAddress } from './control-address.ts';
+import { controlAddress, controlEndpoint, controlTokenOption } from './control-address.ts';
 
 const EXIT_FAILED = 1;
 
@@ -14,17 +14,23 @@ export function explainCommand(): Command {
         .description('show why a consumer group rebalanced, how long it took, and which member was last')
         .argument('<name>', 'the group id')
         .requiredOption('--control <address>', 'the address given to `ottla start --control`', controlAddress)
+        .addOption(controlTokenOption())
         .action(explainGroup),
     );
 }
 
-async function explainGroup(group: string, { control }: { readonly control: HttpAddress }): Promise<void> {
+async function explainGroup(
+  group: string,
+  { control }: { readonly control: HttpAddress },
+  command: Command,
+): Promise<void> {
+  const token = controlEndpoint(command)?.token;
   const url = `http://${formatAddress(control)}`;
   try {
     const body = JSON.stringify({ group });
     const response = await fetch(`${url}/explain`, {
       method: 'POST',
-      headers: { 'content-type': 'application/json' },
+      headers: { 'content-type': 'application/json', ...(token !== undefined && { authorization: `Bearer ${token}` }) },
       body,
     });
     const answer = (await response.json()) as { readonly text?: string; readonly error?: string };

@@ -2,9 +2,14 @@
 import { listenerForHttp, type ListenerPlan, type NodeSettings } from '../broker/index.ts';
 import { listenerProtocol, NODE_LISTENER, type BrokerConfig } from '../config/index.ts';
 import type { HttpEndpoint } from '../http/index.ts';
+import type { ControlEndpoint } from './control-address.ts';
 
-export const OPEN_CONTROL_API =
-  'The control API needs no TLS and no password: every program on this machine can read and change all data through it';
+/** The line about the control API of a node with security; otherwise empty. */
+export function openControlApi(control: ControlEndpoint | undefined, settings: NodeSettings): string {
+  if (control === undefined || !hasSecurity(settings)) return '';
+  const who = control.token === undefined ? 'on this machine' : 'with its token';
+  return `The control API needs no TLS and no password: every program ${who} can read and change all data through it\n`;
+}
 
 /** Whether the node has TLS, SASL or an authorizer for its clients, so that users expect no open way in. */
 export const hasSecurity = ({ config, listeners }: NodeSettings): boolean =>

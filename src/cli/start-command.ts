@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { controlAddress } from './control-address.ts';
+import { controlAddress, controlEndpoint, controlTokenOption } from './control-address.ts';
 import { logFormatOption, logLevelOption } from './log-options.ts';
 import { DEFAULT_SECURE_FOLDER } from './secure-folder.ts';
 import { DEFAULT_DATA_DIR, DEFAULT_METRICS_PORT, DEFAULT_PORT, DEFAULT_REGISTRY_PORT } from './start-settings.ts';
@@ -66,9 +66,10 @@ export function startCommand(): Command {
     .addOption(
       new Option(
         '--control <address>',
-        'host:port on this machine for an HTTP API through which tests control the broker (docs/testing.md)',
+        'host:port for an HTTP API through which tests control the broker (docs/testing.md)',
       ).argParser(controlAddress),
     )
+    .addOption(controlTokenOption())
     .option(
       '--stop-with-stdin',
       'stop when standard input is closed, for example because the test that started the broker was killed',
@@ -79,7 +80,8 @@ export function startCommand(): Command {
     .action((options: StartCommandOptions, command: Command) => {
       const [argument] = command.args;
       if (argument !== undefined) command.error(refusalOf(argument));
-      return start(options);
+      const control = controlEndpoint(command);
+      return start({ ...options, ...(control && { control }) });
     });
 }
 

@@ -9,12 +9,13 @@ import {
   type ConfigProblem,
   type Properties,
 } from '../config/index.ts';
-import { withPort, type HttpAddress } from '../http/index.ts';
+import { withPort } from '../http/index.ts';
 import { metricsConfigs, metricsEnvironment } from '../metrics/index.ts';
 import { registryConfigs, registryEnvironment } from '../registry/index.ts';
 import { imitationConfigs, imitationEnvironment } from '../server/index.ts';
 import { readNodeSettings, UnusableConfigError, type RegistryListener, type NodeSettings } from '../broker/index.ts';
 import { adviceOn } from './print-error.ts';
+import type { ControlEndpoint } from './control-address.ts';
 
 export const DEFAULT_PORT = 9092;
 export const DEFAULT_DATA_DIR = './data';
@@ -47,7 +48,7 @@ export interface StartOptions {
   /** JSON files with topics, records, users and groups. */
   readonly contents?: readonly string[];
   /** Address of the control API for tests. */
-  readonly control?: HttpAddress;
+  readonly control?: ControlEndpoint;
 }
 
 export interface StartSettings extends NodeSettings {

@@ -16,7 +16,7 @@ import { supervisor } from './cluster/supervisor.ts';
 import { warnOfLowerMinIsr } from './min-insync-replicas.ts';
 import { printError } from './print-error.ts';
 import { openLog, type LogOptions } from './log-options.ts';
-import { hasSecurity, OPEN_CONTROL_API } from './open-access.ts';
+import { openControlApi } from './open-access.ts';
 import type { SecureFolder } from './secure-folder.ts';
 import { describeSecure, refusePlainListeners, secureFolder } from './secure-start.ts';
 import { controlLine } from './control-address.ts';
@@ -130,7 +130,7 @@ async function printReady(
   settings: StartSettings,
   { where, secure }: { readonly where: string; readonly secure: SecureFolder | undefined },
 ): Promise<void> {
-  const ofControl = options.control !== undefined && hasSecurity(settings) ? `${OPEN_CONTROL_API}\n` : '';
+  const ofControl = openControlApi(options.control, settings);
   // The settings of clients must exist before a script sees the first line.
   const ofSecure = secure === undefined ? '' : describeSecure(secure, settings, [broker], broker.schemaRegistryPort);
   process.stdout.write(readyMessage(broker, settings, where, systemClock.elapsed()) + ofControl + ofSecure);

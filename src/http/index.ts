@@ -3,3 +3,4 @@ export { HttpListener, type HttpListenerOptions, type RequestHandler } from './h
 export { httpSender, type SendHttpRequest } from './http-request.ts';
 export type { HttpClient, HttpSecurity } from './http-security.ts';
 export { readHttpSettings, withPort, type HttpConfigs, type HttpSettings } from './http-settings.ts';
+export { readBody } from './request-body.ts';

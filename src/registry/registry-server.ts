@@ -1,4 +1,10 @@
-import { HttpListener, type HttpEndpoint, type HttpSecurity, type RequestHandler } from '../http/index.ts';
+import {
+  HttpListener,
+  type HttpClient,
+  type HttpEndpoint,
+  type HttpSecurity,
+  type RequestHandler,
+} from '../http/index.ts';
 import type { Registry, RequestHandlerOptions } from './request-handler.ts';
 
 export interface RegistryServerOptions extends RequestHandlerOptions {
@@ -10,6 +16,9 @@ export interface RegistryServerOptions extends RequestHandlerOptions {
 
 const MAX_CONNECTIONS = 1_000;
 const TIMEOUT_MS = 60_000;
+
+/** Recognised by its identity, which no request from the network can have. */
+const THIS_PROCESS: HttpClient = { address: '', user: undefined };
 
 /** Serves the schema registry. Its code is loaded for the first connection, and the state of `_schemas` for the first request. */
 export class RegistryServer {
@@ -38,6 +47,9 @@ export class RegistryServer {
     return (this.#port = await this.#http.open());
   }
 
+  /** Answers a request of this process, which has all rights. */
+  readonly answer = async (request: Request): Promise<Response> => (await this.#load())(request, THIS_PROCESS);
+
   async close(): Promise<void> {
     await this.#http.close();
     await this.#registry?.close();
@@ -45,8 +57,12 @@ export class RegistryServer {
 
   async #load(): Promise<RequestHandler> {
     const { openRegistry } = await import('./request-handler.ts');
-    const { listener, advertisedHost } = this.#options;
-    this.#registry = openRegistry(this.#options, {
+    const { listener, advertisedHost, isAuthorized } = this.#options;
+    const options: RequestHandlerOptions = {
+      ...this.#options,
+      isAuthorized: isAuthorized && ((client, ...asked) => client === THIS_PROCESS || isAuthorized(client, ...asked)),
+    };
+    this.#registry ??= openRegistry(options, {
       scheme: listener.hasTls ? 'https' : 'http',
       host: listener.host || advertisedHost,
       port: this.#port,

@@ -5,7 +5,7 @@ const CLASS = 'authorizer.class.name';
 const SUPER_USERS = 'super.users';
 const ALLOW_WITHOUT_ACL = 'allow.everyone.if.no.acl.found';
 
-const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
+export const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
 
 export const isAuthorizerConfig = (name: string): boolean => name === SUPER_USERS || name === ALLOW_WITHOUT_ACL;
 

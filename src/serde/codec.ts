@@ -16,7 +16,7 @@ export type Normalize = (part: unknown) => unknown;
 
 /** Converts between values and the bytes after the schema id. Throws an error with the reason for input that does not fit. */
 export interface Codec {
-  decode(payload: Buffer): { readonly value: unknown; readonly normalize: Normalize };
+  decode(payload: Buffer): { readonly value: unknown; readonly normalize: Normalize; readonly message?: string };
   /** @param message the name of a Protobuf message; by default, the first of the schema */
   encoder(message: string | undefined): (value: unknown) => Uint8Array;
 }

@@ -20,6 +20,8 @@ export interface Decoded {
   readonly type: SchemaType;
   /** A value for `exactJson`: integers beyond 2^53 are bigints, decimals are text, and bytes are base64. */
   readonly value: unknown;
+  /** The full name of a Protobuf message. */
+  readonly message?: string;
   /** The same function for all records of one schema and message. */
   readonly normalize: Normalize;
 }

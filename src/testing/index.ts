@@ -1,14 +1,6 @@
 /** Runs a broker inside a test process: in memory, on a free port. */
 import { parseHttpAddress } from '../http/index.ts';
-import type {
-  Contents,
-  ReplayDifference,
-  TestBroker,
-  TestBrokerOptions,
-  TestCluster,
-  TestClusterOptions,
-} from './api/index.ts';
-import { readContents } from './contents/contents.ts';
+import type { ReplayDifference, TestBroker, TestBrokerOptions, TestCluster, TestClusterOptions } from './api/index.ts';
 import { brokerSettings, clusterSettings } from './input/options.ts';
 import { Kit } from './kit.ts';
 import { readRecording } from './recording/recording-files.ts';
@@ -18,12 +10,12 @@ import { testCluster } from './test-cluster.ts';
 
 export * from './api/index.ts';
 /** @internal For the command. */
-export { fillFromFiles } from './contents/contents.ts';
+export { fillFromFiles } from './contents/fill.ts';
 /** @internal For the command. */
 export { startControlled } from './control/controlled.ts';
 /** @internal For the command. */
 export { readRecording, transcript } from './recording/recording-files.ts';
-export { matchers, type BrokerMatchers } from './records/matchers.ts';
+export { matchers, type BrokerMatchers, type MatcherOptions } from './records/matchers.ts';
 
 /** Sends the requests of a file to another broker, `host:port`. Resolves to the differences between its answers and the recorded ones. */
 export async function replay(path: string, bootstrapServers: string): Promise<readonly ReplayDifference[]> {
@@ -37,7 +29,8 @@ export async function replay(path: string, bootstrapServers: string): Promise<re
  * port in use or a locked data directory.
  */
 export async function startBroker(options: TestBrokerOptions = {}): Promise<TestBroker> {
-  return testBroker(await Kit.start(await brokerSettings(options), contentsOf(options)));
+  const { settings, contents } = await brokerSettings(options);
+  return testBroker(await Kit.start(settings, contents));
 }
 
 /**
@@ -45,7 +38,6 @@ export async function startBroker(options: TestBrokerOptions = {}): Promise<Test
  * connect. Rejects like `startBroker`.
  */
 export async function startCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
-  return testCluster(await Kit.start(await clusterSettings(options), contentsOf(options)));
+  const { settings, contents } = await clusterSettings(options);
+  return testCluster(await Kit.start(settings, contents));
 }
-
-const contentsOf = (options: TestBrokerOptions): Contents[] => [...(options.files ?? []).map(readContents), options];

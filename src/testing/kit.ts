@@ -2,7 +2,7 @@ import { missingApis } from '../server/index.ts';
 import { settle } from './access/settling.ts';
 import { ENDING, lastTransaction, transactionalIdsIn } from './access/transactions.ts';
 import type { Contents } from './api/index.ts';
-import { fill } from './contents/contents.ts';
+import { fill } from './contents/fill.ts';
 import { isApplicationTopic } from './nodes/logs.ts';
 import { Nodes, type SavedNodes } from './nodes/nodes.ts';
 import { balance, letReplicasCatchUp, logEnds, outageOf, uncommitted } from './nodes/replication.ts';

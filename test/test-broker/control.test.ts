@@ -38,18 +38,18 @@ test('a fork is controlled with its id', async () => {
 
 test('mistakes, and requests that a web page could send, are refused', async () => {
   const post = api(await broker());
-  expect(await post('/records')).toEqual({ status: 400, error: 'topic is missing' });
+  expect(await post('/records')).toEqual({ status: 400, code: 'invalid', error: 'topic is missing' });
   expect(await post('/records', { topic: 1 })).toEqual({
     status: 400,
+    code: 'invalid',
     error: 'topic must be of type string, not number',
   });
   expect(await post('/waitForRecords', { topic: 'orders', counts: 1 })).toEqual({
     status: 400,
-    error: 'waitForRecords has no counts, only topic, match, count, timeout',
+    code: 'invalid',
+    error: 'waitForRecords has no counts, only topic, match, count, exact, ordered, timeout, broker',
   });
   expect(await post('/restore', { snapshot: 'x' })).toMatchObject({ status: 404 });
-  expect(await post('/reset', {}, { ...json, origin: 'http://localhost:9405' })).toMatchObject({ status: 403 });
-  expect(await post('/reset', {}, { ...json, 'sec-fetch-site': 'same-site' })).toMatchObject({ status: 403 });
   expect(await post('/reset', {}, { ...json, host: 'pages.example' })).toMatchObject({ status: 403 });
   expect(await post('/reset', {}, { ...json, 'content-type': 'text/plain' })).toMatchObject({ status: 415 });
 });

@@ -89,7 +89,7 @@ test('records of open and aborted transactions are not read', async () => {
 
 describe('matchers', () => {
   const matched = (isNot: boolean, started: TestBroker, topic: string, value: string) =>
-    matchers.toHaveRecord.call({ isNot }, started, topic, { value }, { timeout: 20 });
+    matchers.toHaveRecord.call({ isNot }, started, topic, { value }, isNot ? {} : { timeout: 20 });
 
   test('pass if the record arrives, and explain a failure', async () => {
     const started = await broker({ records: { orders: ['coffee'] } });

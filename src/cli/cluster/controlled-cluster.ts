@@ -2,7 +2,7 @@ import { systemClock } from '../../base/index.ts';
 import type { HttpAddress } from '../../http/index.ts';
 import { controlLine } from '../control-address.ts';
 import type { OpenedLog } from '../log-options.ts';
-import { hasSecurity, OPEN_CONTROL_API } from '../open-access.ts';
+import { openControlApi } from '../open-access.ts';
 import { clusterReadyMessage } from '../ready-message.ts';
 import { describeSecure } from '../secure-start.ts';
 import type { StartOptions } from '../start-settings.ts';
@@ -42,7 +42,7 @@ export async function startControlledCluster(
   const lines = [
     controlLine({ ...control, port }),
     clusterReadyMessage(brokers, schemaRegistryPort, firstBroker, where, systemClock.elapsed()),
-    hasSecurity(firstBroker) ? `${OPEN_CONTROL_API}\n` : '',
+    openControlApi(control, firstBroker),
     secure === undefined ? '' : describeSecure(secure, firstBroker, brokers, schemaRegistryPort),
   ];
   process.stdout.write(lines.join(''));

@@ -2,6 +2,7 @@
 import type { Context } from 'hono';
 import type { Clock } from '../../base/index.ts';
 import { MAX_BODY_BYTES } from '../limits.ts';
+import { readBody } from '../../http/index.ts';
 import { RegistryError } from '../registry-error.ts';
 import type { RunTask } from '../schema-process/index.ts';
 import { parseBody, type Body } from './fields.ts';
@@ -48,20 +49,11 @@ export const bodyOf = (context: Context): Promise<Body> => (context.get(BODY) as
 const tooLarge = (): RegistryError => new RegistryError(413, `a request has at most ${MAX_BODY_BYTES} bytes`);
 
 async function receive({ req }: Context): Promise<Uint8Array> {
-  try {
-    // `checkHeaders` has checked an announced length.
-    if (req.header('content-length') !== undefined) return new Uint8Array(await req.arrayBuffer());
-    const chunks: Uint8Array[] = [];
-    let length = 0;
-    for await (const chunk of (req.raw.body?.values({ preventCancel: true }) ?? []) as AsyncIterable<Uint8Array>) {
-      length += chunk.length;
-      if (length > MAX_BODY_BYTES) throw tooLarge();
-      chunks.push(chunk);
-    }
-    return Buffer.concat(chunks);
-  } catch (error) {
-    throw error instanceof RegistryError ? error : new RegistryError(400, 'The body of the request is incomplete');
-  }
+  const body = await readBody(req.raw, MAX_BODY_BYTES).catch(() => {
+    throw new RegistryError(400, 'The body of the request is incomplete');
+  });
+  if (body === undefined) throw tooLarge();
+  return body;
 }
 
 export function checkHeaders(context: Context): void {

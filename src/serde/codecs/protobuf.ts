@@ -52,7 +52,8 @@ export function protobufCodec({ text, references }: SchemaSource): Codec {
       const indexes = readIndexes(reader).join();
       const message = byIndexes.get(indexes);
       if (message === undefined) throw new Error(`no message has the indexes ${indexes}`);
-      return { value: fromMessage(message.type, message.type.decode(reader)), normalize: message.normalize };
+      const { type, normalize } = message;
+      return { value: fromMessage(type, type.decode(reader)), normalize, message: type.fullName.slice(1) };
     },
     encoder: (name) => {
       const { type, indexes } = messageNamed(messages, name);

@@ -4,13 +4,46 @@ import type { TopicToCreate } from './topics.ts';
 /** Committed offsets by topic: a list with the offset of each partition, or one offset for all partitions. */
 export type OffsetsToCommit = Readonly<Record<string, number | readonly number[]>>;
 
-/** Initial contents of a broker. Topics and groups that exist in its data directory are not changed. */
+/** A schema, as in a request to the registry, or the path of its file. In a contents file, the path is relative to that file. */
+export type SchemaToRegister = ({ readonly schema: string | object } | { readonly file: string }) & {
+  /** The default is `PROTOBUF` for a file that ends in `.proto`, otherwise `AVRO`. */
+  readonly schemaType?: 'AVRO' | 'PROTOBUF' | 'JSON';
+  /** The default version is the latest. */
+  readonly references?: readonly { readonly name: string; readonly subject: string; readonly version?: number }[];
+};
+
+/** Allows or denies operations on one or several resources. The name `*` stands for all resources of a type. */
+export interface AclToCreate {
+  /** Such as `User:alice`, or only `alice`. */
+  readonly principal: string;
+  /** Kafka's names, such as `Read`, `Write` or `All`. */
+  readonly operations: readonly string[];
+  readonly topic?: string;
+  readonly group?: string;
+  readonly transactionalId?: string;
+  readonly cluster?: boolean;
+  /** Whether the names of the resources are prefixes. The default is false. */
+  readonly prefixed?: boolean;
+  /** The default is false. */
+  readonly deny?: boolean;
+  /** The IP address of the client. The default is `*`. */
+  readonly host?: string;
+}
+
+/**
+ * Initial contents of a broker, which apply whole or not at all. Topics, subjects and groups that exist in its data directory are not
+ * changed.
+ */
 export interface Contents {
   readonly topics?: readonly TopicToCreate[];
+  /** The schema of each subject, or its versions. They turn on the schema registry of a test broker. */
+  readonly schemas?: Readonly<Record<string, SchemaToRegister | readonly SchemaToRegister[]>>;
   /** Records by topic. Topics that do not exist are created. */
   readonly records?: Readonly<Record<string, readonly RecordToProduce[]>>;
   /** Passwords by user, for SCRAM-SHA-256 and SCRAM-SHA-512. */
   readonly users?: Readonly<Record<string, string>>;
+  /** They turn on the authorizer of a test broker, with the user of `security` as a super user. */
+  readonly acls?: readonly AclToCreate[];
   /** Committed offsets by consumer group. */
   readonly groups?: Readonly<Record<string, OffsetsToCommit>>;
 }

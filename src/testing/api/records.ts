@@ -1,26 +1,62 @@
 import type { WaitOptions } from './waits.ts';
 
 /** Text is sent as UTF-8, bytes as they are, null as null, and anything else as JSON. */
-export type Content = string | Uint8Array | number | boolean | null | object;
+export type Content = string | Uint8Array | number | bigint | boolean | null | object;
+
+/** Bytes, or their base64. */
+export type Bytes = Uint8Array | string | null;
+
+/**
+ * A schema in the registry: `true` for the subject `<topic>-value` or `<topic>-key`, the name of another subject, or an id. The
+ * default version is the latest. `message` names a Protobuf message other than the first.
+ */
+export type RecordSchema =
+  | true
+  | string
+  | number
+  | { readonly subject?: string; readonly version?: number; readonly id?: number; readonly message?: string };
+
+/** A header in a list, where names can repeat. */
+export type Header =
+  | { readonly key: string; readonly value?: Content; readonly valueBytes?: Bytes }
+  | readonly [key: string, value: Content];
+
+/** The properties that records to produce and matches have in common. */
+export interface RecordProperties {
+  readonly key?: Content;
+  readonly value?: Content;
+  readonly keyBytes?: Bytes;
+  readonly valueBytes?: Bytes;
+  /** The schema of the value, which is then in Confluent's wire format. */
+  readonly schema?: RecordSchema;
+  readonly keySchema?: RecordSchema;
+  readonly headers?: Readonly<Record<string, Content | undefined>> | readonly Header[];
+  /** All headers, as in a received record. */
+  readonly headerList?: readonly Header[];
+}
 
 /** A record to produce: its value alone, or the whole record. */
 export type RecordToProduce =
   | string
   | Uint8Array
-  | {
-      readonly value: Content;
-      readonly key?: Content;
-      readonly headers?: Readonly<Record<string, Content>>;
-      /** By default, the partition that Kafka's clients choose for the key, or 0 without a key. */
-      readonly partition?: number;
-      /** Milliseconds since 1970, or a time such as `2026-01-31T12:00:00Z`. By default, the broker's time. */
-      readonly timestamp?: number | string;
-    };
+  | (RecordProperties &
+      ({ readonly value: Content } | { readonly valueBytes: Bytes }) & {
+        /** By default, the partition that Kafka's clients choose for the key, or 0 without a key. */
+        readonly partition?: number;
+        /** Milliseconds since 1970, or a time such as `2026-01-31T12:00:00Z`. By default, the broker's time. */
+        readonly timestamp?: number | string | Date;
+      });
 
 /** The position of a stored record. */
 export interface ProducedRecord {
   readonly partition: number;
   readonly offset: number;
+}
+
+export interface ReceivedHeader {
+  readonly key: string;
+  readonly value: string | null;
+  readonly valueBytes: Uint8Array | null;
 }
 
 export interface ReceivedRecord {
@@ -31,36 +67,72 @@ export interface ReceivedRecord {
   readonly timestamp: number;
   readonly key: string | null;
   readonly value: string | null;
+  /** The last value of each header, as text. */
   readonly headers: Readonly<Record<string, string>>;
+  /** All headers in their order. The property is enumerable only if a header is repeated, null or binary. */
+  readonly headerList: readonly ReceivedHeader[];
   readonly keyBytes: Uint8Array | null;
   readonly valueBytes: Uint8Array | null;
+  /** The value, if it has a schema in the registry. Integers beyond 2^53 are bigints, decimals are text, and bytes are base64. */
+  readonly decodedValue?: unknown;
+  readonly decodedKey?: unknown;
+  readonly schemaId?: number;
+  readonly keySchemaId?: number;
+  /** Why a key or value with the id of a schema does not fit that schema. */
+  readonly decodeError?: string;
+}
+
+/** A matcher of Jest or Vitest, such as `expect.any(String)`. */
+export interface AsymmetricMatcher {
+  asymmetricMatch(actual: unknown): boolean;
 }
 
 /**
- * Selects records by the text of their value, or by the properties that they must have. An object as `value` is compared with the
- * record's value as JSON, which can have more properties.
+ * Selects records by their value, by the properties that they must have, or by a function. An object as `key` or `value` is compared
+ * with the record's JSON or decoded value, which can have more properties. Patterns and asymmetric matchers work at any depth.
  */
 export type RecordMatch =
   | string
   | RegExp
-  | {
-      readonly key?: string | RegExp | null;
-      readonly value?: string | RegExp | number | boolean | null | object;
-      readonly headers?: Readonly<Record<string, string | RegExp>>;
-      readonly partition?: number;
-    }
-  | ((record: ReceivedRecord) => boolean);
+  | Uint8Array
+  | AsymmetricMatcher
+  | (RecordProperties & {
+      readonly partition?: number | AsymmetricMatcher;
+      readonly offset?: number | AsymmetricMatcher;
+      readonly timestamp?: number | string | Date | AsymmetricMatcher;
+    })
+  | ((record: ReceivedRecord) => boolean | Promise<boolean>);
+
+export interface RecordWaitOptions extends WaitOptions {
+  /** For one match: the number of records. The default is 1. */
+  readonly count?: number;
+  /**
+   * Fails if more than `count` records match; for a list, if the topic has other records. The default is true for a count of 0, an
+   * empty list and `toHaveRecords`.
+   */
+  readonly exact?: boolean;
+  /** For a list: whether the records must be in its order, by partition and offset. The default is true. */
+  readonly ordered?: boolean;
+}
 
 /** The methods of test brokers and clusters that write, read and wait for records. */
 export interface RecordMethods {
-  /** Appends records. A missing topic is created. */
-  produce(topic: string, ...records: readonly RecordToProduce[]): Promise<readonly ProducedRecord[]>;
-  /** All records of a topic, without those of open and aborted transactions. Empty if the topic does not exist. */
+  /** Appends records, or lists of them. A missing topic is created. */
+  produce(
+    topic: string,
+    ...records: readonly (RecordToProduce | readonly RecordToProduce[])[]
+  ): Promise<readonly ProducedRecord[]>;
+  /**
+   * The records of a topic by partition and offset, without those of open and aborted transactions. Empty if the topic does not
+   * exist.
+   */
   records(topic: string): Promise<readonly ReceivedRecord[]>;
-  /** Resolves to the matching records when there are `count` of them; the default is 1. Earlier records count too. */
+  /**
+   * Resolves to the matching records when there are `count` of them, or one for each match of a list. Earlier records count too.
+   */
   waitForRecords(
     topic: string,
-    match?: RecordMatch,
-    options?: WaitOptions & { readonly count?: number },
+    match?: RecordMatch | readonly RecordMatch[],
+    options?: RecordWaitOptions,
   ): Promise<readonly ReceivedRecord[]>;
 }

@@ -1,99 +1,75 @@
-/** The HTTP control API of a test broker. */
+/** The HTTP control API of a test broker. Its listener refuses the requests of web pages. */
+import { createHash, timingSafeEqual } from 'node:crypto';
 import { Hono } from 'hono';
-import type { TestBroker } from '../api/index.ts';
-import { ANY, checkSpelling } from '../input/checks.ts';
-import {
-  find,
-  operations,
-  UnknownIdError,
-  type Body,
-  type KnownObjects,
-  type Operation,
-} from './control-operations.ts';
+import { silentLogger, type Logger } from '../../base/index.ts';
+import { readBody } from '../../http/index.ts';
+import { exactJson } from '../../serde/index.ts';
+import { MAX_JSON_BYTES, readJson } from '../input/saved-json.ts';
+import { operations, overviewOf } from './control-operations.ts';
+import { failure, failureOf } from './failures.ts';
+import { openApi } from './open-api.ts';
+import { Ids, MAIN_BROKER, type KnownObjects, type Operation, type Subject } from './operation.ts';
+import { readParameters, type ReadParameters } from './parameters.ts';
 
 const LOCAL_HOST = /^(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/i;
 
-export function controlApp(broker: TestBroker): Hono {
-  const known: KnownObjects = { brokers: new Map([['0', broker]]), snapshots: new Map(), faults: new Map() };
+export interface ControlAppOptions {
+  /** Every request must have it as its bearer token. Without a token, the API is for this machine only. */
+  readonly token?: string | undefined;
+  readonly logger?: Logger;
+}
+
+export function controlApp(broker: Subject, { token, logger = silentLogger }: ControlAppOptions = {}): Hono {
+  const known: KnownObjects = { brokers: new Ids('broker'), snapshots: new Ids('snapshot'), faults: new Ids('fault') };
+  known.brokers.set(MAIN_BROKER, broker);
   const app = new Hono();
-  app.use(async (context, next) => {
-    const refusal = refusalOf((name) => context.req.header(name), context.req.method);
-    if (refusal !== undefined) return context.json({ error: refusal.error }, refusal.status);
-    return next();
-  });
-  app.get('/', ({ json }) => {
-    const { bootstrapServers, clusterId, missing } = broker;
-    return json({ bootstrapServers, clusterId, missing });
-  });
-  app.get('/openapi.json', ({ json }) => json(openApi()));
+  app.use(async ({ req }, next) => refusalOf(req.raw, token) ?? next());
+  app.get('/', ({ json, req }) => json(overviewOf(known.brokers.find(req.query('broker') ?? MAIN_BROKER))));
+  app.get('/openapi.json', ({ json }) => json(openApi({ hasToken: token !== undefined })));
   for (const [name, operation] of Object.entries(operations)) {
-    app.post(`/${name}`, async (context) => {
-      const body = readBody(await context.req.text(), name, operation);
-      const target = find(known.brokers, 'broker', context.req.query('broker') ?? '0');
-      const result: unknown = await operation.run(target, body, known);
-      return context.json(result ?? {});
+    app.post(`/${name}`, async ({ req }) => {
+      const read = await readRequest(req.raw, name, operation);
+      if (!('parameters' in read)) return read;
+      const { warnings } = read;
+      const { broker: id = MAIN_BROKER, ...parameters } = read.parameters as { readonly broker?: string | number };
+      for (const warning of warnings) logger.warn(`the control API: ${warning}`);
+      try {
+        const result = (await operation.run(known.brokers.find(String(id)), parameters, known)) as object | undefined;
+        return jsonResponse({ ...result, ...(warnings.length > 0 && { warnings }) });
+      } catch (error) {
+        return failureOf(error as Error);
+      }
     });
   }
-  app.notFound((context) => context.json({ error: 'see /openapi.json' }, 404));
-  app.onError((error, context) => context.json({ error: error.message }, error instanceof UnknownIdError ? 404 : 400));
+  app.notFound(() => failure('notFound', 'see /openapi.json'));
+  app.onError(failureOf);
   return app;
 }
 
-interface Refusal {
-  readonly status: 403 | 415;
-  readonly error: string;
-}
+const jsonResponse = (body: object): Response =>
+  new Response(exactJson(body), { headers: { 'content-type': 'application/json' } });
 
-/** Rejects requests that a web page could send: from other sites, by forms, or to a host name that resolves to this machine. */
-function refusalOf(header: (name: string) => string | undefined, method: string): Refusal | undefined {
-  if (!LOCAL_HOST.test(header('host') ?? '')) return { status: 403, error: 'the host must be localhost' };
-  const site = header('sec-fetch-site');
-  if (header('origin') !== undefined || (site !== undefined && site !== 'none'))
-    return { status: 403, error: 'web pages may not use this API' };
-  const type = header('content-type')?.split(';')[0]?.trim().toLowerCase();
+const digestOf = (text: string): Buffer => createHash('sha256').update(text).digest();
+
+function refusalOf({ headers, method }: Request, token: string | undefined): Response | undefined {
+  if (token === undefined && !LOCAL_HOST.test(headers.get('host') ?? ''))
+    return failure('forbidden', 'the host must be localhost, unless the API has a token (--control-token)');
+  const given = /^bearer +(\S+)$/i.exec(headers.get('authorization') ?? '')?.[1];
+  if (token !== undefined && (given === undefined || !timingSafeEqual(digestOf(given), digestOf(token))))
+    return failure('unauthorized', 'send the token of --control-token in the header Authorization: Bearer TOKEN');
+  const type = headers.get('content-type')?.split(';')[0]?.trim().toLowerCase();
   if (method !== 'GET' && type !== 'application/json')
-    return { status: 415, error: 'the content type must be application/json' };
+    return failure('contentType', 'the content type must be application/json');
   return undefined;
 }
 
-/** Parses and checks a request body. Throws an error with the reason. */
-function readBody(text: string, name: string, { needs = {}, takes = {} }: Operation): Body {
-  let body: unknown;
+async function readRequest(request: Request, name: string, operation: Operation): Promise<ReadParameters | Response> {
+  const bytes = await readBody(request, MAX_JSON_BYTES);
+  if (bytes === undefined) return failure('tooLarge', `the body has more than ${MAX_JSON_BYTES} bytes`);
   try {
-    body = text === '' ? {} : JSON.parse(text);
-  } catch {
-    throw new Error('the body is not JSON');
+    const body = bytes.length === 0 ? {} : readJson('the body', bytes);
+    return await readParameters(name, operation, body, new URL(request.url).searchParams);
+  } catch (error) {
+    return failure('invalid', (error as Error).message);
   }
-  checkSpelling(name, body, { ...needs, ...takes });
-  const missing = Object.keys(needs).find((each) => !Object.hasOwn(body as object, each));
-  if (missing !== undefined) throw new Error(`${missing} is missing`);
-  return body as Body;
-}
-
-function openApi(): object {
-  const answers = {
-    200: { description: 'Done', content: { 'application/json': { schema: { type: 'object' } } } },
-    400: { description: 'The request failed; `error` contains the reason' },
-    404: { description: 'An id is unknown' },
-  };
-  const broker = { name: 'broker', in: 'query', schema: { type: 'string' }, description: 'The id of a fork' };
-  const paths = Object.entries(operations).map(([name, { does, needs = {}, takes = {} }]) => {
-    const properties = Object.entries({ ...needs, ...takes }).map(
-      ([key, types]) => [key, types === ANY ? {} : { type: types.length === 1 ? types[0] : types }] as const,
-    );
-    const required = Object.keys(needs);
-    const schema = {
-      type: 'object',
-      properties: Object.fromEntries(properties),
-      ...(required.length > 0 && { required }),
-    };
-    const requestBody = { required: required.length > 0, content: { 'application/json': { schema } } };
-    const post = { operationId: name.replace(/\W+(\w)/, (_, letter: string) => letter.toUpperCase()), summary: does };
-    return [`/${name}`, { post: { ...post, parameters: [broker], requestBody, responses: answers } }];
-  });
-  return {
-    openapi: '3.1.0',
-    info: { title: 'Control API of Ottla', version: '1' },
-    paths: Object.fromEntries(paths) as object,
-  };
 }

@@ -1,219 +1,215 @@
-/** The operations of the HTTP control API: methods of a test broker with their names and parameters. */
-import { ANY, type PropertyTypes } from '../input/checks.ts';
-import { faultProperties } from '../faults/fault-checks.ts';
-import type {
-  Fault,
-  FaultRule,
-  ReceivedRecord,
-  RecordMatch,
-  RecordToProduce,
-  Snapshot,
-  TestBroker,
-  TopicToCreate,
-} from '../api/index.ts';
+/** The operations of the HTTP control API: methods of a test broker with their names, parameters and results. */
+import type { FaultRule } from '../api/index.ts';
+import { MAIN_BROKER, operation, type Operations, type Subject } from './operation.ts';
+import { recordOperations } from './record-operations.ts';
+import {
+  about,
+  anyJson,
+  boolean,
+  duration,
+  either,
+  integer,
+  listOf,
+  mapOf,
+  named,
+  number,
+  object,
+  oneOf,
+  only,
+  orNull,
+  text,
+  whole,
+  type Schema,
+  type TypeOf,
+} from './schema.ts';
 
-/** The objects to which clients refer by an id. */
-export interface KnownObjects {
-  readonly brokers: Map<string, TestBroker>;
-  readonly snapshots: Map<string, Snapshot>;
-  readonly faults: Map<string, Fault>;
+/** The response to `GET /`. */
+export const overview = object(
+  { bootstrapServers: text, clusterId: text, missing: listOf(text) },
+  { schemaRegistryUrl: text },
+);
+
+export function overviewOf({
+  bootstrapServers,
+  clusterId,
+  missing,
+  schemaRegistryUrl,
+}: Subject): TypeOf<typeof overview> {
+  return { bootstrapServers, clusterId, missing, ...(schemaRegistryUrl !== undefined && { schemaRegistryUrl }) };
 }
 
-export interface Operation {
-  readonly does: string;
-  /** The required properties of a request. */
-  readonly needs?: PropertyTypes;
-  /** The others. */
-  readonly takes?: PropertyTypes;
-  run(broker: TestBroker, body: Body, known: KnownObjects): unknown;
-}
+const topicToCreate = named(
+  'TopicToCreate',
+  either(text, object({ name: text }, { partitions: integer, config: mapOf(either(text, number, boolean)) })),
+);
 
-/** The checked properties of a request. */
-export interface Body {
-  readonly topic: string;
-  readonly topics: readonly TopicToCreate[];
-  readonly records: readonly RecordToProduce[];
-  readonly match?: RecordMatch;
-  readonly group: string;
-  readonly transactionalId: string;
-  readonly duration: string | number;
-  readonly expire?: true | readonly string[];
-  readonly snapshot?: string;
-  readonly fault: string;
-  readonly count?: number;
-  readonly members?: number;
-  readonly last?: number;
-  readonly timeout?: string | number;
-}
-
-/** A request refers to an unknown id. */
-export class UnknownIdError extends Error {
-  override name = 'UnknownIdError';
-}
-
-export function find<T>(known: ReadonlyMap<string, T>, kind: string, id: string): T {
-  const found = known.get(id);
-  if (found === undefined) throw new UnknownIdError(`there is no ${kind} ${id}`);
-  return found;
-}
-
-let lastId = 0;
-
-function remember<T>(known: Map<string, T>, value: T): string {
-  const id = String(++lastId);
-  known.set(id, value);
-  return id;
-}
-
-/** Encodes bytes as base64. */
-function inJson(records: readonly ReceivedRecord[]): object[] {
-  const text = (bytes: Uint8Array | null): string | null => bytes && Buffer.from(bytes).toString('base64');
-  return records.map(({ keyBytes, valueBytes, ...record }) => ({
-    ...record,
-    keyBytes: text(keyBytes),
-    valueBytes: text(valueBytes),
-  }));
-}
-
-const TEXT = ['string'] as const;
-const NUMBER = ['number'] as const;
-const LIST = ['array'] as const;
-const DURATION = ['string', 'number'] as const;
-const wait = { timeout: DURATION };
-
-/** Selects properties. Undefined ones are left out, because the methods would treat them as given. */
-function only<K extends keyof Body>(body: Body, ...names: readonly K[]): Pick<Body, K> {
-  return Object.fromEntries(names.flatMap((name) => (body[name] === undefined ? [] : [[name, body[name]]]))) as Pick<
-    Body,
-    K
-  >;
-}
-
-export const operations: Readonly<Record<string, Operation>> = {
-  reset: { does: 'Returns to the state after the start', run: (broker) => broker.reset() },
-  snapshot: {
+const state: Operations = {
+  reset: operation({ does: 'Returns to the state after the start', run: (broker) => broker.reset() }),
+  snapshot: operation({
     does: 'Saves the current state as a snapshot',
-    run: async (broker, _, { snapshots }) => ({ snapshot: remember(snapshots, await broker.snapshot()) }),
-  },
-  restore: {
+    gives: { snapshot: text },
+    run: async (broker, _, { snapshots }) => ({ snapshot: snapshots.add(await broker.snapshot()) }),
+  }),
+  restore: operation({
     does: 'Returns to a snapshot',
-    needs: { snapshot: TEXT },
-    run: (broker, { snapshot = '' }, { snapshots }) => broker.restore(find(snapshots, 'snapshot', snapshot)),
-  },
-  fork: {
-    does: 'Starts another broker with the same state; send its id as the query parameter `broker`',
-    takes: { snapshot: TEXT },
+    needs: { snapshot: text },
+    run: (broker, { snapshot }, { snapshots }) => broker.restore(snapshots.find(snapshot)),
+  }),
+  fork: operation({
+    does: 'Starts another broker with the same state; send its id as the parameter `broker`',
+    takes: { snapshot: text },
+    gives: { broker: text, bootstrapServers: text },
     run: async (broker, { snapshot }, { brokers, snapshots }) => {
-      const fork = await broker.fork(snapshot === undefined ? undefined : find(snapshots, 'snapshot', snapshot));
-      return { broker: remember(brokers, fork), bootstrapServers: fork.bootstrapServers };
+      const fork = await broker.fork(snapshot === undefined ? undefined : snapshots.find(snapshot));
+      return { broker: brokers.add(fork), bootstrapServers: fork.bootstrapServers };
     },
-  },
-  stop: {
+  }),
+  stop: operation({
     does: 'Stops a fork',
     run: async (broker, _, { brokers }) => {
-      const fork = [...brokers].find(([id, each]) => each === broker && id !== '0');
+      const fork = [...brokers].find(([id, each]) => each === broker && id !== MAIN_BROKER);
       if (fork === undefined) throw new Error('the broker itself is stopped by a signal, such as Ctrl-C');
       brokers.delete(fork[0]);
       await broker.stop();
     },
-  },
-  createTopics: {
+  }),
+  createTopics: operation({
     does: 'Creates topics',
-    needs: { topics: LIST },
+    needs: { topics: listOf(topicToCreate) },
     run: (broker, { topics }) => broker.createTopics(...topics),
-  },
-  produce: {
-    does: 'Appends records',
-    needs: { topic: TEXT, records: LIST },
-    run: async (broker, { topic, records }) => ({ records: await broker.produce(topic, ...records) }),
-  },
-  records: {
-    does: 'Reads all records of a topic',
-    needs: { topic: TEXT },
-    run: async (broker, { topic }) => ({ records: inJson(await broker.records(topic)) }),
-  },
-  waitForTopic: {
-    does: 'Waits until the topic exists',
-    needs: { topic: TEXT },
-    takes: wait,
-    run: (broker, body) => broker.waitForTopic(body.topic, only(body, 'timeout')),
-  },
-  waitForRecords: {
-    does: 'Waits for matching records',
-    needs: { topic: TEXT },
-    takes: { match: ANY, count: NUMBER, ...wait },
-    run: async (broker, body) => ({
-      records: inJson(await broker.waitForRecords(body.topic, body.match, only(body, 'count', 'timeout'))),
-    }),
-  },
-  waitForGroup: {
-    does: 'Waits until the group is stable',
-    needs: { group: TEXT },
-    takes: { members: NUMBER, ...wait },
-    run: async (broker, body) => ({
-      members: await broker.waitForGroup(body.group, only(body, 'members', 'timeout')),
-    }),
-  },
-  waitForZeroLag: {
-    does: 'Waits until the group has read and committed everything',
-    needs: { group: TEXT },
-    takes: { topics: LIST, ...wait },
-    run: (broker, body) => {
-      const topics = body.topics as readonly string[] | undefined;
-      return broker.waitForZeroLag(body.group, { ...only(body, 'timeout'), ...(topics && { topics }) });
-    },
-  },
-  waitForTransaction: {
-    does: 'Waits until the transaction has ended',
-    needs: { transactionalId: TEXT },
-    takes: wait,
-    run: async (broker, body) => ({
-      result: await broker.waitForTransaction(body.transactionalId, only(body, 'timeout')),
-    }),
-  },
-  'clock/advance': {
+  }),
+  'clock/advance': operation({
     does: 'Moves the time of the broker forward',
-    needs: { duration: DURATION },
-    takes: { expire: ['boolean', 'array'] },
-    run: async (broker, body) => {
-      await broker.clock.advance(body.duration, only(body, 'expire'));
-      return { now: broker.clock.now(), ahead: broker.clock.ahead };
+    needs: { duration },
+    takes: {
+      expire: about('Lets connected members of all groups, or of these, time out', either(boolean, listOf(text))),
     },
-  },
-  addFault: {
-    does: 'Makes requests fail; the body is the fault rule',
-    takes: faultProperties,
-    run: (broker, rule, { faults }) => ({ fault: remember(faults, broker.addFault(rule as FaultRule)) }),
-  },
-  'fault/wait': {
+    gives: { now: number, ahead: number },
+    run: async ({ clock }, { duration: by, expire = false }) => {
+      await clock.advance(by, expire === false ? {} : { expire });
+      return { now: clock.now(), ahead: clock.ahead };
+    },
+  }),
+};
+
+const waits: Operations = {
+  waitForTopic: operation({
+    does: 'Waits until the topic exists',
+    needs: { topic: text },
+    takes: { timeout: duration },
+    hasConditions: true,
+    run: (broker, { topic, ...options }) => broker.waitForTopic(topic, options),
+  }),
+  waitForGroup: operation({
+    does: 'Waits until the group is stable',
+    needs: { group: text },
+    takes: { members: whole, timeout: duration },
+    gives: { members: listOf(named('GroupMember', object({ memberId: text, clientId: text }))) },
+    hasConditions: true,
+    run: async (broker, { group, ...options }) => ({ members: await broker.waitForGroup(group, options) }),
+  }),
+  waitForZeroLag: operation({
+    does: 'Waits until the group has read and committed everything',
+    needs: { group: text },
+    takes: { topics: listOf(text), timeout: duration },
+    hasConditions: true,
+    run: (broker, { group, ...options }) => broker.waitForZeroLag(group, options),
+  }),
+  waitForTransaction: operation({
+    does: 'Waits until the transaction has ended',
+    needs: { transactionalId: text },
+    takes: { timeout: duration },
+    gives: { result: oneOf('committed', 'aborted') },
+    hasConditions: true,
+    run: async (broker, { transactionalId, ...options }) => ({
+      result: await broker.waitForTransaction(transactionalId, options),
+    }),
+  }),
+};
+
+const faultRule = {
+  api: either(text, listOf(text)),
+  version: whole,
+  clientId: text,
+  topic: text,
+  partition: whole,
+  group: text,
+  transactionalId: text,
+  nodeId: whole,
+  call: about('Changes only the n-th matching request, from 1', whole),
+  times: whole,
+  probability: number,
+  seed: number,
+  error: about('The name or number of an error of Kafka', either(text, integer)),
+  delay: duration,
+  close: oneOf('before', 'after'),
+  truncate: about('Sends only this many bytes of the response', whole),
+  answer: either(only(false), mapOf(anyJson('A field of the response'))),
+  throttle: duration,
+  disk: oneOf('read', 'write', 'sync'),
+} satisfies Record<Exclude<keyof FaultRule, 'when'>, Schema>;
+
+const faults: Operations = {
+  addFault: operation({
+    does: 'Makes requests fail; the parameters are the fault rule',
+    takes: faultRule,
+    gives: { fault: text },
+    hasConditions: true,
+    run: (broker, rule, known) => ({ fault: known.faults.add(broker.addFault(rule)) }),
+  }),
+  'fault/wait': operation({
     does: 'Waits until the fault has changed `count` requests',
-    needs: { fault: TEXT },
-    takes: { count: NUMBER, ...wait },
-    run: async (_, body, { faults }) => {
-      const fault = find(faults, 'fault', body.fault);
-      await fault.wait(body.count, only(body, 'timeout'));
+    needs: { fault: text },
+    takes: { count: whole, timeout: duration },
+    gives: { count: whole },
+    hasConditions: true,
+    run: async (_, { fault: id, count, ...options }, known) => {
+      const fault = known.faults.find(id);
+      await fault.wait(count, options);
       return { count: fault.count };
     },
-  },
-  'fault/remove': {
+  }),
+  'fault/remove': operation({
     does: 'Removes a fault',
-    needs: { fault: TEXT },
-    run: (_, { fault }, { faults }) => find(faults, 'fault', fault).remove(),
-  },
-  clearFaults: { does: 'Removes all faults', run: (broker) => broker.clearFaults() },
-  explain: {
-    does: 'Explains the rebalances of a group',
-    needs: { group: TEXT },
-    run: (broker, { group }) => ({ text: broker.explain(group) }),
-  },
-  requests: {
-    does: 'Returns the last requests with their answers',
-    takes: { last: NUMBER },
-    run: (broker, { last }) => ({ requests: broker.requests(last) }),
-  },
-  transcript: {
-    does: 'Returns the last requests with their answers as text',
-    takes: { last: NUMBER },
-    run: (broker, { last }) => ({ text: broker.transcript(last) }),
-  },
+    needs: { fault: text },
+    run: (_, { fault }, known) => known.faults.find(fault).remove(),
+  }),
+  clearFaults: operation({ does: 'Removes all faults', run: (broker) => broker.clearFaults() }),
 };
+
+const recordedRequest = named(
+  'RecordedRequest',
+  object(
+    { at: text, connection: whole, clientId: orNull(text), api: text, version: integer },
+    {
+      nodeId: whole,
+      request: anyJson('The fields of the request, which depend on its API'),
+      answer: anyJson('The fields of the response'),
+      took: about<number | undefined>('Milliseconds', number),
+    },
+  ),
+);
+
+const debugging: Operations = {
+  explain: operation({
+    does: 'Explains the rebalances of a group',
+    needs: { group: text },
+    gives: { text },
+    run: (broker, { group }) => ({ text: broker.explain(group) }),
+  }),
+  requests: operation({
+    does: 'Returns the last requests with their answers',
+    takes: { last: whole },
+    gives: { requests: listOf(recordedRequest) },
+    hasConditions: true,
+    run: (broker, { last }) => ({ requests: broker.requests(last) }),
+  }),
+  transcript: operation({
+    does: 'Returns the last requests with their answers as text',
+    takes: { last: whole },
+    gives: { text },
+    run: (broker, { last }) => ({ text: broker.transcript(last) }),
+  }),
+};
+
+export const operations: Operations = { ...state, ...recordOperations, ...waits, ...faults, ...debugging };

@@ -3,7 +3,7 @@ import { systemClock } from '../../base/index.ts';
 import type { Broker, NodeSettings } from '../../broker/index.ts';
 import { HttpListener, type HttpAddress } from '../../http/index.ts';
 import { ListenError } from '../../server/index.ts';
-import { readContents } from '../contents/contents.ts';
+import { readContents } from '../contents/contents-input.ts';
 import { Kit } from '../kit.ts';
 import {
   clusterTopology,
@@ -40,7 +40,7 @@ export interface Controlled {
  */
 export async function startControlled(
   settings: ControlledSettings,
-  listener: HttpAddress,
+  { token, ...listener }: HttpAddress & { readonly token?: string | undefined },
   files: readonly string[],
 ): Promise<Controlled> {
   const kit = await Kit.start({ ...settings, ...topologyOf(settings) }, files.map(readContents));
@@ -52,7 +52,8 @@ export async function startControlled(
     maxConnections: MAX_CONNECTIONS,
     keepsAlive: true,
     timeoutMs: TIMEOUT_MS,
-    load: async () => (await import('./control-app.ts')).controlApp(controlled).fetch,
+    load: async () =>
+      (await import('./control-app.ts')).controlApp(controlled, { token, logger: settings.logger }).fetch,
     clock: systemClock,
     logger: settings.logger,
   });

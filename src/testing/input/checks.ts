@@ -8,7 +8,7 @@ export type PropertyTypes<Name extends string = string> = Readonly<Record<Name, 
 
 export const ANY: readonly JsonType[] = ['string', 'number', 'boolean', 'array', 'object'];
 
-function typeOf(value: unknown): string {
+export function typeOf(value: unknown): string {
   if (value === null) return 'null';
   return Array.isArray(value) ? 'array' : typeof value;
 }
@@ -43,7 +43,7 @@ export function checkSpelling(what: string, value: unknown, types: PropertyTypes
   return check(what, value, types, (unknown) => Object.keys(types).some((name) => isSimilar(unknown, name)));
 }
 
-function isSimilar(unknown: string, name: string): boolean {
+export function isSimilar(unknown: string, name: string): boolean {
   const [a, b] = [unknown.toLowerCase(), name.toLowerCase()];
   // Other libraries call `partitions` `numPartitions`. Two exchanged letters have the distance 2.
   return (b.length > 5 && a.endsWith(b)) || editDistance(a, b) <= b.length / 2.5;

@@ -5,11 +5,13 @@ import { readNodeSettings } from '../../broker/index.ts';
 import { mergeProperties, testProperties, type Properties } from '../../config/index.ts';
 import { registryConfigs } from '../../registry/index.ts';
 import { imitationConfigs } from '../../server/index.ts';
-import type { TestBrokerOptions, TestClusterOptions } from '../api/index.ts';
-import { contentsProperties } from '../contents/contents.ts';
+import type { Contents, TestBrokerOptions, TestClusterOptions } from '../api/index.ts';
+import { checkContents, contentsProperties, readContents } from '../contents/contents-input.ts';
+import { usersOf } from '../contents/fill.ts';
+import { addImpliedConfigs } from '../contents/implied-configs.ts';
 import { secure } from '../nodes/security.ts';
 import { clusterTopology, type KitSettings, type Topology } from '../nodes/settings.ts';
-import { checkSpelling, type PropertyTypes } from './checks.ts';
+import { checkSpelling, checkValues, type PropertyTypes } from './checks.ts';
 import { propertiesOf } from './properties.ts';
 import { warn } from './warnings.ts';
 
@@ -30,7 +32,12 @@ const OPTIONS: PropertyTypes<keyof TestBrokerOptions> = {
   logger: ['object'],
 };
 
-export function brokerSettings(options: TestBrokerOptions): Promise<KitSettings> {
+interface ReadOptions {
+  readonly settings: KitSettings;
+  readonly contents: readonly Contents[];
+}
+
+export function brokerSettings(options: TestBrokerOptions): Promise<ReadOptions> {
   const ignored = checkSpelling('a test broker', options, OPTIONS);
   const { strict = false, dataDir = IN_MEMORY, logger = silentLogger } = options;
   for (const name of ignored) warn(logger, `startBroker ignores the option ${name}`);
@@ -40,7 +47,7 @@ export function brokerSettings(options: TestBrokerOptions): Promise<KitSettings>
   });
 }
 
-export function clusterSettings(options: TestClusterOptions): Promise<KitSettings> {
+export function clusterSettings(options: TestClusterOptions): Promise<ReadOptions> {
   const ignored = checkSpelling('a test cluster', options, { ...OPTIONS, brokers: ['number'] });
   const { brokers: count = 3, dataDir, logger = silentLogger } = options;
   if (!Number.isInteger(count) || count < 1 || count > MAX_BROKERS)
@@ -58,10 +65,15 @@ export function clusterSettings(options: TestClusterOptions): Promise<KitSetting
 async function settingsOf(
   options: TestBrokerOptions,
   topologyOf: (given: Properties) => Topology,
-): Promise<KitSettings> {
-  const { config, port = 0, dataDir, logger = silentLogger } = options;
+): Promise<ReadOptions> {
+  const { config, port = 0, dataDir, files = [], logger = silentLogger } = options;
+  checkValues('files', files, ['string']);
+  checkContents(options);
+  const contents: Contents[] = [...files.map(readContents), options];
   const given = propertiesOf(config);
-  const security = options.security === true ? await secure(given, { port, users: options.users ?? {} }) : undefined;
+  const security = options.security === true ? await secure(given, { port, users: usersOf(contents) }) : undefined;
+  if (security !== undefined) contents.push({ users: { [security.username]: security.password } });
+  addImpliedConfigs(given, contents, security);
   if (!given.has('listeners')) given.set('listeners', `PLAINTEXT://127.0.0.1:${port}`);
   if (options.stampRecords === true) given.set('log.message.timestamp.type', 'LogAppendTime');
   if (options.schemaRegistry === true) given.set(registryConfigs.listener, '127.0.0.1:0');
@@ -69,5 +81,5 @@ async function settingsOf(
   if (options.strict === true) given.set(imitationConfigs.strict, 'true');
   const topology = topologyOf(given);
   for (const note of topology.brokers[0]?.notes ?? []) warn(logger, note);
-  return { ...topology, isInMemory: dataDir === undefined, logger, security };
+  return { settings: { ...topology, isInMemory: dataDir === undefined, logger, security }, contents };
 }

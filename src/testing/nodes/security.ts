@@ -12,7 +12,7 @@ export async function secure(
   { port, users }: { readonly port: number; readonly users: Readonly<Record<string, string>> },
 ): Promise<TestSecurity> {
   const { newSecurity } = await import('../../authentication/index.ts');
-  const password = systemRandom.bytes(18).toString('base64url');
+  const password = users[USER] ?? systemRandom.bytes(18).toString('base64url');
   const { authority, server, client, properties } = newSecurity(
     { hosts: ['localhost', '127.0.0.1', '::1'], users: new Map([[USER, password], ...Object.entries(users)]) },
     { clock: systemClock, random: systemRandom },

@@ -1,12 +1,29 @@
-import type { RecordMatch, TestBroker, WaitOptions } from '../api/index.ts';
+import { silentLogger } from '../../base/index.ts';
+import type { ReceivedRecord, RecordMatch, RecordWaitOptions, TestBroker, WaitOptions } from '../api/index.ts';
+import { checkType } from '../input/checks.ts';
+import { warn } from '../input/warnings.ts';
+import { describeRecords } from './describing.ts';
+import { kindOf } from './record-input.ts';
+
+export interface MatcherOptions extends WaitOptions {
+  /** After `.not`: the real time for which the condition must stay false. By default, it is checked once. */
+  readonly during?: string | number;
+}
+
+type RecordOptions = MatcherOptions & Omit<RecordWaitOptions, 'ordered'>;
+type ListOptions = MatcherOptions & Omit<RecordWaitOptions, 'count'>;
+type GroupOptions = MatcherOptions & { readonly members?: number };
+type LagOptions = MatcherOptions & { readonly topics?: readonly string[] };
 
 /** Each matcher waits until its condition is true; after `.not`, it checks the condition once. Await the matchers. */
 export interface BrokerMatchers<R = Promise<void>> {
-  toHaveTopic(topic: string, options?: WaitOptions): R;
-  toHaveRecord(topic: string, match?: RecordMatch, options?: WaitOptions & { readonly count?: number }): R;
+  toHaveTopic(topic: string, options?: MatcherOptions): R;
+  toHaveRecord(topic: string, match?: RecordMatch, options?: RecordOptions): R;
+  /** Passes if the topic has exactly one record for each match, in this order. */
+  toHaveRecords(topic: string, matches: readonly RecordMatch[], options?: ListOptions): R;
   /** Passes if the group is stable. */
-  toHaveGroup(group: string, options?: WaitOptions & { readonly members?: number }): R;
-  toHaveZeroLag(group: string, options?: WaitOptions & { readonly topics?: readonly string[] }): R;
+  toHaveGroup(group: string, options?: GroupOptions): R;
+  toHaveZeroLag(group: string, options?: LagOptions): R;
 }
 
 interface MatcherContext {
@@ -18,55 +35,77 @@ interface MatcherResult {
   readonly message: () => string;
 }
 
-/** Turns a wait into a matcher. After `.not`, it does not wait. */
+/** A test broker or a test cluster. */
+type Subject = Pick<TestBroker, 'waitForTopic' | 'waitForRecords' | 'waitForGroup' | 'waitForZeroLag'>;
+
+/** The errors which mean that a condition is false. By name, because the broker can come from another copy of this module. */
+const VERDICTS: ReadonlySet<unknown> = new Set(['WaitTimeoutError', 'TooManyRecordsError']);
+
+/**
+ * Turns a wait into a matcher. An error that is no verdict fails the test, also after `.not`.
+ * @param wait resolves to what the broker has
+ */
 async function resultOf(
   { isNot = false }: MatcherContext,
-  what: string,
-  { timeout }: WaitOptions,
-  wait: (options: WaitOptions) => Promise<unknown>,
+  subject: unknown,
+  options: MatcherOptions,
+  wait: (options: WaitOptions) => Promise<string>,
 ): Promise<MatcherResult> {
-  const options = isNot ? { timeout: 0 } : timeout === undefined ? {} : { timeout };
+  if (typeof (subject as Partial<Subject> | null | undefined)?.waitForRecords !== 'function')
+    throw new Error(`expect() needs a test broker or a test cluster, but got ${kindOf(subject)}`);
+  checkType('options', options, ['object']);
+  const { during, ...ofWait } = options;
+  if (!isNot && during !== undefined) throw new Error('during is for matchers after .not; use timeout');
+  if (isNot && (options.timeout ?? 0) !== 0)
+    warn(silentLogger, 'after .not, a matcher ignores timeout; use during to watch for some time');
   try {
-    await wait(options);
+    const what = await wait(isNot ? { ...ofWait, timeout: during ?? 0 } : ofWait);
     return { pass: true, message: () => `the broker has ${what}` };
   } catch (error) {
+    if (!VERDICTS.has((error as Error | undefined)?.name)) throw error;
     return { pass: false, message: () => (error as Error).message };
   }
 }
 
+const listed = (records: readonly ReceivedRecord[]): string => describeRecords(records, (record) => record);
+
 /** For `expect.extend(matchers)` of Jest and Vitest. */
 export const matchers = {
-  toHaveTopic(this: MatcherContext, broker: TestBroker, topic: string, options: WaitOptions = {}) {
-    return resultOf(this, `topic ${topic}`, options, (wait) => broker.waitForTopic(topic, wait));
+  toHaveTopic(this: MatcherContext, broker: Subject, topic: string, options: MatcherOptions = {}) {
+    return resultOf(this, broker, options, (wait) => broker.waitForTopic(topic, wait).then(() => `topic ${topic}`));
   },
   toHaveRecord(
     this: MatcherContext,
-    broker: TestBroker,
+    broker: Subject,
     topic: string,
     match: RecordMatch = {},
-    { count = 1, ...options }: WaitOptions & { readonly count?: number } = {},
+    options: RecordOptions = {},
   ) {
-    const wait = (given: WaitOptions): Promise<unknown> => broker.waitForRecords(topic, match, { ...given, count });
-    return resultOf(this, `a matching record in ${topic}`, options, wait);
+    return resultOf(this, broker, options, async (wait) => {
+      if (Array.isArray(match)) throw new Error('toHaveRecord takes one match; toHaveRecords takes a list');
+      const found = await broker.waitForRecords(topic, match, wait);
+      return `${found.length === 1 ? 'a matching record' : `${found.length} matching records`} in ${topic}${listed(found)}`;
+    });
   },
-  toHaveGroup(
+  toHaveRecords(
     this: MatcherContext,
-    broker: TestBroker,
-    group: string,
-    { members, ...options }: WaitOptions & { readonly members?: number } = {},
+    broker: Subject,
+    topic: string,
+    matches: readonly RecordMatch[],
+    options: ListOptions = {},
   ) {
-    const size = members === undefined ? {} : { members };
-    return resultOf(this, `group ${group}`, options, (wait) => broker.waitForGroup(group, { ...wait, ...size }));
+    return resultOf(this, broker, options, async (wait) => {
+      checkType('the matches of toHaveRecords', matches, ['array']);
+      const found = await broker.waitForRecords(topic, matches, { ...wait, exact: options.exact ?? true });
+      return `these ${found.length} records in ${topic}${listed(found)}`;
+    });
   },
-  toHaveZeroLag(
-    this: MatcherContext,
-    broker: TestBroker,
-    group: string,
-    { topics, ...options }: WaitOptions & { readonly topics?: readonly string[] } = {},
-  ) {
-    const wanted = topics === undefined ? {} : { topics };
-    return resultOf(this, `no lag of ${group}`, options, (wait) =>
-      broker.waitForZeroLag(group, { ...wait, ...wanted }),
+  toHaveGroup(this: MatcherContext, broker: Subject, group: string, options: GroupOptions = {}) {
+    return resultOf(this, broker, options, (wait) => broker.waitForGroup(group, wait).then(() => `group ${group}`));
+  },
+  toHaveZeroLag(this: MatcherContext, broker: Subject, group: string, options: LagOptions = {}) {
+    return resultOf(this, broker, options, (wait) =>
+      broker.waitForZeroLag(group, wait).then(() => `no lag of ${group}`),
     );
   },
 };

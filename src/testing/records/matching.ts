@@ -1,57 +1,161 @@
-import type { ReceivedRecord, RecordMatch } from '../api/index.ts';
-import { ANY, checkProperties, type PropertyTypes } from '../input/checks.ts';
+import { types } from 'node:util';
+import { isPlainObject } from '../../serde/index.ts';
+import type { ReceivedRecord, RecordMatch, RecordProperties, RecordSchema } from '../api/index.ts';
+import { ANY, checkProperties, checkWholeNumber } from '../input/checks.ts';
+import {
+  allOf,
+  bytesComparison,
+  contentComparison,
+  passes,
+  SAME,
+  valueComparison,
+  type Comparison,
+  type Difference,
+} from './comparing.ts';
+import { received, type ReadRecord } from './received.ts';
+import {
+  bytesOrNull,
+  contentOf,
+  headerEntries,
+  isAsymmetric,
+  isSummaryOf,
+  kindOf,
+  RECORD_PROPERTIES,
+  schemaChoice,
+  timestampOf,
+  type HeaderEntry,
+  type Side,
+} from './record-input.ts';
 
-const PROPERTIES: PropertyTypes = {
-  key: ANY,
-  value: ANY,
-  headers: ['object'],
-  partition: ['number'],
-  // These properties are ignored, so that a received record can be used as a match.
-  topic: ANY,
-  offset: ANY,
-  timestamp: ANY,
-  keyBytes: ANY,
-  valueBytes: ANY,
-};
+/** Returns how a record differs from a match; nothing if it matches. */
+export type Matcher = (record: ReadRecord) => readonly Difference[] | Promise<readonly Difference[]>;
 
-/** Returns a function that checks whether a record has all properties of `match`. */
-export function matcher(match: RecordMatch): (record: ReceivedRecord) => boolean {
-  if (typeof match === 'function') return match;
-  if (typeof match === 'string' || match instanceof RegExp) return ({ value }) => isText(value, match);
-  checkProperties('a match', match, PROPERTIES);
-  const { key, value, headers = {}, partition } = match;
-  return (record) =>
-    (key === undefined || isText(record.key, key)) &&
-    (value === undefined || hasValue(record.value, value)) &&
-    (partition === undefined || record.partition === partition) &&
-    Object.entries(headers).every(([name, wanted]) => isText(record.headers[name] ?? null, wanted));
-}
+type Properties = RecordProperties & Readonly<Partial<Record<keyof ReceivedRecord, unknown>>>;
+type Check = Comparison<ReadRecord>;
 
-const isText = (text: string | null, wanted: string | RegExp | null): boolean =>
-  // Not `test`, which would begin after the previous match of an expression with the flag g.
-  wanted instanceof RegExp ? text !== null && text.search(wanted) >= 0 : text === wanted;
+const PROPERTIES = { ...RECORD_PROPERTIES, partition: ANY };
 
-function hasValue(text: string | null, wanted: unknown): boolean {
-  if (wanted === null || typeof wanted === 'string' || wanted instanceof RegExp) return isText(text, wanted);
-  try {
-    return contains(JSON.parse(text ?? ''), wanted);
-  } catch {
-    return false;
+/** The difference of a record that a function has rejected. */
+const REJECTED: readonly Difference[] = [{ path: '', actual: false, wanted: true }];
+
+/** Throws for an invalid match, also if the topic has no records. */
+export function matcher(match: RecordMatch, topic: string): Matcher {
+  if (isAsymmetric(match)) return (record) => (passes(match, received(record)) ? SAME : REJECTED);
+  if (typeof match === 'function') {
+    if (types.isGeneratorFunction(match)) throw new Error('a match cannot be a generator function');
+    return async (record) => ((await match(received(record))) ? SAME : REJECTED);
   }
+  if (typeof match === 'string' || types.isRegExp(match) || types.isUint8Array(match))
+    return matcher({ value: match }, topic);
+  checkProperties('a match', match, PROPERTIES);
+  if (!isPlainObject(match)) throw new Error(`a match cannot be a ${kindOf(match)}`);
+  const wanted = forTopic(match, topic);
+  return allOf([
+    ...contentChecks('key', wanted.key, wanted.keyBytes),
+    ...contentChecks('value', wanted.value, wanted.valueBytes),
+    ...schemaChecks('key', wanted.keySchema, topic),
+    ...schemaChecks('value', wanted.schema, topic),
+    ...headerChecks(wanted),
+    ...propertyChecks(wanted),
+  ]);
 }
 
-/** Whether `value` has every property of `wanted`, at any depth. Lists must have the same length. */
-function contains(value: unknown, wanted: unknown): boolean {
-  if (typeof wanted !== 'object' || wanted === null) return value === wanted;
-  if (typeof value !== 'object' || value === null || Array.isArray(value) !== Array.isArray(wanted)) return false;
-  if (Array.isArray(value) && Array.isArray(wanted) && value.length !== wanted.length) return false;
-  const properties = new Map<string, unknown>(Object.entries(value));
-  return Object.entries(wanted).every(([name, each]) => properties.has(name) && contains(properties.get(name), each));
+/** A record that was received from another topic matches its copies, which have their own offsets and timestamps. */
+function forTopic(match: Properties, topic: string): Properties {
+  if (match.topic === undefined || valueComparison('topic', match.topic)(topic).length === 0) return match;
+  const { key, keyBytes, value, valueBytes, headers, headerList = [], partition, offset } = match;
+  if (offset === undefined || valueBytes === undefined) throw new Error(`the match is for another topic than ${topic}`);
+  return {
+    key: contentOf(key, keyBytes),
+    value: contentOf(value, valueBytes),
+    headers: isSummaryOf(headers, headerEntries(headerList)) ? headerList : headers,
+    partition,
+  } as Properties;
 }
 
-export function describeMatch(match: RecordMatch): string {
-  if (typeof match === 'function') return 'records that match';
-  if (typeof match === 'string' || match instanceof RegExp) return `records with the value ${String(match)}`;
-  const text = JSON.stringify(match, (_, value: unknown) => (value instanceof RegExp ? String(value) : value));
-  return `records with ${text}`;
+function contentChecks(side: Side, content: unknown, bytes: unknown): Check[] {
+  const checks: Check[] = [];
+  if (isAsymmetric(bytes)) checks.push(receivedCheck(`${side}Bytes`, bytes));
+  else if (bytes !== undefined) {
+    const compare = bytesComparison(`${side}Bytes`, bytesOrNull(bytes));
+    checks.push((record) => compare(record[side]));
+    // The text of binary data says less than its bytes.
+    if (contentOf(content, bytes) !== content) return checks;
+  }
+  if (content === undefined) return checks;
+  const compare = contentComparison(side, content);
+  return [...checks, (record) => compare(record[side], record.decoded?.[side])];
+}
+
+/** Without a version, every version of the subject matches. Null has no schema, so it matches too. */
+function schemaChecks(side: Side, schema: RecordSchema | undefined, topic: string): Check[] {
+  if (schema === undefined) return [];
+  const wanted = schemaChoice(schema, topic, side);
+  const check: Check = (record) => {
+    const { schemaId: id, message = '', versions = [] } = record.decoded?.[side] ?? {};
+    const isRegistered =
+      'id' in wanted
+        ? wanted.id === id
+        : versions.some(
+            ({ subject, version }) => subject === wanted.subject && version === (wanted.version ?? version),
+          );
+    const isMessage = wanted.message === undefined || `..${message}`.endsWith(`.${wanted.message}`);
+    if (record[side] === null || (isRegistered && isMessage)) return SAME;
+    const actual = id && { id, ...versions[0], ...(message !== '' && { message }) };
+    return [{ path: `the schema of the ${side}`, actual, wanted }];
+  };
+  return [check];
+}
+
+function headerChecks({ headers, headerList }: Properties): Check[] {
+  const all = headerList && headerEntries(headerList);
+  const checks = all === undefined ? [] : [headerListCheck(all, () => true)];
+  if (headers === undefined || (all !== undefined && isSummaryOf(headers, all))) return checks;
+  if (isAsymmetric(headers)) return [...checks, receivedCheck('headers', headers)];
+  const entries = headerEntries(headers);
+  if (!Array.isArray(headers)) return [...checks, ...entries.map(lastHeaderCheck)];
+  const names = new Set(entries.map(([name]) => name));
+  return [...checks, headerListCheck(entries, (name) => names.has(name))];
+}
+
+/** Undefined requires that the header is missing; null, that it is missing or null. */
+function lastHeaderCheck([name, wanted]: HeaderEntry): Check {
+  const path = `headers.${name}`;
+  const compare = wanted === undefined ? valueComparison(path, wanted) : bytesComparison(path, wanted);
+  return ({ headers }) => {
+    const header = headers.findLast(({ key }) => key === name);
+    if (header !== undefined) return compare(header.value);
+    return wanted === undefined || wanted === null ? SAME : [{ path, actual: undefined, wanted }];
+  };
+}
+
+/** The compared headers must be exactly those of the list, in its order. */
+function headerListCheck(wanted: readonly HeaderEntry[], isCompared: (name: string) => boolean): Check {
+  const names = valueComparison(
+    'header names',
+    wanted.map(([name]) => name),
+  );
+  const values = wanted.map(([name, content]) => bytesComparison(`headers.${name}`, content));
+  return (record) => {
+    const headers = record.headers.filter(({ key }) => isCompared(key));
+    const ofNames = names(headers.map(({ key }) => key));
+    return ofNames.length > 0 ? ofNames : values.flatMap((compare, i) => compare(headers[i]?.value ?? null));
+  };
+}
+
+function receivedCheck(name: keyof ReceivedRecord, wanted: unknown): Check {
+  const compare = valueComparison(name, wanted);
+  return (record) => compare(received(record)[name]);
+}
+
+const NUMBERS = ['partition', 'offset', 'schemaId', 'keySchemaId'] as const;
+
+function propertyChecks(match: Properties): Check[] {
+  for (const name of NUMBERS)
+    if (match[name] !== undefined && !isAsymmetric(match[name])) checkWholeNumber(name, match[name]);
+  return ([...NUMBERS, 'timestamp', 'decodedKey', 'decodedValue', 'decodeError'] as const).flatMap((name) => {
+    const wanted = match[name];
+    if (wanted === undefined) return [];
+    return receivedCheck(name, name === 'timestamp' && !isAsymmetric(wanted) ? timestampOf(wanted) : wanted);
+  });
 }

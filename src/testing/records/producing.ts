@@ -1,52 +1,103 @@
-import { parseTime } from '../../base/index.ts';
-import type { Content, RecordToProduce } from '../api/index.ts';
-import { ANY, checkSpelling, checkType, type PropertyTypes } from '../input/checks.ts';
-import { appendRecords, type RecordToAppend } from '../access/appending.ts';
+import { types } from 'node:util';
+import { exactJson, Serde, type Encoder } from '../../serde/index.ts';
+import type { RecordToAppend } from '../access/appending.ts';
 import type { TestTarget } from '../access/target.ts';
+import type { RecordProperties, RecordSchema, RecordToProduce } from '../api/index.ts';
+import { checkSpelling, checkWholeNumber } from '../input/checks.ts';
+import {
+  contentOf,
+  headerEntries,
+  isAsymmetric,
+  isSummaryOf,
+  isWithoutJson,
+  kindOf,
+  RECORD_PROPERTIES,
+  schemaChoice,
+  timestampOf,
+  type HeaderEntry,
+  type Side,
+} from './record-input.ts';
+import { registryOf } from './registry-access.ts';
 
-const PROPERTIES: PropertyTypes = {
-  value: ANY,
-  key: ANY,
-  headers: ['object'],
-  partition: ['number'],
-  timestamp: ['number', 'string'],
-};
+type WholeRecord = Exclude<RecordToProduce, string | Uint8Array>;
 
-/** Appends records, and creates the topic if it does not exist. Returns the offset of each record. */
-export async function produce(
-  broker: TestTarget,
+/** Converts records to bytes. Rejects with an error that has the number of an invalid record. */
+export async function encodeRecords(
+  target: TestTarget,
   topic: string,
   records: readonly RecordToProduce[],
-): Promise<{ readonly partition: number; readonly offset: number }[]> {
-  checkType('topic', topic, ['string']);
-  const now = broker.clock.now();
-  return appendRecords(
-    broker,
-    topic,
-    records.map((record) => encoded(record, now)),
-  );
+): Promise<RecordToAppend[]> {
+  const now = target.clock.now();
+  const encoderOf = encoders(target, topic);
+  const encoded: RecordToAppend[] = [];
+  try {
+    for (const record of records) {
+      if (typeof record === 'string' || types.isUint8Array(record)) {
+        encoded.push({ timestampMs: now, key: null, value: bytesOf(record) });
+        continue;
+      }
+      checkSpelling('a record', record, RECORD_PROPERTIES);
+      const key = record.keySchema === undefined ? undefined : await encoderOf(record.keySchema, 'key');
+      const value = record.schema === undefined ? undefined : await encoderOf(record.schema, 'value');
+      encoded.push(encodeRecord(record, now, { key, value }));
+    }
+  } catch (cause) {
+    throw new Error(`${(cause as Error).message} (record ${encoded.length + 1} for ${topic})`, { cause });
+  }
+  return encoded;
 }
 
-function encoded(record: RecordToProduce, now: number): RecordToAppend {
-  if (typeof record === 'string' || record instanceof Uint8Array)
-    return { timestampMs: now, key: null, value: bytesOf(record) };
-  checkSpelling('a record', record, PROPERTIES);
-  if (record.value === undefined) throw new Error('a record has no value; null is a tombstone');
-  const { timestamp = now, headers = {} } = record;
-  const key = bytesOf(record.key ?? null);
-  const timestampMs = typeof timestamp === 'number' ? timestamp : parseTime(timestamp);
-  if (timestampMs === undefined) throw new Error(`${timestamp} is not a time`);
-  return {
-    partition: record.partition,
-    timestampMs,
-    key,
-    value: bytesOf(record.value),
-    headers: Object.entries(headers).map(([name, value]) => ({ key: name, value: bytesOf(value) })),
+/** Asks the registry once for each schema. */
+function encoders(target: TestTarget, topic: string): (schema: RecordSchema, side: Side) => Promise<Encoder> {
+  const known = new Map<string, Promise<Encoder>>();
+  return (schema, side) => {
+    const choice = schemaChoice(schema, topic, side);
+    const name = JSON.stringify(choice);
+    const encoder = known.get(name) ?? new Serde(registryOf(target)).encoder(choice);
+    known.set(name, encoder);
+    return encoder;
   };
 }
 
-function bytesOf(content: Content): Buffer | null {
+function encodeRecord(
+  record: WholeRecord,
+  now: number,
+  encode: Readonly<Record<Side, Encoder | undefined>>,
+): RecordToAppend {
+  const { partition, timestamp } = record;
+  const value = contentOf(record.value, record.valueBytes);
+  if (value === undefined) throw new Error('a record has no value; null is a tombstone');
+  if (partition !== undefined) checkWholeNumber('partition', partition);
+  return {
+    partition,
+    timestampMs: timestamp === undefined ? now : timestampOf(timestamp),
+    key: bytesOf(contentOf(record.key, record.keyBytes) ?? null, encode.key),
+    value: bytesOf(value, encode.value),
+    headers: headersOf(record).flatMap(([key, content]) =>
+      content === undefined ? [] : { key, value: bytesOf(content) },
+    ),
+  };
+}
+
+function headersOf({ headers, headerList }: RecordProperties): readonly HeaderEntry[] {
+  const list = headerList && headerEntries(headerList);
+  return list !== undefined && isSummaryOf(headers, list) ? list : headerEntries(headers ?? []);
+}
+
+function bytesOf(content: unknown, encode?: Encoder): Buffer | null {
   if (content === null) return null;
-  if (content instanceof Uint8Array) return Buffer.from(content);
-  return Buffer.from(typeof content === 'string' ? content : JSON.stringify(content));
+  checkData(content, []);
+  if (encode !== undefined) return encode(content);
+  if (types.isUint8Array(content)) return Buffer.from(content);
+  return Buffer.from(typeof content === 'string' ? content : exactJson(content));
+}
+
+/** Throws for a value whose JSON would lose its content. */
+function checkData(value: unknown, parents: readonly unknown[]): void {
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value) || 'toJSON' in value) return;
+  if (isAsymmetric(value)) throw new Error('a matcher of expect cannot be produced');
+  if (isWithoutJson(value) || types.isRegExp(value)) throw new Error(`a ${kindOf(value)} cannot be written as JSON`);
+  if (parents.includes(value)) throw new Error('a value that contains itself cannot be written as JSON');
+  const path = [...parents, value];
+  for (const each of Object.values(value)) checkData(each, path);
 }

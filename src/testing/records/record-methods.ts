@@ -1,47 +1,49 @@
-import { TopicReader, type StoredRecord } from '../access/reading.ts';
+import { hasSchemaId, isPlainObject } from '../../serde/index.ts';
+import { appendRecords } from '../access/appending.ts';
+import { TopicReader } from '../access/reading.ts';
 import type { TestTarget } from '../access/target.ts';
-import type { ReceivedRecord, RecordMethods } from '../api/index.ts';
-import type { Activity } from '../waits/waiting.ts';
-import { describeMatch, matcher } from './matching.ts';
-import { produce } from './producing.ts';
+import type { RecordMethods, RecordWaitOptions } from '../api/index.ts';
+import { checkType, type PropertyTypes } from '../input/checks.ts';
+import { checkWaitOptions, WaitTimeoutError, type Activity } from '../waits/waiting.ts';
+import { expectation } from './expectations.ts';
+import { encodeRecords } from './producing.ts';
+import { decodeRecords, received } from './received.ts';
+import { hasRegistry, NO_REGISTRY } from './registry-access.ts';
+
+const WAIT_OPTIONS: PropertyTypes<Exclude<keyof RecordWaitOptions, 'timeout'>> = {
+  count: ['number'],
+  exact: ['boolean'],
+  ordered: ['boolean'],
+};
 
 export function recordMethods(target: TestTarget, activity: Activity): RecordMethods {
   return {
-    produce: (topic, ...records) => produce(target, topic, records),
-    records: async (topic) => (await new TopicReader(topic).next(target)).map(received),
-    async waitForRecords(topic, match = {}, { count = 1, timeout } = {}) {
-      const matches = matcher(match);
-      const reader = new TopicReader(topic);
-      const found: ReceivedRecord[] = [];
-      let others = 0;
-      return activity.until(
-        async () => {
-          for (const record of (await reader.next(target)).map(received)) {
-            if (matches(record)) found.push(record);
-            else others++;
-          }
-          return found.length >= count ? found : undefined;
-        },
-        {
-          timeout,
-          missing: () => `${topic} has ${found.length} of ${count} ${describeMatch(match)}, and ${others} others`,
-        },
-      );
+    async produce(topic, ...records) {
+      checkType('topic', topic, ['string']);
+      await target.ready();
+      return appendRecords(target, topic, await encodeRecords(target, topic, records.flat()));
     },
-  };
-}
-
-function received(record: StoredRecord): ReceivedRecord {
-  const { topic, partition, offset, timestampMs, key, value, headers } = record;
-  return {
-    topic,
-    partition,
-    offset,
-    timestamp: timestampMs,
-    key: key?.toString() ?? null,
-    value: value?.toString() ?? null,
-    headers: Object.fromEntries(headers.map((header) => [header.key, header.value?.toString() ?? ''])),
-    keyBytes: key && new Uint8Array(key),
-    valueBytes: value && new Uint8Array(value),
+    records: async (topic) => (await decodeRecords(target, await new TopicReader(topic).next(target))).map(received),
+    async waitForRecords(topic, match = {}, options = {}) {
+      checkWaitOptions('waitForRecords', options, WAIT_OPTIONS);
+      const reader = new TopicReader(topic);
+      const expected = expectation(topic, match, options);
+      const needsFields = [match].flat().some((each: unknown) => isPlainObject(each) && isPlainObject(each['value']));
+      const seen = { encoded: false };
+      const check = async (): ReturnType<typeof expected.add> => {
+        const records = await reader.next(target);
+        seen.encoded ||= needsFields && records.some(({ value }) => value !== null && hasSchemaId(value));
+        return expected.add(await decodeRecords(target, records));
+      };
+      try {
+        return (await activity.until(check, { timeout: options.timeout, missing: () => expected.missing() })).map(
+          received,
+        );
+      } catch (cause) {
+        // Records that cannot be decoded may match, so `.not` must not pass.
+        if (!(cause instanceof WaitTimeoutError) || !seen.encoded || hasRegistry(target)) throw cause;
+        throw new Error(`${cause.message}\nSome values start with the id of a schema, but ${NO_REGISTRY}`, { cause });
+      }
+    },
   };
 }

@@ -1,0 +1,115 @@
+import { systemRandom } from '../../base/index.ts';
+import type { Broker } from '../../broker/index.ts';
+import {
+  allSucceeded,
+  alterUsers,
+  commitOffsets,
+  createAcls,
+  deleteAcls,
+  deleteGroups,
+  deleteTopics,
+  type PartitionOffset,
+} from '../../client/index.ts';
+import type { Acl } from '../../metadata/index.ts';
+import { appendRecords, type RecordToAppend } from '../access/appending.ts';
+import { offsetsOfGroup } from '../access/groups.ts';
+import { withTargetOf, type TestTarget } from '../access/target.ts';
+import { createTopics } from '../access/topics.ts';
+import type { Contents, OffsetsToCommit, TopicToCreate } from '../api/index.ts';
+import { checkValues, checkWholeNumber } from '../input/checks.ts';
+import { encodeRecords } from '../records/producing.ts';
+import { aclsOf } from './acls.ts';
+import { ContentsError, readContents } from './contents-input.ts';
+import { addSchemas, type Undo } from './schemas.ts';
+
+/**
+ * Adds contents to a broker. Existing topics, with their records, and existing subjects and groups are not changed. If a step fails,
+ * the earlier ones are taken back, because the next start would take their results for complete.
+ */
+export async function fill(target: TestTarget, all: readonly Contents[]): Promise<void> {
+  const undo: Undo = [];
+  try {
+    const acls = all.flatMap((contents) => contents.acls ?? []).flatMap(aclsOf);
+    await addSchemas(target, all, undo);
+    await addTopics(target, all, undo);
+    for (const [groupId, offsets] of all.flatMap(({ groups = {} }) => Object.entries(groups)))
+      await addGroup(target, groupId, offsets, undo);
+    await addAcls(target, acls, undo);
+    // Last, because a replaced password cannot be restored.
+    await addUsers(target, usersOf(all));
+  } catch (cause) {
+    const reasons = [(cause as Error).message];
+    for (const step of undo.reverse())
+      await step().catch((error: unknown) =>
+        reasons.push(`a part of the contents remains in the data: ${(error as Error).message}`),
+      );
+    throw new ContentsError(reasons.join('\n'), { cause });
+  }
+}
+
+/** @internal For the command: fills a running broker from JSON files. */
+export async function fillFromFiles(broker: Broker, files: readonly string[]): Promise<void> {
+  await withTargetOf(broker, (target) => fill(target, files.map(readContents)));
+}
+
+export const usersOf = (all: readonly Contents[]): Readonly<Record<string, string>> =>
+  Object.fromEntries(all.flatMap(({ users = {} }) => Object.entries(users)));
+
+const nameOf = (topic: TopicToCreate): string => (typeof topic === 'string' ? topic : topic.name);
+
+async function addTopics(target: TestTarget, all: readonly Contents[], undo: Undo): Promise<void> {
+  const exists = (name: unknown): boolean =>
+    typeof name === 'string' && target.image().topics.byName(name) !== undefined;
+  const declared = all.flatMap(({ topics = [] }) => topics).filter((topic) => !exists(nameOf(topic)));
+  const encoded: { readonly topic: string; readonly records: readonly RecordToAppend[] }[] = [];
+  for (const [topic, records] of all.flatMap((contents) => Object.entries(contents.records ?? {})))
+    if (!exists(topic)) encoded.push({ topic, records: await encodeRecords(target, topic, records) });
+  undo.push(async () => {
+    const created = [...declared.map(nameOf), ...encoded.map(({ topic }) => topic)].filter(exists);
+    if (created.length > 0) allSucceeded(await deleteTopics(target.client, created));
+  });
+  if (declared.length > 0) await createTopics(target, declared);
+  for (const { topic, records } of encoded) await appendRecords(target, topic, records);
+}
+
+function offsetsOf(target: TestTarget, groupId: string, offsets: OffsetsToCommit): PartitionOffset[] {
+  checkValues(`groups.${groupId}`, offsets, ['number', 'array']);
+  return Object.entries(offsets).flatMap(([topic, given]) => {
+    const partitions = target.image().topics.byName(topic)?.partitions;
+    if (partitions === undefined) throw new Error(`group ${groupId} has offsets of ${topic}, which does not exist`);
+    return (typeof given === 'number' ? partitions.map(() => given) : given).map((offset, partition) => {
+      // -1 stands for no offset.
+      if (offset !== -1) checkWholeNumber(`groups.${groupId}.${topic}.${partition}`, offset);
+      if (partition >= partitions.length)
+        throw new Error(`group ${groupId} has an offset of ${topic}-${partition}, which does not exist`);
+      return { topic, partition, offset };
+    });
+  });
+}
+
+async function addGroup(target: TestTarget, groupId: string, given: OffsetsToCommit, undo: Undo): Promise<void> {
+  const { client } = target;
+  if ((await offsetsOfGroup(target, groupId)).length > 0) return;
+  const results = await commitOffsets(client, groupId, offsetsOf(target, groupId, given));
+  if (results.some(({ error }) => error === undefined))
+    undo.push(async () => allSucceeded(await deleteGroups(client, [groupId])));
+  allSucceeded(results);
+}
+
+async function addAcls(target: TestTarget, acls: readonly Acl[], undo: Undo): Promise<void> {
+  const missing = acls.filter((acl) => !target.image().acls.has(acl));
+  if (missing.length === 0) return;
+  const results = await createAcls(target.client, missing);
+  const created = results.filter(({ error }) => error === undefined);
+  if (created.length > 0) undo.push(async () => allSucceeded(await deleteAcls(target.client, created)));
+  for (const { principal, error } of results)
+    if (error !== undefined) throw new Error(`an ACL of ${principal}: ${error.message}`);
+}
+
+/** One request for each mechanism, because a request may change a user only once. */
+async function addUsers(target: TestTarget, users: Readonly<Record<string, string>>): Promise<void> {
+  for (const mechanism of ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const) {
+    const changes = Object.entries(users).map(([user, password]) => ({ user, mechanism, password }));
+    if (changes.length > 0) allSucceeded(await alterUsers(target.client, changes, systemRandom));
+  }
+}

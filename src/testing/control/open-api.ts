@@ -1,0 +1,64 @@
+import { operations, overview } from './control-operations.ts';
+import { FAILURES } from './failures.ts';
+import { forkId, type Operation } from './operation.ts';
+import { about, listOf, named, object, oneOf, text, type Schema } from './schema.ts';
+
+const code = about(
+  'Missing if the request is refused because it comes from a web page',
+  oneOf(...Object.keys(FAILURES)),
+);
+const failure = named('Failure', object({ error: text }, { code }));
+const warnings = about('The parameters that were ignored', listOf(text));
+const broker = { name: 'broker', in: 'query', description: forkId.description, schema: text };
+
+/** Moves named schemas to `components`, so that generated clients have one class for each. */
+function withReferences(value: unknown, components: Record<string, unknown>): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map((each) => withReferences(each, components));
+  const copy = Object.fromEntries(Object.entries(value).map(([key, each]) => [key, withReferences(each, components)]));
+  const { title } = copy;
+  if (typeof title !== 'string') return copy;
+  components[title] = copy;
+  return { $ref: `#/components/schemas/${title}` };
+}
+
+const json = (schema: Schema): object => ({ content: { 'application/json': { schema } } });
+
+function responses(result: Schema): object {
+  const all = Object.entries(FAILURES);
+  const ofFailures = all.map(([, { status }]) => {
+    const meanings = all
+      .filter(([, each]) => each.status === status)
+      .map(([name, { means }]) => `\`${name}\`: ${means}`);
+    return [status, { description: meanings.join('; '), ...json(failure) }] as const;
+  });
+  return { 200: { description: 'Done', ...json(result) }, ...Object.fromEntries(ofFailures) };
+}
+
+const post = (name: string, { does, request, gives }: Operation): object => ({
+  operationId: name.replace(/\W+(\w)/, (_, letter: string) => letter.toUpperCase()),
+  summary: does,
+  parameters: [broker],
+  requestBody: { required: request.required !== undefined, ...json(request) },
+  responses: responses(object(gives, { warnings })),
+});
+
+export function openApi({ hasToken }: { readonly hasToken: boolean }): object {
+  const get = {
+    operationId: 'overview',
+    summary: 'Returns the addresses',
+    parameters: [broker],
+    responses: responses(overview),
+  };
+  const posts = Object.entries(operations).map(
+    ([name, operation]) => [`/${name}`, { post: post(name, operation) }] as const,
+  );
+  const schemas = {};
+  return {
+    openapi: '3.1.0',
+    info: { title: 'Control API of Ottla', version: '1' },
+    security: hasToken ? [{ token: [] }] : [],
+    paths: withReferences({ '/': { get }, ...Object.fromEntries(posts) }, schemas),
+    components: { schemas, securitySchemes: { token: { type: 'http', scheme: 'bearer' } } },
+  };
+}

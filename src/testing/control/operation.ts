@@ -1,0 +1,87 @@
+import type { Fault, Snapshot, TestBroker } from '../api/index.ts';
+import { about, either, object, text, whole, type ObjectOf, type Properties, type Schema } from './schema.ts';
+
+/** A request refers to an unknown id. */
+export class UnknownIdError extends Error {
+  override name = 'UnknownIdError';
+}
+
+let lastId = 0;
+
+/** Objects to which requests refer by an id. */
+export class Ids<T> extends Map<string, T> {
+  readonly #kind: string;
+
+  constructor(kind: string) {
+    super();
+    this.#kind = kind;
+  }
+
+  /** Returns the new id. */
+  add(value: T): string {
+    const id = String(++lastId);
+    this.set(id, value);
+    return id;
+  }
+
+  find(id: string): T {
+    const found = this.get(id);
+    if (found === undefined) throw new UnknownIdError(`there is no ${this.#kind} ${id}`);
+    return found;
+  }
+}
+
+/** What the control API controls. */
+export type Subject = TestBroker;
+
+/** The id of the broker that the command started. */
+export const MAIN_BROKER = '0';
+
+export interface KnownObjects {
+  readonly brokers: Ids<Subject>;
+  readonly snapshots: Ids<Snapshot>;
+  readonly faults: Ids<Fault>;
+}
+
+export type Parameters = Readonly<Record<string, unknown>>;
+
+interface Definition<Needed, Optional, Result> {
+  readonly does: string;
+  /** The required parameters. */
+  readonly needs?: Needed & Properties;
+  readonly takes?: Optional & Properties;
+  /** The properties of the response. */
+  readonly gives?: Result & Properties;
+  /** Whether any unknown parameter could be meant as a condition, and is therefore refused. */
+  readonly hasConditions?: true;
+  /** Moves parameters that are in the wrong place, but have only one possible meaning. */
+  readonly rearrange?: (given: Parameters) => Parameters;
+  readonly run: (
+    broker: Subject,
+    parameters: NoInfer<ObjectOf<Needed, Optional>>,
+    known: KnownObjects,
+  ) => NoInfer<Returned<Result>>;
+}
+
+type Returned<Result> = unknown extends Result ? void | Promise<void> : ObjectOf<Result> | Promise<ObjectOf<Result>>;
+
+export interface Operation extends Pick<Definition<unknown, unknown, unknown>, 'does' | 'hasConditions' | 'rearrange'> {
+  readonly request: Schema;
+  readonly gives: Properties;
+  readonly run: (broker: Subject, parameters: Parameters, known: KnownObjects) => unknown;
+}
+
+export type Operations = Readonly<Record<string, Operation>>;
+
+export const forkId = about('The id of a fork; by default, the broker of the command', either(text, whole));
+
+/** The compiler checks `run` against the schemas of the parameters and the response. */
+export function operation<Needed, Optional, Result>(definition: Definition<Needed, Optional, Result>): Operation {
+  const { needs, takes, gives, run, ...rest } = definition;
+  return {
+    ...rest,
+    request: object(needs ?? {}, { ...takes, broker: forkId }),
+    gives: gives ?? {},
+    run: run as Operation['run'],
+  };
+}

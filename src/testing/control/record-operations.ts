@@ -1,0 +1,163 @@
+import { isPlainObject } from '../../serde/index.ts';
+import type { Content, ReceivedRecord, RecordToProduce } from '../api/index.ts';
+import { operation, type Operations, type Parameters } from './operation.ts';
+import {
+  about,
+  anyJson,
+  base64,
+  boolean,
+  closed,
+  duration,
+  either,
+  integer,
+  listOf,
+  mapOf,
+  named,
+  object,
+  only,
+  orNull,
+  text,
+  whole,
+  type Schema,
+  type TypeOf,
+} from './schema.ts';
+
+const content = anyJson<Content>('Text stands for its UTF-8, null for null, and anything else for its JSON');
+const bytes = orNull(base64);
+const header = named('Header', closed(object({ key: text }, { value: content, valueBytes: bytes })));
+const pair = about('Name and value', listOf(content)) as Schema<readonly [string, Content]>;
+
+const schema = named(
+  'RecordSchema',
+  about(
+    'A schema in the registry: `true` for the subject of the topic, another subject, or an id',
+    either(only(true), text, whole, closed(object({}, { subject: text, version: whole, id: whole, message: text }))),
+  ),
+);
+
+const decoded = {
+  decodedKey: anyJson('The key, if it has a schema'),
+  decodedValue: anyJson('The value, if it has a schema; decimals are text, and bytes are base64'),
+  keySchemaId: whole,
+  schemaId: whole,
+  decodeError: text,
+};
+
+const shared = {
+  key: content,
+  keyBytes: bytes,
+  keySchema: schema,
+  schema,
+  headers: either(mapOf(content), listOf(either(header, pair))),
+  partition: whole,
+  timestamp: about('Milliseconds since 1970, or a time such as `2026-01-31T12:00:00Z`', either(integer, text)),
+};
+
+/** Includes the properties of a received record, which can be produced again or serve as a match. */
+const properties = {
+  value: content,
+  valueBytes: bytes,
+  ...shared,
+  headerList: listOf(header),
+  topic: text,
+  offset: whole,
+  ...decoded,
+};
+
+const recordToProduce = named(
+  'RecordToProduce',
+  either(text, about('Needs `value` or `valueBytes`', object({}, properties))),
+);
+const match = named(
+  'RecordMatch',
+  about('The value, or the properties that a record must have', either(text, closed(object({}, properties)))),
+);
+
+const receivedRecord = named(
+  'ReceivedRecord',
+  object(
+    {
+      topic: text,
+      partition: whole,
+      offset: whole,
+      timestamp: integer,
+      key: orNull(text),
+      value: orNull(text),
+      headers: about('The last value of each header', mapOf(text)),
+      headerList: listOf(named('ReceivedHeader', object({ key: text, value: orNull(text), valueBytes: bytes }))),
+      keyBytes: bytes,
+      valueBytes: bytes,
+    },
+    decoded,
+  ),
+);
+
+const inBase64 = (given: Uint8Array | null): string | null => given && Buffer.from(given).toString('base64');
+
+const inJson = (record: ReceivedRecord): TypeOf<typeof receivedRecord> => ({
+  ...record,
+  keyBytes: inBase64(record.keyBytes),
+  valueBytes: inBase64(record.valueBytes),
+  headerList: record.headerList.map((each) => ({ ...each, valueBytes: inBase64(each.valueBytes) })),
+});
+
+/** Moves the properties of records from the parameters into `target`: a record or match, or a list of them. */
+function moveInto(target: string, movable: object, given: Parameters): Parameters {
+  const isMoved = ([name]: [string, unknown]): boolean => name !== 'topic' && Object.hasOwn(movable, name);
+  const moved = Object.fromEntries(Object.entries(given).filter(isMoved));
+  if (Object.keys(moved).length === 0) return given;
+  const merged = (one: unknown): unknown => {
+    const own = typeof one === 'string' ? { value: one } : one;
+    if (!isPlainObject(own)) return own;
+    const twice = Object.keys(moved).find((name) => Object.hasOwn(own, name));
+    if (twice !== undefined) throw new Error(`${twice} is given twice: as a parameter and in ${target}`);
+    return { ...own, ...moved };
+  };
+  const { [target]: inner = {}, ...rest } = Object.fromEntries(
+    Object.entries(given).filter((entry) => !isMoved(entry)),
+  );
+  return { ...rest, [target]: Array.isArray(inner) ? inner.map(merged) : merged(inner) };
+}
+
+const reading = {
+  needs: { topic: text },
+  gives: { records: listOf(receivedRecord) },
+  hasConditions: true,
+  rearrange: (given: Parameters) => moveInto('match', properties, given),
+} as const;
+
+export const recordOperations: Operations = {
+  produce: operation({
+    does: 'Appends records',
+    needs: { topic: text, records: listOf(recordToProduce) },
+    gives: { records: listOf(named('ProducedRecord', object({ partition: whole, offset: whole }))) },
+    rearrange: (given) => ('records' in given ? moveInto('records', shared, given) : given),
+    run: async (broker, { topic, records }) => ({
+      records: await broker.produce(topic, records as readonly RecordToProduce[]),
+    }),
+  }),
+  records: operation({
+    ...reading,
+    does: 'Reads all records of a topic, or those that match',
+    takes: { match },
+    run: async (broker, { topic, match: wanted }) => {
+      const found =
+        wanted === undefined ? broker.records(topic) : broker.waitForRecords(topic, wanted, { count: 0, exact: false });
+      return { records: (await found).map(inJson) };
+    },
+  }),
+  waitForRecords: operation({
+    ...reading,
+    does: 'Waits for matching records, or for one record for each match of a list',
+    takes: {
+      match: either(match, listOf(match)),
+      count: whole,
+      exact: about('Fails if more than `count` records match; for a list, if the topic has other records', boolean),
+      ordered: about('Whether the records must be in the order of the list; the default is true', boolean),
+      timeout: duration,
+    },
+    run: async (broker, { topic, match: wanted, ...options }) => ({
+      records: (await broker.waitForRecords(topic, wanted, options)).map(inJson),
+    }),
+  }),
+};

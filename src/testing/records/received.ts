@@ -1,0 +1,89 @@
+/** Decodes stored records, and converts them to the form that tests get. */
+import { isUtf8 } from 'node:buffer';
+import { SCHEMAS_TOPIC } from '../../registry/index.ts';
+import { hasSchemaId, Serde, type Decoded } from '../../serde/index.ts';
+import type { StoredRecord } from '../access/reading.ts';
+import type { TestTarget } from '../access/target.ts';
+import type { ReceivedHeader, ReceivedRecord } from '../api/index.ts';
+import { hasRegistry, registryOf } from './registry-access.ts';
+
+/** A decoded key or value, with the subjects that have its schema. */
+export interface DecodedContent extends Decoded {
+  readonly versions: readonly { readonly subject: string; readonly version: number }[];
+}
+
+export interface ReadRecord extends StoredRecord {
+  readonly decoded?: { key?: DecodedContent; value?: DecodedContent; error?: string };
+}
+
+const mayHaveSchema = (bytes: Buffer | null): bytes is Buffer => bytes !== null && hasSchemaId(bytes);
+
+/** Schemas are not remembered between calls, because an id can mean another schema after a reset. */
+export async function decodeRecords(
+  target: TestTarget,
+  records: readonly StoredRecord[],
+): Promise<readonly ReadRecord[]> {
+  const isEncoded = ({ key, value }: StoredRecord): boolean => mayHaveSchema(key) || mayHaveSchema(value);
+  if (!records.some(isEncoded) || !hasRegistry(target)) return records;
+  if (target.image().topics.byName(SCHEMAS_TOPIC) === undefined) return records;
+  const decode = decoder(target);
+  const read: ReadRecord[] = [];
+  for (const record of records) read.push(isEncoded(record) ? await decode(record) : record);
+  return read;
+}
+
+function decoder(target: TestTarget): (record: StoredRecord) => Promise<ReadRecord> {
+  const registry = registryOf(target);
+  const serde = new Serde(registry);
+  const versionsById = new Map<number, DecodedContent['versions']>();
+  return async (record) => {
+    const decoded: ReadRecord['decoded'] = {};
+    for (const side of ['key', 'value'] as const) {
+      const bytes = record[side];
+      try {
+        const content = mayHaveSchema(bytes) ? await serde.decode(bytes) : undefined;
+        if (content === undefined) continue;
+        const { schemaId: id } = content;
+        if (!versionsById.has(id))
+          versionsById.set(id, await registry.request('GET', `/schemas/ids/${id}/versions?deleted=true`));
+        decoded[side] = { ...content, versions: versionsById.get(id) ?? [] };
+      } catch (error) {
+        if ((error as Error).name !== 'DecodeError') throw error;
+        decoded.error = `${side}: ${(error as Error).message}`;
+      }
+    }
+    return { ...record, decoded };
+  };
+}
+
+const NO_HEADERS: readonly ReceivedHeader[] = Object.freeze([]);
+
+export function received(record: ReadRecord): ReceivedRecord {
+  const { topic, partition, offset, timestampMs, key, value, headers, decoded } = record;
+  const headerList = headers.length === 0 ? NO_HEADERS : headers.map(receivedHeader);
+  const result = {
+    topic,
+    partition,
+    offset,
+    timestamp: timestampMs,
+    key: key?.toString() ?? null,
+    value: value?.toString() ?? null,
+    headers: Object.fromEntries(headerList.map((header) => [header.key, header.value ?? ''])),
+    keyBytes: key && new Uint8Array(key),
+    valueBytes: value && new Uint8Array(value),
+    ...(decoded?.key && { decodedKey: decoded.key.value, keySchemaId: decoded.key.schemaId }),
+    ...(decoded?.value && { decodedValue: decoded.value.value, schemaId: decoded.value.schemaId }),
+    ...(decoded?.error !== undefined && { decodeError: decoded.error }),
+  };
+  // Tests compare whole records with `toEqual` and snapshots, which need not repeat ordinary headers.
+  const enumerable =
+    headers.some((header) => header.value === null || !isUtf8(header.value)) ||
+    Object.keys(result.headers).length < headers.length;
+  return Object.defineProperty(result, 'headerList', { value: headerList, enumerable }) as ReceivedRecord;
+}
+
+const receivedHeader = ({ key, value }: StoredRecord['headers'][number]): ReceivedHeader => ({
+  key,
+  value: value?.toString() ?? null,
+  valueBytes: value && new Uint8Array(value),
+});
