@@ -6,6 +6,7 @@ export { milliseconds } from './duration.ts';
 export { EventLoopDelay } from './event-loop-delay.ts';
 export { every } from './every.ts';
 export { diskFileSystem } from './disk-file-system.ts';
+export { streamOfFile } from './file-stream.ts';
 export { FileError, type DirectoryLock, type File, type FileInfo, type FileSystem } from './file-system.ts';
 export { inSlices, mapInSlices } from './in-slices.ts';
 export { holdProcess } from './hold-process.ts';

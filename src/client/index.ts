@@ -112,3 +112,4 @@ export { ClassicMember } from './group/classic-member.ts';
 export { partitionOfKey } from './producer/partitioner.ts';
 export { Producer, type ProducerOptions, type ProducerRecord } from './producer/producer.ts';
 export { consumerOptions, producerOptions } from './properties/record-options.ts';
+export { unusedProperties } from './properties/unused.ts';

@@ -11,12 +11,18 @@ import { usersCommand } from './admin/users.ts';
 import { clusterCommand } from './cluster/cluster.ts';
 import { addCompletion } from './completion.ts';
 import type { Terminal } from './output/terminal.ts';
+import { consumeCommand } from './records/consume.ts';
+import { produceCommand } from './records/produce.ts';
 import { defineOn } from './session/action.ts';
 
 export type { Terminal } from './output/terminal.ts';
+export { printableLines } from './output/text.ts';
+export { readLines } from './records/lines.ts';
 
 const COMMANDS = [
   topicsCommand,
+  produceCommand,
+  consumeCommand,
   groupsCommand,
   configsCommand,
   aclsCommand,

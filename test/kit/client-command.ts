@@ -13,12 +13,17 @@ export interface Ran {
 }
 
 export interface Surroundings extends Partial<Pick<Terminal, 'env' | 'cwd' | 'once'>> {
+  /** Whether stdout is a terminal. */
+  readonly isTerminal?: boolean;
   readonly input?: string | Buffer;
 }
 
 /** @param line split at spaces */
-export async function runCommand(line: string, { input = '', ...surroundings }: Surroundings = {}): Promise<Ran> {
-  const [stdout, stderr] = [new PassThrough(), new PassThrough()];
+export async function runCommand(
+  line: string,
+  { input = '', isTerminal = false, ...surroundings }: Surroundings = {},
+): Promise<Ran> {
+  const [stdout, stderr] = [Object.assign(new PassThrough(), { isTTY: isTerminal }), new PassThrough()];
   const printed = Promise.all([text(stdout), text(stderr)]);
   const stdin = Readable.from([Buffer.from(input)]);
   const terminal: Terminal = { stdin, stdout, stderr, env: {}, cwd: tmpdir, once: () => {}, ...surroundings };

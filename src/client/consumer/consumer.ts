@@ -2,7 +2,7 @@ import { randomUuid, type Random } from '../../base/index.ts';
 import { ErrorCode, isRetriable } from '../../wire/index.ts';
 import { commitOffsets, committedOffsets } from '../admin/group-offsets.ts';
 import type { Client } from '../client.ts';
-import type { Assign, AssignmentSource } from '../group/assignment-source.ts';
+import type { Assign, AssignedPartition, AssignmentSource } from '../group/assignment-source.ts';
 import { ClassicGroup } from '../group/classic-group.ts';
 import type { MemberOptions } from '../group/classic-member.ts';
 import { ConsumerGroup } from '../group/consumer-group.ts';
@@ -199,7 +199,7 @@ export class Consumer {
     }
   }
 
-  async #rangesOf(partitions: readonly TopicPartition[], areNew: boolean): Promise<OffsetRange[]> {
+  async #rangesOf(partitions: readonly AssignedPartition[], areNew: boolean): Promise<OffsetRange[]> {
     const { group, isolation, offsetReset, start = offsetReset ?? 'latest', end } = this.#options;
     const client = this.#client;
     const groups = group === undefined ? [] : await committedOffsets(client, [group.groupId], { requireStable: true });

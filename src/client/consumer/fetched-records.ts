@@ -30,6 +30,8 @@ export type FetchedPartition = FetchResponse['responses'][number]['partitions'][
 /** The offsets from `offset` to before `end`. */
 export interface OffsetRange extends PartitionOffset {
   readonly end: number;
+  /** If set, a later topic with the same name is not read. */
+  readonly topicId?: string | undefined;
 }
 
 export interface Decoded {

@@ -1,31 +1,18 @@
 import { Queue } from '../../base/index.ts';
 import { ErrorCode, isRetriable } from '../../wire/index.ts';
-import { Fetch } from '../../wire/messages/index.ts';
-import { isolationLevel, listOffsets, type Isolation } from '../admin/log-offsets.ts';
+import { listOffsets } from '../admin/log-offsets.ts';
 import type { CallOptions, Client } from '../client.ts';
-import { allSucceeded, checked, errorIn, KafkaError } from '../kafka-error.ts';
+import { allSucceeded, errorIn, KafkaError } from '../kafka-error.ts';
 import type { Lane, Send } from '../lane.ts';
-import {
-  byPartition,
-  byTopic,
-  groupBy,
-  partitionName,
-  partitionsIn,
-  type PartitionOffset,
-  type TopicPartition,
-} from '../partitions.ts';
+import { byPartition, groupBy, partitionName, type PartitionOffset, type TopicPartition } from '../partitions.ts';
 import { Wakeup } from '../wakeup.ts';
+import { fetchRanges, type FetchOptions } from './fetch-request.ts';
 import { decodeFetched, type ConsumedRecord, type Decoded, type OffsetRange } from './fetched-records.ts';
 
-export interface ReaderOptions {
-  /** By default `read_uncommitted`, as in Java. */
-  readonly isolation?: Isolation | undefined;
+export interface ReaderOptions extends FetchOptions {
   /** Where to continue if an offset is outside the log; `none` fails. By default at the nearer end of the log. */
   readonly offsetReset?: 'earliest' | 'latest' | 'none' | undefined;
   readonly maxWaitMs?: number | undefined;
-  readonly minBytes?: number | undefined;
-  readonly maxBytes?: number | undefined;
-  readonly partitionMaxBytes?: number | undefined;
   /** If set, the reader reports unavailable partitions and keeps trying. Otherwise it fails after the timeout of the client. */
   readonly onUnavailable?: ((error: KafkaError) => void) | undefined;
 }
@@ -37,12 +24,9 @@ interface Cursor extends OffsetRange {
   isBusy: boolean;
 }
 
-/** The last version of Fetch with topic names. */
-const LAST_VERSION_WITH_NAMES = 12;
 const MAX_WAIT_MS = 500;
 /** The records of a range exist already, but a new leader may not show them yet. */
 const RANGE_WAIT_MS = 20;
-const MAX_BYTES = 1024 * 1024;
 /** The time after which `onUnavailable` is called, and the pause after that, ms. */
 const REPORT_AFTER_MS = 5_000;
 const PAUSE_MS = 500;
@@ -80,8 +64,8 @@ export class Reader {
   /** Starts to read these ranges. An `end` may be Infinity. */
   add(ranges: readonly OffsetRange[]): void {
     this.remove(ranges);
-    for (const { topic, partition, offset, end } of ranges) {
-      const cursor = { topic, partition, offset, end, isBusy: false };
+    for (const { topic, topicId, partition, offset, end } of ranges) {
+      const cursor = { topic, topicId, partition, offset, end, isBusy: false };
       this.#cursors.set(partitionName(cursor), cursor);
       if (offset < end) this.#unfinished.add(cursor);
     }
@@ -186,21 +170,7 @@ export class Reader {
   }
 
   async #fetch(send: Send, cursors: readonly Cursor[], maxWaitMs: number): Promise<(KafkaError | undefined)[]> {
-    const { minBytes = 1, maxBytes = MAX_BYTES, partitionMaxBytes = MAX_BYTES, isolation } = this.#options;
-    const topics = byTopic(cursors, ({ partition, offset }) => ({
-      partition,
-      fetchOffset: offset,
-      partitionMaxBytes,
-    })).map(({ name, partitions }) => ({ topic: name, partitions }));
-    const body = { maxWaitMs, minBytes, maxBytes, isolationLevel: isolationLevel(isolation), topics };
-    const response = await send(Fetch, body, {
-      maxVersion: LAST_VERSION_WITH_NAMES,
-      lane: this.#lane,
-      waitMs: maxWaitMs,
-    });
-    const parts = partitionsIn(
-      checked(response).responses.map(({ topic, partitions }) => ({ name: topic, partitions })),
-    );
+    const parts = await fetchRanges(send, cursors, { ...this.#options, maxWaitMs }, this.#lane);
     const partOf = byPartition(parts);
     const isEmpty = parts.every(({ records }) => !records?.length);
     await this.#reset(cursors.filter((cursor) => partOf(cursor)?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE));

@@ -1,12 +1,14 @@
 import type { Membership } from '../admin/group-offsets.ts';
 import type { TopicDescription } from '../admin/topics.ts';
-import type { TopicPartition } from '../partitions.ts';
+import type { OffsetRange } from '../consumer/fetched-records.ts';
+
+export type AssignedPartition = Omit<OffsetRange, 'offset' | 'end'>;
 
 /**
  * Makes a consumer read exactly these partitions. It first commits the offsets of those that it gives up.
  * @param state `rebalancing` if another assignment follows; `new` if the added partitions did not exist at the start
  */
-export type Assign = (partitions: readonly TopicPartition[], state?: 'rebalancing' | 'new') => Promise<void>;
+export type Assign = (partitions: readonly AssignedPartition[], state?: 'rebalancing' | 'new') => Promise<void>;
 
 /** Decides which partitions a consumer reads. */
 export interface AssignmentSource {

@@ -1,7 +1,6 @@
 import type { TopicDescription } from '../admin/topics.ts';
 import { missingPartition } from '../cluster-view.ts';
-import type { TopicPartition } from '../partitions.ts';
-import type { Assign, AssignmentSource } from './assignment-source.ts';
+import type { Assign, AssignedPartition, AssignmentSource } from './assignment-source.ts';
 
 const STEP_MS = 500;
 
@@ -34,11 +33,11 @@ export class WithoutGroup implements AssignmentSource {
 
   async leave(): Promise<void> {}
 
-  #partitionsOf(topics: ReadonlyMap<string, TopicDescription>): TopicPartition[] {
-    return [...topics.values()].flatMap(({ name: topic, partitions }): readonly TopicPartition[] => {
+  #partitionsOf(topics: ReadonlyMap<string, TopicDescription>): AssignedPartition[] {
+    return [...topics.values()].flatMap(({ name: topic, id: topicId, partitions }) => {
       const partition = this.#numbers?.find((number) => partitions[number] === undefined);
       if (partition !== undefined) throw missingPartition({ topic, partition }, partitions.length);
-      return this.#numbers?.map((partition) => ({ topic, partition })) ?? partitions;
+      return (this.#numbers ?? [...partitions.keys()]).map((partition) => ({ topic, topicId, partition }));
     });
   }
 }

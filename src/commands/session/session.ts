@@ -1,7 +1,14 @@
 import { resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { diskFileSystem, Progress, systemClock, systemRandom } from '../../base/index.ts';
-import { asValue, createClient, isKafkaError, type Client, type ClientEnvironment } from '../../client/index.ts';
+import {
+  asValue,
+  createClient,
+  isKafkaError,
+  unusedProperties,
+  type Client,
+  type ClientEnvironment,
+} from '../../client/index.ts';
 import { decodeTextFile, type Properties } from '../../config/index.ts';
 import type { RegistryClient } from '../../serde/index.ts';
 import { Output } from '../output/output.ts';
@@ -14,6 +21,7 @@ export interface SessionOptions extends ConnectionOptions {
 }
 
 const CLIENT_DEFAULTS = { timeoutMs: 30_000, failsFast: true } as const;
+const OF_REGISTRY = /^(basic\.auth|schema\.registry)\./;
 
 /** One run of a command: its output, and its connections, which open on first use. */
 export class Session {
@@ -68,6 +76,8 @@ export class Session {
 
   async #chooseProperties(): Promise<Properties> {
     const { properties, found } = readConnection(this.#options, this.environment, this.terminal.cwd());
+    const unused = unusedProperties(new Map([...properties].filter(([name]) => !OF_REGISTRY.test(name))));
+    if (unused.length > 0) this.output.note(`These client properties have no effect: ${unused.join(', ')}.`);
     if (found === undefined || (await this.#connects(properties))) return properties;
     const isOpen = await this.#connects(found.without);
     this.output.note(

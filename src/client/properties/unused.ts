@@ -1,0 +1,43 @@
+import { editDistance, type Properties } from '../../config/index.ts';
+import { consumerOptions, producerOptions } from './record-options.ts';
+
+/** Node tries all addresses of a host, which is the default of `client.dns.lookup`. */
+const OF_CLIENT = [
+  'bootstrap.servers',
+  'security.protocol',
+  'client.id',
+  'client.dns.lookup',
+  'default.api.timeout.ms',
+  'request.timeout.ms',
+  'config.providers',
+];
+
+/** Collects the names that are looked up. */
+class Lookups extends Map<string, string> {
+  readonly names: string[] = [];
+
+  override get(name: string): string | undefined {
+    this.names.push(name);
+    return super.get(name);
+  }
+}
+
+/** The properties that no client, producer or consumer uses, each with the probable cause. */
+export function unusedProperties(properties: Properties): string[] {
+  const lookups = new Lookups([['group.id', 'any']]);
+  producerOptions(lookups);
+  consumerOptions(lookups);
+  const known = [...OF_CLIENT, ...lookups.names];
+  const protocol = properties.get('security.protocol')?.toUpperCase() ?? 'PLAINTEXT';
+  return [...properties.keys()].flatMap((name) => {
+    if (known.includes(name)) return [];
+    const [, layer] = /^(sasl|ssl)\./.exec(name) ?? [];
+    if (layer !== undefined)
+      return protocol.includes(layer.toUpperCase()) ? [] : [`${name} (security.protocol is ${protocol})`];
+    const similar = known.find((each) => editDistance(name.slice(0, 100), each) <= each.length / 6);
+    // A line without a dot may be the rest of a password.
+    if (similar === undefined)
+      return /^[a-z]+(\.[a-z]+)+$|^retries$/.test(name) ? [name] : ['a line that names no property'];
+    return [`${name} (did you mean ${similar}?)`];
+  });
+}

@@ -1,0 +1,49 @@
+import { Command, Option } from 'commander';
+import type { Define } from '../session/action.ts';
+import { duration, listOf, repeated, wholeNumber } from '../session/arguments.ts';
+import { Consuming, type ConsumeOptions } from './consuming.ts';
+import { MAX_LAST } from './last-records.ts';
+import { FIELD_NAMES, unescaped } from './record-formats.ts';
+import { regularExpression } from './selection.ts';
+
+export function consumeCommand(define: Define): Command {
+  const anyNumber = wholeNumber(0, Number.MAX_SAFE_INTEGER);
+  const command = new Command('consume')
+    .description('print records: by default all that the topics have now')
+    .argument('<topic...>')
+    .option('-f, --follow', 'keep printing new records')
+    .addOption(
+      new Option('-n, --last <count>', 'start with the newest records of all partitions, sorted by time')
+        .argParser(wholeNumber(0, MAX_LAST))
+        .conflicts('group'),
+    )
+    .option('--from <time>', 'such as 2026-03-01T12:00:00Z, 15m for 15 minutes ago, earliest, or now')
+    .addOption(
+      new Option('-o, --offset <number>', 'start at this offset').argParser(anyNumber).conflicts(['from', 'group']),
+    )
+    .addOption(new Option('--until <time>', 'end before this time').conflicts(['follow', 'idle']))
+    .option('--max <count>', 'end after this number of records', anyNumber)
+    .option('--idle <duration>', 'follow, and end when no record arrives for this time', duration)
+    .addOption(
+      new Option('-p, --partition <numbers>', 'only these partitions')
+        .argParser(listOf(wholeNumber(0)))
+        .conflicts('group'),
+    )
+    .option('-g, --group <group>', 'join a group: continue at its offsets, and commit')
+    .option('-k, --key <text>', 'only records with this key; can be repeated', repeated(String))
+    .option('-H, --header <name[=value]>', 'only records with this header; can be repeated', repeated(String))
+    .option('--value <text>', 'only values that contain this text; can be repeated', repeated(String))
+    .option('--match <regex>', 'only values that match; (?i) at its start ignores letter case', regularExpression)
+    .option('--uncommitted', 'include open and aborted transactions')
+    .option('--json', 'print each record as a line of JSON, which `produce --json` reads')
+    .addOption(new Option('-l, --long', 'print time, partition, offset, key and headers too').conflicts('json'))
+    .addOption(
+      new Option('--format <template>', `such as '%k\\t%v\\n': ${FIELD_NAMES}`)
+        .argParser(unescaped)
+        .conflicts(['json', 'long']),
+    )
+    .option('--raw', 'do not decode through the schema registry');
+  return define(command, async (session, topics: string[], options: ConsumeOptions) =>
+    new Consuming(session, await session.client(), await session.properties(), options).run(topics),
+  );
+}

@@ -1,0 +1,46 @@
+import { resolve } from 'node:path';
+import { addAbortSignal } from 'node:stream';
+import { streamOfFile } from '../../base/index.ts';
+import type { Session } from '../session/session.ts';
+import { JsonSplitter, type Item } from './json-splitter.ts';
+import { cleanText, Parts, readLines, type Encoding } from './lines.ts';
+
+/** How the input is divided into records. */
+export type Framing = 'lines' | 'json' | 'whole';
+
+/** A file, or stdin for `-`. */
+export class Input {
+  /** The line at which reading continues. */
+  line = 1;
+  readonly #stream: AsyncIterable<Buffer>;
+
+  /** @param stop makes `items` throw an AbortError */
+  constructor({ terminal }: Session, path: string, stop: AbortSignal) {
+    this.#stream = addAbortSignal(stop, path === '-' ? terminal.stdin : streamOfFile(resolve(terminal.cwd(), path)));
+  }
+
+  items(framing: Framing, encoding: Encoding | undefined): AsyncIterable<readonly Item[]> {
+    if (framing === 'whole') return this.#whole();
+    return framing === 'json' ? this.#values(encoding) : this.#lines(encoding);
+  }
+
+  async *#lines(encoding: Encoding | undefined): AsyncGenerator<Item[]> {
+    for await (const lines of readLines(this.#stream, encoding))
+      yield lines.map((bytes) => ({ bytes, line: this.line++ })).filter(({ bytes }) => bytes.length > 0);
+  }
+
+  async *#values(encoding: Encoding | undefined): AsyncGenerator<Item[]> {
+    const splitter = new JsonSplitter();
+    for await (const chunk of cleanText(this.#stream, encoding)) {
+      yield splitter.add(chunk);
+      this.line = splitter.line;
+    }
+    yield splitter.end();
+  }
+
+  async *#whole(): AsyncGenerator<Item[]> {
+    const parts = new Parts();
+    for await (const chunk of this.#stream) parts.add(chunk);
+    yield [{ bytes: parts.take(), line: 1 }];
+  }
+}

@@ -1,0 +1,82 @@
+import { InvalidArgumentError } from 'commander';
+import type { ConsumedRecord } from '../../client/index.ts';
+import { exactJson, type Decoded } from '../../serde/index.ts';
+import type { Schemas } from './schemas.ts';
+
+export interface ShownRecord extends ConsumedRecord {
+  readonly decodedKey?: Decoded | undefined;
+  readonly decodedValue?: Decoded | undefined;
+}
+
+export interface Filters {
+  readonly key?: readonly string[];
+  readonly value?: readonly string[];
+  readonly match?: RegExp;
+  /** `name` or `name=value`. */
+  readonly header?: readonly string[];
+}
+
+/** Decodes records, and returns those that pass all filters. */
+export type Select = (records: readonly ConsumedRecord[]) => Promise<readonly ShownRecord[]>;
+
+/** The bytes of a key or value, or its JSON if it has a schema. */
+export const contentOf = (bytes: Buffer | null, decoded: Decoded | undefined): Buffer | null =>
+  decoded === undefined ? bytes : Buffer.from(exactJson(decoded.value));
+
+/** @param schemas undefined to decode nothing */
+export function selection(filters: Filters, schemas: Schemas | undefined): Select {
+  const tests = testsOf(filters);
+  return async (records) => {
+    const hasSchemas =
+      schemas !== undefined && records.some(({ key, value }) => schemas.mayDecode(key) || schemas.mayDecode(value));
+    const shown = hasSchemas ? await decodeAll(records, schemas) : records;
+    return tests.length === 0 ? shown : shown.filter((record) => tests.every((passes) => passes(record)));
+  };
+}
+
+async function decodeAll(records: readonly ConsumedRecord[], schemas: Schemas): Promise<ShownRecord[]> {
+  const shown: ShownRecord[] = [];
+  for (const record of records)
+    shown.push({
+      ...record,
+      decodedKey: await schemas.decode(record.key),
+      decodedValue: await schemas.decode(record.value),
+    });
+  return shown;
+}
+
+type Test = (record: ShownRecord) => boolean;
+
+function testsOf({ key, value = [], match, header = [] }: Filters): Test[] {
+  const valueTest =
+    (passes: (content: Buffer) => boolean): Test =>
+    (record) => {
+      const content = contentOf(record.value, record.decodedValue);
+      return content !== null && passes(content);
+    };
+  return [
+    ...(key === undefined ? [] : [keyTest(key)]),
+    ...header.map(headerTest),
+    ...value.map((text) => valueTest((content) => content.includes(text))),
+    ...(match === undefined ? [] : [valueTest((content) => match.test(content.toString()))]),
+  ];
+}
+
+function keyTest(keys: readonly string[]): Test {
+  const wanted = new Set<unknown>(keys);
+  return ({ key, decodedKey }) => wanted.has(decodedKey?.value) || wanted.has(contentOf(key, decodedKey)?.toString());
+}
+
+function headerTest(filter: string): Test {
+  const [name, wanted] = filter.split(/=(.*)/s);
+  return ({ headers }) =>
+    headers.some(({ key, value }) => key === name && (wanted === undefined || value?.toString() === wanted));
+}
+
+export function regularExpression(text: string): RegExp {
+  try {
+    return text.startsWith('(?i)') ? new RegExp(text.slice(4), 'i') : new RegExp(text);
+  } catch (error) {
+    throw new InvalidArgumentError((error as Error).message);
+  }
+}

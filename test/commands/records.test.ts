@@ -1,0 +1,208 @@
+/** `ottla produce` and `ottla consume`. */
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import type { TestBroker } from '../../src/testing/index.ts';
+import { broker } from '../kit/broker.ts';
+import { commandsFor, type Commands } from '../kit/client-command.ts';
+import { endAll, ottla, printed, type Run } from '../kit/command.ts';
+
+let kafka: TestBroker;
+let run: Commands['run'];
+
+beforeEach(async () => {
+  kafka = await broker({ schemaRegistry: true, config: { 'log.retention.ms': '-1' } });
+  ({ run } = commandsFor(kafka.bootstrapServers, kafka.schemaRegistryUrl));
+  await out('topics create one copy');
+  await out('topics create three other -p 3');
+});
+afterEach(endAll);
+
+async function out(line: string, input: string | Buffer = ''): Promise<string> {
+  const { code, err, out } = await run(line, { input });
+  expect({ line, code, err }).toEqual({ line, code: 0, err: '' });
+  return out;
+}
+
+const consumed = async (flags: string): Promise<string> => (await out(`consume ${flags}`)).trim().split('\n').join(' ');
+
+describe('produce', () => {
+  test('sends each line with its key, headers and nulls, and skips empty lines', async () => {
+    expect(await out('produce one -K \\t --null NULL -H a=1 -H a=2 -z zstd', 'k\tv\tw\r\n\r\nNULL\t\r\nk\tNULL')).toBe(
+      'Sent 3 records to one.\n',
+    );
+    expect(await kafka.records('one')).toMatchObject([
+      { key: 'k', value: 'v\tw' },
+      { key: null, value: '' },
+      { key: 'k', value: null },
+    ]);
+    expect(await out('consume one --max 1 --format %t-%p@%o:%h%%')).toBe('one-0@0:a=1,a=2%');
+  });
+
+  test.each<[string, string | Buffer, string]>([
+    ['--encoding Windows-1252', Buffer.from('\x80\xe9', 'latin1'), '€é\n'],
+    ['--encoding binary', 'a\r\0\n', 'a\r\0\n'],
+    ['--whole', 'a\n\nb', 'a\n\nb\n'],
+    ['--json-values', '[\n {"a b": 1.50},\n 12345678901234567890\n]', '{"a b":1.50}\n12345678901234567890\n'],
+    ['--json', Buffer.from('\ufeff{\r\n "Value": {"n": 9007199254740993}\r\n}', 'utf16le'), '{"n":9007199254740993}\n'],
+  ])('with %s', async (flags, input, values) => {
+    await out(`produce one ${flags}`, input);
+    expect(await out('consume one')).toBe(values);
+  });
+
+  test.each([
+    ['-K :', 'no separator', 'the key separator ":" is missing'],
+    ['-k k', 'caf\xe9', 'the text is not UTF-8'],
+    ['-k large', 'x'.repeat(1_100_000), 'MESSAGE_TOO_LARGE'],
+    ['--json', '{"value": "open"', 'invalid JSON'],
+    ['--json', '{"id": 1}', 'use --json-values'],
+    ['--json', '{"valueBase64": "?"}', 'not bytes or base64'],
+    ['--json', '{"value": 1, "timestamp": "01/02/2026"}', 'ambiguous'],
+    ['--json', '{"value": 1, "partition": 5}', 'one has no partition 5'],
+  ])('with %s names bad line %#, and sends exactly the records before it', async (flags, bad, cause) => {
+    const good = '{"value":1}\n';
+    const { code, err } = await run(`produce one ${flags}`, {
+      input: Buffer.from(`${good}\n${good}${bad}\n${good}`, 'latin1'),
+    });
+    expect(code).toBe(1);
+    expect(err).toMatch(/^ottla: line 4: .*\nottla: 2 records were sent\n$/);
+    expect(err).toContain(cause);
+    expect(await kafka.records('one')).toHaveLength(2);
+  });
+
+  test('creates a topic only if the broker does so for producers', async () => {
+    expect(await run('produce new', { input: 'a' })).toMatchObject({
+      code: 0,
+      err: 'Created topic new with 1 partition.\n',
+    });
+    const strict = await broker({ config: { 'auto.create.topics.enable': 'false' } });
+    expect((await run(`produce new --timeout 1h -b ${strict.bootstrapServers}`)).err).toContain('ottla topics create');
+  });
+});
+
+test('consume --json | produce --json copies every byte, null, header, timestamp and partition', async () => {
+  const headers = [
+    { key: 'h', value: null },
+    { key: 'h', valueBase64: '/w==' },
+    { key: '', value: '' },
+  ];
+  const records = [
+    { partition: 2, offset: 0, timestamp: 5, keyBase64: 'AP8=', value: null, headers },
+    { partition: 2, offset: 1, timestamp: 0, key: '', value: '\ufeff{ "a": 1.0 }\r\n\u009b\0', headers: [] },
+    { partition: 2, offset: 2, timestamp: 7, key: null, valueBase64: 'AAAAAAkB', headers: [] },
+  ];
+  await out('produce three --json', JSON.stringify(records));
+  const json = await out('consume three --json');
+  await out('produce other --json', json);
+  const copied = (await out('consume other --json')).trim().split('\n');
+  expect(copied.map((line): unknown => JSON.parse(line))).toEqual(records.map((each) => ({ topic: 'other', ...each })));
+  expect(json).not.toContain('\u009b');
+  expect(await out('produce one --json', json)).toBe('{"topic":"one","records":3}\n');
+});
+
+describe('consume', () => {
+  const START = Date.UTC(2026, 0, 1);
+
+  beforeEach(async () => {
+    const records = Array.from({ length: 100 }, (_, n) => ({
+      partition: n < 90 ? n % 3 : 1,
+      timestamp: START + 1_000 * n,
+      key: `k${n % 40}`,
+      value: n,
+      headers: n < 3 ? { early: `=${n}` } : {},
+    }));
+    await out('produce three --json', JSON.stringify(records));
+  });
+
+  test.each([
+    ['--last 13', '87 88 89 90 91 92 93 94 95 96 97 98 99'],
+    ['--last 2 --key k39 --key k0', '79 80'],
+    ['--last 9 --header early', '0 1 2'],
+    ['--last 2 -p 0,2', '87 89'],
+    ['--last 3 --max 2 --until 2026-01-01T00:00:10Z', '7 8'],
+    ['--from 2026-01-01T00:01:38Z', '98 99'],
+    ['--offset 38', '98 99'],
+    ['--header early==1', '1'],
+    ['--value 7 --value 2', '27 72'],
+    ['--match ^9[89]$', '98 99'],
+    ['--from now --idle 10ms', ''],
+    ['--last 1 --long', '2026-01-01T00:01:39.000Z  three-1@39  k19  []  99'],
+  ])('%s', async (flags, expected) => expect(await consumed(`three ${flags}`)).toBe(expected));
+
+  test.each([
+    ['missing', 1, 'topic missing: '],
+    ['three -p 3', 1, 'partition 3 does not exist'],
+    ['three --from 01/02/2026', 2, 'is not a time'],
+    ['three --format %x', 2, 'no field %x'],
+    ['three --last 1 -g a', 2, 'cannot be used with'],
+  ])('%s is refused', async (flags, code, cause) => {
+    expect(await run(`consume ${flags}`)).toEqual({ code, out: '', err: expect.stringContaining(cause) });
+  });
+
+  test('in a group continues after the last printed record', async () => {
+    const all = `${await consumed('three -g a --max 7')} ${await consumed('three -g a')}`.split(' ');
+    expect([all.length, new Set(all).size, await consumed('three -g a')]).toEqual([100, 100, '']);
+  });
+
+  test('escapes control characters and invalid UTF-8 for a terminal', async () => {
+    await out(
+      'produce one --json',
+      '{"keyBase64": "m/8=", "value": "é\\u001b[2J\\n", "headers": {"\\u0007": "\\u009b"}}',
+    );
+    expect((await run('consume one --format %k\\t%v\\t%h\\n', { isTerminal: true })).out).toBe(
+      '\\x9b\\xff\té\\u001b[2J\\n\t\\u0007=\\u009b\n',
+    );
+  });
+
+  test('follows over lost connections; it ends quietly at a closed pipe, and commits at Ctrl-C', async () => {
+    const [tail, member] = ['--last=1', '--group=a'].map((flag) =>
+      ottla(['consume', 'three', '-f', flag, '-b', kafka.bootstrapServers]),
+    ) as [Run, Run];
+    await Promise.all([printed(tail, /99\n/), printed(member, /(\d+\n){100}/)]);
+    await kafka.addFault({ api: 'Fetch', close: 'after', times: 4 }).wait(4, { timeout: '1 min' });
+    await out('produce three', 'new');
+    await printed(tail, /new\n/);
+    tail.process.stdout?.destroy();
+    await out('produce three', 'last');
+    await printed(member, /(.+\n){102}/);
+    member.process.kill('SIGINT');
+    expect([await tail.ended, tail.output(), await member.ended]).toEqual([0, '99\nnew\n', 0]);
+    expect(await consumed('three -g a')).toBe('');
+  });
+});
+
+describe('with a schema', () => {
+  const price = { type: 'bytes', logicalType: 'decimal', precision: 30, scale: 2 };
+  const value = '{"id":9007199254740993,"price":"12345678901234567890.10"}';
+
+  test.each([
+    [
+      'AVRO',
+      JSON.stringify({
+        type: 'record',
+        name: 'Order',
+        fields: [
+          { name: 'id', type: 'long' },
+          { name: 'price', type: price },
+        ],
+      }),
+    ],
+    ['PROTOBUF', 'syntax = "proto3"; message Order { int64 id = 1; string price = 2; }'],
+    ['JSON', '{"type": "object", "properties": {"id": {"type": "integer"}}}'],
+  ])('of type %s, numbers stay exact, copies keep their bytes, and edits are not lost', async (schemaType, schema) => {
+    const request = {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ schemaType, schema }),
+    };
+    await fetch(`${kafka.schemaRegistryUrl}/subjects/one-value/versions`, request);
+    const { err } = await run('produce one --value-schema', { input: `${value}\n{"id":"x","price":"1"}` });
+    expect(err).toMatch(/line 2: the value does not fit .*id.*\n.*1 record was sent/);
+    expect(await consumed('one --value 740993')).toBe(value);
+    const json = await out('consume one --json');
+    await out('produce copy --json', json);
+    expect(await out('consume copy --json --raw')).toBe((await out('consume one --json --raw')).replace('one', 'copy'));
+    const edited = json.replace('740993', '740995');
+    expect((await run('produce copy --json', { input: edited })).err).toContain('"value" differs from "valueBase64"');
+    await out('produce copy --json', edited.replace(/"valueBase64":"[^"]*",/, ''));
+    expect(await consumed('copy --last 1')).toBe(value.replace('740993', '740995'));
+  });
+});
