@@ -8,6 +8,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { routes, type Services } from '../src/server/index.ts';
 import { apis } from '../src/wire/messages/index.ts';
+import { checkedRights } from './checked-rights.ts';
 
 const file = fileURLToPath(new URL('../docs/protocol.md', import.meta.url));
 
@@ -28,24 +29,20 @@ export function protocolPage(): string {
     .sort((a, b) => a.apiKey - b.apiKey)
     .map(({ apiKey, name, request }) => {
       const route = served.get(apiKey);
-      const right =
-        route === undefined
-          ? ''
-          : route.documentedRight.resource === 'none'
-            ? 'none'
-            : `${route.documentedRight.operation} on ${route.documentedRight.resource}`;
+      const right = route === undefined ? '' : checkedRights(route);
       return `| ${apiKey} | ${name} | ${range(request.versions)} | ${route === undefined ? '' : range(route.versions)} | ${right} |`;
     });
   return `# APIs and versions
 
 Generated from the routes and the message definitions by \`npx tsx scripts/protocol-coverage.ts\`. ApiVersions returns only the
 versions that are served, with one exception: Produce is advertised from version 0 and served from version 3, as in Apache
-Kafka, because librdkafka needs that. The last column is the right that is checked first if there is an authorizer
+Kafka, because librdkafka needs that. The last column has the rights that an authorizer checks for a typical request. A right on the cluster
+replaces the same right on single topics and groups
 ([security.md](security.md#rights)).
 
 ${served.size} of ${rows.length} APIs of the broker's listeners are served.
 
-| key | API | versions in Kafka 4.3 | served | first right |
+| key | API | versions in Kafka 4.3 | served | rights |
 | --: | --- | --- | --- | --- |
 ${rows.join('\n')}
 `;

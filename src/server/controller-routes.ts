@@ -81,12 +81,8 @@ export async function controllerRoutes(services: ControllerServices): Promise<Ro
     alterPartitionReassignments({ cluster }),
     listPartitionReassignments({ image }),
     // Unlike the routes of a broker, these do not alter the levels of loggers.
-    route(AlterConfigs, { documentedRight: { operation: 'AlterConfigs', resource: 'Config' } }, (request) =>
-      cluster.request('alterConfigs', request),
-    ),
-    route(IncrementalAlterConfigs, { documentedRight: { operation: 'AlterConfigs', resource: 'Config' } }, (request) =>
-      cluster.request('incrementalAlterConfigs', request),
-    ),
+    route(AlterConfigs, {}, (request) => cluster.request('alterConfigs', request)),
+    route(IncrementalAlterConfigs, {}, (request) => cluster.request('incrementalAlterConfigs', request)),
     alterClientQuotas({ cluster }),
     alterUserScramCredentials({ cluster }),
     updateFeatures({ cluster }),

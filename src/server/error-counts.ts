@@ -1,12 +1,10 @@
-import type { Field, Message, Shape } from '../wire/index.ts';
+import { isErrorCode, type Field, type Message, type Shape } from '../wire/index.ts';
 
 /** The places of error codes in a response: in this struct, and in nested ones. */
 interface ErrorPlaces {
-  readonly isHere: boolean;
+  readonly field: string | undefined;
   readonly below: readonly (readonly [field: string, places: ErrorPlaces])[];
 }
-
-const ERROR_CODE = 'errorCode';
 
 /** Counts the error codes other than NONE in responses. Their places are found once, from the message's schema. */
 export function errorCounter(message: Message): (reply: unknown, counts: Map<number, number>) => void {
@@ -22,8 +20,8 @@ function placesIn(shape: Shape): ErrorPlaces | undefined {
     const places = placesBelow(field);
     if (places !== undefined) below.push([name, places]);
   }
-  const isHere = shape[ERROR_CODE]?.spec.kind === 'int16';
-  return isHere || below.length > 0 ? { isHere, below } : undefined;
+  const field = Object.keys(shape).find(isErrorCode);
+  return field !== undefined || below.length > 0 ? { field, below } : undefined;
 }
 
 function placesBelow({ spec }: Field): ErrorPlaces | undefined {
@@ -38,8 +36,8 @@ function count(value: unknown, places: ErrorPlaces, counts: Map<number, number>)
     return;
   }
   const fields = value as Readonly<Record<string, unknown>>;
-  if (places.isHere) {
-    const code = fields[ERROR_CODE];
+  if (places.field !== undefined) {
+    const code = fields[places.field];
     if (typeof code === 'number' && code !== 0) counts.set(code, (counts.get(code) ?? 0) + 1);
   }
   for (const [name, below] of places.below) count(fields[name], below, counts);

@@ -11,7 +11,6 @@ test('a request whose preparation fails is refused, and later ones on the connec
   const failing = route(
     Metadata,
     {
-      documentedRight: { operation: 'Describe', resource: 'Topic' },
       preparation: () => Promise.reject(new Error('a codec cannot be loaded')),
     },
     () => ({ brokers: [], topics: [] }),

@@ -11,22 +11,6 @@ import {
 import type { ConnectionContext } from './connections/connection-context.ts';
 import type { Rights } from './rights/rights.ts';
 
-/** An operation that an ACL can allow (org.apache.kafka.common.acl.AclOperation). */
-export type Operation =
-  | 'Read'
-  | 'Write'
-  | 'Create'
-  | 'Delete'
-  | 'Alter'
-  | 'Describe'
-  | 'ClusterAction'
-  | 'DescribeConfigs'
-  | 'AlterConfigs'
-  | 'IdempotentWrite';
-
-/** The kind of resource that an operation applies to. `none` if the API needs no authorization. */
-export type ResourceKind = 'Topic' | 'Group' | 'Cluster' | 'TransactionalId' | 'Config' | 'none';
-
 /** The context of a request: everything except its body. */
 export interface RequestContext {
   readonly version: number;
@@ -47,8 +31,6 @@ export const api = <Q extends Message, P extends Message>(request: Q, response: 
 export const noReply: unique symbol = Symbol('no reply');
 
 export interface RouteOptions<Q extends Message, Prepared> {
-  /** The main right that the API requires, for docs/protocol.md. The complete rules are in `rights/`. */
-  readonly documentedRight: { readonly operation: Operation; readonly resource: ResourceKind };
   /** Versions served, if fewer than the message has (an unstable latest version). */
   readonly versions?: readonly [lowest: number, highest: number];
   /** Versions in ApiVersions, if they differ from those served. */
@@ -69,7 +51,6 @@ export interface Route {
   readonly name: string;
   readonly versions: readonly [lowest: number, highest: number];
   readonly advertised: readonly [lowest: number, highest: number];
-  readonly documentedRight: { readonly operation: Operation; readonly resource: ResourceKind };
   /** Whether ApiVersions leaves the API out at the moment. */
   hidden(): boolean;
   readonly pipelined: boolean;
@@ -101,7 +82,6 @@ export function route<Q extends Message, P extends Message, Prepared = undefined
     name: request.name.replace(/Request$/, ''),
     versions,
     advertised: options.advertised ?? versions,
-    documentedRight: options.documentedRight,
     hidden: () => options.hidden?.() ?? false,
     pipelined: options.pipelined ?? false,
     request,

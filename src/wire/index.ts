@@ -39,3 +39,4 @@ export { decodeMessage, encodeMessage, explain } from './whole-message.ts';
 export { compatibleVersion, decodeCompatible, decodeVersioned, encodeVersioned } from './versioned.ts';
 export { WireError } from './wire-error.ts';
 export { Writer } from './writer.ts';
+export { entryErrors, errorResponse, isErrorCode } from './error-response.ts';

@@ -1,7 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { apis, Fetch, FindCoordinator, Metadata, OffsetCommit, Produce } from '../../src/wire/messages/index.ts';
-import { decodeMessage, encodeMessage } from '../../src/wire/index.ts';
-import { errorReply } from '../../src/testing/faults/error-replies.ts';
+import { Fetch, FindCoordinator, Metadata, OffsetCommit, Produce } from '../../src/wire/messages/index.ts';
 import { batchOf, broker, client, fetchFrom, produceTo } from '../kit/broker.ts';
 
 const NOT_LEADER = 6;
@@ -82,16 +80,6 @@ describe('an error', () => {
       return topics[0]?.partitions[0]?.errorCode;
     };
     expect([await commit('kitchen'), await commit('bar')]).toEqual([27, 0]);
-  });
-
-  test('can be returned for every API and version', () => {
-    for (const api of apis.values()) {
-      for (let version = api.request.versions[0]; version <= api.request.versions[1]; version++) {
-        const reply = errorReply(api, version, {}, 41) as Record<string, unknown>;
-        const decoded = decodeMessage(api.response, version, encodeMessage(api.response, version, reply));
-        expect(decoded).toMatchObject(reply);
-      }
-    }
   });
 });
 

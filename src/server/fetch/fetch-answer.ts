@@ -1,7 +1,7 @@
 import { FileError } from '../../base/index.ts';
 import { isInPageCache, type AbortedTransaction } from '../../storage/index.ts';
-import { ErrorCode, type Chunk, type Input } from '../../wire/index.ts';
-import type { FetchRequest, FetchResponse } from '../../wire/messages/index.ts';
+import { entryErrors, ErrorCode, type Chunk, type Input } from '../../wire/index.ts';
+import { Fetch, type FetchRequest, type FetchResponse } from '../../wire/messages/index.ts';
 import { CurrentLeaders, isOfStaleLeader } from '../current-leader.ts';
 import { FIRST_BY_TOPIC_ID, isExcluded, type Outcome, type Query } from './fetch-planning.ts';
 
@@ -156,18 +156,6 @@ function partitionAnswer(
 /** The response to a request that failed as a whole (FetchRequest.getErrorResponse). */
 export function failed({ topics, sessionId }: FetchRequest, version: number): FetchAnswer {
   const errorCode = ErrorCode.UNKNOWN_SERVER_ERROR;
-  const partitionsOf = (partitions: FetchRequest['topics'][number]['partitions']): PartitionAnswer[] =>
-    partitions.map(({ partition }) => ({
-      partitionIndex: partition,
-      errorCode,
-      highWatermark: -1,
-      abortedTransactions: [],
-      records: NO_RECORDS,
-    }));
   const named = version < FIRST_BY_TOPIC_ID ? topics : [];
-  return {
-    errorCode,
-    sessionId,
-    responses: named.map(({ topic, partitions }) => ({ topic, partitions: partitionsOf(partitions) })),
-  };
+  return { ...entryErrors(Fetch, version, { topics: named }, errorCode), errorCode, sessionId };
 }

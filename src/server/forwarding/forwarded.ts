@@ -3,20 +3,14 @@ import {
   decodeMessage,
   encodeMessage,
   encodeRequestFrame,
+  errorResponse,
   readResponseHeader,
   type Infer,
   type Input,
   type Message,
   type MessagePair,
 } from '../../wire/index.ts';
-import {
-  AlterConfigs,
-  CreateDelegationToken,
-  ExpireDelegationToken,
-  IncrementalAlterConfigs,
-  RenewDelegationToken,
-} from '../../wire/messages/index.ts';
-import { OF_CONTROLLER, withoutController } from './controller-errors.ts';
+import { CreateDelegationToken, ExpireDelegationToken, RenewDelegationToken } from '../../wire/messages/index.ts';
 import { mayUseTokens } from '../delegation-tokens.ts';
 import type { RequestContext, Route } from '../route.ts';
 
@@ -29,8 +23,27 @@ export type Forward = (
   client: { readonly principal: Principal; readonly address: string; readonly isByToken: boolean },
 ) => Promise<Buffer | NotForwarded>;
 
-/** APIs of which this broker handles a part itself; their handlers forward the rest. */
-const SHARED = new Set([AlterConfigs, IncrementalAlterConfigs].map(({ request }) => request.apiKey));
+/** The APIs that the active controller answers. The handlers that alter configs forward only a part of a request. */
+const OF_CONTROLLER: ReadonlySet<string> = new Set([
+  'AddRaftVoter',
+  'AlterClientQuotas',
+  'AlterPartitionReassignments',
+  'AlterUserScramCredentials',
+  'CreateAcls',
+  'CreateDelegationToken',
+  'CreatePartitions',
+  'CreateTopics',
+  'DeleteAcls',
+  'DeleteTopics',
+  'DescribeQuorum',
+  'ElectLeaders',
+  'ExpireDelegationToken',
+  'ListPartitionReassignments',
+  'RemoveRaftVoter',
+  'RenewDelegationToken',
+  'UnregisterBroker',
+  'UpdateFeatures',
+]);
 
 /**
  * APIs that this broker refuses to clients that may not use tokens, because a controller does not see whether they authenticated.
@@ -55,7 +68,7 @@ export async function forwardToController<Q extends Message, P extends Message>(
   const frame = Buffer.concat(encodeRequestFrame(request, version, { correlationId: 0, clientId }, body));
   const answer = await forward(frame.subarray(SIZE_BYTES), { principal, address, isByToken });
   if ('errorCode' in answer) {
-    const reply = withoutController({ request, response }, version, body, answer.errorCode);
+    const reply = errorResponse({ request, response }, version, body as object, answer.errorCode);
     return decodeMessage(response, version, encodeMessage(response, version, reply));
   }
   return decodeMessage(response, version, answer, readResponseHeader(answer, response, version).bodyAt);
@@ -66,7 +79,7 @@ export async function forwardToController<Q extends Message, P extends Message>(
  * controller (KIP-590).
  */
 export function forwarded(route: Route, forward: Forward): Route {
-  if (!OF_CONTROLLER.has(route.apiKey) || SHARED.has(route.apiKey)) return route;
+  if (!OF_CONTROLLER.has(route.name)) return route;
   return {
     ...route,
     preparation: () => undefined,

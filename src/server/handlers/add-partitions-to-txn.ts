@@ -32,27 +32,23 @@ interface Services {
 }
 
 export function addPartitionsToTxn(services: Services): Route {
-  return route(
-    AddPartitionsToTxn,
-    { documentedRight: { operation: 'Write', resource: 'TransactionalId' } },
-    async (request, { version }) => {
-      if (version >= FIRST_BATCHED) {
-        const answered = request.transactions.map(async (transaction) => ({
-          transactionalId: transaction.transactionalId,
-          topicResults: await addOrVerify(services, transaction, version),
-        }));
-        return { resultsByTransaction: await Promise.all(answered) };
-      }
-      const transaction: RequestedTransaction = {
-        transactionalId: request.v3AndBelowTransactionalId,
-        producerId: request.v3AndBelowProducerId,
-        producerEpoch: request.v3AndBelowProducerEpoch,
-        verifyOnly: false,
-        topics: request.v3AndBelowTopics,
-      };
-      return { resultsByTopicV3AndBelow: await addOrVerify(services, transaction, version) };
-    },
-  );
+  return route(AddPartitionsToTxn, {}, async (request, { version }) => {
+    if (version >= FIRST_BATCHED) {
+      const answered = request.transactions.map(async (transaction) => ({
+        transactionalId: transaction.transactionalId,
+        topicResults: await addOrVerify(services, transaction, version),
+      }));
+      return { resultsByTransaction: await Promise.all(answered) };
+    }
+    const transaction: RequestedTransaction = {
+      transactionalId: request.v3AndBelowTransactionalId,
+      producerId: request.v3AndBelowProducerId,
+      producerEpoch: request.v3AndBelowProducerEpoch,
+      verifyOnly: false,
+      topics: request.v3AndBelowTopics,
+    };
+    return { resultsByTopicV3AndBelow: await addOrVerify(services, transaction, version) };
+  });
 }
 
 async function addOrVerify(

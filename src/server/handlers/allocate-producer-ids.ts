@@ -4,9 +4,5 @@ import { AllocateProducerIds } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function allocateProducerIds({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(
-    AllocateProducerIds,
-    { documentedRight: { operation: 'ClusterAction', resource: 'Cluster' } },
-    (request) => cluster.request('allocateProducerIds', request),
-  );
+  return route(AllocateProducerIds, {}, (request) => cluster.request('allocateProducerIds', request));
 }

@@ -16,23 +16,19 @@ type Entry = AlterClientQuotasRequest['entries'][number];
 const MAX_HOST_CHARACTERS = 255;
 
 export function alterClientQuotas({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(
-    AlterClientQuotas,
-    { documentedRight: { operation: 'AlterConfigs', resource: 'Cluster' } },
-    async ({ entries, validateOnly }) => {
-      const unresolved = new Set<Entry>();
-      for (const entry of entries) if (!(await addressIsKnown(entry))) unresolved.add(entry);
-      const resolved = entries.filter((entry) => !unresolved.has(entry));
-      const answer = await cluster.request('alterClientQuotas', { entries: resolved, validateOnly });
-      const refused = [...unresolved].map(({ entity }) => ({
-        errorCode: ErrorCode.INVALID_REQUEST,
-        errorMessage: 'the ip is neither an address nor a host name that can be resolved',
-        entity,
-      }));
-      // The results are in the order of Apache Kafka, which collects them in a HashMap.
-      return { entries: inHashMapOrder([...answer.entries, ...refused], hashOf) };
-    },
-  );
+  return route(AlterClientQuotas, {}, async ({ entries, validateOnly }) => {
+    const unresolved = new Set<Entry>();
+    for (const entry of entries) if (!(await addressIsKnown(entry))) unresolved.add(entry);
+    const resolved = entries.filter((entry) => !unresolved.has(entry));
+    const answer = await cluster.request('alterClientQuotas', { entries: resolved, validateOnly });
+    const refused = [...unresolved].map(({ entity }) => ({
+      errorCode: ErrorCode.INVALID_REQUEST,
+      errorMessage: 'the ip is neither an address nor a host name that can be resolved',
+      entity,
+    }));
+    // The results are in the order of Apache Kafka, which collects them in a HashMap.
+    return { entries: inHashMapOrder([...answer.entries, ...refused], hashOf) };
+  });
 }
 
 const hashOf = ({ entity }: { readonly entity: readonly Entry['entity'][number][] }): number =>

@@ -32,10 +32,7 @@ export function alterConfigs({
     // The controller refuses invalid changes.
     return 'errorCode' in changes ? undefined : check(resourceName, changes);
   };
-  return route(
-    AlterConfigs,
-    { documentedRight: { operation: 'AlterConfigs', resource: 'Config' } },
-    ({ resources, validateOnly }, context) =>
-      alterOwn(resources, { nodeId, problemOf }, (own) => alter({ resources: own, validateOnly }, context)),
+  return route(AlterConfigs, {}, ({ resources, validateOnly }, context) =>
+    alterOwn(resources, { nodeId, problemOf }, (own) => alter({ resources: own, validateOnly }, context)),
   );
 }

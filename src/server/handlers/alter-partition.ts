@@ -7,7 +7,5 @@ import { AlterPartition } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function alterPartition({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(AlterPartition, { documentedRight: { operation: 'ClusterAction', resource: 'Cluster' } }, (request) =>
-    cluster.request('alterPartition', request),
-  );
+  return route(AlterPartition, {}, (request) => cluster.request('alterPartition', request));
 }

@@ -7,7 +7,7 @@ import { AlterReplicaLogDirs } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function alterReplicaLogDirs({ replicas }: { readonly replicas: Replicas }): Route {
-  return route(AlterReplicaLogDirs, { documentedRight: { operation: 'Alter', resource: 'Cluster' } }, ({ dirs }) => {
+  return route(AlterReplicaLogDirs, {}, ({ dirs }) => {
     const wanted = new Map<string, Map<number, string>>();
     for (const { path, topics } of dirs) {
       for (const { name, partitions } of topics) {

@@ -4,7 +4,5 @@ import { AlterUserScramCredentials } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function alterUserScramCredentials({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(AlterUserScramCredentials, { documentedRight: { operation: 'Alter', resource: 'Cluster' } }, (request) =>
-    cluster.request('alterUserScramCredentials', request),
-  );
+  return route(AlterUserScramCredentials, {}, (request) => cluster.request('alterUserScramCredentials', request));
 }

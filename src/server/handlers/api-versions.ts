@@ -20,31 +20,26 @@ export function apiVersions(services: {
   readonly image: () => MetadataImage;
   readonly features: readonly ServedFeature[];
 }): Route {
-  return route(
-    ApiVersions,
-    { documentedRight: { operation: 'Describe', resource: 'none' } },
-    ({ clientSoftwareName: name, clientSoftwareVersion: version }, context) => {
-      if (context.version >= FIRST_WITH_SOFTWARE) {
-        if (!SOFTWARE.test(name) || !SOFTWARE.test(version))
-          return { errorCode: ErrorCode.INVALID_REQUEST, apiKeys: [] };
-        context.connection.clientSoftware = { name, version };
-      }
-      const image = services.image();
-      return {
-        errorCode: ErrorCode.NONE,
-        apiKeys: advertised(services.routes()),
-        supportedFeatures: services.features
-          .filter(({ min }) => min > 0 || context.version >= FIRST_WITH_ZERO_FEATURES)
-          .map(({ name, min, max }) => ({ name, minVersion: min, maxVersion: max })),
-        finalizedFeaturesEpoch: image.position.offset,
-        finalizedFeatures: [...image.features].map(([name, level]) => ({
-          name,
-          minVersionLevel: level,
-          maxVersionLevel: level,
-        })),
-      };
-    },
-  );
+  return route(ApiVersions, {}, ({ clientSoftwareName: name, clientSoftwareVersion: version }, context) => {
+    if (context.version >= FIRST_WITH_SOFTWARE) {
+      if (!SOFTWARE.test(name) || !SOFTWARE.test(version)) return { errorCode: ErrorCode.INVALID_REQUEST, apiKeys: [] };
+      context.connection.clientSoftware = { name, version };
+    }
+    const image = services.image();
+    return {
+      errorCode: ErrorCode.NONE,
+      apiKeys: advertised(services.routes()),
+      supportedFeatures: services.features
+        .filter(({ min }) => min > 0 || context.version >= FIRST_WITH_ZERO_FEATURES)
+        .map(({ name, min, max }) => ({ name, minVersion: min, maxVersion: max })),
+      finalizedFeaturesEpoch: image.position.offset,
+      finalizedFeatures: [...image.features].map(([name, level]) => ({
+        name,
+        minVersionLevel: level,
+        maxVersionLevel: level,
+      })),
+    };
+  });
 }
 
 const advertised = (routes: readonly Route[]): { apiKey: number; minVersion: number; maxVersion: number }[] =>

@@ -4,9 +4,5 @@ import { AssignReplicasToDirs } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function assignReplicasToDirs({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(
-    AssignReplicasToDirs,
-    { documentedRight: { operation: 'ClusterAction', resource: 'Cluster' } },
-    (request) => cluster.request('assignReplicasToDirs', request),
-  );
+  return route(AssignReplicasToDirs, {}, (request) => cluster.request('assignReplicasToDirs', request));
 }

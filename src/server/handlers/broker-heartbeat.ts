@@ -7,7 +7,5 @@ import { BrokerHeartbeat } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function brokerHeartbeat({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(BrokerHeartbeat, { documentedRight: { operation: 'ClusterAction', resource: 'Cluster' } }, (request) =>
-    cluster.request('brokerHeartbeat', request),
-  );
+  return route(BrokerHeartbeat, {}, (request) => cluster.request('brokerHeartbeat', request));
 }

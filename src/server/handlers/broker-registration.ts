@@ -7,9 +7,5 @@ import { BrokerRegistration } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function brokerRegistration({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(
-    BrokerRegistration,
-    { documentedRight: { operation: 'ClusterAction', resource: 'Cluster' } },
-    (request) => cluster.request('registerBroker', request),
-  );
+  return route(BrokerRegistration, {}, (request) => cluster.request('registerBroker', request));
 }

@@ -1,9 +1,8 @@
 /** ConsumerGroupDescribe v0-1: epochs, members and assignments of consumer groups (KIP-848); v1 has each member's protocol. */
-import { ErrorCode } from '../../wire/index.ts';
+import { entryErrors, ErrorCode, errorResponse } from '../../wire/index.ts';
 import { ConsumerGroupDescribe } from '../../wire/messages/index.ts';
 import { ALL_OPERATIONS, OPERATIONS_NOT_REQUESTED } from '../authorized-operations.ts';
 import type { GroupCoordinator } from '../coordinators/group-coordinator.ts';
-import { refusedConsumerGroup } from '../coordinators/refused-groups.ts';
 import { route, type RequestContext, type Route } from '../route.ts';
 
 interface Services {
@@ -14,22 +13,25 @@ interface Services {
 
 export function consumerGroupDescribe({ groups, isEnabled }: Services): Route {
   const describe = async (groupId: string, context: RequestContext, includeOperations: boolean) => {
-    if (groupId === '') return refusedConsumerGroup(groupId, ErrorCode.INVALID_GROUP_ID);
-    const answer = await groups.request('describeConsumerGroup', groupId, { groupId }, context);
-    if (typeof answer === 'number') return refusedConsumerGroup(groupId, answer);
+    const answer =
+      groupId === ''
+        ? ErrorCode.INVALID_GROUP_ID
+        : await groups.request('describeConsumerGroup', groupId, { groupId }, context);
+    if (typeof answer === 'number')
+      return entryErrors(ConsumerGroupDescribe, context.version, { groupIds: [groupId] }, answer).groups;
     const known = answer.errorCode === ErrorCode.NONE;
     return {
       ...answer,
       authorizedOperations: includeOperations && known ? ALL_OPERATIONS.group : OPERATIONS_NOT_REQUESTED,
     };
   };
-  return route(
-    ConsumerGroupDescribe,
-    { documentedRight: { operation: 'Describe', resource: 'Group' } },
-    async ({ groupIds, includeAuthorizedOperations }, context) => ({
-      groups: isEnabled()
-        ? await Promise.all(groupIds.map((groupId) => describe(groupId, context, includeAuthorizedOperations)))
-        : groupIds.map((groupId) => refusedConsumerGroup(groupId, ErrorCode.UNSUPPORTED_VERSION)),
-    }),
+  return route(ConsumerGroupDescribe, {}, async ({ groupIds, includeAuthorizedOperations }, context) =>
+    isEnabled()
+      ? {
+          groups: (
+            await Promise.all(groupIds.map((groupId) => describe(groupId, context, includeAuthorizedOperations)))
+          ).flat(),
+        }
+      : errorResponse(ConsumerGroupDescribe, context.version, { groupIds }, ErrorCode.UNSUPPORTED_VERSION),
   );
 }

@@ -4,7 +4,7 @@
  * In v0 the broker generates member ids; in v1 the client does, and may subscribe by regular expression.
  */
 import { ConsumerGroupHeartbeat } from '../../wire/messages/index.ts';
-import { ErrorCode } from '../../wire/index.ts';
+import { ErrorCode, errorResponse } from '../../wire/index.ts';
 import type { GroupCoordinator } from '../coordinators/group-coordinator.ts';
 import { route, type Route } from '../route.ts';
 
@@ -15,14 +15,12 @@ interface Services {
 }
 
 export function consumerGroupHeartbeat({ groups, isEnabled }: Services): Route {
-  const refused = (errorCode: number) => ({ errorCode, memberEpoch: 0, heartbeatIntervalMs: 0 });
-  return route(
-    ConsumerGroupHeartbeat,
-    { documentedRight: { operation: 'Read', resource: 'Group' } },
-    async (request, context) => {
-      if (!isEnabled()) return refused(ErrorCode.UNSUPPORTED_VERSION);
-      const answer = await groups.request('consumerGroupHeartbeat', request.groupId, request, context);
-      return typeof answer === 'number' ? refused(answer) : answer;
-    },
-  );
+  return route(ConsumerGroupHeartbeat, {}, async (request, context) => {
+    if (!isEnabled())
+      return errorResponse(ConsumerGroupHeartbeat, context.version, request, ErrorCode.UNSUPPORTED_VERSION);
+    const answer = await groups.request('consumerGroupHeartbeat', request.groupId, request, context);
+    return typeof answer === 'number'
+      ? errorResponse(ConsumerGroupHeartbeat, context.version, request, answer)
+      : answer;
+  });
 }

@@ -3,18 +3,18 @@
  * UNKNOWN type, operation or permission closes the connection. Mirrors Kafka's AclApis and CreateAclsRequest.
  */
 import type { Cluster } from '../../metadata/index.ts';
-import { ErrorCode } from '../../wire/index.ts';
+import { ErrorCode, errorResponse } from '../../wire/index.ts';
 import { CreateAcls } from '../../wire/messages/index.ts';
 import { refuseUnknownAcl } from '../unknown-acls.ts';
 import { route, type Route } from '../route.ts';
 
 /** @param cluster undefined without an authorizer */
 export function createAcls({ cluster }: { readonly cluster: Pick<Cluster, 'request'> | undefined }): Route {
-  return route(CreateAcls, { documentedRight: { operation: 'Alter', resource: 'Cluster' } }, (request) => {
+  return route(CreateAcls, {}, (request, { version }) => {
     for (const { resourceType, resourcePatternType, operation, permissionType } of request.creations)
       refuseUnknownAcl('CreateAcls', [resourceType, resourcePatternType, operation, permissionType]);
     if (cluster !== undefined) return cluster.request('createAcls', request);
     const refused = { errorCode: ErrorCode.SECURITY_DISABLED, errorMessage: 'No Authorizer is configured.' };
-    return { results: request.creations.map(() => refused) };
+    return errorResponse(CreateAcls, version, request, refused);
   });
 }

@@ -4,16 +4,12 @@ import type { GroupCoordinator } from '../coordinators/group-coordinator.ts';
 import { route, type Route } from '../route.ts';
 
 export function deleteGroups({ groups }: { readonly groups: GroupCoordinator }): Route {
-  return route(
-    DeleteGroups,
-    { documentedRight: { operation: 'Delete', resource: 'Group' } },
-    async ({ groupsNames }, context) => ({
-      results: await Promise.all(
-        [...new Set(groupsNames)].map(async (groupId) => {
-          const answer = await groups.request('deleteGroup', groupId, { groupId }, context);
-          return typeof answer === 'number' ? { groupId, errorCode: answer } : answer;
-        }),
-      ),
-    }),
-  );
+  return route(DeleteGroups, {}, async ({ groupsNames }, context) => ({
+    results: await Promise.all(
+      [...new Set(groupsNames)].map(async (groupId) => {
+        const answer = await groups.request('deleteGroup', groupId, { groupId }, context);
+        return typeof answer === 'number' ? { groupId, errorCode: answer } : answer;
+      }),
+    ),
+  }));
 }

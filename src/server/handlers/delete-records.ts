@@ -25,36 +25,32 @@ interface Answer {
 const failed = (errorCode: number): Answer => ({ lowWatermark: NO_LOW_WATERMARK, errorCode });
 
 export function deleteRecords({ replicas, clock }: { readonly replicas: Replicas; readonly clock: Clock }): Route {
-  return route(
-    DeleteRecords,
-    { documentedRight: { operation: 'Delete', resource: 'Topic' } },
-    async ({ topics, timeoutMs }) => {
-      const wanted = new Map<string, Map<number, number>>();
-      for (const { name, partitions } of topics) {
-        const offsets = wanted.get(name) ?? new Map<number, number>();
-        for (const { partitionIndex, offset } of partitions) offsets.set(partitionIndex, offset);
-        if (offsets.size > 0) wanted.set(name, offsets);
-      }
-      const started = [...wanted].map(([name, offsets]) => ({
-        name,
-        partitions: [...offsets].map(([partitionIndex, offset]) => ({
+  return route(DeleteRecords, {}, async ({ topics, timeoutMs }) => {
+    const wanted = new Map<string, Map<number, number>>();
+    for (const { name, partitions } of topics) {
+      const offsets = wanted.get(name) ?? new Map<number, number>();
+      for (const { partitionIndex, offset } of partitions) offsets.set(partitionIndex, offset);
+      if (offsets.size > 0) wanted.set(name, offsets);
+    }
+    const started = [...wanted].map(([name, offsets]) => ({
+      name,
+      partitions: [...offsets].map(([partitionIndex, offset]) => ({
+        partitionIndex,
+        outcome: deleteBefore(replicas, name, partitionIndex, offset),
+      })),
+    }));
+    replicas.checkpointLogStarts();
+    const answers = started.map(async ({ name, partitions }) => ({
+      name,
+      partitions: await Promise.all(
+        partitions.map(async ({ partitionIndex, outcome }) => ({
           partitionIndex,
-          outcome: deleteBefore(replicas, name, partitionIndex, offset),
+          ...('leader' in outcome ? await deletedByAll(outcome, timeoutMs, clock) : outcome),
         })),
-      }));
-      replicas.checkpointLogStarts();
-      const answers = started.map(async ({ name, partitions }) => ({
-        name,
-        partitions: await Promise.all(
-          partitions.map(async ({ partitionIndex, outcome }) => ({
-            partitionIndex,
-            ...('leader' in outcome ? await deletedByAll(outcome, timeoutMs, clock) : outcome),
-          })),
-        ),
-      }));
-      return { topics: await Promise.all(answers) };
-    },
-  );
+      ),
+    }));
+    return { topics: await Promise.all(answers) };
+  });
 }
 
 /** A deletion that the leader has completed, and its followers possibly not yet. */

@@ -14,21 +14,17 @@ const FIRST_WITH_QUOTA_ERROR = 5;
 const FIRST_WITH_DISABLED_ERROR = 3;
 
 export function deleteTopics({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(
-    DeleteTopics,
-    { documentedRight: { operation: 'Delete', resource: 'Topic' } },
-    async (request, context) => {
-      const quota = withinMutationQuota(context, FIRST_WITH_QUOTA_ERROR);
-      const answer = await cluster.request('deleteTopics', { ...request, ...quota });
-      if (context.version >= FIRST_WITH_DISABLED_ERROR) return answer;
-      return {
-        ...answer,
-        responses: answer.responses.map((topic) =>
-          topic.errorCode === ErrorCode.TOPIC_DELETION_DISABLED
-            ? { ...topic, errorCode: ErrorCode.INVALID_REQUEST }
-            : topic,
-        ),
-      };
-    },
-  );
+  return route(DeleteTopics, {}, async (request, context) => {
+    const quota = withinMutationQuota(context, FIRST_WITH_QUOTA_ERROR);
+    const answer = await cluster.request('deleteTopics', { ...request, ...quota });
+    if (context.version >= FIRST_WITH_DISABLED_ERROR) return answer;
+    return {
+      ...answer,
+      responses: answer.responses.map((topic) =>
+        topic.errorCode === ErrorCode.TOPIC_DELETION_DISABLED
+          ? { ...topic, errorCode: ErrorCode.INVALID_REQUEST }
+          : topic,
+      ),
+    };
+  });
 }

@@ -10,7 +10,7 @@ import { route, type Route } from '../route.ts';
 
 /** @param acls undefined without an authorizer */
 export function describeAcls({ acls }: { readonly acls: (() => Acls) | undefined }): Route {
-  return route(DescribeAcls, { documentedRight: { operation: 'Describe', resource: 'Cluster' } }, (filter) => {
+  return route(DescribeAcls, {}, (filter) => {
     const { resourceTypeFilter, patternTypeFilter, operation, permissionType } = filter;
     refuseUnknownAcl('DescribeAcls', [resourceTypeFilter, patternTypeFilter, operation, permissionType]);
     if (acls === undefined) {

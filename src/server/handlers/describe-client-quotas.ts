@@ -15,19 +15,15 @@ const MatchType = { exact: 0, default: 1, any: 2 } as const;
 const entityTypes = ['user', 'client-id', 'ip'];
 
 export function describeClientQuotas({ image }: { readonly image: () => MetadataImage }): Route {
-  return route(
-    DescribeClientQuotas,
-    { documentedRight: { operation: 'DescribeConfigs', resource: 'Cluster' } },
-    ({ components, strict }) => {
-      const refusal = filterProblem(components);
-      if (refusal !== undefined) return { ...refusal, entries: null };
-      const matching = [...image().clientQuotas].filter(
-        ({ entity }) =>
-          (!strict || entity.size === components.length) && components.every((component) => matches(component, entity)),
-      );
-      return { errorCode: ErrorCode.NONE, errorMessage: '', entries: matching.map(described) };
-    },
-  );
+  return route(DescribeClientQuotas, {}, ({ components, strict }) => {
+    const refusal = filterProblem(components);
+    if (refusal !== undefined) return { ...refusal, entries: null };
+    const matching = [...image().clientQuotas].filter(
+      ({ entity }) =>
+        (!strict || entity.size === components.length) && components.every((component) => matches(component, entity)),
+    );
+    return { errorCode: ErrorCode.NONE, errorMessage: '', entries: matching.map(described) };
+  });
 }
 
 function matches({ entityType, matchType, match }: Component, entity: QuotaEntity): boolean {

@@ -17,7 +17,7 @@ const CONTROLLERS = 2;
 export function describeCluster(services: { readonly nodeId: number; readonly image: () => MetadataImage }): Route {
   return route(
     DescribeCluster,
-    { documentedRight: { operation: 'Describe', resource: 'Cluster' } },
+    {},
     ({ endpointType, includeClusterAuthorizedOperations, includeFencedBrokers }, context) => {
       const image = services.image();
       if (endpointType !== BROKERS) {
@@ -54,33 +54,27 @@ export function describeControllers(services: {
     clientAddress: string,
   ) => { readonly host: string; readonly port: number } | undefined;
 }): Route {
-  return route(
-    DescribeCluster,
-    { documentedRight: { operation: 'Alter', resource: 'Cluster' } },
-    ({ endpointType, includeClusterAuthorizedOperations }, { connection }) => {
-      if (endpointType !== CONTROLLERS) {
-        return {
-          errorCode:
-            endpointType === BROKERS ? ErrorCode.MISMATCHED_ENDPOINT_TYPE : ErrorCode.UNSUPPORTED_ENDPOINT_TYPE,
-          errorMessage: `a controller's listener does not return endpoints of type ${endpointType}`,
-          endpointType: CONTROLLERS,
-          clusterId: '',
-          brokers: [],
-        };
-      }
-      const { nodeId, image, address } = services;
-      const reached = address(connection.listener, connection.clientAddress);
+  return route(DescribeCluster, {}, ({ endpointType, includeClusterAuthorizedOperations }, { connection }) => {
+    if (endpointType !== CONTROLLERS) {
       return {
-        errorCode: ErrorCode.NONE,
+        errorCode: endpointType === BROKERS ? ErrorCode.MISMATCHED_ENDPOINT_TYPE : ErrorCode.UNSUPPORTED_ENDPOINT_TYPE,
+        errorMessage: `a controller's listener does not return endpoints of type ${endpointType}`,
         endpointType: CONTROLLERS,
-        clusterId: image().clusterId,
-        controllerId: nodeId,
-        brokers:
-          reached === undefined ? [] : [{ brokerId: nodeId, host: reached.host, port: reached.port, rack: null }],
-        clusterAuthorizedOperations: includeClusterAuthorizedOperations
-          ? ALL_OPERATIONS.cluster
-          : OPERATIONS_NOT_REQUESTED,
+        clusterId: '',
+        brokers: [],
       };
-    },
-  );
+    }
+    const { nodeId, image, address } = services;
+    const reached = address(connection.listener, connection.clientAddress);
+    return {
+      errorCode: ErrorCode.NONE,
+      endpointType: CONTROLLERS,
+      clusterId: image().clusterId,
+      controllerId: nodeId,
+      brokers: reached === undefined ? [] : [{ brokerId: nodeId, host: reached.host, port: reached.port, rack: null }],
+      clusterAuthorizedOperations: includeClusterAuthorizedOperations
+        ? ALL_OPERATIONS.cluster
+        : OPERATIONS_NOT_REQUESTED,
+    };
+  });
 }

@@ -35,39 +35,33 @@ interface Services {
 }
 
 export function describeConfigs(services: Services): Route {
-  return route(
-    DescribeConfigs,
-    { documentedRight: { operation: 'DescribeConfigs', resource: 'Config' } },
-    async ({ resources, includeSynonyms, includeDocumentation }) => {
-      const results = mapInSlices(
-        services.clock,
-        resources,
-        ({ resourceType, resourceName, configurationKeys }): Result => {
-          const described = describe(services, resourceType, resourceName);
-          const resource = { resourceType, resourceName };
-          if (!Array.isArray(described)) return { ...described, ...resource, configs: [] };
-          // An empty list means all keys, like null.
-          const wanted = (configurationKeys?.length ?? 0) === 0 ? undefined : new Set(configurationKeys);
-          return {
-            errorCode: ErrorCode.NONE,
-            errorMessage: '',
-            ...resource,
-            configs: described
-              .filter(({ name }) => wanted?.has(name) ?? true)
-              .map((config) => ({
-                ...config,
-                synonyms: includeSynonyms ? config.synonyms : [],
-                documentation:
-                  includeDocumentation || resourceType === ConfigResourceType.brokerLogger
-                    ? config.documentation
-                    : null,
-              })),
-          };
-        },
-      );
-      return { results: await results };
-    },
-  );
+  return route(DescribeConfigs, {}, async ({ resources, includeSynonyms, includeDocumentation }) => {
+    const results = mapInSlices(
+      services.clock,
+      resources,
+      ({ resourceType, resourceName, configurationKeys }): Result => {
+        const described = describe(services, resourceType, resourceName);
+        const resource = { resourceType, resourceName };
+        if (!Array.isArray(described)) return { ...described, ...resource, configs: [] };
+        // An empty list means all keys, like null.
+        const wanted = (configurationKeys?.length ?? 0) === 0 ? undefined : new Set(configurationKeys);
+        return {
+          errorCode: ErrorCode.NONE,
+          errorMessage: '',
+          ...resource,
+          configs: described
+            .filter(({ name }) => wanted?.has(name) ?? true)
+            .map((config) => ({
+              ...config,
+              synonyms: includeSynonyms ? config.synonyms : [],
+              documentation:
+                includeDocumentation || resourceType === ConfigResourceType.brokerLogger ? config.documentation : null,
+            })),
+        };
+      },
+    );
+    return { results: await results };
+  });
 }
 
 function describe(

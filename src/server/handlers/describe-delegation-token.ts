@@ -20,37 +20,33 @@ export function describeDelegationToken({
   /** `delegation.token.secret.key` */
   readonly secretKey: () => string | null;
 }): Route {
-  return route(
-    DescribeDelegationToken,
-    { documentedRight: { operation: 'Describe', resource: 'none' } },
-    ({ owners }, { connection, version, rights }) => {
-      if (!mayUseTokens(connection)) return { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, tokens: [] };
-      const key = secretKey();
-      if (key === null) return { errorCode: ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED, tokens: [] };
-      const wanted = owners?.map(({ principalType: type, principalName: name }) => principalText({ type, name }));
-      const requester = principalText(connection.principal);
-      const tokens = [...image().delegationTokens.values()]
-        .filter((token) => wanted?.some((each) => isFor(token, each)) ?? true)
-        .filter((token) => isFor(token, requester) || rights === undefined || mayDescribe(rights, token))
-        .map((token) => {
-          const owner = principalOf(token.owner);
-          return {
-            principalType: owner.type,
-            principalName: owner.name,
-            ...tokenRequester(version, principalOf(token.requester)),
-            issueTimestamp: token.issueTimestamp,
-            expiryTimestamp: token.expirationTimestamp,
-            maxTimestamp: token.maxTimestamp,
-            tokenId: token.tokenId,
-            hmac: tokenHmac(token.tokenId, key),
-            renewers: token.renewers
-              .map(principalOf)
-              .map(({ type, name }) => ({ principalType: type, principalName: name })),
-          };
-        });
-      return { errorCode: ErrorCode.NONE, tokens };
-    },
-  );
+  return route(DescribeDelegationToken, {}, ({ owners }, { connection, version, rights }) => {
+    if (!mayUseTokens(connection)) return { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, tokens: [] };
+    const key = secretKey();
+    if (key === null) return { errorCode: ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED, tokens: [] };
+    const wanted = owners?.map(({ principalType: type, principalName: name }) => principalText({ type, name }));
+    const requester = principalText(connection.principal);
+    const tokens = [...image().delegationTokens.values()]
+      .filter((token) => wanted?.some((each) => isFor(token, each)) ?? true)
+      .filter((token) => isFor(token, requester) || rights === undefined || mayDescribe(rights, token))
+      .map((token) => {
+        const owner = principalOf(token.owner);
+        return {
+          principalType: owner.type,
+          principalName: owner.name,
+          ...tokenRequester(version, principalOf(token.requester)),
+          issueTimestamp: token.issueTimestamp,
+          expiryTimestamp: token.expirationTimestamp,
+          maxTimestamp: token.maxTimestamp,
+          tokenId: token.tokenId,
+          hmac: tokenHmac(token.tokenId, key),
+          renewers: token.renewers
+            .map(principalOf)
+            .map(({ type, name }) => ({ principalType: type, principalName: name })),
+        };
+      });
+    return { errorCode: ErrorCode.NONE, tokens };
+  });
 }
 
 /** Whether a principal such as `User:alice` owns the token or may renew it. */

@@ -3,29 +3,25 @@
  * returns GROUP_ID_NOT_FOUND with a message where older versions return a Dead group (KIP-1043).
  */
 import { DescribeGroups } from '../../wire/messages/index.ts';
-import { ErrorCode } from '../../wire/index.ts';
+import { entryErrors, ErrorCode } from '../../wire/index.ts';
 import { ALL_OPERATIONS, OPERATIONS_NOT_REQUESTED } from '../authorized-operations.ts';
 import type { GroupCoordinator } from '../coordinators/group-coordinator.ts';
-import { refusedClassicGroup } from '../coordinators/refused-groups.ts';
 import { route, type RequestContext, type Route } from '../route.ts';
 
 export function describeGroups({ groups }: { readonly groups: GroupCoordinator }): Route {
   const describe = async (groupId: string, context: RequestContext, includeOperations: boolean) => {
     const answer = await groups.request('describeGroup', groupId, { groupId }, context);
-    if (typeof answer === 'number') {
-      return refusedClassicGroup(groupId, answer);
-    }
+    if (typeof answer === 'number')
+      return entryErrors(DescribeGroups, context.version, { groups: [groupId] }, answer).groups;
     const known = answer.errorCode === ErrorCode.NONE;
     return {
       ...answer,
       authorizedOperations: includeOperations && known ? ALL_OPERATIONS.group : OPERATIONS_NOT_REQUESTED,
     };
   };
-  return route(
-    DescribeGroups,
-    { documentedRight: { operation: 'Describe', resource: 'Group' } },
-    async ({ groups: groupIds, includeAuthorizedOperations }, context) => ({
-      groups: await Promise.all(groupIds.map((groupId) => describe(groupId, context, includeAuthorizedOperations))),
-    }),
-  );
+  return route(DescribeGroups, {}, async ({ groups: groupIds, includeAuthorizedOperations }, context) => ({
+    groups: (
+      await Promise.all(groupIds.map((groupId) => describe(groupId, context, includeAuthorizedOperations)))
+    ).flat(),
+  }));
 }

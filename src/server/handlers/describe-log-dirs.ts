@@ -18,7 +18,7 @@ type PartitionAnswer = Result['topics'][number]['partitions'][number];
 type Wanted = (topic: string, partition: number) => boolean;
 
 export function describeLogDirs({ directories }: { readonly directories: LogDirectories }): Route {
-  return route(DescribeLogDirs, { documentedRight: { operation: 'Describe', resource: 'Cluster' } }, ({ topics }) => {
+  return route(DescribeLogDirs, {}, ({ topics }) => {
     const isWanted = wantedBy(topics);
     return { results: directories.describe().map((each) => describe(directories, each, isWanted)) };
   });

@@ -17,7 +17,7 @@ interface Services {
 }
 
 export function describeProducers({ replicas, image }: Services): Route {
-  return route(DescribeProducers, { documentedRight: { operation: 'Read', resource: 'Topic' } }, ({ topics }) => ({
+  return route(DescribeProducers, {}, ({ topics }) => ({
     topics: topics.map(({ name, partitionIndexes }) => {
       const problem = problemOf(name, image());
       return {

@@ -20,49 +20,45 @@ export function describeQuorum(services: {
   readonly clock: Clock;
   readonly config: () => BrokerConfig;
 }): Route {
-  return route(
-    DescribeQuorum,
-    { documentedRight: { operation: 'Describe', resource: 'Cluster' } },
-    (request, { version }) => {
-      if (!isOfMetadata(request)) return refusal(request);
-      const { nodeId, quorum, clock, config } = services;
-      const { leaderEpoch, highWatermark, logEndOffset, voters, observers } = quorum();
-      const known = voters.find(({ voterId }) => voterId === nodeId);
-      const now = clock.now();
-      const voter = {
-        replicaId: nodeId,
-        logEndOffset,
-        lastFetchTimestamp: now,
-        lastCaughtUpTimestamp: now,
-        ...(version >= FIRST_WITH_NODES && { replicaDirectoryId: known?.voterDirectoryId ?? ZERO_UUID }),
-      };
-      const partition = {
-        partitionIndex: 0,
-        errorCode: ErrorCode.NONE,
-        errorMessage: '',
-        leaderId: nodeId,
-        leaderEpoch,
-        highWatermark,
-        currentVoters: [voter],
-        observers: observers.map(({ id, directoryId, logEndOffset: end, lastFetchMs, lastCaughtUpMs }) => ({
-          replicaId: id,
-          logEndOffset: end,
-          lastFetchTimestamp: lastFetchMs,
-          lastCaughtUpTimestamp: lastCaughtUpMs,
-          ...(version >= FIRST_WITH_NODES && { replicaDirectoryId: directoryId }),
-        })),
-      };
-      const topics = [{ topicName: METADATA_TOPIC, partitions: [partition] }];
-      return {
-        errorCode: ErrorCode.NONE,
-        errorMessage: '',
-        topics,
-        ...(version >= FIRST_WITH_NODES && {
-          nodes: [{ nodeId, listeners: known?.endpoints ?? voterListeners(config(), nodeId) }],
-        }),
-      };
-    },
-  );
+  return route(DescribeQuorum, {}, (request, { version }) => {
+    if (!isOfMetadata(request)) return refusal(request);
+    const { nodeId, quorum, clock, config } = services;
+    const { leaderEpoch, highWatermark, logEndOffset, voters, observers } = quorum();
+    const known = voters.find(({ voterId }) => voterId === nodeId);
+    const now = clock.now();
+    const voter = {
+      replicaId: nodeId,
+      logEndOffset,
+      lastFetchTimestamp: now,
+      lastCaughtUpTimestamp: now,
+      ...(version >= FIRST_WITH_NODES && { replicaDirectoryId: known?.voterDirectoryId ?? ZERO_UUID }),
+    };
+    const partition = {
+      partitionIndex: 0,
+      errorCode: ErrorCode.NONE,
+      errorMessage: '',
+      leaderId: nodeId,
+      leaderEpoch,
+      highWatermark,
+      currentVoters: [voter],
+      observers: observers.map(({ id, directoryId, logEndOffset: end, lastFetchMs, lastCaughtUpMs }) => ({
+        replicaId: id,
+        logEndOffset: end,
+        lastFetchTimestamp: lastFetchMs,
+        lastCaughtUpTimestamp: lastCaughtUpMs,
+        ...(version >= FIRST_WITH_NODES && { replicaDirectoryId: directoryId }),
+      })),
+    };
+    const topics = [{ topicName: METADATA_TOPIC, partitions: [partition] }];
+    return {
+      errorCode: ErrorCode.NONE,
+      errorMessage: '',
+      topics,
+      ...(version >= FIRST_WITH_NODES && {
+        nodes: [{ nodeId, listeners: known?.endpoints ?? voterListeners(config(), nodeId) }],
+      }),
+    };
+  });
 }
 
 /** The endpoint of this voter in `controller.quorum.voters`; empty if it is not set. */

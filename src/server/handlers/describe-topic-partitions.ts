@@ -27,38 +27,34 @@ export function describeTopicPartitions(services: {
   /** Limit of partitions in one response. */
   readonly maxPartitions: () => number;
 }): Route {
-  return route(
-    DescribeTopicPartitions,
-    { documentedRight: { operation: 'Describe', resource: 'Topic' } },
-    (request, context) => {
-      const image = services.image();
-      const names = wantedNames(request, image);
-      const { rights } = context;
-      if (names === undefined) return refusal(request, ErrorCode.INVALID_REQUEST);
-      // Kafka fails on a topic without a name, unless a cursor is given.
-      if (names[0] === '' && request.cursor === null) return refusal(request, ErrorCode.UNKNOWN_SERVER_ERROR);
-      const limit = Math.max(Math.min(services.maxPartitions(), request.responsePartitionLimit), 1);
-      if (rights === undefined) return page(image, names, limit, request, context.connection.listener);
-      // Topics without Describe get an error if the request names them; a list of all topics leaves them out.
-      const allowed = names.filter((name) =>
-        request.topics.length === 0
-          ? rights.includes('Describe', 'Topic', name)
-          : rights.allows('Describe', 'Topic', name),
-      );
-      const answer = page(image, allowed, limit, request, context.connection.listener);
-      const denied = request.topics.length === 0 ? [] : names.filter((name) => !allowed.includes(name));
-      return {
-        ...answer,
-        topics: [
-          ...answer.topics.map((topic) => ({
-            ...topic,
-            topicAuthorizedOperations: rights.operationsOn('Topic', topic.name ?? ''),
-          })),
-          ...refusal({ topics: denied.map((name) => ({ name })) }, ErrorCode.TOPIC_AUTHORIZATION_FAILED).topics,
-        ],
-      };
-    },
-  );
+  return route(DescribeTopicPartitions, {}, (request, context) => {
+    const image = services.image();
+    const names = wantedNames(request, image);
+    const { rights } = context;
+    if (names === undefined) return refusal(request, ErrorCode.INVALID_REQUEST);
+    // Kafka fails on a topic without a name, unless a cursor is given.
+    if (names[0] === '' && request.cursor === null) return refusal(request, ErrorCode.UNKNOWN_SERVER_ERROR);
+    const limit = Math.max(Math.min(services.maxPartitions(), request.responsePartitionLimit), 1);
+    if (rights === undefined) return page(image, names, limit, request, context.connection.listener);
+    // Topics without Describe get an error if the request names them; a list of all topics leaves them out.
+    const allowed = names.filter((name) =>
+      request.topics.length === 0
+        ? rights.includes('Describe', 'Topic', name)
+        : rights.allows('Describe', 'Topic', name),
+    );
+    const answer = page(image, allowed, limit, request, context.connection.listener);
+    const denied = request.topics.length === 0 ? [] : names.filter((name) => !allowed.includes(name));
+    return {
+      ...answer,
+      topics: [
+        ...answer.topics.map((topic) => ({
+          ...topic,
+          topicAuthorizedOperations: rights.operationsOn('Topic', topic.name ?? ''),
+        })),
+        ...refusal({ topics: denied.map((name) => ({ name })) }, ErrorCode.TOPIC_AUTHORIZATION_FAILED).topics,
+      ],
+    };
+  });
 }
 
 /** The sorted names from the cursor on; undefined if the cursor's topic is not in the request. */

@@ -9,9 +9,7 @@ export function describeTransactions({ transactions }: { readonly transactions: 
     const answer = await transactions.request('describeTransaction', transactionalId, { transactionalId });
     return typeof answer === 'number' ? undescribedTransaction(transactionalId, answer) : answer;
   };
-  return route(
-    DescribeTransactions,
-    { documentedRight: { operation: 'Describe', resource: 'TransactionalId' } },
-    async ({ transactionalIds }) => ({ transactionStates: await Promise.all(transactionalIds.map(describe)) }),
-  );
+  return route(DescribeTransactions, {}, async ({ transactionalIds }) => ({
+    transactionStates: await Promise.all(transactionalIds.map(describe)),
+  }));
 }

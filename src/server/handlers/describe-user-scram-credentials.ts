@@ -9,33 +9,27 @@ import { DescribeUserScramCredentials } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function describeUserScramCredentials({ image }: { readonly image: () => MetadataImage }): Route {
-  return route(
-    DescribeUserScramCredentials,
-    { documentedRight: { operation: 'Describe', resource: 'Cluster' } },
-    ({ users: requested }) => {
-      const { scramCredentials } = image();
-      const users =
-        requested === null || requested.length === 0
-          ? [...scramCredentials.users()]
-          : requested.map(({ name }) => name);
-      const results = [...occurrences(users)].map(([user, count]) => {
-        const failed = (errorCode: number, errorMessage: string) => ({
-          user,
-          errorCode,
-          errorMessage,
-          credentialInfos: [],
-        });
-        if (count > 1) return failed(ErrorCode.DUPLICATE_RESOURCE, `${user} is named more than once`);
-        const credentials = [...scramCredentials.of(user).values()];
-        if (credentials.length === 0) return failed(ErrorCode.RESOURCE_NOT_FOUND, `${user} has no SCRAM credentials`);
-        return {
-          user,
-          errorCode: ErrorCode.NONE,
-          errorMessage: '',
-          credentialInfos: credentials.map(({ mechanism, iterations }) => ({ mechanism, iterations })),
-        };
+  return route(DescribeUserScramCredentials, {}, ({ users: requested }) => {
+    const { scramCredentials } = image();
+    const users =
+      requested === null || requested.length === 0 ? [...scramCredentials.users()] : requested.map(({ name }) => name);
+    const results = [...occurrences(users)].map(([user, count]) => {
+      const failed = (errorCode: number, errorMessage: string) => ({
+        user,
+        errorCode,
+        errorMessage,
+        credentialInfos: [],
       });
-      return { errorCode: ErrorCode.NONE, errorMessage: '', results };
-    },
-  );
+      if (count > 1) return failed(ErrorCode.DUPLICATE_RESOURCE, `${user} is named more than once`);
+      const credentials = [...scramCredentials.of(user).values()];
+      if (credentials.length === 0) return failed(ErrorCode.RESOURCE_NOT_FOUND, `${user} has no SCRAM credentials`);
+      return {
+        user,
+        errorCode: ErrorCode.NONE,
+        errorMessage: '',
+        credentialInfos: credentials.map(({ mechanism, iterations }) => ({ mechanism, iterations })),
+      };
+    });
+    return { errorCode: ErrorCode.NONE, errorMessage: '', results };
+  });
 }

@@ -13,18 +13,14 @@ const FIRST_WITH_PRODUCER_FENCED = 2;
 const FIRST_RAISING_EPOCHS = 5;
 
 export function endTxn({ transactions }: { readonly transactions: TransactionCoordinator }): Route {
-  return route(
-    EndTxn,
-    { documentedRight: { operation: 'Write', resource: 'TransactionalId' } },
-    async ({ transactionalId, producerId, producerEpoch, committed: isCommit }, { version }) => {
-      const clientTransactionVersion = version >= FIRST_RAISING_EPOCHS ? 2 : 0;
-      const request = { transactionalId, producerId, producerEpoch, isCommit, clientTransactionVersion };
-      const answer = await transactions.requestForProducer('endTxn', request);
-      return {
-        errorCode: fencedErrorFor(answer.errorCode, version >= FIRST_WITH_PRODUCER_FENCED),
-        producerId: answer.producerId,
-        producerEpoch: answer.producerEpoch,
-      };
-    },
-  );
+  return route(EndTxn, {}, async ({ transactionalId, producerId, producerEpoch, committed: isCommit }, { version }) => {
+    const clientTransactionVersion = version >= FIRST_RAISING_EPOCHS ? 2 : 0;
+    const request = { transactionalId, producerId, producerEpoch, isCommit, clientTransactionVersion };
+    const answer = await transactions.requestForProducer('endTxn', request);
+    return {
+      errorCode: fencedErrorFor(answer.errorCode, version >= FIRST_WITH_PRODUCER_FENCED),
+      producerId: answer.producerId,
+      producerEpoch: answer.producerEpoch,
+    };
+  });
 }

@@ -13,12 +13,9 @@ export function expireDelegationToken({
   readonly cluster: ControllerRequests;
   readonly clock: Clock;
 }): Route {
-  return route(
-    ExpireDelegationToken,
-    { documentedRight: { operation: 'Alter', resource: 'none' } },
-    async (request, { connection }) =>
-      mayUseTokens(connection)
-        ? cluster.request('expireDelegationToken', { ...request, requester: connection.principal, nowMs: clock.now() })
-        : { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, expiryTimestampMs: -1 },
+  return route(ExpireDelegationToken, {}, async (request, { connection }) =>
+    mayUseTokens(connection)
+      ? cluster.request('expireDelegationToken', { ...request, requester: connection.principal, nowMs: clock.now() })
+      : { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, expiryTimestampMs: -1 },
   );
 }

@@ -12,10 +12,7 @@ export function fetchMetadata(services: {
   readonly address: (listener: string, clientAddress: string) => LeaderAddress | undefined;
 }): Route {
   const { log, address } = services;
-  return route(
-    Fetch,
-    { documentedRight: { operation: 'ClusterAction', resource: 'Cluster' } },
-    (request, { version, connection }) =>
-      log.fetch(request, version, address(connection.listener, connection.clientAddress)),
+  return route(Fetch, {}, (request, { version, connection }) =>
+    log.fetch(request, version, address(connection.listener, connection.clientAddress)),
   );
 }

@@ -8,10 +8,7 @@ export function fetchSnapshot(services: {
   readonly address: (listener: string, clientAddress: string) => LeaderAddress | undefined;
 }): Route {
   const { log, address } = services;
-  return route(
-    FetchSnapshot,
-    { documentedRight: { operation: 'ClusterAction', resource: 'Cluster' } },
-    (request, { version, connection }) =>
-      log.fetchSnapshot(request, version, address(connection.listener, connection.clientAddress)),
+  return route(FetchSnapshot, {}, (request, { version, connection }) =>
+    log.fetchSnapshot(request, version, address(connection.listener, connection.clientAddress)),
   );
 }

@@ -35,7 +35,7 @@ const SESSION_ID_LIMIT = 2 ** 31 - 8;
 
 export function fetch(services: FetchServices): Route {
   const answerServices: AnswerServices = { ...services, reads: new SharedReads(services) };
-  return route(Fetch, { documentedRight: { operation: 'Read', resource: 'Topic' } }, (request, context) => {
+  return route(Fetch, {}, (request, context) => {
     if (!canBeSession(request)) return failed(request, context.version);
     const session = beginSession(services, request, context.version);
     if (typeof session === 'number') return { errorCode: session, sessionId: 0, responses: [] };

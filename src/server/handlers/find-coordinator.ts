@@ -42,22 +42,18 @@ interface Services {
 export function findCoordinator(services: Services): Route {
   const coordinators = [services.groups, services.transactions];
   const ensureAvailable = waitForCoordinator(services);
-  return route(
-    FindCoordinator,
-    { documentedRight: { operation: 'Describe', resource: 'Group' } },
-    async ({ key, keyType, coordinatorKeys }, { version, connection }) => {
-      const keys = version >= FIRST_WITH_LIST ? coordinatorKeys : [key];
-      const coordinator = coordinators[keyType];
-      if (coordinator !== undefined && keys.length > 0) await ensureAvailable(coordinator, keys);
-      const find = (wanted: string): Found =>
-        coordinator === undefined
-          ? unsupported(keyType)
-          : locate(services.image(), coordinator, wanted, connection.listener);
-      if (version >= FIRST_WITH_LIST) return { coordinators: keys.map((wanted) => ({ key: wanted, ...find(wanted) })) };
-      const found = find(key);
-      return { ...found, errorMessage: found.errorCode === ErrorCode.NONE ? 'NONE' : found.errorMessage };
-    },
-  );
+  return route(FindCoordinator, {}, async ({ key, keyType, coordinatorKeys }, { version, connection }) => {
+    const keys = version >= FIRST_WITH_LIST ? coordinatorKeys : [key];
+    const coordinator = coordinators[keyType];
+    if (coordinator !== undefined && keys.length > 0) await ensureAvailable(coordinator, keys);
+    const find = (wanted: string): Found =>
+      coordinator === undefined
+        ? unsupported(keyType)
+        : locate(services.image(), coordinator, wanted, connection.listener);
+    if (version >= FIRST_WITH_LIST) return { coordinators: keys.map((wanted) => ({ key: wanted, ...find(wanted) })) };
+    const found = find(key);
+    return { ...found, errorMessage: found.errorCode === ErrorCode.NONE ? 'NONE' : found.errorMessage };
+  });
 }
 
 /** Creates a coordinator's topic if it is missing, and waits for the partitions of the keys to be loaded. */

@@ -4,10 +4,9 @@
  * ApiVersions lists this API only while there is a receiver of metrics, as in Apache Kafka. A request within the push interval
  * of the last one is THROTTLING_QUOTA_EXCEEDED.
  */
-import { ErrorCode } from '../../wire/index.ts';
+import { ErrorCode, errorResponse } from '../../wire/index.ts';
 import { GetTelemetrySubscriptions } from '../../wire/messages/index.ts';
 import { COMPRESSION_TYPES } from '../../wire/records/index.ts';
-import { ZERO_UUID } from '../../base/index.ts';
 import type { ClientTelemetry } from '../telemetry/client-telemetry.ts';
 import { route, type Route } from '../route.ts';
 
@@ -17,10 +16,10 @@ const accepted = (['zstd', 'lz4', 'gzip', 'snappy'] as const).map((type) => COMP
 export function getTelemetrySubscriptions({ telemetry }: { readonly telemetry: ClientTelemetry }): Route {
   return route(
     GetTelemetrySubscriptions,
-    { documentedRight: { operation: 'Describe', resource: 'none' }, hidden: () => !telemetry.isOn },
-    ({ clientInstanceId }, { clientId, connection }) => {
+    { hidden: () => !telemetry.isOn },
+    ({ clientInstanceId }, { clientId, connection, version }) => {
       const subscription = telemetry.subscribe(clientInstanceId, { clientId, connection });
-      if (typeof subscription === 'number') return refused(subscription);
+      if (typeof subscription === 'number') return errorResponse(GetTelemetrySubscriptions, version, {}, subscription);
       return {
         ...subscription,
         errorCode: ErrorCode.NONE,
@@ -32,14 +31,3 @@ export function getTelemetrySubscriptions({ telemetry }: { readonly telemetry: C
     },
   );
 }
-
-const refused = (errorCode: number) => ({
-  errorCode,
-  clientInstanceId: ZERO_UUID,
-  subscriptionId: 0,
-  acceptedCompressionTypes: [],
-  pushIntervalMs: 0,
-  telemetryMaxBytes: 0,
-  deltaTemporality: false,
-  requestedMetrics: [],
-});

@@ -40,37 +40,33 @@ export function incrementalAlterConfigs({
   readonly image: () => MetadataImage;
   readonly check: BrokerConfigCheck;
 }): Route {
-  return route(
-    IncrementalAlterConfigs,
-    { documentedRight: { operation: 'AlterConfigs', resource: 'Config' } },
-    ({ resources, validateOnly }, context) => {
-      const invalid = (errorMessage: string) => ({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage });
-      /** Number of entries of type BROKER_LOGGER by resource name. */
-      const loggerEntries = occurrences(
-        resources
-          .filter(({ resourceType }) => resourceType === ConfigResourceType.brokerLogger)
-          .map(({ resourceName }) => resourceName),
-      );
-      const problemOf = (resource: Resource): string | undefined => {
-        const { resourceType, resourceName } = resource;
-        const now = image().configs.of(resourceType, resourceName === '' ? '' : String(nodeId));
-        const changes = incrementalChanges(resource, now);
-        // The controller refuses invalid changes.
-        return 'errorCode' in changes ? undefined : check(resourceName, changes);
-      };
-      const settle = (resource: Resource) => {
-        const { resourceType, resourceName, configs } = resource;
-        if (resourceType !== ConfigResourceType.brokerLogger) return undefined;
-        if ((loggerEntries.get(resourceName) ?? 0) > 1) return invalid('a resource may be named only once');
-        if (new Set(configs.map(({ name }) => name)).size < configs.length)
-          return invalid('a logger is named more than once');
-        if (configs.some(({ configOperation, value }) => configOperation !== DELETE && value === null))
-          return invalid('the level is missing');
-        return refusalForOtherBroker(resource, nodeId) ?? alterLoggers(levels, configs, validateOnly);
-      };
-      return alterOwn(resources, { nodeId, problemOf, settle }, (own) =>
-        alter({ resources: own, validateOnly }, context),
-      );
-    },
-  );
+  return route(IncrementalAlterConfigs, {}, ({ resources, validateOnly }, context) => {
+    const invalid = (errorMessage: string) => ({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage });
+    /** Number of entries of type BROKER_LOGGER by resource name. */
+    const loggerEntries = occurrences(
+      resources
+        .filter(({ resourceType }) => resourceType === ConfigResourceType.brokerLogger)
+        .map(({ resourceName }) => resourceName),
+    );
+    const problemOf = (resource: Resource): string | undefined => {
+      const { resourceType, resourceName } = resource;
+      const now = image().configs.of(resourceType, resourceName === '' ? '' : String(nodeId));
+      const changes = incrementalChanges(resource, now);
+      // The controller refuses invalid changes.
+      return 'errorCode' in changes ? undefined : check(resourceName, changes);
+    };
+    const settle = (resource: Resource) => {
+      const { resourceType, resourceName, configs } = resource;
+      if (resourceType !== ConfigResourceType.brokerLogger) return undefined;
+      if ((loggerEntries.get(resourceName) ?? 0) > 1) return invalid('a resource may be named only once');
+      if (new Set(configs.map(({ name }) => name)).size < configs.length)
+        return invalid('a logger is named more than once');
+      if (configs.some(({ configOperation, value }) => configOperation !== DELETE && value === null))
+        return invalid('the level is missing');
+      return refusalForOtherBroker(resource, nodeId) ?? alterLoggers(levels, configs, validateOnly);
+    };
+    return alterOwn(resources, { nodeId, problemOf, settle }, (own) =>
+      alter({ resources: own, validateOnly }, context),
+    );
+  });
 }

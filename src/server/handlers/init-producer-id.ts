@@ -7,7 +7,7 @@
  *   PRODUCER_FENCED from v4, INVALID_PRODUCER_EPOCH before.
  * - v6 (two-phase commit, KIP-939) is unstable and not supported.
  */
-import { ErrorCode } from '../../wire/index.ts';
+import { ErrorCode, errorResponse } from '../../wire/index.ts';
 import { InitProducerId } from '../../wire/messages/index.ts';
 import type { ProducerIdSource } from '../coordinators/producer-ids.ts';
 import { fencedErrorFor } from '../coordinators/fenced-error.ts';
@@ -21,12 +21,12 @@ export function initProducerId(services: {
   readonly producerIds: ProducerIdSource;
   readonly transactions: TransactionCoordinator;
 }): Route {
-  const failed = (errorCode: number) => ({ errorCode, producerId: NONE_YET, producerEpoch: NONE_YET });
   return route(
     InitProducerId,
-    { documentedRight: { operation: 'IdempotentWrite', resource: 'Cluster' }, versions: [0, 5] },
+    { versions: [0, 5] },
     async ({ transactionalId, transactionTimeoutMs: timeoutMs, producerId, producerEpoch }, { version }) => {
-      if ((producerId === NONE_YET) !== (producerEpoch === NONE_YET)) return failed(ErrorCode.INVALID_REQUEST);
+      if ((producerId === NONE_YET) !== (producerEpoch === NONE_YET))
+        return errorResponse(InitProducerId, version, {}, ErrorCode.INVALID_REQUEST);
       if (transactionalId !== null) {
         const expected = producerId === NONE_YET ? undefined : { producerId, producerEpoch };
         const request = { transactionalId, timeoutMs, expected };
@@ -35,7 +35,7 @@ export function initProducerId(services: {
       }
       const next = await services.producerIds.next();
       return next === undefined
-        ? failed(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
+        ? errorResponse(InitProducerId, version, {}, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
         : { errorCode: ErrorCode.NONE, producerId: next, producerEpoch: 0 };
     },
   );

@@ -4,23 +4,15 @@
  * v4 returns the member id first, with MEMBER_ID_REQUIRED (KIP-394); v5 has static members (KIP-345); v7 the protocol type; v8
  * a reason (KIP-800); v9 lets a leader skip the assignment (KIP-814).
  */
+import { errorResponse } from '../../wire/index.ts';
 import { JoinGroup } from '../../wire/messages/index.ts';
 import type { GroupCoordinator } from '../coordinators/group-coordinator.ts';
 import { route, type Route } from '../route.ts';
 
-const FIRST_WITH_NULL_PROTOCOL = 7;
-
 export function joinGroup({ groups }: { readonly groups: GroupCoordinator }): Route {
-  return route(JoinGroup, { documentedRight: { operation: 'Read', resource: 'Group' } }, async (request, context) => {
+  return route(JoinGroup, {}, async (request, context) => {
     const answer = await groups.request('joinGroup', request.groupId, request, context);
     if (typeof answer !== 'number') return answer;
-    return {
-      errorCode: answer,
-      generationId: -1,
-      protocolName: context.version >= FIRST_WITH_NULL_PROTOCOL ? null : '',
-      leader: '',
-      memberId: request.memberId,
-      members: [],
-    };
+    return { ...errorResponse(JoinGroup, context.version, request, answer), memberId: request.memberId };
   });
 }

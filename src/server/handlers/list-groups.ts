@@ -1,20 +1,16 @@
 /** ListGroups v0-5: all groups of this coordinator; v4 filters by state (KIP-518), v5 by type (KIP-848). */
-import { ErrorCode } from '../../wire/index.ts';
+import { ErrorCode, errorResponse } from '../../wire/index.ts';
 import { ListGroups } from '../../wire/messages/index.ts';
 import type { GroupCoordinator } from '../coordinators/group-coordinator.ts';
 import { route, type Route } from '../route.ts';
 
 export function listGroups({ groups }: { readonly groups: GroupCoordinator }): Route {
-  return route(
-    ListGroups,
-    { documentedRight: { operation: 'Describe', resource: 'Cluster' } },
-    async (request, context) => {
-      const listed = [];
-      for (const answer of await groups.requestFromAll('listGroups', request, context)) {
-        if (typeof answer === 'number') return { errorCode: answer, groups: [] };
-        listed.push(...answer.groups);
-      }
-      return { errorCode: ErrorCode.NONE, groups: listed };
-    },
-  );
+  return route(ListGroups, {}, async (request, context) => {
+    const listed = [];
+    for (const answer of await groups.requestFromAll('listGroups', request, context)) {
+      if (typeof answer === 'number') return errorResponse(ListGroups, context.version, request, answer);
+      listed.push(...answer.groups);
+    }
+    return { errorCode: ErrorCode.NONE, groups: listed };
+  });
 }

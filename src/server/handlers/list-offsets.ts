@@ -57,49 +57,45 @@ const found = (offset: number, leaderEpoch: number, timestamp = -1): Answer => (
 const nothing = failed(ErrorCode.NONE);
 
 export function listOffsets(services: { readonly replicas: Replicas }): Route {
-  return route(
-    ListOffsets,
-    { documentedRight: { operation: 'Describe', resource: 'Topic' } },
-    async ({ isolationLevel, topics, replicaId }, { version }) => {
-      const given = isolationOf(isolationLevel);
-      const isolation = replicaId === CONSUMER ? given : given && 'log end';
-      const seen = new Set<string>();
-      const twice = new Set<string>();
-      for (const { name, partitions } of topics) {
-        for (const { partitionIndex } of partitions) {
-          const key = `${name}-${partitionIndex}`;
-          if (seen.has(key)) twice.add(key);
-          seen.add(key);
-        }
+  return route(ListOffsets, {}, async ({ isolationLevel, topics, replicaId }, { version }) => {
+    const given = isolationOf(isolationLevel);
+    const isolation = replicaId === CONSUMER ? given : given && 'log end';
+    const seen = new Set<string>();
+    const twice = new Set<string>();
+    for (const { name, partitions } of topics) {
+      for (const { partitionIndex } of partitions) {
+        const key = `${name}-${partitionIndex}`;
+        if (seen.has(key)) twice.add(key);
+        seen.add(key);
       }
-      // Each partition is returned only once, even if the request names it several times.
-      const answers = new Map<string, Map<number, Answer>>();
-      for (const { name, partitions } of topics) {
-        const of = answers.get(name) ?? new Map<number, Answer>();
-        if (partitions.length > 0) answers.set(name, of);
-        for (const { partitionIndex, timestamp, currentLeaderEpoch } of partitions) {
-          const answer = twice.has(`${name}-${partitionIndex}`)
-            ? failed(ErrorCode.INVALID_REQUEST)
-            : await look(services.replicas, {
-                name,
-                partitionIndex,
-                timestamp,
-                currentLeaderEpoch,
-                isolation,
-                version,
-                needsLeader: replicaId !== DEBUGGING_CONSUMER,
-              });
-          of.set(partitionIndex, version < FIRST_WITH_LEADER_EPOCH ? { ...answer, leaderEpoch: NO_EPOCH } : answer);
-        }
+    }
+    // Each partition is returned only once, even if the request names it several times.
+    const answers = new Map<string, Map<number, Answer>>();
+    for (const { name, partitions } of topics) {
+      const of = answers.get(name) ?? new Map<number, Answer>();
+      if (partitions.length > 0) answers.set(name, of);
+      for (const { partitionIndex, timestamp, currentLeaderEpoch } of partitions) {
+        const answer = twice.has(`${name}-${partitionIndex}`)
+          ? failed(ErrorCode.INVALID_REQUEST)
+          : await look(services.replicas, {
+              name,
+              partitionIndex,
+              timestamp,
+              currentLeaderEpoch,
+              isolation,
+              version,
+              needsLeader: replicaId !== DEBUGGING_CONSUMER,
+            });
+        of.set(partitionIndex, version < FIRST_WITH_LEADER_EPOCH ? { ...answer, leaderEpoch: NO_EPOCH } : answer);
       }
-      return {
-        topics: [...answers].map(([name, partitions]) => ({
-          name,
-          partitions: [...partitions].map(([partitionIndex, answer]) => ({ partitionIndex, ...answer })),
-        })),
-      };
-    },
-  );
+    }
+    return {
+      topics: [...answers].map(([name, partitions]) => ({
+        name,
+        partitions: [...partitions].map(([partitionIndex, answer]) => ({ partitionIndex, ...answer })),
+      })),
+    };
+  });
 }
 
 interface Wanted {

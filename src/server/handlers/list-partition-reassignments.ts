@@ -5,22 +5,18 @@ import { ListPartitionReassignments } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function listPartitionReassignments({ image }: { readonly image: () => MetadataImage }): Route {
-  return route(
-    ListPartitionReassignments,
-    { documentedRight: { operation: 'Describe', resource: 'Cluster' } },
-    ({ topics: requested }) => {
-      const { topics } = image();
-      const found =
-        requested === null
-          ? [...topics].map((topic) => ongoing(topic, topic.partitions.keys()))
-          : requested.map(({ name, partitionIndexes }) => ongoing(topics.byName(name), partitionIndexes));
-      return {
-        errorCode: ErrorCode.NONE,
-        errorMessage: null,
-        topics: found.filter(({ partitions }) => partitions.length > 0),
-      };
-    },
-  );
+  return route(ListPartitionReassignments, {}, ({ topics: requested }) => {
+    const { topics } = image();
+    const found =
+      requested === null
+        ? [...topics].map((topic) => ongoing(topic, topic.partitions.keys()))
+        : requested.map(({ name, partitionIndexes }) => ongoing(topics.byName(name), partitionIndexes));
+    return {
+      errorCode: ErrorCode.NONE,
+      errorMessage: null,
+      topics: found.filter(({ partitions }) => partitions.length > 0),
+    };
+  });
 }
 
 function ongoing(topic: Topic | undefined, indexes: Iterable<number>) {

@@ -9,22 +9,18 @@ import { route, type Route } from '../route.ts';
 import type { TransactionCoordinator } from '../coordinators/transaction-coordinator.ts';
 
 export function listTransactions({ transactions }: { readonly transactions: TransactionCoordinator }): Route {
-  return route(
-    ListTransactions,
-    { documentedRight: { operation: 'Describe', resource: 'TransactionalId' } },
-    async (request) => {
-      const unknownStateFilters = [...new Set(request.stateFilters)].filter((state) => !KNOWN_STATES.has(state));
-      const matches = await matcherOf(request.transactionalIdPattern);
-      const failed = (errorCode: number) => ({ errorCode, unknownStateFilters, transactionStates: [] });
-      if (matches === undefined) return failed(ErrorCode.INVALID_REGULAR_EXPRESSION);
-      const transactionStates = [];
-      for (const answer of await transactions.requestFromAll('listTransactions', { ...request, matches })) {
-        if (typeof answer === 'number') return failed(answer);
-        transactionStates.push(...answer.transactionStates);
-      }
-      return { errorCode: ErrorCode.NONE, unknownStateFilters, transactionStates };
-    },
-  );
+  return route(ListTransactions, {}, async (request) => {
+    const unknownStateFilters = [...new Set(request.stateFilters)].filter((state) => !KNOWN_STATES.has(state));
+    const matches = await matcherOf(request.transactionalIdPattern);
+    const failed = (errorCode: number) => ({ errorCode, unknownStateFilters, transactionStates: [] });
+    if (matches === undefined) return failed(ErrorCode.INVALID_REGULAR_EXPRESSION);
+    const transactionStates = [];
+    for (const answer of await transactions.requestFromAll('listTransactions', { ...request, matches })) {
+      if (typeof answer === 'number') return failed(answer);
+      transactionStates.push(...answer.transactionStates);
+    }
+    return { errorCode: ErrorCode.NONE, unknownStateFilters, transactionStates };
+  });
 }
 
 const KNOWN_STATES: ReadonlySet<string> = new Set(TRANSACTION_STATUSES);

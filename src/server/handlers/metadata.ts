@@ -41,36 +41,32 @@ interface Services {
 }
 
 export function metadata(services: Services): Route {
-  return route(
-    Metadata,
-    { documentedRight: { operation: 'Describe', resource: 'Topic' } },
-    async (request, context) => {
-      if (isMalformed(request, context.version)) return refusal(request, context.version);
-      const describe = (partition: Partition): PartitionAnswer => {
-        const image = services.image();
-        const answer = partitionAnswer(image, partition, context);
-        return context.version === 0 ? withoutUnreachable(answer, image, context.connection.listener) : answer;
-      };
-      const topics = await answers(services, request, context, describe);
+  return route(Metadata, {}, async (request, context) => {
+    if (isMalformed(request, context.version)) return refusal(request, context.version);
+    const describe = (partition: Partition): PartitionAnswer => {
       const image = services.image();
-      const brokers = brokerAddresses(image, context.connection.listener).filter(({ fenced }) => !fenced);
-      return {
-        brokers: brokers.map(({ id, host, port, rack }) => ({ nodeId: id, host, port, rack })),
-        clusterId: image.clusterId,
-        controllerId: services.nodeId,
-        topics: topics.map((topic) => ({
-          ...topic,
-          topicAuthorizedOperations:
-            request.includeTopicAuthorizedOperations && topic.errorCode === ErrorCode.NONE
-              ? ALL_OPERATIONS.topic
-              : OPERATIONS_NOT_REQUESTED,
-        })),
-        clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
-          ? ALL_OPERATIONS.cluster
-          : OPERATIONS_NOT_REQUESTED,
-      };
-    },
-  );
+      const answer = partitionAnswer(image, partition, context);
+      return context.version === 0 ? withoutUnreachable(answer, image, context.connection.listener) : answer;
+    };
+    const topics = await answers(services, request, context, describe);
+    const image = services.image();
+    const brokers = brokerAddresses(image, context.connection.listener).filter(({ fenced }) => !fenced);
+    return {
+      brokers: brokers.map(({ id, host, port, rack }) => ({ nodeId: id, host, port, rack })),
+      clusterId: image.clusterId,
+      controllerId: services.nodeId,
+      topics: topics.map((topic) => ({
+        ...topic,
+        topicAuthorizedOperations:
+          request.includeTopicAuthorizedOperations && topic.errorCode === ErrorCode.NONE
+            ? ALL_OPERATIONS.topic
+            : OPERATIONS_NOT_REQUESTED,
+      })),
+      clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
+        ? ALL_OPERATIONS.cluster
+        : OPERATIONS_NOT_REQUESTED,
+    };
+  });
 }
 
 async function answers(

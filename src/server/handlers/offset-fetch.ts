@@ -31,20 +31,16 @@ export function offsetFetch(services: {
   readonly groups: GroupCoordinator;
   readonly image: () => MetadataImage;
 }): Route {
-  return route(
-    OffsetFetch,
-    { documentedRight: { operation: 'Describe', resource: 'Group' } },
-    async (request, context) => {
-      if (context.version >= FIRST_WITH_GROUPS) {
-        return {
-          groups: await Promise.all(
-            request.groups.map((group) => fetchGroup(services, group, request.requireStable, context)),
-          ),
-        };
-      }
-      return fetchAlone(services, request, context);
-    },
-  );
+  return route(OffsetFetch, {}, async (request, context) => {
+    if (context.version >= FIRST_WITH_GROUPS) {
+      return {
+        groups: await Promise.all(
+          request.groups.map((group) => fetchGroup(services, group, request.requireStable, context)),
+        ),
+      };
+    }
+    return fetchAlone(services, request, context);
+  });
 }
 
 /** Up to v7, the request has one group. */

@@ -17,16 +17,12 @@ export function offsetForLeaderEpoch({ replicas }: { readonly replicas: Replicas
     const { leaderEpoch, endOffset } = replica.log.endOffsetForEpoch(wantedEpoch);
     return { errorCode: ErrorCode.NONE, partition, leaderEpoch, endOffset };
   };
-  return route(
-    OffsetForLeaderEpoch,
-    { documentedRight: { operation: 'Describe', resource: 'Topic' } },
-    ({ topics }) => ({
-      topics: topics.map(({ topic, partitions }) => ({
-        topic,
-        partitions: partitions.map(({ partition, currentLeaderEpoch, leaderEpoch }) =>
-          look(topic, partition, currentLeaderEpoch, leaderEpoch),
-        ),
-      })),
-    }),
-  );
+  return route(OffsetForLeaderEpoch, {}, ({ topics }) => ({
+    topics: topics.map(({ topic, partitions }) => ({
+      topic,
+      partitions: partitions.map(({ partition, currentLeaderEpoch, leaderEpoch }) =>
+        look(topic, partition, currentLeaderEpoch, leaderEpoch),
+      ),
+    })),
+  }));
 }

@@ -98,7 +98,6 @@ export function produce(services: ProduceServices): Route {
   return route(
     Produce,
     {
-      documentedRight: { operation: 'Write', resource: 'Topic' },
       advertised: [0, 13],
       pipelined: true,
       preparation: (request, { version }) => prepare(services, request, version),

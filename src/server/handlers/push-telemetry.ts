@@ -13,7 +13,6 @@ export function pushTelemetry({ telemetry }: { readonly telemetry: ClientTelemet
   return route(
     PushTelemetry,
     {
-      documentedRight: { operation: 'Describe', resource: 'none' },
       hidden: () => !telemetry.isOn,
       preparation: (push) => telemetry.prepare(push),
     },

@@ -13,12 +13,9 @@ export function renewDelegationToken({
   readonly cluster: ControllerRequests;
   readonly clock: Clock;
 }): Route {
-  return route(
-    RenewDelegationToken,
-    { documentedRight: { operation: 'Alter', resource: 'none' } },
-    async (request, { connection }) =>
-      mayUseTokens(connection)
-        ? cluster.request('renewDelegationToken', { ...request, requester: connection.principal, nowMs: clock.now() })
-        : { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, expiryTimestampMs: -1 },
+  return route(RenewDelegationToken, {}, async (request, { connection }) =>
+    mayUseTokens(connection)
+      ? cluster.request('renewDelegationToken', { ...request, requester: connection.principal, nowMs: clock.now() })
+      : { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, expiryTimestampMs: -1 },
   );
 }

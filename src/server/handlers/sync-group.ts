@@ -3,15 +3,14 @@
  *
  * v3 has static members (KIP-345); v5 checks the protocol type and name (KIP-559).
  */
+import { errorResponse } from '../../wire/index.ts';
 import { SyncGroup } from '../../wire/messages/index.ts';
 import type { GroupCoordinator } from '../coordinators/group-coordinator.ts';
 import { route, type Route } from '../route.ts';
 
-const NO_ASSIGNMENT = Buffer.alloc(0);
-
 export function syncGroup({ groups }: { readonly groups: GroupCoordinator }): Route {
-  return route(SyncGroup, { documentedRight: { operation: 'Read', resource: 'Group' } }, async (request, context) => {
+  return route(SyncGroup, {}, async (request, context) => {
     const answer = await groups.request('syncGroup', request.groupId, request, context);
-    return typeof answer === 'number' ? { errorCode: answer, assignment: NO_ASSIGNMENT } : answer;
+    return typeof answer === 'number' ? errorResponse(SyncGroup, context.version, request, answer) : answer;
   });
 }

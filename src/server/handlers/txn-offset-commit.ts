@@ -8,7 +8,7 @@
  */
 import type { MetadataImage } from '../../metadata/index.ts';
 import type { Replicas } from '../../replication/index.ts';
-import { ErrorCode, type Input } from '../../wire/index.ts';
+import { entryErrors, ErrorCode, errorResponse, type Input } from '../../wire/index.ts';
 import { TxnOffsetCommit, TxnOffsetCommitRequest, TxnOffsetCommitResponse } from '../../wire/messages/index.ts';
 import type { GroupCoordinator } from '../coordinators/group-coordinator.ts';
 import { route, type RequestContext, type Route } from '../route.ts';
@@ -29,27 +29,27 @@ interface Services {
 }
 
 export function txnOffsetCommit(services: Services): Route {
-  return route(
-    TxnOffsetCommit,
-    { documentedRight: { operation: 'Write', resource: 'TransactionalId' } },
-    async (request, context) => {
-      const { topics } = services.image();
-      const split = request.topics.map(({ name, partitions }) => {
-        const isThere = ({ partitionIndex }: Topic['partitions'][number]): boolean =>
-          topics.partition(name, partitionIndex) !== undefined;
-        return {
-          known: { name, partitions: partitions.filter(isThere) },
-          missing: { name, partitions: partitions.filter((partition) => !isThere(partition)) },
-        };
-      });
-      const known = split.map((topic) => topic.known).filter(({ partitions }) => partitions.length > 0);
-      const answers = split
-        .filter(({ missing }) => missing.partitions.length > 0)
-        .map(({ missing }) => failed(missing, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
-      const stored = known.length > 0 ? await commit(services, { ...request, topics: known }, context) : [];
-      return { topics: answers.length === 0 ? stored : merged([...answers, ...stored]) };
-    },
-  );
+  return route(TxnOffsetCommit, {}, async (request, context) => {
+    const { topics } = services.image();
+    const split = request.topics.map(({ name, partitions }) => {
+      const isThere = ({ partitionIndex }: Topic['partitions'][number]): boolean =>
+        topics.partition(name, partitionIndex) !== undefined;
+      return {
+        known: { name, partitions: partitions.filter(isThere) },
+        missing: { name, partitions: partitions.filter((partition) => !isThere(partition)) },
+      };
+    });
+    const known = split.map((topic) => topic.known).filter(({ partitions }) => partitions.length > 0);
+    const answers = split
+      .filter(({ missing }) => missing.partitions.length > 0)
+      .flatMap(
+        ({ missing }) =>
+          entryErrors(TxnOffsetCommit, context.version, { topics: [missing] }, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+            .topics,
+      );
+    const stored = known.length > 0 ? await commit(services, { ...request, topics: known }, context) : [];
+    return { topics: answers.length === 0 ? stored : merged([...answers, ...stored]) };
+  });
 }
 
 async function commit(
@@ -59,8 +59,9 @@ async function commit(
 ): Promise<TopicAnswer[]> {
   const { groups, membership, replicas } = services;
   const { transactionalId, producerId, producerEpoch, groupId } = request;
-  const errorForAll = (errorCode: number): TopicAnswer[] =>
-    request.topics.map((topic) => failed(topic, errorForVersion(errorCode, context.version)));
+  const errorForAll = (errorCode: number): TopicAnswer[] => [
+    ...errorResponse(TxnOffsetCommit, context.version, request, errorForVersion(errorCode, context.version)).topics,
+  ];
   if (groupId === '') return errorForAll(ErrorCode.INVALID_GROUP_ID);
   const partition = groups.partitionOf(groupId);
   const leader = replicas.leader(groups.topic, partition);
@@ -97,11 +98,6 @@ function errorForVersion(errorCode: number, version: number): number {
     return errorCode;
   return version < FIRST_WITH_LOADING ? ErrorCode.COORDINATOR_NOT_AVAILABLE : ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
 }
-
-const failed = ({ name, partitions }: Topic, errorCode: number): TopicAnswer => ({
-  name,
-  partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
-});
 
 /** Merges the results of repeated topics. */
 function merged(answers: readonly TopicAnswer[]): TopicAnswer[] {

@@ -4,7 +4,5 @@ import { UnregisterBroker } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function unregisterBroker({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(UnregisterBroker, { documentedRight: { operation: 'Alter', resource: 'Cluster' } }, (request) =>
-    cluster.request('unregisterBroker', request),
-  );
+  return route(UnregisterBroker, {}, (request) => cluster.request('unregisterBroker', request));
 }

@@ -8,7 +8,5 @@ import { UpdateFeatures } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function updateFeatures({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(UpdateFeatures, { documentedRight: { operation: 'Alter', resource: 'Cluster' } }, (request) =>
-    cluster.request('updateFeatures', request),
-  );
+  return route(UpdateFeatures, {}, (request) => cluster.request('updateFeatures', request));
 }

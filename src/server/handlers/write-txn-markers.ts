@@ -14,22 +14,18 @@ type Answer = Input<typeof WriteTxnMarkersResponse>['markers'][number];
 
 export function writeTxnMarkers(services: LateMarkersServices & { readonly markers: MarkerChannel }): Route {
   const lateMarkers = new LateMarkers(services);
-  return route(
-    WriteTxnMarkers,
-    { documentedRight: { operation: 'ClusterAction', resource: 'Cluster' } },
-    async ({ markers }, context) => {
-      const mayBeLate = lateMarkers.received(context);
-      const written = await Promise.all(markers.map((marker) => write(services.markers, marker, mayBeLate)));
-      // As in Kafka, the response has one entry per producer id, and each partition once.
-      const byProducer = new Map<number, Map<string, Map<number, number>>>();
-      for (const [i, outcomes] of written.entries())
-        for (const { topic, partition, errorCode } of outcomes) {
-          const topics = valueOf(byProducer, (markers[i] as RequestedMarker).producerId);
-          valueOf(topics, topic).set(partition, errorCode);
-        }
-      return { markers: [...byProducer].map(([producerId, topics]) => ({ producerId, topics: topicResults(topics) })) };
-    },
-  );
+  return route(WriteTxnMarkers, {}, async ({ markers }, context) => {
+    const mayBeLate = lateMarkers.received(context);
+    const written = await Promise.all(markers.map((marker) => write(services.markers, marker, mayBeLate)));
+    // As in Kafka, the response has one entry per producer id, and each partition once.
+    const byProducer = new Map<number, Map<string, Map<number, number>>>();
+    for (const [i, outcomes] of written.entries())
+      for (const { topic, partition, errorCode } of outcomes) {
+        const topics = valueOf(byProducer, (markers[i] as RequestedMarker).producerId);
+        valueOf(topics, topic).set(partition, errorCode);
+      }
+    return { markers: [...byProducer].map(([producerId, topics]) => ({ producerId, topics: topicResults(topics) })) };
+  });
 }
 
 async function write(

@@ -1,5 +1,5 @@
 import type { AclOperation } from '../../metadata/index.ts';
-import { ErrorCode, type Infer, type Input, type Message, type MessagePair } from '../../wire/index.ts';
+import { ErrorCode, errorResponse, type MessagePair } from '../../wire/index.ts';
 import {
   AddRaftVoter,
   AlterClientQuotas,
@@ -28,13 +28,11 @@ import type { Rights } from './rights.ts';
 const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
 export const denied = { errorCode, errorMessage: 'Cluster authorization failed.' };
 
-/** The guard of an API that requires one operation on the cluster. `refusal` builds the response if it is denied. */
-export const needs = <Q extends Message, P extends Message>(
-  operation: AclOperation,
-  api: MessagePair<Q, P>,
-  refusal: (request: Infer<Q>) => Input<P>,
-): Guard =>
-  guard(api, (request, rights) => (rights.allowsOnCluster(operation) ? { request } : { reply: refusal(request) }));
+/** The guard of an API that requires one operation on the cluster. */
+export const needs = (operation: AclOperation, api: MessagePair): Guard =>
+  guard(api, (request, rights) =>
+    rights.allowsOnCluster(operation) ? { request } : { reply: errorResponse(api, rights.version, request, denied) },
+  );
 
 /** Every client may describe the cluster; only the bit field of authorized operations requires Describe. */
 export function describeCluster(
@@ -51,51 +49,23 @@ export function describeCluster(
 
 /** The guards of APIs that require only rights on the cluster. */
 export const clusterGuards: readonly Guard[] = [
-  needs('Describe', DescribeAcls, () => ({ ...denied, resources: [] })),
-  needs('Alter', CreateAcls, ({ creations }) => ({ results: creations.map(() => denied) })),
-  needs('Alter', DeleteAcls, ({ filters }) => ({
-    filterResults: filters.map(() => ({ ...denied, matchingAcls: [] })),
-  })),
-  needs('Describe', DescribeLogDirs, () => ({ errorCode, results: [] })),
-  needs('Alter', AlterReplicaLogDirs, ({ dirs }) => ({
-    results: dirs.flatMap(({ topics }) =>
-      topics.map(({ name, partitions }) => ({
-        topicName: name,
-        partitions: partitions.map((partitionIndex) => ({ partitionIndex, errorCode })),
-      })),
-    ),
-  })),
-  needs('Alter', ElectLeaders, ({ topicPartitions }) => ({
-    errorCode,
-    replicaElectionResults: (topicPartitions ?? []).map(({ topic, partitions }) => ({
-      topic,
-      partitionResult: partitions.map((partitionId) => ({ partitionId, ...denied })),
-    })),
-  })),
-  needs('Alter', AlterPartitionReassignments, ({ topics }) => ({
-    ...denied,
-    responses: topics.map(({ name, partitions }) => ({
-      name,
-      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, ...denied })),
-    })),
-  })),
-  needs('Describe', ListPartitionReassignments, () => ({ ...denied, topics: [] })),
-  needs('DescribeConfigs', ListConfigResources, () => ({ errorCode, configResources: [] })),
-  needs('DescribeConfigs', DescribeClientQuotas, () => ({ ...denied, entries: null })),
-  needs('AlterConfigs', AlterClientQuotas, ({ entries }) => ({
-    entries: entries.map(({ entity }) => ({ ...denied, entity })),
-  })),
-  needs('Describe', DescribeUserScramCredentials, () => ({
-    ...denied,
-    results: [{ user: '', ...denied, credentialInfos: [] }],
-  })),
-  needs('Alter', AlterUserScramCredentials, ({ deletions, upsertions }) => ({
-    results: [...new Set([...deletions, ...upsertions].map(({ name }) => name))].map((user) => ({ user, ...denied })),
-  })),
-  needs('Describe', DescribeQuorum, () => ({ ...denied, topics: [] })),
-  needs('Alter', UpdateFeatures, () => ({ ...denied, results: [] })),
-  needs('Alter', UnregisterBroker, () => denied),
-  needs('Alter', AddRaftVoter, () => denied),
-  needs('Alter', RemoveRaftVoter, () => denied),
+  needs('Describe', DescribeAcls),
+  needs('Alter', CreateAcls),
+  needs('Alter', DeleteAcls),
+  needs('Describe', DescribeLogDirs),
+  needs('Alter', AlterReplicaLogDirs),
+  needs('Alter', ElectLeaders),
+  needs('Alter', AlterPartitionReassignments),
+  needs('Describe', ListPartitionReassignments),
+  needs('DescribeConfigs', ListConfigResources),
+  needs('DescribeConfigs', DescribeClientQuotas),
+  needs('AlterConfigs', AlterClientQuotas),
+  needs('Describe', DescribeUserScramCredentials),
+  needs('Alter', AlterUserScramCredentials),
+  needs('Describe', DescribeQuorum),
+  needs('Alter', UpdateFeatures),
+  needs('Alter', UnregisterBroker),
+  needs('Alter', AddRaftVoter),
+  needs('Alter', RemoveRaftVoter),
   guard(DescribeCluster, describeCluster),
 ];

@@ -1,5 +1,5 @@
 import { ConfigResourceType, type AclOperation } from '../../metadata/index.ts';
-import { ErrorCode } from '../../wire/index.ts';
+import { entryErrors, ErrorCode } from '../../wire/index.ts';
 import { AlterConfigs, DescribeConfigs, IncrementalAlterConfigs } from '../../wire/messages/index.ts';
 import { divide, guard, type Guard } from './guard.ts';
 import type { Rights } from './rights.ts';
@@ -19,14 +19,14 @@ function allows(rights: Rights, operation: AclOperation, { resourceType, resourc
   return !onCluster.includes(resourceType) || rights.allowsOnCluster(operation);
 }
 
-function refusal({ resourceType, resourceName }: Resource) {
+function refusal({ resourceType }: Resource): { errorCode: number; errorMessage: string } {
   const [errorCode, kind] =
     resourceType === topic
       ? [ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'Topic']
       : resourceType === group
         ? [ErrorCode.GROUP_AUTHORIZATION_FAILED, 'Group']
         : [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'Cluster'];
-  return { errorCode, errorMessage: `${kind} authorization failed.`, resourceType, resourceName };
+  return { errorCode, errorMessage: `${kind} authorization failed.` };
 }
 
 /** The guards of APIs for configs. */
@@ -34,7 +34,9 @@ export const configGuards: readonly Guard[] = [
   guard(DescribeConfigs, (request, rights) => {
     const [resources, denied] = divide(request.resources, (each) => allows(rights, 'DescribeConfigs', each));
     if (denied.length === 0) return { request };
-    const refused = denied.map((each) => ({ ...refusal(each), configs: [] }));
+    const refused = denied.flatMap(
+      (each) => entryErrors(DescribeConfigs, rights.version, { resources: [each] }, refusal(each)).results,
+    );
     return {
       request: { ...request, resources },
       complete: (reply) => ({ ...reply, results: [...reply.results, ...refused] }),
@@ -45,7 +47,15 @@ export const configGuards: readonly Guard[] = [
     if (denied.length === 0) return { request };
     return {
       request: { ...request, resources },
-      complete: (reply) => ({ ...reply, responses: [...reply.responses, ...denied.map(refusal)] }),
+      complete: (reply) => ({
+        ...reply,
+        responses: [
+          ...reply.responses,
+          ...denied.flatMap(
+            (each) => entryErrors(AlterConfigs, rights.version, { resources: [each] }, refusal(each)).responses,
+          ),
+        ],
+      }),
     };
   }),
   guard(IncrementalAlterConfigs, (request, rights) => {
@@ -53,7 +63,16 @@ export const configGuards: readonly Guard[] = [
     if (denied.length === 0) return { request };
     return {
       request: { ...request, resources },
-      complete: (reply) => ({ ...reply, responses: [...reply.responses, ...denied.map(refusal)] }),
+      complete: (reply) => ({
+        ...reply,
+        responses: [
+          ...reply.responses,
+          ...denied.flatMap(
+            (each) =>
+              entryErrors(IncrementalAlterConfigs, rights.version, { resources: [each] }, refusal(each)).responses,
+          ),
+        ],
+      }),
     };
   }),
 ];

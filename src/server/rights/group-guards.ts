@@ -1,6 +1,6 @@
 import { ZERO_UUID } from '../../base/index.ts';
 import type { AclOperation, MetadataImage } from '../../metadata/index.ts';
-import { ErrorCode, type Infer, type Input, type Message, type MessagePair } from '../../wire/index.ts';
+import { entryErrors, ErrorCode, errorResponse, type MessagePair } from '../../wire/index.ts';
 import {
   ConsumerGroupDescribe,
   ConsumerGroupHeartbeat,
@@ -18,12 +18,10 @@ import {
   type OffsetFetchRequest,
 } from '../../wire/messages/index.ts';
 import { OPERATIONS_NOT_REQUESTED } from '../authorized-operations.ts';
-import { refusedClassicGroup, refusedConsumerGroup } from '../coordinators/refused-groups.ts';
 import { divide, guard, type Guard } from './guard.ts';
 import type { Rights } from './rights.ts';
 
 const { GROUP_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED } = ErrorCode;
-const NOTHING = Buffer.alloc(0);
 
 interface Services {
   readonly image: () => MetadataImage;
@@ -32,32 +30,28 @@ interface Services {
 /** The guards of APIs for groups and their offsets. */
 export const groupGuards = ({ image }: Services): readonly Guard[] => [
   findCoordinatorGuard,
-  needsRead(JoinGroup, ({ memberId }) => ({
-    errorCode: GROUP_AUTHORIZATION_FAILED,
-    memberId,
-    protocolName: '',
-    leader: '',
-    members: [],
-  })),
+  needsRead(JoinGroup),
   guard(SyncGroup, (request, rights) => {
     // The handler refuses a request without the protocol (KIP-559).
     const isIncomplete =
       rights.version >= FIRST_NAMING_PROTOCOL && (request.protocolType === null || request.protocolName === null);
     return isIncomplete || rights.allows('Read', 'Group', request.groupId)
       ? { request }
-      : { reply: { errorCode: GROUP_AUTHORIZATION_FAILED, assignment: NOTHING } };
+      : { reply: errorResponse(SyncGroup, rights.version, request, GROUP_AUTHORIZATION_FAILED) };
   }),
-  needsRead(Heartbeat, () => ({ errorCode: GROUP_AUTHORIZATION_FAILED })),
-  needsRead(LeaveGroup, () => ({ errorCode: GROUP_AUTHORIZATION_FAILED, members: [] })),
+  needsRead(Heartbeat),
+  needsRead(LeaveGroup),
   guard(ConsumerGroupHeartbeat, (request, rights) => {
-    const refused = (errorCode: number) => ({ reply: { errorCode, memberEpoch: 0, heartbeatIntervalMs: 0 } });
+    const refused = (errorCode: number) => ({
+      reply: errorResponse(ConsumerGroupHeartbeat, rights.version, request, errorCode),
+    });
     if (!rights.allows('Read', 'Group', request.groupId)) return refused(GROUP_AUTHORIZATION_FAILED);
     const [, hidden] = divide(request.subscribedTopicNames ?? [], (name) => rights.allows('Describe', 'Topic', name));
     return hidden.length > 0 ? refused(TOPIC_AUTHORIZATION_FAILED) : { request };
   }),
   guard(DescribeGroups, (request, rights) => {
     const [groups, denied] = divide(request.groups, (groupId) => rights.allows('Describe', 'Group', groupId));
-    const refused = denied.map((groupId) => refusedClassicGroup(groupId, GROUP_AUTHORIZATION_FAILED));
+    const refused = entryErrors(DescribeGroups, rights.version, { groups: denied }, GROUP_AUTHORIZATION_FAILED).groups;
     return {
       request: { ...request, groups },
       complete: (reply) => ({
@@ -73,7 +67,7 @@ export const groupGuards = ({ image }: Services): readonly Guard[] => [
       complete: (reply) => ({
         ...reply,
         groups: [
-          ...reply.groups.map((group) => {
+          ...reply.groups.flatMap((group) => {
             const topics = new Set(
               group.members.flatMap(({ assignment, targetAssignment }) =>
                 [assignment, targetAssignment].flatMap(({ topicPartitions }) =>
@@ -83,10 +77,16 @@ export const groupGuards = ({ image }: Services): readonly Guard[] => [
             );
             const isHidden = [...topics].some((topic) => !rights.allows('Describe', 'Topic', topic));
             return isHidden
-              ? refusedConsumerGroup(group.groupId, TOPIC_AUTHORIZATION_FAILED)
+              ? entryErrors(
+                  ConsumerGroupDescribe,
+                  rights.version,
+                  { groupIds: [group.groupId] },
+                  TOPIC_AUTHORIZATION_FAILED,
+                ).groups
               : withOperations(group, rights);
           }),
-          ...denied.map((groupId) => refusedConsumerGroup(groupId, GROUP_AUTHORIZATION_FAILED)),
+          ...entryErrors(ConsumerGroupDescribe, rights.version, { groupIds: denied }, GROUP_AUTHORIZATION_FAILED)
+            .groups,
         ],
       }),
     };
@@ -100,41 +100,37 @@ export const groupGuards = ({ image }: Services): readonly Guard[] => [
   guard(DeleteGroups, (request, rights) => {
     const [groupsNames, denied] = divide(request.groupsNames, (groupId) => rights.allows('Delete', 'Group', groupId));
     if (denied.length === 0) return { request };
-    const refused = denied.map((groupId) => ({ groupId, errorCode: GROUP_AUTHORIZATION_FAILED }));
+    const refused = entryErrors(
+      DeleteGroups,
+      rights.version,
+      { groupsNames: denied },
+      GROUP_AUTHORIZATION_FAILED,
+    ).results;
     return {
       request: { ...request, groupsNames },
       complete: (reply) => ({ ...reply, results: [...reply.results, ...refused] }),
     };
   }),
   guard(OffsetCommit, (request, rights) => {
-    const refused = (topics: typeof request.topics, errorCode: number) =>
-      topics.map(({ name, topicId, partitions }) => ({
-        name,
-        topicId,
-        partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
-      }));
     if (!rights.allows('Read', 'Group', request.groupId))
-      return { reply: { topics: refused(request.topics, GROUP_AUTHORIZATION_FAILED) } };
+      return { reply: errorResponse(OffsetCommit, rights.version, request, GROUP_AUTHORIZATION_FAILED) };
     const { topics: existing } = image();
     const [topics, denied] = divide(request.topics, ({ name, topicId }) => {
       const known = rights.version >= FIRST_COMMITTING_BY_ID ? existing.byId(topicId)?.name : name;
       return known === undefined || rights.allows('Read', 'Topic', known);
     });
     if (denied.length === 0) return { request };
-    const failed = refused(denied, TOPIC_AUTHORIZATION_FAILED);
+    const failed = entryErrors(OffsetCommit, rights.version, { topics: denied }, TOPIC_AUTHORIZATION_FAILED).topics;
     if (topics.length === 0) return { reply: { topics: failed } };
     return { request: { ...request, topics }, complete: (reply) => ({ topics: [...reply.topics, ...failed] }) };
   }),
   offsetFetchGuard({ image }),
   guard(OffsetDelete, (request, rights) => {
     if (!rights.allows('Delete', 'Group', request.groupId))
-      return { reply: { errorCode: GROUP_AUTHORIZATION_FAILED, topics: [] } };
+      return { reply: errorResponse(OffsetDelete, rights.version, request, GROUP_AUTHORIZATION_FAILED) };
     const [topics, denied] = divide(request.topics, ({ name }) => rights.allows('Read', 'Topic', name));
     if (denied.length === 0) return { request };
-    const refused = denied.map(({ name, partitions }) => ({
-      name,
-      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: TOPIC_AUTHORIZATION_FAILED })),
-    }));
+    const refused = entryErrors(OffsetDelete, rights.version, { topics: denied }, TOPIC_AUTHORIZATION_FAILED).topics;
     return {
       request: { ...request, topics },
       complete: (reply) =>
@@ -149,14 +145,11 @@ const FIRST_NAMING_PROTOCOL = 5;
 const FIRST_COMMITTING_BY_ID = 10;
 
 /** The guard of an API that requires Read on the group. */
-function needsRead<Q extends Message, P extends Message>(
-  api: MessagePair<Q, P>,
-  refusal: (request: Infer<Q>) => Input<P>,
-): Guard {
+function needsRead(api: MessagePair): Guard {
   return guard(api, (request, rights) =>
     rights.allows('Read', 'Group', (request as { readonly groupId: string }).groupId)
       ? { request }
-      : { reply: refusal(request) },
+      : { reply: errorResponse(api, rights.version, request, GROUP_AUTHORIZATION_FAILED) },
   );
 }
 
@@ -184,32 +177,29 @@ const findCoordinatorGuard = guard(FindCoordinator, (request, rights) => {
   const [operation, resource, errorCode] = needed;
   const isAllowed = (key: string): boolean =>
     resource === 'Cluster' ? rights.allowsOnCluster(operation) : rights.allows(operation, resource, key);
-  const refused = { errorCode, errorMessage: '', nodeId: -1, host: '', port: -1 };
-  if (rights.version < FIRST_FINDING_SEVERAL) return isAllowed(request.key) ? { request } : { reply: refused };
+  const refused = { errorCode, errorMessage: '' };
+  if (rights.version < FIRST_FINDING_SEVERAL)
+    return isAllowed(request.key)
+      ? { request }
+      : { reply: errorResponse(FindCoordinator, rights.version, request, refused) };
   const [coordinatorKeys, denied] = divide(request.coordinatorKeys, isAllowed);
   if (denied.length === 0) return { request };
   return {
     request: { ...request, coordinatorKeys },
     complete: (reply) => ({
       ...reply,
-      coordinators: [...(reply.coordinators ?? []), ...denied.map((key) => ({ key, ...refused }))],
+      coordinators: [
+        ...(reply.coordinators ?? []),
+        ...(entryErrors(FindCoordinator, rights.version, { coordinatorKeys: denied }, refused).coordinators ?? []),
+      ],
     }),
   };
 });
 
-const FIRST_WITH_GROUP_ERROR = 2;
 const FIRST_FETCHING_GROUPS = 8;
 const FIRST_FETCHING_BY_ID = 10;
 
 type FetchedGroup = OffsetFetchRequest['groups'][number];
-
-const noOffset = (partitionIndex: number, errorCode: number) => ({
-  partitionIndex,
-  committedOffset: -1,
-  committedLeaderEpoch: -1,
-  metadata: '',
-  errorCode,
-});
 
 /** Requires Describe on each group and each topic. A request for all topics of a group returns only those with Describe. */
 const offsetFetchGuard = ({ image }: Services): Guard =>
@@ -217,15 +207,8 @@ const offsetFetchGuard = ({ image }: Services): Guard =>
     const { topics: existing } = image();
     if (rights.version < FIRST_FETCHING_GROUPS) {
       const { groupId, topics } = request;
-      if (!rights.allows('Describe', 'Group', groupId)) {
-        const errorCode = GROUP_AUTHORIZATION_FAILED;
-        if (rights.version >= FIRST_WITH_GROUP_ERROR) return { reply: { errorCode, topics: [] } };
-        const refused = (topics ?? []).map(({ name, partitionIndexes }) => ({
-          name,
-          partitions: partitionIndexes.map((index) => noOffset(index, errorCode)),
-        }));
-        return { reply: { topics: refused } };
-      }
+      if (!rights.allows('Describe', 'Group', groupId))
+        return { reply: errorResponse(OffsetFetch, rights.version, request, GROUP_AUTHORIZATION_FAILED) };
       if (topics === null)
         return {
           request,
@@ -235,10 +218,8 @@ const offsetFetchGuard = ({ image }: Services): Guard =>
           }),
         };
       const [visible, hidden] = divide(topics, ({ name }) => rights.allows('Describe', 'Topic', name));
-      const refused = hidden.map(({ name, partitionIndexes }) => ({
-        name,
-        partitions: partitionIndexes.map((index) => noOffset(index, TOPIC_AUTHORIZATION_FAILED)),
-      }));
+      const refused =
+        entryErrors(OffsetFetch, rights.version, { topics: hidden }, TOPIC_AUTHORIZATION_FAILED).topics ?? [];
       return {
         request: { ...request, topics: visible },
         complete: (reply) => ({ ...reply, topics: [...(reply.topics ?? []), ...refused] }),
@@ -251,12 +232,12 @@ const offsetFetchGuard = ({ image }: Services): Guard =>
       return known === undefined || rights.allows('Describe', 'Topic', known);
     };
     const divided = groups.map((group) => ({ group, parts: group.topics && divide(group.topics, isVisible) }));
-    const hiddenOf = (group: FetchedGroup | undefined) =>
-      (divided.find((each) => each.group === group)?.parts?.[1] ?? []).map(({ name, topicId, partitionIndexes }) => ({
-        name,
-        topicId,
-        partitions: partitionIndexes.map((index) => noOffset(index, TOPIC_AUTHORIZATION_FAILED)),
-      }));
+    const refused = (groups: FetchedGroup[], errorCode: number) =>
+      entryErrors(OffsetFetch, rights.version, { groups }, errorCode).groups ?? [];
+    const hidden = refused(
+      divided.map(({ group, parts }) => ({ ...group, topics: parts?.[1] ?? [] })),
+      TOPIC_AUTHORIZATION_FAILED,
+    );
     return {
       request: {
         ...request,
@@ -268,7 +249,8 @@ const offsetFetchGuard = ({ image }: Services): Guard =>
           ...(reply.groups ?? []).map((group, i) => {
             const requested = groups[i];
             if ((group.errorCode ?? ErrorCode.NONE) !== ErrorCode.NONE) return group;
-            if (requested?.topics !== null) return { ...group, topics: [...group.topics, ...hiddenOf(requested)] };
+            if (requested?.topics !== null)
+              return { ...group, topics: [...group.topics, ...(hidden[i]?.topics ?? [])] };
             const isShown = ({
               name,
               topicId,
@@ -279,7 +261,10 @@ const offsetFetchGuard = ({ image }: Services): Guard =>
               rights.includes('Describe', 'Topic', name || (existing.byId(topicId ?? ZERO_UUID)?.name ?? ''));
             return { ...group, topics: group.topics.filter(isShown) };
           }),
-          ...denied.map(({ groupId }) => ({ groupId, errorCode: GROUP_AUTHORIZATION_FAILED, topics: [] })),
+          ...refused(
+            denied.map((group) => ({ ...group, topics: [] })),
+            GROUP_AUTHORIZATION_FAILED,
+          ),
         ],
       }),
     };

@@ -15,20 +15,20 @@ import { transactionGuards } from './transaction-guards.ts';
 /**
  * APIs without a guard. Some require no rights; the handlers of the others check the rights: Fetch, because a session keeps its
  * partitions, DescribeTopicPartitions, because it returns pages, and the APIs of delegation tokens, because each principal may
- * use its own tokens.
+ * use its own tokens. The values are the rights for docs/protocol.md.
  */
-const UNGUARDED: ReadonlySet<string> = new Set([
-  'ApiVersions',
-  'SaslHandshake',
-  'SaslAuthenticate',
-  'GetTelemetrySubscriptions',
-  'PushTelemetry',
-  'Fetch',
-  'DescribeTopicPartitions',
-  'CreateDelegationToken',
-  'RenewDelegationToken',
-  'ExpireDelegationToken',
-  'DescribeDelegationToken',
+export const UNGUARDED: ReadonlyMap<string, string> = new Map([
+  ['ApiVersions', 'none'],
+  ['SaslHandshake', 'none'],
+  ['SaslAuthenticate', 'none'],
+  ['GetTelemetrySubscriptions', 'none'],
+  ['PushTelemetry', 'none'],
+  ['Fetch', 'Read on Topic'],
+  ['DescribeTopicPartitions', 'Describe on Topic'],
+  ['CreateDelegationToken', 'CreateTokens on User'],
+  ['RenewDelegationToken', 'none'],
+  ['ExpireDelegationToken', 'none'],
+  ['DescribeDelegationToken', 'Describe on DelegationToken, DescribeTokens on User'],
 ]);
 
 export interface AuthorizationServices {

@@ -1,6 +1,6 @@
 import { occurrences, ZERO_UUID } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
-import { ErrorCode } from '../../wire/index.ts';
+import { entryErrors, ErrorCode } from '../../wire/index.ts';
 import {
   CreatePartitions,
   CreateTopics,
@@ -32,49 +32,31 @@ export const topicGuards = (services: Services): readonly Guard[] => [
   guard(ListOffsets, (request, rights) => {
     const [topics, denied] = divide(request.topics, ({ name }) => rights.allows('Describe', 'Topic', name));
     if (denied.length === 0) return { request };
-    const refused = denied.map(({ name, partitions }) => ({
-      name,
-      partitions: partitions.map(({ partitionIndex }) => ({
-        partitionIndex,
-        errorCode,
-        timestamp: -1,
-        offset: -1,
-        leaderEpoch: -1,
-      })),
-    }));
+    const refused = entryErrors(ListOffsets, rights.version, { topics: denied }, errorCode).topics;
     return { request: { ...request, topics }, complete: (reply) => ({ topics: [...reply.topics, ...refused] }) };
   }),
   guard(OffsetForLeaderEpoch, (request, rights) => {
     if (rights.includes('ClusterAction', 'Cluster')) return { request };
     const [topics, denied] = divide(request.topics, ({ topic }) => rights.allows('Describe', 'Topic', topic));
     if (denied.length === 0) return { request };
-    const refused = denied.map(({ topic, partitions }) => ({
-      topic,
-      partitions: partitions.map(({ partition }) => ({ partition, errorCode })),
-    }));
+    const refused = entryErrors(OffsetForLeaderEpoch, rights.version, { topics: denied }, errorCode).topics;
     return { request: { ...request, topics }, complete: (reply) => ({ topics: [...reply.topics, ...refused] }) };
   }),
   guard(DeleteRecords, (request, rights) => {
     const [topics, denied] = divide(request.topics, ({ name }) => rights.allows('Delete', 'Topic', name));
     if (denied.length === 0) return { request };
-    const refused = denied.map(({ name, partitions }) => ({
-      name,
-      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, lowWatermark: -1, errorCode })),
-    }));
+    const refused = entryErrors(DeleteRecords, rights.version, { topics: denied }, errorCode).topics;
     return { request: { ...request, topics }, complete: (reply) => ({ topics: [...reply.topics, ...refused] }) };
   }),
   guard(DescribeProducers, (request, rights) => {
     const [topics, denied] = divide(request.topics, ({ name }) => rights.allows('Read', 'Topic', name));
     if (denied.length === 0) return { request };
-    const refused = denied.map(({ name, partitionIndexes }) => ({
-      name,
-      partitions: partitionIndexes.map((partitionIndex) => ({
-        partitionIndex,
-        errorCode,
-        errorMessage,
-        activeProducers: [],
-      })),
-    }));
+    const refused = entryErrors(
+      DescribeProducers,
+      rights.version,
+      { topics: denied },
+      { errorCode, errorMessage },
+    ).topics;
     return { request: { ...request, topics }, complete: (reply) => ({ topics: [...reply.topics, ...refused] }) };
   }),
   guard(CreateTopics, (request, rights) => {
@@ -84,7 +66,7 @@ export const topicGuards = (services: Services): readonly Guard[] => [
       request.topics,
       ({ name }) => mayCreateAll || times.get(name) !== 1 || rights.allows('Create', 'Topic', name),
     );
-    const refused = denied.map(({ name }) => ({ name, errorCode, errorMessage, configs: [] }));
+    const refused = entryErrors(CreateTopics, rights.version, { topics: denied }, { errorCode, errorMessage }).topics;
     return {
       request: { ...request, topics },
       complete: (reply) => ({
@@ -114,7 +96,7 @@ export const topicGuards = (services: Services): readonly Guard[] => [
       ({ name }) => times.get(name) !== 1 || rights.allows('Alter', 'Topic', name),
     );
     if (denied.length === 0) return { request };
-    const refused = denied.map(({ name }) => ({ name, errorCode, errorMessage: null }));
+    const refused = entryErrors(CreatePartitions, rights.version, { topics: denied }, errorCode).results;
     return {
       request: { ...request, topics },
       complete: (reply) => ({ ...reply, results: [...reply.results, ...refused] }),

@@ -1,5 +1,5 @@
 import type { MetadataImage } from '../../metadata/index.ts';
-import { ErrorCode } from '../../wire/index.ts';
+import { entryErrors, ErrorCode, errorResponse } from '../../wire/index.ts';
 import {
   AddOffsetsToTxn,
   AddPartitionsToTxn,
@@ -10,7 +10,6 @@ import {
   Produce,
   TxnOffsetCommit,
   WriteTxnMarkers,
-  type ProduceRequest,
 } from '../../wire/messages/index.ts';
 import { RefusedRequestError } from '../pipeline.ts';
 import { isInternalTopic } from '../internal-topics.ts';
@@ -28,19 +27,12 @@ interface Services {
   readonly image: () => MetadataImage;
 }
 
-const NO_PRODUCER = { producerId: -1, producerEpoch: -1 };
 const FIRST_PRODUCING_BY_ID = 13;
 const FIRST_OF_BROKERS = 4;
 
 /** The guards of APIs for producers: records, producer ids and transactions. */
 export const transactionGuards = ({ image }: Services): readonly Guard[] => [
   guard(Produce, (request, rights) => {
-    const refused = (topics: ProduceRequest['topicData'], errorCode: number) =>
-      topics.map(({ name, topicId, partitionData }) => ({
-        name,
-        topicId,
-        partitionResponses: partitionData.map(({ index }) => ({ index, errorCode, baseOffset: -1 })),
-      }));
     const { transactionalId, topicData, acks } = request;
     const isInTransaction =
       transactionalId !== null &&
@@ -49,7 +41,7 @@ export const transactionGuards = ({ image }: Services): readonly Guard[] => [
       );
     if (isInTransaction && !rights.allows('Write', 'TransactionalId', transactionalId)) {
       if (acks === 0) throw new RefusedRequestError('Produce was denied');
-      return { reply: { responses: refused(topicData, TRANSACTIONAL_ID_AUTHORIZATION_FAILED) } };
+      return { reply: errorResponse(Produce, rights.version, request, TRANSACTIONAL_ID_AUTHORIZATION_FAILED) };
     }
     const { topics } = image();
     const [allowed, denied] = divide(topicData, ({ name, topicId }) => {
@@ -61,12 +53,17 @@ export const transactionGuards = ({ image }: Services): readonly Guard[] => [
       request: { ...request, topicData: allowed },
       complete: (reply) => ({
         ...reply,
-        responses: [...reply.responses, ...refused(denied, TOPIC_AUTHORIZATION_FAILED)],
+        responses: [
+          ...reply.responses,
+          ...entryErrors(Produce, rights.version, { topicData: denied }, TOPIC_AUTHORIZATION_FAILED).responses,
+        ],
       }),
     };
   }),
   guard(InitProducerId, (request, rights) => {
-    const refused = (errorCode: number) => ({ reply: { errorCode, ...NO_PRODUCER } });
+    const refused = (errorCode: number) => ({
+      reply: errorResponse(InitProducerId, rights.version, request, errorCode),
+    });
     if (request.transactionalId !== null)
       return rights.allows('Write', 'TransactionalId', request.transactionalId)
         ? { request }
@@ -79,7 +76,7 @@ export const transactionGuards = ({ image }: Services): readonly Guard[] => [
     if (rights.version >= FIRST_OF_BROKERS)
       return rights.allowsOnCluster('ClusterAction')
         ? { request }
-        : { reply: { errorCode: CLUSTER_AUTHORIZATION_FAILED } };
+        : { reply: errorResponse(AddPartitionsToTxn, rights.version, request, CLUSTER_AUTHORIZATION_FAILED) };
     const refused = (errorOf: (topic: string, partition: number) => number) => ({
       reply: {
         resultsByTopicV3AndBelow: request.v3AndBelowTopics.map(({ name, partitions }) => ({
@@ -92,7 +89,9 @@ export const transactionGuards = ({ image }: Services): readonly Guard[] => [
       },
     });
     if (!rights.allows('Write', 'TransactionalId', request.v3AndBelowTransactionalId))
-      return refused(() => TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+      return {
+        reply: errorResponse(AddPartitionsToTxn, rights.version, request, TRANSACTIONAL_ID_AUTHORIZATION_FAILED),
+      };
     const [, denied] = divide(request.v3AndBelowTopics, ({ name }) => rights.allows('Write', 'Topic', name));
     if (denied.length === 0) return { request };
     // If one partition is denied, none is added.
@@ -106,56 +105,40 @@ export const transactionGuards = ({ image }: Services): readonly Guard[] => [
   }),
   guard(AddOffsetsToTxn, (request, rights) => {
     if (!rights.allows('Write', 'TransactionalId', request.transactionalId))
-      return { reply: { errorCode: TRANSACTIONAL_ID_AUTHORIZATION_FAILED } };
+      return { reply: errorResponse(AddOffsetsToTxn, rights.version, request, TRANSACTIONAL_ID_AUTHORIZATION_FAILED) };
     return rights.allows('Read', 'Group', request.groupId)
       ? { request }
-      : { reply: { errorCode: GROUP_AUTHORIZATION_FAILED } };
+      : { reply: errorResponse(AddOffsetsToTxn, rights.version, request, GROUP_AUTHORIZATION_FAILED) };
   }),
   guard(EndTxn, (request, rights) =>
     rights.allows('Write', 'TransactionalId', request.transactionalId)
       ? { request }
-      : { reply: { errorCode: TRANSACTIONAL_ID_AUTHORIZATION_FAILED, ...NO_PRODUCER } },
+      : { reply: errorResponse(EndTxn, rights.version, request, TRANSACTIONAL_ID_AUTHORIZATION_FAILED) },
   ),
   guard(TxnOffsetCommit, (request, rights) => {
-    const refused = (topics: typeof request.topics, errorCode: number) =>
-      topics.map(({ name, partitions }) => ({
-        name,
-        partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
-      }));
     if (!rights.allows('Write', 'TransactionalId', request.transactionalId))
-      return { reply: { topics: refused(request.topics, TRANSACTIONAL_ID_AUTHORIZATION_FAILED) } };
+      return { reply: errorResponse(TxnOffsetCommit, rights.version, request, TRANSACTIONAL_ID_AUTHORIZATION_FAILED) };
     if (!rights.allows('Read', 'Group', request.groupId))
-      return { reply: { topics: refused(request.topics, GROUP_AUTHORIZATION_FAILED) } };
+      return { reply: errorResponse(TxnOffsetCommit, rights.version, request, GROUP_AUTHORIZATION_FAILED) };
     const [topics, denied] = divide(request.topics, ({ name }) => rights.allows('Read', 'Topic', name));
     if (denied.length === 0) return { request };
-    const failed = refused(denied, TOPIC_AUTHORIZATION_FAILED);
+    const failed = entryErrors(TxnOffsetCommit, rights.version, { topics: denied }, TOPIC_AUTHORIZATION_FAILED).topics;
     return { request: { ...request, topics }, complete: (reply) => ({ topics: [...reply.topics, ...failed] }) };
   }),
   guard(WriteTxnMarkers, (request, rights) => {
     if (rights.includes('Alter', 'Cluster') || rights.allowsOnCluster('ClusterAction')) return { request };
-    const errorCode = CLUSTER_AUTHORIZATION_FAILED;
-    const markers = request.markers.map(({ producerId, topics }) => ({
-      producerId,
-      topics: topics.map(({ name, partitionIndexes }) => ({
-        name,
-        partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, errorCode })),
-      })),
-    }));
-    return { reply: { markers } };
+    return { reply: errorResponse(WriteTxnMarkers, rights.version, request, CLUSTER_AUTHORIZATION_FAILED) };
   }),
   guard(DescribeTransactions, (request, rights) => {
     const [transactionalIds, denied] = divide(request.transactionalIds, (id) =>
       rights.allows('Describe', 'TransactionalId', id),
     );
-    const refused = denied.map((transactionalId) => ({
-      errorCode: TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-      transactionalId,
-      transactionState: '',
-      transactionTimeoutMs: 0,
-      transactionStartTimeMs: 0,
-      ...{ producerId: 0, producerEpoch: 0 },
-      topics: [],
-    }));
+    const refused = entryErrors(
+      DescribeTransactions,
+      rights.version,
+      { transactionalIds: denied },
+      TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+    ).transactionStates;
     return {
       request: { ...request, transactionalIds },
       complete: (reply) => ({

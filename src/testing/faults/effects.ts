@@ -6,11 +6,10 @@ import {
   type ChangeReply,
   type RunRequest,
 } from '../../server/index.ts';
-import { encodeRequestFrame, encodeResponseFrame, type Chunk } from '../../wire/index.ts';
+import { encodeRequestFrame, encodeResponseFrame, entryErrors, errorResponse, type Chunk } from '../../wire/index.ts';
 import { Fetch, Metadata } from '../../wire/messages/index.ts';
 import type { FaultRule } from '../api/index.ts';
 import { milliseconds } from '../input/duration.ts';
-import { errorReply } from './error-replies.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import { errorCodeOf } from './fault-checks.ts';
 import {
@@ -75,11 +74,18 @@ function fail(
   }
   const rest = partitions.filter((at) => !fails(at));
   if (rest.length === 0 || rest.length === partitions.length)
-    return answered(exchange, throttled(errorReply(api, version, body, errorCode)));
+    return answered(exchange, throttled(failedRequest(exchange, errorCode)));
   const handled = withPartitions(body, names, (at) => !fails(at));
-  const failed = errorReply(api, version, withPartitions(body, names, fails), errorCode);
+  const failed = entryErrors(api, version, withPartitions(body, names, fails) as Struct, errorCode);
   const frame = encodeRequestFrame(api.request, version, { correlationId, clientId }, handled as Struct);
   return run((reply) => withTopicsOf(reply, failed), Buffer.concat(frame).subarray(4));
+}
+
+/** Each topic, partition, group or resource of the request gets the error, or the response as a whole if there is none. */
+function failedRequest({ api, version, body }: Exchange, errorCode: number): Struct {
+  const reply: Struct = entryErrors(api, version, body as Struct, errorCode);
+  const hasEntries = Object.values(reply).some((value) => Array.isArray(value) && value.length > 0);
+  return hasEntries ? reply : errorResponse(api, version, {}, errorCode);
 }
 
 /** Response entries for the partitions of a fetch session that the response leaves out because they have no new data. */
