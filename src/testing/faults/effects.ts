@@ -1,4 +1,5 @@
 /** What a fault does to a request. */
+import { milliseconds } from '../../base/index.ts';
 import {
   RefusedRequestError,
   wholeAnswer,
@@ -9,7 +10,6 @@ import {
 import { encodeRequestFrame, encodeResponseFrame, entryErrors, errorResponse, type Chunk } from '../../wire/index.ts';
 import { Fetch, Metadata } from '../../wire/messages/index.ts';
 import type { FaultRule } from '../api/index.ts';
-import { milliseconds } from '../input/duration.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import { errorCodeOf } from './fault-checks.ts';
 import {

@@ -1,8 +1,8 @@
 /** Checks of fault rules, which tests in other languages send as JSON. */
+import { milliseconds } from '../../base/index.ts';
 import { encodeMessage, ErrorCode, WireError } from '../../wire/index.ts';
 import { apis, type Api } from '../../wire/messages/index.ts';
 import { ANY, checkProperties, type PropertyTypes } from '../input/checks.ts';
-import { milliseconds } from '../input/duration.ts';
 import type { FaultEffect, FaultRule } from '../api/index.ts';
 
 export const faultProperties: PropertyTypes<Exclude<keyof FaultRule, 'when'>> = {

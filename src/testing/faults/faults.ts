@@ -1,9 +1,8 @@
-import { FileError, systemClock, type FaultHook, type Logger } from '../../base/index.ts';
+import { milliseconds, FileError, systemClock, type FaultHook, type Logger } from '../../base/index.ts';
 import type { BegunRequest, RunRequest } from '../../server/index.ts';
 import { Fetch } from '../../wire/messages/index.ts';
 import type { Fault, FaultDecision, FaultRequest, FaultRule } from '../api/index.ts';
 import { checkWholeNumber } from '../input/checks.ts';
-import { milliseconds } from '../input/duration.ts';
 import { warn } from '../input/warnings.ts';
 import { Exchange } from '../traffic/exchange.ts';
 import { postponed } from '../traffic/postponing.ts';

@@ -1,7 +1,7 @@
+import { milliseconds } from '../../base/index.ts';
 import { ENDING, transactionalIdsIn } from '../access/transactions.ts';
 import type { AdvanceOptions, BrokerClock } from '../api/index.ts';
 import { ANY, checkSpelling } from '../input/checks.ts';
-import { milliseconds } from '../input/duration.ts';
 import type { ConnectedMembers } from '../traffic/connected-members.ts';
 import type { Activity } from '../waits/waiting.ts';
 import { scheduleCompaction } from './logs.ts';

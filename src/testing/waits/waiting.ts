@@ -1,9 +1,8 @@
-import { systemClock } from '../../base/index.ts';
+import { milliseconds, systemClock } from '../../base/index.ts';
 import { isKafkaError } from '../../client/index.ts';
 import type { Interceptor } from '../../server/index.ts';
 import { isRetriable } from '../../wire/index.ts';
 import { checkProperties, type PropertyTypes } from '../input/checks.ts';
-import { milliseconds } from '../input/duration.ts';
 
 /** Less than the 5 s after which Jest and Vitest end a test, so that the error can describe what is missing. */
 const DEFAULT_TIMEOUT_MS = 4_000;
