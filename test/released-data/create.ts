@@ -3,16 +3,16 @@
  *
  *   git worktree add /tmp/released COMMIT && (cd /tmp/released && npm ci)
  *   node --import tsx test/released-data/create.ts /tmp/released COMMIT
+ *   node --import tsx test/released-data/clusters/create.ts /tmp/released COMMIT
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { gzipSync } from 'node:zlib';
+import { join } from 'node:path';
 import { WireClient } from '../kit/wire-client.ts';
 import { read, write } from './contents.ts';
+import { filesIn, OF_NODES, store } from './stored-files.ts';
 
 const [checkout = '', commit = ''] = process.argv.slice(2);
 const folder = mkdtempSync(join(tmpdir(), 'ottla-released-'));
@@ -35,20 +35,12 @@ async function end(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
   await once(child, 'close');
 }
 
-/** The paths and contents of all files. */
-function files(): Record<string, string> {
-  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name));
-  const regular = paths.filter((path) => statSync(path).isFile());
-  return Object.fromEntries(regular.map((path) => [relative(folder, path), readFileSync(path).toString('base64')]));
-}
-
 const first = await start();
 await write(first.wire);
 const contents = await read(first.wire);
 await end(first.child, 'SIGKILL');
-const killed = files();
+const killed = filesIn(folder);
 await end((await start()).child, 'SIGTERM');
-const kept = gzipSync(JSON.stringify({ contents, killed, stopped: files() }), { level: 9 });
-writeFileSync(fileURLToPath(new URL(`${commit}.json.gz`, import.meta.url)), kept);
+store(OF_NODES, commit, { contents, killed, stopped: filesIn(folder) });
 rmSync(folder, { recursive: true });
 process.exit();

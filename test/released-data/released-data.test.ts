@@ -1,8 +1,5 @@
 /** Starts a broker on data that released versions stored (`test/released-data/create.ts`), after a kill and a clean stop. */
-import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from '@jest/globals';
 import { MemoryFileSystem, RecordingLogger, systemClock } from '../../src/base/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
@@ -10,20 +7,10 @@ import { OPEN_TRANSACTION, read } from './contents.ts';
 import { batchOf, fetchFrom, produceTo } from '../kit/requests.ts';
 import { TransactionalClient } from '../kit/transactional-client.ts';
 import { WireClient } from '../kit/wire-client.ts';
+import { load, OF_NODES, releasesIn } from './stored-files.ts';
 
-interface Stored {
-  readonly contents: Awaited<ReturnType<typeof read>>;
-  readonly killed: Readonly<Record<string, string>>;
-  readonly stopped: Readonly<Record<string, string>>;
-}
-
-const folder = dirname(fileURLToPath(import.meta.url));
-const releases = readdirSync(folder)
-  .filter((name) => name.endsWith('.json.gz'))
-  .map((name) => name.replace('.json.gz', ''));
-
-describe.each(releases)('the data of %s', (release) => {
-  const stored = JSON.parse(gunzipSync(readFileSync(join(folder, `${release}.json.gz`))).toString()) as Stored;
+describe.each(releasesIn(OF_NODES))('the data of %s', (release) => {
+  const stored = load(OF_NODES, release);
 
   test.each(['killed', 'stopped'] as const)('is complete if the released broker was %s', async (how) => {
     const fs = new MemoryFileSystem();
