@@ -1,5 +1,6 @@
 /** What a cluster still does while a broker or its controller is stopped, or cannot be reached at its advertised address. */
 import { hostname } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import { RecordingLogger, systemClock } from '../../src/base/index.ts';
 import { connectTcp, type Connect } from '../../src/network/index.ts';
@@ -44,6 +45,37 @@ test('a cleanly stopped broker counts for the replication factor of a new topic'
   await three.broker.close();
   await create(one, 'orders', 3);
   expect(partitionOf(one, 'orders')?.isr.toSorted()).toEqual([1, 2]);
+});
+
+test('a leader uses a smaller ISR only when its copy of the metadata has it, because a rebuild needs that copy', async () => {
+  let fetches = Promise.resolve();
+  const connect: Connect = async (to, events) => {
+    let isOfMetadata = false;
+    const link = await connectTcp(to, {
+      data: (bytes) => (isOfMetadata ? void fetches.then(() => events.data(bytes)) : events.data(bytes)),
+      closed: (error) => events.closed(error),
+    });
+    const write = (bytes: Buffer): void => {
+      isOfMetadata ||= bytes.includes('raft-client');
+      link.write(bytes);
+    };
+    return { write, close: () => link.close() };
+  };
+  const active = await controller();
+  const configs = { 'replica.lag.time.max.ms': '1000', 'controller.quorum.request.timeout.ms': '60000' };
+  const [one, two] = await Promise.all([member(1, active, { connect, configs }), member(2, active)]);
+  await create(one, 'orders', [1, 2]);
+  await until(() => partitionOf(one, 'orders')?.isr.length === 2);
+  let release = (): void => {};
+  fetches = new Promise((resolve) => (release = resolve));
+  await two.broker.close({ handsOver: false });
+  const isrWhenAnswered = produceTo(await client(one), 'orders', batchOf(['a'])).then(
+    () => partitionOf(one, 'orders')?.isr,
+  );
+  await until(() => active.image().topics.byName('orders')?.partitions[0]?.isr.length === 1);
+  await sleep(100);
+  release();
+  expect(await isrWhenAnswered).toEqual([1]);
 });
 
 test('a warning that each request causes is logged five times, and then counted', async () => {

@@ -4,6 +4,7 @@ import { MemoryFileSystem, RecordingLogger, SeededRandom, systemClock, systemRan
 import type { Controller } from '../../src/broker/index.ts';
 import { metadataEndOffset } from '../../src/metadata/index.ts';
 import { executeRebuild, planRebuild } from '../../src/metadata/rebuild/index.ts';
+import { connectTcp } from '../../src/network/index.ts';
 import { InitProducerId } from '../../src/wire/messages/index.ts';
 import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
 import { batchOf, client, createTopic, fetchFrom, produceTo } from '../kit/broker.ts';
@@ -76,6 +77,24 @@ describe.each(['an empty folder', 'a backup from a stop', 'a backup from a run']
     });
   },
 );
+
+test('a controller with an older folder that a new broker has joined gives no producer ids to the others', async () => {
+  const [fs, logger] = [new MemoryFileSystem(), new RecordingLogger()];
+  const active = await controller({}, { fs });
+  let { port } = active;
+  const one = await member(1, active, { logger, connect: (to, events) => connectTcp({ ...to, port }, events) });
+  const older = fs.copy();
+  await createTopic(await client(one), 'orders');
+  await until(() => ordersOf(one) !== undefined);
+  const wrong = await controller({}, { fs: older });
+  await member(2, wrong);
+  port = wrong.port;
+  await active.close();
+  await until(() => logger.lines.some(({ message }) => message.includes('ottla controller rebuild')));
+  const response = await one.broker.request(InitProducerId, { transactionalId: null, transactionTimeoutMs: 1 });
+  expect(response.producerId).toBe(-1);
+  expect(ordersOf(one)).toBeDefined();
+});
 
 describe('a rebuild', () => {
   test('lets a running broker continue, and gives out no epoch or producer id that a lost broker had', async () => {

@@ -218,6 +218,23 @@ describe('one message names the problem, and the broker keeps trying', () => {
     expect(topics()).toEqual(['one']);
   });
 
+  test.each<[string, number, Fetched]>([
+    ['records of its own epoch', 2, { divergingEpoch: { epoch: 2, endOffset: 2 } }],
+    ['committed records', 3, { divergingEpoch: { epoch: 2, endOffset: 1 } }],
+    ['committed records in its snapshot', 3, { snapshotId: { epoch: 3, endOffset: 1 } }],
+  ])('when the leader lacks %s', async (_, epoch, response) => {
+    const { controllers, store, pass, problems, failures } = quorum();
+    const records = Buffer.concat(Object.entries(ID).map(([name, id], offset) => batch(offset, 2, topic(name, id))));
+    controllers.fetched = ({ fetchOffset }) => (fetchOffset === 0 ? { records, highWatermark: 2 } : undefined);
+    await pass(100);
+    controllers.epoch = epoch;
+    let left = 10;
+    controllers.fetched = () => (left-- > 0 ? response : undefined);
+    await pass(3_000);
+    expect(problems()).toEqual([expect.stringContaining('has lost metadata that this broker has and keeps')]);
+    expect([store.log.endOffset, failures]).toEqual([3, []]);
+  });
+
   test('when the controllers belong to another cluster', async () => {
     const { controllers, pass, problems } = quorum();
     controllers.clusterId = 'other';
