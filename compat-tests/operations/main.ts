@@ -1,0 +1,66 @@
+/**
+ * The steps of docs/operations.md, one after another on the same cluster and with the same clients. No acknowledged record
+ * may be lost, duplicated or out of order, and all replicas must be equal.
+ */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { repository } from '../brokers.ts';
+import { FIRST_MS, untilProgress, verify } from '../cluster/checks.ts';
+import { Clients } from '../cluster/clients.ts';
+import { Cluster, OTTLA } from '../cluster/cluster.ts';
+import { Tally } from '../tally.ts';
+import { releasedOttla } from '../toolchain.ts';
+import { addBroker, repairLog, replaceBroker, replaceDisk, retireBroker } from './brokers.ts';
+import { moveToApacheControllers, replaceController } from './controllers.ts';
+import { Operator } from './operator.ts';
+import { backUpAndRestore, upgrade } from './whole-cluster.ts';
+
+const RELEASED = '504a129';
+const STEP_MS = 400_000;
+
+/** By the headings of the page. */
+const STEPS: Readonly<Record<string, (operator: Operator) => Promise<void>>> = {
+  Upgrade: upgrade,
+  'Replace a disk': replaceDisk,
+  'Repair a damaged log': repairLog,
+  'Replace a broker': replaceBroker,
+  'Add a broker': addBroker,
+  'Retire a broker': retireBroker,
+  'Replace the controller': replaceController,
+  'Back up and restore': backUpAndRestore,
+  'Move to three Apache Kafka controllers': moveToApacheControllers,
+};
+
+const { only } = parseArgs({ options: { only: { type: 'string', default: '' } } }).values;
+const steps = Object.entries(STEPS).filter(([name]) => name.includes(only));
+const tally = new Tally('operations');
+await tally.check('each section of the page has a step', () => {
+  const page = readFileSync(join(repository, 'docs/operations.md'), 'utf8');
+  assert.deepEqual(page.match(/(?<=^## ).+/gm)?.sort(), Object.keys(STEPS).sort());
+});
+let cluster: Cluster | undefined;
+try {
+  assert.ok(steps.length > 0, `no step has "${only}" in its name`);
+  const ottla = steps.some(([, step]) => step === upgrade) ? await releasedOttla(RELEASED) : OTTLA;
+  cluster = await Cluster.start({ brokers: ['ottla', 'ottla', 'ottla'], controller: 'ottla', ottla });
+  const clients = await Clients.start(cluster.addresses);
+  await clients.run('create');
+  await untilProgress(clients, 'at the start', FIRST_MS);
+  const operator = new Operator(cluster, clients);
+  for (const [name, step] of steps) {
+    const started = Date.now();
+    assert.ok(await tally.check(name, () => step(operator), STEP_MS), 'the later steps need a healthy cluster');
+    console.log(`   ${Math.round((Date.now() - started) / 1000)} s, ${JSON.stringify(clients.counts)}`);
+  }
+  await verify(tally, cluster, clients);
+} catch (error) {
+  tally.fail('all steps run', error);
+} finally {
+  await cluster?.dispose();
+}
+tally.close();
+if (process.exitCode === 1)
+  for (const { name, lastOutput } of cluster?.nodes ?? []) console.log(`   ${name}: ${lastOutput.slice(-8000)}`);
+process.exit();
