@@ -41,9 +41,10 @@ export async function verify(tally: Tally, cluster: Cluster, clients: Clients): 
   await tally.check('the brokers stop', () => cluster.stopBrokers(), 100_000);
   for (const topic of new Set(ends.map((end) => end.topic))) {
     await tally.check(`all replicas of ${topic} are equal`, () => {
-      const ofTopic = ends.filter((end) => end.topic === topic);
+      // A replica without records may have no folder yet.
+      const ofTopic = ends.filter((end) => end.topic === topic && end.offset > 0);
       const replicas = ofTopic.reduce((sum, end) => sum + compareReplicas(cluster.brokers, end), 0);
-      assert.ok(replicas >= 2 * ofTopic.length, `${replicas} replicas of ${ofTopic.length} partitions`);
+      assert.ok(replicas > 0 && replicas >= 2 * ofTopic.length, `${replicas} replicas of ${ofTopic.length} partitions`);
     });
   }
 }

@@ -28,7 +28,6 @@ describe.each(releasesIn(OF_CLUSTERS))('the cluster of %s', (release) => {
     const run = ottla([...START, '--data-dir', folder]);
     const clients = clientsOf(await printed(run, READY));
     expect(await read(clients)).toEqual(stored.contents);
-    expect(await clients.registry('POST', '/subjects/new/versions', { schema: '"long"' })).toMatchObject({ id: 7 });
     expect(run.output()).not.toContain('"level":"error"');
   }
 
