@@ -1,8 +1,8 @@
 /**
- * Measures how long brokers of `ottla/testing` take to start, reset and fork, and the memory of many in one process. For comparison, also
- * measures the start of Apache Kafka.
+ * Measures how long brokers and clusters of `ottla/testing` take to start, reset, fork and clear, and the memory of many brokers in
+ * one process. For comparison, also measures the start of Apache Kafka.
  *
- *   node --expose-gc --import tsx bench/testing.ts [--brokers 100] [--rounds 20]
+ *   node --expose-gc --import tsx bench/testing.ts [--brokers 100] [--rounds 20] [--without-apache]
  *
  * Needs Java 17 and Maven for Apache Kafka, and `npm run build` before.
  */
@@ -13,16 +13,20 @@ import type * as testing from '../src/testing/index.ts';
 import { median } from './slope.ts';
 
 const { values: options } = parseArgs({
-  options: { brokers: { type: 'string', default: '100' }, rounds: { type: 'string', default: '20' } },
+  options: {
+    brokers: { type: 'string', default: '100' },
+    rounds: { type: 'string', default: '20' },
+    'without-apache': { type: 'boolean' },
+  },
 });
 const count = Number(options.brokers);
 
 console.log('| | ms | MiB |\n| --- | --: | --: |');
 const [first, firstMs] = await timed(() => {
-  const { startBroker } = createRequire(import.meta.url)('../dist/testing/index.cjs') as typeof testing;
-  return startBroker().then((broker) => ({ broker, startBroker }));
+  const { startBroker, startCluster } = createRequire(import.meta.url)('../dist/testing/index.cjs') as typeof testing;
+  return startBroker().then((broker) => ({ broker, startBroker, startCluster }));
 });
-const { startBroker } = first;
+const { startBroker, startCluster } = first;
 printRow('load the package and start a broker', firstMs);
 await first.broker.stop();
 
@@ -35,27 +39,31 @@ const topics = Array.from({ length: 10 }, (_, i) => `topic-${i}`);
 const records = Object.fromEntries(
   topics.map((topic) => [topic, Array.from({ length: 100 }, (_, i) => `record ${i}`)]),
 );
-const starts: number[] = [];
-const resets: number[] = [];
-const forks: number[] = [];
-for (let round = 0; round < Number(options.rounds); round++) {
-  const [broker, startMs] = await timed(() => startBroker({ topics, records }));
-  await broker.produce('another-topic', 'record');
-  const [, resetMs] = await timed(() => broker.reset());
-  const [second, forkMs] = await timed(() => broker.fork());
-  starts.push(startMs);
-  resets.push(resetMs);
-  forks.push(forkMs);
-  await Promise.all([broker.stop(), second.stop()]);
-}
-printRow('start a broker with 10 topics and 1,000 records', median(starts));
-printRow('reset it', median(resets));
-printRow('fork it', median(forks));
+await measure('a broker', startBroker);
+await measure('a cluster of 3 brokers', startCluster);
 
-const [apache, apacheMs] = await timed(() => Broker.start('apache'));
-printRow('format and start Apache Kafka', apacheMs, apache.residentMiB);
-await apache.dispose();
+if (options['without-apache'] !== true) {
+  const [apache, apacheMs] = await timed(() => Broker.start('apache'));
+  printRow('format and start Apache Kafka', apacheMs, apache.residentMiB);
+  await apache.dispose();
+}
 process.exit();
+
+async function measure(what: string, start: typeof startBroker): Promise<void> {
+  const rounds: Record<'start' | 'reset' | 'fork' | 'clear', number>[] = [];
+  for (let round = 0; round < Number(options.rounds); round++) {
+    const [kafka, startMs] = await timed(() => start({ topics, records }));
+    await kafka.produce('another-topic', 'record');
+    const [, reset] = await timed(() => kafka.reset());
+    const [second, fork] = await timed(() => kafka.fork());
+    const [, clear] = await timed(() => kafka.clear());
+    rounds.push({ start: startMs, reset, fork, clear });
+    await Promise.all([kafka.stop(), second.stop()]);
+  }
+  printRow(`start ${what} with 10 topics and 1,000 records`, median(rounds.map((each) => each.start)));
+  for (const step of ['reset', 'fork', 'clear'] as const)
+    printRow(`${step} it`, median(rounds.map((each) => each[step])));
+}
 
 async function timed<T>(work: () => Promise<T>): Promise<readonly [result: T, ms: number]> {
   const startMs = performance.now();

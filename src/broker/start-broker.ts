@@ -68,7 +68,13 @@ async function start(
   const security = await openSecurity(
     staticConfig,
     plans,
-    { clock: networkClock, random, logger: levels.logger(LOGGERS.network), image: () => cluster.image() },
+    {
+      clock: networkClock,
+      random,
+      logger: levels.logger(LOGGERS.network),
+      image: () => cluster.image(),
+      connect: environment.connect,
+    },
     [shown.listener, registryListener].filter((endpoint) => endpoint !== undefined),
   );
   const connect = environment.connect ?? security.connect.brokers;

@@ -3,7 +3,7 @@ import { settle } from './access/settling.ts';
 import { ENDING, lastTransaction, transactionalIdsIn } from './access/transactions.ts';
 import type { Contents } from './api/index.ts';
 import { fill } from './contents/fill.ts';
-import { isApplicationTopic } from './nodes/logs.ts';
+import { clearCommitted, isApplicationTopic } from './nodes/logs.ts';
 import { Nodes, type SavedNodes } from './nodes/nodes.ts';
 import { balance, letReplicasCatchUp, logEnds, outageOf, uncommitted } from './nodes/replication.ts';
 import { forkSettings, staticProperties, type KitSettings } from './nodes/settings.ts';
@@ -92,6 +92,8 @@ export class Kit {
   clear(): Promise<void> {
     const { nodes, traffic } = this;
     return nodes.exclusively(async () => {
+      // First, because consumers that a fault has kept waiting would read the old records when it ends.
+      for (const { broker } of nodes.brokerNodes) if (broker !== undefined) clearCommitted(broker);
       traffic.faults.end();
       await this.#repair();
       await this.#noteEndedTransactions();

@@ -2,6 +2,7 @@ import { systemClock } from '../../base/index.ts';
 import type { HttpAddress } from '../../http/index.ts';
 import { controlLine } from '../control-address.ts';
 import type { OpenedLog } from '../log-options.ts';
+import { warnOfLowerMinIsr } from '../min-insync-replicas.ts';
 import { openControlApi } from '../open-access.ts';
 import { clusterReadyMessage } from '../ready-message.ts';
 import { describeSecure } from '../secure-start.ts';
@@ -25,19 +26,23 @@ export async function startControlledCluster(
   { settings, folders, where, log, stopping }: ControlledClusterOptions,
 ): Promise<void> {
   const { firstBroker, secure, clusterId } = settings;
-  const { startControlled } = await import('../../testing/index.ts');
-  const { broker, brokers, port } = await startControlled(
-    {
-      ...log,
-      nodeSettings: firstBroker,
-      clusterFolders: folders,
-      newClusterId: folders.clusterId ?? clusterId,
-      isInMemory: memory === true,
-    },
-    control,
-    contents,
+  const starting = import('../../testing/index.ts').then(({ startControlled }) =>
+    startControlled(
+      {
+        ...log,
+        nodeSettings: firstBroker,
+        clusterFolders: folders,
+        newClusterId: folders.clusterId ?? clusterId,
+        isInMemory: memory === true,
+      },
+      control,
+      contents,
+    ),
   );
-  stopping.started(broker);
+  // A signal during the start waits for it, so that the contents are complete. The failure of a node is part of the test.
+  stopping.started({ failed: new Promise(() => {}), close: async () => (await starting).broker.close() });
+  const { broker, brokers, port } = await starting;
+  warnOfLowerMinIsr(broker.image(), firstBroker.config, log.logger);
   const { schemaRegistryPort } = broker;
   const lines = [
     controlLine({ ...control, port }),

@@ -1,7 +1,7 @@
 import { systemClock, type Clock } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
-import { Client, inProcessTransport } from '../../client/index.ts';
-import { THIS_BROKER, type MetadataImage } from '../../metadata/index.ts';
+import { brokerTransport, Client, type BrokerAccess, type Transport } from '../../client/index.ts';
+import type { MetadataImage } from '../../metadata/index.ts';
 
 /** Longer than a failover, shorter than the timeouts of clients. */
 const TIMEOUT_MS = 20_000;
@@ -11,9 +11,9 @@ export interface TestTarget {
   /** Has all rights. Faults and the recorder do not see its requests. */
   readonly client: Client;
   readonly clock: Pick<Clock, 'now'>;
-  /** The first of `brokers`. Throws if there is none. */
-  readonly current: Broker;
-  /** The brokers that run and reach the controller. The first one serves the schema registry. */
+  /** Undefined if there is none. Throws if it has no running broker. */
+  readonly schemaRegistry: Broker['schemaRegistry'];
+  /** The brokers of this process that run and reach the controller. */
   brokers(): readonly Broker[];
   /** The latest metadata. Throws if the target is stopped. */
   image(): MetadataImage;
@@ -21,20 +21,24 @@ export interface TestTarget {
   ready(): Promise<void>;
 }
 
-export const helperClient = (brokers: () => readonly Broker[]): Client =>
-  new Client({ transport: inProcessTransport(brokers, THIS_BROKER), clock: systemClock, timeoutMs: TIMEOUT_MS });
+export const helperClient = (transport: Transport): Client =>
+  new Client({ transport, clock: systemClock, timeoutMs: TIMEOUT_MS });
 
-/** Runs `work` on a broker of the command, which no test controls. */
-export async function withTargetOf(broker: Broker, work: (target: TestTarget) => Promise<void>): Promise<void> {
-  const brokers = (): readonly Broker[] => [broker];
-  const client = helperClient(brokers);
+/** A broker or a local cluster of the command, which no test controls. */
+export interface Uncontrolled extends Pick<TestTarget, 'image' | 'schemaRegistry'> {
+  readonly access: BrokerAccess | Transport;
+}
+
+export async function withTargetOf(running: Uncontrolled, work: (target: TestTarget) => Promise<void>): Promise<void> {
+  const { access, schemaRegistry } = running;
+  const client = helperClient('local' in access ? brokerTransport(access) : access);
   try {
     await work({
       client,
+      schemaRegistry,
       clock: systemClock,
-      current: broker,
-      brokers,
-      image: () => broker.image(),
+      brokers: () => [],
+      image: () => running.image(),
       ready: async () => {},
     });
   } finally {

@@ -1,5 +1,4 @@
 import { systemRandom } from '../../base/index.ts';
-import type { Broker } from '../../broker/index.ts';
 import {
   allSucceeded,
   alterUsers,
@@ -13,7 +12,7 @@ import {
 import type { Acl } from '../../metadata/index.ts';
 import { appendRecords, type RecordToAppend } from '../access/appending.ts';
 import { offsetsOfGroup } from '../access/groups.ts';
-import { withTargetOf, type TestTarget } from '../access/target.ts';
+import { withTargetOf, type TestTarget, type Uncontrolled } from '../access/target.ts';
 import { createTopics } from '../access/topics.ts';
 import type { Contents, OffsetsToCommit, TopicToCreate } from '../api/index.ts';
 import { checkValues, checkWholeNumber } from '../input/checks.ts';
@@ -47,9 +46,9 @@ export async function fill(target: TestTarget, all: readonly Contents[]): Promis
   }
 }
 
-/** @internal For the command: fills a running broker from JSON files. */
-export async function fillFromFiles(broker: Broker, files: readonly string[]): Promise<void> {
-  await withTargetOf(broker, (target) => fill(target, files.map(readContents)));
+/** @internal For the command: fills a running broker or cluster from JSON files. */
+export async function fillFromFiles(running: Uncontrolled, files: readonly string[]): Promise<void> {
+  await withTargetOf(running, (target) => fill(target, files.map(readContents)));
 }
 
 export const usersOf = (all: readonly Contents[]): Readonly<Record<string, string>> =>

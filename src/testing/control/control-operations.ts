@@ -1,5 +1,6 @@
 /** The operations of the HTTP control API: methods of a test broker with their names, parameters and results. */
 import type { FaultRule } from '../api/index.ts';
+import { clusterOperations } from './cluster-operations.ts';
 import { MAIN_BROKER, operation, type Operations, type Subject } from './operation.ts';
 import { recordOperations } from './record-operations.ts';
 import {
@@ -25,17 +26,24 @@ import {
 
 /** The response to `GET /`. */
 export const overview = object(
-  { bootstrapServers: text, clusterId: text, missing: listOf(text) },
+  { bootstrapServers: text, addresses: listOf(text), clusterId: text, missing: listOf(text) },
   { schemaRegistryUrl: text },
 );
 
 export function overviewOf({
   bootstrapServers,
+  addresses,
   clusterId,
   missing,
   schemaRegistryUrl,
 }: Subject): TypeOf<typeof overview> {
-  return { bootstrapServers, clusterId, missing, ...(schemaRegistryUrl !== undefined && { schemaRegistryUrl }) };
+  return {
+    bootstrapServers,
+    addresses,
+    clusterId,
+    missing,
+    ...(schemaRegistryUrl !== undefined && { schemaRegistryUrl }),
+  };
 }
 
 const topicToCreate = named(
@@ -44,6 +52,11 @@ const topicToCreate = named(
 );
 
 const state: Operations = {
+  clear: operation({
+    does: 'Removes records, faults and recorded requests; clients stay connected',
+    hasConditions: true,
+    run: (broker) => broker.clear(),
+  }),
   reset: operation({ does: 'Returns to the state after the start', run: (broker) => broker.reset() }),
   snapshot: operation({
     does: 'Saves the current state as a snapshot',
@@ -212,4 +225,11 @@ const debugging: Operations = {
   }),
 };
 
-export const operations: Operations = { ...state, ...recordOperations, ...waits, ...faults, ...debugging };
+export const operations: Operations = {
+  ...state,
+  ...recordOperations,
+  ...waits,
+  ...faults,
+  ...debugging,
+  ...clusterOperations,
+};

@@ -1,5 +1,6 @@
 import { systemRandom, type Clock } from '../../base/index.ts';
-import { startController, type Controller, type NodeSettings } from '../../broker/index.ts';
+import { startController, UnusableConfigError, type Controller, type NodeSettings } from '../../broker/index.ts';
+import { allPartitions } from './logs.ts';
 import { NodeDisk } from './node-disk.ts';
 import { NodeProcess } from './node-process.ts';
 import { CONTROLLER_ID, type KitSettings } from './settings.ts';
@@ -43,6 +44,7 @@ export class ControllerNode {
     const controller = await startController(this.#settings.config, [], environment, { newClusterId });
     process.server = controller;
     this.#running = { controller, process };
+    this.#checkBrokers(controller);
     // Stored metadata can list brokers as running, and they could not register again before their sessions expire.
     for (const id of controller.image().brokers.keys()) await controller.brokerEnded(id);
   }
@@ -54,5 +56,14 @@ export class ControllerNode {
     process.hasEnded = true;
     await controller.close();
     process.cancelTimers();
+  }
+
+  /** A start and a reset wait for all replicas, so every broker that has one must be part of the test. */
+  #checkBrokers(controller: Controller): void {
+    const missing = new Set(allPartitions(controller.image()).flatMap(({ state }) => state.replicas));
+    for (const { config } of this.#kit.brokers) missing.delete(config.get('node.id'));
+    if (missing.size === 0) return;
+    const message = `the data folder has replicas on broker ${[...missing].join(', ')}: start the cluster with all of its brokers`;
+    throw new UnusableConfigError([{ name: 'brokers', message }]);
   }
 }

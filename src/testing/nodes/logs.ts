@@ -28,19 +28,26 @@ export function logOf({ replicas }: Broker, { topic, partition }: TopicPartition
   return typeof replica === 'number' ? undefined : replica.log;
 }
 
+/** Deletes the records that consumers can read from this broker now. */
+export function clearCommitted(broker: Broker): void {
+  for (const partition of allPartitions(broker.image()).filter(isApplicationTopic)) {
+    const log = logOf(broker, partition);
+    log?.clearBefore(log.highWatermark);
+  }
+}
+
+/** Deletes the records before these offsets, also from the disk. */
 export function clearLogs(broker: Broker, ends: readonly LogEnd[]): void {
-  let hasChanged = false;
   for (const end of ends) {
     const log = logOf(broker, end);
     if (log?.topicId !== end.topicId) continue;
-    hasChanged ||= log.logStartOffset < end.offset;
     log.clearBefore(end.offset);
     if (log.sizeInBytes <= MAX_KEPT_BYTES) continue;
     log.roll();
     // At the time 0 no record is too old, so only segments below the log start offset go.
     log.deleteOldSegments(0);
   }
-  if (hasChanged) broker.replicas.checkpointLogStarts();
+  if (ends.length > 0) broker.replicas.checkpointLogStarts();
 }
 
 /**

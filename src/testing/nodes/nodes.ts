@@ -1,8 +1,8 @@
 import { assert, holdProcess, systemClock } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
-import type { Client } from '../../client/index.ts';
+import { inProcessTransport, type Client } from '../../client/index.ts';
 import { formatUrl } from '../../http/index.ts';
-import type { MetadataImage } from '../../metadata/index.ts';
+import { THIS_BROKER, type MetadataImage } from '../../metadata/index.ts';
 import { PortForwarder, type Address } from '../../network/index.ts';
 import { ListenError } from '../../server/index.ts';
 import { helperClient, type TestTarget } from '../access/target.ts';
@@ -27,7 +27,7 @@ export class Nodes implements TestTarget {
   readonly settings: KitSettings;
   readonly brokerNodes: readonly BrokerNode[];
   readonly first: BrokerNode;
-  readonly client: Client = helperClient(() => this.brokers());
+  readonly client: Client = helperClient(inProcessTransport(() => this.brokers(), THIS_BROKER));
   /** Real time plus all advances. */
   readonly clock = { aheadMs: 0, now: (): number => systemClock.now() + this.clock.aheadMs };
   readonly #controller: ControllerNode | undefined;
@@ -94,6 +94,11 @@ export class Nodes implements TestTarget {
     return image;
   }
 
+  get schemaRegistry(): Broker['schemaRegistry'] {
+    return this.first.settings.schemaRegistry && this.current.schemaRegistry;
+  }
+
+  /** The available broker that serves the schema registry. Throws if there is none. */
   get current(): Broker {
     this.checkRunning();
     const [broker] = this.brokers();

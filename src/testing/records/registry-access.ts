@@ -4,11 +4,11 @@ import type { TestTarget } from '../access/target.ts';
 export const NO_REGISTRY =
   'the broker has no schema registry; start it with schemaRegistry: true, or without --no-schema-registry';
 
-export const hasRegistry = (target: TestTarget): boolean => target.current.schemaRegistry !== undefined;
+export const hasRegistry = (target: TestTarget): boolean => target.schemaRegistry !== undefined;
 
 /** A client that needs no connection and has all rights. Throws if there is no registry. */
 export function registryOf(target: TestTarget): RegistryClient {
-  const { schemaRegistry } = target.current;
+  const { schemaRegistry } = target;
   if (schemaRegistry === undefined) throw new Error(NO_REGISTRY);
   return new RegistryClient((path, request) => schemaRegistry(new Request(`http://localhost${path}`, request)));
 }

@@ -1,0 +1,68 @@
+/** The operations of the control API that need `--brokers`. */
+import type { ClusterBroker, TestCluster } from '../api/index.ts';
+import { operation, UnknownIdError, type Operation, type Operations, type Subject } from './operation.ts';
+import { about, duration, either, listOf, named, object, oneOf, text, whole, type ObjectOf } from './schema.ts';
+
+const brokerProperties = { nodeId: whole, address: text, state: oneOf('running', 'paused', 'stopped') };
+const node = named('ClusterNode', either(whole, oneOf('controller')));
+const side = either(node, listOf(node));
+
+const described = ({ nodeId, address, state }: ClusterBroker): ObjectOf<typeof brokerProperties> => ({
+  nodeId,
+  address,
+  state,
+});
+
+function clusterOf(subject: Subject): TestCluster {
+  if (!('brokers' in subject)) throw new Error('this operation needs a cluster: start the command with --brokers');
+  return subject as TestCluster;
+}
+
+const onBroker = (method: 'kill' | 'stop' | 'restart' | 'pause' | 'resume', does: string): Operation =>
+  operation({
+    does,
+    needs: { nodeId: whole },
+    gives: brokerProperties,
+    run: async (subject, { nodeId }) => {
+      const broker = clusterOf(subject).brokers.find((each) => each.nodeId === nodeId);
+      if (broker === undefined) throw new UnknownIdError(`no broker has the node id ${nodeId}`);
+      await broker[method]();
+      return described(broker);
+    },
+  });
+
+export const clusterOperations: Operations = {
+  brokers: operation({
+    does: 'Lists the brokers of a cluster',
+    gives: { brokers: listOf(named('ClusterBroker', object(brokerProperties))) },
+    run: (subject) => ({ brokers: clusterOf(subject).brokers.map(described) }),
+  }),
+  leader: operation({
+    does: 'Waits until a partition has a running leader, and returns it',
+    needs: { topic: text },
+    takes: { partition: whole, timeout: duration },
+    gives: brokerProperties,
+    hasConditions: true,
+    run: async (subject, { topic, partition, ...options }) =>
+      described(await clusterOf(subject).leader(topic, partition, options)),
+  }),
+  waitForReplicas: operation({
+    does: 'Waits until all replicas of a topic are in sync; by default, of all topics',
+    takes: { topic: text, timeout: duration },
+    hasConditions: true,
+    run: (subject, { topic, ...options }) => clusterOf(subject).waitForReplicas(topic, options),
+  }),
+  'broker/kill': onBroker('kill', 'Ends a broker at once, like kill -9'),
+  'broker/stop': onBroker('stop', 'Stops a broker after others have taken over its partitions'),
+  'broker/restart': onBroker('restart', 'Starts a broker with its data, and stops it first if it runs'),
+  'broker/pause': onBroker('pause', 'Suspends a broker with open connections, like kill -STOP'),
+  'broker/resume': onBroker('resume', 'Lets a paused broker continue'),
+  cut: operation({
+    does: 'Stops the traffic between nodes; clients still reach every broker',
+    needs: { nodes: side },
+    takes: { from: about('By default, all other nodes', side) },
+    hasConditions: true,
+    run: (subject, { nodes, from }) => clusterOf(subject).cut(nodes, from),
+  }),
+  heal: operation({ does: 'Ends all cuts', run: (subject) => clusterOf(subject).heal() }),
+};
