@@ -30,12 +30,9 @@ type ReplicaId = Pick<Assignment, 'topicId' | 'partition'>;
 export class WithheldReplicas {
   readonly #options: WithheldReplicasOptions;
   readonly #replicas = new Map<string, ReplicaName>();
-  /** Whether the broker has registered with a known loss, which explains why the controller does not count its shutdown as clean. */
-  readonly #hasReportedLoss: boolean;
 
   constructor(options: WithheldReplicasOptions) {
     this.#options = options;
-    this.#hasReportedLoss = options.directories.hasOffline || options.directories.previousBrokerEpoch === -1;
   }
 
   all(): readonly ReplicaName[] {
@@ -84,10 +81,11 @@ export class WithheldReplicas {
       !online.some(({ directoryId }) => directoryId === assigned)
     )
       return 'its log directory was replaced or removed';
+    // After a clean shutdown a last leader stays eligible, unless files were lost or restored, or a directory is offline.
     const hasCleanMarker = (directories.directoryOf(log)?.previousBrokerEpoch ?? -1) >= 0;
     const isEligible = partition.isr.includes(nodeId) || partition.eligibleLeaderReplicas.includes(nodeId);
-    return hasCleanMarker && !isEligible && !this.#hasReportedLoss
-      ? 'its log directory may be an older copy'
+    return hasCleanMarker && !isEligible && !directories.hasOffline
+      ? 'the files of this broker are not those of its last shutdown'
       : undefined;
   }
 

@@ -176,6 +176,8 @@ function openCleanly(
     logger.warn('recovering a log in spite of the clean shutdown marker', { reason: error.message });
     return undefined;
   }
+  // The log was shortened after the shutdown, so its index may list aborted transactions at offsets that will be used again.
+  if (recoveryPoint !== undefined && logEndOffset < recoveryPoint) return undefined;
   if (recoveryPoint !== undefined && logEndOffset > recoveryPoint) {
     const position = active.positionOf(recoveryPoint, active.size);
     throw new CorruptSegmentError(

@@ -85,6 +85,15 @@ describe('a valid log directory', () => {
   });
 });
 
+test('a repair that cuts out the last batch of a segment keeps the later segments', () => {
+  const kit = closedLog();
+  const before = kept(kit);
+  const [first = ''] = names(kit, '.log');
+  flip(kit, first, kit.fs.readFile(join(kit.directory, first)).length - 1);
+  repairAll(kit);
+  expect(kept(kit)).toHaveLength(before.length - 2);
+});
+
 describe('zeros after the last batch', () => {
   test('are valid at the end of a log', () => {
     const kit = closedLog();
