@@ -3,6 +3,7 @@
  * consume in groups, while brokers are killed, suspended, shut down and restarted, leaders are elected and partitions reassigned. No
  * acknowledged record may be lost, duplicated or out of order, and all replicas must be equal.
  */
+import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { BrokerKind } from '../brokers.ts';
@@ -58,6 +59,7 @@ async function disturb(cluster: Cluster, clients: Clients, round: number): Promi
     await clients.run('elect');
     await untilProgress(clients, 'after the election');
   });
+  await wipeLastLeader(cluster, clients);
   await tally.check('partitions are reassigned', async () => {
     await clients.run('reassign');
     await untilProgress(clients, 'after the reassignment');
@@ -75,6 +77,26 @@ async function exchange(cluster: Cluster, clients: Clients): Promise<void> {
         await clients.run('elect');
         await untilProgress(clients, 'after the exchange');
       });
+}
+
+/** After a crash of all brokers the controller's only candidate is the last leader, which returns with an empty disk. */
+async function wipeLastLeader(cluster: Cluster, clients: Clients): Promise<void> {
+  const [last, ...others] = cluster.brokers;
+  if (last?.kind !== 'ottla') return;
+  await tally.check(
+    `all brokers are killed, and ${last.name} returns with an empty disk`,
+    async () => {
+      await clients.run('settle');
+      await Promise.all(others.map((broker) => broker.kill()));
+      await sleep(SUSPENDED_MS);
+      await last.kill();
+      rmSync(last.dataFolder, { recursive: true });
+      await Promise.all(cluster.brokers.map((broker) => broker.start()));
+      await untilProgress(clients, 'after the outage', FIRST_MS);
+      await clients.run('settle');
+    },
+    300_000,
+  );
 }
 
 const { values: options } = parseArgs({

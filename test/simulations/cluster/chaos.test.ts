@@ -1,27 +1,15 @@
-import { describe, expect, test } from '@jest/globals';
-import { ClusterUnderChaos } from './chaos.ts';
+import { describe, test } from '@jest/globals';
+import { runSeed } from './accidents.ts';
 
 /** Each seed is another run; set a higher number for a long search. */
 const SEEDS = Number(process.env['OTTLA_CLUSTER_SEEDS'] ?? 2);
 const FIRST_SEED = Number(process.env['OTTLA_CLUSTER_FIRST_SEED'] ?? 1);
-const FAULTS = 6;
+/** Seeds that have failed. A change of timing gives a seed other events, so each fault of the broker also has a test of its own. */
+const KEPT_SEEDS = [8, 16, 158];
 
-describe('a cluster of three brokers that fail one at a time', () => {
-  test.each(Array.from({ length: SEEDS }, (_, index) => FIRST_SEED + index))(
-    'keeps every acknowledged record at its offset, on all replicas (seed %i)',
-    async (seed) => {
-      const chaos = await ClusterUnderChaos.start(seed);
-      try {
-        await chaos.run(FAULTS);
-        expect(chaos.acknowledged.size).toBeGreaterThan(10);
-        for (const [offset, value] of chaos.acknowledged)
-          expect([offset, chaos.read.get(offset)]).toEqual([offset, value]);
-      } finally {
-        await chaos.cluster.stop();
-      }
-      const [first, ...others] = chaos.logs();
-      for (const log of others) expect(log).toBe(first);
-    },
-    120_000,
+describe('a cluster of three brokers with one accident after another', () => {
+  test.each([...new Set([...Array.from({ length: SEEDS }, (_, index) => FIRST_SEED + index), ...KEPT_SEEDS])])(
+    'keeps exactly the acknowledged records, in order, on all replicas (seed %i)',
+    (seed) => runSeed(seed),
   );
 });

@@ -1,190 +1,197 @@
-import { setImmediate as turn } from 'node:timers/promises';
-import {
-  MemoryFileSystem,
-  SeededRandom,
-  silentLogger,
-  SimulatedClock,
-  type Clock,
-  type Logger,
-} from '../../../src/base/index.ts';
+import assert from 'node:assert/strict';
+import { MemoryFileSystem, SeededRandom, type LogFields, type Logger } from '../../../src/base/index.ts';
 import {
   readNodeSettings,
   startBroker,
   startController,
   type Broker,
   type Controller,
-  type Environment,
 } from '../../../src/broker/index.ts';
-import { NodeClient } from '../../../src/network/index.ts';
+import { directoryOf, isOnline, type MetadataImage, type Partition } from '../../../src/metadata/index.ts';
 import { SimulatedNetwork } from './network.ts';
 import { Process } from './process.ts';
-import { serve, type AnswerFrame } from './serve.ts';
+import { serve } from './serve.ts';
+import { SimulatedTime } from './time.ts';
 
 const CONTROLLER_ID = 3000;
-const CONTROLLER = 'controller';
-/** Maximum latency of a message, ms. */
-const MAX_DELAY_MS = 5;
-/** Turns of the event loop after which all work that needs no simulated time is done. */
-const TURNS = 4;
-/** Maximum step of the simulated time while waiting for a promise, ms. */
-const MAX_STEP_MS = 10;
+/** The log directories of each broker. The first has the metadata, also on the controller. */
+export const DISKS = ['/a', '/b'] as const;
+
+const CONFIGS = {
+  'controller.listener.names': 'CONTROLLER',
+  'controller.quorum.voters': `${CONTROLLER_ID}@controller:9093`,
+  'min.insync.replicas': '2',
+  'transaction.state.log.num.partitions': '2',
+  'broker.session.timeout.ms': '3000',
+  'broker.heartbeat.interval.ms': '750',
+  'metadata.max.idle.interval.ms': '5000',
+  'replica.lag.time.max.ms': '3000',
+  'replica.high.watermark.checkpoint.interval.ms': '1000',
+  'replica.socket.timeout.ms': '5000',
+  'request.timeout.ms': '5000',
+} as const;
 
 export interface ClusterOptions {
   readonly seed: number;
-  readonly brokers: number;
   readonly configs?: Readonly<Record<string, string>>;
-  readonly logger?: Logger;
 }
 
-export class SimulatedBroker {
+export interface Machine {
   readonly nodeId: number;
   readonly host: string;
   fs: MemoryFileSystem;
-  process: Process | undefined;
-  broker: Broker | undefined;
-  port = 0;
+  running?: { readonly process: Process; readonly node: Broker | Controller } | undefined;
+  /** The reason why its last process stopped by itself. */
+  failure?: Error | undefined;
+}
 
-  constructor(nodeId: number, clock: Clock) {
-    this.nodeId = nodeId;
-    this.fs = new MemoryFileSystem({ simulateCrashes: true, clock });
-    this.host = `broker${nodeId}`;
+/** Runs a scenario on a new cluster. A failure shows the seed and the end of the nodes' logs. */
+export async function simulate(
+  options: ClusterOptions,
+  scenario: (cluster: SimulatedCluster) => Promise<void>,
+): Promise<void> {
+  const cluster = new SimulatedCluster(options);
+  try {
+    await cluster.time.drive(cluster.start().then(() => scenario(cluster)));
+  } catch (cause) {
+    const lines = cluster.log.slice(-Number(process.env['OTTLA_CLUSTER_LOG_LINES'] ?? 20));
+    throw new Error([`seed ${options.seed}: ${String(cause)}`, ...lines].join('\n'), { cause });
+  } finally {
+    await cluster.time.drive(cluster.end());
   }
 }
 
-/** Brokers and their controller in one process, with simulated time, network and disks. The seed determines all events. */
+/** Three brokers and their controller in one process, with simulated time, network and disks. The seed determines all events. */
 export class SimulatedCluster {
-  readonly clock = new SimulatedClock(undefined, setImmediate);
+  readonly time = new SimulatedTime();
   readonly random: SeededRandom;
   readonly network: SimulatedNetwork;
-  readonly brokers: readonly SimulatedBroker[];
+  readonly controller: Machine;
+  readonly brokers: [Machine, Machine, Machine];
+  /** The messages of all nodes, and the steps of the scenario. */
+  readonly log: string[] = [];
   readonly #options: ClusterOptions;
-  #controller: Controller | undefined;
-  /** Killed brokers whose sockets are still closing. */
+  readonly #machines: Machine[] = [];
+  /** Killed nodes whose sockets are still closing. */
   readonly #ending: Promise<unknown>[] = [];
 
-  private constructor(options: ClusterOptions) {
+  constructor(options: ClusterOptions) {
     this.#options = options;
     this.random = new SeededRandom(options.seed);
-    this.network = new SimulatedNetwork({ clock: this.clock, random: this.random, maxDelayMs: MAX_DELAY_MS });
-    this.brokers = Array.from({ length: options.brokers }, (_, index) => new SimulatedBroker(index + 1, this.clock));
+    this.network = new SimulatedNetwork(this.time.clock, this.random);
+    this.controller = this.newMachine(CONTROLLER_ID);
+    this.brokers = [this.newMachine(1), this.newMachine(2), this.newMachine(3)];
   }
 
-  static async start(options: ClusterOptions): Promise<SimulatedCluster> {
-    const cluster = new SimulatedCluster(options);
-    await cluster.#startController();
-    await Promise.all(cluster.brokers.map((broker) => cluster.up(broker)));
-    return cluster;
+  /** A machine with empty disks. */
+  newMachine(nodeId: number): Machine {
+    const host = nodeId === CONTROLLER_ID ? 'controller' : `broker${nodeId}-${this.#machines.length}`;
+    const machine = { nodeId, host, fs: new MemoryFileSystem({ simulateCrashes: true, clock: this.time.clock }) };
+    this.#machines.push(machine);
+    return machine;
   }
 
-  get controller(): Controller {
-    if (this.#controller === undefined) throw new Error('the controller has not started');
-    return this.#controller;
+  async start(): Promise<void> {
+    await this.up(this.controller);
+    await Promise.all(this.brokers.map((broker) => this.up(broker)));
   }
 
-  /** Lets simulated time pass. */
-  async run(ms: number): Promise<void> {
-    const end = this.clock.elapsed() + ms;
-    while (this.clock.elapsed() < end) await this.#step(end - this.clock.elapsed());
+  async end(): Promise<void> {
+    for (const machine of this.#machines) this.kill(machine);
+    await Promise.all(this.#ending);
   }
 
-  /** Lets time pass until the promise settles. */
-  async until<T>(promise: Promise<T>): Promise<T> {
-    let isSettled = false;
-    const settled = (): void => void (isSettled = true);
-    promise.then(settled, settled);
-    // Modules are loaded in real time, so simulated time must advance in small steps.
-    while (!isSettled) await this.#step(MAX_STEP_MS);
-    return promise;
+  /** The metadata of the controller. */
+  get image(): MetadataImage {
+    assert(this.controller.running !== undefined, `the controller runs: ${String(this.controller.failure)}`);
+    return this.controller.running.node.image();
   }
 
-  async #step(maxMs: number): Promise<void> {
-    for (let left = TURNS; left > 0; left--) await turn();
-    this.clock.advance(Math.min(this.clock.untilNext() ?? maxMs, maxMs));
-  }
-
-  /** Starts a broker on its disk. */
-  async up(machine: SimulatedBroker): Promise<void> {
-    const { nodeId, host } = machine;
-    const process = new Process(machine.fs, this.clock, this.network.connectFrom(host));
-    machine.process = process;
-    const { config, listeners } = readNodeSettings(
-      new Map(
-        Object.entries({
-          'process.roles': 'broker',
-          'node.id': String(nodeId),
-          listeners: 'PLAINTEXT://127.0.0.1:0',
-          'controller.listener.names': 'CONTROLLER',
-          'controller.quorum.voters': `${CONTROLLER_ID}@127.0.0.1:${this.#controller?.port}`,
-          'log.dirs': '/data',
-          ...this.#options.configs,
-        }),
-      ),
-      { wildcardHost: 'localhost' },
+  /** Waits until all replicas are in sync and can be elected. */
+  untilInSync(): Promise<void> {
+    const isInSync = (partition: Partition): boolean =>
+      partition.replicas.every((id) => {
+        const broker = this.image.brokers.get(id);
+        return (
+          partition.leader >= 0 &&
+          partition.isr.includes(id) &&
+          broker !== undefined &&
+          isOnline(broker, directoryOf(partition, id))
+        );
+      });
+    return this.time.until('all replicas are in sync', () =>
+      [...this.image.topics].every(({ partitions }) => partitions.every(isInSync)),
     );
-    const broker = await this.until(startBroker(config, listeners, this.#environmentOf(process)));
-    machine.port = broker.addresses[0]?.port ?? 0;
-    machine.broker = broker;
+  }
+
+  /** Starts a node on its disks. */
+  async up(machine: Machine): Promise<void> {
+    const { nodeId, host, fs } = machine;
+    const isBroker = machine !== this.controller;
+    const listener = isBroker ? 'PLAINTEXT' : 'CONTROLLER';
+    const given = {
+      ...CONFIGS,
+      'process.roles': isBroker ? 'broker' : 'controller',
+      'node.id': String(nodeId),
+      listeners: `${listener}://127.0.0.1:0`,
+      'advertised.listeners': `${listener}://${host}:9093`,
+      'log.dirs': isBroker ? DISKS.join() : DISKS[0],
+      ...this.#options.configs,
+    };
+    const { config, listeners, controllerListeners } = readNodeSettings(new Map(Object.entries(given)), {
+      wildcardHost: host,
+    });
+    const process = new Process(host, this.time.clock);
+    const connect = this.network.connectFrom(process);
+    const environment = { fs, clock: process.clock, connect, random: this.random, logger: this.#loggerOf(process) };
+    const node = await (isBroker
+      ? startBroker(config, listeners, environment)
+      : startController(config, controllerListeners, environment));
+    machine.running = { process, node };
+    machine.failure = undefined;
     this.network.listen(
-      host,
-      machine.port,
-      serve('PLAINTEXT', (frame, client) => broker.answerFrame(frame, client)),
+      process,
+      serve(listener, (frame, client) => node.answerFrame(frame, client)),
     );
+    void node.failed.then(async (error) => {
+      if (process.hasEnded) return;
+      this.note(`${host} cannot go on: ${error.message}`);
+      machine.failure = error;
+      await this.down(machine);
+    });
   }
 
-  /** Ends the broker's process at once. Its disk keeps all data written, or with `powerLoss` only synced data. */
-  kill(machine: SimulatedBroker, { powerLoss = false } = {}): void {
-    const { process, broker, host, fs } = machine;
-    if (process === undefined || broker === undefined) return;
-    process.disconnect();
-    process.clock.resume();
-    this.network.stop(host);
-    machine.process = machine.broker = undefined;
-    machine.fs = powerLoss ? fs.afterPowerLoss(this.random, this.clock) : fs.copy(this.clock);
-    // Closes the sockets of the process. Later writes go to its old copy of the disk.
-    this.#ending.push(broker.close({ handsOver: false }).catch(() => undefined));
+  /** Ends a process at once. Its disks keep all data written, or with `powerLoss` only synced data. */
+  kill(machine: Machine, { powerLoss = false } = {}): void {
+    const { running, fs } = machine;
+    if (running === undefined) return;
+    this.note(`${machine.host} is killed`);
+    machine.running = undefined;
+    machine.fs = powerLoss ? fs.afterPowerLoss(this.random) : fs.copy();
+    this.network.disconnect(running.process);
+    running.process.clock.resume();
+    // Closes the sockets of the process. Later writes go to its old copy of the disks.
+    this.#ending.push(running.node.close({ handsOver: false }).catch(() => undefined));
   }
 
-  /** Stops a broker with a controlled shutdown. */
-  async down(machine: SimulatedBroker): Promise<void> {
-    if (machine.broker === undefined) return;
-    await this.until(machine.broker.close());
-    this.network.stop(machine.host);
-    machine.process = machine.broker = undefined;
+  /** Stops a node with a controlled shutdown. */
+  async down(machine: Machine): Promise<void> {
+    const { running } = machine;
+    if (running === undefined) return;
+    await running.node.close();
+    this.network.disconnect(running.process);
+    if (machine.running === running) machine.running = undefined;
   }
 
-  client(port: number, name = 'client'): NodeClient {
-    const connect = this.network.connectFrom(name);
-    return new NodeClient({ host: '127.0.0.1', port, clientId: name, connect, clock: this.clock });
+  note(text: string): void {
+    this.log.push(`${this.time.clock.elapsed()} ${text}`);
   }
 
-  async stop(): Promise<void> {
-    await this.until(Promise.all(this.#ending));
-    for (const machine of this.brokers) if (machine.broker !== undefined) await this.until(machine.broker.close());
-    if (this.#controller !== undefined) await this.until(this.#controller.close());
-  }
-
-  async #startController(): Promise<void> {
-    const { config, controllerListeners } = readNodeSettings(
-      new Map(
-        Object.entries({
-          'process.roles': 'controller',
-          'node.id': String(CONTROLLER_ID),
-          listeners: 'CONTROLLER://127.0.0.1:0',
-          'controller.listener.names': 'CONTROLLER',
-          'log.dirs': '/data',
-          ...this.#options.configs,
-        }),
-      ),
-      { wildcardHost: 'localhost' },
-    );
-    const process = new Process(new MemoryFileSystem(), this.clock, this.network.connectFrom(CONTROLLER));
-    const controller = await this.until(startController(config, controllerListeners, this.#environmentOf(process)));
-    this.#controller = controller;
-    const answer: AnswerFrame = (frame, client) => controller.answerFrame(frame, client);
-    this.network.listen(CONTROLLER, controller.port, serve('CONTROLLER', answer));
-  }
-
-  #environmentOf({ fs, clock, connect }: Process): Environment {
-    return { fs, clock, connect, random: this.random, logger: this.#options.logger ?? silentLogger };
+  #loggerOf(process: Process): Logger {
+    const write = (message: string, fields: LogFields = {}): void => {
+      const values = Object.entries(fields).map(([name, value]) => ` ${name}=${String(value)}`);
+      if (!process.hasEnded) this.note(`${process.host}: ${message}${values.join('')}`);
+    };
+    return { debug: () => {}, info: write, warn: write, error: write };
   }
 }

@@ -1,103 +1,108 @@
 import type { Clock, Random } from '../../../src/base/index.ts';
-import type { Address, Connect, Link, LinkEvents } from '../../../src/network/index.ts';
+import type { Connect, Link, LinkEvents } from '../../../src/network/index.ts';
+import type { Process } from './process.ts';
 
 /** Accepts a connection, and returns the handler of its events. */
 export type Accept = (link: Link) => LinkEvents;
 
-export interface NetworkOptions {
-  readonly clock: Clock;
-  readonly random: Random;
-  /** Maximum latency, ms. Only messages of the same connection keep their order. */
-  readonly maxDelayMs: number;
-}
+/** Maximum usual latency, ms. Only messages of the same connection keep their order. */
+const MAX_DELAY_MS = 5;
 
-interface Connection {
-  readonly ends: readonly [client: string, server: string];
+export interface Connection {
+  readonly client: Process;
+  readonly server: Process;
+  /** The client notices it at once. Requests on their way still arrive, as through a proxy. */
   close(): void;
 }
 
 /** A simulated network with delays, broken connections and separated hosts. The seed determines times and faults. */
 export class SimulatedNetwork {
-  readonly #options: NetworkOptions;
-  readonly #listening = new Map<number, { readonly host: string; readonly accept: Accept }>();
+  /** Returns the additional delay of a request, ms. */
+  delayOf: ((apiKey: number, connection: Connection) => number) | undefined;
+  readonly #clock: Clock;
+  readonly #random: Random;
+  readonly #listening = new Map<string, { readonly server: Process; readonly accept: Accept }>();
   readonly #connections = new Set<Connection>();
   readonly #separated = new Set<string>();
 
-  constructor(options: NetworkOptions) {
-    this.#options = options;
+  constructor(clock: Clock, random: Random) {
+    this.#clock = clock;
+    this.#random = random;
   }
 
-  /** @param host the name of the machine, which `separate` and `stop` use */
-  listen(host: string, port: number, accept: Accept): void {
-    this.#listening.set(port, { host, accept });
+  listen(server: Process, accept: Accept): void {
+    this.#listening.set(server.host, { server, accept });
   }
 
-  /** Closes all connections of a machine, as a power loss does. New ones are refused until the machine listens again. */
-  stop(host: string): void {
-    for (const [port, listener] of this.#listening) if (listener.host === host) this.#listening.delete(port);
-    this.#closeWhere((ends) => ends.includes(host));
+  /** Closes all connections of a process, and refuses new ones. */
+  disconnect(process: Process): void {
+    process.hasEnded = true;
+    this.#closeWhere(({ client, server }) => client === process || server === process);
   }
 
-  /** Closes the connections between two machines, and prevents new ones until `join`. */
-  separate(a: string, b: string): void {
-    this.#separated.add(pair(a, b));
-    this.#closeWhere((ends) => pair(...ends) === pair(a, b));
+  /** Closes the connections between a host and others, and prevents new ones until `heal`. */
+  separate(host: string, others: readonly string[]): void {
+    for (const other of others) this.#separated.add(`${host} ${other}`).add(`${other} ${host}`);
+    this.#closeWhere(({ client, server }) => this.#separated.has(`${client.host} ${server.host}`));
   }
 
-  join(a: string, b: string): void {
-    this.#separated.delete(pair(a, b));
+  heal(): void {
+    this.#separated.clear();
+    this.delayOf = undefined;
   }
 
   /** Breaks one open connection. */
   breakOne(): void {
     const open = [...this.#connections];
-    open[this.#options.random.below(Math.max(open.length, 1))]?.close();
+    open[this.#random.below(Math.max(open.length, 1))]?.close();
   }
 
-  /** Connects from a machine. */
-  connectFrom(from: string): Connect {
-    return async ({ port }: Address, client) => {
-      await this.#delay();
-      const target = this.#listening.get(port);
-      if (target === undefined) throw new Error('connection refused');
-      if (this.#separated.has(pair(from, target.host))) throw new Error('host unreachable');
-      let isOpen = true;
-      const ends: { client: LinkEvents; server: LinkEvents | undefined } = { client, server: undefined };
-      const connection: Connection = {
-        ends: [from, target.host],
-        close: () => {
-          if (!isOpen) return;
-          isOpen = false;
-          this.#connections.delete(connection);
-          ends.client.closed();
-          ends.server?.closed();
-        },
-      };
-      this.#connections.add(connection);
-      const link = (to: () => LinkEvents | undefined): Link => {
-        let last = Promise.resolve();
-        return {
-          write: (bytes) => {
-            const sent = Buffer.from(bytes);
-            const arrival = this.#delay();
-            last = last.then(() => arrival).then(() => (isOpen ? to()?.data(sent) : undefined));
-          },
-          close: () => connection.close(),
-        };
-      };
-      ends.server = target.accept(link(() => ends.client));
-      return link(() => ends.server);
+  connectFrom(client: Process): Connect {
+    return async ({ host }, events) => {
+      await new Promise<void>((arrived) => client.clock.after(this.#latency(), arrived));
+      const target = this.#listening.get(host);
+      if (target === undefined || target.server.hasEnded || client.hasEnded) throw new Error('connection refused');
+      if (this.#separated.has(`${client.host} ${host}`)) throw new Error('host unreachable');
+      return this.#open(client, events, target.server, target.accept);
     };
   }
 
-  #delay(): Promise<void> {
-    const { clock, random, maxDelayMs } = this.#options;
-    return new Promise((arrived) => clock.after(random.below(maxDelayMs + 1), arrived));
+  #open(client: Process, atClient: LinkEvents, server: Process, accept: Accept): Link {
+    const [toClient, toServer] = [this.#lineTo(client), this.#lineTo(server)];
+    const close = (): void => {
+      if (!this.#connections.delete(connection)) return;
+      client.clock.whenRunning(() => atClient.closed());
+      toServer(0, () => atServer.closed());
+    };
+    const connection: Connection = { client, server, close };
+    const isOpen = (): boolean => this.#connections.has(connection);
+    this.#connections.add(connection);
+    const atServer = accept({
+      write: (bytes) => toClient(0, () => (isOpen() ? atClient.data(bytes) : undefined)),
+      close,
+    });
+    const write = (frame: Buffer): void => {
+      const sent = Buffer.from(frame);
+      if (isOpen()) toServer(this.delayOf?.(sent.readInt16BE(4), connection) ?? 0, () => atServer.data(sent));
+    };
+    return { write, close };
   }
 
-  #closeWhere(isAffected: (ends: Connection['ends']) => boolean): void {
-    for (const connection of [...this.#connections]) if (isAffected(connection.ends)) connection.close();
+  /** One direction of a connection. Events arrive in order, and wait while the process is suspended. */
+  #lineTo(process: Process): (delayMs: number, arrive: () => void) => void {
+    let lastMs = 0;
+    return (delayMs, arrive) => {
+      const nowMs = this.#clock.elapsed();
+      lastMs = Math.max(lastMs, nowMs + this.#latency() + delayMs);
+      process.clock.after(lastMs - nowMs, () => (process.hasEnded ? undefined : arrive()));
+    };
+  }
+
+  #latency(): number {
+    return this.#random.below(MAX_DELAY_MS + 1);
+  }
+
+  #closeWhere(isAffected: (connection: Connection) => boolean): void {
+    for (const connection of [...this.#connections]) if (isAffected(connection)) connection.close();
   }
 }
-
-const pair = (a: string, b: string): string => [a, b].sort().join(' ');

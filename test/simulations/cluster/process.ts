@@ -1,22 +1,13 @@
-import { PausableClock, type Clock, type MemoryFileSystem } from '../../../src/base/index.ts';
-import type { Connect } from '../../../src/network/index.ts';
+import { PausableClock, type Clock } from '../../../src/base/index.ts';
 
-/** The file system, clock and network of a simulated process. */
+/** A simulated process. While its clock is paused, it gets neither timers nor messages. */
 export class Process {
-  readonly fs: MemoryFileSystem;
+  readonly host: string;
   readonly clock: PausableClock;
-  readonly connect: Connect;
-  #isConnected = true;
+  hasEnded = false;
 
-  constructor(fs: MemoryFileSystem, clock: Clock, connect: Connect) {
-    this.fs = fs;
+  constructor(host: string, clock: Clock) {
+    this.host = host;
     this.clock = new PausableClock(clock);
-    this.connect = (to, events) =>
-      this.#isConnected ? connect(to, events) : Promise.reject(new Error('the process was killed'));
-  }
-
-  /** Prevents new connections, so that a killed process can end without reaching another machine. */
-  disconnect(): void {
-    this.#isConnected = false;
   }
 }

@@ -1,0 +1,259 @@
+import { describe, expect, test } from '@jest/globals';
+import { FileError } from '../../../src/base/index.ts';
+import {
+  AlterReplicaLogDirs,
+  IncrementalAlterConfigs,
+  UnregisterBroker,
+  UpdateFeatures,
+} from '../../../src/wire/messages/index.ts';
+import { SimulatedClient, TOPIC } from './client.ts';
+import { DISKS, simulate, type Machine, type SimulatedCluster } from './cluster.ts';
+import { DAMAGES, inflict, isFoundAfterCrash, needsBackup } from './damage.ts';
+
+const CONFIG_OF = { topic: 2, broker: 4 } as const;
+const TIMEOUT = { timeoutMs: 1_000 };
+
+/** One partition, with a segment for each record. */
+class Stage {
+  readonly cluster: SimulatedCluster;
+  readonly client: SimulatedClient;
+  readonly sent: string[] = [];
+
+  constructor(cluster: SimulatedCluster) {
+    this.cluster = cluster;
+    this.client = new SimulatedClient(cluster);
+  }
+
+  get partition() {
+    return this.cluster.image.topics.partition(TOPIC, 0);
+  }
+
+  async create(replicas = [1, 2, 3]): Promise<void> {
+    await this.client.createTopic([replicas], { 'segment.ms': '1' });
+    await this.produce();
+  }
+
+  /** Sends three records, and waits for the next checkpoint. */
+  async produce(): Promise<void> {
+    for (let left = 3; left > 0; left--) {
+      const value = `record ${this.sent.length}`;
+      expect(await this.client.produce(0, value)).toMatchObject({ errorCode: 0 });
+      this.sent.push(value);
+    }
+    await this.cluster.time.sleep(2_000);
+  }
+
+  /** Broker 1 stops last. */
+  async stopAll(): Promise<void> {
+    for (const broker of [...this.cluster.brokers].reverse()) await this.cluster.down(broker);
+  }
+
+  async start(...brokers: readonly Machine[]): Promise<void> {
+    await Promise.all(brokers.map((broker) => this.cluster.up(broker)));
+    await this.cluster.time.sleep(2_000);
+  }
+
+  async valuesOn(brokerId: number): Promise<string[]> {
+    return (await this.client.read(brokerId, 0)).map(({ value }) => value);
+  }
+
+  async expectAllRecords(): Promise<void> {
+    await this.cluster.untilInSync();
+    await this.produce();
+    for (const id of this.partition?.replicas ?? [1]) expect(await this.valuesOn(id)).toEqual(this.sent);
+  }
+
+  async configure(kind: keyof typeof CONFIG_OF, resourceName: string, name: string, value: string): Promise<void> {
+    const resources = [{ resourceType: CONFIG_OF[kind], resourceName, configs: [{ name, configOperation: 0, value }] }];
+    const response = await this.client.send(1, IncrementalAlterConfigs, { resources, validateOnly: false });
+    expect(response?.responses).toMatchObject([{ errorCode: 0 }]);
+    await this.cluster.time.sleep(1_000);
+  }
+}
+
+/** With min.insync.replicas=1, the controller has no other candidate than the last leader. */
+const staged = (
+  scenario: (stage: Stage, ...brokers: SimulatedCluster['brokers']) => Promise<void>,
+  configs = {},
+): Promise<void> =>
+  simulate({ seed: 1, configs: { 'min.insync.replicas': '1', ...configs } }, (cluster) =>
+    scenario(new Stage(cluster), ...cluster.brokers),
+  );
+
+describe('the last leader of a partition does not lead, and gets all records back,', () => {
+  const cases = [
+    ...DAMAGES.map((damage) => ['a shutdown', damage, '1'] as const),
+    ...DAMAGES.filter(isFoundAfterCrash).map((damage) => ['a crash', damage, '1'] as const),
+    ['a shutdown', 'a replaced disk', '2'] as const,
+    ['a shutdown', 'a repaired log', '2'] as const,
+  ];
+
+  test.each(cases)('after %s and %s, with min.insync.replicas=%s', (end, damage, minIsr) =>
+    staged(
+      async (stage, first, ...others) => {
+        const { cluster } = stage;
+        await stage.create();
+        if (needsBackup(damage)) await cluster.down(first);
+        const backup = first.fs.copy();
+        if (needsBackup(damage)) await stage.start(first);
+        await stage.produce();
+        for (const other of others) await cluster.down(other);
+        if (end === 'a crash') cluster.kill(first);
+        else await cluster.down(first);
+        inflict(damage, cluster, first.fs, backup);
+        await stage.start(first);
+        await cluster.down(first);
+        await stage.start(first);
+        expect(stage.partition?.leader).toBe(-1);
+        await stage.start(...others);
+        await stage.expectAllRecords();
+      },
+      { 'min.insync.replicas': minIsr },
+    ),
+  );
+
+  test('after a segment was cut within a batch', () =>
+    staged(async (stage, first, ...others) => {
+      await stage.create();
+      await stage.stopAll();
+      const path = '/a/orders-0/00000000000000000001.log';
+      first.fs.replaceFile(path, first.fs.readFile(path).subarray(0, -5));
+      await stage.start(first, ...others);
+      await stage.expectAllRecords();
+    }));
+
+  test('in a cluster without eligible leader replicas', () =>
+    staged(async (stage, first, ...others) => {
+      const featureUpdates = [{ feature: 'eligible.leader.replicas.version', maxVersionLevel: 0, upgradeType: 2 }];
+      expect(await stage.client.send(1, UpdateFeatures, { featureUpdates, ...TIMEOUT })).toMatchObject({
+        errorCode: 0,
+      });
+      await stage.create();
+      await stage.stopAll();
+      inflict('a deleted partition folder', stage.cluster, first.fs);
+      await stage.start(first);
+      expect(stage.partition).toMatchObject({ leader: -1, isr: [1] });
+      await stage.start(...others);
+      await stage.expectAllRecords();
+    }));
+
+  test('from the most complete replica, also if a shorter one is preferred and starts first', () =>
+    staged(async (stage, first, shorter, complete) => {
+      await stage.create();
+      await stage.cluster.down(shorter);
+      await stage.produce();
+      await stage.stopAll();
+      inflict('wiped disks', stage.cluster, first.fs);
+      await stage.start(first, shorter);
+      expect(stage.partition?.leader).toBe(-1);
+      await stage.start(complete);
+      await stage.expectAllRecords();
+      expect(stage.partition?.replicas).toEqual([1, 2, 3]);
+    }));
+});
+
+describe('a partition goes on', () => {
+  test('with its last leader alone, if that has lost nothing', () =>
+    staged(async (stage, first) => {
+      await stage.create();
+      await stage.stopAll();
+      await stage.start(first);
+      expect(await stage.valuesOn(1)).toEqual(stage.sent);
+      stage.cluster.kill(first);
+      await stage.start(first);
+      expect(stage.partition?.leader).toBe(1);
+    }));
+
+  test('with another replica, if the last leader cannot open its log', () =>
+    staged(
+      async (stage, first, ...others) => {
+        await stage.create();
+        await stage.stopAll();
+        const path = '/a/orders-0/00000000000000000002.log';
+        first.fs.replaceFile(path, first.fs.readFile(path).fill(0xff, 8, 12));
+        await stage.start(first);
+        await stage.start(...others);
+        await stage.produce();
+        expect(await stage.valuesOn(3)).toEqual(stage.sent);
+      },
+      { 'min.insync.replicas': '2' },
+    ));
+
+  test.each([[[1]], [[1, 2, 3]]])('empty, if all its replicas %j were wiped', (replicas) =>
+    staged(async (stage, ...brokers) => {
+      await stage.create(replicas);
+      await stage.stopAll();
+      for (const { fs } of brokers) for (const disk of DISKS) fs.removeTree(disk);
+      stage.sent.length = 0;
+      await stage.start(...brokers);
+      await stage.expectAllRecords();
+    }),
+  );
+
+  test.each(['its other broker is unregistered', 'unclean elections are enabled'])(
+    'with a wiped replica, when %s',
+    (step) =>
+      staged(async (stage, first) => {
+        await stage.create([1, 2]);
+        await stage.stopAll();
+        inflict('wiped disks', stage.cluster, first.fs);
+        await stage.start(first);
+        expect(stage.partition?.leader).toBe(-1);
+        if (step.endsWith('unregistered')) await stage.client.send(1, UnregisterBroker, { brokerId: 2 });
+        else await stage.configure('topic', TOPIC, 'unclean.leader.election.enable', 'true');
+        await stage.produce();
+      }),
+  );
+});
+
+describe('a broker with three disks', () => {
+  const configs = { 'log.dirs': '/a,/b,/c' };
+  const moveTo = (path: string) => ({ dirs: [{ path, topics: [{ name: TOPIC, partitions: [0] }] }] });
+
+  test('accepts records for a new partition while one disk has failed', () =>
+    staged(async (stage, first) => {
+      await stage.cluster.down(first);
+      first.fs.fault = (operation, path) => {
+        if (path.startsWith('/c')) throw new FileError('EIO', operation, path);
+      };
+      await stage.start(first);
+      await stage.create([1]);
+      await stage.expectAllRecords();
+    }, configs));
+
+  test('keeps the files of an only replica whose disk returns after a start without it', () =>
+    staged(async (stage, first) => {
+      await stage.create([1]);
+      await stage.client.send(1, AlterReplicaLogDirs, moveTo('/c'));
+      await stage.produce();
+      await stage.cluster.down(first);
+      first.fs.rename('/c', '/unmounted');
+      await stage.start(first);
+      await stage.cluster.down(first);
+      first.fs.removeTree('/c');
+      first.fs.rename('/unmounted', '/c');
+      await stage.start(first);
+      expect(first.fs.list('/c')).toContainEqual(expect.stringMatching(/^orders-0\..*-stray$/));
+    }, configs));
+
+  test('finishes a throttled move when the rate is raised, and not before', () =>
+    staged(async (stage, first) => {
+      const setRate = (rate: string): Promise<void> =>
+        stage.configure('broker', '1', 'replica.alter.log.dirs.io.max.bytes.per.second', rate);
+      await stage.create([1]);
+      await setRate('1');
+      await stage.client.send(1, AlterReplicaLogDirs, moveTo('/c'));
+      for (const rate of ['2', '1', '2', '1']) await setRate(rate);
+      expect(first.fs.list('/c')).not.toContain('orders-0');
+      await setRate('1000000');
+      expect(first.fs.list('/c')).toContain('orders-0');
+    }, configs));
+});
+
+test('a broker that was unregistered stops without waiting for a handover', () =>
+  staged(async ({ cluster, client }, first) => {
+    await client.send(2, UnregisterBroker, { brokerId: 1 });
+    void cluster.down(first);
+    await cluster.time.sleep(2_000);
+    expect(first.running).toBeUndefined();
+  }));
