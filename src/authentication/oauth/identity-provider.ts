@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { FileSystem } from '../../base/index.ts';
-import { httpSender, type SendHttpRequest } from '../../http/index.ts';
+import { httpSender, type HttpRequest } from '../../http/index.ts';
 import type { JaasModule } from '../sasl/jaas.ts';
 import { SecuritySettingsError } from '../security-settings-error.ts';
 import { clientOptions } from '../tls/tls-client.ts';
@@ -11,8 +11,6 @@ import { readClientTls } from '../tls/tls-settings.ts';
 export const PROVIDER_TIMEOUT_MS = 10_000;
 const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 const MAX_REDIRECTS = 5;
-
-export type HttpRequest = Parameters<SendHttpRequest>[1];
 
 export interface HttpEndpoint {
   /** For messages; without the parts of the URL that can have secrets. */

@@ -1,13 +1,8 @@
 /** Tokens of an identity provider, from a file or by the client credentials grant (KIP-768). */
 import type { Clock, FileSystem } from '../../base/index.ts';
 import { decodeTextFile } from '../../config/index.ts';
-import {
-  jsonOf,
-  PROVIDER_TIMEOUT_MS,
-  readEndpoint,
-  type HttpEndpoint,
-  type HttpRequest,
-} from '../oauth/identity-provider.ts';
+import type { HttpRequest } from '../../http/index.ts';
+import { jsonOf, PROVIDER_TIMEOUT_MS, readEndpoint, type HttpEndpoint } from '../oauth/identity-provider.ts';
 import { SecuritySettingsError } from '../security-settings-error.ts';
 import type { TokenSource } from './bearer-login.ts';
 import { SignInError, type LoginConfig, type LoginEnvironment } from './login.ts';
