@@ -27,9 +27,12 @@ const used = new Set(
     .map((path) => readFileSync(new URL(`../../src/${path}`, import.meta.url), 'utf8'))
     .flatMap((text) => [
       ...text.matchAll(/(?:(?:get|ofListener|valueOf|outgoing)\(\s*(?:[\w.()]+, )?|const name = )'([a-z0-9.]+)'/g),
+      ...text.matchAll(/(?:const \w+ = |credential\()'(sasl\.[a-z.]+)'/g),
     ])
     .map(([, name]) => name),
 );
+// Only clients read it under this name. On a broker, it needs the prefix of a listener and a mechanism.
+used.delete('sasl.jaas.config');
 /** Configs that are only read through another config, as its default or limit. */
 const fallbacks: Readonly<Record<string, string>> = {
   'broker.id': 'node.id',

@@ -12,6 +12,7 @@ const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER', 'A
 type Mechanism = (typeof MECHANISMS)[number];
 
 const LOGIN_HANDLER = 'sasl.login.callback.handler.class';
+const RETRIEVER = 'sasl.oauthbearer.jwt.retriever.class';
 const AWS_HANDLER = 'IAMOAuthBearerLoginCallbackHandler';
 const PROVIDER_HANDLER = 'OAuthBearerLoginCallbackHandler';
 const UNSECURED_HANDLER = 'OAuthBearerUnsecuredLoginCallbackHandler';
@@ -26,7 +27,7 @@ const CLASSES: Readonly<Record<string, readonly string[]>> = {
     AWS_HANDLER,
   ],
   'sasl.login.class': ['DefaultLogin', 'OAuthBearerRefreshingLogin'],
-  'sasl.oauthbearer.jwt.retriever.class': ['DefaultJwtRetriever', 'ClientCredentialsJwtRetriever', 'FileJwtRetriever'],
+  [RETRIEVER]: ['DefaultJwtRetriever', 'ClientCredentialsJwtRetriever', 'FileJwtRetriever'],
 };
 
 /**

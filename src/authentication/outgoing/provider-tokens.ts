@@ -46,13 +46,13 @@ function tokenRequest({ get, jaas, jaasName }: LoginConfig): HttpRequest {
   for (const name of ['file', 'private.key.file'].map((each) => `sasl.oauthbearer.assertion.${each}`))
     if (get(name) !== undefined)
       throw new SecuritySettingsError(`${name} is not supported: use a client secret or a token file`);
-  const credential = (part: string, option: string): string => {
-    const name = `sasl.oauthbearer.client.credentials.client.${part}`;
+  const credential = (name: string, option: string): string => {
     const value = get(name) ?? jaas.options.get(option)?.trim();
     if (!value) throw new SecuritySettingsError(`${TOKEN_ENDPOINT} needs ${name}, or ${option} in ${jaasName}`);
     return get('sasl.oauthbearer.header.urlencode')?.toLowerCase() === 'true' ? formEncoded(value) : value;
   };
-  const account = `${credential('id', 'clientId')}:${credential('secret', 'clientSecret')}`;
+  const id = credential('sasl.oauthbearer.client.credentials.client.id', 'clientId');
+  const secret = credential('sasl.oauthbearer.client.credentials.client.secret', 'clientSecret');
   const scope = get('sasl.oauthbearer.scope') ?? jaas.options.get('scope')?.trim();
   const timeoutMs = get('sasl.login.read.timeout.ms') ?? String(PROVIDER_TIMEOUT_MS);
   if (!/^\d{1,9}$/.test(timeoutMs))
@@ -61,7 +61,7 @@ function tokenRequest({ get, jaas, jaasName }: LoginConfig): HttpRequest {
     method: 'POST',
     headers: {
       accept: 'application/json',
-      authorization: `Basic ${Buffer.from(account).toString('base64')}`,
+      authorization: `Basic ${Buffer.from(`${id}:${secret}`).toString('base64')}`,
       'cache-control': 'no-cache',
       'content-type': 'application/x-www-form-urlencoded',
       'user-agent': 'ottla',
