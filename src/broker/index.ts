@@ -1,3 +1,4 @@
+export { startClusterRegistry, type ClusterRegistry } from './cluster-registry.ts';
 export type { RegistryListener } from './schema-registry.ts';
 export {
   UnusableConfigError,

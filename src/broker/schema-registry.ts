@@ -1,18 +1,19 @@
 import type { Logger } from '../base/index.ts';
-import type { BrokerAccess } from '../client/index.ts';
+import type { BrokerAccess, Transport } from '../client/index.ts';
 import type { HttpEndpoint, HttpSecurity, SendHttpRequest } from '../http/index.ts';
 import { ANONYMOUS, NO_LEADER, untilKnown, type Cluster } from '../metadata/index.ts';
 import { RegistryServer, SCHEMAS_TOPIC } from '../registry/index.ts';
 import type { Replicas } from '../replication/index.ts';
-import { ListenError, topicToCreate, type OwnRequests, type TopicRights } from '../server/index.ts';
+import { GROUPS_TOPIC, ListenError, topicToCreate, type TopicRights } from '../server/index.ts';
 import { ErrorCode, errorName } from '../wire/index.ts';
-import { DescribeGroups } from '../wire/messages/index.ts';
 import type { BrokerContext } from './context.ts';
 import { LOGGERS } from './loggers.ts';
 
 const CREATE_TIMEOUT_MS = 30_000;
 /** Maximum wait of a request for a leader of `_schemas`. */
 const LEADER_MS = 10_000;
+/** A registry beside the controller gives `_schemas` at least this many replicas if there are enough brokers. */
+export const SCHEMAS_REPLICAS = 3;
 
 /** The address of the schema registry. */
 export interface RegistryListener extends HttpEndpoint {
@@ -28,20 +29,31 @@ export interface BrokerRegistryOptions {
   /** Undefined without an authorizer. */
   readonly topicRights: TopicRights | undefined;
   readonly advertisedHost: string;
-  readonly cluster: Cluster;
-  readonly replicas: Replicas;
-  /** Sends a request to this broker. */
-  readonly request: OwnRequests;
+  readonly cluster: Pick<Cluster, 'image' | 'request'>;
+  /** Undefined if the registry does not run in a broker. */
+  readonly replicas: Replicas | undefined;
   readonly clusterId: string;
-  readonly access: BrokerAccess;
+  readonly access: BrokerAccess | Transport;
 }
 
-/** Starts the schema registry of a broker. Resolves to undefined if an optional listener cannot be opened. */
+export interface RegistryContext extends Pick<
+  BrokerContext,
+  'levels' | 'cleanups' | 'clock' | 'networkClock' | 'random'
+> {
+  readonly current: Pick<BrokerContext['current'], 'value'>;
+}
+
+export interface OpenRegistry {
+  readonly port: number;
+  readonly answer: RegistryServer['answer'];
+}
+
+/** Starts the schema registry. Resolves to undefined if an optional listener cannot be opened. */
 export async function startSchemaRegistry(
-  context: BrokerContext,
+  context: RegistryContext,
   listener: RegistryListener,
   options: BrokerRegistryOptions,
-): Promise<{ readonly port: number; readonly answer: RegistryServer['answer'] } | undefined> {
+): Promise<OpenRegistry | undefined> {
   const { levels, cleanups } = context;
   const logger = levels.logger(LOGGERS.schemaRegistry);
   const registry = schemaRegistry(context, listener, options, logger);
@@ -58,12 +70,12 @@ export async function startSchemaRegistry(
 }
 
 function schemaRegistry(
-  { current, clock, networkClock, random }: BrokerContext,
+  { current, clock, networkClock, random }: RegistryContext,
   listener: RegistryListener,
   options: BrokerRegistryOptions,
   logger: Logger,
 ): RegistryServer {
-  const { cluster, replicas, request, topicRights } = options;
+  const { cluster, replicas, topicRights } = options;
   const topic = () => cluster.image().topics.byName(SCHEMAS_TOPIC);
   return new RegistryServer({
     ...options,
@@ -80,19 +92,19 @@ function schemaRegistry(
       }),
     topicId: () => topic()?.id,
     partition: () => {
-      const leader = replicas.leader(SCHEMAS_TOPIC, 0);
+      const leader = replicas?.leader(SCHEMAS_TOPIC, 0);
       return typeof leader === 'number' ? undefined : leader;
     },
-    isOnlyRegistry: async (groupId) => {
-      if (cluster.image().brokers.size > 1 && listener.isOnlyWriter !== true) return false;
-      const { groups } = await request(DescribeGroups, { groups: [groupId], includeAuthorizedOperations: false });
-      return groups.every(({ members }) => members.length === 0);
-    },
+    hasOtherWriters: () => cluster.image().brokers.size > 1 && listener.isOnlyWriter !== true,
+    hasGroups: () => cluster.image().topics.byName(GROUPS_TOPIC) !== undefined,
     createTopic: async () => {
+      const usual = topicToCreate(SCHEMAS_TOPIC, current.value);
+      const least = Math.min(SCHEMAS_REPLICAS, cluster.image().brokers.size);
       const { topics } = await cluster.request('createTopics', {
         topics: [
           {
-            ...topicToCreate(SCHEMAS_TOPIC, current.value),
+            ...usual,
+            ...(replicas === undefined && { replicationFactor: Math.max(usual.replicationFactor, least) }),
             numPartitions: 1,
             configs: [{ name: 'cleanup.policy', value: 'compact' }],
           },

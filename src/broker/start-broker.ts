@@ -199,7 +199,6 @@ async function start(
       httpRequest: security.httpRequest,
       topicRights,
       replicas,
-      request,
       clusterId: directories.clusterId,
     }));
 

@@ -17,6 +17,10 @@ export interface Controller {
   readonly port: number;
   /** The current cluster metadata. */
   image(): MetadataImage;
+  /** Calls a listener for each change of the metadata. */
+  readonly subscribe: LocalController['publisher']['subscribe'];
+  /** Handles a request without authorization. */
+  readonly request: LocalController['request'];
   /** Fences a broker whose process has ended. Without this call, the controller fences it when its session times out. */
   brokerEnded(brokerId: number): Promise<void>;
   /** Stores a valid config for all brokers. Resolves when they have it. */
@@ -107,6 +111,8 @@ async function start(
     clusterId,
     port: listener.openPorts.get(plans[0]?.name ?? '') ?? 0,
     image: () => controller.publisher.image,
+    subscribe: (subscriber) => controller.publisher.subscribe(subscriber),
+    request: (api, body) => controller.request(api, body),
     async brokerEnded(brokerId) {
       const broker = controller.publisher.image.brokers.get(brokerId);
       if (broker === undefined || broker.fenced) return;

@@ -2,7 +2,7 @@
 import type { Clock, Logger, Random } from '../base/index.ts';
 import { brokerTransport, Client, type BrokerAccess, type Transport } from '../client/index.ts';
 import type { RequestHandler, SendHttpRequest } from '../http/index.ts';
-import { Elections, GROUP_ID, type Identity } from './election/index.ts';
+import { Elections, GROUP_ID, type Identity, type OtherRegistries } from './election/index.ts';
 import { randomGuid } from './guid.ts';
 import { registryApp } from './http/app.ts';
 import type { IsAuthorized } from './http/rights.ts';
@@ -12,15 +12,13 @@ import { schemaProcesses } from './schema-process/index.ts';
 import { SchemasLog, type SchemasLogOptions } from './schemas-log.ts';
 import { RegistryStore } from './store.ts';
 
-export interface RequestHandlerOptions extends SchemasLogOptions {
+export interface RequestHandlerOptions extends SchemasLogOptions, OtherRegistries {
   readonly clusterId: string;
   /** Creates the topic. Resolves when its partition has a leader. */
   readonly createTopic: () => Promise<void>;
   readonly access: BrokerAccess | Transport;
   /** For the timeouts of connections: a test that advances the broker's clock does not advance this one. */
   readonly networkClock: Clock;
-  /** Whether no other registry can be running: the cluster has one broker, and the group has no members. */
-  readonly isOnlyRegistry: (groupId: string) => Promise<boolean>;
   /** Sends a request to another registry. */
   readonly httpRequest: SendHttpRequest;
   /** Undefined if there is no authorizer. */
@@ -36,18 +34,17 @@ export interface Registry {
   close(): Promise<void>;
 }
 
-/** Maximum wait of a request for a leader of `_schemas`. */
-const LEADER_MS = 10_000;
+/** A call outlasts the 9 s after which the controller replaces a leader that hangs. */
+const TIMEOUTS = { timeoutMs: 20_000, requestTimeoutMs: 5_000 } as const;
 
 /** @param address the address at which other registries reach this one */
 export function openRegistry(options: RequestHandlerOptions, address: Omit<Identity, 'canLead'>): Registry {
   const { access, networkClock } = options;
   const transport = 'local' in access ? brokerTransport(access) : access;
-  const client = new Client({ transport, clock: networkClock, clientId: 'schema-registry', timeoutMs: LEADER_MS });
+  const client = new Client({ transport, clock: networkClock, clientId: 'schema-registry', ...TIMEOUTS });
   const elections = new Elections({
     ...options,
     client,
-    isOnlyRegistry: () => options.isOnlyRegistry(GROUP_ID),
     identity: { ...address, canLead: true },
   });
   const tasks = schemaProcesses.open();

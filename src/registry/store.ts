@@ -37,6 +37,8 @@ export class RegistryStore {
   /** Reads do not wait for changes, whose decisions can take seconds. */
   readonly #readInTurn = oneAtATime();
   readonly #changeInTurn = oneAtATime();
+  /** The read that has not begun yet. All requests that arrive until then share it. */
+  #nextRead: Promise<RegistryState> | undefined;
 
   constructor(options: RegistryStoreOptions) {
     this.#options = options;
@@ -44,7 +46,11 @@ export class RegistryStore {
 
   /** The state after all committed records. */
   read(): Promise<RegistryState> {
-    return this.#isCurrent() ? Promise.resolve(this.#state) : this.#readInTurn(() => this.#catchUp());
+    if (this.#isCurrent()) return Promise.resolve(this.#state);
+    return (this.#nextRead ??= this.#readInTurn(() => {
+      this.#nextRead = undefined;
+      return this.#catchUp();
+    }));
   }
 
   /**

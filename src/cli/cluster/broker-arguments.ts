@@ -39,7 +39,7 @@ export function brokerConfigs(
   const metrics = metricsListener(given, options).trim();
   const metricsPort = portFrom(options.metricsPort ?? DEFAULT_METRICS_PORT, ready?.metricsPort);
   return new Map([
-    ...[...shared].filter(([name]) => index === 0 || name !== registryConfigs.listener),
+    ...shared,
     ['process.roles', 'broker'],
     ['node.id', String(nodeId)],
     ['listeners', listeners.map(endpointText).join(',')],
@@ -60,14 +60,17 @@ export function brokerArguments(
   ready: BrokerStartedMessage | undefined,
 ): string[] {
   const { properties } = options;
-  const { index, folder, secrets } = broker;
-  const configs = [...brokerConfigs(options, broker, ready)].filter(([name]) => !isSecretConfig(name));
+  const { folder, secrets } = broker;
+  const configs = [...brokerConfigs(options, broker, ready)].filter(
+    ([name]) => !isSecretConfig(name) && name !== registryConfigs.listener,
+  );
   return [
     'start',
     ...(properties === undefined ? [] : ['--properties', properties]),
     ...(folder === undefined ? ['--memory'] : ['--data-dir', folder]),
     ...(secrets === undefined ? [] : ['--secrets', secrets]),
-    ...registryArguments(options, index === 0, ready?.schemaRegistryPort),
+    // The registry runs beside the controller.
+    '--no-schema-registry',
     ...(options.as === undefined ? [] : ['--as', options.as]),
     ...(options.strict === true ? ['--strict'] : []),
     ...configs.flatMap(([name, value]) => ['--config', `${name}=${value}`]),
@@ -75,15 +78,4 @@ export function brokerArguments(
     options.logLevel,
     ...(options.logFormat === undefined ? [] : ['--log-format', options.logFormat]),
   ];
-}
-
-/** The first broker serves the schema registry. */
-function registryArguments(
-  { schemaRegistry, schemaRegistryPort }: StartOptions,
-  isFirst: boolean,
-  found: number | undefined,
-): string[] {
-  if (!schemaRegistry || !isFirst) return ['--no-schema-registry'];
-  const port = found ?? schemaRegistryPort;
-  return port === undefined ? [] : ['--schema-registry-port', String(port)];
 }

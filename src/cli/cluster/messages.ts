@@ -7,7 +7,6 @@ export interface BrokerStartedMessage {
   /** In the order of `ClusterLayout.listeners`. */
   readonly addresses: readonly Address[];
   readonly metricsPort: number | undefined;
-  readonly schemaRegistryPort: number | undefined;
 }
 
 /** Environment variable with the node id, set only for the brokers of `ottla start --brokers`. */

@@ -1,6 +1,12 @@
 import { resolve } from 'node:path';
 import { diskFileSystem, MemoryFileSystem, systemClock, systemRandom } from '../../base/index.ts';
-import { startController, UnusableConfigError, type Controller } from '../../broker/index.ts';
+import {
+  startClusterRegistry,
+  startController,
+  UnusableConfigError,
+  type ClusterRegistry,
+  type Controller,
+} from '../../broker/index.ts';
 import type { Properties } from '../../config/index.ts';
 import type { LogOptions, OpenedLog } from '../log-options.ts';
 import { updateMinIsr } from '../min-insync-replicas.ts';
@@ -101,7 +107,12 @@ export async function startCluster(
       }),
   );
   process.once('exit', () => brokers.forEach((broker) => broker.kill()));
-  stopping.started({ failed: controller.failed, close: () => stopAll(brokers, controller) });
+  let registry: ClusterRegistry | undefined;
+  const close = async (): Promise<void> => {
+    await registry?.close();
+    await stopAll(brokers, controller);
+  };
+  stopping.started({ failed: controller.failed, close });
   const ready = await Promise.all(brokers.map((broker) => broker.start()));
   const started = ready.filter((each): each is BrokerStartedMessage => each !== undefined);
   if (started.length < brokers.length) {
@@ -109,7 +120,13 @@ export async function startCluster(
     throw new ClusterStartError(brokers.filter((_, index) => ready[index] === undefined).map(({ nodeId }) => nodeId));
   }
   await updateMinIsr(controller, before, options, nodeSettings.config, logger);
-  const registryPort = started[0]?.schemaRegistryPort;
+  try {
+    registry = await startClusterRegistry(controller, firstBroker, environment);
+  } catch (error) {
+    await close();
+    throw error;
+  }
+  const registryPort = registry?.port;
   const ofSecure = secure === undefined ? '' : describeSecure(secure, firstBroker, started, registryPort);
   process.stdout.write(
     clusterReadyMessage(started, registryPort, firstBroker, where, systemClock.elapsed()) + ofSecure,

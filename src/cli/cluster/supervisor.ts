@@ -14,8 +14,7 @@ export function supervisor(): Supervisor | undefined {
   if (nodeId === undefined || process.send === undefined) return undefined;
   return {
     nodeId: Number(nodeId),
-    ready: ({ port, addresses, metricsPort, schemaRegistryPort }) =>
-      void process.send?.({ port, addresses, metricsPort, schemaRegistryPort }),
+    ready: ({ port, addresses, metricsPort }) => void process.send?.({ port, addresses, metricsPort }),
     onEnded: (then) => {
       if (process.connected) process.once('disconnect', then);
       else then();

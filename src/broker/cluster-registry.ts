@@ -1,0 +1,116 @@
+/** The schema registry of a cluster on this machine. It runs beside the controller, so its address does not depend on a broker. */
+import { LogLevels } from '../base/index.ts';
+import { networkTransport } from '../client/index.ts';
+import { readListeners, type BrokerConfig } from '../config/index.ts';
+import { ConfigResourceType } from '../metadata/index.ts';
+import { SCHEMAS_TOPIC } from '../registry/index.ts';
+import { readAuthorizerSettings } from '../security/index.ts';
+import { loadAuthorization, type TopicRights } from '../server/index.ts';
+import { ErrorCode, errorName } from '../wire/index.ts';
+import type { Environment } from './broker.ts';
+import { Cleanups } from './cleanups.ts';
+import { effectiveConfig } from './effective-configs.ts';
+import { LOGGERS } from './loggers.ts';
+import {
+  SCHEMAS_REPLICAS,
+  startSchemaRegistry,
+  type OpenRegistry,
+  type RegistryContext,
+  type RegistryListener,
+} from './schema-registry.ts';
+import { openSecurity } from './security.ts';
+import type { NodeSettings } from './settings.ts';
+import type { Controller } from './start-controller.ts';
+
+const REASSIGN_TIMEOUT_MS = 30_000;
+
+export interface ClusterRegistry extends OpenRegistry {
+  close(): Promise<void>;
+}
+
+/**
+ * Must be called when the brokers are running. Resolves to undefined if the registry is off, or if an optional listener cannot be
+ * opened. Rejects with ListenError.
+ * @param settings those of the first broker: the registry has its keys, users and authorizer, and signs in as it does
+ */
+export async function startClusterRegistry(
+  controller: Controller,
+  settings: NodeSettings & { readonly schemaRegistry: RegistryListener | undefined },
+  { clock, random, logger, logLevel }: Environment,
+): Promise<ClusterRegistry | undefined> {
+  const { config, listeners, schemaRegistry: listener } = settings;
+  if (listener === undefined) return undefined;
+  const levels = new LogLevels(logger, Object.values(LOGGERS), logLevel);
+  const image = () => controller.image();
+  const nodeId = Math.min(...image().brokers.keys());
+  const current = { value: effectiveConfig(config, image(), nodeId) };
+  const context = { levels, cleanups: new Cleanups(), current, clock, networkClock: clock, random };
+  const security = await openSecurity(
+    config,
+    listeners,
+    { clock, random, logger: levels.logger(LOGGERS.network), image },
+    [listener],
+  );
+  const { interBrokerName } = readListeners(config).listeners;
+  const brokers = [...image().brokers.values()].flatMap(({ endpoints }) =>
+    endpoints.filter((each) => each.listener === interBrokerName),
+  );
+  const registry = await startSchemaRegistry(
+    context,
+    { ...listener, isOnlyWriter: true },
+    {
+      security: security.http(listener),
+      httpRequest: security.httpRequest,
+      topicRights: await rightsOf(config, controller, context),
+      advertisedHost: listeners[0]?.advertised?.host ?? 'localhost',
+      cluster: controller,
+      replicas: undefined,
+      clusterId: controller.clusterId,
+      access: networkTransport(brokers, security.connect.brokers),
+    },
+  );
+  if (registry === undefined) return undefined;
+  security.reload(current.value);
+  const unsubscribe = controller.subscribe(({ configs }, next) => {
+    if (!configs.changed.some(({ type, name }) => type === ConfigResourceType.broker && name === `${nodeId}`)) return;
+    security.reload((current.value = effectiveConfig(config, next, nodeId)));
+  });
+  context.cleanups.add(unsubscribe);
+  await replicateSchemas(controller, context);
+  return { ...registry, close: () => context.cleanups.run() };
+}
+
+async function rightsOf(
+  config: BrokerConfig,
+  controller: Controller,
+  { levels, clock }: RegistryContext,
+): Promise<TopicRights | undefined> {
+  const { settings } = readAuthorizerSettings(new Map(config.layers.flatMap(({ properties }) => [...properties])));
+  if (settings === undefined) return undefined;
+  const { ofTopics } = await loadAuthorization(settings, {
+    acls: () => controller.image().acls,
+    logger: levels.logger(LOGGERS.authorizer),
+    logsAllowed: () => ['TRACE', 'DEBUG'].includes(levels.level(LOGGERS.authorizer)),
+    clock,
+  });
+  return ofTopics;
+}
+
+/** Adds replicas to the `_schemas` of a single node or of a smaller cluster. */
+async function replicateSchemas(controller: Controller, { levels }: RegistryContext): Promise<void> {
+  const { topics, brokers } = controller.image();
+  const present = topics.byName(SCHEMAS_TOPIC)?.partitions[0]?.replicas;
+  if (present === undefined) return;
+  const running = [...brokers].filter(([, { fenced }]) => !fenced).map(([id]) => id);
+  const replicas = [...new Set([...present, ...running])].slice(0, SCHEMAS_REPLICAS);
+  if (replicas.length <= present.length) return;
+  const { responses } = await controller.request('alterPartitionReassignments', {
+    timeoutMs: REASSIGN_TIMEOUT_MS,
+    allowReplicationFactorChange: true,
+    topics: [{ name: SCHEMAS_TOPIC, partitions: [{ partitionIndex: 0, replicas }] }],
+  });
+  const errorCode = responses[0]?.partitions[0]?.errorCode ?? ErrorCode.NONE;
+  const logger = levels.logger(LOGGERS.schemaRegistry);
+  if (errorCode === ErrorCode.NONE) logger.info(`${SCHEMAS_TOPIC} gets replicas on the brokers ${replicas.join(', ')}`);
+  else logger.warn(`${SCHEMAS_TOPIC} cannot get further replicas: ${errorName(errorCode)}`);
+}
