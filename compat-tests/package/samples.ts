@@ -41,7 +41,9 @@ function tests({ frozen, advancing, uninstall }: FakeTimers): string {
 test('a broker starts, answers and stops with ${name} whose time does not advance', async () => {
   ${install};
   try {
-    const broker = await startBroker();
+    const broker = await startBroker({ schemaRegistry: true });
+    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{"schema":"[]"}' };
+    assert.match(await (await fetch(broker.schemaRegistryUrl + '/subjects/a/versions', request)).text(), /"id":1/);
     const admin = new Kafka({ brokers: [broker.bootstrapServers] }).admin();
     await admin.connect();
     assert.equal((await admin.describeCluster()).brokers.length, 1);
