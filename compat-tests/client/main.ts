@@ -8,6 +8,7 @@ import { recordChecks } from '../../test/client/record-checks.ts';
 import { brokerConfig, Stage } from '../../test/client/stage.ts';
 import { Broker } from '../brokers.ts';
 import { Tally } from '../tally.ts';
+import { commandChecks } from './commands.ts';
 
 const { values: options } = parseArgs({ options: { only: { type: 'string', default: '' } } });
 const tally = new Tally('client');
@@ -15,7 +16,7 @@ const tally = new Tally('client');
 const broker = await Broker.start('apache', brokerConfig);
 try {
   const transport = networkTransport([{ host: '127.0.0.1', port: broker.port }], connectTcp);
-  for (const [what, run] of [...adminChecks, ...recordChecks]) {
+  for (const [what, run] of [...adminChecks, ...recordChecks, ...commandChecks(broker.address)]) {
     if (!what.includes(options.only)) continue;
     const stage = new Stage(new Client({ transport, clock: systemClock }));
     await tally.check(what, () => run(stage), 90_000);

@@ -25,10 +25,10 @@ async function out(line: string, input: string | Buffer = ''): Promise<string> {
 const consumed = async (flags: string): Promise<string> => (await out(`consume ${flags}`)).trim().split('\n').join(' ');
 
 describe('produce', () => {
-  test('sends each line with its key, headers and nulls, and skips empty lines', async () => {
-    expect(await out('produce one -K \\t --null NULL -H a=1 -H a=2 -z zstd', 'k\tv\tw\r\n\r\nNULL\t\r\nk\tNULL')).toBe(
-      'Sent 3 records to one.\n',
-    );
+  test('sends each line with its key, headers and nulls, and skips blank lines', async () => {
+    expect(
+      await out('produce one -K \\t --null NULL -H a=1 -H a=2 -z zstd', 'k\tv\tw\r\n\r\n  \r\nNULL\t\r\nk\tNULL'),
+    ).toBe('Sent 3 records to one.\n');
     expect(await kafka.records('one')).toMatchObject([
       { key: 'k', value: 'v\tw' },
       { key: null, value: '' },
@@ -39,7 +39,7 @@ describe('produce', () => {
 
   test.each<[string, string | Buffer, string]>([
     ['--encoding Windows-1252', Buffer.from('\x80\xe9', 'latin1'), '€é\n'],
-    ['--encoding binary', 'a\r\0\n', 'a\r\0\n'],
+    ['--encoding binary', 'a\r\0\n\n', 'a\r\0\n\n'],
     ['--whole', 'a\n\nb', 'a\n\nb\n'],
     ['--json-values', '[\n {"a b": 1.50},\n 12345678901234567890\n]', '{"a b":1.50}\n12345678901234567890\n'],
     ['--json', Buffer.from('\ufeff{\r\n "Value": {"n": 9007199254740993}\r\n}', 'utf16le'), '{"n":9007199254740993}\n'],

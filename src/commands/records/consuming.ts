@@ -19,6 +19,7 @@ import { pointInTime, UsageError } from '../session/arguments.ts';
 import { REGISTRY_URL } from '../session/connection.ts';
 import type { Session } from '../session/session.ts';
 import { lastRecords } from './last-records.ts';
+import { LF } from './lines.ts';
 import { jsonFormat, templateFormat, type Format } from './record-formats.ts';
 import { isDecodeError, Schemas } from './schemas.ts';
 import { selection, type Filters, type Select, type ShownRecord } from './selection.ts';
@@ -55,6 +56,7 @@ export class Consuming {
   readonly #format: Format;
   readonly #selection: Select;
   readonly #warnedAt = new Map<string, number>();
+  #showsProgress = true;
   #read = 0;
   #printed = 0;
 
@@ -157,15 +159,18 @@ export class Consuming {
 
   readonly #select = (records: readonly ConsumedRecord[]): Promise<readonly ShownRecord[]> => {
     this.#read += records.length;
-    // The program at the other end of a pipe may print to the same terminal; a file cannot.
-    if (this.#printed === 0 || !isPipe(this.#session.terminal.stdout))
-      this.#session.progress.show(`${counted(this.#read, 'record')} read`);
+    if (this.#showsProgress) this.#session.progress.show(`${counted(this.#read, 'record')} read`);
     return this.#selection(records);
   };
 
   /** Resolves to false if stdout is closed. */
   #print(output: Buffer, count: number): Promise<boolean> {
-    if (this.#printed === 0 || this.#session.terminal.stdout.isTTY === true) this.#session.progress.clear();
+    const { stdout } = this.#session.terminal;
+    // Progress erases the current line, in which a record or the program behind a pipe may have printed.
+    if (!isFile(stdout)) {
+      this.#session.progress.clear();
+      this.#showsProgress = stdout.isTTY === true && output.at(-1) === LF;
+    }
     this.#printed += count;
     return this.#session.output.write(output);
   }
@@ -180,7 +185,7 @@ export class Consuming {
 }
 
 /** Node's stdout is a socket for pipes and terminals, and another stream for files. */
-const isPipe = (stdout: Session['terminal']['stdout']): boolean => stdout.isTTY !== true && 'setNoDelay' in stdout;
+const isFile = (stdout: Session['terminal']['stdout']): boolean => !('setNoDelay' in stdout);
 
 /** Throws UsageError and ClientPropertiesError. */
 function readingOf(options: ConsumeOptions, properties: Properties, nowMs: number): Reading {

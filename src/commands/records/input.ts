@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { addAbortSignal } from 'node:stream';
 import { streamOfFile } from '../../base/index.ts';
 import type { Session } from '../session/session.ts';
-import { JsonSplitter, type Item } from './json-splitter.ts';
+import { isBlank, JsonSplitter, type Item } from './json-splitter.ts';
 import { cleanText, Parts, readLines, type Encoding } from './lines.ts';
 
 /** How the input is divided into records. */
@@ -26,7 +26,9 @@ export class Input {
 
   async *#lines(encoding: Encoding | undefined): AsyncGenerator<Item[]> {
     for await (const lines of readLines(this.#stream, encoding))
-      yield lines.map((bytes) => ({ bytes, line: this.line++ })).filter(({ bytes }) => bytes.length > 0);
+      yield lines
+        .map((bytes) => ({ bytes, line: this.line++ }))
+        .filter(({ bytes }) => encoding === 'binary' || !isBlank(bytes));
   }
 
   async *#values(encoding: Encoding | undefined): AsyncGenerator<Item[]> {

@@ -11,6 +11,7 @@ const [QUOTE, BACKSLASH, COMMA, COLON, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE
   Buffer.from('"\\,:[]{} \t');
 
 const isSpace = (byte: number): boolean => byte === SPACE || byte === LF || byte === TAB;
+export const isBlank = (bytes: Buffer): boolean => bytes.every(isSpace);
 const opens = (byte: number): boolean => byte === OPEN_OBJECT || byte === OPEN_LIST;
 const closes = (byte: number): boolean => byte === CLOSE_OBJECT || byte === CLOSE_LIST;
 
@@ -35,7 +36,7 @@ export class JsonSplitter {
     let start = 0;
     const finish = (end: number): void => {
       const bytes = withoutMark(this.#open.take(chunk.subarray(start, end)));
-      if (!bytes.every(isSpace)) items.push({ bytes, line: this.line });
+      if (!isBlank(bytes)) items.push({ bytes, line: this.line });
       [this.#state, this.#depth] = ['between', 0];
     };
     for (let at = 0; at < chunk.length; at++) {
@@ -56,7 +57,7 @@ export class JsonSplitter {
   end(): Item[] {
     if (this.#isInList) throw new InputError('the input ends before the ] of its list');
     const bytes = withoutMark(this.#open.take());
-    return bytes.every(isSpace) ? [] : [{ bytes, line: this.line }];
+    return isBlank(bytes) ? [] : [{ bytes, line: this.line }];
   }
 
   #begin(byte: number): void {

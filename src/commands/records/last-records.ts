@@ -25,13 +25,12 @@ export interface RecordSource {
 }
 
 interface Place extends PartitionOffset {
-  /** The least timestamp from this record to the end of its partition, so that sorting keeps the order of each partition. */
+  /** The timestamp, lowered to that of later records in the partition, so that sorting keeps their order. */
   time: number;
 }
 
 interface Found extends Place {
   readonly bytes: number;
-  readonly isSelected: boolean;
 }
 
 /** The search in a partition has gone back to `offset`. */
@@ -97,21 +96,24 @@ async function stepBack({ read, select }: RecordSource, searches: readonly Searc
     offset: Math.max(each.start, each.offset - window),
   }));
   const found: Found[] = [];
+  const firsts: Place[] = [];
   for await (const records of read(windows)) {
-    const selected = new Set((await select(records)).map(({ offset }) => offset));
-    for (const { topic, partition, offset, timestampMs, key, value, headers } of records) {
+    for (const { topic, partition, offset, timestampMs: time } of records.slice(0, 1))
+      firsts.push({ topic, partition, offset, time });
+    for (const { topic, partition, offset, timestampMs, key, value, headers } of await select(records)) {
       const bytes = [key, value, ...headers.map((header) => header.value)].reduce(
         (sum, each) => sum + (each?.length ?? 0),
         RECORD_BYTES,
       );
-      found.push({ topic, partition, offset, time: timestampMs, bytes, isSelected: selected.has(offset) });
+      found.push({ topic, partition, offset, time: timestampMs, bytes });
     }
   }
   const searchOf = byPartition(searches);
-  for (const place of found.toReversed()) {
+  // The first records end the search in old partitions, also if none of their records is selected.
+  for (const place of [...found.toReversed(), ...firsts]) {
     const search = searchOf(place) as Search;
     place.time = search.time = Math.min(search.time, place.time);
   }
   for (const search of searches) search.offset -= window;
-  return found.filter(({ isSelected }) => isSelected);
+  return found;
 }
