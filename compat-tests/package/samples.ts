@@ -121,6 +121,8 @@ test('an order arrives', async () => {
   void broker.produce('orders', { key: '1', value: { drink: 'coffee' } });
   await expect(broker).toHaveRecord('orders', { value: { drink: 'coffee' } });
   await expect(broker).not.toHaveRecord('orders', { key: '2' });
+  await expect(broker).toHaveRecords('orders', [{ key: 1, value: { drink: expect.any(String) } }]);
+  await expect(broker).not.toHaveRecord('orders', { value: { drink: expect.any(Number) } });
   await broker.stop();
 });
 `;

@@ -9,6 +9,7 @@ import { Broker, freePort } from '../brokers.ts';
 import { Program, type Command } from '../program.ts';
 import { Tally } from '../tally.ts';
 import { compiledGo, confluentRegistryPython, confluentSchemaRegistry, kafkajsSchemaRegistry } from '../toolchain.ts';
+import { checkSameBytes } from './same-bytes.ts';
 
 const fileHere = (file: string): string => join(import.meta.dirname, file);
 const javascript = (program: string, install: () => Promise<{ readonly folder: string }>) => async () => ({
@@ -65,6 +66,9 @@ for (const [name, install] of Object.entries(clients)) {
     tally.fail(name, error);
   }
 }
+await tally.check('Ottla decodes the records of these libraries, and encodes the same bytes', () =>
+  checkSameBytes(broker.address, registryUrl),
+);
 /** Avro schemas of different sizes are different schemas, so each gets a new id. */
 const fixed = (size: number): object => ({ type: 'fixed', name: 'Key', size });
 await tally.check('schema ids and subjects are the same after kill -9 of the broker', async () => {

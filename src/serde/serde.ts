@@ -21,7 +21,7 @@ export interface Decoded {
   /** A value for `exactJson`: integers beyond 2^53 are bigints, decimals are text, and bytes are base64. */
   readonly value: unknown;
   /** The full name of a Protobuf message. */
-  readonly message?: string;
+  readonly message: string | undefined;
   /** The same function for all records of one schema and message. */
   readonly normalize: Normalize;
 }
@@ -64,8 +64,10 @@ export class Serde {
     if (!hasSchemaId(bytes)) return undefined;
     const schemaId = bytes.readInt32BE(1);
     const schema = await this.#withId(schemaId);
+    if (schema === undefined) return undefined;
     try {
-      return schema && { schemaId, type: schema.type, ...schema.codec.decode(bytes.subarray(PREFIX_BYTES)) };
+      const { value, message, normalize } = schema.codec.decode(bytes.subarray(PREFIX_BYTES));
+      return { schemaId, type: schema.type, value, message, normalize };
     } catch (cause) {
       const message = `the bytes do not fit schema ${schemaId}: ${(cause as Error).message}`;
       throw Object.assign(new Error(message, { cause }), { name: 'DecodeError' });

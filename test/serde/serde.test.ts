@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import avsc from 'avsc';
-import fc from 'fast-check';
 import { checkedTime, exactJson, httpTransport, parseExactJson, RegistryClient, Serde } from '../../src/serde/index.ts';
 import { startBroker, type TestBroker } from '../../src/testing/index.ts';
+import { fc } from '../kit/fast-check.ts';
 
 let broker: TestBroker;
 let registry: RegistryClient;
@@ -156,6 +156,11 @@ describe('Protobuf', () => {
     expect(encode(parseExactJson(exactJson(value)))).toEqual(bytes);
   });
 
+  test('a record without indexes, as kafkajs writes it, has the first message', async () => {
+    const prefix = (await serde.encoder({ subject }))({}).subarray(0, 5);
+    expect(await valueOf(Buffer.concat([prefix, Buffer.of(8, 7)]))).toMatchObject({ order_id: 7 });
+  });
+
   test('a nested message has its indexes', async () => {
     const bytes = (await serde.encoder({ subject, message: 'Inner' }))({ n: 1 });
     expect(bytes.toString('hex', 5)).toBe('0402000801');
@@ -202,7 +207,7 @@ test('random bytes give a value or a DecodeError', async () => {
       (value) => exactJson(value) !== '',
       (error: unknown) => (error as Error).name === 'DecodeError',
     );
-  await fc.assert(fc.asyncProperty(prefixes, fc.uint8Array(), isHandled), { seed: 1, numRuns: 200 });
+  await fc.assert(fc.asyncProperty(prefixes, fc.uint8Array(), isHandled), { numRuns: 200 });
 });
 
 test.each([

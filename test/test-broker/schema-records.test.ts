@@ -44,6 +44,7 @@ describe.each(Object.entries(SCHEMAS))('%s', (_, schema) => {
     for (const [name, field] of Object.entries(changed))
       expect([name, await countOf(started, { value: { [name]: field } })]).toEqual([name, 0]);
     expect(await countOf(started, { value: { drink: /^t/, kg: expect.any(Number), at: expect.anything() } })).toBe(1);
+    expect(await countOf(started, { value: { kg: undefined } })).toBe(0);
     expect(await countOf(started, { schema: 'o-key' })).toBe(0);
     await expect(started.produce('o', { value: { ...value, kg: 'heavy' }, schema: true })).rejects.toThrow(
       /o-value.*kg/,
@@ -61,6 +62,16 @@ describe.each(Object.entries(SCHEMAS))('%s', (_, schema) => {
   });
 });
 
+test('an undefined field of an Avro record stands for its default', async () => {
+  const schema = { type: 'record', name: 'R', fields: [{ name: 'n', type: 'int', default: 5 }] };
+  const record = { value: { n: undefined }, schema: true } as const;
+  const started = await broker({
+    schemas: { 'o-value': { schema } },
+    records: { o: [record, { ...record, value: { n: 6 } }] },
+  });
+  expect(await started.waitForRecords('o', record)).toMatchObject([{ decodedValue: { n: 5 } }]);
+});
+
 test('an id is decoded with its new schema after a restore', async () => {
   const withField = (name: string) =>
     broker({ schemas: { 'o-value': avro({ [name]: 'int' }) }, records: { o: [{ value: { [name]: 1 }, schema: 1 }] } });
@@ -70,8 +81,9 @@ test('an id is decoded with its new schema after a restore', async () => {
   expect(await countOf(started, { value: { b: 1 } })).toBe(1);
 });
 
-test('a cluster with ACLs has schemas with references, also without its first broker', async () => {
+test('a secured cluster with ACLs has schemas with references, also without its first broker', async () => {
   const cluster = await startCluster({
+    security: true,
     acls: [{ principal: 'alice', operations: ['Read'], topic: 'o' }],
     schemas: {
       'o-value': { ...avro({ item: 'Item' }), references: [{ name: 'Item', subject: 'item' }] },

@@ -131,16 +131,22 @@ function fromAvro(type: Type, value: unknown): unknown {
   }
 }
 
-function normalized(type: Type | undefined, part: unknown): unknown {
-  if (type === undefined) return part;
+function normalized(type: Type, part: unknown): unknown {
   const kind = kindOf(type);
   if (kind === 'union' && (hasFields(part) || Array.isArray(part))) return normalizedUnion(type, part);
   if (kind === 'array' && Array.isArray(part)) return part.map((each) => normalized(elementTypeOf(type), each));
-  if (isObjectType(type) && hasFields(part))
-    return mapValues(part, (each, name) =>
-      normalized(kind === 'map' ? elementTypeOf(type) : fieldTypeOf(type, name), each),
-    );
+  if (kind === 'map' && hasFields(part)) return mapValues(part, (each) => normalized(elementTypeOf(type), each));
+  if (kind === 'record' && hasFields(part)) return mapValues(part, (each, name) => normalizedField(type, name, each));
   return attempt(() => fromAvro(type, toAvro(type, part)), part);
+}
+
+/** Undefined stands for the default of the field. */
+function normalizedField(record: Type, name: string, part: unknown): unknown {
+  const type = fieldTypeOf(record, name);
+  if (type === undefined) return part;
+  if (part !== undefined) return normalized(type, part);
+  const field = definitionOf(record).fields?.find((each) => each.name === name);
+  return attempt(() => fromAvro(type, toAvro(type, field?.default, true)));
 }
 
 function normalizedUnion(union: Type, part: Fields | readonly unknown[]): unknown {
@@ -154,5 +160,6 @@ function normalizedUnion(union: Type, part: Fields | readonly unknown[]): unknow
     if (!hasFields(part)) return kindOf(branch) === 'array';
     return kindOf(branch) === 'map' || (kindOf(branch) === 'record' && unknownField(branch, part) === undefined);
   };
-  return normalized(selected ?? candidatesFor(union, part).find(fits), part);
+  const branch = selected ?? candidatesFor(union, part).find(fits);
+  return branch === undefined ? part : normalized(branch, part);
 }

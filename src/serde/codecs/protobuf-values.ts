@@ -23,15 +23,15 @@ const wrappedFieldOf = (type: Type): Field | undefined =>
 /** Converts each single value in the fields of a message, and gives the fields the names that they have in the schema. */
 function mapFields(type: Type, value: Fields, convert: (field: Field, single: unknown) => unknown): Fields {
   const entries = Object.entries(value).flatMap(([name, given]): [string, unknown][] => {
-    if (given === undefined) return [];
     const field = Object.hasOwn(type.fields, name)
       ? type.fields[name]
       : type.fieldsArray.find(({ jsonName }) => jsonName === name);
-    if (field === undefined || (name !== field.name && Object.hasOwn(value, field.name))) return [[name, given]];
+    if (field === undefined || (name !== field.name && Object.hasOwn(value, field.name)))
+      return given === undefined ? [] : [[name, given]];
     const single = (each: unknown): unknown => inField(name, () => convert(field, each));
     if (field.map) return [[field.name, hasFields(given) ? mapValues(given, single) : (given ?? {})]];
     if (field.repeated) return [[field.name, Array.isArray(given) ? given.map(single) : (given ?? [])]];
-    return [[field.name, single(given)]];
+    return [[field.name, single(given ?? null)]];
   });
   return Object.fromEntries(entries);
 }

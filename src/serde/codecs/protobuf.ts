@@ -39,6 +39,12 @@ function messageNamed(messages: readonly Message[], name: string | undefined): M
   );
 }
 
+const FIRST_TAG = 8;
+
+function decoded({ type, normalize }: Message, bytes: Reader | Buffer): ReturnType<Codec['decode']> {
+  return { value: fromMessage(type, type.decode(bytes)), normalize, message: type.fullName.slice(1) };
+}
+
 export function protobufCodec({ text, references }: SchemaSource): Codec {
   const { root, package: packageName, imports = [] } = protobuf.parse(text, { keepCase: true });
   // Before the imports, which can add messages to the same package.
@@ -46,14 +52,19 @@ export function protobufCodec({ text, references }: SchemaSource): Codec {
   addImports(root, imports, references);
   root.resolveAll();
   const byIndexes = new Map(messages.map((message) => [message.indexes.join(), message]));
+  const decodeIndexed: Codec['decode'] = (payload) => {
+    const reader = protobuf.Reader.create(payload);
+    const indexes = readIndexes(reader).join();
+    const message = byIndexes.get(indexes);
+    if (message === undefined) throw new Error(`no message has the indexes ${indexes}`);
+    return decoded(message, reader);
+  };
   return {
     decode: (payload) => {
-      const reader = protobuf.Reader.create(payload);
-      const indexes = readIndexes(reader).join();
-      const message = byIndexes.get(indexes);
-      if (message === undefined) throw new Error(`no message has the indexes ${indexes}`);
-      const { type, normalize } = message;
-      return { value: fromMessage(type, type.decode(reader)), normalize, message: type.fullName.slice(1) };
+      // @kafkajs/confluent-schema-registry writes no indexes. The tag of a field is at least 8, which would be 4 levels of messages.
+      const [first = FIRST_TAG] = payload;
+      const hasIndexes = first < FIRST_TAG || messages.some(({ indexes }) => 2 * indexes.length === first);
+      return hasIndexes ? decodeIndexed(payload) : decoded(messageNamed(messages, undefined), payload);
     },
     encoder: (name) => {
       const { type, indexes } = messageNamed(messages, name);

@@ -96,11 +96,12 @@ export type RecordMatch =
   | RegExp
   | Uint8Array
   | AsymmetricMatcher
-  | (RecordProperties & {
-      readonly partition?: number | AsymmetricMatcher;
-      readonly offset?: number | AsymmetricMatcher;
-      readonly timestamp?: number | string | Date | AsymmetricMatcher;
-    })
+  | (RecordProperties &
+      Partial<Record<'decodedKey' | 'decodedValue' | 'keySchemaId' | 'schemaId' | 'decodeError', unknown>> & {
+        readonly partition?: number | AsymmetricMatcher;
+        readonly offset?: number | AsymmetricMatcher;
+        readonly timestamp?: number | string | Date | AsymmetricMatcher;
+      })
   | ((record: ReceivedRecord) => boolean | Promise<boolean>);
 
 export interface RecordWaitOptions extends WaitOptions {

@@ -12,7 +12,10 @@ export interface DecodedContent extends Decoded {
   readonly versions: readonly { readonly subject: string; readonly version: number }[];
 }
 
-export interface ReadRecord extends StoredRecord {
+export interface ReadRecord extends Pick<
+  StoredRecord,
+  'topic' | 'partition' | 'offset' | 'timestampMs' | 'key' | 'value' | 'headers'
+> {
   readonly decoded?: { key?: DecodedContent; value?: DecodedContent; error?: string };
 }
 
@@ -43,16 +46,18 @@ function decoder(target: TestTarget): (record: StoredRecord) => Promise<ReadReco
       try {
         const content = mayHaveSchema(bytes) ? await serde.decode(bytes) : undefined;
         if (content === undefined) continue;
-        const { schemaId: id } = content;
+        const { schemaId: id, type, value, message, normalize } = content;
         if (!versionsById.has(id))
           versionsById.set(id, await registry.request('GET', `/schemas/ids/${id}/versions?deleted=true`));
-        decoded[side] = { ...content, versions: versionsById.get(id) ?? [] };
+        decoded[side] = { schemaId: id, type, value, message, normalize, versions: versionsById.get(id) ?? [] };
       } catch (error) {
         if ((error as Error).name !== 'DecodeError') throw error;
         decoded.error = `${side}: ${(error as Error).message}`;
       }
     }
-    return { ...record, decoded };
+    // A spread takes several times the time and memory.
+    const { topic, partition, offset, timestampMs, key, value, headers } = record;
+    return { topic, partition, offset, timestampMs, key, value, headers, decoded };
   };
 }
 
