@@ -114,6 +114,9 @@ export const apis: Readonly<Record<string, string>> = {
   StreamsGroupHeartbeat:
     'Joins, stays in or leaves a streams group; sends the topology and receives the assigned tasks (KIP-1071).',
   StreamsGroupDescribe: 'Shows the topology, epochs, members and tasks of streams groups.',
+  StreamsGroupTopologyDescriptionUpdate:
+    'Sends the processors, sources, sinks and stores of a topology, which StreamsGroupDescribe shows.',
+  UnregisterController: 'Removes the registration of a controller that has left the quorum.',
   DescribeShareGroupOffsets: 'Shows the start offsets of share groups by partition.',
   AlterShareGroupOffsets: 'Changes the start offsets of an empty share group.',
   DeleteShareGroupOffsets: 'Deletes the start offsets of an empty share group for whole topics.',
@@ -282,6 +285,7 @@ export const files: Readonly<
       BrokerRegistrationChangeRecord:
         'A broker is fenced or unfenced, begins a controlled shutdown, or has other log directories.',
       RegisterControllerRecord: 'A controller is registered.',
+      UnregisterControllerRecord: 'The registration of a controller is removed.',
     },
   },
   'logs/config-records': {
@@ -320,6 +324,7 @@ export const files: Readonly<
 
 /** Message definitions in Kafka's jars that a broker does not need, with the reason. */
 export const leftOut: Readonly<Record<string, string>> = {
+  AbortedTxn: 'an entry of the transaction index, which src/storage reads at fixed positions',
   SubscriptionInfoData: 'exchanged between Kafka Streams clients; a broker forwards the bytes',
   RemoteLogSegmentMetadataRecord: 'tiered storage, which Ottla does not support',
   RemoteLogSegmentMetadataUpdateRecord: 'tiered storage',

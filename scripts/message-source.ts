@@ -26,7 +26,7 @@ export async function sourceOf(file: MessageFile): Promise<string> {
     parts.push(`export const ${file.api} = { request: ${file.api}Request, response: ${file.api}Response };`);
   const up = file.path.includes('/') ? '../../' : '../';
   const imports = [...[...words].sort(), 'type Infer'].join(', ');
-  const text = `${comment([file.about, 'Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.'])}
+  const text = `${comment([file.about, 'Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.'])}
     import { ${imports} } from '${up}schema.ts';
 
     ${parts.join('\n\n')}\n`;

@@ -1,5 +1,5 @@
 /**
- * Generates docs/protocol.md: all APIs of Apache Kafka 4.3, and the versions that Ottla supports according to its routes.
+ * Generates docs/protocol.md: all APIs of Apache Kafka 4.4, and the versions that Ottla supports according to its routes.
  *   npx tsx scripts/protocol-coverage.ts           writes the page
  *   npx tsx scripts/protocol-coverage.ts --check   exits with 1 if the page is not up to date
  */
@@ -42,7 +42,7 @@ replaces the same right on single topics and groups
 
 ${served.size} of ${rows.length} APIs of the broker's listeners are served.
 
-| key | API | versions in Kafka 4.3 | served | rights |
+| key | API | versions in Kafka 4.4 | served | rights |
 | --: | --- | --- | --- | --- |
 ${rows.join('\n')}
 `;

@@ -99,7 +99,7 @@ async function apisSource(requests: readonly MessageDefinition[]): Promise<strin
     return `api(${name}, [${listeners}]${unstable}),`;
   });
   const about = 'Every API of the broker and controller listeners, with the listeners that serve it.';
-  return tidy(`${comment([about, 'Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.'])}
+  return tidy(`${comment([about, 'Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.'])}
     import type { MessagePair } from '../schema.ts';
     ${imports.join('\n')}
 

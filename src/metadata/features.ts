@@ -61,6 +61,13 @@ export function unsupportedFeatures(features: Features): string {
     .join(', ');
 }
 
+/** If a feature is below `level`, returns a sentence for error messages that says how to raise it. */
+export function missingFeature(features: Features, name: string, level: number): string | undefined {
+  const current = features.get(name) ?? 0;
+  if (current >= level) return undefined;
+  return `${name} is ${current}; raise it with \`ottla cluster features upgrade ${name}=${level}\`.`;
+}
+
 export function servedFeature(name: string): ServedFeature | undefined {
   return SERVED_FEATURES.find((feature) => feature.name === name);
 }
@@ -73,7 +80,7 @@ export function featuresIn(records: readonly MetadataRecord[]): Features {
 }
 
 /** The levels of metadata.version that added records or fields (Kafka's MetadataVersion). */
-const METADATA_CHANGES = [8, 11, 13, 14, 15, 17, 23, 30];
+const METADATA_CHANGES = [8, 11, 13, 14, 15, 17, 23, 30, 32, 33];
 
 /** Whether a log written at the higher level may contain records that a reader at the lower level cannot read. */
 export function isMetadataChanged(higher: number, lower: number): boolean {

@@ -8,14 +8,13 @@ export type UninterpretedRecords = readonly MetadataRecord[];
 
 export const NO_UNINTERPRETED_RECORDS: UninterpretedRecords = [];
 
-/** Adds a record; the registration of a controller replaces its earlier one. */
+export const isRegistrationOf = ({ type, value }: MetadataRecord, controllerId: number): boolean =>
+  type === 'RegisterControllerRecord' && value.controllerId === controllerId;
+
+/** Adds a record. The registration of a controller replaces its earlier one, and its unregistration removes it. */
 export function withUninterpretedRecord(records: UninterpretedRecords, record: MetadataRecord): UninterpretedRecords {
-  if (record.type !== 'RegisterControllerRecord') return [...records, record];
-  const { controllerId } = record.value;
-  return [
-    ...records.filter(
-      (other) => other.type !== 'RegisterControllerRecord' || other.value.controllerId !== controllerId,
-    ),
-    record,
-  ];
+  if (record.type !== 'RegisterControllerRecord' && record.type !== 'UnregisterControllerRecord')
+    return [...records, record];
+  const others = records.filter((other) => !isRegistrationOf(other, record.value.controllerId));
+  return record.type === 'RegisterControllerRecord' ? [...others, record] : others;
 }

@@ -40,6 +40,7 @@ import { removeRaftVoter } from './handlers/remove-raft-voter.ts';
 import { saslAuthenticate } from './handlers/sasl-authenticate.ts';
 import { saslHandshake } from './handlers/sasl-handshake.ts';
 import { unregisterBroker } from './handlers/unregister-broker.ts';
+import { unregisterController } from './handlers/unregister-controller.ts';
 import { updateFeatures } from './handlers/update-features.ts';
 import { RefusedRequestError } from './pipeline.ts';
 import { route, type Route } from './route.ts';
@@ -87,6 +88,7 @@ export async function controllerRoutes(services: ControllerServices): Promise<Ro
     alterUserScramCredentials({ cluster }),
     updateFeatures({ cluster }),
     unregisterBroker({ cluster }),
+    unregisterController({ cluster }),
     describeQuorum({ nodeId, quorum: () => controller.quorum(), clock, config }),
     addRaftVoter({ image, config }),
     removeRaftVoter({ image }),

@@ -74,6 +74,7 @@ import { saslHandshake } from './handlers/sasl-handshake.ts';
 import { syncGroup } from './handlers/sync-group.ts';
 import { txnOffsetCommit } from './handlers/txn-offset-commit.ts';
 import { unregisterBroker } from './handlers/unregister-broker.ts';
+import { unregisterController } from './handlers/unregister-controller.ts';
 import { updateFeatures } from './handlers/update-features.ts';
 import { writeTxnMarkers } from './handlers/write-txn-markers.ts';
 import type { ProducerIdSource } from './coordinators/producer-ids.ts';
@@ -187,6 +188,7 @@ export function routes(services: Services): Route[] {
     removeRaftVoter({ image }),
     updateFeatures({ cluster }),
     unregisterBroker({ cluster }),
+    unregisterController({ cluster }),
     describeConfigs({ nodeId, image, config, levels, clock }),
     alterConfigs({
       nodeId,
@@ -244,7 +246,7 @@ export function routes(services: Services): Route[] {
     describeDelegationToken({ image, secretKey: () => config().get('delegation.token.secret.key') }),
     saslHandshake(),
     saslAuthenticate(),
-    apiVersions({ routes: () => list, image, features: SERVED_FEATURES }),
+    apiVersions({ routes: () => list, image, features: SERVED_FEATURES, brokerId: nodeId }),
   ];
   const list = forward === undefined ? own : own.map((each) => forwarded(each, forward));
   return authorization === undefined

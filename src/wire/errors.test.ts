@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { ErrorCode, errorName, isRetriable } from './errors.ts';
 
-test('every code of Kafka 4.3 from -1 to 133 has one name', () => {
+test('every code of Kafka 4.4 from -1 to 136 has one name', () => {
   const codes = Object.values(ErrorCode).sort((a, b) => a - b);
-  expect(codes).toEqual(Array.from({ length: 135 }, (_, i) => i - 1));
+  expect(codes).toEqual(Array.from({ length: 138 }, (_, i) => i - 1));
 });
 
 test('codes are shown by name, unknown ones by number', () => {

@@ -1,4 +1,4 @@
-/** Error codes of Apache Kafka 4.3 (org.apache.kafka.common.protocol.Errors). */
+/** Error codes of Apache Kafka 4.4 (org.apache.kafka.common.protocol.Errors). */
 export const ErrorCode = {
   UNKNOWN_SERVER_ERROR: -1,
   NONE: 0,
@@ -135,12 +135,15 @@ export const ErrorCode = {
   STREAMS_INVALID_TOPOLOGY_EPOCH: 131,
   STREAMS_TOPOLOGY_FENCED: 132,
   SHARE_SESSION_LIMIT_REACHED: 133,
+  GROUP_DELETION_FAILED: 134,
+  STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED: 135,
+  CONTROLLER_ID_NOT_REGISTERED: 136,
 } as const;
 export type ErrorCode = (typeof ErrorCode)[keyof typeof ErrorCode];
 
 const names = new Map<number, string>(Object.entries(ErrorCode).map(([name, code]) => [code, name]));
 
-/** The name of an error code, for logs. A code that Kafka 4.3 does not have is shown as a number. */
+/** The name of an error code, for logs. A code that Kafka 4.4 does not have is shown as a number. */
 export function errorName(code: number): string {
   return names.get(code) ?? `UNKNOWN_ERROR_CODE_${code}`;
 }

@@ -4,7 +4,7 @@
  * time; a seed determines the run.
  */
 import assert from 'node:assert/strict';
-import { MemoryFileSystem, SeededRandom, SimulatedClock } from '../../src/base/index.ts';
+import { MemoryFileSystem, SeededRandom, SimulatedClock, ZERO_UUID } from '../../src/base/index.ts';
 import { SimulatedGroups } from '../../src/groups/simulated-groups.check.ts';
 import { MINUTE, SimulatedTransactions } from '../../src/transactions/simulated-transactions.check.ts';
 import { buildBatch } from '../../src/wire/records/index.ts';
@@ -455,12 +455,13 @@ export class TransactionsUnderChaos {
       const { answer: stored } = this.groups.request('txnOffsetCommit', {
         ...known,
         groupId: GROUP,
-        generationId: -1,
+        generationIdOrMemberEpoch: -1,
         memberId: '',
         groupInstanceId: null,
         topics: [
           {
             name: TOPIC,
+            topicId: ZERO_UUID,
             partitions: [{ partitionIndex, committedOffset, committedLeaderEpoch: -1, committedMetadata: null }],
           },
         ],

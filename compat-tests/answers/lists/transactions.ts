@@ -183,6 +183,7 @@ export const transactionConversations: readonly Conversation[] = [
           topics: [
             {
               name: topic.name,
+              topicId: topic.topicId,
               partitions: partitions.map((partitionIndex) => ({
                 partitionIndex,
                 committedOffset: offset,
@@ -224,12 +225,13 @@ export const transactionConversations: readonly Conversation[] = [
         topics: [
           {
             name: topic.name,
+            topicId: topic.topicId,
             partitions: [{ partitionIndex: 1, committedOffset: 1, committedMetadata: 'x'.repeat(5000) }],
           },
         ],
       });
       if (talk.version >= 3) {
-        await commit('with a generation', { generationId: 5, memberId: 'm' });
+        await commit('with a generation', { generationIdOrMemberEpoch: 5, memberId: 'm' });
         await commit('with a member', { memberId: 'm' });
       }
       for (const [label, producer] of otherProducers(transaction)) await commit(label, producer);

@@ -22,12 +22,13 @@ function commitWithin(groups: SimulatedGroups, offset: number, options: CommitOp
     groupId: group,
     producerId,
     producerEpoch: 0,
-    generationId,
+    generationIdOrMemberEpoch: generationId,
     memberId,
     groupInstanceId: instance,
     topics: [
       {
         name: 'orders',
+        topicId: ZERO_UUID,
         partitions: [
           {
             partitionIndex: partition,

@@ -2,7 +2,6 @@
  * Offsets that open transactions have committed to a group (OffsetMetadataManager). They are hard state, separate from
  * the committed offsets. The replay of the transaction's marker commits or removes them.
  */
-import { ZERO_UUID } from '../../base/index.ts';
 import type { RequestId } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { TxnOffsetCommitRequest } from '../../wire/messages/index.ts';
@@ -25,25 +24,42 @@ export function isUnstable(pending: ReadonlyMap<number, PendingOffsets>, topic: 
   return false;
 }
 
-/** TxnOffsetCommit 0-5. The handler has checked that the transaction includes the group's partition. */
-export function txnOffsetCommit(step: Step, requestId: RequestId, { request }: GroupRequest<'txnOffsetCommit'>): void {
-  const refusal = validateCommit(step, request);
+/** Older versions of TxnOffsetCommit have ILLEGAL_GENERATION instead of these errors (KIP-1319). */
+const FIRST_WITH_EXACT_ERRORS = 6;
+const EXACT_ERRORS: readonly number[] = [ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.STALE_MEMBER_EPOCH];
+
+/** TxnOffsetCommit 0-6. The handler has set the topics' names and ids, and checked that the transaction includes the group's partition. */
+export function txnOffsetCommit(
+  step: Step,
+  requestId: RequestId,
+  { request, context }: GroupRequest<'txnOffsetCommit'>,
+): void {
+  const exact = validateCommit(step, request);
+  const isReplaced = context.version < FIRST_WITH_EXACT_ERRORS && EXACT_ERRORS.includes(exact);
+  const refusal = isReplaced ? ErrorCode.ILLEGAL_GENERATION : exact;
   const topics = commitAtomically(step, refusal, (errorCode) =>
-    request.topics.map(({ name, partitions }) => ({
-      name,
-      partitions: partitions.map((partition) => ({
+    request.topics.map((topic) => ({
+      name: topic.name,
+      topicId: topic.topicId,
+      partitions: topic.partitions.map((partition) => ({
         partitionIndex: partition.partitionIndex,
-        errorCode: errorCode === ErrorCode.NONE ? commit(step, request, name, partition) : errorCode,
+        errorCode: errorCode === ErrorCode.NONE ? commit(step, request, topic, partition) : errorCode,
       })),
     })),
   );
   step.answer(requestId, 'txnOffsetCommit', { topics });
 }
 
-type Partition = TxnOffsetCommitRequest['topics'][number]['partitions'][number];
+type Topic = TxnOffsetCommitRequest['topics'][number];
+type Partition = Topic['partitions'][number];
 
-function commit(step: Step, request: TxnOffsetCommitRequest, topic: string, partition: Partition): number {
-  const value = offsetCommitValue(step, partition);
+function commit(
+  step: Step,
+  request: TxnOffsetCommitRequest,
+  { name: topic, topicId }: Topic,
+  partition: Partition,
+): number {
+  const value = offsetCommitValue(step, partition, { topicId });
   if (typeof value === 'number') return value;
   const { producerId, producerEpoch, groupId } = request;
   const { partitionIndex } = partition;
@@ -60,13 +76,13 @@ function commit(step: Step, request: TxnOffsetCommitRequest, topic: string, part
 }
 
 function validateCommit(step: Step, request: TxnOffsetCommitRequest): number {
-  const { groupId, memberId, groupInstanceId, generationId } = request;
+  const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generationId } = request;
   const consumerGroup = step.consumerGroup(groupId);
-  if (consumerGroup !== undefined) return validateForConsumerGroup(step, request, consumerGroup);
+  if (consumerGroup !== undefined) return validateForConsumerGroup(request, consumerGroup);
   const group = step.group(groupId);
   // A commit without a member creates a simple group.
   if (group === undefined) {
-    if (generationId >= 0) return ErrorCode.ILLEGAL_GENERATION;
+    if (generationId >= 0) return ErrorCode.GROUP_ID_NOT_FOUND;
     return isStorable(groupId) ? ErrorCode.NONE : ErrorCode.INVALID_GROUP_ID;
   }
   if (generationId < 0 && group.state === 'Empty') return ErrorCode.NONE;
@@ -77,18 +93,11 @@ function validateCommit(step: Step, request: TxnOffsetCommitRequest): number {
   return generationId === group.generationId ? ErrorCode.NONE : ErrorCode.ILLEGAL_GENERATION;
 }
 
-/** TxnOffsetCommit clients do not support STALE_MEMBER_EPOCH, so the error is ILLEGAL_GENERATION instead. */
-function validateForConsumerGroup(step: Step, request: TxnOffsetCommitRequest, group: Group): number {
-  const { memberId, generationId: memberEpoch, groupInstanceId } = request;
+function validateForConsumerGroup(request: TxnOffsetCommitRequest, group: Group): number {
+  const { memberId, generationIdOrMemberEpoch: memberEpoch, groupInstanceId } = request;
   const isStatic = groupInstanceId !== null;
   const check = checkConsumerCommit(group, { memberId, memberEpoch, version: undefined, isStatic });
-  const { topics } = step.environment.image();
-  const named = request.topics.map(({ name, partitions }) => ({
-    topicId: topics.byName(name)?.id ?? ZERO_UUID,
-    partitions,
-  }));
-  const refusal = typeof check === 'number' ? check : firstError(check, named);
-  return refusal === ErrorCode.STALE_MEMBER_EPOCH ? ErrorCode.ILLEGAL_GENERATION : refusal;
+  return typeof check === 'number' ? check : firstError(check, request.topics);
 }
 
 /** Writes the transaction's marker, whose replay commits or removes the pending offsets. */

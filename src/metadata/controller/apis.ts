@@ -39,6 +39,8 @@ import type {
   RenewDelegationTokenResponse,
   UnregisterBrokerRequest,
   UnregisterBrokerResponse,
+  UnregisterControllerRequest,
+  UnregisterControllerResponse,
   UpdateFeaturesRequest,
   UpdateFeaturesResponse,
 } from '../../wire/messages/index.ts';
@@ -96,6 +98,7 @@ export interface ControllerApis {
   };
   updateFeatures: { request: UpdateFeaturesRequest; response: Input<typeof UpdateFeaturesResponse> };
   unregisterBroker: { request: UnregisterBrokerRequest; response: Input<typeof UnregisterBrokerResponse> };
+  unregisterController: { request: UnregisterControllerRequest; response: Input<typeof UnregisterControllerResponse> };
   registerBroker: { request: BrokerRegistrationRequest; response: Input<typeof BrokerRegistrationResponse> };
   assignReplicasToDirs: {
     request: AssignReplicasToDirsRequest;

@@ -31,6 +31,7 @@ import { alterUserScramCredentials } from './scram-credentials.ts';
 import { BrokerSessions } from './broker-sessions.ts';
 import { ControllerState } from './state.ts';
 import { unregisterBroker } from './unregister-broker.ts';
+import { unregisterController } from './unregister-controller.ts';
 import { updateFeatures } from './update-features.ts';
 
 export interface ControllerOptions {
@@ -150,6 +151,8 @@ function decide(
       return updateFeatures(context, request);
     case 'unregisterBroker':
       return unregisterBroker(context, request);
+    case 'unregisterController':
+      return unregisterController(context, request);
     case 'registerBroker':
       return registerBroker(context, request);
     case 'assignReplicasToDirs':

@@ -76,6 +76,7 @@ const APIS: { readonly [Api in ControllerApi]: MessagePair } = {
   alterPartitionReassignments: messages.AlterPartitionReassignments,
   updateFeatures: messages.UpdateFeatures,
   unregisterBroker: messages.UnregisterBroker,
+  unregisterController: messages.UnregisterController,
   registerBroker: messages.BrokerRegistration,
   assignReplicasToDirs: messages.AssignReplicasToDirs,
   brokerHeartbeat: messages.BrokerHeartbeat,

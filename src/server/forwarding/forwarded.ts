@@ -42,6 +42,7 @@ const OF_CONTROLLER: ReadonlySet<string> = new Set([
   'RemoveRaftVoter',
   'RenewDelegationToken',
   'UnregisterBroker',
+  'UnregisterController',
   'UpdateFeatures',
 ]);
 

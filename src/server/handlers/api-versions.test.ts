@@ -54,7 +54,7 @@ describe('ApiVersions', () => {
     expect(answer.readInt32BE(4)).toBe(7);
     expect(decodeMessage(ApiVersionsResponse, 0, answer.subarray(8))).toMatchObject({
       errorCode: ErrorCode.UNSUPPORTED_VERSION,
-      apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion: 4 }],
+      apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion: 5 }],
     });
   });
 

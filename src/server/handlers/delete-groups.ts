@@ -1,4 +1,4 @@
-/** DeleteGroups v0-2: removes empty groups with their offsets (KIP-229). */
+/** DeleteGroups v0-3: removes empty groups with their offsets (KIP-229). v3 adds an error message for each group. */
 import { DeleteGroups } from '../../wire/messages/index.ts';
 import type { GroupCoordinator } from '../coordinators/group-coordinator.ts';
 import { route, type Route } from '../route.ts';

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { ZERO_UUID } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import { LeaderFixture } from '../../replication/leader-fixture.ts';
 import type { Replicas } from '../../replication/index.ts';
@@ -24,7 +25,10 @@ test.each([
         isNeeded: () => true,
         check: (_producer, partitions) => Promise.resolve(errorForAll(partitions, ErrorCode.NETWORK_EXCEPTION)),
       },
-      image: () => ({ topics: { partition: () => ({}) } }) as unknown as MetadataImage,
+      image: () =>
+        ({
+          topics: { byName: (name: string) => ({ name, id: ZERO_UUID, partitions: [{}] }) },
+        }) as unknown as MetadataImage,
     });
     const partition = { partitionIndex: 0, committedOffset: 5, committedLeaderEpoch: -1, committedMetadata: '' };
     const request = {
@@ -32,10 +36,10 @@ test.each([
       groupId: 'g',
       producerId: 7,
       producerEpoch: 0,
-      generationId: -1,
+      generationIdOrMemberEpoch: -1,
       memberId: '',
       groupInstanceId: null,
-      topics: [{ name: 'orders', partitions: [partition] }],
+      topics: [{ name: 'orders', topicId: ZERO_UUID, partitions: [partition] }],
     } satisfies Infer<typeof TxnOffsetCommitRequest>;
     const answer = await route.handle(request, { version } as RequestContext, undefined);
     const { topics } = answer as Input<typeof TxnOffsetCommitResponse>;

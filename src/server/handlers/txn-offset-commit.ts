@@ -1,15 +1,17 @@
 /**
- * TxnOffsetCommit v0-5: stores offsets of a group that take effect when the producer's transaction commits.
+ * TxnOffsetCommit v0-6: stores offsets of a group that take effect when the producer's transaction commits.
  *
  * - v3 adds the group member, so that requests of fenced members are rejected (KIP-447). v4 adds TRANSACTION_ABORTABLE.
  * - Up to v4, the client adds the group's partition to the transaction, and the broker verifies it with the transaction
  *   coordinator. From v5, the broker adds it (KIP-890).
+ * - v6 has topic ids instead of names, and adds GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH (KIP-1319).
  * - Before v2, COORDINATOR_LOAD_IN_PROGRESS is returned as COORDINATOR_NOT_AVAILABLE, which old producers support.
  */
 import type { MetadataImage } from '../../metadata/index.ts';
 import type { Replicas } from '../../replication/index.ts';
-import { entryErrors, ErrorCode, errorResponse, type Input } from '../../wire/index.ts';
+import { ErrorCode, errorResponse, type Input } from '../../wire/index.ts';
 import { TxnOffsetCommit, TxnOffsetCommitRequest, TxnOffsetCommitResponse } from '../../wire/messages/index.ts';
+import { mergeTopics, resolveTopics } from '../coordinators/committed-topics.ts';
 import type { GroupCoordinator } from '../coordinators/group-coordinator.ts';
 import { route, type RequestContext, type Route } from '../route.ts';
 import type { Membership, TransactionMembership } from '../coordinators/transaction-membership.ts';
@@ -17,8 +19,8 @@ import type { Membership, TransactionMembership } from '../coordinators/transact
 const FIRST_WITH_LOADING = 2;
 const FIRST_ABORTABLE = 4;
 const FIRST_ADDING = 5;
+const FIRST_BY_TOPIC_ID = 6;
 
-type Topic = TxnOffsetCommitRequest['topics'][number];
 type TopicAnswer = Input<typeof TxnOffsetCommitResponse>['topics'][number];
 
 interface Services {
@@ -30,25 +32,10 @@ interface Services {
 
 export function txnOffsetCommit(services: Services): Route {
   return route(TxnOffsetCommit, {}, async (request, context) => {
-    const { topics } = services.image();
-    const split = request.topics.map(({ name, partitions }) => {
-      const isThere = ({ partitionIndex }: Topic['partitions'][number]): boolean =>
-        topics.partition(name, partitionIndex) !== undefined;
-      return {
-        known: { name, partitions: partitions.filter(isThere) },
-        missing: { name, partitions: partitions.filter((partition) => !isThere(partition)) },
-      };
-    });
-    const known = split.map((topic) => topic.known).filter(({ partitions }) => partitions.length > 0);
-    const answers = split
-      .filter(({ missing }) => missing.partitions.length > 0)
-      .flatMap(
-        ({ missing }) =>
-          entryErrors(TxnOffsetCommit, context.version, { topics: [missing] }, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
-            .topics,
-      );
+    const byId = context.version >= FIRST_BY_TOPIC_ID;
+    const { known, unknown } = resolveTopics(services.image(), request.topics, byId);
     const stored = known.length > 0 ? await commit(services, { ...request, topics: known }, context) : [];
-    return { topics: answers.length === 0 ? stored : merged([...answers, ...stored]) };
+    return { topics: mergeTopics(unknown, stored, byId) };
   });
 }
 
@@ -97,14 +84,4 @@ function errorForVersion(errorCode: number, version: number): number {
   if (errorCode !== ErrorCode.COORDINATOR_LOAD_IN_PROGRESS && errorCode !== ErrorCode.NETWORK_EXCEPTION)
     return errorCode;
   return version < FIRST_WITH_LOADING ? ErrorCode.COORDINATOR_NOT_AVAILABLE : ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
-}
-
-/** Merges the results of repeated topics. */
-function merged(answers: readonly TopicAnswer[]): TopicAnswer[] {
-  const byName = new Map<string, TopicAnswer>();
-  for (const answer of answers) {
-    const before = byName.get(answer.name);
-    byName.set(answer.name, before ? { ...before, partitions: [...before.partitions, ...answer.partitions] } : answer);
-  }
-  return [...byName.values()];
 }

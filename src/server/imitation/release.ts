@@ -25,9 +25,15 @@ const METADATA_VERSIONS: Readonly<Record<string, number>> = {
   '4.0': 25,
   '4.1': 27,
   '4.2': 29,
+  '4.3': 30,
 };
 
 const ELIGIBLE_REPLICAS = 'eligible.leader.replicas.version';
+
+const UNUSED: Readonly<Record<string, readonly string[]>> = {
+  '4.0': [ELIGIBLE_REPLICAS],
+  '4.1': ['share.version', 'streams.version'],
+};
 
 /** Loads the table of releases only when it is needed, because most brokers do not imitate a release. */
 export async function loadRelease(name: string): Promise<Release> {
@@ -44,7 +50,7 @@ export async function loadRelease(name: string): Promise<Release> {
     name,
     versions: new Map(versions),
     features: featuresOf(name),
-    unused: name === '4.0' ? [ELIGIBLE_REPLICAS] : [],
+    unused: UNUSED[name] ?? [],
   };
 }
 
@@ -62,5 +68,6 @@ function featuresOf(name: string): ReadonlyMap<string, number> {
   if (level === undefined) return new Map();
   const features = new Map([['metadata.version', level]]);
   if (!name.startsWith('4.')) return features;
+  if (name !== '4.0') features.set('share.version', 1).set('streams.version', 1);
   return features.set('transaction.version', 2).set('group.version', 1).set(ELIGIBLE_REPLICAS, 1);
 }

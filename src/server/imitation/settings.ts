@@ -9,10 +9,10 @@ export interface ImitationSettings {
 export const imitationConfigs = { release: 'ottla.as', strict: 'ottla.strict' } as const;
 
 /** The release whose message definitions Ottla has. */
-export const LATEST_RELEASE = '4.3';
+export const LATEST_RELEASE = '4.4';
 
 const RELEASES: readonly string[] = [
-  ...['2.8', '3.0', '3.1', '3.2', '3.3', '3.4', '3.5', '3.6', '3.7', '3.8', '3.9', '4.0', '4.1', '4.2'],
+  ...['2.8', '3.0', '3.1', '3.2', '3.3', '3.4', '3.5', '3.6', '3.7', '3.8', '3.9', '4.0', '4.1', '4.2', '4.3'],
   LATEST_RELEASE,
 ];
 

@@ -19,6 +19,7 @@ import {
   ListPartitionReassignments,
   RemoveRaftVoter,
   UnregisterBroker,
+  UnregisterController,
   UpdateFeatures,
   type DescribeClusterRequest,
 } from '../../wire/messages/index.ts';
@@ -65,6 +66,7 @@ export const clusterGuards: readonly Guard[] = [
   needs('Describe', DescribeQuorum),
   needs('Alter', UpdateFeatures),
   needs('Alter', UnregisterBroker),
+  needs('Alter', UnregisterController),
   needs('Alter', AddRaftVoter),
   needs('Alter', RemoveRaftVoter),
   guard(DescribeCluster, describeCluster),

@@ -28,6 +28,7 @@ interface Services {
 }
 
 const FIRST_PRODUCING_BY_ID = 13;
+const FIRST_COMMITTING_BY_ID = 6;
 const FIRST_OF_BROKERS = 4;
 
 /** The guards of APIs for producers: records, producer ids and transactions. */
@@ -120,7 +121,10 @@ export const transactionGuards = ({ image }: Services): readonly Guard[] => [
       return { reply: errorResponse(TxnOffsetCommit, rights.version, request, TRANSACTIONAL_ID_AUTHORIZATION_FAILED) };
     if (!rights.allows('Read', 'Group', request.groupId))
       return { reply: errorResponse(TxnOffsetCommit, rights.version, request, GROUP_AUTHORIZATION_FAILED) };
-    const [topics, denied] = divide(request.topics, ({ name }) => rights.allows('Read', 'Topic', name));
+    const [topics, denied] = divide(request.topics, ({ name, topicId }) => {
+      const known = rights.version >= FIRST_COMMITTING_BY_ID ? image().topics.byId(topicId)?.name : name;
+      return known === undefined || rights.allows('Read', 'Topic', known);
+    });
     if (denied.length === 0) return { request };
     const failed = entryErrors(TxnOffsetCommit, rights.version, { topics: denied }, TOPIC_AUTHORIZATION_FAILED).topics;
     return { request: { ...request, topics }, complete: (reply) => ({ topics: [...reply.topics, ...failed] }) };

@@ -32,10 +32,10 @@ export interface TestSecurity {
 }
 
 /** Releases of Apache Kafka that a broker can imitate. */
-export type KafkaRelease = '2.8' | `3.${0 | 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9}` | `4.${0 | 1 | 2 | 3}`;
+export type KafkaRelease = '2.8' | `3.${0 | 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9}` | `4.${0 | 1 | 2 | 3 | 4}`;
 
 export interface TestBrokerOptions extends Contents {
-  /** Offers clients only the APIs, versions and features of this release. The default is 4.3. */
+  /** Offers clients only the APIs, versions and features of this release. The default is 4.4. */
   readonly as?: KafkaRelease;
   /**
    * Turns off the behaviour that makes Ottla kinder than Apache Kafka (docs/differences.md). For example, a topic that a client's

@@ -1,7 +1,7 @@
 /**
  * Adds the __consumer_offsets partition of a group to a transaction.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { int16, int32, int64, message, string, type Infer } from '../schema.ts';

@@ -2,7 +2,7 @@
  * Adds partitions to a transaction before records are written to them. Versions from 4 on are for brokers, which add or
  * verify partitions on behalf of clients (KIP-890).
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bool, int16, int32, int64, message, string, type Infer } from '../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Adds a voter to the metadata quorum (KIP-853).
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bool, int16, int32, message, string, uint16, uuid, type Infer } from '../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Allocates the next block of producer ids. Brokers send it to the controller.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { int16, int32, int64, message, type Infer } from '../schema.ts';

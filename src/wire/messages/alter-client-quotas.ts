@@ -1,7 +1,7 @@
 /**
  * Sets or removes quotas of users, client ids and addresses.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bool, float64, int16, int32, message, string, type Infer } from '../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Replaces all configs of a resource. IncrementalAlterConfigs changes single configs.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bool, int16, int32, int8, message, string, type Infer } from '../schema.ts';

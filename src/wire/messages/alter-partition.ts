@@ -1,7 +1,7 @@
 /**
  * Changes the ISR of a partition. The partition leader sends it to the controller.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, int64, int8, message, uuid, type Infer } from '../schema.ts';

@@ -1,24 +1,26 @@
 /**
  * Returns the APIs and versions that the broker supports, and the finalized features: usually a client's first request.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bool, int16, int32, int64, message, string, type Infer } from '../schema.ts';
 
 export const ApiVersionsRequest = message(
   'ApiVersionsRequest',
-  { apiKey: 18, versions: [0, 4], flexibleSince: 3 },
+  { apiKey: 18, versions: [0, 5], flexibleSince: 3 },
   () => ({
     clientSoftwareName: string().since(3).ignorable(),
     clientSoftwareVersion: string().since(3).ignorable(),
+    clusterId: string().since(5).nullable().default(null).ignorable(),
+    nodeId: int32().since(5).default(-1).ignorable(),
   }),
 );
 export type ApiVersionsRequest = Infer<typeof ApiVersionsRequest>;
 
 export const ApiVersionsResponse = message(
   'ApiVersionsResponse',
-  { apiKey: 18, versions: [0, 4], flexibleSince: 3 },
+  { apiKey: 18, versions: [0, 5], flexibleSince: 3 },
   () => ({
     errorCode: int16(),
     apiKeys: array({

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { apis } from './index.ts';
 
-test('the table has 77 APIs of the broker listener, and 12 that only the controller listener serves', () => {
+test('the table has 79 APIs of the broker listener, and 12 that only the controller listener serves', () => {
   const all = [...apis.values()];
-  expect(all.filter(({ listeners }) => listeners.includes('broker'))).toHaveLength(77);
+  expect(all.filter(({ listeners }) => listeners.includes('broker'))).toHaveLength(79);
   expect(all.filter(({ listeners }) => !listeners.includes('broker')).map(({ apiKey }) => apiKey)).toEqual([
     52, 53, 54, 56, 58, 59, 62, 63, 67, 70, 73, 82,
   ]);

@@ -1,7 +1,7 @@
 /**
  * Every API of the broker and controller listeners, with the listeners that serve it.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import type { MessagePair } from '../schema.ts';
@@ -94,6 +94,8 @@ import { StreamsGroupDescribe } from './streams-group-describe.ts';
 import { DescribeShareGroupOffsets } from './describe-share-group-offsets.ts';
 import { AlterShareGroupOffsets } from './alter-share-group-offsets.ts';
 import { DeleteShareGroupOffsets } from './delete-share-group-offsets.ts';
+import { StreamsGroupTopologyDescriptionUpdate } from './streams-group-topology-description-update.ts';
+import { UnregisterController } from './unregister-controller.ts';
 
 export interface Api extends MessagePair {
   readonly apiKey: number;
@@ -203,6 +205,8 @@ const all: readonly Api[] = [
   api(DescribeShareGroupOffsets, ['broker']),
   api(AlterShareGroupOffsets, ['broker']),
   api(DeleteShareGroupOffsets, ['broker']),
+  api(StreamsGroupTopologyDescriptionUpdate, ['broker']),
+  api(UnregisterController, ['broker', 'controller']),
 ];
 
 export const apis: ReadonlyMap<number, Api> = new Map(all.map((api) => [api.apiKey, api]));

@@ -1,7 +1,7 @@
 /**
  * Reports the log directories of a broker's replicas to the controller (KIP-858).
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, int64, message, uuid, type Infer } from '../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Announces a new leader of the metadata quorum to the voters.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, message, string, uint16, uuid, type Infer } from '../schema.ts';

@@ -2,7 +2,7 @@
  * Keeps a broker's session with the controller. The response contains whether the broker is fenced, and whether it may
  * shut down.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bool, int16, int32, int64, message, uuid, type Infer } from '../schema.ts';

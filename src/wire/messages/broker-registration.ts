@@ -1,7 +1,7 @@
 /**
  * Registers a broker with the controller: endpoints, features, log directories.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bool, int16, int32, int64, message, string, uint16, uuid, type Infer } from '../schema.ts';

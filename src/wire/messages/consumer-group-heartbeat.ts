@@ -1,7 +1,7 @@
 /**
  * Joins, stays in or leaves a consumer group (KIP-848), reports the owned partitions and receives the assignment.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, message, string, struct, uuid, type Infer } from '../schema.ts';

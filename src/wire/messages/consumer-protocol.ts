@@ -2,7 +2,7 @@
  * Subscriptions and assignments that consumers of a classic group exchange in JoinGroup and SyncGroup. The bytes are
  * preceded by their version as an int16.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bytes, int32, message, string, type Infer } from '../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Issues a delegation token: a secret that authenticates as its owner.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bytes, int16, int32, int64, message, string, type Infer } from '../schema.ts';

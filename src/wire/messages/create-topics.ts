@@ -1,7 +1,7 @@
 /**
  * Creates topics, with partition counts or explicit replica assignments, and configs.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bool, int16, int32, int8, message, string, uuid, type Infer } from '../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Deletes the start offsets of an empty share group for whole topics.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, message, string, uuid, type Infer } from '../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Lists the ACLs that match a filter.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, int8, message, string, type Infer } from '../schema.ts';

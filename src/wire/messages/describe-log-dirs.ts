@@ -1,7 +1,7 @@
 /**
  * Shows the log directories of a broker and the replicas in them, with sizes.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bool, int16, int32, int64, message, string, type Infer } from '../schema.ts';

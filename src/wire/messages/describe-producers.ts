@@ -1,7 +1,7 @@
 /**
  * Shows the active producers of partitions, with their last sequence numbers and open transactions.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, int64, message, string, type Infer } from '../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Shows the leader, voters and observers of the metadata quorum, with the log end offset of each.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, int64, message, string, uint16, uuid, type Infer } from '../schema.ts';

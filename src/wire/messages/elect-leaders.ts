@@ -1,7 +1,7 @@
 /**
  * Elects the preferred replicas of partitions as leaders. An unclean election can elect replicas that are out of sync.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, int8, message, string, type Infer } from '../schema.ts';

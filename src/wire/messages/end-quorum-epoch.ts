@@ -1,7 +1,7 @@
 /**
  * Announces that the leader of the metadata quorum resigns, so that the voters elect another.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, message, string, uint16, uuid, type Infer } from '../schema.ts';

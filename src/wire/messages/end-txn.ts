@@ -1,7 +1,7 @@
 /**
  * Commits or aborts a transaction.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { bool, int16, int32, int64, message, string, type Infer } from '../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Wraps a client's request that a broker forwards to the controller, with the client's principal.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { bytes, int16, message, type Infer } from '../schema.ts';

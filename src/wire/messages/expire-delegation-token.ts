@@ -1,7 +1,7 @@
 /**
  * Changes the expiry time of a delegation token, or removes the token at once.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { bytes, int16, int32, int64, message, type Infer } from '../schema.ts';

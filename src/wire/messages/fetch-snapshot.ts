@@ -1,7 +1,7 @@
 /**
  * Reads a part of a metadata snapshot, for a replica whose next records the leader has deleted from the log.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, int64, message, records, string, struct, uint16, uuid, type Infer } from '../schema.ts';

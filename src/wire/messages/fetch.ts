@@ -2,7 +2,7 @@
  * Reads record batches from partitions, for consumers and followers. In a fetch session (KIP-227), a request contains
  * only the partitions that changed.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, int64, int8, message, records, string, struct, uuid, type Infer } from '../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Returns the broker that coordinates a group, a transactional id or a share partition.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, int8, message, string, type Infer } from '../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Returns the metrics that the broker requests from a client (KIP-714).
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bool, int16, int32, int8, message, string, uuid, type Infer } from '../schema.ts';

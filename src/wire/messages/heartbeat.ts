@@ -1,7 +1,7 @@
 /**
  * Keeps a member in a classic group. The response has an error if the member must rejoin.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { int16, int32, message, string, type Infer } from '../schema.ts';

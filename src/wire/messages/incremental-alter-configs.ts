@@ -1,7 +1,7 @@
 /**
  * Sets or deletes single configs. Appends to or subtracts from configs that are lists.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bool, int16, int32, int8, message, string, type Infer } from '../schema.ts';

@@ -88,6 +88,8 @@ export * from './streams-group-describe.ts';
 export * from './describe-share-group-offsets.ts';
 export * from './alter-share-group-offsets.ts';
 export * from './delete-share-group-offsets.ts';
+export * from './streams-group-topology-description-update.ts';
+export * from './unregister-controller.ts';
 export * from './request-header.ts';
 export * from './response-header.ts';
 export * from './consumer-protocol.ts';

@@ -2,7 +2,7 @@
  * Assigns a producer id and epoch. For a transactional id, also fences the previous producer and aborts its open
  * transaction.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { bool, int16, int32, int64, message, string, type Infer } from '../schema.ts';

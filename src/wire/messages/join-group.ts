@@ -1,7 +1,7 @@
 /**
  * Joins a classic group. The response follows when the rebalance has collected all members.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bool, bytes, int16, int32, message, string, type Infer } from '../schema.ts';

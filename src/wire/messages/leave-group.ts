@@ -1,7 +1,7 @@
 /**
  * Removes members from a classic group before their sessions time out.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, message, string, type Infer } from '../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Lists the resources that can have configs, such as groups and client metrics subscriptions.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, int8, message, string, type Infer } from '../schema.ts';

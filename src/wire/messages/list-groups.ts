@@ -1,7 +1,7 @@
 /**
  * Lists the groups that this broker coordinates.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, message, string, type Infer } from '../schema.ts';

@@ -2,7 +2,7 @@
  * Returns the offset for a timestamp. Negative timestamps request special offsets, such as the first (-2) and the end
  * (-1).
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, int64, int8, message, string, type Infer } from '../schema.ts';

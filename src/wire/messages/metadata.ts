@@ -1,7 +1,7 @@
 /**
  * Returns the brokers, the topics, and the leader and replicas of each partition. Can create missing topics.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bool, int16, int32, message, string, uuid, type Infer } from '../schema.ts';

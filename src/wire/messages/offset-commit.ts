@@ -1,7 +1,7 @@
 /**
  * Stores the offsets up to which a group has consumed.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, int64, message, string, uuid, type Infer } from '../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Returns the committed offsets of groups.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bool, int16, int32, int64, message, string, uuid, type Infer } from '../schema.ts';

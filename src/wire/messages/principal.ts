@@ -2,7 +2,7 @@
  * The client's principal in the Envelope of a forwarded request, in the format of Kafka's DefaultKafkaPrincipalBuilder.
  * An int16 with its version precedes it.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { bool, message, string, type Infer } from '../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Appends record batches to partitions. With acks=0 there is no response.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, int64, message, records, string, struct, uuid, type Infer } from '../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Sends the requested metrics of a client to the broker (KIP-714).
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { bool, bytes, int16, int32, int8, message, uuid, type Infer } from '../schema.ts';

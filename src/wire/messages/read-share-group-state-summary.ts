@@ -1,7 +1,7 @@
 /**
  * Reads only the start offsets and epochs of share partitions. Sent between brokers.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, int64, message, string, uuid, type Infer } from '../schema.ts';

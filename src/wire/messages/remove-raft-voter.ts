@@ -1,7 +1,7 @@
 /**
  * Removes a voter from the metadata quorum (KIP-853).
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { int16, int32, message, string, uuid, type Infer } from '../schema.ts';

@@ -2,7 +2,7 @@
  * The header of every request. Version 2 is for flexible requests, but keeps the client id in the format of version 1,
  * so that a broker can read the header of an ApiVersions request of a newer version.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { int16, int32, message, string, type Infer } from '../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * The header of every response. Version 1 is for flexible responses except ApiVersions.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { int32, message, type Infer } from '../schema.ts';

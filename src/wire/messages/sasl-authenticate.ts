@@ -1,7 +1,7 @@
 /**
  * Carries the tokens of the SASL mechanism that was chosen by SaslHandshake.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { bytes, int16, int64, message, string, type Infer } from '../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Chooses the SASL mechanism of a connection.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, message, string, type Infer } from '../schema.ts';

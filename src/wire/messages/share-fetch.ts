@@ -1,7 +1,7 @@
 /**
  * Acquires records of share partitions, and can acknowledge records acquired earlier.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import {

@@ -1,7 +1,7 @@
 /**
  * Shows the epochs, members and assignments of share groups.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bool, int16, int32, message, string, struct, uuid, type Infer } from '../schema.ts';

@@ -1,17 +1,18 @@
 /**
  * Shows the topology, epochs, members and tasks of streams groups.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
-import { array, bool, int16, int32, int64, message, string, struct, uint16, type Infer } from '../schema.ts';
+import { array, bool, int16, int32, int64, int8, message, string, struct, uint16, type Infer } from '../schema.ts';
 
 export const StreamsGroupDescribeRequest = message(
   'StreamsGroupDescribeRequest',
-  { apiKey: 89, versions: [0, 0], flexibleSince: 0 },
+  { apiKey: 89, versions: [0, 1], flexibleSince: 0 },
   () => ({
     groupIds: array(string()),
     includeAuthorizedOperations: bool(),
+    includeTopologyDescription: bool().since(1).default(false),
   }),
 );
 export type StreamsGroupDescribeRequest = Infer<typeof StreamsGroupDescribeRequest>;
@@ -50,9 +51,33 @@ const assignment = {
   warmupTasks: array(taskIds),
 };
 
+const topologyDescriptionNode = {
+  name: string().since(1),
+  nodeType: int8().since(1),
+  sourceTopics: array(string()).since(1),
+  sinkTopic: string().since(1).nullable().default(null),
+  stores: array(string()).since(1),
+  successors: array(string()).since(1),
+};
+
+const topologyDescriptionSubtopology = {
+  subtopologyId: string().since(1),
+  nodes: array(topologyDescriptionNode).since(1),
+};
+
+const topologyDescriptionGlobalStore = {
+  source: struct(topologyDescriptionNode).since(1),
+  processor: struct(topologyDescriptionNode).since(1),
+};
+
+const topologyDescription = {
+  subtopologies: array(topologyDescriptionSubtopology).since(1),
+  globalStores: array(topologyDescriptionGlobalStore).since(1),
+};
+
 export const StreamsGroupDescribeResponse = message(
   'StreamsGroupDescribeResponse',
-  { apiKey: 89, versions: [0, 0], flexibleSince: 0 },
+  { apiKey: 89, versions: [0, 1], flexibleSince: 0 },
   () => ({
     throttleTimeMs: int32().default(0),
     groups: array({
@@ -94,6 +119,9 @@ export const StreamsGroupDescribeResponse = message(
         isClassic: bool(),
       }),
       authorizedOperations: int32().default(-2147483648),
+      topologyDescription: struct(topologyDescription).since(1).nullable().default(null),
+      topologyDescriptionStatus: int8().since(1).default(0),
+      assignorName: string().since(1).nullable().default(null).ignorable(),
     }),
   }),
 );

@@ -1,7 +1,7 @@
 /**
  * Joins, stays in or leaves a streams group; sends the topology and receives the assigned tasks (KIP-1071).
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bool, int16, int32, int64, int8, message, string, struct, uint16, type Infer } from '../schema.ts';
@@ -36,7 +36,7 @@ const taskOffset = {
 
 export const StreamsGroupHeartbeatRequest = message(
   'StreamsGroupHeartbeatRequest',
-  { apiKey: 88, versions: [0, 0], flexibleSince: 0 },
+  { apiKey: 88, versions: [0, 1], flexibleSince: 0 },
   () => ({
     groupId: string(),
     memberId: string(),
@@ -88,7 +88,7 @@ const topicPartition = {
 
 export const StreamsGroupHeartbeatResponse = message(
   'StreamsGroupHeartbeatResponse',
-  { apiKey: 88, versions: [0, 0], flexibleSince: 0 },
+  { apiKey: 88, versions: [0, 1], flexibleSince: 0 },
   () => ({
     throttleTimeMs: int32().default(0),
     errorCode: int16(),
@@ -96,12 +96,14 @@ export const StreamsGroupHeartbeatResponse = message(
     memberId: string(),
     memberEpoch: int32(),
     heartbeatIntervalMs: int32(),
-    acceptableRecoveryLag: int32(),
+    acceptableRecoveryLagLegacy: int32().until(0),
     taskOffsetIntervalMs: int32(),
+    acceptableRecoveryLag: int64().since(1).default(-1).ignorable(),
     status: array(status).nullable(),
     activeTasks: array(taskIds).nullable().default(null),
     standbyTasks: array(taskIds).nullable().default(null),
     warmupTasks: array(taskIds).nullable().default(null),
+    topologyDescriptionRequired: bool().since(1).default(false),
     endpointInformationEpoch: int32(),
     partitionsByUserEndpoint: array({
       userEndpoint: struct(endpoint),

@@ -1,7 +1,7 @@
 /**
  * Sends the assignment from the leader of a classic group to the coordinator, and returns to each member its part.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bytes, int16, int32, message, string, type Infer } from '../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Updates the endpoints and KRaft versions of a voter of the metadata quorum (KIP-853).
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, message, string, struct, uint16, uuid, type Infer } from '../schema.ts';

@@ -2,7 +2,7 @@
  * Requests votes for a candidate in the metadata quorum. A pre-vote (KIP-996) only tests whether the voters would grant
  * them.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bool, int16, int32, int64, message, string, uint16, uuid, type Infer } from '../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Writes commit or abort markers to partitions. The transaction coordinator sends it to the partition leaders.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bool, int16, int32, int64, int8, message, string, type Infer } from '../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Brokers and controllers in __cluster_metadata.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bool, int16, int32, int64, int8, message, string, uint16, uuid, type Infer } from '../../schema.ts';
@@ -105,3 +105,13 @@ export const RegisterControllerRecord = message(
   }),
 );
 export type RegisterControllerRecord = Infer<typeof RegisterControllerRecord>;
+
+/** The registration of a controller is removed. */
+export const UnregisterControllerRecord = message(
+  'UnregisterControllerRecord',
+  { apiKey: 29, versions: [0, 0], flexibleSince: 0 },
+  () => ({
+    controllerId: int32(),
+  }),
+);
+export type UnregisterControllerRecord = Infer<typeof UnregisterControllerRecord>;

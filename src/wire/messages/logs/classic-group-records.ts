@@ -1,7 +1,7 @@
 /**
  * Classic groups in __consumer_offsets: one record holds a whole generation.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bytes, int32, int64, message, string, type Infer } from '../../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Configs, quotas and feature levels in __cluster_metadata.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bool, float64, int16, int8, message, string, type Infer } from '../../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Consumer groups (KIP-848) in __consumer_offsets: the group, its members, its target and current assignment.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bigint64, bytes, int32, int64, int8, message, string, struct, uuid, type Infer } from '../../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Control records, the content of control batches. A key is an int16 with its version and a ControlRecordTypeSchema.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, int64, message, string, struct, uint16, uuid, type Infer } from '../../schema.ts';

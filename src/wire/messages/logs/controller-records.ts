@@ -1,7 +1,7 @@
 /**
  * Internal state of the controller in __cluster_metadata.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { int32, int64, int8, message, string, type Infer } from '../../schema.ts';

@@ -14,7 +14,7 @@ test('framing version, type and version precede a record', () => {
 test('every metadata record reads back in every version', () => {
   const coordinators = /^(RequestHeader|ResponseHeader|SnapshotHeader|SnapshotFooter|KRaftVersion|Voters)/;
   const messages = everyMessage.filter(({ name }) => name.endsWith('Record') && !coordinators.test(name));
-  expect(messages).toHaveLength(26);
+  expect(messages).toHaveLength(27);
   for (const message of messages) {
     for (const version of versionsOf(message)) {
       const value = arbitraryMessage(message, version, new SeededRandom(version + message.apiKey));

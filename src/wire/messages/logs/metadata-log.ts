@@ -14,6 +14,7 @@ import {
   RegisterControllerRecord,
   UnfenceBrokerRecord,
   UnregisterBrokerRecord,
+  UnregisterControllerRecord,
 } from './broker-records.ts';
 import { ClientQuotaRecord, ConfigRecord, FeatureLevelRecord } from './config-records.ts';
 import {
@@ -69,6 +70,7 @@ const messages = [
   RemoveDelegationTokenRecord,
   RegisterControllerRecord,
   ClearElrRecord,
+  UnregisterControllerRecord,
 ] as const;
 
 type MetadataMessage = (typeof messages)[number];

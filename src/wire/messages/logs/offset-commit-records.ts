@@ -1,7 +1,7 @@
 /**
  * Committed offsets in __consumer_offsets: one key per group and partition.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { int32, int64, message, string, uuid, type Infer } from '../../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * The state of a partition's producers at an offset: the content of a .snapshot file of the log.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int16, int32, int64, message, uint32, type Infer } from '../../schema.ts';

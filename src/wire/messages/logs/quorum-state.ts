@@ -1,7 +1,7 @@
 /**
  * The leader epoch and the vote of a quorum voter, as the file quorum-state contains them in JSON.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, int32, int64, message, string, uuid, type Infer } from '../../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * ACLs, SCRAM credentials and delegation tokens in __cluster_metadata.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bytes, int32, int64, int8, message, string, uuid, type Infer } from '../../schema.ts';

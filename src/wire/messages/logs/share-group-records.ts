@@ -1,7 +1,7 @@
 /**
  * Share groups (KIP-932) in __consumer_offsets.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import { array, bigint64, int32, int64, int8, message, string, uuid, type Infer } from '../../schema.ts';

@@ -1,7 +1,7 @@
 /**
  * Streams groups (KIP-1071) in __consumer_offsets.
  *
- * Transcribed from Apache Kafka 4.3 by scripts/transcribe-messages.ts.
+ * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
 import {
@@ -38,6 +38,8 @@ export const StreamsGroupMetadataValue = message(
     metadataHash: bigint64(),
     validatedTopologyEpoch: int32().tagged(0).default(-1),
     lastAssignmentConfigs: array(lastAssignmentConfig).nullable().tagged(1),
+    storedDescriptionTopologyEpoch: int32().tagged(2).default(-1),
+    failedDescriptionTopologyEpoch: int32().tagged(3).default(-1),
   }),
 );
 export type StreamsGroupMetadataValue = Infer<typeof StreamsGroupMetadataValue>;
