@@ -40,18 +40,26 @@ function once<T>(work: () => Promise<T>): () => Promise<T> {
   return () => (doing ??= work());
 }
 
-/** Class path of Apache Kafka's jars. */
-export const kafkaClassPath = once(() =>
-  orMissing('the Apache Kafka jars, which need Maven', async () => {
-    const { stdout } = await run(reference, ['libs']);
+function referenceClassPath(env: NodeJS.ProcessEnv): Promise<string> {
+  return orMissing('the Apache Kafka jars, which need Maven', async () => {
+    const { stdout } = await run(reference, ['libs'], { env });
     return join(stdout.trim(), '*');
-  }),
+  });
+}
+
+/** Class path of Apache Kafka's jars. */
+export const kafkaClassPath = once(() => referenceClassPath(process.env));
+
+/** The release before the reference. */
+export const OLDER_RELEASE = '4.3';
+export const olderKafkaClassPath = once(() =>
+  referenceClassPath({ ...process.env, KAFKA_VERSION: `${OLDER_RELEASE}.0` }),
 );
 
-/** Class path of a version of the Java client, with Jackson (JSON) from Apache Kafka 4.3. */
+/** Class path of a version of the Java client, with Jackson (JSON) from the reference. */
 export async function kafkaClients(version: string): Promise<string> {
   const reference = await kafkaClassPath();
-  if (version === '4.3.0') return reference;
+  if (dirname(reference).endsWith(`-${version}`)) return reference;
   const libs = await mavenJars(`org.apache.kafka:kafka-clients:${version}`);
   const jackson = readdirSync(dirname(reference)).filter((jar) => /^jackson-(core|databind|annotations)-/.test(jar));
   return [join(libs, '*'), ...jackson.map((jar) => join(dirname(reference), jar))].join(':');

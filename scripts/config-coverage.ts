@@ -1,5 +1,5 @@
 /**
- * Generates docs/configs.md: every config of Apache Kafka 4.3, and whether Ottla implements it.
+ * Generates docs/configs.md: every config of Apache Kafka 4.4, and whether Ottla implements it.
  *   npx tsx scripts/config-coverage.ts           writes the page
  *   npx tsx scripts/config-coverage.ts --check   exits with 1 if the page is not up to date
  */
@@ -46,7 +46,7 @@ export function configsPage(): string {
     '# Every config, and whether it is supported',
     '',
     'Generated from the definitions by `npx tsx scripts/config-coverage.ts`. Ottla accepts and validates all configs of Apache',
-    'Kafka 4.3, with the same types and defaults. A supported config has the same effect as in Kafka. The others are stored and',
+    'Kafka 4.4, with the same types and defaults. A supported config has the same effect as in Kafka. The others are stored and',
     'returned by DescribeConfigs, but have no effect yet; at start, the log lists those that were set under `no effect yet`.',
     'The column "changes" says when a new value applies: at start, per broker without a restart, or at any time for all brokers.',
     'A single node starts with [a few other defaults](configuration.md).',

@@ -5,7 +5,7 @@ const PACKAGE = /(?:^|\/)node_modules\/((?:@[^/]+\/)?[^/]+)\/(?!.*node_modules\/
 const LICENCE_FILE = /^(licen[cs]e|copying|notice)/i;
 
 /** The message definitions are generated from those of Apache Kafka, see scripts/transcribe-messages.ts. */
-const KAFKA = `Apache Kafka 4.3.0 (Apache-2.0, the text of which is in the file LICENSE of this package): definitions of messages
+const KAFKA = `Apache Kafka 4.4.0 (Apache-2.0, the text of which is in the file LICENSE of this package): definitions of messages
 
 Apache Kafka
 Copyright 2026 The Apache Software Foundation.

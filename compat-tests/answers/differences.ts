@@ -142,11 +142,11 @@ export function differencesPage(): string {
   return [
     '# Differences between the responses of Ottla and Apache Kafka',
     '',
-    'A test suite (`compat-tests/answers/run`) sends the same requests to Ottla and to Apache Kafka 4.3.0, for every version of',
+    'A test suite (`compat-tests/answers/run`) sends the same requests to Ottla and to Apache Kafka 4.4.0, for every version of',
     'every API that Ottla supports, and compares the responses field by field. The differences below are intended; any other is',
     'a bug.',
     '',
-    '| What | Apache Kafka 4.3 | Ottla | Why |',
+    '| What | Apache Kafka 4.4 | Ottla | Why |',
     '| --- | --- | --- | --- |',
     ...rows,
     '',

@@ -60,7 +60,7 @@ export class Report {
       row([api, span([...versions]), responses, equal, expected, responses - equal - expected]),
     );
     return [
-      `# Responses of ${broker} compared with Apache Kafka 4.3`,
+      `# Responses of ${broker} compared with Apache Kafka 4.4`,
       '',
       `${this.responses} responses compared field by field. "Listed" refers to docs/differences.md.`,
       '',

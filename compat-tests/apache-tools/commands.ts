@@ -267,7 +267,7 @@ const cluster: readonly Command[] = [
   change('leader-election', '--election-type preferred --all-topic-partitions'),
   read('broker-api-versions', ''),
   read('features', 'describe'),
-  change('features', 'upgrade --metadata 4.3-IV0 --dry-run'),
+  change('features', 'upgrade --metadata 4.4-IV2 --dry-run'),
   change('features', 'upgrade --feature metadata.version=99'),
   change('features', 'upgrade --feature no.such.feature=1'),
   change('features', 'downgrade --metadata 3.7-IV0 --dry-run'),

@@ -33,8 +33,8 @@ const usage = `usage: behaviours/run [--broker ottla|apache|both] [--client NAME
 
 const clients: Readonly<Record<string, (address: string) => Promise<Client>>> = {
   kafkajs: kafkajsClient,
-  java: (address) => javaClient('4.3', address),
-  'java-4.4': (address) => javaClient('4.4', address),
+  java: (address) => javaClient('4.4', address),
+  'java-4.3': (address) => javaClient('4.3', address),
   'java-3.6': (address) => javaClient('3.6', address),
   'java-2.8': (address) => javaClient('2.8', address),
   platformatic: platformaticClient,

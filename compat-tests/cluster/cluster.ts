@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { answersApiVersions, freePort, repository, type BrokerKind } from '../brokers.ts';
 import { Program, type Command } from '../program.ts';
-import { kafkaClassPath } from '../toolchain.ts';
+import { kafkaClassPath, OLDER_RELEASE, olderKafkaClassPath } from '../toolchain.ts';
 
 const run = promisify(execFile);
 /** Time limit for the start of a node. Several JVMs start slowly on a busy machine. */
@@ -46,6 +46,8 @@ export class ClusterNode {
   readonly folder: string;
   /** The command that runs it as a node of Ottla. */
   ottla = OTTLA;
+  /** The jars that run it as a node of Apache Kafka. */
+  classPath = kafkaClassPath;
   readonly #jvm: readonly string[];
   #kind: BrokerKind;
   #program: Program | undefined;
@@ -139,7 +141,7 @@ export class ClusterNode {
     if (this.#kind === 'apache')
       return {
         command: 'java',
-        args: [...this.#jvm, LOGGING, '-cp', await kafkaClassPath(), 'kafka.Kafka', properties],
+        args: [...this.#jvm, LOGGING, '-cp', await this.classPath(), 'kafka.Kafka', properties],
       };
     if (!existsSync(this.ottla)) throw new Error('dist/cli/main.js is missing: run `npm run build` first');
     return {
@@ -159,6 +161,8 @@ export interface ClusterOptions {
   readonly jvm?: readonly string[];
   /** The command of another release of Ottla. */
   readonly ottla?: string;
+  /** Whether the cluster has the features of `OLDER_RELEASE`, and the last broker runs that release as Apache Kafka. */
+  readonly hasOlderBroker?: boolean;
 }
 
 type Role = 'broker' | 'controller';
@@ -200,6 +204,10 @@ export class Cluster {
     for (const broker of brokers) await cluster.format(broker, 'broker');
     for (const node of cluster.nodes) node.ottla = ottla;
     cluster.brokers = brokers;
+    if (options.hasOlderBroker === true) {
+      (brokers.at(-1) as ClusterNode).classPath = olderKafkaClassPath;
+      if (controller.kind === 'ottla') controller.configure(`ottla.as=${OLDER_RELEASE}`);
+    }
     try {
       await controller.start();
       await Promise.all(brokers.map((broker) => broker.start()));
@@ -234,6 +242,7 @@ export class Cluster {
         this.#clusterId,
         '-c',
         join(node.folder, 'server.properties'),
+        ...(this.#options.hasOlderBroker === true ? ['--release-version', OLDER_RELEASE] : []),
       ];
       await run('java', [...SMALL_JVM, LOGGING, '-cp', await kafkaClassPath(), ...tool]);
       return;

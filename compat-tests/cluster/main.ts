@@ -104,6 +104,7 @@ const { values: options } = parseArgs({
     ottla: { type: 'string', default: '0' },
     controller: { type: 'string', default: 'apache' },
     exchange: { type: 'boolean', default: false },
+    older: { type: 'boolean', default: false },
     rounds: { type: 'string', default: process.env['OTTLA_CLUSTER_ROUNDS'] ?? '1' },
   },
 });
@@ -112,14 +113,14 @@ if (
   !(ottlaCount >= 0 && ottlaCount <= BROKERS) ||
   (options.controller !== 'ottla' && options.controller !== 'apache')
 ) {
-  console.error('usage: cluster/run [--ottla 0..3] [--controller ottla|apache] [--exchange] [--rounds N]');
+  console.error('usage: cluster/run [--ottla 0..3] [--controller ottla|apache] [--exchange] [--older] [--rounds N]');
   process.exit(2);
 }
 const brokers = Array.from({ length: BROKERS }, (_, i): BrokerKind => (i < ottlaCount ? 'ottla' : 'apache'));
 let cluster: Cluster | undefined;
 const started = Date.now();
 try {
-  cluster = await Cluster.start({ brokers, controller: options.controller });
+  cluster = await Cluster.start({ brokers, controller: options.controller, hasOlderBroker: options.older });
   console.log(`   brokers ${brokers.join(', ')}, controller ${options.controller}: started in ${seconds()} s`);
   const clients = await Clients.start(cluster.addresses);
   await clients.run('create');

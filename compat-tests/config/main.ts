@@ -9,7 +9,7 @@ import { compiledJava } from '../toolchain.ts';
 import { compareValues } from './values.ts';
 
 /**
- * Sends the requests of scenarios.json to running brokers, and compares their responses with src/config/reference-4.3.json:
+ * Sends the requests of scenarios.json to running brokers, and compares their responses with src/config/reference-4.4.json:
  *   run                both brokers
  *   run apache|ottla   one of them
  *   run --write        writes the responses of Apache Kafka to that file
@@ -26,7 +26,7 @@ interface Step {
 
 const here = join(repository, 'compat-tests/config');
 const scenariosFile = join(here, 'scenarios.json');
-const referenceFile = join(repository, 'src/config/reference-4.3.json');
+const referenceFile = join(repository, 'src/config/reference-4.4.json');
 const read = (file: string): Record<string, Scenario> =>
   JSON.parse(readFileSync(file, 'utf8')) as Record<string, Scenario>;
 

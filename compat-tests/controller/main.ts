@@ -26,11 +26,11 @@ const rounds = Number(process.env['ROUNDS'] ?? 40);
 const STEPS = 25;
 const BROKERS = [1, 2, 3, 4, 5];
 const FEATURES = Object.entries({
-  'metadata.version': [7, 30],
+  'metadata.version': [7, 33],
   'transaction.version': [0, 2],
   'group.version': [0, 1],
   'eligible.leader.replicas.version': [0, 1],
-  'share.version': [0, 1],
+  'share.version': [0, 2],
   'streams.version': [0, 1],
 }).map(([name, [minSupportedVersion = 0, maxSupportedVersion = 0]]) => ({
   name,

@@ -16,7 +16,7 @@ const here = import.meta.dirname;
 /** By the value of `--client`. */
 export const processors: Readonly<Record<string, Processor>> = {
   java: {
-    name: 'kafka-clients 4.3.0',
+    name: 'kafka-clients 4.4.0',
     inputs: 32_000,
     command: async (args) => javaCommand(await compiledJava([join(here, 'Processor.java')]), 'Processor', args),
   },

@@ -9,7 +9,7 @@ import { Broker, type BrokerKind } from '../brokers.ts';
 import { javaCommand, Program } from '../program.ts';
 import { readTopic } from '../read-committed.ts';
 import { Tally } from '../tally.ts';
-import { kafkaClassPath } from '../toolchain.ts';
+import { olderKafkaClassPath } from '../toolchain.ts';
 import { connectAdmin, createTopics } from '../topics.ts';
 
 type Alias = 'left' | 'right';
@@ -148,7 +148,7 @@ async function startMirrorMaker(
   ];
   writeFileSync(file, lines.map((line) => `${line}\n`).join(''));
   const main = 'org.apache.kafka.connect.mirror.MirrorMaker';
-  const program = new Program('mirror-maker', javaCommand(await kafkaClassPath(), main, [file], 'INFO'), onLine);
+  const program = new Program('mirror-maker', javaCommand(await olderKafkaClassPath(), main, [file], 'INFO'), onLine);
   program.start();
   return program;
 }

@@ -27,3 +27,4 @@ export { randomUuid, SeededRandom, systemRandom, ZERO_UUID, type Random } from '
 export { SpareFiles } from './spare-files.ts';
 export { systemMemoryBytes } from './system-memory.ts';
 export { isoTime, parseTime, timeOfDay } from './time-text.ts';
+export { isSubnet, parseSubnet } from './subnet.ts';

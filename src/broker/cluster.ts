@@ -8,7 +8,7 @@ import {
   type LocalController,
   type RemoteClusterOptions,
 } from '../metadata/index.ts';
-import type { Forward } from '../server/index.ts';
+import { featureLimitsOf, type Forward } from '../server/index.ts';
 
 export interface OpenedCluster {
   readonly cluster: Cluster;
@@ -51,7 +51,12 @@ export async function openCluster(options: RemoteClusterOptions): Promise<Opened
   if (!hasRemoteController(config)) {
     refuseMissingLog(options.fs, config.get('metadata.log.dir'), config.get('log.dirs'));
     const properties = new Map(config.layers.flatMap((layer) => [...layer.properties]));
-    const cluster = await LocalCluster.open({ ...options, rack: config.get('broker.rack'), config: properties });
+    const cluster = await LocalCluster.open({
+      ...options,
+      rack: config.get('broker.rack'),
+      config: properties,
+      featureLimits: featureLimitsOf(properties),
+    });
     const { controller } = cluster;
     return { cluster, controller, serve: () => cluster.serve(), leave: () => cluster.leave(), forward: undefined };
   }

@@ -42,6 +42,7 @@ export function logConfig(broker: BrokerConfig, overrides: Properties): LogConfi
     segmentIndexBytes: topic.get('segment.index.bytes'),
     indexIntervalBytes: topic.get('index.interval.bytes'),
     maxMessageBytes: topic.get('max.message.bytes'),
+    maxDecompressedMessageBytes: topic.get('max.decompressed.message.bytes'),
     retentionMs: topic.get('retention.ms'),
     retentionBytes: topic.get('retention.bytes'),
     cleanupPolicy: { delete: cleanup.includes('delete'), compact: cleanup.includes('compact') },

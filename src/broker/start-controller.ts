@@ -1,7 +1,7 @@
 import { assert, LogLevels } from '../base/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType, LocalController, type MetadataImage } from '../metadata/index.ts';
-import { answerFrame, type ConnectionContext } from '../server/index.ts';
+import { featureLimitsOf, answerFrame, type ConnectionContext } from '../server/index.ts';
 import { LogDirectories } from '../storage/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { Environment } from './broker.ts';
@@ -85,6 +85,7 @@ async function start(
   // Storing the epoch at the end marks a clean shutdown, after which the metadata log must be valid to its end.
   let epoch = directories.previousBrokerEpoch;
   cleanups.add(() => directories.close({ brokerEpoch: epoch }));
+  const properties = new Map(config.layers.flatMap((layer) => [...layer.properties]));
   const controller = await LocalController.open({
     fs,
     clock,
@@ -94,7 +95,8 @@ async function start(
     nodeId,
     clusterId,
     ownBrokerId: undefined,
-    config: new Map(config.layers.flatMap(({ properties }) => [...properties])),
+    config: properties,
+    featureLimits: featureLimitsOf(properties),
     wasStoppedCleanly: epoch !== undefined,
     onFailed: fail,
   });

@@ -16,7 +16,7 @@ import {
   type Properties,
 } from './index.ts';
 
-/** Requests to Apache Kafka 4.3.0 and its responses, recorded by compat-tests/config/run --write. */
+/** Requests to Apache Kafka 4.4.0 and its responses, recorded by compat-tests/config/run --write. */
 interface Scenario {
   readonly properties: Readonly<Record<string, string>>;
   readonly steps: readonly Step[];
@@ -33,7 +33,7 @@ interface Step {
   readonly entries?: readonly unknown[];
 }
 
-const reference = JSON.parse(readFileSync(new URL('./reference-4.3.json', import.meta.url), 'utf8')) as Record<
+const reference = JSON.parse(readFileSync(new URL('./reference-4.4.json', import.meta.url), 'utf8')) as Record<
   string,
   Scenario
 >;
@@ -112,7 +112,7 @@ function row(entry: DescribedConfig): unknown[] {
 
 const given = (properties: Readonly<Record<string, string>> = {}): Properties => new Map(Object.entries(properties));
 
-describe.each(Object.entries(reference))('configs behave as in Apache Kafka 4.3.0 (%s)', (_, scenario) => {
+describe.each(Object.entries(reference))('configs behave as in Apache Kafka 4.4.0 (%s)', (_, scenario) => {
   const configs = new Configs(given(scenario.properties));
 
   // Errors for unknown topics and brokers come from the request handler, not from this module.

@@ -32,7 +32,7 @@ export interface ServedFeature {
  * streams.version are not supported yet.
  */
 export const SERVED_FEATURES: readonly ServedFeature[] = [
-  { name: METADATA_VERSION, min: 7, max: 30, initial: 30 },
+  { name: METADATA_VERSION, min: 7, max: 33, initial: 33 },
   { name: TRANSACTION_VERSION, min: 0, max: 2, initial: 2 },
   { name: GROUP_VERSION, min: 0, max: 1, initial: 1 },
   { name: ELIGIBLE_LEADER_REPLICAS_VERSION, min: 0, max: 1, initial: 1, needs: { [METADATA_VERSION]: 23 } },
@@ -46,7 +46,7 @@ export const SERVED_FEATURES: readonly ServedFeature[] = [
 export const REGISTERED_FEATURES: readonly Pick<ServedFeature, 'name' | 'min' | 'max'>[] = [
   ...SERVED_FEATURES,
   { name: KRAFT_VERSION, min: 0, max: 1 },
-  { name: 'share.version', min: 0, max: 1 },
+  { name: 'share.version', min: 0, max: 2 },
   { name: 'streams.version', min: 0, max: 1 },
 ];
 
@@ -65,7 +65,7 @@ export function unsupportedFeatures(features: Features): string {
 export function missingFeature(features: Features, name: string, level: number): string | undefined {
   const current = features.get(name) ?? 0;
   if (current >= level) return undefined;
-  return `${name} is ${current}; raise it with \`ottla cluster features upgrade ${name}=${level}\`.`;
+  return `${name} is ${current}; raise it with \`ottla cluster features upgrade ${name}=${level} --execute\`.`;
 }
 
 export function servedFeature(name: string): ServedFeature | undefined {

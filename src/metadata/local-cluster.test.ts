@@ -153,7 +153,7 @@ describe('a new node', () => {
     const image = cluster.image();
     expect(image.clusterId).toBe(CLUSTER);
     expect([...image.features]).toEqual([
-      ['metadata.version', 30],
+      ['metadata.version', 33],
       ['transaction.version', 2],
       ['group.version', 1],
       ['eligible.leader.replicas.version', 1],

@@ -36,6 +36,8 @@ export interface LocalControllerOptions {
   readonly ownBrokerId: number | undefined;
   /** The node's static configs by name: the defaults of topics and brokers. */
   readonly config: ReadonlyMap<string, string>;
+  /** The highest levels with which features start in a new cluster. */
+  readonly featureLimits?: ReadonlyMap<string, number>;
   /** Whether the node's previous run ended with a clean stop. If so, the log must be valid to its end. */
   readonly wasStoppedCleanly: boolean;
   /** Called if a write to the metadata log fails or the log has lost records, after which the node must stop. */
@@ -98,7 +100,9 @@ export class LocalController {
       this.#unreadFrom = Math.min(stored.unreadFrom ?? Infinity, log.endOffset);
       this.#epoch = Math.max(stored.leaderEpoch, log.latestEpoch) + 1;
       const isNew = !publisher.image.features.has(METADATA_VERSION);
-      const formatted = isNew ? formattedRecords(fs, `${dirname(directory)}/bootstrap.checkpoint`, clock.now()) : [];
+      const formatted = isNew
+        ? formattedRecords(fs, `${dirname(directory)}/bootstrap.checkpoint`, clock.now(), options.featureLimits)
+        : [];
       store.checkFeatures(featuresIn(formatted));
       this.#writeQuorumState(stored.unreadFrom);
       const { isWithinTransaction } = publisher;

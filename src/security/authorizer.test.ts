@@ -45,7 +45,7 @@ describe('an ACL applies to', () => {
     ['no user if the type of the principal is in lower case', { principal: 'user:*' }, false],
     ['its host', { host: '10.0.0.1' }, true],
     ['no other host', { host: '10.0.0.2' }, false],
-    ['no network', { host: '10.0.0.0/8' }, false],
+    ['its subnet', { host: '10.0.0.0/8' }, true],
   ])('%s', (_, fields, isAllowed) => {
     expect(mayAlice([fields])).toBe(isAllowed);
   });
@@ -131,4 +131,22 @@ test.each([
   ['2001:db8::', '2001:db8:0:0:0:0:0:0'],
 ])('ACLs have the address %s as %s', (address, host) => {
   expect(hostInAcls(address)).toBe(host);
+});
+
+test.each([
+  ['10.0.0.0/24', '10.0.0.0', true],
+  ['10.0.0.9/24', '10.0.0.255', true],
+  ['10.0.0.0/24', '10.0.1.0', false],
+  ['010.0.0.0/8', '10.1.1.1', true],
+  ['0.0.0.0/0', '::1', false],
+  ['::/0', '10.0.0.1', false],
+  ['2001:db8::/32', '2001:db8::7', true],
+  ['2001:db8::/32', '2001:db9::7', false],
+  ['10.0.0.0/33', '10.0.0.0', false],
+])('an ACL for the subnet %s applies to %s: %s', (host, address, applies) => {
+  const client = by('alice', address);
+  expect(authorizer([{ host, resourceName: 'orders' }]).isAllowedOnAny(client, 'Read', 'Topic')).toBe(applies);
+  expect(authorizer([{}, { host, permissionType: deny }]).decide(client, 'Read', 'Topic', 'orders').isAllowed).toBe(
+    !applies,
+  );
 });

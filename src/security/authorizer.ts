@@ -1,3 +1,4 @@
+import { isSubnet, parseSubnet } from '../base/index.ts';
 import {
   ACL_WILDCARD,
   AclOperation,
@@ -98,7 +99,7 @@ export class Authorizer {
     for (const pattern of patterns) {
       for (const principal of new Set([action.principal, EVERY_USER])) {
         for (const acl of acls.of(pattern, principal)) {
-          if (acl.host !== ACL_WILDCARD && acl.host !== action.host) continue;
+          if (!coversHost(acl, action.host)) continue;
           const isNamed = acl.operation === AclOperation.All || acl.operation === AclOperation[action.operation];
           if (acl.permissionType === AclPermission.deny) {
             if (isNamed) return { isAllowed: false, rule: describe(acl) };
@@ -121,7 +122,7 @@ export class Authorizer {
     const denied = new Set<string>();
     for (const [, acl] of this.#acls().entries()) {
       if (acl.resourceType !== AclResource[resource]) continue;
-      if (acl.host !== ACL_WILDCARD && acl.host !== host) continue;
+      if (!coversHost(acl, host)) continue;
       if (acl.principal !== principal && acl.principal !== EVERY_USER) continue;
       if (acl.operation !== AclOperation.All && acl.operation !== AclOperation[operation]) continue;
       if (acl.permissionType === AclPermission.allow) allowed.push(acl);
@@ -137,6 +138,14 @@ export class Authorizer {
       return true;
     });
   }
+}
+
+const subnets = new WeakMap<Acl, ReturnType<typeof parseSubnet>>();
+
+function coversHost(acl: Acl, host: string): boolean {
+  if (!isSubnet(acl.host)) return acl.host === ACL_WILDCARD || acl.host === host;
+  if (!subnets.has(acl)) subnets.set(acl, parseSubnet(acl.host));
+  return subnets.get(acl)?.(host) ?? false;
 }
 
 /** An address in the format of Java, because ACLs compare addresses as text: `::1` is `0:0:0:0:0:0:0:1`. */

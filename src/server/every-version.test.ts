@@ -144,7 +144,7 @@ const meaningful: Readonly<Record<string, (names: Names, version: number) => obj
   }),
   ListPartitionReassignments: () => ({ topics: [{ name: 'orders', partitionIndexes: [0] }] }),
   DescribeQuorum: () => ({ topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] }),
-  UpdateFeatures: () => ({ featureUpdates: [{ feature: 'metadata.version', maxVersionLevel: 30 }] }),
+  UpdateFeatures: () => ({ featureUpdates: [{ feature: 'metadata.version', maxVersionLevel: 33 }] }),
   UnregisterBroker: () => ({ brokerId: 77 }),
   AddRaftVoter: () => ({ clusterId: null, timeoutMs: 1000, voterId: 2, voterDirectoryId: ZERO_UUID, listeners: [] }),
   RemoveRaftVoter: () => ({ clusterId: null, voterId: 2, voterDirectoryId: ZERO_UUID }),

@@ -9,6 +9,7 @@ export type { Forward } from './forwarding/forwarded.ts';
 export { groupCoordinator, type GroupCoordinator } from './coordinators/group-coordinator.ts';
 export {
   defaultsOf,
+  featureLimitsOf,
   imitate,
   imitationConfigs,
   imitationEnvironment,

@@ -100,7 +100,7 @@ export const framing: readonly Row[] = [
     assert.equal((await stage.produce(topic, batch(['a']), { version: 3 })).errorCode, 0);
     assert.equal((await stage.fetch(topic, 0, { version: 4 })).highWatermark, 1);
   }),
-  row('C-7', 'each API is advertised with the versions of Apache Kafka 4.3', async (stage) => {
+  row('C-7', 'each API is advertised with the versions of Apache Kafka 4.4', async (stage) => {
     for (const { apiKey, minVersion, maxVersion } of (await apiVersions(stage)).apiKeys) {
       const [low = -1, high = -1] = apis.get(apiKey)?.request.versions ?? [];
       const unstable = apiKey === INIT_PRODUCER_ID ? 1 : 0;

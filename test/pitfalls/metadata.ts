@@ -163,8 +163,8 @@ export const metadata: readonly Row[] = [
         results.map(({ errorCode }) => errorCode),
         [0, 0],
       );
-      assert.equal(results[0]?.configs.length, 33);
-      assert.ok((results[1]?.configs.length ?? 0) >= 340);
+      assert.equal(results[0]?.configs.length, 37);
+      assert.ok((results[1]?.configs.length ?? 0) >= 350);
       for (const { name, configSource, configType, documentation } of results.flatMap(({ configs }) => configs))
         assert.ok(configSource > 0 && configType > 0 && documentation !== null, name);
       const retention = results[0].configs.find(({ name }) => name === 'retention.ms');
@@ -257,7 +257,7 @@ export const metadata: readonly Row[] = [
       topics: [{ name: stage.name('new'), numPartitions: -1, replicationFactor: -1, assignments: [], configs: [] }],
       timeoutMs: 10_000,
     });
-    assert.equal(topics[0]?.configs?.length, 33);
+    assert.equal(topics[0]?.configs?.length, 37);
     assert.ok((topics[0]?.numPartitions ?? 0) > 0 && topics[0]?.replicationFactor === 1);
   }),
   row('probe', 'an unknown config and an invalid value are INVALID_CONFIG', async (stage) => {

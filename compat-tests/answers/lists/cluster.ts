@@ -1,4 +1,5 @@
 import { conversation, type Conversation } from '../conversation.ts';
+import { pick } from '../fit.ts';
 
 export const clusterConversations: readonly Conversation[] = [
   conversation('ApiVersions', 'client names', async (talk) => {
@@ -7,6 +8,10 @@ export const clusterConversations: readonly Conversation[] = [
       clientSoftwareVersion,
     });
     await talk.ask('plain', 'ApiVersions', software('answers', '1.0'));
+    const own = pick(await talk.askUnrecorded('Metadata', { topics: [] }, { version: 12 }), 'clusterId');
+    for (const [label, clusterId] of Object.entries(talk.version < 5 ? {} : { this: own, another: 'other', no: null }))
+      for (const nodeId of [1, 2, -1])
+        await talk.ask(`${label} cluster, node ${nodeId}`, 'ApiVersions', { ...software('a', '1'), clusterId, nodeId });
     for (const [name, version] of [
       ['', '1'],
       ['a', ''],

@@ -105,6 +105,15 @@ const unregistration = conversation('UnregisterBroker', 'unknown brokers', async
   for (const brokerId of [77, -1, maxInt]) await talk.ask(`broker ${brokerId}`, 'UnregisterBroker', { brokerId });
 });
 
+const controllerUnregistration = conversation(
+  'UnregisterController',
+  'active and unknown controllers',
+  async (talk) => {
+    for (const controllerId of [1, 77, -1, maxInt])
+      await talk.ask(`controller ${controllerId}`, 'UnregisterController', { controllerId });
+  },
+);
+
 type FeatureLevel = readonly [feature: string, maxVersionLevel: number, upgradeType?: number];
 
 function update(talk: Talk, label: string, levels: readonly FeatureLevel[], more: Fields = {}): Promise<Fields> {
@@ -122,8 +131,8 @@ const featureChecks = conversation(
   async (talk) => {
     const all = (label: string, ...levels: FeatureLevel[]): Promise<Fields> => update(talk, label, levels);
     await all('nothing');
-    await all('the current metadata version', ['metadata.version', 30]);
-    for (const level of [31, 32, 7, 6, 29, 1, 0, -1, -32768, 32767]) {
+    await all('the current metadata version', ['metadata.version', 33]);
+    for (const level of [34, 35, 32, 30, 7, 6, 29, 1, 0, -1, -32768, 32767]) {
       await all(`metadata version ${level}`, ['metadata.version', level]);
       if (talk.version === 0) continue;
       await all(`metadata version ${level}, safely`, ['metadata.version', level, SAFE_DOWNGRADE]);
@@ -141,9 +150,9 @@ const featureChecks = conversation(
     await all('no name', ['', 1]);
     await all('the current kraft version', ['kraft.version', 0]);
     await all('a kraft version too high', ['kraft.version', 2]);
-    await all('good and bad', ['metadata.version', 30], ['no.such.feature', 1]);
-    await all('two good ones', ['metadata.version', 30], [elr, 1]);
-    await update(talk, 'timeout 0', [['metadata.version', 30]], { timeoutMs: 0 });
+    await all('good and bad', ['metadata.version', 33], ['no.such.feature', 1]);
+    await all('two good ones', ['metadata.version', 33], [elr, 1]);
+    await update(talk, 'timeout 0', [['metadata.version', 33]], { timeoutMs: 0 });
     if (talk.version === 0) return;
     for (const upgradeType of [0, 4, -1]) await all(`upgrade type ${upgradeType}`, [elr, 1, upgradeType]);
     await update(talk, 'validate only', [[elr, 1]], { validateOnly: true });
@@ -153,7 +162,7 @@ const featureChecks = conversation(
       talk,
       'validate only, two',
       [
-        ['metadata.version', 30],
+        ['metadata.version', 33],
         [elr, 1],
       ],
       { validateOnly: true },
@@ -197,6 +206,7 @@ export const quorumConversations: readonly Conversation[] = [
   quorum,
   ...voters,
   unregistration,
+  controllerUnregistration,
   featureChecks,
   featureChanges,
 ];

@@ -355,7 +355,7 @@ export async function apacheToolsClient(address: string): Promise<Client> {
 
   return {
     name: 'apache-tools',
-    version: "Apache Kafka's tools 4.3.0",
+    version: "Apache Kafka's tools 4.4.0",
     verbs,
     abilities: new Set([
       'gzip',

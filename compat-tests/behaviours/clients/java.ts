@@ -27,7 +27,7 @@ export async function javaClient(version: keyof typeof versions, address: string
   const classPath = await compiledJava([...sources, source(folder, 'ByVersion.java')], await kafkaClients(full));
   const flags = ['-Xmx512m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
   return clientByDriver({
-    name: version === '4.3' ? 'java' : `java-${version}`,
+    name: version === '4.4' ? 'java' : `java-${version}`,
     version: `kafka-clients ${full}`,
     wording: 'java',
     driver: new Driver('java', [...flags, '-cp', classPath, 'JavaClient', address]),

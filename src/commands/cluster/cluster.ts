@@ -4,6 +4,7 @@ import { counted } from '../output/text.ts';
 import { defaultCommand, type Define } from '../session/action.ts';
 import { listOf, wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
+import { addFeaturesCommand } from './features.ts';
 import { health } from './health.ts';
 import { readLayout } from './layout.ts';
 import { balance, drain } from './moving.ts';
@@ -34,6 +35,7 @@ export function clusterCommand(define: Define): Command {
   define(cluster.command('unregister'), unregister)
     .description('remove a drained and stopped broker from the cluster')
     .argument('<id>', 'the broker', wholeNumber(0));
+  addFeaturesCommand(cluster, define);
   return cluster;
 }
 

@@ -1,13 +1,13 @@
 import { definitionOf, type BrokerConfigName } from '../definitions/brokers.ts';
 import { clientMetricsConfigs } from '../definitions/client-metrics.ts';
 import type { ConfigDefinition, ConfigProblem, Properties } from '../definitions/definition.ts';
-import { groupConfigs } from '../definitions/groups.ts';
+import { groupConfigs, STREAMS_ASSIGNOR } from '../definitions/groups.ts';
 import { wholeNumber } from '../definitions/text.ts';
 import { topicConfigs } from '../definitions/topics.ts';
 import { configSource, type BrokerConfig } from '../effective/broker-config.ts';
 import { brokenRules } from '../effective/broker-rules.ts';
 import { groupBounds, groupTimings } from '../effective/group-bounds.ts';
-import { groupConfig } from '../effective/group-config.ts';
+import { groupConfig, streamsAssignorNames } from '../effective/group-config.ts';
 import { brokenTopicRules } from './topic-rules.ts';
 
 /** The reason for refusing a change, with Kafka's error code. */
@@ -36,11 +36,16 @@ export function validateGroupConfigs(overrides: Properties, broker: BrokerConfig
   for (const { name, min, max } of groupBounds) {
     const value = group.get(name);
     const atLeast = min === undefined ? undefined : broker.get(min);
-    const atMost = broker.get(max);
+    const atMost = max === undefined ? Infinity : broker.get(max);
     if (atLeast !== undefined && value < atLeast) {
       problems.push({ name, message: `${name} cannot be ${value}: ${min} is ${atLeast}` });
     }
     if (value > atMost) problems.push({ name, message: `${name} cannot be ${value}: ${max} is ${atMost}` });
+  }
+  const [assignor, assignors] = [group.get(STREAMS_ASSIGNOR), streamsAssignorNames(broker)];
+  if (assignor !== null && !assignors.includes(assignor)) {
+    const message = `${STREAMS_ASSIGNOR} '${assignor}' is not a registered task assignor. Registered assignors are: [${assignors.join(', ')}].`;
+    problems.push({ name: STREAMS_ASSIGNOR, message });
   }
   for (const { session, heartbeat } of groupTimings) {
     if (group.get(session) > group.get(heartbeat)) continue;

@@ -1,9 +1,10 @@
 import { brokerConfigs, brokerSynonyms, definitionOf, type BrokerConfigName } from '../definitions/brokers.ts';
 import { clientMetricsConfigs } from '../definitions/client-metrics.ts';
 import type { ConfigDefinition, ConfigType, Properties } from '../definitions/definition.ts';
-import { groupConfigs, groupSynonym } from '../definitions/groups.ts';
+import { groupConfigs, groupSynonym, STREAMS_ASSIGNOR } from '../definitions/groups.ts';
 import { topicConfigs, topicSynonyms, type TopicConfigName } from '../definitions/topics.ts';
 import { configSource, type BrokerConfig, type ConfigSource } from '../effective/broker-config.ts';
+import { streamsAssignorNames } from '../effective/group-config.ts';
 
 /** The value that one source has for a config or for one of its synonyms. */
 export interface DescribedSynonym {
@@ -72,10 +73,13 @@ export function describeTopic(config: BrokerConfig, overrides: Properties): Desc
 
 /** All configs of a group, including those inherited from the broker. Sorted by name. */
 export function describeGroup(config: BrokerConfig, overrides: Properties): DescribedConfig[] {
-  return [...groupConfigs.values()].map((definition) => {
+  const listed = [...groupConfigs.values()].filter(({ name, internal }) => !internal || overrides.has(name));
+  return listed.map((definition) => {
     const own = ownText(definition, overrides);
     const synonym = groupSynonym(definition.name);
     const entry = describedResource(config, definition, own, configSource.group, synonym);
+    if (definition.name === STREAMS_ASSIGNOR)
+      return { ...entry, value: own ?? streamsAssignorNames(config)[0] ?? null };
     if (synonym !== undefined) return entry;
     const standing = { name: definition.name, value: definition.defaultValue, source: configSource.default };
     return { ...entry, synonyms: [...entry.synonyms, standing] };

@@ -35,6 +35,8 @@ function tieredProblems(topic: TopicConfig, broker: BrokerConfig): ConfigProblem
   problems.push(
     ...localRetentionProblems(topic, 'local.retention.ms', 'retention.ms'),
     ...localRetentionProblems(topic, 'local.retention.bytes', 'retention.bytes'),
+    ...copyLagProblems(topic, 'ms'),
+    ...copyLagProblems(topic, 'bytes'),
   );
   return problems;
 }
@@ -57,4 +59,14 @@ function localRetentionProblems(
     return [{ name: localName, message: `${localName} (${local}) must not be more than ${totalName} (${total})` }];
   }
   return [];
+}
+
+/** A segment must be copied to tiered storage before its local retention ends. */
+function copyLagProblems(topic: TopicConfig, unit: 'ms' | 'bytes'): ConfigProblem[] {
+  const name = `remote.copy.lag.${unit}` as const;
+  const [lag, local] = [topic.get(name), topic.get(`local.retention.${unit}`)];
+  const limit = local === -2 ? topic.get(`retention.${unit}`) : local;
+  return limit < 0 || lag <= limit
+    ? []
+    : [{ name, message: `${name} (${lag}) must not be more than local.retention.${unit} (${limit})` }];
 }

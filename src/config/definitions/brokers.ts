@@ -28,7 +28,7 @@ const table = {
 };
 
 /**
- * Every broker config of Kafka 4.3, sorted by name. DescribeConfigs lists 340 of them always, and 20 internal and 3
+ * Every broker config of Kafka 4.4, sorted by name. DescribeConfigs lists 350 of them always, and 29 internal and 3
  * dynamic ones only if they are set.
  */
 export const brokerConfigs = define(table);

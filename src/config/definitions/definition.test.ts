@@ -17,11 +17,11 @@ function topic(name: string): ConfigDefinition {
 }
 
 describe('config definitions', () => {
-  test('include every config that DescribeConfigs of Kafka 4.3 lists', () => {
+  test('include every config that DescribeConfigs of Kafka 4.4 lists', () => {
     const listed = Object.entries(tables).map(([kind, table]) => {
       return [kind, [...table.values()].filter((each) => !each.internal).length];
     });
-    expect(Object.fromEntries(listed)).toEqual({ broker: 340, topic: 33, group: 17, 'client metrics': 3 });
+    expect(Object.fromEntries(listed)).toEqual({ broker: 350, topic: 37, group: 21, 'client metrics': 3 });
   });
 
   test.each(Object.entries(tables))('of %s are sorted by name', (_, table) => {

@@ -1,6 +1,6 @@
 import { brokerConfigs, type BrokerConfigName } from './brokers.ts';
-import { boolean, define, int, string, type ValuesOf } from './definition.ts';
-import { autoOffsetReset } from './value-checks.ts';
+import { boolean, define, int, list, long, string, type ValuesOf } from './definition.ts';
+import { autoOffsetReset, distinctItems } from './value-checks.ts';
 
 /** Group configs. Those with a synonym among the broker configs inherit its value. */
 const groupTable = {
@@ -79,16 +79,69 @@ const groupTable = {
     min: 0,
     doc: 'How long a new streams group waits for more members before its first assignment.',
   }),
+  'streams.acceptable.recovery.lag': long({
+    default: 10000,
+    min: 0,
+    internal: true,
+    doc: 'Maximum lag, in records, at which a member can take over an active task.',
+  }),
+  'streams.num.warmup.replicas': int({
+    default: 2,
+    min: 0,
+    internal: true,
+    doc: 'Number of tasks that can warm up on another member at the same time.',
+  }),
+  'streams.task.offset.interval.ms': int({
+    default: 60000,
+    min: 1,
+    internal: true,
+    doc: 'How often members report the changelog offsets of their tasks.',
+  }),
+  'streams.rack.aware.assignment.tags': list({
+    default: [],
+    verbatim: true,
+    check: distinctItems,
+    doc: 'The client tags over which standby tasks are spread.',
+  }),
+  'streams.assignor.name': string({ default: null, doc: 'The task assignor: one of group.streams.assignors.' }),
+  'consumer.assignor.offload.enable': boolean({
+    default: true,
+    internal: true,
+    doc: 'Compute the assignments of consumer groups on a background thread.',
+  }),
+  'share.assignor.offload.enable': boolean({
+    default: true,
+    internal: true,
+    doc: 'Compute the assignments of share groups on a background thread.',
+  }),
+  'streams.assignor.offload.enable': boolean({
+    default: true,
+    internal: true,
+    doc: 'Compute the assignments of streams groups on a background thread.',
+  }),
+  'errors.deadletterqueue.topic.name': string({
+    default: '',
+    check: (name) => (name.startsWith('__') ? 'it must not start with __' : undefined),
+    doc: 'The topic for records that the share group rejects or delivers too often; empty for none.',
+  }),
+  'errors.deadletterqueue.copy.record.enable': boolean({
+    default: false,
+    doc: 'Copy key and value of a record to the dead-letter topic.',
+  }),
 };
 
-/** Every group config of Kafka 4.3 by name, sorted. */
+/** Every group config of Kafka 4.4 by name, sorted. */
 export const groupConfigs = define(groupTable);
 
 export type GroupConfigName = keyof typeof groupTable;
 export type GroupConfigValues = ValuesOf<typeof groupTable>;
 
-/** The broker config that is the default of a group config: the same name with the prefix `group.`, if it exists. */
+/** The default of this config is the first item of its synonym. */
+export const STREAMS_ASSIGNOR = 'streams.assignor.name';
+
+/** The broker config that is the default of a group config: usually the same name with the prefix `group.`, if it exists. */
 export function groupSynonym(name: string): BrokerConfigName | undefined {
+  if (name === STREAMS_ASSIGNOR) return 'group.streams.assignors';
   const synonym = `group.${name}`;
   return brokerConfigs.has(synonym) ? (synonym as BrokerConfigName) : undefined;
 }

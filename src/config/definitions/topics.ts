@@ -174,9 +174,26 @@ const topicTable = {
     supported: true,
     doc: 'If no replica of the ISR is available, elect another as leader, which loses records.',
   }),
+  'max.decompressed.message.bytes': int({
+    default: 2147483639,
+    min: 1,
+    max: 2147483639,
+    supported: true,
+    doc: 'Maximum size of one produced record of a compressed batch, after decompression.',
+  }),
+  'remote.copy.lag.bytes': long({
+    default: -1,
+    min: -1,
+    doc: 'Bytes of newer records after which a segment is copied to tiered storage.',
+  }),
+  'remote.copy.lag.ms': long({ default: 0, min: -1, doc: 'Age at which a segment is copied to tiered storage.' }),
+  'errors.deadletterqueue.group.enable': boolean({
+    default: false,
+    doc: 'Let share groups use the topic as their dead-letter topic.',
+  }),
 };
 
-/** Every topic config of Kafka 4.3, sorted by name: 33 that DescribeConfigs lists, and one internal. */
+/** Every topic config of Kafka 4.4, sorted by name: 37 that DescribeConfigs lists, and one internal. */
 export const topicConfigs = define(topicTable);
 
 export type TopicConfigName = keyof typeof topicTable;
@@ -197,6 +214,7 @@ export const topicSynonyms: Partial<Record<TopicConfigName, BrokerConfigName>> =
   'local.retention.bytes': 'log.local.retention.bytes',
   'local.retention.ms': 'log.local.retention.ms',
   'max.compaction.lag.ms': 'log.cleaner.max.compaction.lag.ms',
+  'max.decompressed.message.bytes': 'max.decompressed.message.bytes',
   'max.message.bytes': 'message.max.bytes',
   'message.timestamp.after.max.ms': 'log.message.timestamp.after.max.ms',
   'message.timestamp.before.max.ms': 'log.message.timestamp.before.max.ms',
@@ -205,6 +223,8 @@ export const topicSynonyms: Partial<Record<TopicConfigName, BrokerConfigName>> =
   'min.compaction.lag.ms': 'log.cleaner.min.compaction.lag.ms',
   'min.insync.replicas': 'min.insync.replicas',
   preallocate: 'log.preallocate',
+  'remote.copy.lag.bytes': 'log.remote.copy.lag.bytes',
+  'remote.copy.lag.ms': 'log.remote.copy.lag.ms',
   'retention.bytes': 'log.retention.bytes',
   'retention.ms': 'log.retention.ms',
   'segment.bytes': 'log.segment.bytes',

@@ -72,3 +72,9 @@ export function clientMatch(items: readonly string[]): string | undefined {
   }
   return undefined;
 }
+
+/** For lists in which Kafka refuses duplicates instead of removing them. */
+export function distinctItems(items: readonly string[]): string | undefined {
+  if (items.includes('')) return 'an item of the list is empty';
+  return new Set(items).size === items.length ? undefined : 'an item is in the list twice';
+}

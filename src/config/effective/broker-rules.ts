@@ -17,6 +17,11 @@ interface Rule {
   readonly holds: (config: BrokerConfigReader) => boolean;
 }
 
+function rangeText(min: string | undefined, max: string | undefined): string {
+  if (min === undefined) return `at most ${max}`;
+  return max === undefined ? `at least ${min}` : `between ${min} and ${max}`;
+}
+
 const megabyte = 1 << 20;
 
 const rules: readonly Rule[] = [
@@ -100,10 +105,10 @@ const rules: readonly Rule[] = [
   ),
   ...groupBounds.map(({ name, min, max }): Rule => ({
     name: `group.${name}`,
-    claim: min === undefined ? `it must be at most ${max}` : `it must be between ${min} and ${max}`,
+    claim: `it must be ${rangeText(min, max)}`,
     holds: (config) => {
       const value = config.get(`group.${name}`);
-      return (min === undefined || value >= config.get(min)) && value <= config.get(max);
+      return (min === undefined || value >= config.get(min)) && (max === undefined || value <= config.get(max));
     },
   })),
   ...groupTimings.map(({ session, heartbeat }): Rule => ({

@@ -61,6 +61,8 @@ export const groupBounds = [
     max: 'group.streams.max.assignment.interval.ms',
   },
   { name: 'streams.num.standby.replicas', min: undefined, max: 'group.streams.max.standby.replicas' },
+  { name: 'streams.num.warmup.replicas', min: undefined, max: 'group.streams.max.warmup.replicas' },
+  { name: 'streams.task.offset.interval.ms', min: 'group.streams.min.task.offset.interval.ms', max: undefined },
 ] as const;
 
 /** The session timeout must be longer than the heartbeat interval, so that a member can miss a heartbeat. */

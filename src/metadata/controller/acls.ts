@@ -1,11 +1,13 @@
-import { randomUuid } from '../../base/index.ts';
+import { isSubnet, parseSubnet, randomUuid } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { CreateAclsRequest, DeleteAclsRequest } from '../../wire/messages/index.ts';
 import { matchesAclFilter, type AclFilter } from '../acl-filter.ts';
 import { aclKey, AclPattern, AclPermission, AclResource, ANY_ACL_CODE, type Acl } from '../acls.ts';
+import { METADATA_VERSION, missingFeature, type Features } from '../features.ts';
 import { fitsRecord, MAX_TEXT_BYTES, type MetadataRecord } from '../record.ts';
 import type { Answer } from './apis.ts';
 import { MAX_RECORDS_PER_REQUEST, type ControllerContext, type Decision } from './context.ts';
+import { refused, type Refusal } from './refusal.ts';
 
 type Created = Answer<'createAcls'>;
 type Deleted = Answer<'deleteAcls'>;
@@ -21,6 +23,8 @@ export function createAcls({ image, random }: ControllerContext, { creations }: 
     const acl: Acl = { ...rest, patternType };
     const problem = problemOf(acl);
     if (problem !== undefined) return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: problem };
+    const refusal = hostRefusal(acl.host, image.features);
+    if (refusal !== undefined) return refusal;
     const key = aclKey(acl);
     if (!image.acls.has(acl) && !added.has(key)) {
       added.add(key);
@@ -34,6 +38,25 @@ export function createAcls({ image, random }: ControllerContext, { creations }: 
     records: [],
     response: { results: creations.map(() => ({ errorCode: ErrorCode.POLICY_VIOLATION, errorMessage })) },
   };
+}
+
+/** The level of metadata.version from which the host of an ACL can be a subnet: 4.4-IV1. */
+const SUBNETS_LEVEL = 32;
+
+function hostRefusal(host: string, features: Features): Refusal | undefined {
+  if (host === '') return refused(ErrorCode.INVALID_REQUEST, 'Host pattern cannot be null or empty');
+  if (!isSubnet(host)) return undefined;
+  const advice = missingFeature(features, METADATA_VERSION, SUBNETS_LEVEL);
+  if (advice !== undefined)
+    return refused(
+      ErrorCode.UNSUPPORTED_VERSION,
+      `CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher. ${advice}`,
+    );
+  if (parseSubnet(host) !== undefined) return undefined;
+  return refused(
+    ErrorCode.INVALID_REQUEST,
+    `Invalid CIDR notation '${host.slice(0, 200)}': expected a subnet such as 10.0.0.0/8`,
+  );
 }
 
 function problemOf(acl: Acl): string | undefined {

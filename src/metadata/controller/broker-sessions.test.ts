@@ -87,11 +87,11 @@ describe('a registration', () => {
     ];
     expect(codeFor(...others)).toBe(ErrorCode.INVALID_REGISTRATION);
     expect(codeFor(['metadata.version', 7, 29], ...others)).toBe(ErrorCode.UNSUPPORTED_VERSION);
-    expect(codeFor(['metadata.version', 7, 30], ...others.slice(1))).toBe(ErrorCode.UNSUPPORTED_VERSION);
-    expect(codeFor(['metadata.version', 7, 30], ['share.version', 1, 1], ...others)).toBe(
+    expect(codeFor(['metadata.version', 7, 33], ...others.slice(1))).toBe(ErrorCode.UNSUPPORTED_VERSION);
+    expect(codeFor(['metadata.version', 7, 33], ['share.version', 1, 1], ...others)).toBe(
       ErrorCode.UNSUPPORTED_VERSION,
     );
-    expect(codeFor(['metadata.version', 7, 30], ...others)).toBe(ErrorCode.NONE);
+    expect(codeFor(['metadata.version', 7, 33], ...others)).toBe(ErrorCode.NONE);
   });
 });
 

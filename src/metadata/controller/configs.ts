@@ -146,7 +146,7 @@ function alterResource<R extends Resource>(
     if (name === 'cordoned.log.dirs' && resourceType === ConfigResourceType.broker && !context.canCordon)
       return refused(
         ErrorCode.INVALID_CONFIG,
-        `cordoned.log.dirs needs metadata.version ${CORDONED_DIRECTORIES_LEVEL} or higher`,
+        `cordoned.log.dirs needs metadata.version ${CORDONED_DIRECTORIES_LEVEL} or higher; \`ottla cluster features upgrade\` raises it`,
       );
     if (value === null) after.delete(name);
     else after.set(name, value);

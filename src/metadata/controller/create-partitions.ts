@@ -23,6 +23,14 @@ export function createPartitions(
     const timedOut = refused(ErrorCode.REQUEST_TIMED_OUT, null);
     return { records: [], response: { results: request.topics.map(({ name }) => ({ name, ...timedOut })) } };
   }
+  const distinct = request.topics.filter(({ name }) => times.get(name) === 1);
+  if (additionalPartitions(context, distinct) > MAX_RECORDS_PER_REQUEST) {
+    const tooMany = refused(
+      ErrorCode.POLICY_VIOLATION,
+      'Excessively large number of additional partitions per request.',
+    );
+    return { records: [], response: { results: request.topics.map(({ name }) => ({ name, ...tooMany })) } };
+  }
   const quota = context.mutationQuotas.of(request);
   const records: MetadataRecord[] = [];
   const twice = [...times.keys()].filter((name) => (times.get(name) ?? 0) > 1);
@@ -31,9 +39,8 @@ export function createPartitions(
     errorCode: ErrorCode.INVALID_REQUEST,
     errorMessage: `the request contains ${name} more than once`,
   }));
-  for (const topic of request.topics) {
+  for (const topic of distinct) {
     const { name } = topic;
-    if (times.get(name) !== 1) continue;
     const outcome = addPartitions(context, topic, quota);
     if ('errorCode' in outcome) {
       results.push({ name, ...outcome });
@@ -43,6 +50,13 @@ export function createPartitions(
     }
   }
   return { records, response: { throttleTimeMs: quota.throttleTimeMs, results } };
+}
+
+function additionalPartitions({ image }: ControllerContext, topics: readonly RequestedTopic[]): number {
+  return topics.reduce(
+    (sum, { name, count }) => sum + Math.max(0, count - (image.topics.byName(name)?.partitions.length ?? count)),
+    0,
+  );
 }
 
 function addPartitions(
@@ -65,8 +79,6 @@ function addPartitions(
       ErrorCode.INVALID_REPLICA_ASSIGNMENT,
       `the request adds ${additional} partitions, but has ${assignments.length} assignments`,
     );
-  // Kafka's controller also fails on a batch of this size, without a specific error code.
-  if (additional > MAX_RECORDS_PER_REQUEST) return refused(ErrorCode.UNKNOWN_SERVER_ERROR, null);
   const quotaProblem = quota.take(context, additional);
   if (quotaProblem !== undefined) return quotaProblem;
   const replicationFactor = topic.partitions[0]?.replicas.length ?? 1;

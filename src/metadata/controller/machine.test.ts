@@ -88,7 +88,7 @@ describe('CreateTopics returns the results of Apache Kafka 4.3', () => {
     });
     expect(made).toMatchObject({ errorCode: 0, numPartitions: 3, replicationFactor: 1 });
     expect(made?.topicId).toBe(controller.image.topics.byName('orders')?.id);
-    expect(made?.configs).toHaveLength(33);
+    expect(made?.configs).toHaveLength(37);
     expect(made?.configs?.find(({ name }) => name === 'retention.ms')).toMatchObject({
       value: '1000',
       configSource: 1,

@@ -27,8 +27,8 @@ function update(
 describe('UpdateFeatures returns the results of Apache Kafka 4.3', () => {
   const { NONE, INVALID_UPDATE_VERSION: INVALID } = ErrorCode;
   test.each([
-    ['the current level', METADATA_VERSION, 30, UPGRADE, NONE],
-    ['a level too high', METADATA_VERSION, 31, UPGRADE, INVALID],
+    ['the current level', METADATA_VERSION, 33, UPGRADE, NONE],
+    ['a level too high', METADATA_VERSION, 34, UPGRADE, INVALID],
     ['a level too low', METADATA_VERSION, 6, SAFE, INVALID],
     ['a lower level as an upgrade', METADATA_VERSION, 29, UPGRADE, INVALID],
     ['a level with fewer record types as a safe downgrade', METADATA_VERSION, 29, SAFE, INVALID],
@@ -52,7 +52,7 @@ describe('UpdateFeatures returns the results of Apache Kafka 4.3', () => {
   test('returns a result for each feature on success, and none on failure', () => {
     const controller = new Controller();
     const good = update(controller, [
-      [METADATA_VERSION, 30],
+      [METADATA_VERSION, 33],
       [ELR, 1],
     ]);
     expect(good.results?.map(({ feature, errorCode }) => [feature, errorCode])).toEqual([

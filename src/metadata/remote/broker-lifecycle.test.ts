@@ -44,8 +44,8 @@ function cluster(options: { previousBrokerEpoch?: number } = {}) {
     metadataOffset: () => 6,
     features: () =>
       new Map([
-        ['metadata.version', 30],
-        ['share.version', 2],
+        ['metadata.version', 33],
+        ['share.version', 3],
       ]),
     clock,
     random: new SeededRandom(1),
@@ -105,12 +105,12 @@ describe('a broker that joins a cluster', () => {
     await pass(0);
     const { features } = controller.requests[0] as { features: { name: string; maxSupportedVersion: number }[] };
     expect(Object.fromEntries(features.map(({ name, maxSupportedVersion: max }) => [name, max]))).toEqual({
-      'metadata.version': 30,
+      'metadata.version': 33,
       'kraft.version': 1,
       'transaction.version': 2,
       'group.version': 1,
       'eligible.leader.replicas.version': 1,
-      'share.version': 1,
+      'share.version': 2,
       'streams.version': 1,
     });
   });
@@ -140,7 +140,7 @@ describe('a broker that joins a cluster', () => {
     [
       'a cluster with later features',
       ErrorCode.UNSUPPORTED_VERSION,
-      /not support \(share.version 2\): lower them with kafka-features/,
+      /not support \(share.version 3\): lower them with kafka-features/,
     ],
     ['a copied log directory', ErrorCode.INVALID_REGISTRATION, /is a copy/],
   ])('gives up after a minute for %s, with the reason in the error', async (_, errorCode, reason) => {

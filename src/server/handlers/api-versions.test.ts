@@ -2,12 +2,12 @@ import { connect } from 'node:net';
 import { describe, expect, test } from '@jest/globals';
 import { broker, client } from '../../../test/kit/broker.ts';
 import { decodeMessage, ErrorCode } from '../../wire/index.ts';
-import { ApiVersions, ApiVersionsResponse } from '../../wire/messages/index.ts';
+import { ApiVersions, ApiVersionsResponse, Metadata } from '../../wire/messages/index.ts';
 
 const software = { clientSoftwareName: 'test', clientSoftwareVersion: '1.0' };
 
 describe('ApiVersions', () => {
-  test.each([0, 1, 2, 3, 4])('v%d lists every served API once, in order', async (version) => {
+  test.each([0, 1, 2, 3, 4, 5])('v%d lists every served API once, in order', async (version) => {
     const wire = await client(await broker());
     const { errorCode, apiKeys } = await wire.request(ApiVersions, version, software);
     expect(errorCode).toBe(ErrorCode.NONE);
@@ -25,6 +25,28 @@ describe('ApiVersions', () => {
     expect(apiKeys.find(({ apiKey }) => apiKey === 22)).toEqual({ apiKey: 22, minVersion: 0, maxVersion: 5 });
   });
 
+  test('v5 tells a client that expects another cluster or node to bootstrap again', async () => {
+    const wire = await client(await broker());
+    const { clusterId: own } = await wire.request(Metadata, 12, {
+      topics: [],
+      includeTopicAuthorizedOperations: false,
+    });
+    const code = async (clusterId: string | null, nodeId: number) =>
+      (await wire.request(ApiVersions, 5, { ...software, clusterId, nodeId })).errorCode;
+    expect([await code(own, 1), await code(own, 2), await code('other', 1)]).toEqual([0, 129, 129]);
+    expect([await code(own, -1), await code(null, 1)]).toEqual([42, 42]);
+  });
+
+  test.each([
+    ['4.3', [4, 5, 2]],
+    ['4.4', [5, 6, 3, 0]],
+  ] as const)('as %s, the APIs that 4.4 changed have the versions %j', async (as, versions) => {
+    const { apiKeys } = await (await client(await broker({ as }))).request(ApiVersions, 4, software);
+    expect(
+      apiKeys.filter(({ apiKey }) => [18, 28, 42, 94].includes(apiKey)).map(({ maxVersion }) => maxVersion),
+    ).toEqual(versions);
+  });
+
   test('features with a lowest version of 0 are left out below v4', async () => {
     const wire = await client(await broker());
     const minimum = async (version: number) =>
@@ -33,10 +55,10 @@ describe('ApiVersions', () => {
     expect(Math.min(...(await minimum(4)))).toBe(0);
   });
 
-  test('metadata.version is finalized as on a fresh Apache Kafka 4.3', async () => {
+  test('metadata.version is finalized as on a fresh Apache Kafka 4.4', async () => {
     const wire = await client(await broker());
     const { finalizedFeatures, finalizedFeaturesEpoch } = await wire.request(ApiVersions, 4, software);
-    expect(finalizedFeatures.find(({ name }) => name === 'metadata.version')).toMatchObject({ maxVersionLevel: 30 });
+    expect(finalizedFeatures.find(({ name }) => name === 'metadata.version')).toMatchObject({ maxVersionLevel: 33 });
     expect(finalizedFeaturesEpoch).toBeGreaterThan(0);
   });
 

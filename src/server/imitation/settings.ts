@@ -63,3 +63,9 @@ export function defaultsOf({ release }: ImitationSettings): ReadonlyMap<string, 
   const isOlder = release !== undefined && RELEASES.indexOf(release) < RELEASES.indexOf(FIRST_WITH_CONSUMER_PROTOCOL);
   return new Map(isOlder ? [['group.coordinator.rebalance.protocols', 'classic']] : []);
 }
+
+/** A new cluster that imitates an older release starts with the feature levels of 4.3, so that brokers of 4.3 can join it. */
+export function featureLimitsOf(given: ReadonlyMap<string, string>): ReadonlyMap<string, number> {
+  const isLatest = readImitation(given).settings.release === undefined;
+  return new Map(isLatest ? [] : Object.entries({ 'metadata.version': 30, 'share.version': 1 }));
+}

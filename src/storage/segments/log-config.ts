@@ -13,6 +13,7 @@ export interface LogConfig {
   readonly segmentIndexBytes: number;
   readonly indexIntervalBytes: number;
   readonly maxMessageBytes: number;
+  readonly maxDecompressedMessageBytes: number;
   readonly retentionMs: number;
   readonly retentionBytes: number;
   readonly cleanupPolicy: { readonly delete: boolean; readonly compact: boolean };
@@ -44,6 +45,7 @@ export const defaultLogConfig: LogConfig = {
   segmentIndexBytes: 10 * 1024 * 1024,
   indexIntervalBytes: 4096,
   maxMessageBytes: 1_048_588,
+  maxDecompressedMessageBytes: 2_147_483_639,
   retentionMs: 7 * 24 * 3_600_000,
   retentionBytes: -1,
   cleanupPolicy: { delete: true, compact: false },

@@ -41,9 +41,14 @@ export function* checkRecords(
     if (errorCount++ < MAX_RECORD_ERRORS) errors.push({ batchIndex, message });
   };
   const { baseOffset } = batch;
+  const maxBytes = batch.isCompressed ? config.maxDecompressedMessageBytes : Infinity;
   for (let batchIndex = 0; cursor.next(); batchIndex++) {
     if (batchIndex % RECORDS_IN_A_STEP === RECORDS_IN_A_STEP - 1) yield;
-    const { timestampMs } = cursor;
+    const { timestampMs, bodyBytes } = cursor;
+    if (bodyBytes > maxBytes) {
+      const message = `Invalid record size: ${bodyBytes} exceeds the configured maximum record size of ${maxBytes}.`;
+      return invalid('log', ErrorCode.INVALID_RECORD, message);
+    }
     if (timestampMs > maxTimestampMs) maxTimestampMs = timestampMs;
     if (cursor.offset !== baseOffset + batchIndex) areOffsetsInOrder = false;
     if (needsKey && cursor.keyBytes < 0) {

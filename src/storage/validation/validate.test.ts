@@ -180,3 +180,10 @@ describe('rules of the topic', () => {
     expect(kit.open().preparationFor(Buffer.alloc(3))).toBeUndefined();
   });
 });
+
+test('max.decompressed.message.bytes limits each record of a compressed batch', () => {
+  const values = ['x'.repeat(50), 'y'.repeat(50)];
+  const code = (compressionType: 'gzip' | 'none', maxDecompressedMessageBytes: number) =>
+    attempt(new LogFixture().batch(values, { compressionType }), { maxDecompressedMessageBytes });
+  expect([code('gzip', 56), code('gzip', 55), code('none', 55)]).toEqual([0, ErrorCode.INVALID_RECORD, 0]);
+});

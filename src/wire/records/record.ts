@@ -56,6 +56,8 @@ export class RecordCursor {
   timestampMs = -1;
   keyBytes = -1;
   valueBytes = -1;
+  /** Size of the record without its length field. */
+  bodyBytes = -1;
 
   readonly #batch: RecordBatch;
   readonly #records: Buffer;
@@ -135,6 +137,7 @@ export class RecordCursor {
     this.valueBytes = valueBytes;
     this.#valueAt = at;
     this.#headersAt = headersAt;
+    this.bodyBytes = size >>> 3;
     this.#position = end;
     this.#read++;
     return true;
@@ -152,6 +155,7 @@ export class RecordCursor {
     if (size < MIN_RECORD_BYTES - 1 || end > this.#records.length) {
       throw this.#corrupt(`a record of ${size} bytes, ${this.#records.length - this.#position} left`);
     }
+    this.bodyBytes = size;
     this.#position++; // attributes: none are defined
     const timestampDelta = this.#varlong(end);
     this.timestampMs = this.#appendTimeMs ?? this.#baseTimestamp + timestampDelta;

@@ -1,4 +1,5 @@
-import { int, list, long, short, string } from '../definition.ts';
+import { boolean, className, int, list, long, short, string } from '../definition.ts';
+import { distinctItems } from '../value-checks.ts';
 
 /** The assignors of consumer groups by name, including the class names that Apache Kafka's properties files may use. */
 export const consumerAssignors: ReadonlyMap<string, 'uniform' | 'range'> = new Map([
@@ -251,5 +252,62 @@ export const groupsConfigs = {
     default: 2,
     min: 0,
     doc: 'Maximum number of standby replicas that a streams group can set.',
+  }),
+  'group.consumer.assignor.offload.enable': boolean({
+    default: true,
+    scope: 'cluster-wide',
+    internal: true,
+    doc: 'Compute the assignments of consumer groups on a background thread.',
+  }),
+  'group.streams.assignor.offload.enable': boolean({
+    default: true,
+    scope: 'cluster-wide',
+    internal: true,
+    doc: 'Compute the assignments of streams groups on a background thread.',
+  }),
+  'group.streams.acceptable.recovery.lag': long({
+    default: 10000,
+    min: 0,
+    internal: true,
+    doc: 'Maximum lag, in records, at which a member can take over an active task.',
+  }),
+  'group.streams.num.warmup.replicas': int({
+    default: 2,
+    min: 0,
+    internal: true,
+    doc: 'Number of tasks that can warm up on another member at the same time.',
+  }),
+  'group.streams.task.offset.interval.ms': int({
+    default: 60000,
+    min: 1,
+    internal: true,
+    doc: 'How often members report the changelog offsets of their tasks.',
+  }),
+  'group.streams.rack.aware.assignment.tags': list({
+    default: [],
+    verbatim: true,
+    check: distinctItems,
+    doc: 'The client tags over which standby tasks are spread.',
+  }),
+  'group.streams.max.warmup.replicas': int({
+    default: 20,
+    min: 0,
+    internal: true,
+    doc: 'Maximum number of warm-up replicas that a streams group can set.',
+  }),
+  'group.streams.min.task.offset.interval.ms': int({
+    default: 15000,
+    min: 1,
+    internal: true,
+    doc: 'Minimum task offset interval that a streams group can set.',
+  }),
+  'group.streams.assignors': list({
+    default: ['sticky'],
+    nonEmpty: true,
+    doc: 'The task assignors of streams groups; the first is the default.',
+  }),
+  'group.streams.topology.description.plugin.class': className({
+    default: null,
+    doc: 'The plug-in that stores the topology descriptions of streams groups.',
   }),
 };

@@ -371,4 +371,12 @@ export const logConfigs = {
     supported: true,
     doc: 'How often partitions check for expired producers.',
   }),
+  'max.decompressed.message.bytes': int({
+    default: 2147483639,
+    min: 1,
+    max: 2147483639,
+    scope: 'cluster-wide',
+    supported: true,
+    doc: 'Maximum size of one produced record of a compressed batch, after decompression.',
+  }),
 };

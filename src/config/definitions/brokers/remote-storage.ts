@@ -151,4 +151,16 @@ export const remoteStorageConfigs = {
     scope: 'cluster-wide',
     doc: 'Maximum time that a ListOffsets request waits for remote storage.',
   }),
+  'log.remote.copy.lag.bytes': long({
+    default: -1,
+    min: -1,
+    scope: 'cluster-wide',
+    doc: 'Bytes of newer records after which a segment is copied to tiered storage.',
+  }),
+  'log.remote.copy.lag.ms': long({
+    default: 0,
+    min: -1,
+    scope: 'cluster-wide',
+    doc: 'Age at which a segment is copied to tiered storage.',
+  }),
 };

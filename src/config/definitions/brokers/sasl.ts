@@ -208,4 +208,12 @@ export const saslConfigs = {
     default: null,
     doc: 'File with the headers and claims of assertions.',
   }),
+  'sasl.oauthbearer.allow.unverified.audience': boolean({
+    default: false,
+    doc: 'Allow a key set without sasl.oauthbearer.expected.audience. Ottla always allows it.',
+  }),
+  'sasl.oauthbearer.allow.unverified.issuer': boolean({
+    default: false,
+    doc: 'Allow a key set without sasl.oauthbearer.expected.issuer. Ottla always allows it.',
+  }),
 };

@@ -1,4 +1,4 @@
-import { int, list, short, string } from '../definition.ts';
+import { boolean, int, list, short, string } from '../definition.ts';
 
 /** Share groups (KIP-932) and the share coordinator, which stores their state. */
 export const shareGroupsConfigs = {
@@ -197,5 +197,26 @@ export const shareGroupsConfigs = {
     min: 1,
     internal: true,
     doc: 'How often obsolete records of __share_group_state are removed.',
+  }),
+  'group.share.assignor.offload.enable': boolean({
+    default: true,
+    scope: 'cluster-wide',
+    internal: true,
+    doc: 'Compute the assignments of share groups on a background thread.',
+  }),
+  'group.share.dlq.manager.class.name': string({
+    default: 'org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager',
+    internal: true,
+    doc: 'The class that writes to dead-letter topics.',
+  }),
+  'errors.deadletterqueue.auto.create.topics.enable': boolean({
+    default: false,
+    scope: 'cluster-wide',
+    doc: 'Create the dead-letter topic of a share group if it does not exist.',
+  }),
+  'errors.deadletterqueue.topic.name.prefix': string({
+    default: 'dlq.',
+    scope: 'cluster-wide',
+    doc: 'The prefix that the names of dead-letter topics must have.',
   }),
 };
