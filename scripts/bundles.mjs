@@ -32,16 +32,22 @@ const apart = {
   // The registry starts this one as a child process.
   'schema-process': { entry: 'src/registry/schema-process/main.ts', imported: /\/schema-process\/main\.ts$/ },
   authentication: { entry: 'src/authentication/index.ts', imported: /\/authentication\/index\.ts$/ },
-  rebuild: { entry: 'src/cli/controller/rebuild.ts', imported: /\/rebuild\.ts$/ },
   lag: { entry: 'src/metrics/remote-lag.ts', imported: /\/remote-lag\.ts$/ },
   releases: { entry: 'src/server/imitation/releases.ts', imported: /\/releases\.ts$/ },
   codecs: { entry: 'src/serde/codecs/codec-of.ts', imported: /\/codec-of\.ts$/ },
 };
 
+/** The same for modules that the test broker does not need. */
+const apartForCommand = {
+  rebuild: { entry: 'src/cli/controller/rebuild.ts', imported: /\/rebuild\.ts$/ },
+  commands: { entry: 'src/commands/index.ts', imported: /\/commands\/index\.ts$/ },
+  'kafka-scripts': { entry: 'src/kafka-scripts/index.ts', imported: /\/kafka-scripts\/index\.ts$/ },
+};
+
 const loadedApart = {
   name: 'loaded-apart',
   setup: ({ onResolve }) => {
-    for (const [name, { imported }] of Object.entries(apart))
+    for (const [name, { imported }] of Object.entries({ ...apart, ...apartForCommand }))
       onResolve({ filter: imported }, ({ kind }) =>
         kind === 'dynamic-import' ? { path: `./${name}.cjs`, external: true } : undefined,
       );
@@ -55,12 +61,12 @@ const testingApart = {
     onResolve({ filter: /\/testing\/index\.ts$/ }, () => ({ path: '../testing/index.cjs', external: true })),
 };
 
-/** Bundles the modules in `apart`. Returns the texts by path in `folder`, and the metafiles. */
-async function buildApart(folder, options) {
+/** Bundles each module into its own file. Returns the texts by path in `folder`, and the metafiles. */
+async function buildApart(modules, folder, options) {
   const built = await Promise.all(
-    Object.entries(apart).map(async ([name, { entry }]) => ({
+    Object.entries(modules).map(async ([name, { entry }]) => ({
       name,
-      ...(await build({ ...options, entryPoints: [entry] })),
+      ...(await build({ ...options, entryPoints: [entry], plugins: [loadedApart] })),
     })),
   );
   return {
@@ -82,7 +88,7 @@ async function bundles() {
     inject: ['src/base/node-globals.ts'],
   };
   const testing = await build({ ...forTesting, entryPoints: ['src/testing/index.ts'], plugins: [loadedApart] });
-  const besideTesting = await buildApart('testing', forTesting);
+  const besideTesting = await buildApart(apart, 'testing', forTesting);
   const launch = await build({ ...shared, banner, entryPoints: ['src/cli/launch.ts'] });
   // The command is a script that gets `require`, `__url` and `__import` as parameters: see src/cli/code-cache.ts.
   const forProgram = {
@@ -98,7 +104,7 @@ async function bundles() {
     plugins: [testingApart, loadedApart],
   });
   // Loading the many files of Hono would block the event loop for longer.
-  const programApart = await buildApart('cli', {
+  const programApart = await buildApart({ ...apart, ...apartForCommand }, 'cli', {
     ...forProgram,
     banner,
     external: externalBut('commander', 'jose', 'hono'),

@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { systemClock } from '../base/index.ts';
 import { runCached } from './code-cache.ts';
+import { startScript } from './script-call.ts';
 
 /** Duration of a start without log recovery. */
 const START_MS = 500;
@@ -26,7 +27,13 @@ const flags = {
  */
 setFlagsFromString('--no-parallel-scavenge');
 
-runCached(fileURLToPath(new URL('.', import.meta.url)), () => {
-  flags.start.forEach(setFlagsFromString);
-  systemClock.after(START_MS, () => flags.afterwards.forEach(setFlagsFromString));
-});
+/** For commands that stream records: a larger young generation would keep their dead buffers longer, and save no time. */
+const keepYoungGenerationSmall = (): void => setFlagsFromString('--semi-space-growth-factor=1');
+
+if (startScript()) keepYoungGenerationSmall();
+else
+  runCached(fileURLToPath(new URL('.', import.meta.url)), () => {
+    if (['produce', 'consume'].includes(process.argv[2] ?? '')) return keepYoungGenerationSmall();
+    flags.start.forEach(setFlagsFromString);
+    systemClock.after(START_MS, () => flags.afterwards.forEach(setFlagsFromString));
+  });

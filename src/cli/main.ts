@@ -16,7 +16,11 @@ const program = new Command('ottla')
   .addCommand(logCommand())
   .addCommand(controllerCommand())
   .addCommand(explainCommand())
-  .addCommand(traceCommand());
+  .addCommand(traceCommand())
+  .addHelpText(
+    'after',
+    "\nApache Kafka's scripts run as `ottla kafka-topics` and so on; `ottla kafka-scripts` lists them.",
+  );
 
 async function run(): Promise<void> {
   // The client commands would add to the start time and the memory of a broker.

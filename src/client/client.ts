@@ -49,6 +49,7 @@ export class Client {
   readonly clock: Clock;
   readonly timeoutMs: number;
   readonly requestTimeoutMs: number;
+  readonly reachesControllers: boolean;
   readonly #laneOptions: LaneOptions;
   readonly #failsFast: boolean;
   readonly #lanes = new Set<Lane>();
@@ -61,6 +62,7 @@ export class Client {
     this.clock = clock;
     this.timeoutMs = timeoutMs;
     this.requestTimeoutMs = requestTimeoutMs;
+    this.reachesControllers = transport.reachesControllers ?? false;
     this.#laneOptions = { transport, clock, clientId, requestTimeoutMs };
     this.#failsFast = options.failsFast ?? false;
     this.#main = this.lane();

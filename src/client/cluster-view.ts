@@ -1,7 +1,7 @@
 import { ErrorCode, isRetriable } from '../wire/index.ts';
-import { FindCoordinator, Metadata, type MetadataResponse } from '../wire/messages/index.ts';
+import { DescribeCluster, FindCoordinator, Metadata, type MetadataResponse } from '../wire/messages/index.ts';
 import type { Deadline } from './deadline.ts';
-import { asValue, errorIn, isKafkaError, KafkaError, partOrError } from './kafka-error.ts';
+import { asValue, checked, errorIn, isKafkaError, KafkaError, partOrError } from './kafka-error.ts';
 import type { Lane, Send } from './lane.ts';
 import { partitionName, type TopicPartition } from './partitions.ts';
 import type { BrokerAddress, Transport } from './transport.ts';
@@ -41,8 +41,17 @@ export class ClusterView {
     return this.#brokers.size;
   }
 
-  /** Tries each broker once, until one answers. */
+  /** Asks any broker, or the active one of the controllers. */
   async askAny<T>(deadline: Deadline, ask: (send: Send) => Promise<T>): Promise<T> {
+    if (this.#transport.reachesControllers !== true) return this.#askInTurn(deadline, ask);
+    const { controllerId } = await this.refresh([], deadline);
+    const active = this.#brokers.get(controllerId);
+    if (active === undefined) throw new KafkaError(ErrorCode.NOT_CONTROLLER, undefined, 'no controller is active');
+    return ask(this.#lane.sender(active, deadline));
+  }
+
+  /** Tries each broker once, until one answers. */
+  async #askInTurn<T>(deadline: Deadline, ask: (send: Send) => Promise<T>): Promise<T> {
     const candidates = [...this.#transport.bootstrap(), ...this.#brokers.values()];
     const first = this.#turn;
     let failure: KafkaError | undefined;
@@ -69,7 +78,8 @@ export class ClusterView {
   /** @param names null for all topics */
   async refresh(names: readonly string[] | null, deadline: Deadline, creates = false): Promise<MetadataResponse> {
     const topics = names && [...new Set(names)].map((name) => ({ name }));
-    const response = await this.askAny(deadline, async (send) => {
+    const response = await this.#askInTurn(deadline, async (send) => {
+      if (this.#transport.reachesControllers === true) return describeControllers(send);
       const answer = await send(Metadata, { topics, allowAutoTopicCreation: creates });
       if (answer.brokers.length > 0) return answer;
       throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, undefined, 'the cluster has no active broker');
@@ -128,6 +138,15 @@ export class ClusterView {
     }
     return keys.map((key) => known.get(key) ?? (errorIn(undefined, `${type} ${key}`) as KafkaError));
   }
+}
+
+const CONTROLLER_ENDPOINTS = 2;
+
+/** Controllers do not answer Metadata. */
+async function describeControllers(send: Send): Promise<MetadataResponse> {
+  const body = { includeClusterAuthorizedOperations: false, endpointType: CONTROLLER_ENDPOINTS };
+  const { brokers, ...cluster } = checked(await send(DescribeCluster, body));
+  return { ...cluster, brokers: brokers.map(({ brokerId, ...node }) => ({ ...node, nodeId: brokerId })), topics: [] };
 }
 
 export const topicError = (topic: string, code: number): KafkaError => new KafkaError(code, `topic ${topic}`);

@@ -1,4 +1,5 @@
 export { createAcls, deleteAcls, describeAcls, type AclFilter } from './admin/acls.ts';
+export { apiVersionsOf, type SupportedApi } from './admin/api-versions.ts';
 export {
   askEachBroker,
   describeCluster,
@@ -13,11 +14,13 @@ export {
   alterConfigs,
   CONFIG_RESOURCE_TYPES,
   describeConfigs,
+  listConfigResources,
   type ConfigChange,
   type ConfigEntry,
   type ConfigResource,
   type ResourceConfigs,
 } from './admin/configs.ts';
+export { eligibleReplicas, type EligibleReplicas } from './admin/eligible-replicas.ts';
 export {
   commitOffsets,
   committedOffsets,
@@ -57,11 +60,19 @@ export {
 export {
   alterUsers,
   describeUsers,
+  saltedPasswordOf,
   type CredentialChange,
   type ScramMechanism,
   type UserDescription,
 } from './admin/users.ts';
-export { electPreferredLeaders, listReassignments, reassign, unregisterBroker } from './admin/reassignments.ts';
+export { addVoter, removeVoter } from './admin/voters.ts';
+export {
+  electPreferredLeaders,
+  listReassignments,
+  reassign,
+  unregisterBroker,
+  type Reassignment,
+} from './admin/reassignments.ts';
 export {
   describeProducers,
   describeTransactions,

@@ -14,6 +14,8 @@ export type Channel = Pick<NodeClient, 'send' | 'versionOf' | 'close'>;
 
 /** The way in which a client reaches brokers. */
 export interface Transport {
+  /** Whether the nodes are controllers (KIP-919). The client then treats them as its brokers, and knows no topics. */
+  readonly reachesControllers?: boolean;
   /** The brokers that the client asks for the others. */
   bootstrap(): readonly BrokerAddress[];
   open(to: BrokerAddress, client: { readonly clientId: string; readonly clock: Clock }): Channel;

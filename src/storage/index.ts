@@ -9,7 +9,7 @@ export {
   type LogCleanerOptions,
 } from './compaction/log-cleaner.ts';
 export { LogDirectoryError } from './directories/log-directory-error.ts';
-export { checkMetaProperties, identityOf } from './directories/meta-properties.ts';
+export { checkMetaProperties, identityOf, readMetaFields, writeMetaProperties } from './directories/meta-properties.ts';
 export { LogDirectory, type LogDirectoryOptions, type OpenLogOptions } from './directories/log-directory.ts';
 export type {
   AbortedTransaction,

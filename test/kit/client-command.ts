@@ -19,26 +19,32 @@ export interface Surroundings extends Partial<Pick<Terminal, 'env' | 'cwd' | 'on
 }
 
 /** @param line split at spaces */
-export async function runCommand(
-  line: string,
+export const runCommand = (line: string, surroundings?: Surroundings): Promise<Ran> =>
+  onTerminal(async (terminal) => {
+    const program = new Command('ottla');
+    addClientCommands(program, terminal);
+    const capture = (command: Command): void =>
+      command
+        .exitOverride()
+        .configureOutput({ writeErr: (text) => terminal.stderr.write(text) })
+        .commands.forEach(capture);
+    capture(program);
+    await program.parseAsync(line.split(' '), { from: 'user' }).catch((error: unknown) => {
+      if (!(error instanceof CommanderError)) throw error;
+      terminal.exitCode = 2;
+    });
+  }, surroundings);
+
+/** Collects the output and the exit code of `run`. */
+export async function onTerminal(
+  run: (terminal: Terminal) => Promise<void>,
   { input = '', isTerminal = false, ...surroundings }: Surroundings = {},
 ): Promise<Ran> {
   const [stdout, stderr] = [Object.assign(new PassThrough(), { isTTY: isTerminal }), new PassThrough()];
   const printed = Promise.all([text(stdout), text(stderr)]);
   const stdin = Readable.from([Buffer.from(input)]);
   const terminal: Terminal = { stdin, stdout, stderr, env: {}, cwd: tmpdir, once: () => {}, ...surroundings };
-  const program = new Command('ottla');
-  addClientCommands(program, terminal);
-  const capture = (command: Command): void =>
-    command
-      .exitOverride()
-      .configureOutput({ writeErr: (text) => stderr.write(text) })
-      .commands.forEach(capture);
-  capture(program);
-  await program.parseAsync(line.split(' '), { from: 'user' }).catch((error: unknown) => {
-    if (!(error instanceof CommanderError)) throw error;
-    terminal.exitCode = 2;
-  });
+  await run(terminal);
   for (const stream of [stdout, stderr]) stream.end();
   const [out, err] = await printed;
   return { code: Number(terminal.exitCode ?? 0), out, err };

@@ -24,14 +24,17 @@ export interface ClusterDescription {
 }
 
 export async function describeCluster(client: Client): Promise<ClusterDescription> {
-  const answer = await client
-    .toAny(DescribeCluster, (version) => ({
-      includeClusterAuthorizedOperations: false,
-      includeFencedBrokers: version >= 2,
-    }))
-    .catch(asValue);
+  const answer = client.reachesControllers
+    ? undefined
+    : await client
+        .toAny(DescribeCluster, (version) => ({
+          includeClusterAuthorizedOperations: false,
+          includeFencedBrokers: version >= 2,
+        }))
+        .catch(asValue);
   if (isKafkaError(answer) && answer.code !== ErrorCode.UNSUPPORTED_VERSION) throw answer;
-  const { clusterId, controllerId, brokers } = isKafkaError(answer) ? await client.metadata([]) : checked(answer);
+  const { clusterId, controllerId, brokers } =
+    answer === undefined || isKafkaError(answer) ? await client.metadata([]) : checked(answer);
   const described = brokers.map(({ host, port, rack, ...broker }) =>
     'brokerId' in broker
       ? { nodeId: broker.brokerId, host, port, rack, isFenced: broker.isFenced }

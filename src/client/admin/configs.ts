@@ -1,7 +1,12 @@
 import type { Infer, Input, Message, MessagePair } from '../../wire/index.ts';
-import { DescribeConfigs, IncrementalAlterConfigs, type DescribeConfigsResponse } from '../../wire/messages/index.ts';
+import {
+  DescribeConfigs,
+  IncrementalAlterConfigs,
+  ListConfigResources,
+  type DescribeConfigsResponse,
+} from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
-import { errorIn, type Outcome } from '../kafka-error.ts';
+import { checked, errorIn, type Outcome } from '../kafka-error.ts';
 import { compareNames, groupBy } from '../partitions.ts';
 import type { ChangeOptions } from './topics.ts';
 
@@ -26,14 +31,21 @@ export interface ConfigResource {
 export type ConfigEntry = DescribeConfigsResponse['results'][number]['configs'][number];
 
 export interface ResourceConfigs extends ConfigResource, Outcome {
-  /** Sorted by name. */
+  /** Sorted by name, or with `keepsOrder` in the order of the response. */
   readonly configs: readonly ConfigEntry[];
 }
 
 export async function describeConfigs(
   client: Client,
   resources: readonly ConfigResource[],
-  options: { readonly includeSynonyms?: boolean; readonly includeDocumentation?: boolean } = {},
+  {
+    keepsOrder = false,
+    ...options
+  }: {
+    readonly keepsOrder?: boolean;
+    readonly includeSynonyms?: boolean;
+    readonly includeDocumentation?: boolean;
+  } = {},
 ): Promise<ResourceConfigs[]> {
   const responses = await toOwners(client, resources, DescribeConfigs, (share) => ({
     ...options,
@@ -42,9 +54,18 @@ export async function describeConfigs(
   const partOf = byResource(responses.flatMap(({ results }) => results));
   return resources.map(({ type, name }) => {
     const part = partOf({ type, name });
-    const configs = part?.configs.sort((one, other) => compareNames(one.name, other.name)) ?? [];
+    const configs = part?.configs ?? [];
+    if (!keepsOrder) configs.sort((one, other) => compareNames(one.name, other.name));
     return { type, name, configs, error: errorIn(part, `${type} ${name}`.trim()) };
   });
+}
+
+/** The names of the resources of a type (KIP-1142). Before Apache Kafka 4.1, only client metrics are supported. */
+export async function listConfigResources(client: Client, type: ConfigResource['type']): Promise<string[]> {
+  const response = await client.toAny(ListConfigResources, (version) => ({
+    resourceTypes: version === 0 && type === 'client-metrics' ? [] : [CONFIG_RESOURCE_TYPES[type]],
+  }));
+  return checked(response).configResources.map(({ resourceName }) => resourceName);
 }
 
 export interface ConfigChange {

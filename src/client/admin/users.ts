@@ -58,20 +58,22 @@ export async function alterUsers(
     .map(({ user, mechanism }) => ({ name: user, mechanism: MECHANISMS[mechanism].code }));
   const upsertions = changes.flatMap(({ user, mechanism, password, iterations = MIN_ITERATIONS }) => {
     if (password === null) return [];
-    const { code, hash, keyBytes } = MECHANISMS[mechanism];
     const salt = random.bytes(32);
-    // The broker refuses other numbers, so their hash is not worth its time.
-    const rounds = iterations >= MIN_ITERATIONS && iterations <= MAX_ITERATIONS ? iterations : 1;
-    return [
-      {
-        name: user,
-        mechanism: code,
-        iterations,
-        salt,
-        saltedPassword: pbkdf2Sync(password, salt, rounds, keyBytes, hash),
-      },
-    ];
+    const saltedPassword = saltedPasswordOf(mechanism, password, salt, iterations);
+    return [{ name: user, mechanism: MECHANISMS[mechanism].code, iterations, salt, saltedPassword }];
   });
   const { results } = await client.toAny(AlterUserScramCredentials, { deletions, upsertions });
   return results.map((result) => ({ user: result.user, error: errorIn(result, `user ${result.user}`) }));
+}
+
+/** SaltedPassword of RFC 5802. Wrong for a number of iterations that brokers refuse, because that hash is not worth its time. */
+export function saltedPasswordOf(
+  mechanism: ScramMechanism,
+  password: string,
+  salt: Buffer,
+  iterations: number,
+): Buffer {
+  const { hash, keyBytes } = MECHANISMS[mechanism];
+  const rounds = iterations >= MIN_ITERATIONS && iterations <= MAX_ITERATIONS ? iterations : 1;
+  return pbkdf2Sync(password, salt, rounds, keyBytes, hash);
 }

@@ -23,9 +23,12 @@ export async function createClient(
   environment: ClientEnvironment,
   defaults: Pick<ClientOptions, 'clientId' | 'timeoutMs' | 'failsFast'> = {},
 ): Promise<Client> {
-  const bootstrap = parseBootstrapServers(properties.get('bootstrap.servers') ?? '');
+  const reachesControllers = properties.has('bootstrap.controllers') && !properties.has('bootstrap.servers');
+  const bootstrap = parseBootstrapServers(
+    properties.get(reachesControllers ? 'bootstrap.controllers' : 'bootstrap.servers') ?? '',
+  );
   return new Client({
-    transport: networkTransport(bootstrap, await connectOf(properties, environment)),
+    transport: { ...networkTransport(bootstrap, await connectOf(properties, environment)), reachesControllers },
     clock: environment.clock,
     clientId: properties.get('client.id') ?? defaults.clientId,
     timeoutMs: numberIn(properties, 'default.api.timeout.ms') ?? defaults.timeoutMs,

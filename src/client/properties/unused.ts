@@ -4,6 +4,7 @@ import { consumerOptions, producerOptions } from './record-options.ts';
 /** Node tries all addresses of a host, which is the default of `client.dns.lookup`. */
 const OF_CLIENT = [
   'bootstrap.servers',
+  'bootstrap.controllers',
   'security.protocol',
   'client.id',
   'client.dns.lookup',

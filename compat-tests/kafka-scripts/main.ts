@@ -1,0 +1,111 @@
+/** Runs each case with the original script and with Ottla's against the same broker, and compares stdout and exit code. */
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { Broker, freePort, PORT, type BrokerKind } from '../brokers.ts';
+import { Tally } from '../tally.ts';
+import { brokerCases, members, preparations } from './broker-cases.ts';
+import { MARKS, type Case } from './case.ts';
+import { offlineCases } from './offline-cases.ts';
+import { originalCall, runOriginal, runOurs, startHost, type Places, type Result } from './scripts.ts';
+
+/** How long a broker may take to show a change, ms. */
+const SETTLE_MS = 8_000;
+
+const { values: options } = parseArgs({
+  options: { broker: { type: 'string' }, only: { type: 'string', default: '' }, show: { type: 'boolean' } },
+});
+const tally = new Tally('kafka-scripts');
+const folder = mkdtempSync(join(tmpdir(), 'ottla-kafka-scripts-'));
+const host = await startHost(folder);
+
+function comparable({ code, stdout, output }: Result, { ignored, isUnordered, says = '' }: Case): string[] {
+  const text = ignored === undefined ? stdout : stdout.replace(ignored, '…');
+  const lines = text.replace(new RegExp(Object.values(MARKS).join('|'), 'g'), '~').split('\n');
+  assert(output.includes(says), `"${says}" is missing in: ${output}`);
+  return [`exit code ${code}`, ...(isUnordered ? lines.sort() : lines), 'the end'];
+}
+
+async function compare(each: Case, places: Places): Promise<void> {
+  const deadline = Date.now() + (/describe|--list|get-offsets/.test(each.line) ? SETTLE_MS : 0);
+  for (;;) {
+    const [original, ours] = await Promise.all([runOriginal(host, each, places), runOurs(each, places)]);
+    if (options.show) console.log(ours.output);
+    const [expected, actual] = [comparable(original, each), comparable(ours, each)];
+    const at = expected.findIndex((line, index) => line !== actual[index]);
+    if (at === -1) return;
+    const stderr = ours.output.slice(ours.stdout.length);
+    assert(Date.now() < deadline, JSON.stringify({ line: at, original: expected[at], ours: actual[at], stderr }));
+    await sleep(500);
+  }
+}
+
+/** Starts a broker on a directory that Ottla's kafka-storage has formatted. */
+async function startBroker(kind: BrokerKind, controller: string): Promise<Broker> {
+  const configs = {
+    'process.roles': 'broker,controller',
+    listeners: `PLAINTEXT://127.0.0.1:${PORT},CONTROLLER://${controller}`,
+    'controller.quorum.bootstrap.servers': controller,
+    'offsets.topic.num.partitions': '2',
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:ANONYMOUS',
+  };
+  const line =
+    'storage format -c FOLDER/file~ -t MkU3OEVBNTcwNTJENDM2Qg --standalone -S SCRAM-SHA-256=[name=first,password=secret]';
+  return Broker.start(kind, configs, true, async ({ dataFolder, port }) => {
+    const file = Object.entries({ ...configs, 'log.dirs': dataFolder })
+      .map((config) => config.join('='))
+      .join('\n')
+      .replace(PORT, String(port));
+    const { code, output } = await runOurs({ line, file }, { FOLDER: folder });
+    assert.equal(code, 0, output);
+  });
+}
+
+/** Creates the topics and groups that the cases read. Returns the id of a topic. */
+async function prepare(places: Places): Promise<string> {
+  const printed = async (each: Case): Promise<string> => {
+    const { code, output } = await runOriginal(host, each, places);
+    assert.equal(code, 0, output);
+    return output;
+  };
+  assert.match(await printed({ line: 'configs --describe --user first' }), /SCRAM-SHA-256=iterations=4096/);
+  for (const each of preparations) await printed(each);
+  for (const [name, property] of Object.entries(members)) {
+    const line = `console-consumer --topic payments --group ${name} --command-property ${property}`;
+    await host.ask('start', { name, ...originalCall({ line }, places) });
+    while (!(await printed({ line: `consumer-groups --describe --group ${name}` })).includes('payments'))
+      await sleep(200);
+  }
+  return /TopicId: (\S+)/.exec(await printed({ line: 'topics --describe --topic payments' }))?.[1] ?? '';
+}
+
+async function runAgainst(kind: BrokerKind): Promise<void> {
+  const controller = `127.0.0.1:${await freePort()}`;
+  const broker = await startBroker(kind, controller);
+  try {
+    const places = { FOLDER: folder, SERVER: broker.address, CONTROLLER: controller, TOPIC_ID: '' };
+    places.TOPIC_ID = await prepare(places);
+    for (const each of kind === 'ottla' ? [...offlineCases, ...brokerCases] : brokerCases)
+      if (each.line.includes(options.only))
+        await tally.check(`${kind}: ${each.line}`, () => compare(each, places), 70_000);
+    for (const name of Object.keys(members)) await host.ask('stop', { name });
+  } finally {
+    broker.abandon();
+  }
+}
+
+for (const kind of ['ottla', 'apache'] as const)
+  if (kind === (options.broker ?? kind))
+    await tally.check(
+      `${kind}: starts on a directory of kafka-storage, and runs all cases`,
+      () => runAgainst(kind),
+      700_000,
+    );
+await host.close();
+rmSync(folder, { recursive: true, force: true });
+tally.close();
+process.exit();

@@ -1,0 +1,111 @@
+/** The flags of kafka-console-consumer (Kafka's ConsoleConsumerOptions). */
+import { clientProperties, type ConsumerOptions } from '../../client/index.ts';
+import type { Properties } from '../../config/index.ts';
+import { BROKER_FLAGS, withServers } from '../connecting.ts';
+import { misuse } from '../failures.ts';
+import { parseInteger } from '../java/text.ts';
+import { spellingOf } from '../options/deprecation.ts';
+import type { OptionsOf } from '../options/options.ts';
+import type { Session } from '../session.ts';
+import { patternFilter } from '../topics/topic-filter.ts';
+import { defaultFormatter, FORMATTER_PROPERTIES, type Formatter } from './formatter.ts';
+
+export const flags = {
+  ...BROKER_FLAGS,
+  'topic <name>': 'the topic to read',
+  'include <pattern>': 'a regular expression for the topics, instead of --topic',
+  'group <id>': 'reads as a member of this group, and commits offsets',
+  'from-beginning': 'without a committed offset, starts at the first record',
+  'partition <number>': 'reads only this partition, without a group',
+  'offset <offset>': 'with --partition: a number, earliest or latest',
+  'max-messages <count>': 'ends after this number of records',
+  'timeout-ms <ms>': 'ends after this time without a record',
+  'isolation-level <level>': 'read_committed or read_uncommitted (the default)',
+  'formatter <class>': 'DefaultMessageFormatter or NoOpMessageFormatter',
+  'formatter-property <name=value>': FORMATTER_PROPERTIES.join(', '),
+  'formatter-config <file>': 'formatter properties',
+  'key-deserializer <class>': 'such as org.apache.kafka.common.serialization.LongDeserializer',
+  'value-deserializer <class>': 'likewise for values',
+  'skip-message-on-error': 'continues after a record that a deserializer refuses',
+  'command-property <name=value>': 'a client property; repeatable',
+  'enable-systest-events': 'prints shutdown_complete at the end',
+  'property <name=value>': 'older spelling of --formatter-property',
+  'consumer-property <name=value>': 'older spelling of --command-property',
+  'consumer.config <file>': 'older spelling of --command-config',
+  'new-consumer': 'has no effect; for scripts of older releases',
+} as const;
+
+export type ConsoleOptions = OptionsOf<typeof flags>;
+
+export function selectionIn(options: ConsoleOptions): Pick<ConsumerOptions, 'topics' | 'partitions' | 'start'> {
+  options.needs('partition', 'topic');
+  options.needs('offset', 'partition');
+  options.excludes('offset', 'from-beginning');
+  if (options.exactlyOne('topic', 'include') === 'include')
+    return { topics: patternFilter(options.required('include')) };
+  const [topics, partition] = [[options.required('topic')], options.integer('partition')];
+  return partition === undefined ? { topics } : { topics, partitions: [partition], start: startIn(options) };
+}
+
+function startIn(options: ConsoleOptions): ConsumerOptions['start'] {
+  const text = options.value('offset')?.toLowerCase() ?? (options.has('from-beginning') ? 'earliest' : 'latest');
+  if (text === 'earliest' || text === 'latest') return text;
+  const offset = parseInteger(text, 64) ?? -1;
+  return offset >= 0 ? { offset } : misuse(`--offset ${text}: expected earliest, latest or a number from 0`);
+}
+
+export function consumerProperties(options: ConsoleOptions, session: Session): Properties {
+  const servers = options.required('bootstrap-server');
+  const given = clientProperties(
+    options.pairs(spellingOf(options, session, ['consumer-property', 'command-property'])),
+    session,
+  );
+  const file = session.clientProperties(
+    options.value(spellingOf(options, session, ['consumer.config', 'command-config'])),
+  );
+  const reset = options.has('from-beginning') ? 'earliest' : 'latest';
+  const properties = new Map([
+    ['auto.offset.reset', reset],
+    ['allow.auto.create.topics', 'true'],
+    ...groupDefaults([options.value('group'), file.get('group.id'), given.get('group.id')], options, session),
+    ...file,
+    ...given,
+  ]);
+  if (options.has('from-beginning') && properties.get('auto.offset.reset') !== reset)
+    misuse(`--from-beginning contradicts auto.offset.reset=${properties.get('auto.offset.reset')}`);
+  if (options.has('isolation-level')) properties.set('isolation.level', options.required('isolation-level'));
+  return withServers(properties, servers);
+}
+
+/** Without a given group, the consumer joins a new one and commits nothing. */
+function groupDefaults(
+  given: readonly (string | undefined)[],
+  options: ConsoleOptions,
+  { random }: Session,
+): [string, string][] {
+  const [id, other] = new Set(given.filter((each) => each !== undefined));
+  if (other !== undefined) misuse(`--group and group.id name different groups: ${id} and ${other}`);
+  if (options.has('partition')) return id === undefined ? [] : misuse('--partition excludes --group and group.id');
+  if (id !== undefined) return [['group.id', id]];
+  return [
+    ['group.id', `console-consumer-${random.below(100_000)}`],
+    ['enable.auto.commit', 'false'],
+  ];
+}
+
+export function formatterIn(options: ConsoleOptions, session: Session): Formatter {
+  const name = options.value('formatter') ?? 'kafka.tools.DefaultMessageFormatter';
+  const [, kind] =
+    /^(?:org\.apache\.kafka\.tools\.consumer|kafka\.tools)\.(Default|NoOp)MessageFormatter$/.exec(name) ??
+    misuse(`--formatter ${name} is not supported, only Apache Kafka's ${flags['formatter <class>']}`);
+  const properties = new Map([
+    ...session.properties(options.value('formatter-config')),
+    ...(['key', 'value'] as const).flatMap((part) =>
+      options.values(`${part}-deserializer`).map((each) => [`${part}.deserializer`, each] as const),
+    ),
+    ...options.pairs(spellingOf(options, session, ['property', 'formatter-property'])),
+  ]);
+  for (const key of properties.keys())
+    if (!FORMATTER_PROPERTIES.includes(key)) session.warn(`WARN The formatter property ${key} has no effect`);
+  return kind === 'NoOp' ? () => {} : defaultFormatter(properties);
+}

@@ -1,0 +1,48 @@
+import { listGroups, type Client, type ListedGroup } from '../../client/index.ts';
+import { misuse } from '../failures.ts';
+import { inNameOrder } from '../java/order.ts';
+import { table } from '../java/table.ts';
+import { split } from '../java/text.ts';
+import type { Session } from '../session.ts';
+import type { GroupOptions } from './flags.ts';
+
+const CHOICES = {
+  state: ['PreparingRebalance', 'CompletingRebalance', 'Stable', 'Dead', 'Empty', 'Assigning', 'Reconciling'],
+  type: ['Classic', 'Consumer'],
+};
+
+const choiceFor = (flag: 'state' | 'type', text: string): string | undefined =>
+  CHOICES[flag].find((choice) => choice.toLowerCase() === text.trim().toLowerCase());
+
+function chosen(options: GroupOptions, flag: 'state' | 'type'): string[] {
+  const list = options.value(flag) ?? '';
+  if (list === '') return [];
+  return split(list, ',').map(
+    (text) => choiceFor(flag, text) ?? misuse(`--${flag} ${text}: expected one of ${CHOICES[flag].join(', ')}`),
+  );
+}
+
+/** A group without a protocol only stores offsets. */
+export const isConsumerGroup = ({ protocolType }: ListedGroup): boolean =>
+  protocolType === 'consumer' || protocolType === '';
+
+/** The groups of `--group` or `--all-groups`. */
+export async function selectedGroups(client: Client, options: GroupOptions): Promise<string[]> {
+  if (!options.has('all-groups')) return [...new Set(options.values('group'))];
+  return (await listGroups(client)).filter(isConsumerGroup).map(({ groupId }) => groupId);
+}
+
+/** `kafka-consumer-groups --list` */
+export async function list(client: Client, options: GroupOptions, session: Session): Promise<void> {
+  const all = await listGroups(client, { states: chosen(options, 'state'), types: chosen(options, 'type') });
+  const groups = inNameOrder(all.filter(isConsumerGroup), ({ groupId }) => groupId);
+  if (!options.has('state', 'type')) return session.printAll(groups.map(({ groupId }) => groupId));
+  const longest = groups.reduce((most, { groupId }) => Math.max(most, groupId.length), 15);
+  session.printAll(
+    table(groups, [
+      ['GROUP', longest + 10, ({ groupId }) => groupId],
+      options.has('type') && ['TYPE', 20, ({ type }) => choiceFor('type', type) ?? 'Unknown'],
+      options.has('state') && ['STATE', 20, ({ state }) => state || 'Unknown'],
+    ]),
+  );
+}

@@ -1,0 +1,50 @@
+/** kafka-consumer-groups (Kafka's ConsumerGroupCommand). */
+import { connect, NO_ZOOKEEPER } from '../connecting.ts';
+import { failureIn } from '../failures.ts';
+import { exceptionText } from '../java/exceptions.ts';
+import { scriptWithFlags } from '../script.ts';
+import { deleteSelectedGroups, deleteSelectedOffsets } from './deleting.ts';
+import { describe } from './describing.ts';
+import { checkedAction, flags, type GroupOptions } from './flags.ts';
+import { list } from './listing.ts';
+import { resetOffsets } from './resetting.ts';
+
+const actions = {
+  list,
+  describe,
+  delete: deleteSelectedGroups,
+  'delete-offsets': deleteSelectedOffsets,
+  'reset-offsets': resetOffsets,
+};
+
+export const kafkaConsumerGroups = scriptWithFlags({
+  purpose: 'Lists, describes and deletes consumer groups, and changes their offsets.',
+  flags,
+  refused: NO_ZOOKEEPER,
+  async run(options: GroupOptions, session) {
+    const action = checkedAction(options);
+    if (action === 'validate-regex') {
+      const pattern = options.required(action);
+      return session.print(`The regular expression \`${pattern}\` is ${await validity(pattern)}.`);
+    }
+    const act = async (): Promise<void> => {
+      const client = await connect(options, session, { timeoutMs: options.integer('timeout', 64) ?? 30_000 });
+      await actions[action](client, options, session);
+    };
+    // The original exits with 0 after every failure except wrong flags.
+    const failure = await failureIn(act());
+    if (failure !== undefined)
+      session.print(`\nError: Executing consumer group command failed due to ${exceptionText(failure)}`);
+  },
+});
+
+async function validity(pattern: string): Promise<string> {
+  const { RE2JS, RE2JSSyntaxException } = await import('re2js');
+  try {
+    RE2JS.compile(pattern);
+    return 'valid';
+  } catch (error) {
+    if (error instanceof RE2JSSyntaxException) return `invalid: ${error.getDescription()}`;
+    throw error;
+  }
+}

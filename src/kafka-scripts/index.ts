@@ -1,0 +1,55 @@
+/** Apache Kafka's scripts, with the flags, the stdout and the exit codes of the originals (docs/kafka-scripts.md). */
+import { diskFileSystem, holdProcess, systemClock, systemRandom } from '../base/index.ts';
+import type { Terminal } from '../commands/index.ts';
+import { kafkaAcls } from './acls/script.ts';
+import { kafkaBrokerApiVersions } from './cluster/api-versions.ts';
+import { kafkaMetadataQuorum } from './cluster/metadata-quorum.ts';
+import { kafkaCluster } from './cluster/script.ts';
+import { kafkaConfigs } from './configs/script.ts';
+import { kafkaConsoleConsumer } from './console/consumer.ts';
+import { kafkaConsoleProducer } from './console/producer.ts';
+import { fail, isFailure, UsageError } from './failures.ts';
+import { kafkaConsumerGroups } from './groups/script.ts';
+import { exceptionText } from './java/exceptions.ts';
+import type { Script } from './script.ts';
+import { Session } from './session.ts';
+import { kafkaStorage } from './storage/script.ts';
+import { kafkaGetOffsets } from './topics/get-offsets.ts';
+import { kafkaTopics } from './topics/script.ts';
+
+const SCRIPTS: ReadonlyMap<string, Script> = new Map([
+  ['kafka-acls', kafkaAcls],
+  ['kafka-broker-api-versions', kafkaBrokerApiVersions],
+  ['kafka-cluster', kafkaCluster],
+  ['kafka-configs', kafkaConfigs],
+  ['kafka-console-consumer', kafkaConsoleConsumer],
+  ['kafka-console-producer', kafkaConsoleProducer],
+  ['kafka-consumer-groups', kafkaConsumerGroups],
+  ['kafka-get-offsets', kafkaGetOffsets],
+  ['kafka-metadata-quorum', kafkaMetadataQuorum],
+  ['kafka-storage', kafkaStorage],
+  ['kafka-topics', kafkaTopics],
+]);
+
+const scriptNamed = (name: string): Script | undefined => SCRIPTS.get(name.replace(/\.sh$/, ''));
+
+export const isScript = (name: string): boolean => scriptNamed(name) !== undefined;
+
+/** Runs a script and sets the exit code. The name `kafka-scripts` prints the names of all. */
+export async function runScript(name: string, args: readonly string[], terminal: Terminal): Promise<void> {
+  const session = new Session(terminal, { fs: diskFileSystem, clock: systemClock, random: systemRandom });
+  const names = [...SCRIPTS.keys()];
+  if (name === 'kafka-scripts') return session.printAll(names);
+  try {
+    const script = scriptNamed(name) ?? fail(`Ottla does not have the script ${name}. It has ${names.join(', ')}.`);
+    const code = await holdProcess(script(name, args, session));
+    terminal.exitCode ??= code ?? 0;
+  } catch (error) {
+    if (error instanceof UsageError) session.warn(`${error.message}\n${name} --help lists the flags.`);
+    else if (isFailure(error)) session.warn(exceptionText(error));
+    else throw error;
+    terminal.exitCode ??= 1;
+  } finally {
+    await session.close();
+  }
+}
