@@ -3,7 +3,7 @@ import type { OpenTransaction } from './open-transaction.ts';
 
 const classes = {
   topics: 'org.apache.kafka.tools.TopicCommand',
-  configs: 'kafka.admin.ConfigCommand',
+  configs: 'org.apache.kafka.tools.ConfigCommand',
   'consumer-groups': 'org.apache.kafka.tools.consumer.group.ConsumerGroupCommand',
   groups: 'org.apache.kafka.tools.GroupsCommand',
   'get-offsets': 'org.apache.kafka.tools.GetOffsetShell',

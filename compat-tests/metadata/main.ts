@@ -125,6 +125,7 @@ try {
 
     await tally.check('Ottla reads the metadata that Apache Kafka wrote', async () => {
       const cluster = await openOttla(data);
+      await cluster.serve();
       const image = cluster.image();
       await cluster.close();
       for (const name of names)

@@ -31,13 +31,13 @@ async function use(fs: MemoryFileSystem): Promise<{ readonly cordoning: number |
     ...{ fs, clock: new SimulatedClock(), random: new SeededRandom(7), logger: silentLogger },
     ...{ directory: DIRECTORY, nodeId: 1, clusterId: 'EQwzzqGbRfymgv3BSpszpw', rack: null },
     logDirectoryIds: [LOG_DIRECTORY],
-    cordonedDirectoryIds: [LOG_DIRECTORY],
     endpoints: [{ listener: 'PLAINTEXT', host: 'localhost', port: 9092, securityProtocol: 0 }],
     config: new Map(Object.entries(configs)),
   });
   const assignments = [{ partitionIndex: 0, brokerIds: [1] }];
   const topics = [{ name: 'orders', numPartitions: -1, replicationFactor: -1, assignments, configs: [] }];
   await cluster.request('createTopics', { topics, timeoutMs: 1000, validateOnly: false });
+  await cluster.cordon([LOG_DIRECTORY]);
   const { responses } = await cluster.request('incrementalAlterConfigs', {
     resources: [
       {

@@ -27,8 +27,8 @@ export const framing: readonly Row[] = [
     'C-1',
     'ApiVersions of an unknown version is answered in version 0 with the versions of ApiVersions',
     async (stage) => {
-      const expected = Buffer.concat([int32(42), int16(35), int32(1), int16(18), int16(0), int16(4)]);
-      for (const version of [5, 9, 99, 32767]) {
+      const expected = Buffer.concat([int32(42), int16(35), int32(1), int16(18), int16(0), int16(5)]);
+      for (const version of [6, 9, 99, 32767]) {
         const answer = await stage.rawAnswer(rawFrame(18, version, Buffer.from([0, 2, 0x61, 2, 0x31, 0])));
         assert.equal(answer.toString('hex'), expected.toString('hex'));
       }

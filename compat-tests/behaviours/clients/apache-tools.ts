@@ -15,7 +15,7 @@ import { Driver } from './driver.ts';
 
 const tools = {
   topics: 'org.apache.kafka.tools.TopicCommand',
-  configs: 'kafka.admin.ConfigCommand',
+  configs: 'org.apache.kafka.tools.ConfigCommand',
   groups: 'org.apache.kafka.tools.consumer.group.ConsumerGroupCommand',
   offsets: 'org.apache.kafka.tools.GetOffsetShell',
   apiVersions: 'org.apache.kafka.tools.BrokerApiVersionsCommand',

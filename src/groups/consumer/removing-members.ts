@@ -1,6 +1,6 @@
 /** Removes members that left or timed out from a consumer group (GroupMetadataManager.consumerGroupFenceMembers). */
 import { count, countTopics, type Group } from './consumer-group.ts';
-import { groupRecord, memberTombstones, regexTombstone } from './consumer-group-records.ts';
+import { groupRecord, memberTombstones, regexTombstone, targetRecord } from './consumer-group-records.ts';
 import { regexOf, type Member } from './consumer-member.ts';
 import { cancelMemberTimeouts } from './consumer-timeouts.ts';
 import { downgrade, mayDowngrade } from '../downgrading.ts';
@@ -34,6 +34,8 @@ export function fenceMembers(
   }
   const hash = metadataHash(subscriptions.keys(), step.environment.image());
   change.write(groupRecord(groupId, group.groupEpoch + 1, hash));
+  // An empty group has nothing to assign, and its next member must not wait for the assignment interval.
+  if (left.length === 0) change.write(targetRecord(groupId, group.groupEpoch + 1, 0));
   change.onApply(() => {
     step.reasons.set(groupId, reason);
     for (const memberId of leavingIds) cancelMemberTimeouts(step, groupId, memberId);

@@ -86,6 +86,7 @@ function opsProblem(entity: QuotaEntity, ops: readonly Op[]): string | undefined
     // Removing an unknown quota is not an error.
     if (remove) continue;
     if (!keys.has(key)) return `there is no quota ${key} for this type of entity`;
+    if (!Number.isFinite(value)) return `Quota ${key} must be a finite number`;
     if (value <= 0) return `${key} must be more than 0`;
     const most = keys.get(key);
     if (most === undefined) continue;

@@ -181,7 +181,7 @@ test('one request can create two topics with the same metric names; creating the
   expect(create()).toEqual([ErrorCode.TOPIC_ALREADY_EXISTS, ErrorCode.TOPIC_ALREADY_EXISTS]);
 });
 
-describe('CreatePartitions returns the results of Apache Kafka 4.3', () => {
+describe('CreatePartitions returns the results of Apache Kafka 4.4', () => {
   test.each([
     ['more', 'orders', 5, null, ErrorCode.NONE],
     ['more, assigned', 'orders', 3, [[1]], ErrorCode.NONE],
@@ -192,7 +192,7 @@ describe('CreatePartitions returns the results of Apache Kafka 4.3', () => {
     ['too many assignments', 'orders', 3, [[1], [1]], ErrorCode.INVALID_REPLICA_ASSIGNMENT],
     ['an unknown broker', 'orders', 3, [[9]], ErrorCode.INVALID_REPLICA_ASSIGNMENT],
     ['no broker', 'orders', 3, [[]], ErrorCode.INVALID_REPLICA_ASSIGNMENT],
-    ['far too many', 'orders', 20_000, null, ErrorCode.UNKNOWN_SERVER_ERROR],
+    ['far too many', 'orders', 20_000, null, ErrorCode.POLICY_VIOLATION],
   ])('for %s', (_what, name, count, brokers, errorCode) => {
     const controller = new Controller();
     controller.create({ name: 'orders', numPartitions: 2 });

@@ -47,8 +47,14 @@ export function chosenBrokersProblem(
 ): Refusal | undefined {
   const problem = (message: string): Refusal => refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
   if (replicas.length === 0) return problem('the assignment has no brokers');
-  const unknown = replicas.find((id) => !context.image.brokers.has(id));
-  if (unknown !== undefined) return problem(`broker ${unknown} is not registered`);
+  for (const id of replicas) {
+    const broker = context.image.brokers.get(id);
+    if (broker === undefined) return problem(`broker ${id} is not registered`);
+    if (!acceptsReplicas(broker))
+      return problem(
+        `The manual partition assignment includes broker ${id}, but all its log directories are cordoned.`,
+      );
+  }
   if (new Set(replicas).size < replicas.length) return problem('the assignment contains a broker more than once');
   if (expectedCount !== undefined && replicas.length !== expectedCount)
     return problem(`the assignment has ${replicas.length} replicas; the other partitions have ${expectedCount}`);

@@ -58,6 +58,6 @@ function problemOf(levels: LogLevels, { name, configOperation, value }: Change):
     case Operation.subtract:
       return invalid('the level of a logger is not a list: nothing can be appended or subtracted');
     default:
-      return { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: null };
+      return invalid(`there is no operation ${configOperation}`);
   }
 }

@@ -185,5 +185,5 @@ test('max.decompressed.message.bytes limits each record of a compressed batch', 
   const values = ['x'.repeat(50), 'y'.repeat(50)];
   const code = (compressionType: 'gzip' | 'none', maxDecompressedMessageBytes: number) =>
     attempt(new LogFixture().batch(values, { compressionType }), { maxDecompressedMessageBytes });
-  expect([code('gzip', 56), code('gzip', 55), code('none', 55)]).toEqual([0, ErrorCode.INVALID_RECORD, 0]);
+  expect([code('gzip', 57), code('gzip', 56), code('none', 56)]).toEqual([0, ErrorCode.INVALID_RECORD, 0]);
 });
