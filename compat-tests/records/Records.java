@@ -79,7 +79,7 @@ public class Records {
         MemoryRecords records = full.build();
         save(folder, "to-be-emptied", records);
         ByteBuffer out = ByteBuffer.allocate(1024);
-        records.filterTo(new RemoveAll(), out, BufferSupplier.create());
+        records.filterTo(new RemoveAll(), out, BufferSupplier.create(), Integer.MAX_VALUE);
         out.flip();
         save(folder, "emptied", MemoryRecords.readableRecords(out));
     }
