@@ -84,6 +84,9 @@ const cluster: Case[] = [
     cluster-id -C CONTROLLER
     list-endpoints --bootstrap-server SERVER --include-fenced-brokers
     list-endpoints -C CONTROLLER
+    api-versions -b SERVER
+    api-versions -C CONTROLLER
+    unregister-controller -b SERVER --id 77
     unregister -b SERVER --id 77`,
     { file: 'client.id=test' },
   ),

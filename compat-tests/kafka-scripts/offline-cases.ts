@@ -25,7 +25,8 @@ const storage: Case[] = [
     version-mapping -r 4.0-IV2
     version -r 4.1
     version-mapping -r 4.2-IV0
-    version-mapping -r 4.4
+    version-mapping -r 4.4-IV0
+    version-mapping -r 4.5
     feature-dependencies -f metadata.version=17 -f group.version=1 -f eligible.leader.replicas.version=1
     feature-dependencies -f group.version=7
     random-uuid more
@@ -99,7 +100,7 @@ export const offlineCases: readonly Case[] = [
     console-consumer --topic a --from-beginning --command-property auto.offset.reset=latest
     get-offsets --time soon
     metadata-quorum describe
-    metadata-quorum remove-controller -i 5 -d ${ID} --dry-run`,
+    metadata-quorum remove-controller -i 5 -d ${ID} --dry-run --unregister`,
   ),
   ...cases('topics', '--lis\n--list --zookeeper localhost:2181', { says: 'is not a recognized option' }),
   ...cases('console-producer', '--sync', { says: 'Missing required argument "[topic]"' }),

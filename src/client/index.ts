@@ -65,7 +65,7 @@ export {
   type ScramMechanism,
   type UserDescription,
 } from './admin/users.ts';
-export { addVoter, removeVoter } from './admin/voters.ts';
+export { addVoter, removeVoter, unregisterController } from './admin/voters.ts';
 export {
   electPreferredLeaders,
   listReassignments,

@@ -15,9 +15,9 @@ describe('the program', () => {
   }
 
   test('runs the script that its name or its first argument names', () => {
-    expect(outputAs('kafka-topics', '--version')).toBe('4.3.0\n');
+    expect(outputAs('kafka-topics', '--version')).toBe('4.4.0\n');
     expect(outputAs('kafka-storage.sh', 'random-uuid')).toMatch(/^[\w-]{22}\n$/);
-    expect(outputAs('ottla', 'kafka-acls.sh', '--version')).toBe('4.3.0\n');
+    expect(outputAs('ottla', 'kafka-acls.sh', '--version')).toBe('4.4.0\n');
   }, 60_000);
 
   test('is ottla under any other name, and its help leads to the scripts', () => {

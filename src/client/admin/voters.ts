@@ -1,5 +1,10 @@
 /** Changes of a dynamic quorum of controllers (KIP-853). */
-import { AddRaftVoter, RemoveRaftVoter, type AddRaftVoterRequest } from '../../wire/messages/index.ts';
+import {
+  AddRaftVoter,
+  RemoveRaftVoter,
+  UnregisterController,
+  type AddRaftVoterRequest,
+} from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
 import { checked } from '../kafka-error.ts';
 
@@ -12,4 +17,8 @@ export async function addVoter(client: Client, voter: Voter & Pick<AddRaftVoterR
 
 export async function removeVoter(client: Client, voter: Voter): Promise<void> {
   checked(await client.toAny(RemoveRaftVoter, { ...voter, clusterId: null }), `controller ${voter.voterId}`);
+}
+
+export async function unregisterController(client: Client, controllerId: number): Promise<void> {
+  checked(await client.toAny(UnregisterController, { controllerId }), `controller ${controllerId}`);
 }

@@ -1,11 +1,19 @@
 /** kafka-broker-api-versions (Kafka's BrokerApiVersionsCommand and NodeApiVersions). */
-import { apiVersionsOf, asValue, isKafkaError, type SupportedApi } from '../../client/index.ts';
+import {
+  apiVersionsOf,
+  asValue,
+  isKafkaError,
+  type BrokerDescription,
+  type Client,
+  type SupportedApi,
+} from '../../client/index.ts';
 import { inHashMapOrder } from '../../coordinator/index.ts';
 import { apis } from '../../wire/messages/index.ts';
 import { BROKER_FLAGS, connect } from '../connecting.ts';
 import { exceptionText } from '../java/exceptions.ts';
 import { hashOf } from '../java/order.ts';
 import { scriptWithFlags } from '../script.ts';
+import type { Session } from '../session.ts';
 
 /** `Boolean.FALSE.hashCode()` */
 const FALSE_HASH = 1237;
@@ -19,15 +27,23 @@ export const kafkaBrokerApiVersions = scriptWithFlags({
     const ordered = inHashMapOrder(brokers, ({ host, nodeId, port, rack }) =>
       hashOf(host, nodeId, port, rack ?? 0, FALSE_HASH),
     );
-    for (const { host, port, nodeId, rack } of ordered) {
-      const supported = await apiVersionsOf(client, nodeId, { timeoutMs: 0 }).catch(asValue);
-      const text = isKafkaError(supported)
-        ? `ERROR: ${exceptionText(supported)}`
-        : `(\n\t${apiLines(supported).join(',\n\t')}\n)`;
-      session.print(`${host}:${port} (id: ${nodeId} rack: ${rack} isFenced: false) -> ${text}`);
-    }
+    await printApiVersions(client, ordered, session);
   },
 });
+
+export async function printApiVersions(
+  client: Client,
+  nodes: readonly Omit<BrokerDescription, 'isFenced'>[],
+  session: Session,
+): Promise<void> {
+  for (const { host, port, nodeId, rack } of nodes) {
+    const supported = await apiVersionsOf(client, nodeId, { timeoutMs: 0 }).catch(asValue);
+    const text = isKafkaError(supported)
+      ? `ERROR: ${exceptionText(supported)}`
+      : `(\n\t${apiLines(supported).join(',\n\t')}\n)`;
+    session.print(`${host}:${port} (id: ${nodeId} rack: ${rack} isFenced: false) -> ${text}`);
+  }
+}
 
 function apiLines(supported: readonly SupportedApi[]): string[] {
   const ofBrokers = [...apis.values()].filter(({ listeners }) => listeners.includes('broker'));

@@ -1,6 +1,13 @@
 /** kafka-metadata-quorum (Kafka's MetadataQuorumCommand). */
 import { ZERO_UUID } from '../../base/index.ts';
-import { addVoter, describeCluster, describeQuorum, removeVoter, type QuorumDescription } from '../../client/index.ts';
+import {
+  addVoter,
+  describeCluster,
+  describeQuorum,
+  removeVoter,
+  unregisterController,
+  type QuorumDescription,
+} from '../../client/index.ts';
 import { readMetaFields } from '../../storage/index.ts';
 import { connectToNodes, NODE_FLAGS } from '../connecting.ts';
 import { fail } from '../failures.ts';
@@ -58,6 +65,7 @@ const removeController: Command = {
   flags: {
     'controller-id <id>': 'required',
     'controller-directory-id <id>': 'as describe prints it; required',
+    unregister: 'also removes the registration of the controller',
     ...DRY_RUN,
   },
   aliases: { i: 'controller-id', d: 'controller-directory-id' },
@@ -68,7 +76,12 @@ const removeController: Command = {
     const client = await connectToNodes(options, session);
     if (!options.has('dry-run')) await removeVoter(client, { voterId, voterDirectoryId });
     const done = options.has('dry-run') ? 'DRY RUN of removing' : 'Removed';
-    session.print(`${done}  KRaft controller ${voterId} with directory id ${voterDirectoryId}`);
+    session.print(`${done} KRaft controller ${voterId} with directory id ${voterDirectoryId}`);
+    if (!options.has('unregister')) return;
+    if (!options.has('dry-run')) await unregisterController(client, voterId);
+    session.print(
+      `${options.has('dry-run') ? 'DRY RUN of unregistering' : 'Unregistered'} KRaft controller ${voterId}`,
+    );
   },
 };
 

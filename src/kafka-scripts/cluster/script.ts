@@ -1,5 +1,11 @@
 /** kafka-cluster (Kafka's ClusterTool). */
-import { describeCluster, unregisterBroker, type BrokerDescription, type Client } from '../../client/index.ts';
+import {
+  describeCluster,
+  unregisterBroker,
+  unregisterController,
+  type BrokerDescription,
+  type Client,
+} from '../../client/index.ts';
 import { inHashMapOrder } from '../../coordinator/index.ts';
 import { connectToNodes, NODE_FLAGS } from '../connecting.ts';
 import { table } from '../java/table.ts';
@@ -7,6 +13,7 @@ import { spellingOf } from '../options/deprecation.ts';
 import type { OptionsOf } from '../options/options.ts';
 import { scriptWithCommands, type Command } from '../script.ts';
 import type { Session } from '../session.ts';
+import { printApiVersions } from './api-versions.ts';
 
 const flags = { ...NODE_FLAGS, 'config <file>': 'older spelling of --command-config' } as const;
 const aliases = { b: 'bootstrap-server', C: 'bootstrap-controller', c: 'command-config' };
@@ -25,14 +32,25 @@ const clusterId: Command = {
   },
 };
 
-const unregister: Command = {
-  purpose: 'Removes a stopped broker from the cluster.',
-  flags: { ...flags, 'id <id>': 'the id of the broker; required' },
+const unregistering = (role: 'Broker' | 'Controller', unregister: typeof unregisterBroker): Command => ({
+  purpose: `Removes a stopped ${role.toLowerCase()} from the cluster.`,
+  flags: { ...flags, 'id <id>': 'the id of the node; required' },
   aliases: { ...aliases, i: 'id' },
   async run(options, session) {
     const id = options.integer('id') ?? options.missing('id');
-    await unregisterBroker(await connect(options, session), id);
-    session.print(`Broker ${id} is no longer registered.`);
+    await unregister(await connect(options, session), id);
+    session.print(`${role} ${id} is no longer registered.`);
+  },
+});
+
+const apiVersions: Command = {
+  purpose: 'Prints the versions of each API that the brokers or the controllers support.',
+  flags,
+  aliases,
+  async run(options, session) {
+    const client = await connect(options, session);
+    const active = (await describeCluster(client)).brokers.filter(({ isFenced }) => !isFenced);
+    await printApiVersions(client, active, session);
   },
 };
 
@@ -68,5 +86,11 @@ function endpointLines(nodes: readonly BrokerDescription[], type: 'broker' | 'co
 
 export const kafkaCluster = scriptWithCommands(
   { purpose: 'Shows the id and the nodes of a cluster, and removes brokers from it.', flags: {} },
-  { 'cluster-id': clusterId, unregister, 'list-endpoints': listEndpoints },
+  {
+    'cluster-id': clusterId,
+    unregister: unregistering('Broker', unregisterBroker),
+    'unregister-controller': unregistering('Controller', unregisterController),
+    'api-versions': apiVersions,
+    'list-endpoints': listEndpoints,
+  },
 );

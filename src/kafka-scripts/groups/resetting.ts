@@ -45,7 +45,7 @@ export async function resetOffsets(client: Client, options: GroupOptions, sessio
       session.print(
         `\nError: Assignments can only be reset if the group '${groupId}' is inactive, but the current state is ${state}.`,
       );
-    else if (strategy === undefined) session.print(`\nError: No reset plan for group ${groupId} found`);
+    else if (strategy === undefined) session.print(`\nError: No reset plan for group ${groupId} found.`);
     else {
       const plan = await planFor(client, groupId, strategy, options);
       for (const each of plan) reportFallback(each, strategy, session);

@@ -1,10 +1,10 @@
 /** The levels of metadata.version, and the features that each enables in a new cluster (Kafka's MetadataVersion and Feature). */
-import { METADATA_VERSION, REGISTERED_FEATURES, SERVED_FEATURES } from '../../metadata/index.ts';
+import { METADATA_VERSION, SERVED_FEATURES } from '../../metadata/index.ts';
 import { fail } from '../failures.ts';
 import { nameAndValue, parseInteger } from '../java/text.ts';
 
 const FIRST_LEVEL = 7;
-export const LATEST_STABLE_LEVEL = 30;
+export const LATEST_STABLE_LEVEL = 33;
 
 /** Each release with its first and last internal version. Every internal version is one level. */
 const RELEASES = [
@@ -19,21 +19,22 @@ const RELEASES = [
   ['4.1', 0, 1],
   ['4.2', 0, 1],
   ['4.3', 0, 0],
-  ['4.4', 0, 0],
+  ['4.4', 0, 2],
+  ['4.5', 0, 0],
 ] as const;
 
 const NAMES = RELEASES.flatMap(([release, first, last]) =>
   Array.from({ length: last - first + 1 }, (_, at) => `${release}-IV${first + at}`),
 );
 
-/** The level of metadata.version from which a feature starts at its highest level instead of 0, in the order of Kafka's output. */
-const ENABLED_FROM: ReadonlyMap<string, number> = new Map([
-  ['kraft.version', 21],
-  ['transaction.version', 24],
-  ['group.version', 22],
-  ['eligible.leader.replicas.version', 26],
-  ['share.version', 28],
-  ['streams.version', 29],
+/** For each level of a feature from 1, the level of metadata.version from which new clusters have it. In the order of Kafka's output. */
+const ENABLED_FROM: ReadonlyMap<string, readonly number[]> = new Map([
+  ['kraft.version', [21]],
+  ['transaction.version', [24, 24]],
+  ['group.version', [22]],
+  ['eligible.leader.replicas.version', [26]],
+  ['share.version', [28, 31]],
+  ['streams.version', [29]],
 ]);
 
 /** Such as `4.3-IV0`. */
@@ -50,12 +51,12 @@ export function releaseLevel(text: string): number {
 }
 
 const highestLevel = (feature: string): number =>
-  REGISTERED_FEATURES.find(({ name }) => name === feature)?.max ??
+  ENABLED_FROM.get(feature)?.length ??
   fail(`Unknown feature: ${feature}. Use one of ${[...ENABLED_FROM.keys()].join(', ')}`);
 
 /** The levels of the other features at a level of metadata.version. */
 export const defaultLevels = (release: number): Map<string, number> =>
-  new Map([...ENABLED_FROM].map(([name, from]) => [name, release < from ? 0 : highestLevel(name)]));
+  new Map([...ENABLED_FROM].map(([name, from]) => [name, from.filter((first) => first <= release).length]));
 
 /** The lowest level of metadata.version that a level of a feature needs, if any. */
 export const neededRelease = (feature: string, level: number): number | undefined =>
