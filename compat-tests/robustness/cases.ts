@@ -105,7 +105,7 @@ export const cases: Readonly<Record<string, Case>> = {
   'ApiVersions with an unknown version returns UNSUPPORTED_VERSION in version 0': async ({ port }) => {
     const connection = await RawConnection.open(port);
     connection.send(request(18, 99, noTags, 7));
-    const expected = Buffer.concat([int32(7), int16(35), int32(1), int16(18), int16(0), int16(4)]);
+    const expected = Buffer.concat([int32(7), int16(35), int32(1), int16(18), int16(0), int16(5)]);
     assert.equal((await connection.frame())?.toString('hex'), expected.toString('hex'));
     connection.close();
   },

@@ -315,7 +315,7 @@ describe('variables of config providers', () => {
     expect(() => withProviders({ 'broker.rack': '${vault:rack}' })).toThrow(/class=com.example.VaultConfigProvider/);
     const pattern = { 'config.providers.env.param.allowlist.pattern': '(' };
     expect(() => withProviders({ 'broker.rack': '${env:PATH}', ...pattern })).toThrow(
-      /env:PATH} cannot be read: Invalid/,
+      /env:PATH} cannot be read: allowlist.pattern is not a regular expression/,
     );
   });
 });
