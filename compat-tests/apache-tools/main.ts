@@ -94,7 +94,7 @@ let host: Driver | undefined;
 try {
   const java = (name: string): string => join(repository, 'compat-tests/behaviours/clients/java', name);
   const classPath = await compiledJava([java('ToolHost.java'), java('Lines.java')]);
-  host = new Driver('java', ['-Xmx512m', '-XX:+UseSerialGC', '-cp', classPath, 'ToolHost']);
+  host = new Driver('java', ['-Xmx512m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-cp', classPath, 'ToolHost']);
   brokers = await Promise.all([Broker.start('apache'), Broker.start('ottla')]);
   const [apache, ottla] = brokers as [Broker, Broker];
   for (const command of commands) {

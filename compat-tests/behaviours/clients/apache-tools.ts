@@ -59,7 +59,14 @@ interface Outcome {
 export async function apacheToolsClient(address: string): Promise<Client> {
   const source = (name: string): string => join(import.meta.dirname, 'java', name);
   const classPath = await compiledJava([source('ToolHost.java'), source('Lines.java')]);
-  const driver = new Driver('java', ['-Xmx512m', '-XX:+UseSerialGC', '-cp', classPath, 'ToolHost']);
+  const driver = new Driver('java', [
+    '-Xmx512m',
+    '-XX:+UseSerialGC',
+    '-XX:TieredStopAtLevel=1',
+    '-cp',
+    classPath,
+    'ToolHost',
+  ]);
   const groups = new Map<string, string>();
   let readers = 0;
 
