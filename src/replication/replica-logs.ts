@@ -128,11 +128,22 @@ export class ReplicaLogs {
   }
 
   /** Truncates a follower at its first lost record, if there is a leader to copy from: fetches do not fill a gap. */
-  truncateAtLoss(follower: Pick<PartitionFollower, 'log' | 'leader' | 'truncateTo'>): void {
+  truncateAtLoss(follower: Pick<PartitionFollower, 'log' | 'leader' | 'truncateTo' | 'restartAt'>): void {
     const { log, leader } = follower;
     const offset = this.#options.directories.directoryOf(log)?.incomplete.offsetOf(log.topic, log.partition);
     if (offset === undefined || leader === NO_LEADER) return;
-    follower.truncateTo(offset);
+    try {
+      follower.truncateTo(offset);
+    } catch (error) {
+      if (!(error instanceof CorruptSegmentError)) throw error;
+      const { topic, partition, logStartOffset } = log;
+      this.#options.logger.warn('copying a whole log again, because an earlier segment is damaged too', {
+        topic,
+        partition,
+        error,
+      });
+      follower.restartAt(logStartOffset);
+    }
     log.syncTruncation();
   }
 

@@ -46,9 +46,15 @@ export function truncateTo(log: LogState, offset: number): void {
   if (offset < segments.first.baseOffset) return truncateFullyAndStartAt(log, offset);
   log.writer.writeAll(false);
   const last = floorSegment(segments.all, offset);
-  log.checkTransactions(last);
-  log.deleteSegments(segments.all.splice(last + 1));
-  segments.active.truncateTo(offset);
+  if (segments.all[last]?.baseOffset === offset) {
+    // Nothing of this segment remains, so it is not read: it may be damaged.
+    log.deleteSegments(segments.all.splice(last));
+    segments.add(offset);
+  } else {
+    log.checkTransactions(last);
+    log.deleteSegments(segments.all.splice(last + 1));
+    segments.active.truncateTo(offset);
+  }
   truncated(log, offset);
   log.logStartOffset = Math.min(log.logStartOffset, offset);
   log.producers = producerStateAt(segments.all, snapshots, offset);

@@ -1,5 +1,5 @@
 import { assert, type Clock } from '../../base/index.ts';
-import type { Partition } from '../../metadata/index.ts';
+import { NO_LEADER, type Partition } from '../../metadata/index.ts';
 import type { EpochEnd, PartitionLog, ReadPlan, ReadRefused } from '../../storage/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { batchAt } from '../../wire/records/index.ts';
@@ -107,6 +107,10 @@ export class PartitionFollower implements Replica {
   /** The leader's broker id, or NO_LEADER. */
   get leader(): number {
     return this.#leader;
+  }
+
+  get isLeaderless(): boolean {
+    return this.#leader === NO_LEADER;
   }
 
   get leaderEpoch(): number {

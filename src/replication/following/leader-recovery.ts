@@ -11,7 +11,7 @@ import type { Peers } from '../../network/index.ts';
 import type { LogDirectories } from '../../storage/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
 import type { ReplicaName } from '../withheld-replicas.ts';
-import { compareEnds, logEndAt, type LogEnd } from './log-ends.ts';
+import { compareEnds, logEndsAt, type LogEnd } from './log-ends.ts';
 
 const INTERVAL_MS = 500;
 const TIMEOUT_MS = 30_000;
@@ -107,14 +107,13 @@ export class LeaderRecovery {
     const { image, peers } = this.#options;
     const brokers = state.replicas.flatMap((id) => image().brokers.get(id) ?? []);
     if (brokers.some(({ fenced, inControlledShutdown }) => fenced || inControlledShutdown)) return [];
-    const candidates = await Promise.all(
-      brokers.map(async ({ id }) => {
-        const client = peers.to(id);
-        const end = client && (await logEndAt(client, topic, partition));
-        return end && { ...end, brokerId: id, isWithheld: directoryOf(state, id) === LOST };
-      }),
-    );
-    return candidates.every((candidate) => candidate !== undefined) ? candidates : [];
+    const clients = brokers.flatMap(({ id }) => peers.to(id) ?? []);
+    if (clients.length < brokers.length) return [];
+    const ends = await logEndsAt(clients, { topic, partition, leaderEpoch: state.leaderEpoch });
+    return brokers.flatMap(({ id }, at) => {
+      const end = ends?.[at];
+      return end === undefined ? [] : { ...end, brokerId: id, isWithheld: directoryOf(state, id) === LOST };
+    });
   }
 
   #best({ topic, partition }: ReplicaName, candidates: readonly Candidate[]): Candidate | undefined {

@@ -10,28 +10,51 @@ const TIMEOUT_MS = 5_000;
 
 export interface LogEnd {
   readonly offset: number;
-  /** The leader epoch of the record with the latest timestamp, because no request returns that of a follower's last record. */
+  /** The leader epoch of the last record, or an estimate of it. */
   readonly epoch: number;
+}
+
+export interface LeaderlessPartition {
+  readonly topic: string;
+  readonly partition: number;
+  readonly leaderEpoch: number;
 }
 
 /** Positive if the first log is more complete. A longer log of an earlier epoch ends with records that were never committed. */
 export const compareEnds = (one: LogEnd, other: LogEnd): number => one.epoch - other.epoch || one.offset - other.offset;
 
-/** The end of a replica's log on any broker, Apache Kafka's included. Undefined if the broker does not return it. */
-export async function logEndAt(client: NodeClient, topic: string, partition: number): Promise<LogEnd | undefined> {
-  const list = async (timestamp: number): Promise<LogEnd | undefined> => {
-    const topics = [{ name: topic, partitions: [{ partitionIndex: partition, timestamp }] }];
-    const response = await client.send(
-      ListOffsets,
-      { replicaId: DEBUGGING_CONSUMER, topics },
-      { timeoutMs: TIMEOUT_MS },
-    );
-    const answer = response.topics[0]?.partitions[0];
-    return answer?.errorCode === ErrorCode.NONE ? { offset: answer.offset, epoch: answer.leaderEpoch } : undefined;
-  };
+/**
+ * The ends of a partition's logs on these brokers, Apache Kafka's included. Undefined if a broker does not return its end.
+ *
+ * Ottla returns the epoch of the last record. Apache Kafka returns the current epoch, which has no records. Then all logs get the
+ * epoch of their record with the latest timestamp instead, because an estimate must not be compared with an exact value.
+ */
+export async function logEndsAt(
+  clients: readonly NodeClient[],
+  partition: LeaderlessPartition,
+): Promise<readonly LogEnd[] | undefined> {
+  const ends = await listOffsets(clients, partition, LATEST);
+  if (ends === undefined || ends.every(({ epoch }) => epoch < partition.leaderEpoch)) return ends;
+  const newest = await listOffsets(clients, partition, MAX_TIMESTAMP);
+  return newest && ends.map(({ offset }, at) => ({ offset, epoch: newest[at]?.epoch ?? -1 }));
+}
+
+async function listOffsets(
+  clients: readonly NodeClient[],
+  { topic, partition, leaderEpoch }: LeaderlessPartition,
+  timestamp: number,
+): Promise<readonly LogEnd[] | undefined> {
+  const partitions = [{ partitionIndex: partition, currentLeaderEpoch: leaderEpoch, timestamp }];
+  const request = { replicaId: DEBUGGING_CONSUMER, topics: [{ name: topic, partitions }] };
   try {
-    const [end, newest] = await Promise.all([list(LATEST), list(MAX_TIMESTAMP)]);
-    return end && newest && { offset: end.offset, epoch: newest.epoch };
+    const responses = await Promise.all(
+      clients.map((client) => client.send(ListOffsets, request, { timeoutMs: TIMEOUT_MS })),
+    );
+    const ends = responses.flatMap(({ topics }) => {
+      const answer = topics[0]?.partitions[0];
+      return answer?.errorCode === ErrorCode.NONE ? { offset: answer.offset, epoch: answer.leaderEpoch } : [];
+    });
+    return ends.length === clients.length ? ends : undefined;
   } catch (error) {
     if (error instanceof NodeUnavailableError) return undefined;
     throw error;

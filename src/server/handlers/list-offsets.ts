@@ -7,7 +7,8 @@
  * - A timestamp returns the first record at or after it; offset and timestamp are -1 if there is none.
  * - Followers (by replica id) get the log end instead of the high watermark. Consumers get OFFSET_NOT_AVAILABLE, before v5
  *   LEADER_NOT_AVAILABLE, until a new leader knows the high watermark of its predecessor (KIP-207).
- * - v4 carries leader epochs (KIP-320).
+ * - v4 carries leader epochs (KIP-320). Unlike in Apache Kafka, the latest offset of a partition without a leader comes with the
+ *   epoch of its last record, by which brokers find the most complete replica. Only replica id -2 gets an answer there.
  */
 import { PartitionLeader, type PlanRequest, type Replica, type Replicas } from '../../replication/index.ts';
 import { FileError } from '../../base/index.ts';
@@ -127,8 +128,12 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
         );
   const { log } = replica;
   if (timestamp === EARLIEST || timestamp === EARLIEST_LOCAL) return found(log.logStartOffset, epochAtStart(replica));
-  if (timestamp === LATEST)
-    return notVisible === nothing ? found(replica.endFor(isolation), replica.leaderEpoch) : notVisible;
+  if (timestamp === LATEST) {
+    const end = replica.endFor(isolation);
+    const epoch =
+      !(replica instanceof PartitionLeader) && replica.isLeaderless ? log.epochOf(end - 1) : replica.leaderEpoch;
+    return notVisible === nothing ? found(end, epoch) : notVisible;
+  }
   if (timestamp < 0 && timestamp !== MAX_TIMESTAMP) return nothing;
   try {
     const record = await (timestamp === MAX_TIMESTAMP ? log.maxTimestampOffset() : log.offsetForTimestamp(timestamp));

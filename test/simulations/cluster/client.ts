@@ -46,6 +46,8 @@ export interface Sender {
   readonly baseSequence?: number;
   /** The version of Produce: 11 for transactions v1. */
   readonly version?: number;
+  /** By default, the current time. */
+  readonly timestampMs?: number;
 }
 
 /** A client of the simulated cluster for one topic. */
@@ -147,12 +149,12 @@ export class SimulatedClient {
   }
 
   /** Sends one record with acks=all. */
-  produce(partition: number, value: string, { transactionalId, version = 12, ...producer }: Sender = {}) {
+  produce(partition: number, value: string, { transactionalId, version = 12, timestampMs, ...producer }: Sender = {}) {
     const records = buildBatch({
       ...producer,
       baseOffset: 0,
       isTransactional: transactionalId !== undefined,
-      records: [{ timestampMs: this.#cluster.time.clock.now(), key: null, value: Buffer.from(value) }],
+      records: [{ timestampMs: timestampMs ?? this.#cluster.time.clock.now(), key: null, value: Buffer.from(value) }],
     });
     const topicData = [{ name: TOPIC, partitionData: [{ index: partition, records }] }];
     const request = { transactionalId: transactionalId ?? null, acks: -1, timeoutMs: TIMEOUT_MS, topicData };

@@ -3,9 +3,11 @@ import { FileError } from '../../../src/base/index.ts';
 import {
   AlterReplicaLogDirs,
   IncrementalAlterConfigs,
+  Produce,
   UnregisterBroker,
   UpdateFeatures,
 } from '../../../src/wire/messages/index.ts';
+import { buildBatch } from '../../../src/wire/records/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
 import { DISKS, simulate, type Machine, type SimulatedCluster } from './cluster.ts';
 import { DAMAGES, inflict, isFoundAfterCrash, needsBackup } from './damage.ts';
@@ -149,6 +151,54 @@ describe('the last leader of a partition does not lead, and gets all records bac
       await stage.start(complete);
       await stage.expectAllRecords();
       expect(stage.partition?.replicas).toEqual([1, 2, 3]);
+    }));
+
+  test("from the replica with the latest leader epoch, also if a producer's clock was ahead and another log is longer", () =>
+    staged(async (stage, first, complete, longer) => {
+      const { cluster, client } = stage;
+      await stage.create([3, 1, 2]);
+      await client.produce(0, 'early', { timestampMs: cluster.time.clock.now() + 600_000 });
+      stage.sent.push('early');
+      await cluster.time.sleep(2_000);
+      cluster.network.separate(longer.host, [first.host, complete.host]);
+      const records = buildBatch({
+        baseOffset: 0,
+        records: Array.from({ length: 10 }, () => ({ timestampMs: 0, key: null, value: Buffer.from('uncommitted') })),
+      });
+      const topicData = [{ name: TOPIC, partitionData: [{ index: 0, records }] }];
+      await client.send(longer.nodeId, Produce, { transactionalId: null, acks: 1, topicData, ...TIMEOUT }, 12);
+      cluster.kill(longer);
+      cluster.network.heal();
+      await stage.produce();
+      await stage.stopAll();
+      inflict('wiped disks', cluster, first.fs);
+      await stage.start(first, complete, longer);
+      await stage.expectAllRecords();
+    }));
+});
+
+describe('a follower copies its log again from a running leader', () => {
+  const segment = (offset: number): string => `/a/orders-0/${String(offset).padStart(20, '0')}.log`;
+  const cut = ({ fs }: Machine): void => fs.replaceFile(segment(1), fs.readFile(segment(1)).subarray(0, -5));
+  const copiesAfter = (damage: (follower: Machine) => void): Promise<void> =>
+    staged(async (stage, _, follower) => {
+      await stage.create();
+      await stage.cluster.down(follower);
+      damage(follower);
+      await stage.start(follower);
+      await stage.expectAllRecords();
+      expect(stage.cluster.log.join('\n')).not.toContain('a metadata listener failed');
+    });
+
+  test('after a segment was cut within a batch', () => copiesAfter(cut));
+
+  test('also if the segment before it is damaged, and no producer snapshot covers that', () =>
+    copiesAfter((follower) => {
+      const { fs } = follower;
+      cut(follower);
+      fs.replaceFile(segment(0), fs.readFile(segment(0)).fill(0xff, 8, 12));
+      const snapshots = fs.list('/a/orders-0').filter((name) => name.endsWith('.snapshot'));
+      for (const name of snapshots.sort().slice(0, -1)) fs.remove(`/a/orders-0/${name}`);
     }));
 });
 
