@@ -16,16 +16,16 @@ const storedIn = ({ configs }: MetadataImage): string | undefined =>
  * For `--brokers`: replaces the stored value if `--config` names another, or if the cluster has grown and still has the
  * default of its previous size. Call it when the brokers run, because the change clears the eligible leader replicas,
  * from which their start elects.
- * @param before the metadata before the brokers have started
+ * @param before the metadata and the number of brokers before this start
  */
 export async function updateMinIsr(
-  controller: Controller,
-  before: MetadataImage,
+  controller: Pick<Controller, 'setClusterConfig'>,
+  { image: before, size: previousSize }: { readonly image: MetadataImage; readonly size: number },
   options: { readonly brokers: number; readonly config?: Properties },
   config: BrokerConfig,
   logger: Logger,
 ): Promise<void> {
-  const [stored, wanted, previousSize] = [storedIn(before), String(config.get(MIN_ISR)), before.brokers.size];
+  const [stored, wanted] = [storedIn(before), String(config.get(MIN_ISR))];
   if (stored === undefined || stored === wanted) return;
   const isOutgrown = options.brokers > previousSize && stored === clusterProperties(previousSize).get(MIN_ISR);
   if (!isOutgrown && options.config?.has(MIN_ISR) !== true) return warnOfLowerMinIsr(before, config, logger);

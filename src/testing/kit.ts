@@ -43,6 +43,7 @@ export class Kit {
     try {
       await nodes.start(saved);
       await balance(nodes);
+      if (saved === undefined) await nodes.settings.prepare?.(nodes.current);
       await fill(nodes, contents);
       await balance(nodes);
       this.#missing = await missingApis(staticProperties(nodes.first.settings), nodes.current.request);

@@ -70,6 +70,15 @@ test('a single node that grows to three brokers gets min.insync.replicas=2, or t
   );
 }, 120_000);
 
+test('with --control too, a grown cluster gets min.insync.replicas=2, or that of --config', async () => {
+  const controlled = ['--brokers', '3', '--control', '127.0.0.1:0'];
+  await running([], (wire) => createTopic(wire, 'orders'));
+  await running(controlled, async (wire) => expect([await order(wire), await minIsr(wire)]).toEqual([0, '2']));
+  await running([...controlled, '--config', 'min.insync.replicas=1'], async (wire) =>
+    expect(await minIsr(wire)).toBe('1'),
+  );
+}, 120_000);
+
 test('a cluster with a lost or older controller folder is refused unchanged, and starts after a rebuild', async () => {
   const [controller, backup] = [join(data, 'controller'), join(folder, 'backup')];
   await running(['--brokers', '1'], (wire) => createTopic(wire, 'earlier'));

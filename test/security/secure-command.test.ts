@@ -7,6 +7,10 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Kafka, logLevel, type KafkaConfig } from 'kafkajs';
 import { readClusterSettings } from '../../src/cli/cluster/cluster-settings.ts';
+import { ConfigResourceType } from '../../src/metadata/index.ts';
+import { ErrorCode } from '../../src/wire/index.ts';
+import { DescribeConfigs } from '../../src/wire/messages/index.ts';
+import { client } from '../kit/broker.ts';
 import { endAll, ottla, printed, type Run } from '../kit/command.ts';
 
 const PLAIN = 'org.apache.kafka.common.security.plain.PlainLoginModule required';
@@ -82,6 +86,26 @@ test('--brokers keeps the listeners of a file, and its restart command works wit
   await produce({ brokers, sasl: { mechanism: 'plain', username: 'alice', password: 'sésame' } });
   await endAll();
   expect(existsSync(secrets)).toBe(false);
+});
+
+test('the restart command of --brokers keeps an authorizer from the environment, in a shell without its variables', async () => {
+  const env = { KAFKA_AUTHORIZER_CLASS_NAME: AUTHORIZER.split('=')[1] ?? '' };
+  const run = ottla(['start', '--memory', '--no-metrics', '--no-schema-registry', '--brokers', '1', ...LOCAL], { env });
+  await printed(run, /Ottla is ready/);
+  process.kill(Number(/broker 1 .*process (\d+)/.exec(run.output())?.[1]), 'SIGTERM');
+  const args = (await printed(run, /start it again with: ottla ([^"\n]+)/))[1]?.split(' ') ?? [];
+  const [, port] = await printed(ottla(args), /Ottla is ready on 127.0.0.1:(\d+)/);
+  const wire = await client({ port: Number(port) });
+  const resources = [{ resourceType: ConfigResourceType.broker, resourceName: '1', configurationKeys: null }];
+  expect((await wire.request(DescribeConfigs, 4, { resources })).results).toMatchObject([
+    { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED },
+  ]);
+});
+
+test('--brokers passes the configs of --secrets on to its brokers', async () => {
+  const secrets = propertiesFile(AUTHORIZER);
+  const { shared } = await readClusterSettings({ brokers: 3, secrets, metrics: false, schemaRegistry: false });
+  expect(shared.get('authorizer.class.name')).toContain('StandardAuthorizer');
 });
 
 test('--brokers opens no address that a single node would not', async () => {

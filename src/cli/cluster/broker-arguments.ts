@@ -16,7 +16,7 @@ export interface BrokerOfCluster {
   /** `id@host:port` of the controller. */
   readonly controller: string;
   readonly layout: ClusterLayout;
-  /** The configs of all brokers that neither their properties file nor their environment has. */
+  /** The configs of all brokers that their properties file does not have. */
   readonly shared: Properties;
   /** The file with the secret ones of `shared`. */
   readonly secrets: string | undefined;

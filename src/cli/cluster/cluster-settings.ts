@@ -1,5 +1,6 @@
 import { readNodeSettings, type NodeSettings } from '../../broker/index.ts';
 import { clusterProperties, endpointText, mergeProperties, type Properties } from '../../config/index.ts';
+import { registryConfigs } from '../../registry/index.ts';
 import type { SecureFolder } from '../secure-folder.ts';
 import { refusePlainListeners, secureFolder } from '../secure-start.ts';
 import {
@@ -36,10 +37,19 @@ export async function readClusterSettings(
   const layout = clusterLayout(options, given, secure?.properties);
   refuseForCluster(options, given, layout.listeners, options.brokers);
   const unset = [...defaults].filter(([name]) => !ofUser.has(name) && !BY_NODE.includes(name));
-  const shared = new Map([...unset, ...(options.config ?? []), ...layout.configs]);
+  const shared = new Map([...unset, ...outsideOfArguments(options), ...(options.config ?? []), ...layout.configs]);
   const firstBroker = firstBrokerSettings(options, { given, shared, layout });
   if (secure !== undefined) refusePlainListeners(firstBroker);
   return { given, shared, layout, clusterId, secure, firstBroker, notes: [...notes, ...layout.notes] };
+}
+
+/**
+ * The configs of environment variables and of `--secrets`. Brokers get them as arguments, because the command that restarts one
+ * runs in another shell, where it would start without an authorizer, for example.
+ */
+function outsideOfArguments({ metrics, schemaRegistry, secrets }: StartOptions): [string, string][] {
+  const { given } = gatherConfigs({ metrics, schemaRegistry, ...(secrets !== undefined && { secrets }) }, process.env);
+  return [...given].filter(([name]) => !BY_NODE.includes(name) && name !== registryConfigs.listener);
 }
 
 function firstBrokerSettings(

@@ -68,7 +68,10 @@ export async function startCluster(
   const where = folder === undefined ? 'in memory' : `in ${folder}`;
   const { control } = options;
   if (control !== undefined)
-    return startControlledCluster({ ...options, control }, { settings, folders, where, log: forBroker, stopping });
+    return startControlledCluster(
+      { ...options, control },
+      { settings, folders, previousSize: existing, where, log: forBroker, stopping },
+    );
   const fs = folder === undefined ? new MemoryFileSystem() : diskFileSystem;
   const nodeSettings = controllerSettings(settings, folders.controller);
   const environment = { fs, clock: systemClock, random: systemRandom, ...forBroker };
@@ -119,7 +122,7 @@ export async function startCluster(
     await stopAll(brokers, controller);
     throw new ClusterStartError(brokers.filter((_, index) => ready[index] === undefined).map(({ nodeId }) => nodeId));
   }
-  await updateMinIsr(controller, before, options, nodeSettings.config, logger);
+  await updateMinIsr(controller, { image: before, size: before.brokers.size }, options, nodeSettings.config, logger);
   try {
     registry = await startClusterRegistry(controller, firstBroker, environment);
   } catch (error) {

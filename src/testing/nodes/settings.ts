@@ -20,6 +20,8 @@ export interface KitSettings extends Topology {
   readonly logLevel?: LoggerLevel | undefined;
   readonly newClusterId?: string | undefined;
   readonly security?: TestSecurity | undefined;
+  /** Changes the running nodes at the first start, before they get their contents. */
+  readonly prepare?: (broker: Broker) => Promise<void>;
 }
 
 export interface NodeFolders {
