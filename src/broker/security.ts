@@ -75,14 +75,11 @@ export async function openSecurity(
   const isControllerPlain =
     !hasRemoteController(config) || controllerListener === undefined || protocolOf(controllerListener) === 'PLAINTEXT';
   const securedHttp = endpoints.filter(({ hasTls, hasUsers }) => hasTls || hasUsers);
-  if (secured.length === 0 && isControllerPlain && securedHttp.length === 0) return PLAIN;
+  const isPlain = secured.length === 0 && isControllerPlain && securedHttp.length === 0;
+  if (!isPlain || config.get('authorizer.class.name')) refusePrincipalBuilders(config, plans);
+  if (isPlain) return PLAIN;
   const authentication = await import('../authentication/index.ts');
   try {
-    const builder = config.get('principal.builder.class');
-    if (builder !== DEFAULT_PRINCIPAL_BUILDER)
-      throw new authentication.SecuritySettingsError(
-        `principal.builder.class is ${builder}, a Java class that Ottla cannot run: leave it out`,
-      );
     const keys = new ListenerKeys(authentication, config);
     const incoming = new IncomingSecurity(authentication, config, keys, services);
     const listeners = new Map(secured.map(({ name }) => [name, incoming.ofListener(name)]));
@@ -108,6 +105,16 @@ export async function openSecurity(
     if (!(error instanceof authentication.SecuritySettingsError)) throw error;
     throw new UnusableConfigError([{ name: 'listeners', message: error.message }]);
   }
+}
+
+/** Throws UnusableConfigError, because clients would get other principals than their ACLs are written for. */
+function refusePrincipalBuilders(config: BrokerConfig, plans: readonly Pick<ListenerPlan, 'name'>[]): void {
+  const name = 'principal.builder.class';
+  const builders = [config.get(name), ...plans.map((plan) => config.ofListener(plan.name, name))];
+  const builder = builders.find((each) => each !== DEFAULT_PRINCIPAL_BUILDER);
+  if (builder === undefined) return;
+  const message = `${name} is ${builder}, a Java class that Ottla cannot run: leave it out`;
+  throw new UnusableConfigError([{ name, message }]);
 }
 
 /** TLS and SASL for the connections that clients open. Its methods throw SecuritySettingsError. */

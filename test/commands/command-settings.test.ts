@@ -367,6 +367,16 @@ describe('the JAAS file in KAFKA_OPTS', () => {
     expect(jaas('OUTSIDE', 'scram-sha-512')).toBeUndefined();
   });
 
+  test('gets its variables from the -D options, and never has the name of one as a password', () => {
+    const withPassword = (password: string) => {
+      writeFileSync(join(folder, 'jaas.conf'), `KafkaServer { ${plain} required user_alice="${password}"; };`);
+      const { config, notes } = read();
+      return [config.ownOfListener('inside', 'plain.sasl.jaas.config'), ...notes];
+    };
+    expect(withPassword('a${other}')).toEqual([`${plain} required user_alice="a1";`]);
+    expect(withPassword('${unset}')).toEqual([undefined, expect.stringContaining('that no -D option sets')]);
+  });
+
   test('that is missing causes a warning', () => {
     expect(read().notes).toEqual([expect.stringMatching(/jaas.conf, the JAAS file in KAFKA_OPTS, .*: ENOENT$/)]);
   });

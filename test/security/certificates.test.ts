@@ -11,6 +11,9 @@ import {
   SecuritySettingsError,
   type Identity,
 } from '../../src/authentication/index.ts';
+import { objectId, sequence } from '../../src/authentication/certificates/der-writer.ts';
+import { DerValue } from '../../src/authentication/stores/der.ts';
+import { readPemCertificates, toPem } from '../../src/authentication/stores/pem.ts';
 import { MemoryFileSystem, silentLogger, systemClock, systemRandom } from '../../src/base/index.ts';
 import { readNodeSettings } from '../../src/broker/index.ts';
 import { openSecurity } from '../../src/broker/security.ts';
@@ -51,6 +54,15 @@ async function connects(ofBroker: Settings, ofClient: Settings): Promise<boolean
   client.close();
   return version !== undefined;
 }
+
+test('a key store whose certificate is signed with SHA-1 is refused with the remedy', () => {
+  const certificate = DerValue.read(readPemCertificates(server.certificatePem)[0] as Buffer);
+  const sha1 = sequence(objectId('1.2.840.10045.4.1'));
+  const fields = certificate.child(0).children();
+  const body = sequence(...fields.map(({ whole }, at) => (at === 2 ? sha1 : whole)));
+  const certificatePem = toPem('CERTIFICATE', sequence(body, sha1, certificate.child(2).whole));
+  expect(() => read(keysOf({ ...server, certificatePem }))).toThrow('signed with SHA-1 or MD5; issue it again');
+});
 
 describe('a trust store with one certificate that is no authority', () => {
   const expired = issue('carol', root, { days: -0.5 });

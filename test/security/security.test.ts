@@ -254,6 +254,19 @@ describe('a broker does not start with', () => {
       },
       /com.example.Handler, a Java class that Ottla cannot run/,
     ],
+    [
+      'a Java principal builder of one listener',
+      { ...tlsConfig, ...listeners('SSL'), 'listener.name.ssl.principal.builder.class': 'com.example.Builder' },
+      /com.example.Builder, a Java class that Ottla cannot run/,
+    ],
+    [
+      'a Java principal builder for an authorizer, without TLS and SASL',
+      {
+        'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+        'principal.builder.class': 'com.example.Builder',
+      },
+      /com.example.Builder, a Java class that Ottla cannot run/,
+    ],
   ])('%s', async (_, config, why) => {
     await expect(broker({ config })).rejects.toThrow(why);
   });

@@ -83,6 +83,16 @@ test('a provider with an unknown authority gets no request', async () => {
   expect(provider.requests).toEqual([]);
 });
 
+test.each(['', 'listener.name.sasl_plaintext.', 'listener.name.sasl_plaintext.oauthbearer.'])(
+  "a validator with the prefix '%s' stops the start, unless it is one of Apache Kafka's",
+  async (prefix) => {
+    const withValidator = (name: string) => start({ [`${prefix}sasl.oauthbearer.jwt.validator.class`]: name });
+    await expect(withValidator('com.example.Validator')).rejects.toThrow('com.example.Validator, a Java class');
+    const ofKafka = await withValidator('org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator');
+    expect(await accepts(ofKafka)).toBe(true);
+  },
+);
+
 test('the log has the reason of a refusal, but not the token', async () => {
   const token = provider.token({ aud: 'other' });
   expect(await accepts(await start(), token)).toBe(false);

@@ -10,6 +10,10 @@ const invalid = (reason: string): InvalidToken => ({ reason: `the token ${reason
 
 const KEYS_URL = 'sasl.oauthbearer.jwks.endpoint.url';
 
+const VALIDATOR = 'sasl.oauthbearer.jwt.validator.class';
+/** Apache Kafka's classes with the rules of `checkClaims`. */
+const VALIDATORS = /^org\.apache\.kafka\.common\.security\.oauthbearer\.(Default|Broker)JwtValidator$/;
+
 const SIGNATURE_PROBLEMS = {
   'no keys': `cannot be verified, because the key set cannot be read (${KEYS_URL})`,
   'unknown key': 'is signed with an unknown key, or with one that is not for signatures',
@@ -28,6 +32,10 @@ export function signedTokens(
 ): TokenValidator {
   const get = <N extends BrokerConfigName>(name: N): BrokerConfigValues[N] =>
     config.ofListener(listener, name, mechanism);
+  if (!VALIDATORS.test(get(VALIDATOR)))
+    throw new SecuritySettingsError(
+      `${VALIDATOR} is ${get(VALIDATOR)}, a Java class that Ottla cannot run: leave it out`,
+    );
   const url = get(KEYS_URL);
   if (url === null) throw new SecuritySettingsError(`${KEYS_URL} must be set, for the keys that verify tokens`);
   const times = {

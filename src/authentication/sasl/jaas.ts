@@ -8,7 +8,9 @@ export interface JaasModule {
 /** Space or a comment, a text in quotes, one of `=` and `;`, or a word. */
 const TOKEN = /\s+|\/\/.*|\/\*[^]*?(?:\*\/|$)|"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)'|([=;])|((?:(?!\/\*)[^\s=;"'])+)/y;
 const FLAGS: ReadonlySet<string> = new Set(['required', 'requisite', 'sufficient', 'optional']);
-const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r' };
+/** The escapes of java.io.StreamTokenizer: an octal code, or a character. */
+const ESCAPE = /\\(?:([0-3][0-7]{2}|[0-7]{1,2})|(.))/gs;
+const CONTROLS: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' };
 
 interface Token {
   readonly text: string;
@@ -29,7 +31,9 @@ export function readJaas(text: string): JaasModule | string {
     const [, double, single, sign, word] = match;
     const quoted = double ?? single;
     if ((quoted ?? sign ?? word) === undefined) continue;
-    const unescaped = quoted?.replace(/\\(.)/gs, (_, letter: string) => ESCAPES[letter] ?? letter);
+    const unescaped = quoted?.replace(ESCAPE, (_, octal?: string, letter: string = '') =>
+      octal === undefined ? (CONTROLS[letter] ?? letter) : String.fromCharCode(parseInt(octal, 8)),
+    );
     tokens.push({ text: unescaped ?? sign ?? word ?? '', isSign: sign !== undefined });
   }
   const [module, flag, ...rest] = tokens;

@@ -2,7 +2,7 @@ import { createHash, createHmac, generateKeyPairSync, pbkdf2Sync, sign, type Key
 import { describe, expect, test } from '@jest/globals';
 import { MemoryFileSystem, SeededRandom, silentLogger, SimulatedClock } from '../../base/index.ts';
 import { BrokerConfig, standaloneProperties } from '../../config/index.ts';
-import { readSaslSettings, SecuritySettingsError, type SaslExchange, type SaslStep } from '../index.ts';
+import { readJaas, readSaslSettings, SecuritySettingsError, type SaslExchange, type SaslStep } from '../index.ts';
 import type { ScramSecret } from './scram.ts';
 
 const clock = new SimulatedClock();
@@ -197,6 +197,12 @@ test('unsecured tokens need the required scopes', async () => {
   expect(await answerTo(['write', 'read'])).toBe('');
   const refusal = '{"status":"insufficient_scope", "scope":"[read, write]"}';
   for (const scope of [['read'], 'read write', undefined]) expect(await answerTo(scope)).toBe(refusal);
+});
+
+test('escapes in a JAAS text stand for the same characters as in a Java client', () => {
+  expect(readJaas(String.raw`a.B required x="\a\b\f\n\r\t\v \101\477 \\\"\q";`)).toMatchObject({
+    options: new Map([['x', '\x07\b\f\n\r\t\v A\'7 \\"q']]),
+  });
 });
 
 test.each([

@@ -31,6 +31,8 @@ const OLD_VERSIONS = ['SSLv2Hello', 'SSLv3', 'TLSv1', 'TLSv1.1'];
 /** Configs that exist only for Java classes. */
 const JAVA_ONLY = ['ssl.engine.factory.class', 'ssl.provider'] as const satisfies readonly BrokerConfigName[];
 
+const WEAK_SIGNATURE = 'a certificate is signed with SHA-1 or MD5; issue it again with SHA-256';
+
 const certificatePem = (der: Buffer): string => toPem('CERTIFICATE', der);
 
 /**
@@ -99,9 +101,9 @@ function usable(settings: TlsSettings): TlsSettings {
     if (settings.key !== undefined) createSecureContext({ ...contextOptions(settings), ca: [] });
     return settings;
   } catch (error) {
-    throw new SecuritySettingsError(
-      `ssl.keystore: OpenSSL refuses the key or its certificate: ${(error as Error).message}`,
-    );
+    const { code, message } = error as NodeJS.ErrnoException;
+    const reason = code === 'ERR_SSL_CA_MD_TOO_WEAK' ? WEAK_SIGNATURE : message;
+    throw new SecuritySettingsError(`ssl.keystore: OpenSSL refuses the key or its certificate: ${reason}`);
   }
 }
 

@@ -11,6 +11,9 @@ const COMMENT = new RegExp(String.raw`(${QUOTED})|//.*|/\*[^]*?\*/`, 'g');
 const SECTION = new RegExp(String.raw`([\w.-]+)\s*\{((?:${QUOTED}|[^"'}])*)\}\s*;`, 'g');
 /** `module flag key=value … ;` */
 const MODULE = new RegExp(String.raw`([\w.$]+)\s(?:${QUOTED}|[^"';])*;`, 'g');
+/** `${name}` stands for a system property of Java (ConfigFile). */
+const VARIABLE = /\$\{([^{}]+)\}/g;
+const SYSTEM_PROPERTY = /(?<!\S)-D([^\s=]+)=(\S*)/g;
 
 const MECHANISMS: Readonly<Record<string, readonly string[]>> = {
   PlainLoginModule: ['plain'],
@@ -56,17 +59,32 @@ function readJaasFile({ fs, environment }: VariableSources): {
   readonly sections: ReadonlyMap<string, string>;
   readonly problem?: string;
 } {
-  const [, quoted, plain] = FILE.exec(environment['KAFKA_OPTS'] ?? '') ?? [];
+  const options = environment['KAFKA_OPTS'] ?? '';
+  const [, quoted, plain] = FILE.exec(options) ?? [];
   const path = quoted ?? plain;
   if (path === undefined) return { sections: new Map() };
   try {
     const text = decodeTextFile(fs.readFile(path)).replace(COMMENT, (_, text?: string) => text ?? ' ');
-    return { sections: new Map([...text.matchAll(SECTION)].map(([, name = '', modules = '']) => [name, modules])) };
+    const expanded = withSystemProperties(text, options);
+    const sections = new Map([...expanded.matchAll(SECTION)].map(([, name = '', modules = '']) => [name, modules]));
+    // The name of a variable must not become a password.
+    const used = [...sections].filter(([name]) => /Kafka(Server|Client)$/.test(name));
+    const [unset] = used.flatMap(([name, modules]) =>
+      byMechanism(modules).some(([, statement]) => statement.match(VARIABLE) !== null) ? name : [],
+    );
+    if (unset === undefined) return { sections };
+    const problem = `${path}, the JAAS file in KAFKA_OPTS, is not used: ${unset} has a \${variable} that no -D option sets`;
+    return { sections: new Map(), problem };
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === undefined) throw error;
     return { sections: new Map(), problem: `${path}, the JAAS file in KAFKA_OPTS, cannot be read: ${code}` };
   }
+}
+
+function withSystemProperties(text: string, options: string): string {
+  const values = new Map([...options.matchAll(SYSTEM_PROPERTY)].map(([, name, value]) => [name, value]));
+  return text.replace(VARIABLE, (variable, name: string) => values.get(name)?.replace(/["'\\]/g, '\\$&') ?? variable);
 }
 
 const byMechanism = (modules: string): (readonly [mechanism: string, statement: string])[] =>

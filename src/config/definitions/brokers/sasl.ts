@@ -132,7 +132,8 @@ export const saslConfigs = {
   }),
   'sasl.oauthbearer.jwt.validator.class': className({
     default: 'org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator',
-    doc: 'The Java class that validates tokens.',
+    supported: true,
+    doc: "The Java class that validates tokens. Only Apache Kafka's DefaultJwtValidator and BrokerJwtValidator are accepted.",
   }),
   'sasl.oauthbearer.expected.audience': list({
     default: [],
