@@ -1,7 +1,7 @@
 /** The schema registry of a cluster on this machine. It runs beside the controller, so its address does not depend on a broker. */
 import { LogLevels } from '../base/index.ts';
 import { networkTransport } from '../client/index.ts';
-import { readListeners, type BrokerConfig } from '../config/index.ts';
+import type { BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType } from '../metadata/index.ts';
 import { SCHEMAS_TOPIC } from '../registry/index.ts';
 import { readAuthorizerSettings } from '../security/index.ts';
@@ -9,6 +9,7 @@ import { loadAuthorization, type TopicRights } from '../server/index.ts';
 import { ErrorCode, errorName } from '../wire/index.ts';
 import type { Environment } from './broker.ts';
 import { Cleanups } from './cleanups.ts';
+import { interBrokerAddresses } from './cluster-transport.ts';
 import { effectiveConfig } from './effective-configs.ts';
 import { LOGGERS } from './loggers.ts';
 import {
@@ -51,10 +52,6 @@ export async function startClusterRegistry(
     { clock, random, logger: levels.logger(LOGGERS.network), image },
     [listener],
   );
-  const { interBrokerName } = readListeners(config).listeners;
-  const brokers = [...image().brokers.values()].flatMap(({ endpoints }) =>
-    endpoints.filter((each) => each.listener === interBrokerName),
-  );
   const registry = await startSchemaRegistry(
     context,
     { ...listener, isOnlyWriter: true },
@@ -66,7 +63,7 @@ export async function startClusterRegistry(
       cluster: controller,
       replicas: undefined,
       clusterId: controller.clusterId,
-      access: networkTransport(brokers, security.connect.brokers),
+      access: networkTransport(interBrokerAddresses(config, image()), security.connect.brokers),
     },
   );
   if (registry === undefined) return undefined;

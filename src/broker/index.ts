@@ -1,4 +1,5 @@
 export { startClusterRegistry, type ClusterRegistry } from './cluster-registry.ts';
+export { clusterTransport } from './cluster-transport.ts';
 export type { RegistryListener } from './schema-registry.ts';
 export {
   UnusableConfigError,

@@ -51,11 +51,9 @@ export function startCommand(): Command {
         parseConfigs,
       ),
     )
-    .addOption(
-      new Option(
-        '--contents <file...>',
-        'JSON files with topics, records, users and groups to create if they do not exist (docs/testing.md)',
-      ).conflicts('brokers'),
+    .option(
+      '--contents <file...>',
+      'JSON files with topics, schemas, records, groups, users and ACLs to create (docs/testing/contents.md)',
     )
     .addOption(new Option('--secrets <file>', 'secret configs of a broker that --brokers starts').hideHelp())
     .option('--as <release>', 'offer clients the APIs and versions of an older Apache Kafka, such as 2.8')

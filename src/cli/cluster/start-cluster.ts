@@ -19,6 +19,7 @@ import { BrokerProcess } from './broker-process.ts';
 import { controllerSettings, readClusterSettings } from './cluster-settings.ts';
 import { ClusterStartError } from './cluster-start-error.ts';
 import { startControlledCluster } from './controlled-cluster.ts';
+import { fillCluster } from './fill-cluster.ts';
 import {
   brokersIn,
   clusterFolders,
@@ -111,7 +112,10 @@ export async function startCluster(
   );
   process.once('exit', () => brokers.forEach((broker) => broker.kill()));
   let registry: ClusterRegistry | undefined;
+  let filling: Promise<void> | undefined;
   const close = async (): Promise<void> => {
+    // The next start would take half of the contents for complete.
+    await filling?.catch(() => {});
     await registry?.close();
     await stopAll(brokers, controller);
   };
@@ -125,6 +129,8 @@ export async function startCluster(
   await updateMinIsr(controller, { image: before, size: before.brokers.size }, options, nodeSettings.config, logger);
   try {
     registry = await startClusterRegistry(controller, firstBroker, environment);
+    await (filling =
+      options.contents && fillCluster(options.contents, { controller, registry, firstBroker, environment }));
   } catch (error) {
     await close();
     throw error;
