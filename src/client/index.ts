@@ -103,9 +103,10 @@ export {
   type PartitionOffset,
   type TopicPartition,
 } from './partitions.ts';
-export { clientProperties, readClientProperties } from './properties/client-properties.ts';
+export { clientProperties, readClientProperties, readPropertiesLayer } from './properties/client-properties.ts';
+export { mergeLayers } from './properties/librdkafka.ts';
 export { createClient, parseBootstrapServers, type ClientEnvironment } from './properties/create-client.ts';
-export { ClientPropertiesError } from './properties/values.ts';
+export { ClientPropertiesError, numberIn } from './properties/values.ts';
 export {
   brokerTransport,
   type BrokerAccess,

@@ -23,6 +23,8 @@ export interface RegistryAddress {
   readonly credentials?: string | undefined;
   /** For HTTPS: `ca`, and `key` and `cert` of the client. */
   readonly tls?: RequestOptions | undefined;
+  /** Limit of a request to one URL, ms. */
+  readonly timeoutMs?: number | undefined;
 }
 
 function parseUrl(text: string): URL {
@@ -32,7 +34,12 @@ function parseUrl(text: string): URL {
 }
 
 /** Sends each request to the first URL that answers. */
-export function httpTransport({ url, credentials, tls = {} }: RegistryAddress): RegistryTransport {
+export function httpTransport({
+  url,
+  credentials,
+  tls = {},
+  timeoutMs = TIMEOUT_MS,
+}: RegistryAddress): RegistryTransport {
   const urls = url.split(',').map((each) => parseUrl(each.trim()));
   const send = httpSender(() => tls);
   return async (path, { method, headers, body }) => {
@@ -47,11 +54,11 @@ export function httpTransport({ url, credentials, tls = {} }: RegistryAddress): 
             ...(user !== undefined && { authorization: `Basic ${Buffer.from(user).toString('base64')}` }),
           },
           body: Buffer.from(body ?? ''),
-          timeoutMs: TIMEOUT_MS,
+          timeoutMs,
         });
       } catch (error) {
         const { name, message, code = name } = error as NodeJS.ErrnoException;
-        failures.push(`${origin}: ${name === 'AbortError' ? `no response in ${TIMEOUT_MS} ms` : message || code}`);
+        failures.push(`${origin}: ${name === 'AbortError' ? `no response in ${timeoutMs} ms` : message || code}`);
       }
     }
     throw new Error(`the schema registry cannot be reached at ${failures.join('; ')}`);

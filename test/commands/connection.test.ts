@@ -1,4 +1,6 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test } from '@jest/globals';
@@ -47,6 +49,33 @@ test('a flag overrides the environment', async () => {
   const env = { OTTLA_CLIENT_BOOTSTRAP_SERVERS: one.bootstrapServers };
   expect((await runCommand('topics', { env })).out).toContain('one');
   expect((await runCommand(`topics -b ${other.bootstrapServers}`, { env })).out).toContain('other');
+});
+
+test('a file, the environment and flags can each have a part of a login, in either spelling', async () => {
+  const { bootstrapServers, security } = await broker({ security: true, users: { alice: 'secret' } });
+  writeFileSync(join(folder, 'ca.pem'), security?.ca ?? '');
+  const shared = `security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nssl.ca.location=${join(folder, 'ca.pem')}\n`;
+  const jaas = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="alice" password="secret";';
+  writeFileSync(join(folder, 'kcat.conf'), `${shared}metadata.broker.list=no:port\nsasl.username=alice`);
+  writeFileSync(join(folder, 'java.properties'), `${shared}sasl.jaas.config=${jaas}`);
+  const topics = (flags: string, env = {}) =>
+    runCommand(`topics --json -b ${bootstrapServers} ${flags}`, { env, cwd: () => folder });
+  const succeeded = { code: 0, out: '[]\n', err: '' };
+  expect(await topics('-F kcat.conf', { OTTLA_CLIENT_SASL_PASSWORD: 'secret' })).toEqual(succeeded);
+  expect(await topics('-F kcat.conf -X sasl.password=secret')).toEqual(succeeded);
+  expect(await topics('-F kcat.conf')).toMatchObject({ code: 2, err: 'ottla: sasl.password is missing\n' });
+  const wrong = { OTTLA_CLIENT_SASL_USERNAME: 'bob', OTTLA_CLIENT_SASL_PASSWORD: 'wrong' };
+  expect(await topics('-F java.properties', wrong)).toEqual(succeeded);
+  expect(await topics('-F java.properties -X sasl.username=bob -X sasl.password=wrong')).toMatchObject({ code: 1 });
+});
+
+test('--timeout applies to a schema registry that does not answer', async () => {
+  const silent = createServer((socket) => socket.resume()).listen(0, '127.0.0.1');
+  await once(silent, 'listening');
+  const url = `http://127.0.0.1:${(silent.address() as AddressInfo).port}`;
+  const ran = await runCommand(`schemas --schema-registry ${url} --timeout 50ms`);
+  silent.close();
+  expect(ran).toMatchObject({ code: 1, err: expect.stringContaining('no response in 50 ms') });
 });
 
 test('a command ends quietly on a closed pipe', async () => {

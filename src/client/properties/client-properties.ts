@@ -9,20 +9,27 @@ export interface PropertySources {
 }
 
 /** Reads a file for Java's clients or for librdkafka, and returns it as `clientProperties` does. Throws ClientPropertiesError. */
-export function readClientProperties(path: string, sources: PropertySources): Properties {
+export const readClientProperties = (path: string, sources: PropertySources): Properties =>
+  inJavaSpelling(readPropertiesLayer(path, sources), sources.fs);
+
+/** Reads a file in its own spelling, for `mergeLayers`: another layer can have the rest of a setting. Throws ClientPropertiesError. */
+export function readPropertiesLayer(path: string, sources: PropertySources): Properties {
   const content = readFile(sources.fs, path);
   const literal = readPropertiesFile(content, { hasEscapes: false });
   const file = literal && isForLibrdkafka(tidied(literal.properties)) ? literal : readPropertiesFile(content);
   if (file === undefined || /^[{[<]/.test([...file.properties.keys()][0] ?? ''))
     throw new ClientPropertiesError(`${path} is not a properties file: expected lines such as security.protocol=SSL`);
-  return clientProperties(file.properties, sources);
+  return resolved(file.properties, sources);
 }
 
 /** Returns the properties in Java's spelling, with the variables of config providers replaced. Throws ClientPropertiesError. */
-export function clientProperties(given: Properties, sources: PropertySources): Properties {
+export const clientProperties = (given: Properties, sources: PropertySources): Properties =>
+  inJavaSpelling(resolved(given, sources), sources.fs);
+
+function resolved(given: Properties, sources: PropertySources): Properties {
   const { properties, problems } = resolveVariables(given, sources);
   if (problems[0] !== undefined) throw new ClientPropertiesError(problems[0].message);
-  return inJavaSpelling(tidied(properties), sources.fs);
+  return tidied(properties);
 }
 
 const tidied = (properties: Properties): Properties =>

@@ -33,6 +33,25 @@ export const isForLibrdkafka = (properties: Properties): boolean =>
     properties.has(name),
   );
 
+/** The names of librdkafka, each with the name of Java that it replaces. */
+const REPLACES: readonly (readonly [name: string, java: string])[] = [
+  ...RENAMED,
+  ...PEM.flatMap(([name, java]) => [[`${name}.location`, java] as const, [`${name}.pem`, java] as const]),
+  ...['username', 'password', 'oauthbearer.method', 'oauthbearer.config', 'oauthbearer.extensions'].map(
+    (name) => [`sasl.${name}`, 'sasl.jaas.config'] as const,
+  ),
+];
+
+/** Joins properties in either spelling. A later layer overrides an earlier one, also if they spell a setting differently. */
+export function mergeLayers(...layers: readonly Properties[]): Properties {
+  const merged = new Map<string, string>();
+  for (const layer of layers) {
+    for (const [name, java] of REPLACES) if (layer.has(java)) merged.delete(name);
+    for (const [name, value] of layer) merged.set(name, value);
+  }
+  return merged;
+}
+
 /** Keeps the properties that have no other name. If both names are set, librdkafka's counts. Throws ClientPropertiesError. */
 export function inJavaSpelling(given: Properties, fs: Pick<FileSystem, 'readFile'>): Properties {
   if (booleanIn(given, 'enable.ssl.certificate.verification') === false)

@@ -1,7 +1,7 @@
 /** Decides which cluster a command uses, and with which client properties. */
 import { resolve } from 'node:path';
 import { Option } from 'commander';
-import { clientProperties, readClientProperties, type ClientEnvironment } from '../../client/index.ts';
+import { clientProperties, mergeLayers, readPropertiesLayer, type ClientEnvironment } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
 import { assignment, duration, repeated, type Assignment } from './arguments.ts';
 
@@ -41,19 +41,19 @@ export interface Connection {
 /** Flags come first, then the file that a flag names, then environment variables and their file. Throws ClientPropertiesError. */
 export function readConnection(options: ConnectionOptions, sources: ClientEnvironment, folder: string): Connection {
   const { environment, fs } = sources;
-  const read = (file: string | undefined): Assignment[] =>
-    file ? [...readClientProperties(resolve(folder, file), sources)] : [];
-  const earlier = options.commandConfig === undefined ? read(environment['OTTLA_COMMAND_CONFIG']) : [];
-  const given = new Map([
-    ...earlier,
-    ...ofEnvironment(environment),
-    ...read(options.commandConfig),
-    ...ofFlags(options),
-  ]);
+  const read = (file: string | undefined): Properties =>
+    file ? readPropertiesLayer(resolve(folder, file), sources) : new Map();
+  const earlier = read(options.commandConfig === undefined ? environment['OTTLA_COMMAND_CONFIG'] : undefined);
+  const given = mergeLayers(
+    earlier,
+    new Map(ofEnvironment(environment)),
+    read(options.commandConfig),
+    ofFlags(options),
+  );
   const over = (defaults: Iterable<Assignment>): Properties =>
-    clientProperties(new Map([...defaults, ...given]), sources);
+    clientProperties(mergeLayers(new Map(defaults), given), sources);
   const file = resolve(folder, SECURE_FILE);
-  const isConfigured = options.commandConfig !== undefined || earlier.length > 0 || given.has('security.protocol');
+  const isConfigured = options.commandConfig !== undefined || earlier.size > 0 || given.has('security.protocol');
   const secure = new Map(isConfigured || fs.info(file) === undefined ? [] : read(file));
   const address = secure.get(BOOTSTRAP);
   const without = over([[BOOTSTRAP, address ?? LOCAL_BROKER]]);
@@ -72,14 +72,17 @@ function isAmong(addresses: string | undefined, known: string): boolean {
 const defined = (properties: Readonly<Record<string, string | number | undefined>>): Assignment[] =>
   Object.entries(properties).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)] as const]));
 
-const ofFlags = ({ property = [], bootstrapServer, schemaRegistry, timeout }: ConnectionOptions): Assignment[] => [
-  ...property,
-  ...defined({
-    [BOOTSTRAP]: bootstrapServer,
-    [REGISTRY_URL]: schemaRegistry,
-    'default.api.timeout.ms': timeout && Math.ceil(timeout),
-  }),
-];
+const ofFlags = ({ property = [], bootstrapServer, schemaRegistry, timeout }: ConnectionOptions): Properties =>
+  mergeLayers(
+    new Map(property),
+    new Map(
+      defined({
+        [BOOTSTRAP]: bootstrapServer,
+        [REGISTRY_URL]: schemaRegistry,
+        'default.api.timeout.ms': timeout && Math.ceil(timeout),
+      }),
+    ),
+  );
 
 function ofEnvironment(environment: ClientEnvironment['environment']): Assignment[] {
   const properties = defined(environment)

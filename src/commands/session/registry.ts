@@ -1,4 +1,4 @@
-import { parseBootstrapServers, type ClientEnvironment } from '../../client/index.ts';
+import { numberIn, parseBootstrapServers, type ClientEnvironment } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
 import { httpTransport, RegistryClient, type RegistryAddress } from '../../serde/index.ts';
 import { BOOTSTRAP, REGISTRY_URL } from './connection.ts';
@@ -11,7 +11,8 @@ export async function registryOf(properties: Properties, environment: ClientEnvi
   const url = properties.get(REGISTRY_URL) ?? besideBroker(properties);
   const credentials = properties.get('basic.auth.user.info') ?? properties.get(`${PREFIX}basic.auth.user.info`);
   const tls = /https:/i.test(url) ? await tlsOf(properties, environment) : undefined;
-  return new RegistryClient(httpTransport({ url, credentials, tls }));
+  const timeoutMs = numberIn(properties, 'default.api.timeout.ms');
+  return new RegistryClient(httpTransport({ url, credentials, tls, timeoutMs }));
 }
 
 function besideBroker(properties: Properties): string {
