@@ -1,4 +1,5 @@
 /** `ottla produce` and `ottla consume`. */
+import { EventEmitter } from 'node:events';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { TestBroker } from '../../src/testing/index.ts';
 import { broker } from '../kit/broker.ts';
@@ -166,6 +167,24 @@ describe('consume', () => {
     member.process.kill('SIGINT');
     expect([await tail.ended, tail.output(), await member.ended]).toEqual([0, '99\nnew\n', 0]);
     expect(await consumed('three -g a')).toBe('');
+  });
+
+  test('a signal before the end of the topic gives the exit code 130', async () => {
+    await out('produce one', 'tea');
+    const held = kafka.addFault({ api: 'Fetch', answer: false });
+    const signals = new EventEmitter();
+    const ran = run('consume one', { once: (signal, listener) => signals.once(signal, listener) });
+    await held.wait(1, { timeout: '1 min' });
+    signals.emit('SIGTERM');
+    expect(await ran).toEqual({ code: 130, out: '', err: '' });
+  });
+
+  test('with auto.offset.reset=none, a group without an offset fails', async () => {
+    await out('produce one', 'tea');
+    const line = 'consume one -g a -X auto.offset.reset=none';
+    expect(await run(line)).toMatchObject({ code: 1, out: '', err: expect.stringContaining('no committed offset') });
+    expect(await out(`${line} --from earliest`)).toBe('tea\n');
+    expect(await out(line)).toBe('');
   });
 });
 

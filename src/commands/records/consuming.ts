@@ -88,6 +88,7 @@ export class Consuming {
     const stop = this.#session.stopSignal();
     const start = last === undefined ? this.#reading.start : await this.#printLast(partitions, last, stop);
     if (last === undefined || this.#follows) await this.#printFrom(topics, start, stop);
+    if (!this.#follows) this.#session.reportInterruption();
     if (this.#printed > 0 || this.#follows || this.#session.terminal.stderr.isTTY !== true) return;
     this.#warn(
       'end',
@@ -129,14 +130,15 @@ export class Consuming {
   }
 
   async #printFrom(topics: readonly string[], start: Position, stop: AbortSignal): Promise<void> {
-    const { idle = Infinity } = this.#options;
+    const { idle = Infinity, group, from } = this.#options;
+    const needsCommit = group !== undefined && from === undefined && this.#reading.offsetReset === 'none';
     const onUnavailable = this.#follows
       ? ({ message }: Error) => this.#warn('broker', `Still trying: ${message}`)
       : undefined;
     const consumer = new Consumer(this.#client, {
       ...this.#reading,
       topics,
-      start,
+      start: needsCommit ? undefined : start,
       onUnavailable,
       random: this.#session.environment.random,
     });

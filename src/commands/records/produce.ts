@@ -17,8 +17,6 @@ interface ProduceOptions extends ParserOptions {
 }
 
 const NOT_LINES = ['json', 'jsonValues', 'whole'];
-/** The exit code of a program that Ctrl-C has ended. */
-const INTERRUPTED = 130;
 
 export function produceCommand(define: Define): Command {
   const command = new Command('produce')
@@ -73,7 +71,7 @@ async function produce(
   const run = { session, producer, parse, partitions, options, stop: session.stopSignal() };
   for (const path of files.length === 0 ? ['-'] : files) if (!run.stop.aborted) await sendFile(run, path);
   session.progress.clear();
-  if (run.stop.aborted) session.terminal.exitCode = INTERRUPTED;
+  session.reportInterruption();
   await session.output.result(
     { topic, records: producer.delivered },
     `Sent ${counted(producer.delivered, 'record')} to ${topic}.`,

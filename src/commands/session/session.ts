@@ -21,6 +21,8 @@ export interface SessionOptions extends ConnectionOptions {
 }
 
 const CLIENT_DEFAULTS = { timeoutMs: 30_000, failsFast: true } as const;
+/** The exit code of a program that Ctrl-C has ended. */
+const INTERRUPTED = 130;
 const OF_REGISTRY = /^(basic\.auth|schema\.registry)\./;
 
 /** One run of a command: its output, and its connections, which open on first use. */
@@ -65,8 +67,14 @@ export class Session {
 
   /** For a command that cleans up before it ends. Aborts at Ctrl-C, SIGTERM or a closed stdout; a second signal ends the process. */
   stopSignal(): AbortSignal {
-    for (const signal of ['SIGINT', 'SIGTERM'] as const) this.terminal.once(signal, () => this.#stopping.abort());
+    for (const signal of ['SIGINT', 'SIGTERM'] as const)
+      this.terminal.once(signal, () => this.#stopping.abort(INTERRUPTED));
     return this.#stopping.signal;
+  }
+
+  /** Sets the exit code if a signal has stopped the work, so that a script does not take a part for the whole. */
+  reportInterruption(): void {
+    if (this.#stopping.signal.reason === INTERRUPTED) this.terminal.exitCode = INTERRUPTED;
   }
 
   close(): void {
