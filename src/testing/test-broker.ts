@@ -60,8 +60,8 @@ export function testBroker(kit: Kit): TestBroker {
     clearFaults: () => faults.clear(),
 
     explain: (group) => history.explain(group).join('\n') || `nothing has happened to group ${group}`,
-    requests: (last = Infinity) => recorder.frames.slice(-last).flatMap((frames) => decoded(frames) ?? []),
-    transcript: (last = 20) => transcript(recorder.frames.slice(-last)),
+    requests: (last = Infinity) => recorder.last(last).flatMap((frames) => decoded(frames) ?? []),
+    transcript: (last = 20) => transcript(recorder.last(last)),
     saveRequests: (path) => saveRecording(path, recorder.frames),
 
     createTopics: (...topics) => createTopics(nodes, topics),

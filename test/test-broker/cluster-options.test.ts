@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterEach, expect, test } from '@jest/globals';
-import { silentLogger } from '../../src/base/index.ts';
+import { RecordingLogger, silentLogger } from '../../src/base/index.ts';
 import {
   matchers,
   startCluster,
@@ -100,6 +100,7 @@ test('a fault of one broker leaves the others alone', async () => {
   expect(running.requests()).toMatchObject(
     [0, 7, 0].map((throttleTimeMs, at) => ({ nodeId: at + 1, answer: { throttleTimeMs } })),
   );
+  expect([running.requests(1).length, running.requests(0), running.transcript(0)]).toEqual([1, [], '']);
 });
 
 test('a cut between two brokers shrinks the ISR and keeps the leader; clear heals it', async () => {
@@ -126,6 +127,17 @@ test('a wait that cannot look, or has a wrong argument, is no verdict', async ()
   await running.clear();
   await running.produce('orders', 'cake');
   expect(await matchers.toHaveRecord.call({}, running, 'orders', 'cake')).toMatchObject({ pass: true });
+});
+
+test('a setting that has no effect is named in a warning', async () => {
+  const logger = new RecordingLogger();
+  await cluster({ logger, brokers: 1, config: { 'node.id': 7 } });
+  await broker({ logger, port: 1, config: { 'log.dirs': '/unused', listeners: 'PLAINTEXT://127.0.0.1:0' } });
+  expect(logger.lines.map(({ message }) => message).filter((text) => text.includes('has no effect'))).toEqual([
+    'the config node.id has no effect: a test cluster chooses it for each node',
+    'the config log.dirs has no effect: use the option dataDir',
+    'the option port has no effect, because the config listeners has the ports',
+  ]);
 });
 
 test('a stopped cluster is freed', async () => {

@@ -127,6 +127,19 @@ describe('a match', () => {
     expect(await started.records('changed')).toMatchObject([{ value: 'new', headers: { a: '1' } }]);
   });
 
+  test('a received record matches its copy in a topic of the same name, unless the test gives it an offset', async () => {
+    const started = await broker({ records: { o: [{ value: 'tea', headers: { a: '1' } }] } });
+    const [record] = await started.records('o');
+    await started.clear();
+    await started.produce(
+      'o',
+      record as RecordToProduce,
+      { ...record, headers: { a: '1', b: '2' } } as RecordToProduce,
+    );
+    expect(await offsetsOf(started, record)).toEqual([1]);
+    expect(await offsetsOf(started, { ...record, offset: 9 })).toEqual([]);
+  });
+
   test('whatever can be produced matches itself, and no changed record does', async () => {
     type Pair = readonly [original: Content, changed: Content];
     const leaf: fc.Arbitrary<Pair> = fc.oneof(

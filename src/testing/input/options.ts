@@ -32,6 +32,15 @@ const OPTIONS: PropertyTypes<keyof TestBrokerOptions> = {
   logger: ['object'],
 };
 
+const OF_FOLDERS = ['log.dirs', 'log.dir'];
+const OF_NODES = [
+  'node.id',
+  'broker.id',
+  'process.roles',
+  'controller.quorum.voters',
+  'controller.quorum.bootstrap.servers',
+];
+
 interface ReadOptions {
   readonly settings: KitSettings;
   readonly contents: readonly Contents[];
@@ -41,6 +50,11 @@ export function brokerSettings(options: TestBrokerOptions): Promise<ReadOptions>
   const ignored = checkSpelling('a test broker', options, OPTIONS);
   const { strict = false, dataDir = IN_MEMORY, logger = silentLogger } = options;
   for (const name of ignored) warn(logger, `startBroker ignores the option ${name}`);
+  warnOfReplaced(
+    options,
+    OF_FOLDERS.filter((name) => options.config?.[name] !== dataDir),
+    'use the option dataDir',
+  );
   return settingsOf(options, (given) => {
     const configs = mergeProperties(strict ? new Map() : testProperties, given).set('log.dirs', dataDir);
     return { brokers: [readNodeSettings(configs, { wildcardHost: 'localhost' })] };
@@ -53,6 +67,8 @@ export function clusterSettings(options: TestClusterOptions): Promise<ReadOption
   if (!Number.isInteger(count) || count < 1 || count > MAX_BROKERS)
     throw new Error(`a cluster has 1 to ${MAX_BROKERS} brokers, not ${count}`);
   for (const name of ignored) warn(logger, `startCluster ignores the option ${name}`);
+  warnOfReplaced(options, [...OF_FOLDERS, 'metadata.log.dir'], 'use the option dataDir');
+  warnOfReplaced(options, OF_NODES, 'a test cluster chooses it for each node');
   // The folders are those of `ottla start --brokers`.
   const folder = (name: string): string => (dataDir === undefined ? IN_MEMORY : join(dataDir, name));
   const brokers = Array.from({ length: count }, (_, index) => ({
@@ -60,6 +76,15 @@ export function clusterSettings(options: TestClusterOptions): Promise<ReadOption
     folder: folder(`broker${index + 1}`),
   }));
   return settingsOf(options, (given) => clusterTopology(given, { controller: folder('controller'), brokers }));
+}
+
+function warnOfReplaced(
+  { config, logger = silentLogger }: TestBrokerOptions,
+  names: readonly string[],
+  advice: string,
+): void {
+  for (const name of names)
+    if (config?.[name] !== undefined) warn(logger, `the config ${name} has no effect: ${advice}`);
 }
 
 async function settingsOf(
@@ -74,6 +99,8 @@ async function settingsOf(
   const security = options.security === true ? await secure(given, { port, users: usersOf(contents) }) : undefined;
   if (security !== undefined) contents.push({ users: { [security.username]: security.password } });
   addImpliedConfigs(given, contents, security);
+  if (Number(port) !== 0 && config?.['listeners'] !== undefined && !String(config['listeners']).includes(`:${port}`))
+    warn(logger, 'the option port has no effect, because the config listeners has the ports');
   if (!given.has('listeners')) given.set('listeners', `PLAINTEXT://127.0.0.1:${port}`);
   if (options.stampRecords === true) given.set('log.message.timestamp.type', 'LogAppendTime');
   if (options.schemaRegistry === true) given.set(registryConfigs.listener, '127.0.0.1:0');

@@ -39,6 +39,10 @@ export class Recorder {
     return this.#frames;
   }
 
+  last(count: number): readonly RecordedFrames[] {
+    return count === 0 ? [] : this.#frames.slice(-count);
+  }
+
   clear(): void {
     this.#frames = [];
     this.#bytes = 0;

@@ -12,7 +12,7 @@ import {
   type Comparison,
   type Difference,
 } from './comparing.ts';
-import { received, type ReadRecord } from './received.ts';
+import { isReceived, received, type ReadRecord } from './received.ts';
 import {
   bytesOrNull,
   contentOf,
@@ -60,9 +60,10 @@ export function matcher(match: RecordMatch, topic: string): Matcher {
   ]);
 }
 
-/** A record that was received from another topic matches its copies, which have their own offsets and timestamps. */
+/** A received record matches its copies, which have their own offsets, and in another topic their own timestamps. */
 function forTopic(match: Properties, topic: string): Properties {
-  if (match.topic === undefined || valueComparison('topic', match.topic)(topic).length === 0) return match;
+  if (match.topic === undefined || valueComparison('topic', match.topic)(topic).length === 0)
+    return isReceived(match) ? ({ ...match, headerList: match.headerList, offset: undefined } as Properties) : match;
   const { key, keyBytes, value, valueBytes, headers, headerList = [], partition, offset } = match;
   if (offset === undefined || valueBytes === undefined) throw new Error(`the match is for another topic than ${topic}`);
   return {

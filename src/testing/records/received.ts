@@ -87,6 +87,10 @@ export function received(record: ReadRecord): ReceivedRecord {
   return Object.defineProperty(result, 'headerList', { value: headerList, enumerable }) as ReceivedRecord;
 }
 
+/** False for an object that a test has made from a received record, because a spread does not keep this property read-only. */
+export const isReceived = (record: object): boolean =>
+  Object.getOwnPropertyDescriptor(record, 'headerList')?.writable === false;
+
 const receivedHeader = ({ key, value }: StoredRecord['headers'][number]): ReceivedHeader => ({
   key,
   value: value?.toString() ?? null,
