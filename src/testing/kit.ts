@@ -23,7 +23,7 @@ export class Kit {
 
   /** @param usedProducerIds shared with forks, because each can restore the snapshots of the others */
   private constructor(settings: KitSettings, usedProducerIds: Set<number>) {
-    this.activity = new Activity({ ready: () => this.nodes.ready(), outage: () => outageOf(this.nodes) });
+    this.activity = new Activity({ ready: () => this.nodes.ready(), outage: () => this.#outage() });
     this.traffic = new Traffic({
       settings,
       usedProducerIds,
@@ -114,6 +114,11 @@ export class Kit {
     return stopped;
   }
 
+  #outage(): string | undefined {
+    const failed = this.nodes.brokers().find(({ nodeId }) => this.traffic.faults.hasFailedDisk(nodeId));
+    return outageOf(this.nodes) ?? (failed && `the disk of broker ${failed.nodeId} has failed`);
+  }
+
   /** Undoes the failures of nodes, disks and the network. */
   async #repair(): Promise<void> {
     const { nodes, traffic } = this;
@@ -121,8 +126,9 @@ export class Kit {
     await Promise.all(
       nodes.brokerNodes.map(async (node) => {
         node.resume();
-        // Only a restart brings a failed log directory back.
-        if (traffic.faults.hasFailedDisk(node.nodeId)) await node.stop({ keepsPorts: true });
+        // Only a restart brings a failed log directory back. After a kill, the controller does not wait for the broker's session.
+        if (traffic.faults.hasFailedDisk(node.nodeId))
+          await (nodes.isCluster ? node.kill() : node.stop({ keepsPorts: true }));
         await node.start();
       }),
     );

@@ -30,7 +30,7 @@ export function unusedProperties(properties: Properties): string[] {
   consumerOptions(lookups);
   const known = [...OF_CLIENT, ...lookups.names];
   const protocol = properties.get('security.protocol')?.toUpperCase() ?? 'PLAINTEXT';
-  return [...properties.keys()].flatMap((name) => {
+  const reasons = [...properties.keys()].flatMap((name) => {
     if (known.includes(name)) return [];
     const [, layer] = /^(sasl|ssl)\./.exec(name) ?? [];
     if (layer !== undefined)
@@ -41,4 +41,5 @@ export function unusedProperties(properties: Properties): string[] {
       return /^[a-z]+(\.[a-z]+)+$|^retries$/.test(name) ? [name] : ['a line that names no property'];
     return [`${name} (did you mean ${similar}?)`];
   });
+  return [...new Set(reasons)];
 }
