@@ -131,7 +131,7 @@ export async function writeBundles(folder) {
   const { files, metafiles } = await bundles();
   for (const [path, text] of Object.entries({ ...files, 'cli/package.json': '{ "type": "commonjs" }\n' })) {
     mkdirSync(dirname(`${folder}/${path}`), { recursive: true });
-    writeFileSync(`${folder}/${path}`, text);
+    writeFileSync(`${folder}/${path}`, text, { mode: path === 'cli/main.js' ? 0o777 : 0o666 });
   }
   return metafiles;
 }

@@ -160,6 +160,11 @@ test.each([
   ['more replicas than brokers', ['--config', 'default.replication.factor=3'], 'start it with --brokers 3'],
   ['too few ports', ['--port', '65535'], '--port 65535 is too high'],
   ['ports that overlap', ['--port', '9403'], '--metrics-port 9404 needs a port that --port takes (9403 to 9404)'],
+  [
+    'a control API on a port for metrics',
+    ['--control', '127.0.0.1:9405'],
+    '--control 9405 needs a port that --metrics-port takes',
+  ],
   ['flags that contradict each other', ['--no-metrics', '--metrics-port', '1'], 'contradict each other'],
 ])('%s: refused in one line', async (_what, args, message) => {
   const run = ottla(['start', '--brokers', '2', '--memory', ...args]);

@@ -49,3 +49,13 @@ test('refused contents end the cluster and leave nothing, so that corrected cont
 test('a cluster with the control API has the contents too', async () => {
   await expectContents(start(contents(1), '--memory', '--control', '127.0.0.1:0'));
 }, 120_000);
+
+test('a controller refuses contents', async () => {
+  const configs = [
+    'process.roles=controller',
+    'listeners=CONTROLLER://127.0.0.1:0',
+    'controller.listener.names=CONTROLLER',
+  ];
+  const run = ottla(['start', '--memory', '--no-metrics', '--contents', 'kafka.json', '--config', ...configs]);
+  expect([await run.ended, run.output()]).toEqual([2, 'ottla: --contents is for a broker, not a controller\n']);
+});

@@ -73,6 +73,7 @@ export async function refuseBusyPorts(listeners: readonly ClusterListener[], cou
 
 function portProblems(
   {
+    control,
     metrics,
     metricsPort = DEFAULT_METRICS_PORT,
     schemaRegistry,
@@ -88,6 +89,7 @@ function portProblems(
     ...(schemaRegistry && !hasRegistryListener
       ? [{ flag: '--schema-registry-port', first: schemaRegistryPort, count: 1 }]
       : []),
+    ...(control === undefined ? [] : [{ flag: '--control', first: control.port, count: 1 }]),
   ].filter(({ first }) => first !== 0);
   const last = ({ first, count: ports }: Ports): number => first + ports - 1;
   return wanted.flatMap((each, at) => {
