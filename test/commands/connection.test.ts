@@ -69,6 +69,16 @@ test('a file, the environment and flags can each have a part of a login, in eith
   expect(await topics('-F java.properties -X sasl.username=bob -X sasl.password=wrong')).toMatchObject({ code: 1 });
 });
 
+test('a user without the right to write is told so', async () => {
+  const { bootstrapServers } = await broker({
+    topics: ['o'],
+    acls: [{ principal: '*', operations: ['Read'], topic: 'o' }],
+  });
+  expect((await runCommand(`produce o -b ${bootstrapServers}`, { input: 'tea' })).err).toContain(
+    'no ACL allows this user to write',
+  );
+});
+
 test('--timeout applies to a schema registry that does not answer', async () => {
   const silent = createServer((socket) => socket.resume()).listen(0, '127.0.0.1');
   await once(silent, 'listening');

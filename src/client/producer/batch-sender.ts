@@ -3,7 +3,7 @@ import { InitProducerId, Produce } from '../../wire/messages/index.ts';
 import { incrementSequence, prepareCompression, type CompressionType } from '../../wire/records/index.ts';
 import { resultsFor } from '../admin/log-offsets.ts';
 import type { Client } from '../client.ts';
-import { checked, isKafkaError, type KafkaError } from '../kafka-error.ts';
+import { checked, isKafkaError, KafkaError } from '../kafka-error.ts';
 import type { Send } from '../lane.ts';
 import { byTopic } from '../partitions.ts';
 import type { PartitionQueue, ProducerId } from './partition-queue.ts';
@@ -86,10 +86,11 @@ export class BatchSender {
 
   async #newId(timeoutMs: number): Promise<ProducerId> {
     const body = { transactionalId: null, transactionTimeoutMs: 0x7fffffff };
-    const { producerId, producerEpoch } = checked(
-      await this.#client.toAny(InitProducerId, body, { timeoutMs }),
-      'producing',
-    );
+    const response = await this.#client.toAny(InitProducerId, body, { timeoutMs });
+    // The right to write to any topic includes this request (KIP-679).
+    if (response.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
+      throw new KafkaError(response.errorCode, 'producing', 'no ACL allows this user to write to any topic');
+    const { producerId, producerEpoch } = checked(response, 'producing');
     return { producerId, producerEpoch };
   }
 
