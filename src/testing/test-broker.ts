@@ -65,7 +65,7 @@ export function testBroker(kit: Kit): TestBroker {
     saveRequests: (path) => saveRecording(path, recorder.frames),
 
     createTopics: (...topics) => createTopics(nodes, topics),
-    ...recordMethods(nodes, activity),
+    ...recordMethods(nodes, activity, nodes.settings.logger),
     ...waitMethods(kit),
 
     stop: () => kit.stop(),

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { RecordingLogger } from '../../src/base/index.ts';
 import { Kafka, logLevel, type Consumer } from 'kafkajs';
 import { matchers, type TestBroker } from '../../src/testing/index.ts';
 import { broker, client } from '../kit/broker.ts';
@@ -40,6 +41,14 @@ test('a match with a misspelled property is refused, since it would match every 
   const started = await broker({ records: { orders: ['coffee'] } });
   const misspelled: object = { vlaue: 'tea' };
   await expect(started.waitForRecords('orders', misspelled)).rejects.toThrow('a match has no vlaue');
+});
+
+test('a match whose properties are all undefined gets a warning', async () => {
+  const logger = new RecordingLogger();
+  const started = await broker({ records: { orders: ['tea'] }, logger });
+  for (const match of [{}, { key: undefined, value: 'tea' }, { value: undefined }])
+    await started.waitForRecords('orders', match as never);
+  expect(logger.lines.filter(({ message }) => message.includes('every record matches'))).toHaveLength(1);
 });
 
 test('a timeout is a duration', async () => {

@@ -1,9 +1,11 @@
+import type { Logger } from '../../base/index.ts';
 import { hasSchemaId, isPlainObject } from '../../serde/index.ts';
 import { appendRecords } from '../access/appending.ts';
 import { TopicReader } from '../access/reading.ts';
 import type { TestTarget } from '../access/target.ts';
 import type { RecordMethods, RecordWaitOptions } from '../api/index.ts';
 import { checkType, type PropertyTypes } from '../input/checks.ts';
+import { warn } from '../input/warnings.ts';
 import { checkWaitOptions, WaitTimeoutError, type Activity } from '../waits/waiting.ts';
 import { expectation } from './expectations.ts';
 import { encodeRecords } from './producing.ts';
@@ -16,7 +18,11 @@ const WAIT_OPTIONS: PropertyTypes<Exclude<keyof RecordWaitOptions, 'timeout'>> =
   ordered: ['boolean'],
 };
 
-export function recordMethods(target: TestTarget, activity: Activity): RecordMethods {
+/** Probably a misspelt variable. It is no error, because a helper can pass its optional parameters on. */
+const hasOnlyUndefined = (match: unknown): boolean =>
+  isPlainObject(match) && Object.keys(match).length > 0 && Object.values(match).every((each) => each === undefined);
+
+export function recordMethods(target: TestTarget, activity: Activity, logger: Logger): RecordMethods {
   return {
     async produce(topic, ...records) {
       checkType('topic', topic, ['string']);
@@ -28,6 +34,8 @@ export function recordMethods(target: TestTarget, activity: Activity): RecordMet
       checkWaitOptions('waitForRecords', options, WAIT_OPTIONS);
       const reader = new TopicReader(topic);
       const expected = expectation(topic, match, options);
+      if ([match].flat().some(hasOnlyUndefined))
+        warn(logger, `all properties of a match for ${topic} are undefined, so every record matches`);
       const needsFields = [match].flat().some((each: unknown) => isPlainObject(each) && isPlainObject(each['value']));
       const seen = { encoded: false };
       const check = async (): ReturnType<typeof expected.add> => {
