@@ -3,6 +3,7 @@
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { systemClock } from '../base/index.ts';
+import { startClientCommand } from './client-call.ts';
 import { runCached } from './code-cache.ts';
 import { startScript } from './script-call.ts';
 
@@ -30,10 +31,9 @@ setFlagsFromString('--no-parallel-scavenge');
 /** For commands that stream records: a larger young generation would keep their dead buffers longer, and save no time. */
 const keepYoungGenerationSmall = (): void => setFlagsFromString('--semi-space-growth-factor=1');
 
-if (startScript()) keepYoungGenerationSmall();
+if (startScript() || startClientCommand()) keepYoungGenerationSmall();
 else
   runCached(fileURLToPath(new URL('.', import.meta.url)), () => {
-    if (['produce', 'consume'].includes(process.argv[2] ?? '')) return keepYoungGenerationSmall();
     flags.start.forEach(setFlagsFromString);
     systemClock.after(START_MS, () => flags.afterwards.forEach(setFlagsFromString));
   });

@@ -1,5 +1,5 @@
 /** The commands that work against any Kafka cluster. */
-import type { Command } from 'commander';
+import { Command } from 'commander';
 import { aclsCommand } from './admin/acls.ts';
 import { configsCommand } from './admin/configs.ts';
 import { groupsCommand } from './admin/groups.ts';
@@ -36,4 +36,11 @@ const COMMANDS = [
 export function addClientCommands(program: Command, terminal: Terminal): void {
   for (const command of COMMANDS) program.addCommand(command(defineOn(terminal)).helpGroup('For any Kafka cluster:'));
   addCompletion(program, terminal);
+}
+
+/** A program with only these commands. */
+export function clientProgram(terminal: Terminal): Command {
+  const program = new Command('ottla');
+  addClientCommands(program, terminal);
+  return program;
 }

@@ -88,6 +88,11 @@ test('--timeout applies to a schema registry that does not answer', async () => 
   expect(ran).toMatchObject({ code: 1, err: expect.stringContaining('no response in 50 ms') });
 });
 
+test('a wrong command line gives the exit code 2', async () => {
+  const run = ottla(['topics', 'describe']);
+  expect([await run.ended, run.output()]).toEqual([2, "ottla: missing required argument 'topic'\n"]);
+});
+
 test('a command ends quietly on a closed pipe', async () => {
   const { bootstrapServers } = await broker({ topics: ['orders'] });
   const run = ottla(['topics', '-b', bootstrapServers]);

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { expect } from '@jest/globals';
-import { Command, CommanderError } from 'commander';
-import { addClientCommands, type Terminal } from '../../src/commands/index.ts';
+import { CommanderError, type Command } from 'commander';
+import { clientProgram, type Terminal } from '../../src/commands/index.ts';
 
 export interface Ran {
   readonly code: number;
@@ -21,8 +21,7 @@ export interface Surroundings extends Partial<Pick<Terminal, 'env' | 'cwd' | 'on
 /** @param line split at spaces */
 export const runCommand = (line: string, surroundings?: Surroundings): Promise<Ran> =>
   onTerminal(async (terminal) => {
-    const program = new Command('ottla');
-    addClientCommands(program, terminal);
+    const program = clientProgram(terminal);
     const capture = (command: Command): void =>
       command
         .exitOverride()

@@ -10,7 +10,7 @@ import {
 import { broker } from '../kit/broker.ts';
 import { fc } from '../kit/fast-check.ts';
 
-expect.extend(matchers as never);
+expect.extend(matchers);
 const expectOf = (subject: unknown) => expect(subject) as unknown as BrokerMatchers & { not: BrokerMatchers };
 const now = { timeout: 0 };
 
