@@ -1,13 +1,14 @@
 import { isoTime, parseTime } from '../base/index.ts';
 
 const YEAR_FIRST = /^(\d{4})[-/](\d\d?)[-/](\d\d?)(?!\d)/;
+const ISO_MONTH = /^(\d{4})-(\d\d)$/;
 const MONTH_NAME = /\b(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)/i;
 const ZONE = /(?:\d ?Z|\b(?:GMT|UTC?|[ECMP][SD]T)|(?::\d\d(?:\.\d+)? ?|GMT|UTC)[+-]\d\d:?(?:\d\d)?)(?: \(.*\))?$/i;
 const MAX_LENGTH = 100;
 const ADVICE = 'write it like 2026-01-31T12:00:00Z';
 
 /** Whether a time is the same on every machine. An ISO date without a time of day is in UTC. */
-export const hasTimeZone = (text: string): boolean => /^\d{4}-\d\d-\d\d$/.test(text) || ZONE.test(text);
+export const hasTimeZone = (text: string): boolean => /^\d{4}-\d\d(-\d\d)?$/.test(text) || ZONE.test(text);
 
 /**
  * Reads a time, ms since the epoch. Throws where `Date.parse` would guess: for `01/02/2026`, `order 1` or the 30th of February.
@@ -15,7 +16,7 @@ export const hasTimeZone = (text: string): boolean => /^\d{4}-\d\d-\d\d$/.test(t
  */
 export function checkedTime(text: string, { allowsLocal = false } = {}): number {
   const ms = text.length > MAX_LENGTH ? undefined : parseTime(text);
-  const [, year, month = '', day = ''] = YEAR_FIRST.exec(text) ?? [];
+  const [, year, month = '', day = '1'] = YEAR_FIRST.exec(text) ?? ISO_MONTH.exec(text) ?? [];
   if (/^\s*\d\d?[-/. ]+\d\d?[-/. ]+\d\d/.test(text))
     throw new Error(`${text} is ambiguous, because the order of day and month differs between countries; ${ADVICE}`);
   const isDate =

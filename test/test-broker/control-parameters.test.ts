@@ -88,6 +88,7 @@ test('other parameters get a warning', async () => {
   expect(await post('/produce', { topic: 'o', records: [{ value: 1, attributes: 0 }], acks: 1 })).toMatchObject({
     warnings: ['produce ignores attributes in records', 'produce ignores acks'],
   });
+  expect(await post('/snapshot', { name: 'filled' })).toMatchObject({ warnings: ['snapshot ignores name'] });
 });
 
 test('bytes, repeated headers and long numbers are exact in both directions', async () => {

@@ -192,6 +192,12 @@ describe('a match', () => {
   });
 });
 
+test('a timestamp may be a month in ISO form', async () => {
+  const started = await broker();
+  await started.produce('o', { value: 1, timestamp: '2020-12' });
+  expect(await started.records('o')).toMatchObject([{ timestamp: Date.UTC(2020, 11) }]);
+});
+
 test.each<[unknown, string]>([
   [{ value: { tags: new Set([1]) } }, 'a Set cannot be written as JSON (record 2 for o)'],
   [{ value: 1, timestamp: '01/02/2026' }, '01/02/2026 is ambiguous'],

@@ -61,6 +61,7 @@ const state: Operations = {
   snapshot: operation({
     does: 'Saves the current state as a snapshot',
     gives: { snapshot: text },
+    onlyAdds: true,
     run: async (broker, _, { snapshots }) => ({ snapshot: snapshots.add(await broker.snapshot()) }),
   }),
   restore: operation({

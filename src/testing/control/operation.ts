@@ -54,6 +54,8 @@ interface Definition<Needed, Optional, Result> {
   readonly gives?: Result & Properties;
   /** Whether any unknown parameter could be meant as a condition, and is therefore refused. */
   readonly hasConditions?: true;
+  /** Whether the operation only adds a snapshot, so that a `name` is a remark and cannot select a target. */
+  readonly onlyAdds?: true;
   /** Moves parameters that are in the wrong place, but have only one possible meaning. */
   readonly rearrange?: (given: Parameters) => Parameters;
   readonly run: (
@@ -65,7 +67,10 @@ interface Definition<Needed, Optional, Result> {
 
 type Returned<Result> = unknown extends Result ? void | Promise<void> : ObjectOf<Result> | Promise<ObjectOf<Result>>;
 
-export interface Operation extends Pick<Definition<unknown, unknown, unknown>, 'does' | 'hasConditions' | 'rearrange'> {
+export interface Operation extends Pick<
+  Definition<unknown, unknown, unknown>,
+  'does' | 'hasConditions' | 'onlyAdds' | 'rearrange'
+> {
   readonly request: Schema;
   readonly gives: Properties;
   readonly run: (broker: Subject, parameters: Parameters, known: KnownObjects) => unknown;

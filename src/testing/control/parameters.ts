@@ -36,17 +36,18 @@ export async function readParameters(
   body: unknown,
   query: URLSearchParams,
 ): Promise<ReadParameters> {
-  const { request, hasConditions = false, rearrange = (given) => given } = operation;
+  const { request, hasConditions = false, onlyAdds = false, rearrange = (given) => given } = operation;
   const known = new Map(Object.entries(request.properties ?? {}));
   const parameters: Record<string, unknown> = {};
   const ignored: string[] = [];
+  const isRemark = (key: string): boolean => HARMLESS.test(key) || (onlyAdds && key === 'name');
   for (const [key, value] of Object.entries(rearrange(collect(body, query, known)))) {
     const schema = known.get(key);
     if (schema !== undefined) {
       // Only records need more digits than a double has.
       parameters[key] = numberText(value) === undefined ? value : Number(numberText(value));
       for (const inner of unknownInList(schema, value)) ignored.push(`${inner} in ${key}`);
-    } else if (HARMLESS.test(key) || !(hasConditions || couldMatter(key, [...known.keys()]))) ignored.push(key);
+    } else if (isRemark(key) || !(hasConditions || couldMatter(key, [...known.keys()]))) ignored.push(key);
     else throw new Error(`${name} has no ${key}, only ${[...known.keys()].join(', ')}`);
   }
   await validate(request, parameters);
