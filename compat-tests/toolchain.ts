@@ -284,6 +284,15 @@ export const kcat = once(() =>
   }),
 );
 
+/** Path of BusyBox. Installs it and iproute2 with apt-get if they are missing, which needs root. */
+export const busybox = once(() =>
+  orMissing('BusyBox and iproute2 (apt-get install busybox iproute2)', async () => {
+    await debianPackages(['busybox'], '/bin/busybox');
+    await debianPackages(['iproute2'], '/sbin/ip');
+    return '/bin/busybox';
+  }),
+);
+
 /** Folder with PostgreSQL's programs (initdb, postgres, psql). Installs them with apt-get if they are missing, which needs root. */
 export const postgresPrograms = once(() =>
   orMissing('PostgreSQL (apt-get install postgresql)', async () => {

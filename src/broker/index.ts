@@ -11,3 +11,5 @@ export {
 export type { Address, Broker, BrokerControls, Environment } from './broker.ts';
 export { startBroker } from './start-broker.ts';
 export { startController, type Controller } from './start-controller.ts';
+export { joinVoters } from './voter-agreement.ts';
+export { readSettingsOfAnyNode, type VoterSettings } from './voter-settings.ts';

@@ -6,6 +6,8 @@ import {
   moveListener,
   readEnvironment,
   readPropertiesFile,
+  withCurrentNames,
+  withVoterRoles,
   type ConfigProblem,
   type Properties,
 } from '../config/index.ts';
@@ -13,7 +15,7 @@ import { withPort } from '../http/index.ts';
 import { metricsConfigs, metricsEnvironment } from '../metrics/index.ts';
 import { registryConfigs, registryEnvironment } from '../registry/index.ts';
 import { imitationConfigs, imitationEnvironment } from '../server/index.ts';
-import { readNodeSettings, UnusableConfigError, type RegistryListener, type NodeSettings } from '../broker/index.ts';
+import { readSettingsOfAnyNode, UnusableConfigError, type RegistryListener, type NodeSettings, type VoterSettings } from '../broker/index.ts';
 import { adviceOn } from './print-error.ts';
 import type { ControlEndpoint } from './control-address.ts';
 
@@ -23,6 +25,8 @@ export const DEFAULT_DATA_DIR = './data';
 export const DEFAULT_METRICS_PORT = 9404;
 /** The port of Confluent's Schema Registry. */
 export const DEFAULT_REGISTRY_PORT = 8081;
+
+const ZOOKEEPER = 'zookeeper.connect';
 
 export interface StartOptions {
   readonly host?: string;
@@ -55,6 +59,8 @@ export interface StartSettings extends NodeSettings {
   /** The cluster id of a new data directory; random if undefined. */
   readonly clusterId: string | undefined;
   readonly schemaRegistry: RegistryListener | undefined;
+  /** Undefined unless this node is one of several voters. */
+  readonly voter: VoterSettings | undefined;
 }
 
 /**
@@ -62,11 +68,13 @@ export interface StartSettings extends NodeSettings {
  * UnusableConfigError.
  * @param environment process.env
  * @param defaults configs that all other sources override
+ * @param wildcardHost what a listener on all interfaces advertises by default
  */
 export function readStartSettings(
   options: StartOptions,
   environment: Readonly<Record<string, string | undefined>>,
   defaults: Properties = new Map(),
+  wildcardHost = options.properties === undefined ? 'localhost' : hostname(),
 ): StartSettings {
   refuseContradictions(options);
   const { given, clusterId, notes } = gatherConfigs(options, environment, defaults);
@@ -76,11 +84,13 @@ export function readStartSettings(
   if (options.memory === true) given.set('log.dirs', '/memory');
   else if (options.dataDir !== undefined || !(given.has('log.dirs') || given.has('log.dir')))
     given.set('log.dirs', options.dataDir ?? DEFAULT_DATA_DIR);
-  // By default, a listener on all interfaces advertises localhost. With a properties file, it advertises the name of this
-  // machine.
-  const nodeSettings = readNodeSettings(given, {
-    wildcardHost: options.properties === undefined ? 'localhost' : hostname(),
-  });
+  const completed = new Map(withVoterRoles(given));
+  completed.delete(ZOOKEEPER);
+  const nodeSettings = readSettingsOfAnyNode(completed, { wildcardHost });
+  if (options.control !== undefined && nodeSettings.voter !== undefined) {
+    const message = '--control is for a single node: controller.quorum.voters must not name others';
+    throw new UnusableConfigError([{ name: 'controller.quorum.voters', message }]);
+  }
   const { config } = nodeSettings;
   if (options.control !== undefined && config.isSet('process.roles') && config.get('process.roles').length === 1) {
     const message = '--control is for a single node: process.roles must be broker,controller';
@@ -92,8 +102,21 @@ export function readStartSettings(
     ...nodeSettings,
     schemaRegistry: nodeSettings.schemaRegistry && { ...nodeSettings.schemaRegistry, isOptional: isRegistryOptional },
     clusterId,
-    notes: [...notes, ...nodeSettings.notes],
+    notes: [...notes, ...zooKeeperNotes(given, environment), ...nodeSettings.notes],
   };
+}
+
+/** Without ZooKeeper, brokers that share only its address know nothing of each other. */
+function zooKeeperNotes(given: Properties, environment: Readonly<Record<string, string | undefined>>): string[] {
+  if (!given.has(ZOOKEEPER)) return [];
+  const variable = ['KAFKA_CFG_ZOOKEEPER_CONNECT', 'KAFKA_ZOOKEEPER_CONNECT'].find((name) => environment[name]);
+  const note = `${variable ?? ZOOKEEPER} is not needed: as in Apache Kafka since 4.0, there is no ZooKeeper`;
+  if (given.has('controller.quorum.voters')) return [note];
+  const voters = variable?.replace('ZOOKEEPER_CONNECT', 'CONTROLLER_QUORUM_VOTERS') ?? 'controller.quorum.voters';
+  return [
+    `${note}. This broker is a cluster of its own. To make several brokers one cluster, give each the same ` +
+      `${voters}, with their ids, their hosts and an unused port: 1@kafka1:9190,2@kafka2:9190`,
+  ];
 }
 
 /** Merges the configs from files, environment variables and flags. Throws UnusableConfigError for an unreadable file. */
@@ -102,15 +125,16 @@ export function gatherConfigs(
   environment: Readonly<Record<string, string | undefined>>,
   defaults: Properties = new Map(),
 ): { readonly given: Map<string, string>; readonly clusterId: string | undefined; readonly notes: readonly string[] } {
-  const file = path === undefined ? { properties: new Map(), notes: [] } : readFile(path, '--properties');
+  const file = path === undefined ? { properties: new Map(), notes: [] } : readConfigFile(path, '--properties');
   const variables = readEnvironment(environment);
   const ofOttla = mergeProperties(
     metricsEnvironment(environment),
     registryEnvironment(environment),
     imitationEnvironment(environment),
   );
-  const ofSecrets = secrets === undefined ? [] : [readFile(secrets, '--secrets').properties];
-  const given = mergeProperties(defaults, file.properties, variables.properties, ofOttla, ...ofSecrets, flags);
+  const ofSecrets = secrets === undefined ? [] : [readConfigFile(secrets, '--secrets').properties];
+  const merged = mergeProperties(defaults, file.properties, variables.properties, ofOttla, ...ofSecrets, flags);
+  const given = withCurrentNames(merged);
   if (as !== undefined) given.set(imitationConfigs.release, as);
   if (strict === true) given.set(imitationConfigs.strict, 'true');
   return {
@@ -189,7 +213,7 @@ const contradiction = (flag: string, other: string): ConfigProblem[] => [
 
 const FOLDERS = new Set(['log.dirs', 'log.dir', 'metadata.log.dir']);
 
-function readFile(path: string, flag: string): { readonly properties: Properties; readonly notes: readonly string[] } {
+export function readConfigFile(path: string, flag: string): { readonly properties: Properties; readonly notes: readonly string[] } {
   const file = readPropertiesFile(readBytes(path, flag));
   if (file === undefined) {
     const message = `${flag} ${path} is not a text file: save it as UTF-8`;

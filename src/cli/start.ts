@@ -8,11 +8,12 @@ import {
   systemRandom,
 } from '../base/index.ts';
 import { mergeProperties, testProperties } from '../config/index.ts';
-import { startBroker, startController, type Broker, type Environment, type NodeSettings } from '../broker/index.ts';
+import { joinVoters, startBroker, startController, type Broker, type Environment, type NodeSettings, type VoterSettings } from '../broker/index.ts';
 import { imitationConfigs, missingApis, unreachable } from '../server/index.ts';
 import { refuseBrokerFolder, refuseClusterFolder, refuseFile } from './cluster/folders.ts';
 import { removeSecretsFile } from './cluster/secrets-file.ts';
 import { supervisor } from './cluster/supervisor.ts';
+import type { ImageOptions } from './image/image-start.ts';
 import { warnOfLowerMinIsr } from './min-insync-replicas.ts';
 import { printError } from './print-error.ts';
 import { openLog, type LogOptions } from './log-options.ts';
@@ -27,7 +28,7 @@ import { Stopping } from './stopping.ts';
 /** Exit codes that scripts can rely on. */
 const EXIT = { failed: 1, misused: 2 } as const;
 
-export type StartCommandOptions = StartOptions & LogOptions & { readonly brokers?: number };
+export type StartCommandOptions = StartOptions & LogOptions & ImageOptions & { readonly brokers?: number };
 
 /** Runs a broker, a controller or a local cluster until the process is stopped. */
 export async function start(options: StartCommandOptions): Promise<void> {
@@ -40,6 +41,8 @@ export async function start(options: StartCommandOptions): Promise<void> {
   });
   if (options.stopWithStdin === true) stopping.followInput(process.stdin);
   try {
+    const image = options.image === undefined ? undefined : (await import('./image/image-start.ts')).openImage(options, process.env, logger);
+    if (options.writeProperties !== undefined) return image?.writeProperties(options.writeProperties);
     if (options.brokers !== undefined) {
       const { startCluster } = await import('./cluster/start-cluster.ts');
       return void (await startCluster({ ...options, brokers: options.brokers }, { logger, forBroker }, stopping));
@@ -47,35 +50,50 @@ export async function start(options: StartCommandOptions): Promise<void> {
     const secure = await secureFolder(options);
     const ofTest = options.control === undefined || options.strict === true ? [] : [testProperties];
     const defaults = mergeProperties(...ofTest, secure?.properties ?? new Map<string, string>());
-    const settings = readStartSettings(options, process.env, defaults);
+    const settings = image?.readSettings(defaults) ?? readStartSettings(options, process.env, defaults);
     if (secure !== undefined) refusePlainListeners(settings);
     for (const note of settings.notes) logger.warn(note);
     const fs = options.memory === true ? new MemoryFileSystem() : diskFileSystem;
     refuseUnusableFolders(fs, settings);
     const environment = { fs, clock: systemClock, random: systemRandom, ...forBroker };
     const where = options.memory === true ? 'in memory' : `in ${foldersOf(settings).join(', ')}`;
+    if (settings.voter !== undefined) void (await joinVoters(settings.voter, environment)).failed.then(exitWith);
+    if (settings.voter?.isIdle === true) {
+      stopping.started({ close: () => Promise.resolve(), failed: new Promise(() => {}) });
+      process.stdout.write(idleVoterMessage(settings.voter));
+      return image?.started(settings, undefined, exitWith);
+    }
     if (!isBroker(settings)) {
       const { config, controllerListeners, clusterId: newClusterId } = settings;
       const controller = await startController(config, controllerListeners, environment, { newClusterId });
       stopping.started(controller);
       process.stdout.write(controllerReadyMessage(controller, settings, where, systemClock.elapsed()));
-      return;
+      return image?.started(settings, undefined, exitWith);
     }
     const broker = await startWithContents(options, settings, environment);
     stopping.started(broker);
+    await image?.fill(broker);
     if (cluster === undefined) warnOfLowerMinIsr(broker.image(), settings.config, logger);
     if (cluster === undefined) await printReady(broker, options, settings, { where, secure });
     else cluster.ready({ ...broker, port: broker.addresses[0]?.port ?? 0 });
+    image?.started(settings, broker, exitWith);
     const { clusterId } = settings;
     if (clusterId !== undefined && clusterId !== broker.clusterId)
       logger.warn(`the data folder keeps its cluster id ${broker.clusterId}; ${clusterId} applies only to new folders`);
     if (wasAdvertised(settings, options)) void warnOfUnreachable(broker, logger);
   } catch (error) {
     if (!isUserError(error)) throw error;
-    printError(error);
-    process.exit(error.name === 'UnusableConfigError' ? EXIT.misused : EXIT.failed);
+    exitWith(error);
   }
 }
+
+function exitWith(error: Error): never {
+  printError(error);
+  process.exit(error.name === 'UnusableConfigError' ? EXIT.misused : EXIT.failed);
+}
+
+const idleVoterMessage = ({ controller }: VoterSettings): string =>
+  `This voter is ready and has no work: node ${controller.id} is the controller\n`;
 
 const isBroker = ({ config }: NodeSettings): boolean => config.get('process.roles').includes('broker');
 

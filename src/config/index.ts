@@ -35,7 +35,7 @@ export {
   testProperties,
 } from './definitions/node-defaults.ts';
 export { HIDDEN, isSecretConfig } from './definitions/secrets.ts';
-export { canonicalDouble } from './definitions/text.ts';
+export { canonicalDouble, splitList } from './definitions/text.ts';
 export { topicConfigs, topicSynonyms, type TopicConfigName, type TopicConfigValues } from './definitions/topics.ts';
 export type { BrokerConfigValues } from './effective/broker-config-values.ts';
 export {
@@ -56,6 +56,7 @@ export {
   listenerProtocol,
   listenersForAdvertised,
   moveListener,
+  parseEndpoint,
   readListeners,
   type Listener,
   type Listeners,
@@ -69,3 +70,6 @@ export { mergeProperties } from './sources/merging.ts';
 export { decodeTextFile, readPropertiesFile } from './sources/properties-file.ts';
 export { editDistance, similarNames, unknownConfigMessage } from './sources/unknown-names.ts';
 export { unsupportedConfigs } from './sources/unsupported-configs.ts';
+export { asBrokerOf, asOnlyController, interBrokerListenerOf, parseVoters, protocolsOf, withVoterRoles, type Voter } from './sources/voters.ts';
+export { withCurrentNames } from './sources/older-names.ts';
+export { isConfigVariable } from './sources/environment.ts';

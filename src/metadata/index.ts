@@ -61,3 +61,4 @@ export type { ForwardedClient, NotForwarded, RemoteCluster, RemoteClusterOptions
 export { untilKnown } from './until-known.ts';
 export { writeBootstrapFiles } from './bootstrap.ts';
 export type { MetadataRecord } from './record.ts';
+export { agreedVoters, hasQuorumState, refuseForVoter, storeAgreedVoters } from './voter-folder.ts';

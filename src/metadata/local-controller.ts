@@ -22,6 +22,7 @@ import { readQuorumState, writeQuorumState } from './quorum-state.ts';
 import { checkOnlyVoter } from './quorum-voters.ts';
 import type { MetadataRecord } from './record.ts';
 import { untilKnown } from './until-known.ts';
+import { refuseOtherControllers } from './voter-folder.ts';
 
 export interface LocalControllerOptions {
   readonly fs: FileSystem;
@@ -85,6 +86,7 @@ export class LocalController {
   private constructor(options: LocalControllerOptions) {
     this.#options = options;
     const { fs, clock, logger, directory, nodeId } = options;
+    refuseOtherControllers(fs, dirname(directory), nodeId);
     const { config } = BrokerConfig.from(options.config);
     const store = new MetadataStore({
       ...options,

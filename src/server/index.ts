@@ -40,3 +40,4 @@ export { transactionCoordinator, type TransactionCoordinator } from './coordinat
 export { localMarkers } from './coordinators/transaction-markers.ts';
 export { transactionMembership, type MembershipConfig } from './coordinators/transaction-membership.ts';
 export { failedAuthentication, SignIn } from './connections/sign-in.ts';
+export { voterRoutes } from './voter-routes.ts';

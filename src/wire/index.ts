@@ -40,3 +40,4 @@ export { compatibleVersion, decodeCompatible, decodeVersioned, encodeVersioned }
 export { WireError } from './wire-error.ts';
 export { Writer } from './writer.ts';
 export { entryErrors, errorResponse, isErrorCode } from './error-response.ts';
+export { DescribeVoter } from './describe-voter.ts';

@@ -1,6 +1,6 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { FileError, type FileSystem } from '../../base/index.ts';
-import { METADATA_FOLDER } from '../../metadata/index.ts';
+import { agreedVoters, METADATA_FOLDER } from '../../metadata/index.ts';
 import { identityOf, LogDirectoryError } from '../../storage/index.ts';
 
 /** The data folders of a cluster on this machine, all inside one folder. */
@@ -129,6 +129,8 @@ export function refuseSeparateMetadata(fs: FileSystem, folder: string, metadataF
 
 /** Uses only renames, and moves `meta.properties` last. After a crash in between, the next start completes the move. */
 function adoptSingleNode(fs: FileSystem, folder: string): void {
+  if (agreedVoters(fs, folder).length > 0)
+    throw new LogDirectoryError(folder, `${folder} belongs to one of several voters: start it without --brokers`);
   const lock = lockFolder(fs, folder);
   try {
     const [controller, first] = [join(folder, CONTROLLER), join(folder, brokerFolder(1))];

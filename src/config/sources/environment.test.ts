@@ -60,7 +60,7 @@ describe('environment variables', () => {
       'KAFKA_CFG_MAX_REQUEST_SIZE',
       'KAFKA_CFG_MAX_REQUEST_SIZE sets no broker config: there is none called max.request.size',
     ],
-    ['KAFKA_ZOOKEEPER_CONNECT', /KAFKA_ZOOKEEPER_CONNECT is not needed: .* no ZooKeeper/],
+    ['KAFKA_ZOOKEEPER_PROTOCOL', /KAFKA_ZOOKEEPER_PROTOCOL is not needed: .* no ZooKeeper/],
   ])('%s causes a warning', (name, sentence) => {
     const { properties, notes } = readEnvironment({ [name]: '3' });
     expect([...properties]).toEqual([]);

@@ -33,8 +33,10 @@ const IMAGE_VARIABLES = new RegExp(
     ')$',
 );
 
-/** Configs that are not in the table of broker configs: those of Apache Kafka's authorizer and of config providers. */
-const OF_PLUGINS = /^(super\.users|allow\.everyone\.if\.no\.acl\.found|config\.providers\..+)$/;
+/** Configs that are not in the table of broker configs: those of Apache Kafka's authorizer, of config providers, and ZooKeeper's address. */
+const WITHOUT_DEFINITION = /^(super\.users|allow\.everyone\.if\.no\.acl\.found|config\.providers\..+|zookeeper\.connect)$/;
+
+const isBitnami = (variable: string): boolean => variable.startsWith(BITNAMI_PREFIX);
 
 /**
  * Converts variables to configs as Kafka's container images do: `KAFKA_LOG_RETENTION_MS` becomes `log.retention.ms`;
@@ -45,13 +47,12 @@ export function readEnvironment(environment: Readonly<Record<string, string | un
   const properties = new Map<string, string>();
   const notes: string[] = [];
   const variables = Object.keys(environment).filter((variable) => variable.startsWith(PREFIX));
-  const isBitnami = (variable: string): boolean => variable.startsWith(BITNAMI_PREFIX);
   for (const variable of [...variables.filter((each) => !isBitnami(each)), ...variables.filter(isBitnami)]) {
     const value = environment[variable];
     if (value === undefined || IMAGE_VARIABLES.test(variable)) continue;
-    const name = configName(variable.slice((isBitnami(variable) ? BITNAMI_PREFIX : PREFIX).length));
+    const name = configOf(variable);
     const definition = definitionOf(name);
-    if (OF_PLUGINS.test(name)) {
+    if (WITHOUT_DEFINITION.test(name)) {
       if (value.trim() !== '') properties.set(name, value);
     } else if (definition === undefined) {
       const note = unknownVariable(variable, name);
@@ -76,8 +77,19 @@ export function ottlaEnvironment(
   return found;
 }
 
-function configName(rest: string): string {
-  return rest.toLowerCase().replace(/___|__|_/g, (run) => ({ 3: '-', 2: '_' })[run.length] ?? '.');
+/** Whether a variable with the prefix `KAFKA_` sets a config, or `readEnvironment` warns of it. */
+export function isConfigVariable(variable: string): boolean {
+  const { properties, notes } = readEnvironment({ [variable]: '1' });
+  return properties.size + notes.length > 0;
+}
+
+function configOf(variable: string): string {
+  const rest = variable.slice((isBitnami(variable) ? BITNAMI_PREFIX : PREFIX).length);
+  const name = rest.toLowerCase().replace(/___|__|_/g, (run) => ({ 3: '-', 2: '_' })[run.length] ?? '.');
+  // Bitnami's image knows the names of these listeners and mechanisms.
+  return isBitnami(variable)
+    ? name.replace(/\bsasl\.(ssl|plaintext)\b/, 'sasl_$1').replace(/\bscram\.sha\.(256|512)\b/, 'scram-sha-$1')
+    : name;
 }
 
 function variableName(prefix: string, name: string): string {

@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse } from 'yaml';
+import { assertServes, withAdmin, writeSecrets } from './clients.ts';
+import { up, type Project, type Service } from './compose.ts';
+import type { Container, Network } from './containers.ts';
+
+export type Checks = Readonly<Record<string, (network: Network) => Promise<void>>>;
+
+function upFile(network: Network, name: string): Project {
+  const text = readFileSync(new URL(`compose/${name}.yaml`, import.meta.url), 'utf8');
+  return up(network, (parse(text, { merge: true }) as { services: Record<string, Service> }).services, network.folder);
+}
+
+/** Runs a command line in a container. Returns its output. */
+export async function sh(container: Container, command: string): Promise<string> {
+  const { code, text } = await container.exec('sh', '-c', command);
+  assert.equal(code, 0, `${command}: ${text}`);
+  return text;
+}
+
+export const composeChecks: Checks = {
+  async 'without variables, the host connects to localhost:9092, and SIGTERM stops the broker'(network) {
+    const kafka = await network.run({ names: ['kafka'], ports: [[9092, 9092]], user: '4711' });
+    await kafka.healthy();
+    assert.match(kafka.log, /ready on localhost:9092, data in \/data /);
+    await assertServes(9092);
+    assert.equal(await kafka.stop('SIGTERM'), 0);
+  },
+
+  async "the entry point runs Ottla's commands, also where a program has the same name"(network) {
+    const container = await network.run({ names: [], command: ['groups', '--help'] });
+    assert.equal(await container.ended, 0);
+    assert.match(container.log, /Usage: ottla groups/);
+  },
+
+  async "health checks, init containers and exec run Kafka's scripts"(network) {
+    const project = upFile(network, 'scripts');
+    await project.completed('with-sh');
+    const consume = 'kafka-console-consumer --bootstrap-server kafka:9092 --topic orders --from-beginning --max-messages 1';
+    assert.match(await sh(await project.service('kafka'), consume), /^coffee$/m);
+    await assertServes(19092);
+  },
+
+  async "a listener without a host advertises the container's name, and the data is in the volume"(network) {
+    const project = upFile(network, 'host-name');
+    assert.match((await project.completed('client')).log, /^0 +broker +9092/m);
+    assert.match((await project.service('kafka')).log, /data in \/bitnami\/kafka\/data /);
+  },
+
+  async 'three voters are one cluster, and each warns of its only controller'(network) {
+    const project = upFile(network, 'voters');
+    for (const name of ['kafka1', 'kafka2', 'kafka3'])
+      assert.match((await project.healthy(name)).log, /node 1 is the only controller .* does not outlive that node/);
+    const described = await sh(await project.service('kafka3'), 'kafka-topics --bootstrap-server kafka2:9092 --describe');
+    assert.match(described, /Topic: orders.*PartitionCount: 3\sReplicationFactor: 3/);
+  },
+
+  async 'voters without brokers become healthy, and a broker finds the controller among them'(network) {
+    const broker = await upFile(network, 'controllers').healthy('broker');
+    assert.match(await sh(broker, 'kafka-metadata-quorum --bootstrap-server broker:9092 describe --status'), /LeaderId:\s+1\n/);
+  },
+
+  async 'brokers that were written for ZooKeeper are one cluster with one more variable'(network) {
+    const project = upFile(network, 'zookeeper');
+    await project.healthy('kafka1');
+    const endpoints = await sh(await project.healthy('kafka2'), 'kafka-cluster list-endpoints --bootstrap-server kafka1:29092');
+    assert.match(endpoints, /^1 +kafka1 +29092.*\n2 +kafka2 +39092/m);
+  },
+
+  async "wurstmeister's variables create topics and set the address and the id"(network) {
+    const kafka = await upFile(network, 'wurstmeister').healthy('kafka');
+    const { brokers } = await withAdmin(29092, (admin) => admin.describeCluster());
+    assert.deepEqual(brokers, [{ nodeId: 7, host: '127.0.0.1', port: 29092 }]);
+    const { topics } = await withAdmin(29092, (admin) => admin.fetchTopicMetadata({ topics: ['orders', 'prices'] }));
+    assert.deepEqual(topics.map(({ partitions }) => partitions.length), [3, 1]);
+    assert.match(kafka.log, /a cluster of its own.* KAFKA_CONTROLLER_QUORUM_VOTERS/);
+  },
+
+  async "Bitnami's users sign in, and the authorizer's older name applies"(network) {
+    await upFile(network, 'users').healthy('kafka');
+    await assertServes(39092, { sasl: { mechanism: 'scram-sha-512', username: 'alice', password: 'first' } });
+    const topicsOf = (username: string, password: string): Promise<string[]> =>
+      withAdmin(39092, (admin) => admin.listTopics(), { sasl: { mechanism: 'plain', username, password } });
+    assert.ok((await topicsOf('alice', 'first')).includes('probe'));
+    assert.deepEqual(await topicsOf('bob', 'second'), []);
+    await assert.rejects(topicsOf('user', 'bitnami'), /Authentication failed/);
+  },
+
+  async 'KAFKA_SSL_KEYSTORE_FILENAME and the credential files give TLS'(network) {
+    const ca = writeSecrets(join(network.folder, 'secrets'));
+    await upFile(network, 'tls').healthy('kafka');
+    await assertServes(9093, { ssl: { ca } });
+  },
+};

@@ -1,0 +1,37 @@
+import { spawnSync } from 'node:child_process';
+import { diskFileSystem, FileError } from '../../base/index.ts';
+import { decodeTextFile } from '../../config/index.ts';
+import { refuse, type Container, type Variables } from './variables.ts';
+
+const COMMAND_TIMEOUT_MS = 60_000;
+
+/** The files and commands of the container in which this process runs. */
+export const thisContainer = (variables: Variables): Container => ({
+  hasFile(path) {
+    try {
+      return diskFileSystem.info(path) !== undefined;
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error;
+      return false;
+    }
+  },
+  readText(path, variable) {
+    try {
+      return decodeTextFile(diskFileSystem.readFile(path)).replace(/[\r\n]+$/, '');
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error;
+      return refuse(variable, `needs the file ${path}, which cannot be read: ${error.code}`);
+    }
+  },
+  run(variable) {
+    const { status, stdout } = spawnSync('bash', ['-c', variables[variable] ?? ''], {
+      env: variables,
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'inherit'],
+      timeout: COMMAND_TIMEOUT_MS,
+    });
+    if (status !== 0 || stdout.trim() === '')
+      refuse(variable, 'failed or printed nothing. The image has bash and BusyBox, but no docker and no curl: set the value itself');
+    return stdout.trim();
+  },
+});

@@ -1,0 +1,140 @@
+/** What `ottla start` does in addition as the entry point of the image (docs/docker.md). */
+import { hostname } from 'node:os';
+import { diskFileSystem, FileError, systemClock, systemRandom, type Logger } from '../../base/index.ts';
+import { UnusableConfigError, type Broker, type NodeSettings } from '../../broker/index.ts';
+import { mergeProperties, type Properties } from '../../config/index.ts';
+import { formatAddress } from '../../http/index.ts';
+import { connectTcp } from '../../network/index.ts';
+import { gatherConfigs, readConfigFile, readStartSettings, type StartOptions, type StartSettings } from '../start-settings.ts';
+import { thisContainer } from './container.ts';
+import { createContents, topicsToCreate, type Contents } from './contents.ts';
+import { advertisesHostName, listenerConfigs } from './listener-configs.ts';
+import { securityConfigs } from './security-configs.ts';
+import { isForBitnami, resolveVariables, variableNotes, type Container, type Variables } from './variables.ts';
+import { findNeighbours, type Neighbour } from './zookeeper-neighbours.ts';
+
+export interface ImageOptions {
+  /** Set by the entry point of the image, to a mounted `server.properties` if there is one. */
+  readonly image?: string | true;
+  readonly writeProperties?: string;
+}
+
+/** Kafka's number of the security protocol. */
+const PLAINTEXT = 0;
+/** The port in the advice for brokers that need voters; compose files seldom use it. */
+const ADVISED_PORT = 9190;
+
+/**
+ * Reads the variables. With `--brokers`, it only resolves them for the brokers, and returns undefined. Throws UnusableConfigError.
+ * @param environment process.env, which gets the values from files and commands
+ */
+export function openImage(
+  options: StartOptions & ImageOptions & { readonly brokers?: number },
+  environment: NodeJS.ProcessEnv,
+  logger: Logger,
+): ImageStart | undefined {
+  const container = thisContainer({ ...environment });
+  const variables = resolveVariables(environment, container);
+  for (const name of Object.keys(environment)) if (!(name in variables)) delete environment[name];
+  Object.assign(environment, variables);
+  const isOneNode = options.brokers === undefined;
+  if (options.writeProperties === undefined)
+    for (const note of variableNotes(variables, container, isOneNode)) logger.warn(note);
+  return isOneNode ? new ImageStart(options, variables, container, logger) : undefined;
+}
+
+class ImageStart {
+  readonly #options: StartOptions;
+  readonly #variables: Variables;
+  readonly #logger: Logger;
+  /** The configs that variables stand for, and those of the mounted file. */
+  readonly #defaults: Properties;
+  readonly #given: Properties;
+  readonly #contents: Contents;
+  readonly #notes: readonly string[];
+
+  constructor(options: StartOptions & ImageOptions, variables: Variables, container: Container, logger: Logger) {
+    const file = typeof options.image === 'string' ? readConfigFile(options.image, 'the file') : undefined;
+    const { given } = gatherConfigs(options, variables, file?.properties);
+    const listeners = listenerConfigs(variables, given, container);
+    const security = securityConfigs(variables, given, container);
+    this.#options = options;
+    this.#variables = variables;
+    this.#logger = logger;
+    this.#defaults = mergeProperties(listeners.configs, security.configs, file?.properties ?? new Map());
+    this.#given = mergeProperties(this.#defaults, given);
+    const isOfCluster = ['voters', 'bootstrap.servers'].some((name) => this.#given.has(`controller.quorum.${name}`));
+    this.#contents = { topics: topicsToCreate(variables), users: security.scramUsers, isOfCluster };
+    this.#notes = [...(file?.notes ?? []), ...listeners.notes, ...security.notes];
+  }
+
+  /** Writes the configs for scripts that call `kafka-storage format`. Throws FileError. */
+  writeProperties(path: string): void {
+    const escape = (text: string): string =>
+      text.replace(/^ |[^ -[\]-~]/g, (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`);
+    const lines = [...this.#given].map(([name, value]) => `${escape(name)}=${escape(value)}\n`);
+    diskFileSystem.replaceFile(path, lines.join(''));
+  }
+
+  /** Throws UnusableConfigError. */
+  readSettings(defaults: Properties): StartSettings {
+    const host = advertisesHostName(this.#given) ? hostname() : undefined;
+    const settings = readStartSettings(this.#options, this.#variables, mergeProperties(defaults, this.#defaults), host);
+    return { ...settings, notes: [...this.#notes, ...settings.notes] };
+  }
+
+  async fill(broker: Broker): Promise<void> {
+    if (this.#contents.topics.length + this.#contents.users.length === 0) return;
+    await createContents(broker, this.#contents, { clock: systemClock, random: systemRandom, logger: this.#logger });
+  }
+
+  /**
+   * Tells the health check and waiting tools that the node is ready.
+   * @param broker undefined if the node has none
+   * @param stop called if the node must not go on
+   */
+  started(settings: NodeSettings, broker: Broker | undefined, stop: (error: Error) => void): void {
+    const id = settings.config.get('node.id');
+    this.#writeState(settings, broker);
+    process.stdout.write(
+      `For tools that wait for the log of Apache Kafka: [KafkaServer id=${id}] started (kafka.server.KafkaServer); ` +
+        'Transitioning from RECOVERY to RUNNING; Kafka Server started\n',
+    );
+    const zooKeepers = this.#given.get('zookeeper.connect');
+    if (zooKeepers === undefined || this.#contents.isOfCluster) return;
+    const self = { id, host: hostname() };
+    void findNeighbours(zooKeepers, self, { connect: connectTcp, clock: systemClock }).then((others) =>
+      stop(this.#separateClusters([self, ...others])),
+    );
+  }
+
+  #separateClusters(brokers: Neighbour[]): Error {
+    const name = `KAFKA_${isForBitnami(this.#variables) ? 'CFG_' : ''}CONTROLLER_QUORUM_VOTERS`;
+    const voters = brokers.sort((a, b) => a.id - b.id).map(({ id, host }) => `${id}@${host}:${ADVISED_PORT}`);
+    const hasSameIds = new Set(brokers.map(({ id }) => id)).size < brokers.length;
+    const message =
+      'other brokers use the same ZooKeeper, but Ottla needs voters to make them one cluster. Start all with empty folders' +
+      `${hasSameIds ? ', a KAFKA_BROKER_ID of their own' : ''} and the same ${name}, which lists each with its id, ` +
+      `the name of its service and an unused port. The brokers seen so far: ${voters.join(',')}`;
+    return new UnusableConfigError([{ name, message }]);
+  }
+
+  /** Two lines for the scripts of the image: the address of `/health`, and that of a PLAINTEXT listener. Each may be empty. */
+  #writeState({ metrics, listeners }: NodeSettings, broker: Broker | undefined): void {
+    const path = this.#variables['OTTLA_IMAGE_STATE'];
+    if (path === undefined) return;
+    const local = (host: string, port: number | undefined): string =>
+      port === undefined ? '' : formatAddress({ host: ['', '0.0.0.0', '::'].includes(host) ? 'localhost' : host, port });
+    const health = metrics.listener?.hasTls === false ? local(metrics.listener.host, broker?.metricsPort) : '';
+    const plain = listeners.filter(({ securityProtocol }) => securityProtocol === PLAINTEXT);
+    // The advertised port of another listener may exist only on the host.
+    const listener = plain.find(({ port, advertised }) => advertised?.port === port) ?? plain[0];
+    const bootstrap = listener === undefined ? '' : local(listener.host, broker?.openPorts.get(listener.name));
+    try {
+      diskFileSystem.replaceFile(path, `${health}\n${bootstrap}\n`);
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error;
+      this.#logger.debug(`the health check keeps its default: ${error.message}`);
+    }
+  }
+}

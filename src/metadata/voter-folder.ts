@@ -1,0 +1,72 @@
+/** What a data folder says about the controller of its cluster. These checks keep a folder from making a second controller. */
+import { join } from 'node:path';
+import type { FileSystem } from '../base/index.ts';
+import { withoutChecksum } from '../storage/index.ts';
+import { METADATA_FOLDER, metadataEndOffset } from './log-files.ts';
+import { MetadataLogError } from './metadata-log-error.ts';
+
+/** Has the ids of the voters that have agreed on their controller, in ascending order. Apache Kafka ignores the file. */
+const FILE = 'ottla-voters';
+
+/** The voters of the last agreement, the controller first; none if the folder has never been one of several voters. */
+export function agreedVoters(fs: FileSystem, folder: string): readonly number[] {
+  const path = join(folder, FILE);
+  if (fs.info(path) === undefined) return [];
+  const text = fs.readFile(path).toString('utf8').trim();
+  if (/^\d+(,\d+)+$/.test(text)) return text.split(',').map(Number);
+  throw new MetadataLogError(`${path} is damaged: write the ids of the voters into it in ascending order, as in 1,2,3`);
+}
+
+export function storeAgreedVoters(fs: FileSystem, folder: string, ids: readonly number[]): void {
+  if (agreedVoters(fs, folder).join() === ids.join()) return;
+  fs.makeDirectory(folder);
+  fs.replaceFile(join(folder, FILE), `${ids.join()}\n`);
+}
+
+const quorumStatePath = (folder: string): string => join(folder, METADATA_FOLDER, 'quorum-state');
+
+/** Ottla writes a quorum state only as controller; Apache Kafka writes one on every node. */
+export const hasQuorumState = (fs: FileSystem, folder: string): boolean =>
+  fs.info(quorumStatePath(folder)) !== undefined;
+
+/** The voters in the quorum state. It lists them only with kraft.version 0; `checkOnlyVoter` handles later versions. */
+function staticVoters(fs: FileSystem, folder: string): readonly number[] {
+  if (!hasQuorumState(fs, folder)) return [];
+  const text = withoutChecksum(fs.readFile(quorumStatePath(folder)).toString('utf8')) ?? '';
+  return [...text.matchAll(/"voterId"\s*:\s*(\d+)/g)].map(([, id]) => Number(id)).sort((a, b) => a - b);
+}
+
+/** Throws MetadataLogError if the folder belongs to a cluster that has another controller than this one. */
+export function refuseOtherControllers(fs: FileSystem, folder: string, controllerId: number): void {
+  const [agreed = controllerId, ...others] = agreedVoters(fs, folder);
+  if (agreed !== controllerId)
+    throw new MetadataLogError(
+      `${folder} belongs to a cluster whose controller is node ${agreed}, and node ${controllerId} would be a second one: ` +
+        `set controller.quorum.voters to the nodes ${[agreed, ...others].join(', ')} again, or use an empty folder`,
+    );
+  const voters = staticVoters(fs, folder);
+  if (voters.length > 1)
+    throw new MetadataLogError(
+      `${folder} comes from a quorum of Apache Kafka with the voters ${voters.join(', ')}, which Ottla cannot continue: ` +
+        'use an empty folder, and copy the topics with MirrorMaker 2',
+    );
+}
+
+/** Throws MetadataLogError unless the folder is new, or its cluster has always had this controller. */
+export function refuseForVoter(fs: FileSystem, folder: string, nodeId: number, controllerId: number): void {
+  refuseOtherControllers(fs, folder, controllerId);
+  const refuse = (what: string): never => {
+    throw new MetadataLogError(
+      `${folder} ${what}, but controller.quorum.voters makes node ${controllerId} the controller, because it has the lowest id: ` +
+        'restore the former voters, or use an empty folder',
+    );
+  };
+  if (nodeId !== controllerId) {
+    if (hasQuorumState(fs, folder)) refuse('has the metadata of a controller, or of a node of Apache Kafka');
+    return;
+  }
+  const [voter = nodeId] = staticVoters(fs, folder);
+  if (voter !== nodeId) refuse(`belongs to a cluster whose controller is node ${voter}`);
+  if (!hasQuorumState(fs, folder) && agreedVoters(fs, folder).length === 0 && metadataEndOffset(fs, folder) > 0)
+    refuse("has a broker's copy of the metadata of another controller");
+}
