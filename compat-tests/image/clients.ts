@@ -7,7 +7,11 @@ import kafkajs, { type Admin, type KafkaConfig } from 'kafkajs';
 export type Security = Pick<KafkaConfig, 'ssl' | 'sasl'>;
 
 /** Connects from the host to a published port. */
-export async function withAdmin<T>(port: number | undefined, use: (admin: Admin) => Promise<T>, security: Security = {}): Promise<T> {
+export async function withAdmin<T>(
+  port: number | undefined,
+  use: (admin: Admin) => Promise<T>,
+  security: Security = {},
+): Promise<T> {
   const options = { logLevel: kafkajs.logLevel.NOTHING, connectionTimeout: 20_000, retry: { retries: 0 } };
   const admin = new kafkajs.Kafka({ brokers: [`localhost:${port}`], ...options, ...security }).admin();
   try {

@@ -38,7 +38,8 @@ export const composeChecks: Checks = {
   async "health checks, init containers and exec run Kafka's scripts"(network) {
     const project = upFile(network, 'scripts');
     await project.completed('with-sh');
-    const consume = 'kafka-console-consumer --bootstrap-server kafka:9092 --topic orders --from-beginning --max-messages 1';
+    const consume =
+      'kafka-console-consumer --bootstrap-server kafka:9092 --topic orders --from-beginning --max-messages 1';
     assert.match(await sh(await project.service('kafka'), consume), /^coffee$/m);
     await assertServes(19092);
   },
@@ -53,19 +54,28 @@ export const composeChecks: Checks = {
     const project = upFile(network, 'voters');
     for (const name of ['kafka1', 'kafka2', 'kafka3'])
       assert.match((await project.healthy(name)).log, /node 1 is the only controller .* does not outlive that node/);
-    const described = await sh(await project.service('kafka3'), 'kafka-topics --bootstrap-server kafka2:9092 --describe');
+    const described = await sh(
+      await project.service('kafka3'),
+      'kafka-topics --bootstrap-server kafka2:9092 --describe',
+    );
     assert.match(described, /Topic: orders.*PartitionCount: 3\sReplicationFactor: 3/);
   },
 
   async 'voters without brokers become healthy, and a broker finds the controller among them'(network) {
     const broker = await upFile(network, 'controllers').healthy('broker');
-    assert.match(await sh(broker, 'kafka-metadata-quorum --bootstrap-server broker:9092 describe --status'), /LeaderId:\s+1\n/);
+    assert.match(
+      await sh(broker, 'kafka-metadata-quorum --bootstrap-server broker:9092 describe --status'),
+      /LeaderId:\s+1\n/,
+    );
   },
 
   async 'brokers that were written for ZooKeeper are one cluster with one more variable'(network) {
     const project = upFile(network, 'zookeeper');
     await project.healthy('kafka1');
-    const endpoints = await sh(await project.healthy('kafka2'), 'kafka-cluster list-endpoints --bootstrap-server kafka1:29092');
+    const endpoints = await sh(
+      await project.healthy('kafka2'),
+      'kafka-cluster list-endpoints --bootstrap-server kafka1:29092',
+    );
     assert.match(endpoints, /^1 +kafka1 +29092.*\n2 +kafka2 +39092/m);
   },
 
@@ -74,7 +84,10 @@ export const composeChecks: Checks = {
     const { brokers } = await withAdmin(29092, (admin) => admin.describeCluster());
     assert.deepEqual(brokers, [{ nodeId: 7, host: '127.0.0.1', port: 29092 }]);
     const { topics } = await withAdmin(29092, (admin) => admin.fetchTopicMetadata({ topics: ['orders', 'prices'] }));
-    assert.deepEqual(topics.map(({ partitions }) => partitions.length), [3, 1]);
+    assert.deepEqual(
+      topics.map(({ partitions }) => partitions.length),
+      [3, 1],
+    );
     assert.match(kafka.log, /a cluster of its own.* KAFKA_CONTROLLER_QUORUM_VOTERS/);
   },
 

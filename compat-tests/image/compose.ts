@@ -43,7 +43,9 @@ export function up(network: Network, services: Readonly<Record<string, Service>>
       workdir: service.working_dir,
       entrypoint: words(service.entrypoint),
       command: words(service.command),
-      env: Object.fromEntries(Object.entries(service.environment ?? {}).map(([key, value]) => [key, unescape(String(value))])),
+      env: Object.fromEntries(
+        Object.entries(service.environment ?? {}).map(([key, value]) => [key, unescape(String(value))]),
+      ),
       ports: (service.ports ?? []).map((text) => {
         const [inside, outside = 0] = text.split(':').map(Number).reverse();
         return [outside, inside ?? 0];
@@ -83,5 +85,7 @@ const unescape = (text: string): string => text.replaceAll('$$', '$');
 /** Splits a command at spaces outside of quotes. */
 function words(command: string | readonly string[] | undefined): string[] | undefined {
   if (typeof command !== 'string') return command?.map(unescape);
-  return (unescape(command).match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []).map((word) => word.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'));
+  return (unescape(command).match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []).map((word) =>
+    word.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'),
+  );
 }

@@ -1,11 +1,10 @@
-/** Containers from Linux namespaces. This process must have network and mount namespaces of its own: it is their host. */
+/** Containers from Linux namespaces. This process is their host, and must have namespaces of its own, with which they end. */
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type AddressInfo, type Server } from 'node:net';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { killAtExit } from '../children.ts';
 import { output, type Image } from './image.ts';
 
 export interface ContainerSpec {
@@ -102,9 +101,10 @@ export class Container {
       echo; read link; ip link set lo up; ip link set $link up; ip address add ${address}/24 dev $link; exec "$@"`;
     const command = spec.command ?? (spec.entrypoint === undefined ? image.command : []);
     const program = this.#inRoot([...(spec.entrypoint ?? image.entrypoint), ...command]);
-    const namespaces = ['--net', '--mount', '--uts', '--pid', '--fork', '--kill-child'];
-    this.#process = killAtExit(spawn('unshare', [...namespaces, 'sh', '-ec', setUp, 'sh', ...program]));
-    for (const stream of [this.#process.stdout, this.#process.stderr]) stream.on('data', (chunk) => (this.log += String(chunk)));
+    const namespaces = ['--net', '--mount', '--uts', '--pid', '--fork'];
+    this.#process = spawn('unshare', [...namespaces, 'sh', '-ec', setUp, 'sh', ...program]);
+    for (const stream of [this.#process.stdout, this.#process.stderr])
+      stream.on('data', (chunk) => (this.log += String(chunk)));
     this.ended = once(this.#process, 'close').then(([code]) => {
       this.#hasEnded = true;
       for (const server of this.#servers) server.close();
@@ -147,13 +147,14 @@ export class Container {
   }
 
   #firstProcess(): string {
-    return readFileSync(`/proc/${this.#process.pid}/task/${this.#process.pid}/children`, 'utf8').trim();
+    const path = `/proc/${this.#process.pid}/task/${this.#process.pid}/children`;
+    return existsSync(path) ? readFileSync(path, 'utf8').trim() : '';
   }
 
   /** As `docker exec`. Throws if the container has ended. */
   async exec(...program: string[]): Promise<Result> {
     this.#assertRuns();
-    const child = killAtExit(spawn('nsenter', ['-t', this.#firstProcess(), '-n', '-m', '-u', '-p', ...this.#inRoot(program)]));
+    const child = spawn('nsenter', ['-t', this.#firstProcess(), '-n', '-m', '-u', '-p', ...this.#inRoot(program)]);
     child.stdin.end();
     let text = '';
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (text += String(chunk)));
@@ -184,8 +185,8 @@ export class Container {
 
   /** Sends the signal to the first process of the container. Resolves to its exit code. */
   stop(signal: 'SIGTERM' | 'SIGKILL'): Promise<number | null> {
-    if (signal === 'SIGKILL') this.#process.kill(signal);
-    else process.kill(Number(this.#firstProcess()), signal);
+    const first = this.#firstProcess();
+    if (first !== '') process.kill(Number(first), signal);
     return this.ended;
   }
 }

@@ -20,7 +20,18 @@ export const output = (program: string, ...args: string[]): string => execFileSy
 
 /** Stands in for node:24-alpine with bash: BusyBox, and Node and bash of this machine with their libraries. */
 export function makeBase(root: string, busybox: string): void {
-  for (const folder of ['bin', 'sbin', 'usr/bin', 'usr/sbin', 'usr/local/bin', 'etc', 'dev', 'proc', 'tmp', 'home/node'])
+  for (const folder of [
+    'bin',
+    'sbin',
+    'usr/bin',
+    'usr/sbin',
+    'usr/local/bin',
+    'etc',
+    'dev',
+    'proc',
+    'tmp',
+    'home/node',
+  ])
     mkdirSync(join(root, folder), { recursive: true });
   chmodSync(join(root, 'tmp'), 0o1777);
   const programs = { '/bin/busybox': busybox, '/bin/bash': '/bin/bash', '/usr/local/bin/node': process.execPath };

@@ -22,7 +22,8 @@ if (values.inside === undefined) {
     makeBase(join(scratch, 'image'), await busybox());
     makeImage(join(scratch, 'image'));
     const self = [process.execPath, ...process.execArgv, ...process.argv.slice(1), '--inside', scratch];
-    process.exitCode = spawnSync('unshare', ['--net', '--mount', ...self], { stdio: 'inherit' }).status ?? 1;
+    const namespaces = ['--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
+    process.exitCode = spawnSync('unshare', [...namespaces, ...self], { stdio: 'inherit' }).status ?? 1;
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
@@ -32,7 +33,9 @@ async function runChecks(scratch: string): Promise<never> {
   output('ip', 'link', 'set', 'lo', 'up');
   const image = readImage(join(scratch, 'image'));
   const tally = new Tally('image');
-  const open = Object.entries({ ...composeChecks, ...testcontainersChecks }).filter(([name]) => name.includes(values.only));
+  const open = Object.entries({ ...composeChecks, ...testcontainersChecks }).filter(([name]) =>
+    name.includes(values.only),
+  );
   const work = async (): Promise<void> => {
     for (let next = open.shift(); next !== undefined; next = open.shift()) {
       const [name, check] = next;

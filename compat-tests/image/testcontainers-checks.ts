@@ -57,13 +57,25 @@ async function start(network: Network, { env, lines, hasEntryPoint, shell, keySt
   const path = '/tmp/testcontainers_start.sh';
   const wait = ['-c', `until [ -f ${path} ]; do sleep 0.1; done; ${shell ?? ''} ${path}`];
   const program = hasEntryPoint ? { entrypoint: ['sh'], command: wait } : { command: ['sh', ...wait] };
-  const container = await network.run({ names: [], env, ...program, ports: [[0, 9093], [0, 9096]] });
+  const container = await network.run({
+    names: [],
+    env,
+    ...program,
+    ports: [
+      [0, 9093],
+      [0, 9096],
+    ],
+  });
   const advertised = [`PLAINTEXT://localhost:${container.ports.get(9093)}`, 'BROKER://$(hostname -i):9092'];
   if (keyStore !== undefined) {
     container.copy('/etc/kafka/secrets/server.pfx', keyStore);
     advertised.push(`SECURE://localhost:${container.ports.get(9096)}`);
   }
-  container.copy(path, ['#!/bin/bash', `export KAFKA_ADVERTISED_LISTENERS=${advertised.join()}`, ...lines, ''].join('\n'), 0o755);
+  container.copy(
+    path,
+    ['#!/bin/bash', `export KAFKA_ADVERTISED_LISTENERS=${advertised.join()}`, ...lines, ''].join('\n'),
+    0o755,
+  );
   return container;
 }
 
@@ -87,7 +99,8 @@ async function nodeWithSasl(network: Network, isKraft: boolean): Promise<void> {
     KAFKA_SSL_KEYSTORE_PASSWORD: STORE_PASSWORD,
     KAFKA_SSL_KEYSTORE_TYPE: 'PKCS12',
     KAFKA_SASL_ENABLED_MECHANISMS: 'SCRAM-SHA-512',
-    'KAFKA_LISTENER_NAME_SECURE_SCRAM-SHA-512_SASL_JAAS_CONFIG': 'org.apache.kafka.common.security.scram.ScramLoginModule required;',
+    'KAFKA_LISTENER_NAME_SECURE_SCRAM-SHA-512_SASL_JAAS_CONFIG':
+      'org.apache.kafka.common.security.scram.ScramLoginModule required;',
   };
   const before = isKraft
     ? format(`-t ${CLUSTER_ID} --add-scram "SCRAM-SHA-512=[name=app,password=secret]"`)
@@ -111,8 +124,16 @@ async function nodeWithSasl(network: Network, isKraft: boolean): Promise<void> {
 const kraft = { ...withKraft(common), CLUSTER_ID };
 
 export const testcontainersChecks: Checks = {
-  'Testcontainers for Java: KafkaContainer': waitsFor(RUNNING, { env: kraft, lines: ['/etc/kafka/docker/run'], hasEntryPoint: false }),
-  'Testcontainers for Java: ConfluentKafkaContainer': waitsFor(RUNNING, { env: kraft, lines: [`${CONFLUENT}/run`], hasEntryPoint: false }),
+  'Testcontainers for Java: KafkaContainer': waitsFor(RUNNING, {
+    env: kraft,
+    lines: ['/etc/kafka/docker/run'],
+    hasEntryPoint: false,
+  }),
+  'Testcontainers for Java: ConfluentKafkaContainer': waitsFor(RUNNING, {
+    env: kraft,
+    lines: [`${CONFLUENT}/run`],
+    hasEntryPoint: false,
+  }),
   'Testcontainers for Java: the deprecated KafkaContainer, with ZooKeeper': waitsFor(STARTED, {
     env: withZooKeeper(common),
     lines: [skipChecks, ...startZooKeeper, `${CONFLUENT}/run`],

@@ -186,7 +186,10 @@ async function ask(client: NodeClient): Promise<Found> {
     if (serves(Vote.request)) return { kind: 'Apache Kafka' };
     if (serves(BrokerRegistration.request)) return { kind: 'controller' };
     if (!serves(DescribeVoter.request))
-      return { kind: 'nothing', reason: "that is a listener for clients; name the port of the node's controller listener" };
+      return {
+        kind: 'nothing',
+        reason: "that is a listener for clients; name the port of the node's controller listener",
+      };
     return { kind: 'voter', description: await client.send(DescribeVoter, {}, { timeoutMs: TIMEOUT_MS }) };
   } catch (error) {
     if (!(error instanceof NodeUnavailableError)) throw error;

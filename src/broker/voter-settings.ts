@@ -34,7 +34,8 @@ export function readSettingsOfAnyNode(
   if (controllerListeners.length === 0)
     refuse(`names several nodes, so listeners needs ${config.get('controller.listener.names')[0]}://:${self.port}`);
   const isIdle = self !== controller && !roles.includes('broker');
-  const settings = self === controller || isIdle ? asController : readNodeSettings(asBrokerOf(given, controller), options);
+  const settings =
+    self === controller || isIdle ? asController : readNodeSettings(asBrokerOf(given, controller), options);
   const warning =
     `node ${controller.id} is the only controller of the voters ${voters.map(({ id }) => id).join(', ')}, and no other takes over: ` +
     "the cluster does not outlive that node. Apache Kafka's controllers give this (docs/cluster.md)";

@@ -56,8 +56,12 @@ export function startCommand(): Command {
       'JSON files with topics, schemas, records, groups, users and ACLs to create (docs/testing/contents.md)',
     )
     .addOption(new Option('--secrets <file>', 'secret configs of a broker that --brokers starts').hideHelp())
-    .addOption(new Option('--image [file]', 'read the variables of Kafka images, and their server.properties').hideHelp())
-    .addOption(new Option('--write-properties <file>', 'with --image: write the configs instead of starting').hideHelp())
+    .addOption(
+      new Option('--image [file]', 'read the variables of Kafka images, and their server.properties').hideHelp(),
+    )
+    .addOption(
+      new Option('--write-properties <file>', 'with --image: write the configs instead of starting').hideHelp(),
+    )
     .option('--as <release>', 'offer clients the APIs and versions of an older Apache Kafka, such as 2.8')
     .option(
       '--strict',

@@ -15,7 +15,13 @@ import { withPort } from '../http/index.ts';
 import { metricsConfigs, metricsEnvironment } from '../metrics/index.ts';
 import { registryConfigs, registryEnvironment } from '../registry/index.ts';
 import { imitationConfigs, imitationEnvironment } from '../server/index.ts';
-import { readSettingsOfAnyNode, UnusableConfigError, type RegistryListener, type NodeSettings, type VoterSettings } from '../broker/index.ts';
+import {
+  readSettingsOfAnyNode,
+  UnusableConfigError,
+  type RegistryListener,
+  type NodeSettings,
+  type VoterSettings,
+} from '../broker/index.ts';
 import { adviceOn } from './print-error.ts';
 import type { ControlEndpoint } from './control-address.ts';
 
@@ -213,7 +219,10 @@ const contradiction = (flag: string, other: string): ConfigProblem[] => [
 
 const FOLDERS = new Set(['log.dirs', 'log.dir', 'metadata.log.dir']);
 
-export function readConfigFile(path: string, flag: string): { readonly properties: Properties; readonly notes: readonly string[] } {
+export function readConfigFile(
+  path: string,
+  flag: string,
+): { readonly properties: Properties; readonly notes: readonly string[] } {
   const file = readPropertiesFile(readBytes(path, flag));
   if (file === undefined) {
     const message = `${flag} ${path} is not a text file: save it as UTF-8`;

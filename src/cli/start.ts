@@ -8,7 +8,15 @@ import {
   systemRandom,
 } from '../base/index.ts';
 import { mergeProperties, testProperties } from '../config/index.ts';
-import { joinVoters, startBroker, startController, type Broker, type Environment, type NodeSettings, type VoterSettings } from '../broker/index.ts';
+import {
+  joinVoters,
+  startBroker,
+  startController,
+  type Broker,
+  type Environment,
+  type NodeSettings,
+  type VoterSettings,
+} from '../broker/index.ts';
 import { imitationConfigs, missingApis, unreachable } from '../server/index.ts';
 import { refuseBrokerFolder, refuseClusterFolder, refuseFile } from './cluster/folders.ts';
 import { removeSecretsFile } from './cluster/secrets-file.ts';
@@ -41,7 +49,10 @@ export async function start(options: StartCommandOptions): Promise<void> {
   });
   if (options.stopWithStdin === true) stopping.followInput(process.stdin);
   try {
-    const image = options.image === undefined ? undefined : (await import('./image/image-start.ts')).openImage(options, process.env, logger);
+    const image =
+      options.image === undefined
+        ? undefined
+        : (await import('./image/image-start.ts')).openImage(options, process.env, logger);
     if (options.writeProperties !== undefined) return image?.writeProperties(options.writeProperties);
     if (options.brokers !== undefined) {
       const { startCluster } = await import('./cluster/start-cluster.ts');

@@ -70,6 +70,14 @@ export { mergeProperties } from './sources/merging.ts';
 export { decodeTextFile, readPropertiesFile } from './sources/properties-file.ts';
 export { editDistance, similarNames, unknownConfigMessage } from './sources/unknown-names.ts';
 export { unsupportedConfigs } from './sources/unsupported-configs.ts';
-export { asBrokerOf, asOnlyController, interBrokerListenerOf, parseVoters, protocolsOf, withVoterRoles, type Voter } from './sources/voters.ts';
+export {
+  asBrokerOf,
+  asOnlyController,
+  interBrokerListenerOf,
+  parseVoters,
+  protocolsOf,
+  withVoterRoles,
+  type Voter,
+} from './sources/voters.ts';
 export { withCurrentNames } from './sources/older-names.ts';
 export { isConfigVariable } from './sources/environment.ts';

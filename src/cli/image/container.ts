@@ -31,7 +31,10 @@ export const thisContainer = (variables: Variables): Container => ({
       timeout: COMMAND_TIMEOUT_MS,
     });
     if (status !== 0 || stdout.trim() === '')
-      refuse(variable, 'failed or printed nothing. The image has bash and BusyBox, but no docker and no curl: set the value itself');
+      refuse(
+        variable,
+        'failed or printed nothing. The image has bash and BusyBox, but no docker and no curl: set the value itself',
+      );
     return stdout.trim();
   },
 });

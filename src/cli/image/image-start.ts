@@ -5,7 +5,13 @@ import { UnusableConfigError, type Broker, type NodeSettings } from '../../broke
 import { mergeProperties, type Properties } from '../../config/index.ts';
 import { formatAddress } from '../../http/index.ts';
 import { connectTcp } from '../../network/index.ts';
-import { gatherConfigs, readConfigFile, readStartSettings, type StartOptions, type StartSettings } from '../start-settings.ts';
+import {
+  gatherConfigs,
+  readConfigFile,
+  readStartSettings,
+  type StartOptions,
+  type StartSettings,
+} from '../start-settings.ts';
 import { thisContainer } from './container.ts';
 import { createContents, topicsToCreate, type Contents } from './contents.ts';
 import { advertisesHostName, listenerConfigs } from './listener-configs.ts';
@@ -43,7 +49,7 @@ export function openImage(
   return isOneNode ? new ImageStart(options, variables, container, logger) : undefined;
 }
 
-class ImageStart {
+export class ImageStart {
   readonly #options: StartOptions;
   readonly #variables: Variables;
   readonly #logger: Logger;
@@ -124,7 +130,9 @@ class ImageStart {
     const path = this.#variables['OTTLA_IMAGE_STATE'];
     if (path === undefined) return;
     const local = (host: string, port: number | undefined): string =>
-      port === undefined ? '' : formatAddress({ host: ['', '0.0.0.0', '::'].includes(host) ? 'localhost' : host, port });
+      port === undefined
+        ? ''
+        : formatAddress({ host: ['', '0.0.0.0', '::'].includes(host) ? 'localhost' : host, port });
     const health = metrics.listener?.hasTls === false ? local(metrics.listener.host, broker?.metricsPort) : '';
     const plain = listeners.filter(({ securityProtocol }) => securityProtocol === PLAINTEXT);
     // The advertised port of another listener may exist only on the host.

@@ -35,7 +35,12 @@ export function listenerConfigs(
   const initial = valueOf(variables, 'KAFKA_INITIAL_CONTROLLERS');
   // Each entry is id@host:port:directory-id.
   if (initial !== undefined)
-    configs.set('controller.quorum.voters', splitList(initial).map((entry) => entry.replace(/(?<=:\d+):[\w-]{22}$/, '')).join(','));
+    configs.set(
+      'controller.quorum.voters',
+      splitList(initial)
+        .map((entry) => entry.replace(/(?<=:\d+):[\w-]{22}$/, ''))
+        .join(','),
+    );
   return { configs, notes };
 }
 
@@ -52,4 +57,6 @@ function portIn(variables: Variables, name: string): number | undefined {
  * container without such configs is for clients on the host, which know only localhost.
  */
 export const advertisesHostName = (given: Properties): boolean =>
-  ['listeners', 'advertised.listeners', 'zookeeper.connect', 'controller.quorum.voters'].some((name) => given.has(name));
+  ['listeners', 'advertised.listeners', 'zookeeper.connect', 'controller.quorum.voters'].some((name) =>
+    given.has(name),
+  );

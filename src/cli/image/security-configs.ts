@@ -46,12 +46,17 @@ export interface SecurityConfigs {
 export function securityConfigs(variables: Variables, given: Properties, container: Container): SecurityConfigs {
   const protocols = protocolsOf(given);
   const opened = given.get('listeners') ?? listenersForAdvertised(given.get('advertised.listeners') ?? '') ?? '';
-  const names = [...new Set([...splitList(opened).flatMap((text) => parseEndpoint(text)?.name ?? []), controllerOf(given)])];
+  const names = [
+    ...new Set([...splitList(opened).flatMap((text) => parseEndpoint(text)?.name ?? []), controllerOf(given)]),
+  ];
   const withTls = names.filter((name) => protocols.get(name)?.endsWith('SSL'));
   const withSasl = names.filter((name) => protocols.get(name)?.startsWith('SASL_'));
   const sasl = bitnamiSasl(variables, given, isForBitnami(variables) ? withSasl : []);
-  const tls = withTls.length === 0 ? [] : [...bitnamiTls(variables, withTls, container), ...secretFiles(variables, container)];
-  const configs = [...tls, ...sasl.configs].flatMap(([name, value]) => (value === undefined ? [] : [[name, value] as const]));
+  const tls =
+    withTls.length === 0 ? [] : [...bitnamiTls(variables, withTls, container), ...secretFiles(variables, container)];
+  const configs = [...tls, ...sasl.configs].flatMap(([name, value]) =>
+    value === undefined ? [] : [[name, value] as const],
+  );
   return { ...sasl, configs: new Map(configs) };
 }
 
@@ -102,12 +107,10 @@ function bitnamiTls(variables: Variables, listeners: readonly string[], { hasFil
     ['ssl.truststore.location', trusted],
     ['ssl.key.password', password],
     ['ssl.client.auth', valueOf(variables, 'KAFKA_TLS_CLIENT_AUTH') ?? 'required'],
-    ...listeners.map(
-      (name): Config => [
-        `listener.name.${name.toLowerCase()}.ssl.client.auth`,
-        valueOf(variables, `KAFKA_TLS_${name}_CLIENT_AUTH`),
-      ],
-    ),
+    ...listeners.map((name): Config => [
+      `listener.name.${name.toLowerCase()}.ssl.client.auth`,
+      valueOf(variables, `KAFKA_TLS_${name}_CLIENT_AUTH`),
+    ]),
   ];
 }
 
@@ -126,8 +129,13 @@ function bitnamiSasl(
     const isController = listener === controllerOf(given);
     const ofController = isController ? given.get('sasl.mechanism.controller.protocol') : undefined;
     if (ofController !== undefined) configs.push([`${prefix}sasl.enabled.mechanisms`, ofController]);
-    const hasJaas = hasJaasFile(variables) || [...given.keys()].some((name) => name.startsWith(prefix) && name.endsWith('.jaas.config'));
-    const { own, all } = usersOf(variables, isController ? 'CONTROLLER' : listener === interBrokerListenerOf(given) ? 'INTER_BROKER' : undefined);
+    const hasJaas =
+      hasJaasFile(variables) ||
+      [...given.keys()].some((name) => name.startsWith(prefix) && name.endsWith('.jaas.config'));
+    const { own, all } = usersOf(
+      variables,
+      isController ? 'CONTROLLER' : listener === interBrokerListenerOf(given) ? 'INTER_BROKER' : undefined,
+    );
     const users = all.filter(({ unset }) => !hasJaas || unset === undefined);
     for (const mechanism of splitList(given.get(`${prefix}sasl.enabled.mechanisms`) ?? ofController ?? enabled)) {
       const name = `${prefix}${mechanism.toLowerCase()}.sasl.jaas.config`;
@@ -163,7 +171,10 @@ function usersOf(
       ?.split(/[,;\s]+/);
   const [names = ['user'], passwords] = [list('USER'), list('PASSWORD')];
   if (names.length !== (passwords?.length ?? 1))
-    refuse('KAFKA_CLIENT_PASSWORDS', `must have one password for each of the ${names.length} users in KAFKA_CLIENT_USERS`);
+    refuse(
+      'KAFKA_CLIENT_PASSWORDS',
+      `must have one password for each of the ${names.length} users in KAFKA_CLIENT_USERS`,
+    );
   const clients = names.map((name, at) => user(name, passwords?.[at], 'KAFKA_CLIENT_PASSWORDS'));
   if (role === undefined) return { own: undefined, all: clients };
   const name = valueOf(variables, `KAFKA_${role}_USER`) ?? (role === 'CONTROLLER' ? 'controller_user' : 'user');

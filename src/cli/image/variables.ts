@@ -40,7 +40,9 @@ export const BITNAMI_CONFIG_FOLDERS = ['/bitnami/kafka/config', '/opt/bitnami/ka
 /** Returns the variables with the values that come from files and commands. Throws UnusableConfigError. */
 export function resolveVariables(given: Variables, container: Container): Variables {
   const entries = Object.entries(given).map(([name, value = '']): [string, string] =>
-    FROM_FILE.test(name) && value !== '' ? [name.replace(/_FILE$/, ''), container.readText(value, name)] : [name, value],
+    FROM_FILE.test(name) && value !== ''
+      ? [name.replace(/_FILE$/, ''), container.readText(value, name)]
+      : [name, value],
   );
   const variables: Record<string, string> = Object.fromEntries(entries);
   const has = (name: string): boolean => valueOf(variables, name) !== undefined;
@@ -89,7 +91,9 @@ export function variableNotes(variables: Variables, container: Container, isOneN
   const names = Object.keys(variables).filter((name) => valueOf(variables, name) !== undefined);
   const note = (some: readonly string[], text: string): string[] =>
     some.length === 0 ? [] : [`${text}: ${[...some].sort().join(', ')}`];
-  const ofJmx = names.filter((name) => OF_JMX.test(name) || /^(KAFKA_OPTS|EXTRA_ARGS)=.*-javaagent/.test(`${name}=${variables[name]}`));
+  const ofJmx = names.filter(
+    (name) => OF_JMX.test(name) || /^(KAFKA_OPTS|EXTRA_ARGS)=.*-javaagent/.test(`${name}=${variables[name]}`),
+  );
   const isUnknown = (name: string): boolean =>
     name.startsWith('KAFKA_') &&
     ![OF_ONE_NODE, OBEYED_OR_HARMLESS, OF_JMX, FROM_FILE].some((known) => known.test(name)) &&
@@ -97,8 +101,14 @@ export function variableNotes(variables: Variables, container: Container, isOneN
   const scripts = '/docker-entrypoint-initdb.d';
   return [
     ...note(ofJmx, 'there is no JMX and no Java agent; metrics are on port 9404 (docs/metrics.md). Without effect'),
-    ...note(names.filter((name) => isUnknown(name) || name === 'CUSTOM_INIT_SCRIPT'), 'these variables have no effect'),
-    ...note(isOneNode ? [] : names.filter((name) => OF_ONE_NODE.test(name)), 'these variables have no effect with --brokers'),
+    ...note(
+      names.filter((name) => isUnknown(name) || name === 'CUSTOM_INIT_SCRIPT'),
+      'these variables have no effect',
+    ),
+    ...note(
+      isOneNode ? [] : names.filter((name) => OF_ONE_NODE.test(name)),
+      'these variables have no effect with --brokers',
+    ),
     ...(container.hasFile(scripts) ? [`the scripts in ${scripts} are not run: run them in an init container`] : []),
   ];
 }

@@ -50,12 +50,21 @@ function watch(to: Address, prefix: string, self: Neighbour, { connect, clock }:
     let frames = 0;
     /** Until then, a node with this broker's id may be of its former container. */
     let formerEndsAt = Infinity;
-    const send = (...parts: Buffer[]): void =>
-      void link.then((open) => open?.write(sized(Buffer.concat(parts))));
+    const send = (...parts: Buffer[]): void => void link.then((open) => open?.write(sized(Buffer.concat(parts))));
     const list = (): void => send(int(++requestId), int(OP.getChildren), text('/'), Buffer.of(0));
     // Repeated, because the node of a former process with the same name disappears when its session ends.
     const register = (): void =>
-      send(int(++requestId), int(OP.create), text(`/${own}`), int(0), int(1), int(READ), text('world'), text('anyone'), int(EPHEMERAL));
+      send(
+        int(++requestId),
+        int(OP.create),
+        text(`/${own}`),
+        int(0),
+        int(1),
+        int(READ),
+        text('world'),
+        text('anyone'),
+        int(EPHEMERAL),
+      );
     const poll = (names: readonly string[]): void => {
       if (!names.includes(own)) register();
       list();
@@ -105,7 +114,7 @@ const text = (value: string): Buffer => sized(Buffer.from(value));
 /** Reads a vector of strings up to the end of the bytes. */
 function strings(bytes: Buffer): string[] {
   const found: string[] = [];
-  for (let at = 4; at + 4 <= bytes.length; ) {
+  for (let at = 4; at + 4 <= bytes.length;) {
     const end = at + 4 + bytes.readUInt32BE(at);
     found.push(bytes.toString('utf8', at + 4, Math.min(end, bytes.length)));
     at = end;

@@ -34,7 +34,8 @@ const IMAGE_VARIABLES = new RegExp(
 );
 
 /** Configs that are not in the table of broker configs: those of Apache Kafka's authorizer, of config providers, and ZooKeeper's address. */
-const WITHOUT_DEFINITION = /^(super\.users|allow\.everyone\.if\.no\.acl\.found|config\.providers\..+|zookeeper\.connect)$/;
+const WITHOUT_DEFINITION =
+  /^(super\.users|allow\.everyone\.if\.no\.acl\.found|config\.providers\..+|zookeeper\.connect)$/;
 
 const isBitnami = (variable: string): boolean => variable.startsWith(BITNAMI_PREFIX);
 

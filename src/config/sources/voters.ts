@@ -7,7 +7,8 @@ import { mergeProperties } from './merging.ts';
 
 const VOTERS = 'controller.quorum.voters';
 const PROTOCOLS = 'listener.security.protocol.map';
-const DEFAULT_PROTOCOLS = 'PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL';
+const DEFAULT_PROTOCOLS =
+  'PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL';
 const OF_INTERNAL_TOPICS = /^(offsets\.topic|transaction\.state\.log|share\.coordinator\.state\.topic)\./;
 
 export interface Voter {
@@ -80,7 +81,9 @@ function likeInterBrokerListener(given: Properties): Properties {
   const copies = [...given].filter(([config]) => config.startsWith(from));
   const mechanism = given.get('sasl.mechanism.inter.broker.protocol');
   return new Map([
-    ...copies.map(([config, value]) => [`listener.name.${name.toLowerCase()}.${config.slice(from.length)}`, value] as const),
+    ...copies.map(
+      ([config, value]) => [`listener.name.${name.toLowerCase()}.${config.slice(from.length)}`, value] as const,
+    ),
     ...(mechanism === undefined ? [] : [['sasl.mechanism.controller.protocol', mechanism] as const]),
   ]);
 }

@@ -1,0 +1,214 @@
+/** The variables of the images of Apache Kafka, Confluent, Bitnami and wurstmeister. compat-tests/image runs them in containers. */
+import { hostname } from 'node:os';
+import { afterEach, describe, expect, jest, test } from '@jest/globals';
+import { topicsToCreate } from '../../src/cli/image/contents.ts';
+import { ImageStart } from '../../src/cli/image/image-start.ts';
+import { resolveVariables, variableNotes, type Container, type Variables } from '../../src/cli/image/variables.ts';
+import type { StartSettings } from '../../src/cli/start-settings.ts';
+import { readPropertiesFile } from '../../src/config/index.ts';
+import { diskFileSystem } from '../../src/base/index.ts';
+import { endAll, ottla, ready } from '../kit/command.ts';
+import { fc } from '../kit/fast-check.ts';
+import { fileWith, SAVED_FORMS, script } from '../kit/kafka-script.ts';
+
+jest.setTimeout(120_000);
+afterEach(endAll);
+
+const containerWith = (files: Readonly<Record<string, string>> = {}): Container => ({
+  hasFile: (path) => path in files,
+  readText: (path) => files[path] ?? '',
+  run: (variable) => ({ HOSTNAME_COMMAND: 'my-host', PORT_COMMAND: '32768' })[variable] ?? '7',
+});
+
+function image(given: Variables, files: Readonly<Record<string, string>> = {}, file: string | true = true): ImageStart {
+  const container = containerWith(files);
+  const logger = { debug() {}, info() {}, warn() {}, error() {} };
+  return new ImageStart(
+    { metrics: true, schemaRegistry: true, image: file },
+    resolveVariables(given, container),
+    container,
+    logger,
+  );
+}
+
+const settings = (...args: Parameters<typeof image>): StartSettings => image(...args).readSettings(new Map());
+
+const listening = (variables: Variables): string[] =>
+  settings(variables).listeners.map(({ port, advertised }) => `${port} ${advertised?.host}:${advertised?.port}`);
+
+const configsOf = ({ config }: StartSettings): Record<string, string> =>
+  Object.fromEntries(config.layers.flatMap(({ properties }) => [...properties]));
+
+const ZOOKEEPER = { KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181' };
+
+describe('the port and the advertised address', () => {
+  test.each<[Variables, string]>([
+    [{}, '9092 localhost:9092'],
+    [{ KAFKA_NUM_PARTITIONS: '3', KAFKA_PORT: 'tcp://10.0.0.1:9092' }, '9092 localhost:9092'],
+    [{ KAFKA_CFG_LISTENERS: 'PLAINTEXT://:9094' }, `9094 ${hostname()}:9094`],
+    [{ KAFKA_CFG_ZOOKEEPER_CONNECT: 'zookeeper:2181' }, `9092 ${hostname()}:9092`],
+    [{ KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://localhost:29092' }, '9092 localhost:29092'],
+    [{ ...ZOOKEEPER, KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://localhost:29092' }, '29092 localhost:29092'],
+    [{ ...ZOOKEEPER, KAFKA_CFG_ADVERTISED_LISTENERS: 'PLAINTEXT://localhost:29092' }, '9092 localhost:29092'],
+    [{ KAFKA_ADVERTISED_HOST_NAME: 'kafka', KAFKA_PORT: '9094' }, '9094 kafka:9094'],
+    [{ KAFKA_ADVERTISED_HOST_NAME: 'kafka', KAFKA_ADVERTISED_PORT: '19092' }, '9092 kafka:19092'],
+    [{ KAFKA_ADVERTISED_HOST_NAME: 'old', KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://new:9092' }, '9092 new:9092'],
+    [{ HOSTNAME_COMMAND: 'x' }, '9092 my-host:9092'],
+    [
+      {
+        HOSTNAME_COMMAND: 'x',
+        PORT_COMMAND: 'y',
+        KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://_{HOSTNAME_COMMAND}:_{PORT_COMMAND}',
+      },
+      '9092 my-host:32768',
+    ],
+  ])('of %j are %s', (variables, expected) => {
+    expect(listening(variables)).toEqual([expected]);
+  });
+});
+
+describe('brokers that were written for ZooKeeper', () => {
+  const cluster = { ...ZOOKEEPER, KAFKA_CONTROLLER_QUORUM_VOTERS: '1@kafka1:9190' };
+
+  test('name the variable that makes them a cluster, with the prefix of their image', () => {
+    expect(settings(ZOOKEEPER).notes).toEqual([expect.stringMatching(/of its own.* KAFKA_CONTROLLER_QUORUM_VOTERS/)]);
+    expect(settings({ KAFKA_CFG_ZOOKEEPER_CONNECT: 'z:1' }).notes[0]).toMatch(/ KAFKA_CFG_CONTROLLER_QUORUM_VOTERS/);
+  });
+
+  test('get their roles from it', () => {
+    expect(settings({ ...cluster, KAFKA_BROKER_ID: '1' }).controllerListeners).toMatchObject([{ port: 9190 }]);
+    expect(settings({ ...cluster, KAFKA_BROKER_ID: '2' }).config.get('process.roles')).toEqual(['broker']);
+  });
+
+  test('get a controller listener with the security of the listener between brokers', () => {
+    const jaas = 'org.apache.kafka.common.security.plain.PlainLoginModule required user_a="b";';
+    const secured = settings({
+      ...cluster,
+      KAFKA_LISTENERS: 'INSIDE://:9092',
+      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'INSIDE:SASL_PLAINTEXT',
+      KAFKA_INTER_BROKER_LISTENER_NAME: 'INSIDE',
+      KAFKA_SASL_MECHANISM_INTER_BROKER_PROTOCOL: 'PLAIN',
+      KAFKA_LISTENER_NAME_INSIDE_PLAIN_SASL_JAAS_CONFIG: jaas,
+    });
+    expect(configsOf(secured)).toMatchObject({
+      'listener.security.protocol.map': 'INSIDE:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT',
+      'listener.name.controller.plain.sasl.jaas.config': jaas,
+      'sasl.mechanism.controller.protocol': 'PLAIN',
+    });
+  });
+});
+
+describe("Bitnami's variables", () => {
+  const sasl = {
+    KAFKA_CFG_LISTENERS: 'PLAINTEXT://:9092,SASL_SSL://:9093',
+    KAFKA_CFG_SASL_ENABLED_MECHANISMS: 'PLAIN',
+  };
+  const JAAS = 'listener.name.sasl_ssl.plain.sasl.jaas.config';
+
+  test('give users, also from files', () => {
+    const variables = { ...sasl, KAFKA_CLIENT_USERS: 'a;b', KAFKA_CLIENT_PASSWORDS_FILE: '/run/secrets/p' };
+    expect(configsOf(settings(variables, { '/run/secrets/p': 'x"1,y' }))[JAAS]).toMatch(
+      / required "user_a"="x\\"1" "user_b"="y";$/,
+    );
+  });
+
+  test('warn of the default password, which a listener with its own JAAS config does not get', () => {
+    expect(settings(sasl).notes).toEqual([expect.stringMatching(/^KAFKA_CLIENT_PASSWORDS is not set/)]);
+    const own = settings({ ...sasl, KAFKA_CFG_LISTENER_NAME_SASL_SSL_PLAIN_SASL_JAAS_CONFIG: 'own' });
+    expect([configsOf(own)[JAAS], own.notes]).toEqual(['own', []]);
+  });
+
+  test('use the mounted certificates, and require those of clients', () => {
+    const certs = '/opt/bitnami/kafka/config/certs';
+    const files = {
+      [`${certs}/kafka.keystore.pem`]: 'chain',
+      [`${certs}/kafka.keystore.key`]: 'key',
+      [`${certs}/kafka.truststore.pem`]: '',
+    };
+    expect(configsOf(settings({ ...sasl, KAFKA_TLS_TYPE: 'pem' }, files))).toMatchObject({
+      'ssl.keystore.certificate.chain': 'chain',
+      'ssl.keystore.key': 'key',
+      'ssl.truststore.location': `${certs}/kafka.truststore.pem`,
+      'ssl.client.auth': 'required',
+    });
+  });
+
+  test('give the voters of a dynamic quorum', () => {
+    const { voter } = settings({
+      KAFKA_NODE_ID_COMMAND: 'x',
+      KAFKA_CFG_PROCESS_ROLES: 'controller',
+      KAFKA_CFG_LISTENERS: 'CONTROLLER://:9093',
+      KAFKA_CFG_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: 'a:9093,b:9093',
+      KAFKA_INITIAL_CONTROLLERS: '7@b:9093:bcdefghijklmnopqrstuvw,0@a:9093:cdefghijklmnopqrstuvwx',
+    });
+    expect(voter).toMatchObject({ controller: { id: 0, host: 'a', port: 9093 }, isIdle: true });
+  });
+});
+
+test.each<[Variables, RegExp]>([
+  [{ KAFKA_ADVERTISED_PORT: 'x' }, /KAFKA_ADVERTISED_PORT is x, which is not a port/],
+  [{ KAFKA_CREATE_TOPICS: 'orders:many' }, /KAFKA_CREATE_TOPICS has 'orders:many'/],
+  [
+    { KAFKA_CFG_LISTENERS: 'SASL_PLAINTEXT://:1', KAFKA_CLIENT_USERS: 'a,b', KAFKA_CLIENT_PASSWORDS: 'c' },
+    /one password for each/,
+  ],
+  [{ KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: 'a:1,b:1' }, /controller.quorum.voters must name the controllers/],
+  [{ KAFKA_CONTROLLER_QUORUM_VOTERS: '1@a:1,1@b:1' }, /names node 1 twice/],
+  [
+    { KAFKA_CONTROLLER_QUORUM_VOTERS: '2@a:1,3@b:1', KAFKA_PROCESS_ROLES: 'broker,controller' },
+    /does not name this node, 1/,
+  ],
+  [
+    { KAFKA_CONTROLLER_QUORUM_VOTERS: '1@a:1,3@b:1', KAFKA_PROCESS_ROLES: 'broker,controller' },
+    /listeners needs CONTROLLER:\/\/:1/,
+  ],
+])('%j is refused', (variables, why) => {
+  expect(() => settings(variables)).toThrow(why);
+});
+
+test('a variable without effect is named in a warning, unless it is harmless', () => {
+  const names =
+    'KAFKA_HEAP_OPTS KAFKA_ENABLE_KRAFT KAFKA_NUM_PARTITIONS KAFKA_CREATE_TOPICS KAFKA_JMX_PORT KAFKA_REST_LISTENERS CUSTOM_INIT_SCRIPT';
+  const variables = Object.fromEntries(names.split(' ').map((name) => [name, '1']));
+  expect(variableNotes(variables, containerWith(), true)).toEqual([
+    expect.stringMatching(/no JMX.*: KAFKA_JMX_PORT$/),
+    'these variables have no effect: CUSTOM_INIT_SCRIPT, KAFKA_REST_LISTENERS',
+  ]);
+  expect(variableNotes(variables, containerWith(), false)).toContain(
+    'these variables have no effect with --brokers: KAFKA_CREATE_TOPICS',
+  );
+});
+
+test.each(SAVED_FORMS)('a mounted server.properties in %s applies below the variables', (_, saved) => {
+  const { config } = settings({ KAFKA_NODE_ID: '5' }, {}, fileWith(saved('node.id=4\nnum.partitions=6\n')));
+  expect([config.get('node.id'), config.get('num.partitions')]).toEqual([5, 6]);
+});
+
+test('the written properties have any value unchanged', () => {
+  const path = fileWith('');
+  fc.assert(
+    fc.property(fc.string({ unit: 'binary' }), (text) => {
+      image({ KAFKA_BROKER_RACK: ` ${text}\\` }).writeProperties(path);
+      expect(readPropertiesFile(diskFileSystem.readFile(path))?.properties.get('broker.rack')).toBe(` ${text}\\`);
+    }),
+    { numRuns: 20 },
+  );
+});
+
+describe('KAFKA_CREATE_TOPICS', () => {
+  test('may have another separator', () => {
+    const variables = { KAFKA_CREATE_TOPICS: 'a:2:1:compact,delete\n b\n', KAFKA_CREATE_TOPICS_SEPARATOR: "$'\\n'" };
+    expect(topicsToCreate(variables)).toEqual([
+      { name: 'a', partitions: 2, replicationFactor: 1, configs: { 'cleanup.policy': 'compact,delete' } },
+      { name: 'b', partitions: -1, replicationFactor: -1, configs: {} },
+    ]);
+  });
+
+  test('creates topics before the broker is ready, and names those that it cannot create', async () => {
+    const env = { KAFKA_CREATE_TOPICS: 'prices:2:1:compact,large:1:3' };
+    const run = ottla(['start', '--image', '--memory', '-p', '0', '--no-metrics', '--no-schema-registry'], { env });
+    const { out } = await script(`topics --bootstrap-server localhost:${await ready(run)} --describe`);
+    expect(out).toMatch(/Topic: prices.*PartitionCount: 2.*cleanup.policy=compact/);
+    expect(run.output()).toMatch(/the topic large of KAFKA_CREATE_TOPICS was not created/);
+  });
+});

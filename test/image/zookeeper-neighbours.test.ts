@@ -1,0 +1,99 @@
+/** Brokers that share a ZooKeeper find each other there, instead of running as separate clusters. */
+import { once } from 'node:events';
+import { createServer, type AddressInfo, type Server } from 'node:net';
+import { afterEach, expect, jest, test } from '@jest/globals';
+import { SimulatedClock } from '../../src/base/index.ts';
+import { findNeighbours, type Neighbour } from '../../src/cli/image/zookeeper-neighbours.ts';
+import type { Connect } from '../../src/network/index.ts';
+import { endAll, ottla } from '../kit/command.ts';
+import { fc } from '../kit/fast-check.ts';
+
+jest.setTimeout(120_000);
+
+let server: Server | undefined;
+afterEach(async () => {
+  await endAll();
+  server?.close();
+});
+
+const int = (value: number): Buffer => Buffer.from(new Int32Array([value]).buffer).reverse();
+const sized = (...parts: Buffer[]): Buffer => Buffer.concat([int(Buffer.concat(parts).length), ...parts]);
+
+/** One session of a ZooKeeper with these nodes in its root. Returns the responses to the frames in the bytes. */
+function session(names: Set<string>): (bytes: Buffer) => Buffer {
+  let isOpen = false;
+  const answer = (request: Buffer): Buffer => {
+    const header = [request.subarray(0, 4), Buffer.alloc(12)];
+    if (!isOpen) {
+      isOpen = true;
+      return sized(int(0), int(4000), Buffer.alloc(8), sized(Buffer.alloc(16)));
+    }
+    if (request.readInt32BE(4) !== 1)
+      return sized(...header, int(names.size), ...[...names].map((name) => sized(Buffer.from(name))));
+    names.add(request.toString('utf8', 13, 12 + request.readInt32BE(8)));
+    return sized(...header);
+  };
+  return function answerAll(bytes: Buffer): Buffer {
+    if (bytes.length === 0) return bytes;
+    const end = 4 + bytes.readInt32BE(0);
+    return Buffer.concat([answer(bytes.subarray(4, end)), answerAll(bytes.subarray(end))]);
+  };
+}
+
+/** What broker 1 finds in some seconds. */
+async function found(
+  respond: (bytes: Buffer) => Buffer,
+  seconds: number,
+  each = (_second: number) => {},
+): Promise<Neighbour[]> {
+  const clock = new SimulatedClock();
+  const connect: Connect = (_, events) =>
+    Promise.resolve({ write: (bytes) => events.data(respond(bytes)), close: () => events.closed() });
+  let others: Neighbour[] = [];
+  void findNeighbours('zookeeper/kafka', { id: 1, host: 'new' }, { connect, clock }).then((all) => (others = all));
+  for (let second = 0; second < seconds; second++) {
+    each(second);
+    await new Promise(setImmediate);
+    await clock.advance(1000);
+  }
+  return others;
+}
+
+test('two brokers both stop, and name the variable that makes them a cluster', async () => {
+  const names = new Set(['zookeeper']);
+  server = createServer((socket) => {
+    const respond = session(names);
+    socket.on('error', () => {}).on('data', (bytes) => socket.write(respond(bytes)));
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const KAFKA_ZOOKEEPER_CONNECT = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const args = ['start', '--image', '--memory', '-p', '0', '--no-metrics', '--no-schema-registry'];
+  for (const run of ['1', '2'].map((KAFKA_BROKER_ID) =>
+    ottla(args, { env: { KAFKA_BROKER_ID, KAFKA_ZOOKEEPER_CONNECT } }),
+  )) {
+    expect(await run.ended).toBe(2);
+    expect(run.output()).toMatch(/ottla: other brokers .* KAFKA_CONTROLLER_QUORUM_VOTERS.* 1@\S+:9190,2@\S+:9190/);
+  }
+});
+
+test('a broker with the same id counts only if it outlives the session of a former container', async () => {
+  const names = new Set(['ottla-broker:%2Fkafka:1:old']);
+  expect(await found(session(new Set(names)), 12)).toEqual([{ id: 1, host: 'old' }]);
+  expect(
+    await found(session(names), 12, (second) => second === 5 && names.delete('ottla-broker:%2Fkafka:1:old')),
+  ).toEqual([]);
+});
+
+test('a broker under another root belongs to another cluster', async () => {
+  expect(await found(session(new Set(['ottla-broker:%2Fother:2:b', 'ottla-broker::3:c'])), 3)).toEqual([]);
+});
+
+test('any other answer is ignored', async () => {
+  await fc.assert(
+    fc.asyncProperty(fc.uint8Array(), fc.boolean(), async (bytes, isFramed) => {
+      const respond = (request: Buffer): Buffer =>
+        isFramed ? sized(request.subarray(4, 8), Buffer.from(bytes)) : Buffer.from(bytes);
+      expect(await found(respond, 3)).toEqual([]);
+    }),
+  );
+});
