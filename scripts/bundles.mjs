@@ -40,6 +40,7 @@ const apart = {
 /** The same for modules that the test broker does not need. */
 const apartForCommand = {
   rebuild: { entry: 'src/cli/controller/rebuild.ts', imported: /\/rebuild\.ts$/ },
+  'image-contents': { entry: 'src/cli/image/create-contents.ts', imported: /\/create-contents\.ts$/ },
   commands: { entry: 'src/commands/index.ts', imported: /\/commands\/index\.ts$/ },
   'kafka-scripts': { entry: 'src/kafka-scripts/index.ts', imported: /\/kafka-scripts\/index\.ts$/ },
 };

@@ -6,6 +6,7 @@ services:
     environment:
       KAFKA_LISTENERS: PLAINTEXT://:9092
       KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka:9092
+      KAFKA_CREATE_TOPICS: orders:3:1
       # OTTLA_AS: '3.9'
       # OTTLA_STRICT: 'true'
 

@@ -41,9 +41,15 @@ export function readSettingsOfAnyNode(
     "the cluster does not outlive that node. Apache Kafka's controllers give this (docs/cluster.md)";
   return {
     ...settings,
-    notes: [...settings.notes, warning],
+    notes: [...settings.notes, ...otherPort(self, controllerListeners), warning],
     voter: { voters, controller, isIdle, config, controllerListeners },
   };
+}
+
+/** Only a warning, because the port may be forwarded. */
+function otherPort({ port }: Voter, listeners: NodeSettings['controllerListeners']): string[] {
+  if (listeners.some((each) => each.port === port)) return [];
+  return [`${VOTERS} has the port ${port} for this node, but its controller listener has ${listeners[0]?.port}`];
 }
 
 /** Each controller of a dynamic quorum (KIP-853) would make a cluster of its own. */

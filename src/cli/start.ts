@@ -64,11 +64,13 @@ export async function start(options: StartCommandOptions): Promise<void> {
     const settings = image?.readSettings(defaults) ?? readStartSettings(options, process.env, defaults);
     if (secure !== undefined) refusePlainListeners(settings);
     for (const note of settings.notes) logger.warn(note);
+    await image?.check(settings);
     const fs = options.memory === true ? new MemoryFileSystem() : diskFileSystem;
     refuseUnusableFolders(fs, settings);
     const environment = { fs, clock: systemClock, random: systemRandom, ...forBroker };
     const where = options.memory === true ? 'in memory' : `in ${foldersOf(settings).join(', ')}`;
-    if (settings.voter !== undefined) void (await joinVoters(settings.voter, environment)).failed.then(exitWith);
+    if (settings.voter !== undefined)
+      void (await joinVoters(settings.voter, { ...environment, logger })).failed.then(exitWith);
     if (settings.voter?.isIdle === true) {
       stopping.started({ close: () => Promise.resolve(), failed: new Promise(() => {}) });
       process.stdout.write(idleVoterMessage(settings.voter));
@@ -83,7 +85,7 @@ export async function start(options: StartCommandOptions): Promise<void> {
     }
     const broker = await startWithContents(options, settings, environment);
     stopping.started(broker);
-    await image?.fill(broker);
+    await image?.fill(broker, settings);
     if (cluster === undefined) warnOfLowerMinIsr(broker.image(), settings.config, logger);
     if (cluster === undefined) await printReady(broker, options, settings, { where, secure });
     else cluster.ready({ ...broker, port: broker.addresses[0]?.port ?? 0 });

@@ -1,8 +1,8 @@
 /** The variables of the images of Apache Kafka, Confluent, Bitnami and wurstmeister. compat-tests/image runs them in containers. */
 import { hostname } from 'node:os';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
-import { topicsToCreate } from '../../src/cli/image/contents.ts';
 import { ImageStart } from '../../src/cli/image/image-start.ts';
+import { topicsToCreate } from '../../src/cli/image/topics-variable.ts';
 import { resolveVariables, variableNotes, type Container, type Variables } from '../../src/cli/image/variables.ts';
 import type { StartSettings } from '../../src/cli/start-settings.ts';
 import { readPropertiesFile } from '../../src/config/index.ts';
@@ -164,6 +164,15 @@ test.each<[Variables, RegExp]>([
   ],
 ])('%j is refused', (variables, why) => {
   expect(() => settings(variables)).toThrow(why);
+});
+
+test('a controller does not start alone if it is to join a quorum on another machine', async () => {
+  const check = (address: string): Promise<void> => {
+    const start = image({ KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: address });
+    return start.check(start.readSettings(new Map()));
+  };
+  await expect(check('127.0.0.1:9093')).resolves.toBeUndefined();
+  await expect(check('192.0.2.1:9093')).rejects.toThrow(/KAFKA_CONTROLLER_QUORUM_VOTERS must name all controllers/);
 });
 
 test('a variable without effect is named in a warning, unless it is harmless', () => {

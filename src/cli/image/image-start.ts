@@ -13,9 +13,11 @@ import {
   type StartSettings,
 } from '../start-settings.ts';
 import { thisContainer } from './container.ts';
-import { createContents, topicsToCreate, type Contents } from './contents.ts';
+import type { Contents } from './create-contents.ts';
 import { advertisesHostName, listenerConfigs } from './listener-configs.ts';
+import { refuseOtherQuorum } from './other-quorum.ts';
 import { securityConfigs } from './security-configs.ts';
+import { topicsToCreate } from './topics-variable.ts';
 import { isForBitnami, resolveVariables, variableNotes, type Container, type Variables } from './variables.ts';
 import { findNeighbours, type Neighbour } from './zookeeper-neighbours.ts';
 
@@ -82,6 +84,11 @@ export class ImageStart {
     diskFileSystem.replaceFile(path, lines.join(''));
   }
 
+  /** Rejects with UnusableConfigError. */
+  async check({ config }: NodeSettings): Promise<void> {
+    await refuseOtherQuorum(config, this.#logger);
+  }
+
   /** Throws UnusableConfigError. */
   readSettings(defaults: Properties): StartSettings {
     const host = advertisesHostName(this.#given) ? hostname() : undefined;
@@ -89,9 +96,14 @@ export class ImageStart {
     return { ...settings, notes: [...this.#notes, ...settings.notes] };
   }
 
-  async fill(broker: Broker): Promise<void> {
+  async fill(broker: Broker, { config }: NodeSettings): Promise<void> {
     if (this.#contents.topics.length + this.#contents.users.length === 0) return;
-    await createContents(broker, this.#contents, { clock: systemClock, random: systemRandom, logger: this.#logger });
+    const { createContents } = await import('./create-contents.ts');
+    await createContents(broker, config, this.#contents, {
+      clock: systemClock,
+      random: systemRandom,
+      logger: this.#logger,
+    });
   }
 
   /**

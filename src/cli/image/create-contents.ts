@@ -1,39 +1,24 @@
-/** The topics and users that variables ask for. */
+/** Creates the topics and users that variables ask for. A separate bundle, because it needs the client. */
 import { holdProcess, type Clock, type Logger, type Random } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
-import { alterUsers, brokerTransport, Client, createTopics, isKafkaError, type NewTopic } from '../../client/index.ts';
+import {
+  alterUsers,
+  brokerTransport,
+  Client,
+  createTopics,
+  isKafkaError,
+  networkTransport,
+  type NewTopic,
+  type Transport,
+} from '../../client/index.ts';
+import { readListeners, type BrokerConfig } from '../../config/index.ts';
 import { ScramMechanism } from '../../metadata/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { ScramUser } from './security-configs.ts';
-import { refuse, type Variables } from './variables.ts';
 
-const TOPICS = 'KAFKA_CREATE_TOPICS';
 /** How long a topic waits for the brokers of its replicas. */
 const BROKERS_TIMEOUT_MS = 60_000;
 const PAUSE_MS = 100;
-
-/** Parses wurstmeister's `name:partitions:replicas:cleanup.policy`. Throws UnusableConfigError. */
-export function topicsToCreate(variables: Variables): NewTopic[] {
-  const separator = variables[`${TOPICS}_SEPARATOR`] || ',';
-  // As in the shell's IFS, each character separates. The image's manual writes a line end as $'\n'.
-  const separators = new Set(separator.replace(/^\$+'\\n'$/, '\n'));
-  const entries = [...(variables[TOPICS] ?? '')].map((sign) => (separators.has(sign) ? '\n' : sign)).join('');
-  return entries
-    .split('\n')
-    .map((entry) => entry.trim().replace(/^["']|["']$/g, ''))
-    .filter((entry) => entry !== '')
-    .map((entry) => {
-      const [, name = '', partitions, replicas, policy] =
-        /^([^:]+)(?::\s*(\d{1,9})(?::\s*(\d{1,4})(?::([^:]*))?)?)?$/.exec(entry) ??
-        refuse(TOPICS, `has '${entry}': write name:partitions:replicas, or name:partitions:replicas:cleanup.policy`);
-      return {
-        name: name.trim(),
-        partitions: Number(partitions ?? -1),
-        replicationFactor: Number(replicas ?? -1),
-        configs: policy ? { 'cleanup.policy': policy } : {},
-      };
-    });
-}
 
 export interface Contents {
   readonly topics: readonly NewTopic[];
@@ -44,11 +29,12 @@ export interface Contents {
 
 /** Creates what does not exist. As in the other images, the broker runs on after a failure, which is logged. */
 export async function createContents(
-  broker: Pick<Broker, 'access' | 'image'>,
+  broker: Pick<Broker, 'access' | 'addresses' | 'image'>,
+  config: BrokerConfig,
   { topics, users, isOfCluster }: Contents,
   { clock, random, logger }: { readonly clock: Clock; readonly random: Random; readonly logger: Logger },
 ): Promise<void> {
-  const client = new Client({ transport: brokerTransport(broker.access), clock, clientId: 'ottla-image' });
+  const client = new Client({ transport: transportOf(broker, config), clock, clientId: 'ottla-image' });
   const endsAt = clock.elapsed() + (isOfCluster ? BROKERS_TIMEOUT_MS : 0);
   try {
     // A request may change a user only once.
@@ -64,7 +50,7 @@ export async function createContents(
       for (const { name, error } of await createTopics(client, open)) {
         if (error === undefined || error.code === ErrorCode.TOPIC_ALREADY_EXISTS) continue;
         if (error.code === ErrorCode.INVALID_REPLICATION_FACTOR && clock.elapsed() < endsAt) waiting.add(name);
-        else logger.error(`the topic ${name} of ${TOPICS} was not created: ${error.message}`);
+        else logger.error(`the topic ${name} of KAFKA_CREATE_TOPICS was not created: ${error.message}`);
       }
       open = open.filter(({ name }) => waiting.has(name));
       if (open.length > 0) await holdProcess(new Promise<void>((waited) => clock.after(PAUSE_MS, waited)));
@@ -75,4 +61,15 @@ export async function createContents(
   } finally {
     client.close();
   }
+}
+
+/** The authorizer of a controller on another node does not know this process, only the user as which brokers sign in. */
+function transportOf({ access, addresses }: Pick<Broker, 'access' | 'addresses'>, config: BrokerConfig): Transport {
+  if (config.get('process.roles').includes('controller') || !config.get('authorizer.class.name'))
+    return brokerTransport(access);
+  const { interBrokerName } = readListeners(config).listeners;
+  return networkTransport(
+    addresses.filter(({ listener }) => listener === interBrokerName),
+    access.connect,
+  );
 }
