@@ -36,7 +36,7 @@ async function nodes() {
   return {
     folderOf,
     /** @param at the node whose port and folder the process has */
-    start(id: number, voters: readonly number[], { roles = 'controller', at = id } = {}): Run {
+    start: (id: number, voters: readonly number[], { roles = 'controller', at = id } = {}): Run => {
       const configs = [
         `node.id=${id}`,
         `process.roles=${roles}`,
@@ -46,7 +46,7 @@ async function nodes() {
       return ottla(['start', '--no-metrics', '--no-schema-registry', '-d', folderOf(at), '-c', ...configs]);
     },
     /** Answers ApiVersions as a controller of Apache Kafka does. */
-    async apacheKafka(id: number): Promise<void> {
+    apacheKafka: async (id: number): Promise<void> => {
       const apiKeys = [ApiVersions, Vote, BrokerRegistration].map(({ request }) => ({
         apiKey: request.apiKey,
         minVersion: 0,

@@ -54,7 +54,7 @@ async function found(
   for (let second = 0; second < seconds; second++) {
     each(second);
     await new Promise(setImmediate);
-    await clock.advance(1000);
+    clock.advance(1000);
   }
   return others;
 }
