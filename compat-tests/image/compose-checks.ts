@@ -84,10 +84,8 @@ export const composeChecks: Checks = {
     const { brokers } = await withAdmin(29092, (admin) => admin.describeCluster());
     assert.deepEqual(brokers, [{ nodeId: 7, host: '127.0.0.1', port: 29092 }]);
     const { topics } = await withAdmin(29092, (admin) => admin.fetchTopicMetadata({ topics: ['orders', 'prices'] }));
-    assert.deepEqual(
-      topics.map(({ partitions }) => partitions.length),
-      [3, 1],
-    );
+    const counts = Object.fromEntries(topics.map(({ name, partitions }) => [name, partitions.length]));
+    assert.deepEqual(counts, { orders: 3, prices: 1 });
     assert.match(kafka.log, /a cluster of its own.* KAFKA_CONTROLLER_QUORUM_VOTERS/);
   },
 
