@@ -29,6 +29,7 @@ import {
   transactionMembership,
   TRANSACTIONS_TOPIC,
   type CoordinatorTopicOptions,
+  type MetadataFollower,
   type ProducerIdSource,
 } from '../server/index.ts';
 import {
@@ -68,6 +69,7 @@ export class Coordinators {
   readonly #options: CoordinatorsOptions;
   readonly #markersByLeader: MarkersByLeader;
   readonly #peers: readonly Peers[];
+  readonly #followers: readonly MetadataFollower[];
   #newestTopicAt: number;
   #maxRecordBytes: ReturnType<typeof maxRecordBytes>;
 
@@ -108,6 +110,7 @@ export class Coordinators {
       clock,
       config: () => membershipConfig(config()),
     });
+    this.#followers = [{ follow: (_, image) => this.#markersByLeader.follow(image) }, this.groups];
     const byTopic = new Map([this.groupShards, this.transactionShards].map((shards) => [shards.topic, shards]));
     replicas.onLeadership({
       elected: (name, partition, leader) => byTopic.get(name)?.elected(partition, leader),
@@ -134,11 +137,10 @@ export class Coordinators {
 
   /** Applies a metadata change. The broker config must already be that of `image`. */
   follow(delta: MetadataDelta, image: MetadataImage): void {
-    const { changed, deleted } = delta.topics;
+    const { changed } = delta.topics;
     if (delta.configs.changed.length > 0) this.#maxRecordBytes = maxRecordBytes(this.#options.config(), image);
     if (changed.some(({ before }) => before === undefined)) this.#newestTopicAt = image.position.offset;
-    this.#markersByLeader.follow(image);
-    if (deleted.length > 0) this.groups.deleteTopicOffsets(deleted);
+    for (const follower of this.#followers) follower.follow(delta, image);
   }
 
   close(): void {

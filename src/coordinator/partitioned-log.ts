@@ -13,6 +13,8 @@ import type { Log, LogEntry } from './log.ts';
 /** Encodes a machine's records as keys and values, and decodes them. */
 export interface RecordSerializer<Rec> {
   toRecord(record: Rec): WrittenRecord;
+  /** Loads code that `fromRecord` needs for this key. Returns undefined if it is ready. */
+  prepare?(key: Buffer): Promise<void> | undefined;
   /** Returns undefined for an unknown record type, which is ignored. Throws for malformed bytes. */
   fromRecord(key: Buffer, value: Buffer | null, origin: RecordOrigin): Rec | undefined;
   /** Whether two consecutive records are parts of one change, which a crash must not divide. By default they are not. */
@@ -145,7 +147,10 @@ export class PartitionedLog<Rec> implements Log<Rec> {
       const { producerId, producerEpoch, isControl } = batch;
       const origin = { producerId, producerEpoch, isControl };
       for (const { offset, key, value } of recordsOf(batch, { maxBytes: MAX_BATCH_BYTES })) {
-        const record = key === null ? undefined : this.#serializer.fromRecord(key, value, origin);
+        if (key === null) continue;
+        const preparing = this.#serializer.prepare?.(key);
+        if (preparing !== undefined) await preparing;
+        const record = this.#serializer.fromRecord(key, value, origin);
         if (record !== undefined) slice.push({ at: { offset }, record });
         if (slice.length < SLICE_RECORDS) continue;
         yield slice;

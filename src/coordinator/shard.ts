@@ -172,6 +172,8 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
     if (this.#state === 'loading')
       return Promise.reject(new CoordinatorLoadInProgressError(`${this.#name} is loading`));
     if (this.#state === 'closed') return Promise.reject(this.#notCoordinator());
+    const preparing = this.#machine.prepare?.(request);
+    if (preparing !== undefined) return preparing.then(() => this.request(request));
     const requestId = this.#nextRequestId++;
     return new Promise((resolve, reject) => {
       this.#waiting.set(requestId, { resolve, reject, reads: this.#machine.reads?.readBy(request) });

@@ -3,10 +3,10 @@ import { ZERO_UUID } from '../base/index.ts';
 import type { DeepReadonly, RequestId } from '../coordinator/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { OffsetDeleteRequest } from '../wire/messages/index.ts';
-import { dropConsumerGroup } from './consumer/consumer-timeouts.ts';
 import { offsetTombstone } from './group-records.ts';
 import type { GroupApis, GroupRequest } from './group-requests.ts';
 import type { GroupState } from './group-state.ts';
+import { loadedKinds } from './kinds.ts';
 import type { Step } from './step.ts';
 
 type State = DeepReadonly<GroupState> | undefined;
@@ -27,21 +27,21 @@ function removeTopic(step: Step, groupId: string, state: State, topic: string): 
 /** DeleteGroups 0-2, one group at a time. Deletes an empty group and its offsets. */
 export function deleteGroup(step: Step, requestId: RequestId, { request }: GroupRequest<'deleteGroup'>): void {
   const { groupId } = request;
-  step.answer(requestId, 'deleteGroup', { groupId, errorCode: removeGroup(step, groupId) });
-}
-
-function removeGroup(step: Step, groupId: string): number {
-  const consumer = step.consumerGroup(groupId);
-  const group = step.group(groupId);
-  if (group === undefined && consumer === undefined) return ErrorCode.GROUP_ID_NOT_FOUND;
-  const isEmpty = consumer === undefined ? group?.state === 'Empty' : consumer.members.size === 0;
-  if (!isEmpty) return ErrorCode.NON_EMPTY_GROUP;
+  const answer = (errorCode: number): void => step.answer(requestId, 'deleteGroup', { groupId, errorCode });
+  const group = step.find(groupId);
+  if (group === undefined) return answer(ErrorCode.GROUP_ID_NOT_FOUND);
+  if (!group.isEmpty) return answer(ErrorCode.NON_EMPTY_GROUP);
+  if (group.hasExternalState)
+    return step.answer(requestId, 'deleteGroup', {
+      groupId,
+      errorCode: ErrorCode.NON_EMPTY_GROUP,
+      hasExternalState: true,
+    });
   const state = step.hard.groups.get(groupId);
   const topics = new Set(offsetsOf(state).flatMap((offsets) => [...offsets.keys()]));
   for (const topic of topics) removeTopic(step, groupId, state, topic);
-  if (consumer === undefined) step.dropGroup(groupId);
-  else dropConsumerGroup(step, groupId, consumer);
-  return ErrorCode.NONE;
+  group.remove();
+  answer(ErrorCode.NONE);
 }
 
 /** OffsetDelete 0 (KIP-496): deletes offsets of topics that the group does not subscribe to. */
@@ -52,13 +52,15 @@ export function offsetDelete(step: Step, requestId: RequestId, { request }: Grou
 type Removal = Omit<GroupApis['offsetDelete']['response'], 'throttleTimeMs'>;
 
 function removeOffsets(step: Step, { groupId, topics }: OffsetDeleteRequest): Removal {
-  const isSubscribedTo = subscriptionCheck(step, groupId);
-  if (typeof isSubscribedTo === 'number') return { errorCode: isSubscribedTo, topics: [] };
+  const group = step.find(groupId);
+  if (group === undefined) return { errorCode: ErrorCode.GROUP_ID_NOT_FOUND, topics: [] };
+  const refusal = group.checkOffsetDelete();
+  if (refusal !== ErrorCode.NONE) return { errorCode: refusal, topics: [] };
   const state = step.hard.groups.get(groupId);
   return {
     errorCode: ErrorCode.NONE,
     topics: topics.map(({ name, partitions }) => {
-      const errorCode = isSubscribedTo(name) ? ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC : ErrorCode.NONE;
+      const errorCode = group.isSubscribedTo(name) ? ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC : ErrorCode.NONE;
       const present = partitionsWithOffset(state, name);
       return {
         name,
@@ -72,26 +74,11 @@ function removeOffsets(step: Step, { groupId, topics }: OffsetDeleteRequest): Re
   };
 }
 
-/** Returns a check whether the group subscribes to a topic, or an error code. */
-function subscriptionCheck(step: Step, groupId: string): ((topic: string) => boolean) | number {
-  const consumer = step.consumerGroup(groupId);
-  if (consumer !== undefined) return (topic) => consumer.subscriptions.has(topic);
-  const group = step.group(groupId);
-  if (group === undefined) return ErrorCode.GROUP_ID_NOT_FOUND;
-  // The coordinator can't read the subscriptions of other protocol types than `consumer`.
-  if (group.state !== 'Empty' && !group.usesConsumerProtocol) return ErrorCode.NON_EMPTY_GROUP;
-  return (topic) => group.isSubscribedTo(topic);
-}
-
 /**
- * Deletes the committed offsets of deleted topics. Offsets without a topic id come from transactions, or from early releases of
+ * Deletes the committed offsets of deleted topics, and tells the kinds. Offsets without a topic id come from transactions, or from early releases of
  * Apache Kafka.
  */
-export function deleteOffsetsOfTopics(
-  step: Step,
-  requestId: RequestId,
-  { request }: GroupRequest<'deleteOffsetsOfTopics'>,
-): void {
+export function topicsDeleted(step: Step, requestId: RequestId, { request }: GroupRequest<'topicsDeleted'>): void {
   const { topics, isLate } = request;
   for (const [groupId, state] of step.hard.groups) {
     for (const { name, id } of topics) {
@@ -105,5 +92,6 @@ export function deleteOffsetsOfTopics(
         if (isDeleted(partition)) step.records.push(offsetTombstone(groupId, name, partition));
     }
   }
-  step.answer(requestId, 'deleteOffsetsOfTopics', {});
+  for (const kind of loadedKinds()) kind.topicsDeleted?.(step, request);
+  step.answer(requestId, 'topicsDeleted', {});
 }

@@ -7,7 +7,7 @@ import type { Group } from './consumer/consumer-group.ts';
 import { groupTombstones } from './consumer/consumer-group-records.ts';
 import type { Member } from './consumer/consumer-member.ts';
 import { encodedAssignment } from './consumer/consumer-protocol.ts';
-import { cancelGroupTimeouts } from './consumer/consumer-timeouts.ts';
+import { forgetGroup } from './modern/timers.ts';
 import type { GroupChange } from './group-change.ts';
 import type { GroupChangeReason } from './group-events.ts';
 import { restartSession } from './classic/members.ts';
@@ -63,7 +63,7 @@ export function downgrade(
   change.write(...groupTombstones(groupId, group));
   change.write({ type: 'groupMetadata', groupId, value: classic.metadata() });
   change.onApply(() => {
-    cancelGroupTimeouts(step, groupId);
+    forgetGroup(step, groupId);
     step.keepInMemory(classic);
     for (const member of classic.members.values()) restartSession(step, member);
     step.report(classic, { kind: 'groupConverted', to: 'classic' });

@@ -1,7 +1,7 @@
 /** Events for state changes of groups, for logs and tools: old and new state, generation, and reason. */
 import { never, type Logger } from '../base/index.ts';
-import type { ClassicGroupState } from './classic/classic-group.ts';
-import type { ConsumerGroupState } from './consumer/consumer-group.ts';
+import type { GroupType } from './group.ts';
+import type { MemberTimeout } from './modern/modern-group.ts';
 
 /** `clientReason` is the reason that the client sent (KIP-800), or null. */
 export type GroupChangeReason =
@@ -39,20 +39,16 @@ export interface LeavingMember {
   readonly clientReason: string | null;
 }
 
-/** The timeout that expired: for heartbeats, for revoking partitions, for JoinGroup, or for SyncGroup. */
-export type MemberTimeout = 'session' | 'rebalance' | 'join' | 'sync';
-
-interface GroupChanged<Type, State> {
-  readonly type: Type;
+export interface GroupEvent {
+  readonly type: GroupType;
   readonly groupId: string;
-  readonly from: State;
-  readonly to: State;
-  /** The generation id of a classic group, or the group epoch of a consumer group. */
+  /** Kafka's names of the states. */
+  readonly from: string;
+  readonly to: string;
+  /** The generation id of a classic group, or the group epoch. */
   readonly generation: number;
   readonly reason: GroupChangeReason;
 }
-
-export type GroupEvent = GroupChanged<'classic', ClassicGroupState> | GroupChanged<'consumer', ConsumerGroupState>;
 
 export function logGroupEvent(logger: Logger, { reason, ...facts }: GroupEvent): void {
   logger.info('group changed', { ...facts, reason: describeGroupChange(reason) });

@@ -12,9 +12,9 @@ import {
   coordinatorEpochOf,
   endTransactionMarker,
 } from '../wire/records/index.ts';
-import { readConsumerGroupRecord, writeConsumerGroupRecord } from './consumer/consumer-group-record-serializer.ts';
 import type { GroupRecord } from './group-records.ts';
 import { encodeWithPrefix } from './encode-with-prefix.ts';
+import { groupTypeOf, kindOfRecordType, loadKindOfRecordType, modernKind } from './kinds.ts';
 
 /** The first two bytes of a key. */
 const RECORD_TYPE = { legacyOffsetCommit: 0, offsetCommit: 1, groupMetadata: 2 } as const;
@@ -27,7 +27,7 @@ const OFFSET_COMMIT_VERSION_WITH_EXPIRY = 1;
 /**
  * Kafka's record format of `__consumer_offsets`: the key is an int16 record type and a message, the value an int16
  * version and a message. The batch header identifies transactional offsets and control records. `fromRecord` returns
- * undefined for unsupported record types (share and streams groups), and throws if the bytes do not match their type.
+ * undefined for unknown record types, and throws if the bytes do not match their type.
  */
 export const groupRecordSerializer: RecordSerializer<GroupRecord> = {
   toRecord(record) {
@@ -61,11 +61,13 @@ export const groupRecordSerializer: RecordSerializer<GroupRecord> = {
         };
       }
       default:
-        return writeConsumerGroupRecord(record);
+        return modernKind(groupTypeOf(record)).write(record);
     }
   },
 
   belongTogether: (record, next) => 'groupId' in record && 'groupId' in next && record.groupId === next.groupId,
+
+  prepare: (key) => (key.length < 2 ? undefined : loadKindOfRecordType(key.readInt16BE(0))),
 
   fromRecord(key, value, { producerId, producerEpoch, isControl }) {
     if (isControl) return transactionMarker(key, value, producerId, producerEpoch);
@@ -85,7 +87,7 @@ export const groupRecordSerializer: RecordSerializer<GroupRecord> = {
         return { type: 'groupMetadata', groupId: group, value: decoded && owned(decoded) };
       }
       default:
-        return readConsumerGroupRecord(key, value);
+        return kindOfRecordType(key.readInt16BE(0))?.read(key, value);
     }
   },
 };

@@ -1,7 +1,7 @@
 /** The records of `__consumer_offsets` that store groups, offsets and transactional offsets. */
 import type { DeepReadonly } from '../coordinator/index.ts';
 import type { GroupMetadataValue, OffsetCommitValue } from '../wire/messages/logs/index.ts';
-import type { ConsumerGroupRecord } from './consumer/consumer-group-records.ts';
+import type { ModernRecord } from './modern/modern-group.ts';
 
 /** `value` is null for a tombstone. */
 export type GroupRecord =
@@ -28,7 +28,9 @@ export type GroupRecord =
       readonly value: DeepReadonly<OffsetCommitValue>;
     }
   | ({ readonly type: 'transactionMarker' } & TransactionEnd)
-  | ConsumerGroupRecord;
+  | ModernRecord;
+
+export const isModernRecord = (record: GroupRecord): record is ModernRecord => record.type.includes('Group');
 
 /** The contents of a transaction marker. */
 export interface TransactionEnd {

@@ -28,6 +28,7 @@ import type {
 } from '../wire/messages/index.ts';
 import type { CompressionType } from '../wire/records/index.ts';
 import type { TransactionEnd } from './group-records.ts';
+import type { ModernGroupsConfig } from './modern/modern-group.ts';
 
 /** The broker's group configs. */
 export interface GroupsConfig {
@@ -53,21 +54,13 @@ export interface GroupsConfig {
 }
 
 /** Configs of consumer groups (KIP-848). Read at each use, because they can change while the broker runs. */
-export interface ConsumerGroupsConfig {
+export interface ConsumerGroupsConfig extends ModernGroupsConfig {
   /** `group.consumer.assignors`: the first is the default. */
   readonly assignors: readonly AssignorName[];
-  /** `group.consumer.max.size`: maximum number of members in a group. */
-  readonly maxSize: number;
   /** `group.consumer.migration.policy`: whether classic groups can be upgraded and consumer groups downgraded. */
   readonly migration: { readonly upgrade: boolean; readonly downgrade: boolean };
   /** `group.consumer.regex.refresh.interval.ms` */
   readonly regexRefreshIntervalMs: number;
-  /** `consumer.session.timeout.ms` of the group, or `group.consumer.session.timeout.ms`. */
-  sessionTimeoutMs(groupId: string): number;
-  /** `consumer.heartbeat.interval.ms` of the group, or the broker's. */
-  heartbeatIntervalMs(groupId: string): number;
-  /** `consumer.assignment.interval.ms` of the group, or the broker's: the minimum time between two assignments. */
-  assignmentIntervalMs(groupId: string): number;
 }
 
 export type AssignorName = 'uniform' | 'range';
@@ -137,10 +130,13 @@ export interface GroupApis {
     request: { readonly groupId: string };
     response: Elements<Input<typeof DescribeGroupsResponse>, 'groups'>;
   };
-  /** The response is an entry of `DeleteGroupsResponse.results`. */
+  /**
+   * The response is an entry of `DeleteGroupsResponse.results`. With `hasExternalState`, the handler must delete the
+   * group's state at the other coordinator and repeat the request.
+   */
   deleteGroup: {
     request: { readonly groupId: string };
-    response: Elements<Input<typeof DeleteGroupsResponse>, 'results'>;
+    response: Elements<Input<typeof DeleteGroupsResponse>, 'results'> & { readonly hasExternalState?: true };
   };
   consumerGroupHeartbeat: {
     request: ConsumerGroupHeartbeatRequest;
@@ -152,8 +148,8 @@ export interface GroupApis {
     response: Elements<Input<typeof ConsumerGroupDescribeResponse>, 'groups'>;
   };
   offsetDelete: { request: OffsetDeleteRequest; response: Input<typeof OffsetDeleteResponse> };
-  /** Internal request: deletes all offsets committed for deleted topics. */
-  deleteOffsetsOfTopics: { request: DeletedTopics; response: Record<string, never> };
+  /** Internal request: deletes what the groups have stored about deleted topics. */
+  topicsDeleted: { request: DeletedTopics; response: Record<string, never> };
   /** Internal request: gives members more time (see postponing.ts). */
   postponeTimeouts: {
     request: { readonly memberIds: ReadonlySet<string>; readonly byMs: number };

@@ -13,6 +13,8 @@ export type {
   OffsetFetchTopic,
   RequestContext,
 } from './group-requests.ts';
+export type { GroupType } from './group.ts';
+export type { ModernGroupsConfig } from './modern/modern-group.ts';
 export type { Groups, GroupState } from './group-state.ts';
 export { groupsMachine, type GroupsMachine } from './groups-machine.ts';
 export type { GroupsSoftState } from './step.ts';

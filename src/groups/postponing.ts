@@ -13,7 +13,7 @@ export function postponeTimeouts(
   { request }: GroupRequest<'postponeTimeouts'>,
 ): void {
   const { memberIds, byMs } = request;
-  const { classic, consumer, deadlines } = step.soft;
+  const { classic, modern, deadlines } = step.soft;
   const postpone = (deadline: Deadline<Due>): void => {
     if (deadline.atMs !== Infinity) deadlines.set(deadline, deadline.atMs + byMs);
   };
@@ -24,9 +24,9 @@ export function postponeTimeouts(
     if (members.some(({ waitingJoin }) => waitingJoin === undefined)) postpone(group.joinDeadline);
     if (members.some(({ memberId }) => group.pendingSync.has(memberId))) postpone(group.syncDeadline);
   }
-  for (const { members } of consumer.values()) {
-    for (const [memberId, { session, rebalance, join, sync }] of members)
-      if (memberIds.has(memberId)) for (const each of [session, rebalance, join, sync]) postpone(each);
+  for (const { members } of modern.values()) {
+    for (const [memberId, timers] of members)
+      if (memberIds.has(memberId)) for (const each of Object.values(timers)) postpone(each);
   }
   step.answer(requestId, 'postponeTimeouts', {});
 }

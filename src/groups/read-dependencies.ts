@@ -1,6 +1,7 @@
 import type { ReadDependencies } from '../coordinator/index.ts';
 import type { GroupRecord } from './group-records.ts';
 import type { GroupRequest } from './group-requests.ts';
+import { handlerOf } from './kinds.ts';
 
 const MARKERS = 'markers';
 const offsetsOf = (groupId: string): string => `offsets ${groupId}`;
@@ -15,19 +16,10 @@ export const groupReads: ReadDependencies<GroupRequest, GroupRecord> = {
   },
 
   readBy({ api, request }) {
-    switch (api) {
-      case 'offsetFetch':
-        return [offsetsOf(request.groupId), MARKERS];
-      case 'heartbeat':
-      case 'consumerGroupHeartbeat':
-        return [membersOf(request.groupId)];
-      // Operators need these during an outage, and no member acts on them.
-      case 'listGroups':
-      case 'describeGroup':
-      case 'describeConsumerGroup':
-        return [];
-      default:
-        return undefined;
-    }
+    if (api === 'offsetFetch') return [offsetsOf(request.groupId), MARKERS];
+    const reads = handlerOf(api)?.reads;
+    // Operators need lists and descriptions during an outage, and no member acts on them.
+    if (api === 'listGroups' || reads === 'nothing') return [];
+    return reads === 'members' && 'groupId' in request ? [membersOf(request.groupId)] : undefined;
   },
 };

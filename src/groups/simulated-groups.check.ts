@@ -1,7 +1,7 @@
 /** A group coordinator with simulated time, for tests. */
 import { assert, SeededRandom, ZERO_UUID } from '../base/index.ts';
 import type { DeepReadonly, RequestId } from '../coordinator/index.ts';
-import { stateOf } from './consumer/consumer-group.ts';
+import { stateOf, type ConsumerGroup } from './consumer/consumer-group.ts';
 import type { GroupEvent } from './group-events.ts';
 import type { GroupRecord } from './group-records.ts';
 import { groupRecordSerializer } from './group-record-serializer.ts';
@@ -131,6 +131,11 @@ export class SimulatedGroups {
     const context = { version, clientId, clientHost: '/127.0.0.1' };
     this.#step(requestId, { api, request, context } as GroupRequest);
     return sent;
+  }
+
+  storedConsumerGroup(groupId = GROUP): ConsumerGroup | undefined {
+    const group = this.hard.groups.get(groupId)?.modern;
+    return group?.type === 'consumer' ? (group as ConsumerGroup) : undefined;
   }
 
   join(options: JoinOptions = {}): SentRequest<'joinGroup'> {
@@ -277,7 +282,7 @@ export class SimulatedGroups {
 
   /** Reports that a topic was deleted; with `isLate`, that this happened while the coordinator was loading. */
   deleteTopic(name: string, { id = ZERO_UUID, isLate = false } = {}): void {
-    this.request('deleteOffsetsOfTopics', { topics: [{ name, id }], isLate });
+    this.request('topicsDeleted', { topics: [{ name, id }], isLate });
   }
 
   describe(group = GROUP, version = 6): GroupApis['describeGroup']['response'] {
@@ -389,7 +394,7 @@ export class SimulatedGroups {
 
   /** Checks the event's state, which is derived before the records are replayed, against the replayed state. */
   #checkEvent({ type, groupId, to, generation }: GroupEvent): void {
-    const group = this.hard.groups.get(groupId)?.consumer;
+    const group = this.storedConsumerGroup(groupId);
     if (type === 'classic' || group === undefined) return;
     assert(stateOf(group) === to && group.groupEpoch === generation, `${groupId} is ${stateOf(group)}, not ${to}`);
   }

@@ -1,22 +1,23 @@
 import type { Moment, DeepReadonly, RequestId } from '../coordinator/index.ts';
 import { ClassicGroup, type ClassicGroupDue } from './classic/classic-group.ts';
-import type { Group } from './consumer/consumer-group.ts';
-import type { ConsumerGroupDue, GroupTimers } from './consumer/consumer-deadlines.ts';
+import type { Group as ConsumerGroup } from './consumer/consumer-group.ts';
 import { deadline, Deadlines, type Deadline } from './deadlines.ts';
 import type { GroupChangeReason, GroupEvent } from './group-events.ts';
 import type { GroupRecord } from './group-records.ts';
 import type { GroupApi, GroupApis, GroupReply, GroupsConfig, GroupsEnvironment } from './group-requests.ts';
 import type { Groups } from './group-state.ts';
+import type { Group, GroupType } from './group.ts';
+import type { ModernDue, ModernGroup, ModernSoftState } from './modern/modern-group.ts';
 
 /** The deadlines of the group coordinator. */
-export type Due = ClassicGroupDue | ConsumerGroupDue | { readonly kind: 'expiry' };
+export type Due = ClassicGroupDue | ModernDue | { readonly kind: 'expiry' };
 
 /** The in-memory (soft) state of the group coordinator. */
 export interface GroupsSoftState {
   /** All classic groups with members, and others that requests have used. All other stored classic groups are empty. */
   readonly classic: Map<string, ClassicGroup>;
-  /** Deadlines of consumer groups' members. */
-  readonly consumer: Map<string, GroupTimers>;
+  /** The timers of the other kinds, by group id. */
+  readonly modern: Map<string, ModernSoftState>;
   readonly deadlines: Deadlines<Due>;
   /** The next check for expired offsets. */
   readonly expiry: Deadline<Due>;
@@ -27,12 +28,14 @@ export interface GroupsSoftState {
 export function emptySoft(): GroupsSoftState {
   return {
     classic: new Map(),
-    consumer: new Map(),
+    modern: new Map(),
     deadlines: new Deadlines(),
     expiry: deadline({ kind: 'expiry' }),
     events: [],
   };
 }
+
+type KindOf = (type: GroupType) => { find(step: Step, groupId: string): Group | undefined };
 
 /** The context of one handled input: state, clocks, and the resulting records and responses. */
 export class Step {
@@ -46,10 +49,15 @@ export class Step {
   readonly elapsed: number;
   readonly records: GroupRecord[] = [];
   readonly replies: (readonly [RequestId, GroupReply])[] = [];
-  /** Reasons for state changes of consumer groups in this step, by group id. */
+  /** Reasons for state changes of modern groups in this step, by group id. */
   readonly reasons = new Map<string, GroupChangeReason>();
+  readonly #kindOf: KindOf;
 
-  constructor(from: Pick<Step, 'config' | 'environment' | 'hard' | 'soft'> & { readonly moment: Moment }) {
+  constructor(
+    from: Pick<Step, 'config' | 'environment' | 'hard' | 'soft'> & { readonly moment: Moment },
+    kindOf: KindOf,
+  ) {
+    this.#kindOf = kindOf;
     this.config = from.config;
     this.environment = from.environment;
     this.hard = from.hard;
@@ -62,18 +70,29 @@ export class Step {
     this.replies.push([requestId, { api, response } as GroupReply]);
   }
 
-  /** The classic group, for reading only; undefined if it does not exist or is a consumer group. */
+  /** The group of any kind. */
+  find(groupId: string): Group | undefined {
+    return this.#kindOf(this.modernGroup(groupId)?.type ?? 'classic').find(this, groupId);
+  }
+
+  /** The classic group, for reading only; undefined if it does not exist or is of another kind. */
   group(groupId: string): ClassicGroup | undefined {
     const known = this.soft.classic.get(groupId);
     if (known !== undefined) return known;
     const written = this.hard.groups.get(groupId);
-    if (written === undefined || written.consumer !== undefined) return undefined;
+    if (written === undefined || written.modern !== undefined) return undefined;
     return ClassicGroup.restored(groupId, written.metadata);
   }
 
-  /** The stored consumer group. */
-  consumerGroup(groupId: string): Group | undefined {
-    return this.hard.groups.get(groupId)?.consumer;
+  /** The stored group, unless it is a classic one. */
+  modernGroup(groupId: string): Readonly<ModernGroup> | undefined {
+    return this.hard.groups.get(groupId)?.modern;
+  }
+
+  /** The stored consumer group, in which the requests of classic groups are valid too. */
+  consumerGroup(groupId: string): ConsumerGroup | undefined {
+    const group = this.modernGroup(groupId);
+    return group?.type === 'consumer' ? (group as ConsumerGroup) : undefined;
   }
 
   /** Keeps the group in memory; required before changing it. */

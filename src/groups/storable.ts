@@ -1,4 +1,5 @@
 import type { ClassicGroup } from './classic/classic-group.ts';
+import type { ConsumerGroupRecord } from './consumer/consumer-group-records.ts';
 import type { GroupRecord } from './group-records.ts';
 
 /** Strings in records of `__consumer_offsets` have an int16 length; compact strings in requests can be longer. */
@@ -29,13 +30,13 @@ const GROUP_OVERHEAD_BYTES = 512;
 /** Upper bound for a member's fixed-size fields. */
 const MEMBER_OVERHEAD_BYTES = 32;
 
-/** Whether each record fits into `maxRecordBytes`. Uses an upper estimate instead of encoding the records. */
+/** Whether each record of a consumer group fits into `maxRecordBytes`. Uses an upper estimate instead of encoding the records. */
 export function fitIntoRecords(records: readonly GroupRecord[], maxRecordBytes: number): boolean {
-  return records.every((record) => GROUP_OVERHEAD_BYTES + sizeOf(record) <= maxRecordBytes);
+  return records.every((record) => GROUP_OVERHEAD_BYTES + sizeOf(record as ConsumerGroupRecord) <= maxRecordBytes);
 }
 
 /** Size of the fields whose length clients control; the other fields are small. */
-function sizeOf(record: GroupRecord): number {
+function sizeOf(record: ConsumerGroupRecord): number {
   switch (record.type) {
     case 'consumerGroupMember': {
       const { value } = record;

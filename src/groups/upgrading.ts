@@ -15,7 +15,7 @@ import { MemberState, newMember, subscriptionTo, type ConsumerMember } from './c
 import { assignmentIn, byTopicId, subscriptionIn } from './consumer/consumer-protocol.ts';
 import { restartMemberSession } from './consumer/consumer-timeouts.ts';
 import type { GroupChange } from './group-change.ts';
-import { metadataHash } from './consumer/metadata-hash.ts';
+import { metadataHash } from './modern/metadata-hash.ts';
 import { partitionsOf } from './partitions.ts';
 import { Refusal } from './refusal.ts';
 import type { Step } from './step.ts';

@@ -41,3 +41,4 @@ export { localMarkers } from './coordinators/transaction-markers.ts';
 export { transactionMembership, type MembershipConfig } from './coordinators/transaction-membership.ts';
 export { failedAuthentication, SignIn } from './connections/sign-in.ts';
 export { voterRoutes } from './voter-routes.ts';
+export type { MetadataFollower } from './coordinators/metadata-follower.ts';

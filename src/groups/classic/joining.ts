@@ -5,7 +5,6 @@ import type { JoinGroupRequest } from '../../wire/messages/index.ts';
 import { joinResponse, joinError, replyToJoin } from '../answers.ts';
 import { joinConsumerGroup } from '../consumer/classic-protocol.ts';
 import { ClassicGroup, type Member, type Protocol } from './classic-group.ts';
-import { dropConsumerGroup } from '../consumer/consumer-timeouts.ts';
 import { deadline } from '../deadlines.ts';
 import type { GroupRequest, RequestContext } from '../group-requests.ts';
 import { memberFields, updateMember, type JoinContext } from './join-request.ts';
@@ -33,13 +32,17 @@ export function joinGroup(step: Step, requestId: RequestId, { request, context }
   const consumerGroup = step.consumerGroup(groupId);
   if (consumerGroup !== undefined && consumerGroup.members.size > 0)
     return joinConsumerGroup(step, requestId, { api: 'joinGroup', request, context }, consumerGroup);
+  const replaced = step.modernGroup(groupId) && step.find(groupId);
+  // A classic group replaces only an empty group that would expire.
+  if (replaced !== undefined && !(replaced.isEmpty && replaced.expires))
+    return refuse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   const isUnknownMember = memberId === '';
   const known = step.group(groupId);
   // Only a member without an id creates a group. A member id without a group belongs to a group that no longer exists.
   if (known === undefined && !isUnknownMember) return refuse(ErrorCode.UNKNOWN_MEMBER_ID);
   const group = known ?? new ClassicGroup(groupId, step.now);
-  if (consumerGroup !== undefined) {
-    dropConsumerGroup(step, groupId, consumerGroup);
+  if (replaced !== undefined) {
+    replaced.remove();
     step.report(group, { kind: 'groupConverted', to: 'classic' });
   }
   if (known === undefined) step.writeGroup(group);

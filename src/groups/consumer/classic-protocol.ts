@@ -13,11 +13,12 @@ import { MemberState, subscriptionTo, type ConsumerMember, type Member } from '.
 import { byTopicId, encodedAssignment, subscriptionIn } from './consumer-protocol.ts';
 import { updateRegexes } from './consumer-regexes.ts';
 import { refusalIfFenced, refusalIfFull, findMember, staticMember, unknownMember } from './find-member.ts';
-import { currentSubscriptions, mayHaveOtherTopics, updateSubscriptions } from './consumer-subscriptions.ts';
+import { currentSubscriptions, updateSubscriptions } from './consumer-subscriptions.ts';
 import { writeMember } from './consumer-update.ts';
 import { cancelSyncTimeout, startJoinTimeout, restartMemberSession, startSyncTimeout } from './consumer-timeouts.ts';
 import { downgrade, mayDowngrade } from '../downgrading.ts';
 import { fenceMembers } from './removing-members.ts';
+import { mayHaveOtherTopics } from '../modern/timers.ts';
 import { GroupChange } from '../group-change.ts';
 import { memberFields } from '../classic/join-request.ts';
 import type { LeavingMember } from '../group-events.ts';

@@ -13,6 +13,7 @@ import {
 } from './consumer-member.ts';
 import { partitionsOf, type TopicPartitions } from '../partitions.ts';
 import type { ConsumerGroupRecord } from './consumer-group-records.ts';
+import type { ModernGroup } from '../modern/modern-group.ts';
 import { never } from '../../base/index.ts';
 
 /** Kafka's names of the states. */
@@ -24,15 +25,8 @@ export interface SubscriptionCount {
   readonly byRegex: number;
 }
 
-export interface ConsumerGroup {
-  /** Increases with every change that requires a new assignment. */
-  groupEpoch: number;
-  /** Hash of the subscribed topics' metadata when the group epoch was written. */
-  metadataHash: bigint;
-  /** The group epoch of the target assignment; -1 while the group is being deleted. */
-  assignmentEpoch: number;
-  /** When the target assignment was computed, in ms; 0 if unknown. */
-  assignmentTimestampMs: number;
+export interface ConsumerGroup extends ModernGroup {
+  readonly type: 'consumer';
   /** Whether the log has a ConsumerGroupPartitionMetadata record, which Kafka wrote before 4.2. */
   hasPartitionMetadata: boolean;
   readonly members: Map<string, ConsumerMember>;
@@ -60,6 +54,7 @@ export type Group = DeepReadonly<ConsumerGroup>;
 
 export function newConsumerGroup(): ConsumerGroup {
   return {
+    type: 'consumer',
     groupEpoch: 1,
     metadataHash: 0n,
     assignmentEpoch: 1,

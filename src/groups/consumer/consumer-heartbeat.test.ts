@@ -245,7 +245,7 @@ test('the member ids of replaced static members are forgotten after the session 
   groups.advance(30_000);
   groups.beat({ instance: 'one', memberId: 'b', epoch: 2 });
   groups.advance(30_000);
-  expect([...(groups.soft.consumer.get(GROUP)?.members.keys() ?? [])]).toEqual(['b']);
+  expect([...(groups.soft.modern.get(GROUP)?.members.keys() ?? [])]).toEqual(['b']);
 });
 
 describe('after a change of coordinator', () => {

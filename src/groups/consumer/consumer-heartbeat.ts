@@ -21,10 +21,11 @@ import {
   staticMember,
   unknownMember,
 } from './find-member.ts';
-import { currentSubscriptions, mayHaveOtherTopics, updateSubscriptions } from './consumer-subscriptions.ts';
+import { currentSubscriptions, updateSubscriptions } from './consumer-subscriptions.ts';
 import { writeMember } from './consumer-update.ts';
 import { restartMemberSession } from './consumer-timeouts.ts';
 import { fenceMembers } from './removing-members.ts';
+import { mayHaveOtherTopics } from '../modern/timers.ts';
 import { GroupChange } from '../group-change.ts';
 import type { GroupApis, GroupRequest, RequestContext } from '../group-requests.ts';
 import { listPartitions } from '../partitions.ts';

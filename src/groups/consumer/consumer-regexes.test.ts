@@ -61,7 +61,7 @@ test('an expression is removed with its last subscriber', () => {
   groups.advance(0);
   groups.beat({ memberId: 'b', topics: ['orders-eu'] });
   groups.beat({ epoch: -1 });
-  expect([...(groups.hard.groups.get('orders-readers')?.consumer?.regexes.keys() ?? [])]).toEqual([]);
+  expect([...(groups.storedConsumerGroup()?.regexes.keys() ?? [])]).toEqual([]);
   expect(groups.hard).toEqual(groups.replayed());
 });
 

@@ -1,19 +1,26 @@
 /** Subscriptions by regular expression (KIP-848): resolved separately from heartbeats, and stored in the log. */
 import { ErrorCode } from '../../wire/index.ts';
 import { countTopics, type Group } from './consumer-group.ts';
-import { groupRecord, regexTombstone } from './consumer-group-records.ts';
+import { groupRecord, regexTombstone, type ConsumerGroupRecord } from './consumer-group-records.ts';
 import { regexOf } from './consumer-member.ts';
 import { regexesWith, type MemberUpdate } from './consumer-subscriptions.ts';
-import { groupTimers } from './consumer-timeouts.ts';
+import { softStateOf, startTimer } from '../modern/timers.ts';
 import { GroupChange } from '../group-change.ts';
 import type { RequestContext } from '../group-requests.ts';
-import { metadataHash } from './metadata-hash.ts';
+import { metadataHash } from '../modern/metadata-hash.ts';
 import { Refusal } from '../refusal.ts';
 import type { Step } from '../step.ts';
 import { syntaxErrorOf, matching } from './topic-regex.ts';
 
 /** Minimum time between two resolutions of a group's regular expressions. */
 const MIN_REFRESH_INTERVAL_MS = 10_000;
+
+/** A pending resolution: the in-memory state that only consumer groups have. */
+interface Resolution {
+  readonly regexes: readonly string[];
+  /** Whether the client that requested the resolution may describe a topic; undefined if it may describe all. */
+  readonly mayDescribe: RequestContext['mayDescribe'];
+}
 
 /** `resolved`: the member's regular expression has changed, and the matching topics are known already. */
 export type RegexUpdate = 'unchanged' | 'updated' | 'resolved';
@@ -50,8 +57,8 @@ export function updateRegexes(
 
   const [last] = group.regexes.values();
   const lastMs = last?.timestamp ?? -Infinity;
-  const { resolving = [] } = step.soft.consumer.get(groupId) ?? {};
-  if (resolving.length > 0 || step.now <= lastMs + MIN_REFRESH_INTERVAL_MS) return outcome;
+  const isResolving = step.soft.modern.get(groupId)?.own !== undefined;
+  if (isResolving || step.now <= lastMs + MIN_REFRESH_INTERVAL_MS) return outcome;
   const subscribed = [...regexesWith(group, update.before, update.after).keys()];
   const isDue =
     isNew ||
@@ -60,10 +67,8 @@ export function updateRegexes(
     step.now > lastMs + step.config.consumer.regexRefreshIntervalMs;
   if (isDue && subscribed.length > 0) {
     change.onApply(() => {
-      const timers = groupTimers(step, groupId);
-      timers.resolving = subscribed;
-      timers.mayDescribe = context.mayDescribe;
-      step.soft.deadlines.set(timers.regexes, step.elapsed);
+      softStateOf(step, groupId).own = { regexes: subscribed, mayDescribe: context.mayDescribe } satisfies Resolution;
+      startTimer(step, { type: 'consumer', groupId, timer: 'group' }, 0);
     });
   }
   return outcome;
@@ -81,10 +86,9 @@ function invalid(regex: string, flaw: string): Refusal {
  * Increases the group epoch if the matches have changed.
  */
 export function resolveRegexes(step: Step, groupId: string): void {
-  const timers = groupTimers(step, groupId);
-  const { resolving: requested, mayDescribe = () => true } = timers;
-  timers.resolving = [];
-  timers.mayDescribe = undefined;
+  const soft = softStateOf(step, groupId);
+  const { regexes: requested, mayDescribe = () => true } = soft.own as Resolution;
+  soft.own = undefined;
   const group = step.consumerGroup(groupId);
   if (group === undefined) return;
   const image = step.environment.image();
@@ -101,12 +105,13 @@ export function resolveRegexes(step: Step, groupId: string): void {
       countTopics(subscriptions, topics, { byName: 0, byRegex: 1 });
     }
     const value = { topics, version: image.position.offset, timestamp: step.now };
-    change.write({ type: 'consumerGroupRegex', groupId, regex, value });
+    const record: ConsumerGroupRecord = { type: 'consumerGroupRegex', groupId, regex, value };
+    change.write(record);
   }
   const hash = metadataHash(subscriptions.keys(), image);
   if (hasChanged || hash !== group.metadataHash) {
     change.write(groupRecord(groupId, group.groupEpoch + 1, hash));
-    timers.topics = image.topics;
+    soft.topics = image.topics;
     step.reasons.set(groupId, { kind: 'topicsChanged' });
   }
   change.apply(step);

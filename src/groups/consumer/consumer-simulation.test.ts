@@ -202,7 +202,7 @@ class World {
 
   check(): void {
     const { groups } = this;
-    const group = groups.hard.groups.get(GROUP)?.consumer;
+    const group = groups.storedConsumerGroup();
     const owners = new Map<string, string>();
     for (const { memberId, assigned, pendingRevocation } of group?.members.values() ?? []) {
       for (const [topicId, partitions] of [...assigned, ...pendingRevocation]) {

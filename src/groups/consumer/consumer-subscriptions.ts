@@ -2,10 +2,10 @@
 import { count, countTopics, type Group, type SubscriptionCount } from './consumer-group.ts';
 import { groupRecord } from './consumer-group-records.ts';
 import { regexOf, type Member } from './consumer-member.ts';
-import { groupTimers } from './consumer-timeouts.ts';
+import { softStateOf } from '../modern/timers.ts';
 import type { GroupChange } from '../group-change.ts';
 import type { GroupChangeReason } from '../group-events.ts';
-import { metadataHash } from './metadata-hash.ts';
+import { metadataHash } from '../modern/metadata-hash.ts';
 import type { Step } from '../step.ts';
 
 /** The group epoch after a step, and whether all members then subscribe to the same topics. */
@@ -33,11 +33,6 @@ export function currentSubscriptions(group: Group): Subscriptions {
   };
 }
 
-/** Whether topics may have changed since the coordinator last computed the group's metadata hash. */
-export function mayHaveOtherTopics(step: Step, groupId: string): boolean {
-  return step.soft.consumer.get(groupId)?.topics !== step.environment.image().topics;
-}
-
 /**
  * Increases the group epoch if the member's subscription or the metadata of the subscribed topics changed
  * (GroupMetadataManager.updateSubscriptionMetadata).
@@ -56,7 +51,7 @@ export function updateSubscriptions(
   if (hasChanged || hash !== group.metadataHash) change.write(groupRecord(groupId, ++groupEpoch, hash));
   const reason = reasonOf(update, { isNew, hasChanged });
   change.onApply(() => {
-    groupTimers(step, groupId).topics = image.topics;
+    softStateOf(step, groupId).topics = image.topics;
     if (groupEpoch > group.groupEpoch) step.reasons.set(groupId, reason);
   });
   if (group.hasPartitionMetadata) change.write({ type: 'consumerGroupPartitionMetadata', groupId, value: null });

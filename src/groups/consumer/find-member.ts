@@ -29,6 +29,7 @@ export function consumerGroupFor(
 ): Group | Refusal {
   const group = step.consumerGroup(groupId);
   if (group !== undefined) return group;
+  if (step.modernGroup(groupId) !== undefined) return notFound(`Group ${groupId} is not a consumer group.`);
   const classic = step.group(groupId);
   if (classic === undefined) return isJoining ? newConsumerGroup() : notFound(`Consumer group ${groupId} not found.`);
   if (!isJoining) return notFound(`Group ${groupId} is not a consumer group.`);
@@ -46,7 +47,7 @@ export function consumerGroupFor(
 export function existingConsumerGroup(step: Step, groupId: string): Group | Refusal {
   const group = step.consumerGroup(groupId);
   if (group !== undefined) return group;
-  const isThere = step.group(groupId) !== undefined;
+  const isThere = step.hard.groups.has(groupId);
   return notFound(isThere ? `Group ${groupId} is not a consumer group.` : `Group ${groupId} not found.`);
 }
 

@@ -2,13 +2,13 @@
 import { count, countTopics, type Group } from './consumer-group.ts';
 import { groupRecord, memberTombstones, regexTombstone, targetRecord } from './consumer-group-records.ts';
 import { regexOf, type Member } from './consumer-member.ts';
-import { cancelMemberTimeouts } from './consumer-timeouts.ts';
+import { cancelMemberTimers } from '../modern/timers.ts';
 import { downgrade, mayDowngrade } from '../downgrading.ts';
 import { GroupChange } from '../group-change.ts';
 import type { GroupChangeReason } from '../group-events.ts';
-import { metadataHash } from './metadata-hash.ts';
+import { metadataHash } from '../modern/metadata-hash.ts';
 import type { Step } from '../step.ts';
-import type { ConsumerGroupDue } from './consumer-deadlines.ts';
+import type { MemberTimeout, ModernDue } from '../modern/modern-group.ts';
 
 export function fenceMembers(
   step: Step,
@@ -38,7 +38,7 @@ export function fenceMembers(
   if (left.length === 0) change.write(targetRecord(groupId, group.groupEpoch + 1, 0));
   change.onApply(() => {
     step.reasons.set(groupId, reason);
-    for (const memberId of leavingIds) cancelMemberTimeouts(step, groupId, memberId);
+    for (const memberId of leavingIds) cancelMemberTimers(step, groupId, memberId);
   });
 }
 
@@ -52,22 +52,18 @@ function regexesOnlyOf(group: Group, members: readonly Member[]): string[] {
 }
 
 /** Removes a member whose session, rebalance, join or sync timeout has expired. */
-export function memberTimedOut(
-  step: Step,
-  due: Extract<ConsumerGroupDue, { kind: 'consumerMember' | 'consumerRebalance' }>,
-): void {
-  const { groupId, memberId } = due;
+export function memberTimedOut(step: Step, due: ModernDue & { readonly timer: MemberTimeout }): void {
+  const { groupId, memberId, timer: timeout } = due;
   const group = step.consumerGroup(groupId);
   const member = group?.members.get(memberId);
   if (group === undefined || member === undefined) {
     // Another member has replaced this static member.
-    cancelMemberTimeouts(step, groupId, memberId);
+    cancelMemberTimers(step, groupId, memberId);
     return;
   }
   // The member has reached a later epoch since, which has its own deadline.
-  if (due.kind === 'consumerRebalance' && member.memberEpoch !== due.timers.rebalanceEpoch) return;
+  if (timeout === 'rebalance' && member.memberEpoch !== due.memberEpoch) return;
   const change = new GroupChange();
-  const timeout = due.kind === 'consumerRebalance' ? 'rebalance' : due.timeout;
   const reason = { kind: 'membersTimedOut', memberIds: [memberId], timeout } as const;
   fenceMembers(step, change, { groupId, group, leaving: [member], reason });
   change.apply(step);

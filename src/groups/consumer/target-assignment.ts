@@ -9,6 +9,7 @@ import type { Member } from './consumer-member.ts';
 import type { MemberUpdate, Subscriptions } from './consumer-subscriptions.ts';
 import type { GroupChange } from '../group-change.ts';
 import type { AssignorName } from '../group-requests.ts';
+import { mayAssign } from '../modern/modern-group.ts';
 import { isSamePartitions, type TopicPartitions } from '../partitions.ts';
 import type { Step } from '../step.ts';
 import { subscribedTopicsOf } from './subscribed-topics.ts';
@@ -42,7 +43,8 @@ export function updateTarget(
 ): Target {
   const { after } = update;
   const { groupEpoch } = subscriptions;
-  if (group.assignmentEpoch >= groupEpoch || !mayAssign(step, groupId, group))
+  const intervalMs = step.config.consumer.assignmentIntervalMs(groupId);
+  if (group.assignmentEpoch >= groupEpoch || !mayAssign(group, intervalMs, step.now))
     return currentTarget(group, after.memberId);
   const members = new Map([...group.members, [after.memberId, after]]);
   const { topics } = step.environment.image();
@@ -73,12 +75,6 @@ export function updateTarget(
       assignment: group.targets.get(memberId) ?? NOTHING,
     };
   }
-}
-
-function mayAssign(step: Step, groupId: string, { assignmentTimestampMs }: Group): boolean {
-  const intervalMs = step.config.consumer.assignmentIntervalMs(groupId);
-  // Without an interval, the group does not depend on the wall clock, which can be set back.
-  return assignmentTimestampMs === 0 || intervalMs === 0 || step.now >= assignmentTimestampMs + intervalMs;
 }
 
 /** The assignor that most members request; members without a request do not count. */

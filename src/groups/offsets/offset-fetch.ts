@@ -3,7 +3,6 @@ import { ZERO_UUID } from '../../base/index.ts';
 import type { DeepReadonly, RequestId } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { OffsetCommitValue } from '../../wire/messages/logs/index.ts';
-import { checkConsumerFetch } from './consumer-offsets.ts';
 import type { GroupApis, GroupRequest, OffsetFetchTopic } from '../group-requests.ts';
 import type { GroupState } from '../group-state.ts';
 import { isUnstable, type PendingOffsets } from './pending-offsets.ts';
@@ -14,16 +13,13 @@ type Partition = Topic['partitions'][number];
 
 /**
  * With `requireStable` (KIP-447), the error is UNSTABLE_OFFSET_COMMIT if an open transaction may still change the
- * offset. Member id and epoch (KIP-848) are validated for consumer groups only.
+ * offset. Member id and epoch (KIP-848) are not validated for classic groups.
  */
 export function offsetFetch(step: Step, requestId: RequestId, { request }: GroupRequest<'offsetFetch'>): void {
   const { groupId, topics, requireStable } = request;
   const group = step.hard.groups.get(groupId);
   const pending = requireStable && group !== undefined ? group.pending : NONE_PENDING;
-  const errorCode =
-    group?.consumer === undefined
-      ? ErrorCode.NONE
-      : checkConsumerFetch(group.consumer, request.memberId, request.memberEpoch);
+  const errorCode = step.find(groupId)?.checkFetch(request.memberId, request.memberEpoch) ?? ErrorCode.NONE;
   if (errorCode !== ErrorCode.NONE) {
     step.answer(requestId, 'offsetFetch', { groupId, topics: [], errorCode });
     return;

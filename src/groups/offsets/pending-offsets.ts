@@ -7,12 +7,9 @@ import { ErrorCode } from '../../wire/index.ts';
 import type { TxnOffsetCommitRequest } from '../../wire/messages/index.ts';
 import { commitAtomically } from './atomic-commit.ts';
 import { offsetCommitValue } from './committed-offset.ts';
-import type { Group } from '../consumer/consumer-group.ts';
-import { checkConsumerCommit, firstError } from './consumer-offsets.ts';
+import { checkCommit } from './commit-check.ts';
 import type { GroupRequest } from '../group-requests.ts';
 import type { CommittedOffset } from '../group-state.ts';
-import { validateMember } from '../classic/members.ts';
-import { isStorable } from '../storable.ts';
 import type { Step } from '../step.ts';
 
 /** By topic and partition. */
@@ -34,7 +31,7 @@ export function txnOffsetCommit(
   requestId: RequestId,
   { request, context }: GroupRequest<'txnOffsetCommit'>,
 ): void {
-  const exact = validateCommit(step, request);
+  const exact = checkCommit(step, request, undefined);
   const isReplaced = context.version < FIRST_WITH_EXACT_ERRORS && EXACT_ERRORS.includes(exact);
   const refusal = isReplaced ? ErrorCode.ILLEGAL_GENERATION : exact;
   const topics = commitAtomically(step, refusal, (errorCode) =>
@@ -73,31 +70,6 @@ function commit(
     value,
   });
   return ErrorCode.NONE;
-}
-
-function validateCommit(step: Step, request: TxnOffsetCommitRequest): number {
-  const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generationId } = request;
-  const consumerGroup = step.consumerGroup(groupId);
-  if (consumerGroup !== undefined) return validateForConsumerGroup(request, consumerGroup);
-  const group = step.group(groupId);
-  // A commit without a member creates a simple group.
-  if (group === undefined) {
-    if (generationId >= 0) return ErrorCode.GROUP_ID_NOT_FOUND;
-    return isStorable(groupId) ? ErrorCode.NONE : ErrorCode.INVALID_GROUP_ID;
-  }
-  if (generationId < 0 && group.state === 'Empty') return ErrorCode.NONE;
-  // Up to version 2 the request has no member id and generation.
-  if (generationId < 0 && memberId === '' && groupInstanceId === null) return ErrorCode.NONE;
-  const member = validateMember(group, memberId, groupInstanceId);
-  if (typeof member === 'number') return member;
-  return generationId === group.generationId ? ErrorCode.NONE : ErrorCode.ILLEGAL_GENERATION;
-}
-
-function validateForConsumerGroup(request: TxnOffsetCommitRequest, group: Group): number {
-  const { memberId, generationIdOrMemberEpoch: memberEpoch, groupInstanceId } = request;
-  const isStatic = groupInstanceId !== null;
-  const check = checkConsumerCommit(group, { memberId, memberEpoch, version: undefined, isStatic });
-  return typeof check === 'number' ? check : firstError(check, request.topics);
 }
 
 /** Writes the transaction's marker, whose replay commits or removes the pending offsets. */

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { CommitTimeoutError, CoordinatorLoadInProgressError, NotCoordinatorError } from '../../coordinator/index.ts';
 import type { GroupReply, GroupRequest } from '../../groups/index.ts';
+import type { MetadataDelta, MetadataImage } from '../../metadata/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { ConnectionContext } from '../connections/connection-context.ts';
 import { groupCoordinator } from './group-coordinator.ts';
@@ -71,16 +72,17 @@ test('a heartbeat to a group that is loading has no error', async () => {
 });
 
 test('offsets of deleted topics are deleted at once, or when the group coordinator has been loaded', async () => {
-  const reply = (): Promise<GroupReply> => Promise.resolve({ api: 'deleteOffsetsOfTopics', response: {} });
+  const reply = (): Promise<GroupReply> => Promise.resolve({ api: 'topicsDeleted', response: {} });
   const topics = [{ name: 'orders', id: 'cAbYpg-uRrSeOaX9kpTiAQ' }];
+  const delta = { topics: { deleted: topics } } as unknown as MetadataDelta;
   const loaded = coordinatorOf({ canCommit: true, reply });
-  loaded.groups.deleteTopicOffsets(topics);
-  expect(loaded.apis).toEqual(['deleteOffsetsOfTopics', 'deleteOffsetsOfTopics']);
+  loaded.groups.follow(delta, {} as MetadataImage);
+  expect(loaded.apis).toEqual(['topicsDeleted', 'topicsDeleted']);
   let finish = (): void => {};
   const loading = coordinatorOf({ canCommit: true, reply, loading: new Promise((resolve) => (finish = resolve)) });
-  loading.groups.deleteTopicOffsets(topics);
+  loading.groups.follow(delta, {} as MetadataImage);
   expect(loading.apis).toEqual([]);
   finish();
   await new Promise((resolve) => setImmediate(resolve));
-  expect(loading.apis).toEqual(['deleteOffsetsOfTopics, late', 'deleteOffsetsOfTopics, late']);
+  expect(loading.apis).toEqual(['topicsDeleted, late', 'topicsDeleted, late']);
 });

@@ -1,6 +1,5 @@
 import type { ShardSet } from '../../coordinator/index.ts';
 import type {
-  DeletedTopics,
   GroupApi,
   GroupApis,
   GroupReply,
@@ -11,12 +10,13 @@ import type {
 import { ErrorCode } from '../../wire/index.ts';
 import { requestFromAllShards, requestFromShard } from './shard-requests.ts';
 import { coordinatorTopic, type CoordinatorTopic, type CoordinatorTopicOptions } from './coordinator-topic.ts';
+import { tellShards, type MetadataFollower } from './metadata-follower.ts';
 import type { RequestContext } from '../route.ts';
 
 /**
  * Sends requests to the group coordinators on this broker. Resolves to an error code if the coordinator is unavailable.
  */
-export interface GroupCoordinator extends CoordinatorTopic {
+export interface GroupCoordinator extends CoordinatorTopic, MetadataFollower {
   request<A extends GroupApi>(
     api: A,
     groupId: string,
@@ -33,8 +33,6 @@ export interface GroupCoordinator extends CoordinatorTopic {
    * Commits or aborts the offsets of a transaction in one partition of the internal topic. Resolves to an error code.
    */
   endTransaction(partition: number, end: TransactionEnd): Promise<number>;
-  /** Deletes the offsets committed for deleted topics. A shard that is loading deletes them as soon as it is loaded. */
-  deleteTopicOffsets(topics: DeletedTopics['topics']): void;
   /** Gives these members more time to send heartbeats and to rejoin. */
   postponeTimeouts(memberIds: ReadonlySet<string>, byMs: number): void;
 }
@@ -78,12 +76,11 @@ export function groupCoordinator(shards: GroupShards, options: CoordinatorTopicO
       const answer = await requestFromPartition(partition, 'endTransaction', end, BROKER_ITSELF);
       return typeof answer === 'number' ? answer : ErrorCode.NONE;
     },
-    deleteTopicOffsets(topics) {
-      for (const partition of shards.partitions) {
-        const remove = (isLate: boolean) =>
-          requestFromPartition(partition, 'deleteOffsetsOfTopics', { topics, isLate }, BROKER_ITSELF);
-        void (shards.loading(partition)?.then(() => remove(true)) ?? remove(false));
-      }
+    follow({ topics: { deleted: topics } }) {
+      if (topics.length === 0) return;
+      tellShards(shards, (partition, isLate) =>
+        requestFromPartition(partition, 'topicsDeleted', { topics, isLate }, BROKER_ITSELF),
+      );
     },
     postponeTimeouts(memberIds, byMs) {
       for (const partition of shards.partitions)

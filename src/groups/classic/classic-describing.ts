@@ -1,39 +1,13 @@
-/** ListGroups 0-5 and DescribeGroups 0-6. */
-import type { RequestId } from '../coordinator/index.ts';
-import { ErrorCode } from '../wire/index.ts';
-import type { ClassicGroup, Member } from './classic/classic-group.ts';
-import { stateOf } from './consumer/consumer-group.ts';
-import type { GroupApis, GroupRequest } from './group-requests.ts';
-import type { Step } from './step.ts';
-import { CONSUMER_PROTOCOL_TYPE } from './consumer/subscription.ts';
+/** DescribeGroups 0-6. */
+import type { RequestId } from '../../coordinator/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
+import type { GroupApis, GroupRequest } from '../group-requests.ts';
+import type { Step } from '../step.ts';
+import type { ClassicGroup, Member } from './classic-group.ts';
 
 type Described = GroupApis['describeGroup']['response'];
 
 const NOTHING = Buffer.alloc(0);
-
-/** Filters ignore case; an unknown state or type matches no group. */
-export function listGroups(step: Step, requestId: RequestId, { request }: GroupRequest<'listGroups'>): void {
-  const states = new Set(request.statesFilter.map((state) => state.trim().toLowerCase()));
-  const types = new Set(request.typesFilter.map((type) => type.toLowerCase()));
-  const groups = [];
-  for (const groupId of step.hard.groups.keys()) {
-    const group = listedGroup(step, groupId);
-    if (group === undefined || (types.size > 0 && !types.has(group.groupType))) continue;
-    if (states.size === 0 || states.has(group.groupState.toLowerCase())) groups.push({ groupId, ...group });
-  }
-  step.answer(requestId, 'listGroups', { errorCode: ErrorCode.NONE, groups });
-}
-
-function listedGroup(
-  step: Step,
-  groupId: string,
-): { protocolType: string; groupState: string; groupType: string } | undefined {
-  const consumer = step.consumerGroup(groupId);
-  if (consumer !== undefined)
-    return { protocolType: CONSUMER_PROTOCOL_TYPE, groupState: stateOf(consumer), groupType: 'consumer' };
-  const classic = step.group(groupId);
-  return classic && { protocolType: classic.protocolType ?? '', groupState: classic.state, groupType: 'classic' };
-}
 
 export function describeGroup(
   step: Step,
@@ -49,7 +23,7 @@ export function describeGroup(
 /** Before version 6 the response shows a missing or non-classic group as Dead, without an error. */
 function notFound(step: Step, groupId: string, version: number): Described {
   const dead = { groupId, groupState: 'Dead', protocolType: '', protocolData: '', members: [] };
-  const isThere = step.consumerGroup(groupId) !== undefined;
+  const isThere = step.modernGroup(groupId) !== undefined;
   const errorMessage = isThere ? `Group ${groupId} is not a classic group.` : `Group ${groupId} not found.`;
   if (version < 6) return { ...dead, errorCode: ErrorCode.NONE };
   return { ...dead, errorCode: ErrorCode.GROUP_ID_NOT_FOUND, errorMessage };
