@@ -108,6 +108,7 @@ export function groupsConfig(
     offsetsRetentionMs: broker.get('offsets.retention.minutes') * MINUTE_MS,
     offsetsRetentionCheckIntervalMs: broker.get('offsets.retention.check.interval.ms'),
     consumer: consumerGroupsConfig(broker, now),
+    streams: streamsGroupsConfig(broker, now),
   };
 }
 
@@ -164,6 +165,31 @@ function consumerGroupsConfig(
       own(groupId)?.get('consumer.heartbeat.interval.ms') ?? config().get('group.consumer.heartbeat.interval.ms'),
     assignmentIntervalMs: (groupId) =>
       own(groupId)?.get('consumer.assignment.interval.ms') ?? config().get('group.consumer.assignment.interval.ms'),
+  };
+}
+
+function streamsGroupsConfig(
+  broker: BrokerConfig,
+  now: { config(): BrokerConfig; ofGroup(groupId: string): Properties },
+): GroupsConfig['streams'] {
+  // A heartbeat reads several configs of its group, and resolving them takes longer than the heartbeat.
+  let last: { broker: BrokerConfig; properties: Properties; resolved: GroupConfig } | undefined;
+  const of = (groupId: string): GroupConfig => {
+    const [broker, properties] = [now.config(), now.ofGroup(groupId)];
+    if (last?.broker !== broker || last.properties !== properties)
+      last = { broker, properties, resolved: groupConfig(broker, properties) };
+    return last.resolved;
+  };
+  return {
+    maxSize: broker.get('group.streams.max.size'),
+    sessionTimeoutMs: (groupId) => of(groupId).get('streams.session.timeout.ms'),
+    heartbeatIntervalMs: (groupId) => of(groupId).get('streams.heartbeat.interval.ms'),
+    assignmentIntervalMs: (groupId) => of(groupId).get('streams.assignment.interval.ms'),
+    initialRebalanceDelayMs: (groupId) => of(groupId).get('streams.initial.rebalance.delay.ms'),
+    standbyReplicas: (groupId) => of(groupId).get('streams.num.standby.replicas'),
+    taskOffsetIntervalMs: (groupId) => of(groupId).get('streams.task.offset.interval.ms'),
+    acceptableRecoveryLag: (groupId) => of(groupId).get('streams.acceptable.recovery.lag'),
+    rackAwareTags: (groupId) => of(groupId).get('streams.rack.aware.assignment.tags'),
   };
 }
 

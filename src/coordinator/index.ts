@@ -1,4 +1,4 @@
-export { inHashMapOrder, javaHashCode } from './java-string.ts';
+export { inBucketOrder, inHashMapOrder, javaHashCode } from './java-string.ts';
 export type { Log, LogEntry } from './log.ts';
 export type {
   Input,

@@ -13,7 +13,12 @@ export function inHashMapOrder<T>(items: Iterable<T>, hashCode: (item: T) => num
   let buckets = 1;
   while (buckets < initialCapacity) buckets *= 2;
   while (all.length > buckets * 0.75) buckets *= 2;
-  const placed = all.map((item) => {
+  return inBucketOrder(all, hashCode, buckets);
+}
+
+/** The same for a table with this number of buckets, a power of two. */
+export function inBucketOrder<T>(items: readonly T[], hashCode: (item: T) => number, buckets: number): T[] {
+  const placed = items.map((item) => {
     const hash = hashCode(item);
     return { item, bucket: (hash ^ (hash >>> 16)) & (buckets - 1) };
   });

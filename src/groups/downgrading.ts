@@ -66,7 +66,7 @@ export function downgrade(
     forgetGroup(step, groupId);
     step.keepInMemory(classic);
     for (const member of classic.members.values()) restartSession(step, member);
-    step.report(classic, { kind: 'groupConverted', to: 'classic' });
+    step.report(classic, { kind: 'groupConverted', from: 'consumer', to: 'classic' });
     if (rebalance !== undefined) prepareRebalance(step, classic, rebalance);
   });
   return true;

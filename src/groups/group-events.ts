@@ -21,11 +21,14 @@ export type GroupChangeReason =
   /** A static member of a consumer group stopped, and keeps its partitions until it joins again or its session expires. */
   | { readonly kind: 'staticMemberStopped'; readonly memberId: string }
   | { readonly kind: 'subscriptionChanged'; readonly memberId: string; readonly clientReason: string | null }
+  /** A member of a streams group changed its process, rack, tags or other metadata. */
+  | { readonly kind: 'memberChanged'; readonly memberId: string }
+  | { readonly kind: 'configsChanged' }
   | { readonly kind: 'membersLeft'; readonly members: readonly LeavingMember[] }
   | { readonly kind: 'membersTimedOut'; readonly memberIds: readonly string[]; readonly timeout: MemberTimeout }
   | { readonly kind: 'topicsChanged' }
   /** A member with the other protocol joined, or the last member with the consumer protocol left. */
-  | { readonly kind: 'groupConverted'; readonly to: 'classic' | 'consumer' }
+  | { readonly kind: 'groupConverted'; readonly from: GroupType; readonly to: GroupType }
   | { readonly kind: 'groupTooLarge' }
   | { readonly kind: 'assignmentTooLarge' }
   /** The join phase of a classic group ended. `missingIds` did not rejoin in time and were removed. */
@@ -70,12 +73,14 @@ export function describeGroupChange(reason: GroupChangeReason): string {
       return reason.members.map((member) => `member ${member.memberId} left${clientReason(member)}`).join(', ');
     case 'membersTimedOut':
       return `${reason.timeout} timeout of ${reason.memberIds.join(', ')}`;
+    case 'memberChanged':
+      return `member ${reason.memberId} changed its metadata`;
+    case 'configsChanged':
+      return 'the configs of the assignment changed';
     case 'topicsChanged':
       return 'subscribed topics changed';
     case 'groupConverted':
-      return reason.to === 'consumer'
-        ? 'the classic group was converted to a consumer group'
-        : 'the consumer group was converted to a classic group';
+      return `the ${reason.from} group was converted to a ${reason.to} group`;
     case 'groupTooLarge':
       return 'the group has more members than allowed';
     case 'assignmentTooLarge':

@@ -29,6 +29,7 @@ import type {
 import type { CompressionType } from '../wire/records/index.ts';
 import type { TransactionEnd } from './group-records.ts';
 import type { ModernGroupsConfig } from './modern/modern-group.ts';
+import type { StreamsGroupApis, StreamsGroupsConfig } from './streams/streams-requests.ts';
 
 /** The broker's group configs. */
 export interface GroupsConfig {
@@ -51,6 +52,7 @@ export interface GroupsConfig {
   /** `offsets.retention.check.interval.ms` */
   readonly offsetsRetentionCheckIntervalMs: number;
   readonly consumer: ConsumerGroupsConfig;
+  readonly streams: StreamsGroupsConfig;
 }
 
 /** Configs of consumer groups (KIP-848). Read at each use, because they can change while the broker runs. */
@@ -113,7 +115,7 @@ export interface DeletedTopics {
 }
 
 /** Request and response type of each API. */
-export interface GroupApis {
+export interface GroupApis extends StreamsGroupApis {
   joinGroup: { request: JoinGroupRequest; response: Input<typeof JoinGroupResponse> };
   syncGroup: { request: SyncGroupRequest; response: Input<typeof SyncGroupResponse> };
   heartbeat: { request: HeartbeatRequest; response: Input<typeof HeartbeatResponse> };

@@ -19,3 +19,4 @@ export type { Groups, GroupState } from './group-state.ts';
 export { groupsMachine, type GroupsMachine } from './groups-machine.ts';
 export type { GroupsSoftState } from './step.ts';
 export { subscriptionIn } from './consumer/consumer-protocol.ts';
+export { StreamsStatus } from './streams/streams-requests.ts';

@@ -20,7 +20,17 @@ interface Entry {
   readonly lazy?: { readonly apis: readonly GroupApi[]; load(): Promise<ModernGroupKind> };
 }
 
-const MODERN_KINDS: readonly Entry[] = [{ type: 'consumer', recordTypes: [3, 4, 5, 6, 7, 8, 16], kind: consumerKind }];
+const MODERN_KINDS: readonly Entry[] = [
+  { type: 'consumer', recordTypes: [3, 4, 5, 6, 7, 8, 16], kind: consumerKind },
+  {
+    type: 'streams',
+    recordTypes: [17, 19, 20, 21, 22, 23],
+    lazy: {
+      apis: ['streamsGroupHeartbeat', 'describeStreamsGroup'],
+      load: async () => (await import('./streams/streams-kind.ts')).streamsKind,
+    },
+  },
+];
 
 function load(entry: Entry | undefined): Promise<void> | undefined {
   if (entry?.kind !== undefined) return undefined;

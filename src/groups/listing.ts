@@ -6,6 +6,8 @@ import type { Step } from './step.ts';
 /** ListGroups 0-5. Filters ignore case; an unknown state or type matches no group. */
 export function listGroups(step: Step, requestId: RequestId, { request }: GroupRequest<'listGroups'>): void {
   const states = new Set(request.statesFilter.map((state) => state.trim().toLowerCase()));
+  // Kafka's filter has another name for this state of streams groups.
+  if (states.has('not_ready')) states.add('notready');
   const types = new Set(request.typesFilter.map((type) => type.toLowerCase()));
   const groups = [];
   for (const groupId of step.hard.groups.keys()) {

@@ -37,6 +37,17 @@ const defaults: GroupsConfig = {
     heartbeatIntervalMs: () => 5000,
     assignmentIntervalMs: () => 0,
   },
+  streams: {
+    maxSize: 2 ** 31 - 1,
+    sessionTimeoutMs: () => 45_000,
+    heartbeatIntervalMs: () => 5000,
+    assignmentIntervalMs: () => 0,
+    initialRebalanceDelayMs: () => 0,
+    standbyReplicas: () => 0,
+    taskOffsetIntervalMs: () => MINUTE,
+    acceptableRecoveryLag: () => 10_000,
+    rackAwareTags: () => [],
+  },
 };
 
 /** A sent request, whose response may be pending. */

@@ -47,7 +47,7 @@ export function upgrade(step: Step, change: GroupChange, classic: ClassicGroup):
   ];
   change.write({ type: 'groupMetadata', groupId, value: null }, ...records);
   change.onApply(() => {
-    step.report(classic, { kind: 'groupConverted', to: 'consumer' }, classic.state);
+    step.report(classic, { kind: 'groupConverted', from: 'classic', to: 'consumer' }, classic.state);
     moveSessions(step, classic);
   });
   return groupWith(newConsumerGroup(), records);

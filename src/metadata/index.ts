@@ -39,6 +39,8 @@ export type { DelegationToken } from './delegation-tokens.ts';
 export { MetadataDelta, type MetadataListener } from './delta.ts';
 export {
   GROUP_VERSION,
+  missingFeature,
+  STREAMS_VERSION,
   KRAFT_VERSION,
   METADATA_VERSION,
   REGISTERED_FEATURES,

@@ -2,8 +2,8 @@ import type { Clock, Logger } from '../base/index.ts';
 import { readListeners, type BrokerConfig } from '../config/index.ts';
 import { isValidTopicName, THIS_BROKER, untilKnown, type Cluster } from '../metadata/index.ts';
 import { NodeUnavailableError } from '../network/index.ts';
-import { ErrorCode, errorName } from '../wire/index.ts';
-import { CreateTopics } from '../wire/messages/index.ts';
+import { ErrorCode, errorName, type Input } from '../wire/index.ts';
+import { CreateTopics, type CreateTopicsRequest } from '../wire/messages/index.ts';
 import { forwardToController, type Forward } from './forwarding/forwarded.ts';
 import { withinMutationQuota } from './forwarding/quota-client.ts';
 import type { RequestContext } from './route.ts';
@@ -16,6 +16,8 @@ export interface TopicCreation {
    * not be created. The topics are created with the rights and the quota of `client`; by default, with those of this broker.
    */
   create(names: readonly string[], client?: RequestContext): Promise<ReadonlyMap<string, number>>;
+  /** Asks the controller for topics with given settings. Rejects with NodeUnavailableError if no controller answers. */
+  request(topics: CreateTopicsRequest['topics'], client?: RequestContext): Promise<Input<typeof CreateTopics.response>>;
 }
 
 /** Timeout of the controller request, ms. */
@@ -46,12 +48,8 @@ export function autoTopics(services: {
   /** The results of creations in progress, by topic name. */
   const underWay = new Map<string, Promise<number>>();
 
-  const request = async (names: readonly string[], client: RequestContext | undefined) => {
-    const body = {
-      topics: names.map((name) => topicToCreate(name, config())),
-      timeoutMs: TIMEOUT_MS,
-      validateOnly: false,
-    };
+  const request: TopicCreation['request'] = async (topics, client) => {
+    const body = { topics, timeoutMs: TIMEOUT_MS, validateOnly: false };
     if (client === undefined || client.connection.principal === THIS_BROKER)
       return cluster.request('createTopics', body);
     if (forward === undefined) return cluster.request('createTopics', { ...body, ...withinMutationQuota(client, 0) });
@@ -70,7 +68,8 @@ export function autoTopics(services: {
     names: readonly string[],
     client: RequestContext | undefined,
   ): Promise<Map<string, number>> => {
-    const answer = await request(names, client).catch((error: unknown) => {
+    const topics = names.map((name) => topicToCreate(name, config()));
+    const answer = await request(topics, client).catch((error: unknown) => {
       if (!(error instanceof NodeUnavailableError)) throw error;
       logger.warn('topics could not be created automatically: no controller answered', { topics: names });
     });
@@ -112,6 +111,7 @@ export function autoTopics(services: {
   };
 
   return {
+    request,
     async create(names, client) {
       const errors = new Map<string, number>();
       for (const name of names) if (!isValidTopicName(name)) errors.set(name, ErrorCode.INVALID_TOPIC_EXCEPTION);

@@ -71,6 +71,9 @@ import { removeRaftVoter } from './handlers/remove-raft-voter.ts';
 import { renewDelegationToken } from './handlers/renew-delegation-token.ts';
 import { saslAuthenticate } from './handlers/sasl-authenticate.ts';
 import { saslHandshake } from './handlers/sasl-handshake.ts';
+import { streamsGroupDescribe } from './handlers/streams-group-describe.ts';
+import { streamsGroupHeartbeat } from './handlers/streams-group-heartbeat.ts';
+import { streamsGroupTopologyDescriptionUpdate } from './handlers/streams-group-topology-description-update.ts';
 import { syncGroup } from './handlers/sync-group.ts';
 import { txnOffsetCommit } from './handlers/txn-offset-commit.ts';
 import { unregisterBroker } from './handlers/unregister-broker.ts';
@@ -234,6 +237,9 @@ export function routes(services: Services): Route[] {
     leaveGroup({ groups }),
     consumerGroupHeartbeat({ groups, isEnabled: speaksConsumerProtocol }),
     consumerGroupDescribe({ groups, isEnabled: speaksConsumerProtocol }),
+    streamsGroupHeartbeat({ groups, autoTopics, image, config, clock }),
+    streamsGroupDescribe({ groups, image, config }),
+    streamsGroupTopologyDescriptionUpdate({ image, config }),
     offsetCommit({ groups, image }),
     offsetFetch({ groups, image }),
     offsetDelete({ groups, image }),

@@ -44,6 +44,9 @@ const EXCEPTIONS: Readonly<Record<string, Exception>> = {
   InitProducerIdResponse: { values: { producerEpoch: -1 } },
   OffsetFetchResponse: { values: { committedOffset: -1, metadata: '' } },
   ProduceResponse: { values: { baseOffset: -1 } },
+  StreamsGroupHeartbeatResponse: {
+    values: { activeTasks: null, standbyTasks: null, warmupTasks: null, partitionsByUserEndpoint: null },
+  },
 };
 
 /** The fields that identify an entry. Those in one list have the same meaning in different messages. */

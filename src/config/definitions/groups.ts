@@ -61,28 +61,38 @@ const groupTable = {
   'streams.session.timeout.ms': int({
     default: 45000,
     min: 1,
+    supported: true,
     doc: 'A streams group member that sends no heartbeat for this long is removed.',
   }),
   'streams.heartbeat.interval.ms': int({
     default: 5000,
     min: 1,
+    supported: true,
     doc: 'Heartbeat interval of streams group members.',
   }),
   'streams.assignment.interval.ms': int({
     default: 1000,
     min: 0,
+    supported: true,
     doc: 'Minimum time between two assignments of the streams group.',
   }),
-  'streams.num.standby.replicas': int({ default: 0, min: 0, doc: 'Number of standby replicas per task.' }),
+  'streams.num.standby.replicas': int({
+    default: 0,
+    min: 0,
+    supported: true,
+    doc: 'Number of standby replicas per task.',
+  }),
   'streams.initial.rebalance.delay.ms': int({
     default: 3000,
     min: 0,
+    supported: true,
     doc: 'How long a new streams group waits for more members before its first assignment.',
   }),
   'streams.acceptable.recovery.lag': long({
     default: 10000,
     min: 0,
     internal: true,
+    supported: true,
     doc: 'Maximum lag, in records, at which a member can take over an active task.',
   }),
   'streams.num.warmup.replicas': int({
@@ -95,15 +105,21 @@ const groupTable = {
     default: 60000,
     min: 1,
     internal: true,
+    supported: true,
     doc: 'How often members report the changelog offsets of their tasks.',
   }),
   'streams.rack.aware.assignment.tags': list({
     default: [],
     verbatim: true,
     check: distinctItems,
+    supported: true,
     doc: 'The client tags over which standby tasks are spread.',
   }),
-  'streams.assignor.name': string({ default: null, doc: 'The task assignor: one of group.streams.assignors.' }),
+  'streams.assignor.name': string({
+    default: null,
+    supported: true,
+    doc: 'The task assignor: one of group.streams.assignors.',
+  }),
   'consumer.assignor.offload.enable': boolean({
     default: true,
     internal: true,

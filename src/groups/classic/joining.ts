@@ -43,7 +43,7 @@ export function joinGroup(step: Step, requestId: RequestId, { request, context }
   const group = known ?? new ClassicGroup(groupId, step.now);
   if (replaced !== undefined) {
     replaced.remove();
-    step.report(group, { kind: 'groupConverted', to: 'classic' });
+    step.report(group, { kind: 'groupConverted', from: replaced.type, to: 'classic' });
   }
   if (known === undefined) step.writeGroup(group);
   step.keepInMemory(group);

@@ -1,6 +1,7 @@
 /** Consumer groups (KIP-848). */
 import { ErrorCode } from '../../wire/index.ts';
 import type { ModernGroupKind } from '../group-kind.ts';
+import { checkMemberCommit, checkMemberFetch } from '../modern/member-offsets.ts';
 import { describeConsumerGroup } from './consumer-describing.ts';
 import { consumerTransition } from './consumer-group-events.ts';
 import { readConsumerGroupRecord, writeConsumerGroupRecord } from './consumer-group-record-serializer.ts';
@@ -8,7 +9,6 @@ import type { ConsumerGroupRecord } from './consumer-group-records.ts';
 import { newConsumerGroup, replayConsumerGroupRecord, stateOf, type ConsumerGroup } from './consumer-group.ts';
 import { consumerGroupHeartbeat } from './consumer-heartbeat.ts';
 import { MemberState } from './consumer-member.ts';
-import { checkConsumerCommit, checkConsumerFetch } from './consumer-offsets.ts';
 import { resolveRegexes } from './consumer-regexes.ts';
 import { dropConsumerGroup, restartMemberSession, startRebalanceTimeout } from './consumer-timeouts.ts';
 import { memberTimedOut } from './removing-members.ts';
@@ -28,8 +28,14 @@ export const consumerKind: ModernGroupKind<ConsumerGroup, ConsumerGroupRecord> =
       protocolType: CONSUMER_PROTOCOL_TYPE,
       state: () => stateOf(group),
       isEmpty: group.members.size === 0,
-      checkCommit: (committer) => checkConsumerCommit(group, committer),
-      checkFetch: (memberId, memberEpoch) => checkConsumerFetch(group, memberId, memberEpoch),
+      checkCommit: (committer) =>
+        checkMemberCommit(
+          group.members,
+          committer,
+          ({ assigned, pendingRevocation }, { topicId }, partition) =>
+            assigned.get(topicId)?.get(partition) ?? pendingRevocation.get(topicId)?.get(partition),
+        ),
+      checkFetch: (memberId, memberEpoch) => checkMemberFetch(group.members, memberId, memberEpoch),
       checkOffsetDelete: () => ErrorCode.NONE,
       isSubscribedTo: (topic) => group.subscriptions.has(topic),
       retainedSinceMs: ({ commitTimestamp }) => commitTimestamp,

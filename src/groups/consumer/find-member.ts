@@ -37,7 +37,7 @@ export function consumerGroupFor(
   // Deletes the classic group, but not its offsets.
   change.write({ type: 'groupMetadata', groupId, value: null });
   change.onApply(() => {
-    step.report(classic, { kind: 'groupConverted', to: 'consumer' }, classic.state);
+    step.report(classic, { kind: 'groupConverted', from: 'classic', to: 'consumer' }, classic.state);
     step.forgetClassicGroup(groupId);
   });
   return newConsumerGroup();

@@ -145,7 +145,7 @@ const FIRST_NAMING_PROTOCOL = 5;
 const FIRST_COMMITTING_BY_ID = 10;
 
 /** The guard of an API that requires Read on the group. */
-function needsRead(api: MessagePair): Guard {
+export function needsRead(api: MessagePair): Guard {
   return guard(api, (request, rights) =>
     rights.allows('Read', 'Group', (request as { readonly groupId: string }).groupId)
       ? { request }
@@ -153,10 +153,9 @@ function needsRead(api: MessagePair): Guard {
   );
 }
 
-function withOperations<T extends { readonly groupId: string; readonly authorizedOperations?: number | undefined }>(
-  group: T,
-  rights: Rights,
-): T {
+export function withOperations<
+  T extends { readonly groupId: string; readonly authorizedOperations?: number | undefined },
+>(group: T, rights: Rights): T {
   const { groupId, authorizedOperations = OPERATIONS_NOT_REQUESTED } = group;
   return authorizedOperations === OPERATIONS_NOT_REQUESTED
     ? group
