@@ -23,6 +23,14 @@ export const differences: readonly Difference[] = [
     reason: 'clients do not use what is not listed',
   },
   {
+    where: /^StreamsGroupHeartbeat v\d topologies that cannot run: (an index|the same id|a negative)/,
+    path: /^errorMessage$/,
+    what: 'StreamsGroupHeartbeat: a malformed topology',
+    apache: 'UNKNOWN_SERVER_ERROR without a message',
+    ottla: 'UNKNOWN_SERVER_ERROR with the reason',
+    reason: "the reason is otherwise only in the broker's log",
+  },
+  {
     where: /^Metadata v\d+ (automatic creation of a topic: the first time|generated requests: .* nobody)/,
     path: /^topics/,
     what: 'Metadata: automatic creation of a topic',

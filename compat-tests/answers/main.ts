@@ -25,6 +25,10 @@ const settings = {
   // Group members of finished conversations must not expire before the end of the run.
   'group.consumer.max.session.timeout.ms': '900000',
   'group.consumer.session.timeout.ms': '900000',
+  'group.streams.max.session.timeout.ms': '900000',
+  'group.streams.session.timeout.ms': '900000',
+  'group.streams.initial.rebalance.delay.ms': '0',
+  'group.streams.assignment.interval.ms': '0',
   'offsets.topic.replication.factor': '1',
   'transaction.state.log.replication.factor': '1',
   'transaction.state.log.min.isr': '1',

@@ -1,10 +1,12 @@
 /** The commands. They run in this order against two new brokers. */
 import type { OpenTransaction } from './open-transaction.ts';
+import type { StreamsStep } from './streams-member.ts';
 
 const classes = {
   topics: 'org.apache.kafka.tools.TopicCommand',
   configs: 'org.apache.kafka.tools.ConfigCommand',
   'consumer-groups': 'org.apache.kafka.tools.consumer.group.ConsumerGroupCommand',
+  'streams-groups': 'org.apache.kafka.tools.streams.StreamsGroupCommand',
   groups: 'org.apache.kafka.tools.GroupsCommand',
   'get-offsets': 'org.apache.kafka.tools.GetOffsetShell',
   'delete-records': 'org.apache.kafka.tools.DeleteRecordsCommand',
@@ -37,6 +39,8 @@ export interface Command {
   readonly input?: string;
   /** A transaction to start, and not to end, before the command. */
   readonly openTransaction?: OpenTransaction;
+  /** What a member of a streams group does before the command. */
+  readonly streamsMember?: StreamsStep;
   /** Whether the command changes nothing. It is repeated while the outputs differ, because Apache Kafka applies changes late. */
   readonly isReadOnly: boolean;
 }
@@ -246,6 +250,29 @@ const groups: readonly Command[] = [
   read('consumer-groups', '--list --type consumer'),
 ];
 
+const streamsGroups: readonly Command[] = [
+  change('topics', '--create --topic shopping --partitions 2'),
+  change(
+    'configs',
+    '--alter --entity-type groups --entity-name shop --add-config streams.initial.rebalance.delay.ms=0',
+  ),
+  read('streams-groups', '--list', { streamsMember: 'join' }),
+  read('streams-groups', '--list --state'),
+  read('groups', '--list --streams'),
+  read('streams-groups', '--describe --group shop'),
+  read('streams-groups', '--describe --group shop --state'),
+  read('streams-groups', '--describe --group shop --members'),
+  read('streams-groups', '--describe --group nobody'),
+  change('streams-groups', '--delete --group shop'),
+  change('streams-groups', '--reset-offsets --group shop --input-topic shopping --to-earliest --execute', {
+    streamsMember: 'leave',
+  }),
+  read('streams-groups', '--describe --group shop --offsets'),
+  change('streams-groups', '--delete-offsets --group shop --input-topic shopping'),
+  change('streams-groups', '--delete --group shop --delete-all-internal-topics'),
+  read('streams-groups', '--list'),
+];
+
 const cluster: readonly Command[] = [
   read('reassign-partitions', '--generate --broker-list 1 --topics-to-move-json-file FILE', {
     file: { version: 1, topics: [{ topic: 'orders' }] },
@@ -391,4 +418,12 @@ const transactions: readonly Command[] = [
   readCommitted('ledger', 3),
 ];
 
-export const commands: readonly Command[] = [...topics, ...records, ...configs, ...groups, ...cluster, ...transactions];
+export const commands: readonly Command[] = [
+  ...topics,
+  ...records,
+  ...configs,
+  ...groups,
+  ...cluster,
+  ...transactions,
+  ...streamsGroups,
+];

@@ -10,12 +10,12 @@ export interface Difference {
 export const differences: readonly Difference[] = [
   {
     where: /^broker-api-versions/,
-    line: /^\t(\w*ShareGroup\w+|Share(Fetch|Acknowledge)|StreamsGroup\w+)\(\d+\):/,
-    why: 'Ottla does not support share groups and streams groups',
+    line: /^\t(\w*ShareGroup\w+|Share(Fetch|Acknowledge))\(\d+\):/,
+    why: 'Ottla does not support share groups',
   },
   {
     where: /^features describe/,
-    line: /^Feature: (share|streams|kraft)\.version/,
+    line: /^Feature: (share|kraft)\.version/,
     why: 'Ottla does not advertise features that it does not support',
   },
   {

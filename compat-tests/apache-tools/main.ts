@@ -1,4 +1,4 @@
-/** Runs the same commands against Apache Kafka and Ottla, and compares the output by line. `--only TEXT` selects commands. */
+/** Runs the same commands against Apache Kafka and Ottla, and compares the output by line. `--only PATTERN` selects commands. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,6 +12,7 @@ import { classOf, commands, type Command } from './commands.ts';
 import { differences, type Difference } from './differences.ts';
 import { startTransaction } from './open-transaction.ts';
 import { printed, type Outcome, type Printed } from './printed.ts';
+import { runStreamsMember } from './streams-member.ts';
 
 /** How long Apache Kafka may take to apply a change, ms. */
 const settleLimitMs = 4000;
@@ -72,7 +73,9 @@ function differingLines(command: Command, theirs: Printed, ours: Printed): strin
 
 async function compare(host: Driver, apache: Broker, ottla: Broker, command: Command): Promise<void> {
   if (command.file !== undefined) writeFileSync(file, JSON.stringify(command.file));
-  const { openTransaction } = command;
+  const { openTransaction, streamsMember } = command;
+  if (streamsMember !== undefined)
+    await Promise.all([apache, ottla].map(({ port }) => runStreamsMember(port, streamsMember)));
   if (openTransaction !== undefined)
     for (const broker of [apache, ottla]) producers.set(broker, await startTransaction(broker.port, openTransaction));
   const deadline = Date.now() + settleLimitMs;
@@ -98,7 +101,7 @@ try {
   brokers = await Promise.all([Broker.start('apache'), Broker.start('ottla')]);
   const [apache, ottla] = brokers as [Broker, Broker];
   for (const command of commands) {
-    if (!nameOf(command).includes(options.only)) continue;
+    if (!new RegExp(options.only).test(nameOf(command))) continue;
     await compare(host, apache, ottla, command);
     if (!command.isReadOnly) await sleep(pauseMs);
   }

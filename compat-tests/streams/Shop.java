@@ -18,7 +18,7 @@ import org.apache.kafka.streams.kstream.KTable;
 /**
  * Joins orders (order -> "customer amount") with payments (order -> payment) within ten minutes. Sums up the paid orders by customer, and,
  * joined with the table of customers (customer -> region), by region and minute.
- * Arguments: address, folder of the state stores, guarantee. Prints "processed 20" after every 20 orders.
+ * Arguments: address, folder of the state stores, guarantee, group protocol. Prints "processed 20" after every 20 orders.
  */
 public final class Shop {
     private static final Duration GRACE = Duration.ofHours(24);
@@ -37,8 +37,12 @@ public final class Shop {
         config.put(StreamsConfig.DEFAULT_KEY_SERDE_CLASS_CONFIG, Serdes.StringSerde.class);
         config.put(StreamsConfig.DEFAULT_VALUE_SERDE_CLASS_CONFIG, Serdes.StringSerde.class);
         config.put(StreamsConfig.consumerPrefix("auto.offset.reset"), "earliest");
-        config.put(StreamsConfig.consumerPrefix("session.timeout.ms"), 6000);
-        config.put(StreamsConfig.consumerPrefix("heartbeat.interval.ms"), 500);
+        config.put(StreamsConfig.GROUP_PROTOCOL_CONFIG, args[3]);
+        // The broker has these configs for a streams group.
+        if (args[3].equals("classic")) {
+            config.put(StreamsConfig.consumerPrefix("session.timeout.ms"), 6000);
+            config.put(StreamsConfig.consumerPrefix("heartbeat.interval.ms"), 500);
+        }
         config.put(StreamsConfig.consumerPrefix("max.poll.records"), 200);
         config.put(StreamsConfig.producerPrefix("transaction.timeout.ms"), 10_000);
         config.put("reconnect.backoff.max.ms", 200);

@@ -11,6 +11,7 @@ import { readTopic, type ReadRecord } from '../read-committed.ts';
 import { Tally } from '../tally.ts';
 import { compiledJava } from '../toolchain.ts';
 import { createTopics } from '../topics.ts';
+import { testFailover } from './failover.ts';
 import { expected, input, type Results } from './shop.ts';
 
 /** The two instances of the application, and the broker. */
@@ -24,6 +25,22 @@ const kills: readonly (readonly [share: number, name: ProcessName])[] = [
   [0.6, 'second'],
   [0.8, 'broker'],
 ];
+/** A streams group gets the timeouts that Shop.java sets for a classic one, and standby tasks. */
+const configs = {
+  'group.streams.min.session.timeout.ms': '6000',
+  'group.streams.session.timeout.ms': '6000',
+  'group.streams.min.heartbeat.interval.ms': '500',
+  'group.streams.heartbeat.interval.ms': '500',
+  'group.streams.initial.rebalance.delay.ms': '0',
+  'group.streams.num.standby.replicas': '1',
+};
+
+interface Mode {
+  readonly guarantee: string;
+  /** `group.protocol` */
+  readonly protocol: string;
+}
+
 const tally = new Tally('streams');
 
 async function produce(address: string, topic: string, messages: Message[]): Promise<void> {
@@ -37,11 +54,11 @@ async function produce(address: string, topic: string, messages: Message[]): Pro
 async function createInstance(
   broker: Broker,
   name: string,
-  guarantee: string,
+  { guarantee, protocol }: Mode,
   onProgress: (orders: number) => void,
 ): Promise<Program> {
   const classPath = await compiledJava([join(import.meta.dirname, 'Shop.java')]);
-  const command = javaCommand(classPath, 'Shop', [broker.address, join(folder, name), guarantee]);
+  const command = javaCommand(classPath, 'Shop', [broker.address, join(folder, protocol, name), guarantee, protocol]);
   return new Program(name, command, (line) => {
     const processed = /^processed (\d+)$/.exec(line)?.[1];
     if (processed !== undefined) onProgress(Number(processed));
@@ -70,15 +87,15 @@ const countOf = (sums: ReadonlyMap<string, string>): number =>
 const lastValues = async (broker: Broker, topic: string): Promise<ReadonlyMap<string, string>> =>
   new Map((await readTopic(broker.address, topic)).map(({ key, value }) => [key, value]));
 
-async function runThroughKills(broker: Broker, guarantee: string, orderCount: number, results: Results): Promise<void> {
+async function runThroughKills(broker: Broker, mode: Mode, orderCount: number, results: Results): Promise<void> {
   let processed = 0;
   const names = ['first', 'second'];
   const programs = await Promise.all(
-    names.map((name) => createInstance(broker, name, guarantee, (orders) => (processed += orders))),
+    names.map((name) => createInstance(broker, name, mode, (orders) => (processed += orders))),
   );
   for (const program of programs) program.start();
   try {
-    for (const [share, target] of guarantee === 'at_least_once' ? [] : kills) {
+    for (const [share, target] of mode.guarantee === 'at_least_once' ? [] : kills) {
       const deadline = Date.now() + 90_000;
       while (processed < share * orderCount) {
         if (Date.now() > deadline) throw new Error(`only ${processed} of ${orderCount} orders were processed`);
@@ -119,7 +136,8 @@ function assertEqualValues(read: ReadonlyMap<string, string>, results: ReadonlyM
   assert.equal(read.size, results.size);
 }
 
-async function testStreams(broker: Broker, guarantee: string, orderCount: number): Promise<void> {
+async function testStreams(broker: Broker, mode: Mode, orderCount: number): Promise<void> {
+  const label = `${mode.protocol} group, ${mode.guarantee}`;
   const inputs = ['customers', 'orders', 'payments'] as const;
   const outputs = ['paid', 'balances', 'turnover'];
   await createTopics(
@@ -130,21 +148,21 @@ async function testStreams(broker: Broker, guarantee: string, orderCount: number
   for (const topic of inputs) await produce(broker.address, topic, messages[topic]);
   const results = expected(orderCount);
   const started = Date.now();
-  const whileKilled = guarantee === 'at_least_once' ? '' : ', while instances and broker are killed';
+  const whileKilled = mode.guarantee === 'at_least_once' ? '' : ', while instances and broker are killed';
   const hasRun = await tally.check(
-    `${guarantee}: two instances process ${orderCount} orders and their payments${whileKilled}`,
-    () => runThroughKills(broker, guarantee, orderCount, results),
+    `${label}: two instances process ${orderCount} orders and their payments${whileKilled}`,
+    () => runThroughKills(broker, mode, orderCount, results),
     600_000,
   );
   console.log(`   ${((Date.now() - started) / 1000).toFixed(1)} s`);
   if (!hasRun) return;
-  await tally.check(`${guarantee}: the stream-stream join returns each paid order once`, async () =>
+  await tally.check(`${label}: the stream-stream join returns each paid order once`, async () =>
     assertEachOnce(await readTopic(broker.address, 'paid'), results.paid),
   );
-  await tally.check(`${guarantee}: the sums by customer are correct`, async () =>
+  await tally.check(`${label}: the sums by customer are correct`, async () =>
     assertEqualValues(await lastValues(broker, 'balances'), results.balances),
   );
-  await tally.check(`${guarantee}: the sums by region and minute, after a stream-table join, are correct`, async () =>
+  await tally.check(`${label}: the sums by region and minute, after a stream-table join, are correct`, async () =>
     assertEqualValues(await lastValues(broker, 'turnover'), results.turnover),
   );
 }
@@ -153,24 +171,37 @@ const { values: options } = parseArgs({
   options: {
     broker: { type: 'string', default: 'ottla' },
     guarantee: { type: 'string', default: 'exactly_once_v2' },
+    only: { type: 'string' },
     long: { type: 'boolean', default: false },
   },
 });
-const { broker: kind, guarantee } = options;
-if ((kind !== 'ottla' && kind !== 'apache') || (guarantee !== 'exactly_once_v2' && guarantee !== 'at_least_once')) {
-  console.error('usage: streams/run [--broker ottla|apache] [--guarantee exactly_once_v2|at_least_once] [--long]');
+const { broker: kind, guarantee, only } = options;
+const parts = ['classic', 'streams', 'failover'].filter((part) => part === (only ?? part));
+if (
+  parts.length === 0 ||
+  (kind !== 'ottla' && kind !== 'apache') ||
+  (guarantee !== 'exactly_once_v2' && guarantee !== 'at_least_once')
+) {
+  console.error(
+    'usage: streams/run [--only classic|streams|failover] [--broker ottla|apache] [--guarantee exactly_once_v2|at_least_once] [--long]',
+  );
   process.exit(2);
 }
 const folder = mkdtempSync(join(tmpdir(), 'ottla-streams-'));
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
-let broker: Broker | undefined;
-try {
-  broker = await Broker.start(kind);
-  await testStreams(broker, guarantee, options.long ? 200_000 : 20_000);
-} catch (error) {
-  tally.fail(`Kafka Streams on ${kind}`, error);
-} finally {
-  await broker?.dispose();
+for (const part of parts) {
+  let broker: Broker | undefined;
+  try {
+    if (part === 'failover') await testFailover(tally);
+    else {
+      broker = await Broker.start(kind, configs);
+      await testStreams(broker, { guarantee, protocol: part }, options.long ? 200_000 : 20_000);
+    }
+  } catch (error) {
+    tally.fail(`${part} on ${kind}`, error);
+  } finally {
+    await broker?.dispose();
+  }
 }
 tally.close();
 process.exit();

@@ -13,6 +13,7 @@ import { produceConversations } from './produce.ts';
 import { quorumConversations } from './quorum.ts';
 import { quotaConversations } from './quotas.ts';
 import { scramConversations } from './scram.ts';
+import { streamsGroupConversations } from './streams-groups.ts';
 import { telemetryConversations } from './telemetry.ts';
 import { rebalanceConversations } from './rebalances.ts';
 import { topicConversations } from './topics.ts';
@@ -32,6 +33,7 @@ export const conversations: readonly Conversation[] = [
   ...quorumConversations,
   ...groupConversations,
   ...consumerGroupConversations,
+  ...streamsGroupConversations,
   ...rebalanceConversations,
   ...pipeliningConversations,
   ...configConversations,

@@ -19,20 +19,12 @@ import {
   type Outcome,
   type WithErrorCode,
 } from '../kafka-error.ts';
-import type { Send } from '../lane.ts';
 import { compareNames, comparePartitions, type TopicPartition } from '../partitions.ts';
-import type { BrokerAddress } from '../transport.ts';
 import { askEachBroker } from './cluster.ts';
+import type { Described, DescribeKind, GroupDescription, ListedGroup } from './group-description.ts';
+import { describeStreamsGroups } from './streams-groups.ts';
 
-export interface ListedGroup {
-  readonly groupId: string;
-  /** `classic`, `consumer`, `share` or `streams`. */
-  readonly type: string;
-  /** Such as `Stable`. */
-  readonly state: string;
-  /** Such as `consumer` or `connect`; empty for a group that only stores offsets. */
-  readonly protocolType: string;
-}
+export type { GroupDescription, ListedGroup, MemberDescription } from './group-description.ts';
 
 /** The groups of all brokers, sorted by id. */
 export async function listGroups(
@@ -53,35 +45,10 @@ export async function listGroups(
     .sort((one, other) => compareNames(one.groupId, other.groupId));
 }
 
-export interface MemberDescription {
-  readonly memberId: string;
-  readonly instanceId: string | null;
-  readonly clientId: string;
-  readonly clientHost: string;
-  readonly topics: readonly string[];
-  readonly assignment: readonly TopicPartition[];
-  /** These three exist only in groups of type `consumer`. */
-  readonly targetAssignment?: readonly TopicPartition[];
-  readonly epoch?: number;
-  readonly isUpgraded?: boolean | undefined;
-}
-
-export interface GroupDescription extends ListedGroup, Outcome {
-  /** Undefined with an error. */
-  readonly coordinator: BrokerAddress | undefined;
-  readonly assignor: string;
-  readonly members: readonly MemberDescription[];
-  /** These two exist only in groups of type `consumer`. */
-  readonly epoch?: number;
-  readonly assignmentEpoch?: number;
-}
-
-type Described = Omit<GroupDescription, 'coordinator' | 'error'>;
-
-/** Describes classic and consumer groups, in the given order. A missing group has the error GROUP_ID_NOT_FOUND. */
+/** Describes groups of all kinds, in the given order. A missing group has the error GROUP_ID_NOT_FOUND. */
 export async function describeGroups(client: Client, groupIds: readonly string[]): Promise<GroupDescription[]> {
   const results = await client.toCoordinators('group', groupIds, async (send, share, { nodeId, host, port }) =>
-    (await describeAtCoordinator(send, share)).map((each) =>
+    (await describeAtCoordinator(send, share, client)).map((each) =>
       isKafkaError(each) ? each : { ...each, coordinator: { nodeId, host, port }, error: undefined },
     ),
   );
@@ -91,26 +58,41 @@ export async function describeGroups(client: Client, groupIds: readonly string[]
   );
 }
 
-/** Asks for consumer groups first, and for classic groups with the remaining ids (DescribeConsumerGroupsHandler). */
-async function describeAtCoordinator(send: Send, groupIds: readonly string[]): Promise<(Described | KafkaError)[]> {
-  const includeAuthorizedOperations = false;
-  const answer = await send(ConsumerGroupDescribe, { groupIds, includeAuthorizedOperations }).catch(asValue);
-  const consumerOf = isKafkaError(answer) ? () => answer : byGroup(answer.groups);
-  const mayBeClassic = (groupId: string): boolean => {
-    const found = consumerOf(groupId);
-    return (
-      isKafkaError(found) &&
-      (found.code === ErrorCode.GROUP_ID_NOT_FOUND || found.code === ErrorCode.UNSUPPORTED_VERSION)
-    );
-  };
-  const others = new Set(groupIds.filter(mayBeClassic));
-  const classicOf = byGroup(others.size === 0 ? [] : (await send(DescribeGroups, { groups: [...others] })).groups);
-  return groupIds.map((groupId) => {
-    const found = others.has(groupId) ? classicOf(groupId) : consumerOf(groupId);
-    if (isKafkaError(found)) return found;
-    return 'groupEpoch' in found ? consumerGroup(found) : classicGroup(found);
-  });
-}
+/** Each kind has its own request. Most groups are of the first two. */
+const KINDS: readonly DescribeKind[] = [
+  async (send, groupIds) => {
+    const { groups } = await send(ConsumerGroupDescribe, { groupIds, includeAuthorizedOperations: false });
+    return groupIds.map(byGroup(groups)).map((group) => (isKafkaError(group) ? group : consumerGroup(group)));
+  },
+  async (send, groupIds) => {
+    const { groups } = await send(DescribeGroups, { groups: groupIds });
+    return groupIds.map(byGroup(groups)).map((group) => (isKafkaError(group) ? group : classicGroup(group)));
+  },
+  describeStreamsGroups,
+];
+
+const hasCode = (result: Described | KafkaError | undefined, code: number): boolean =>
+  isKafkaError(result) && result.code === code;
+
+/** Asks for one kind after another with the remaining ids (DescribeConsumerGroupsHandler). */
+const describeAtCoordinator: DescribeKind = async (send, groupIds, client) => {
+  const found = new Map<string, Described | KafkaError>();
+  let open = groupIds;
+  for (const describe of KINDS) {
+    if (open.length === 0) break;
+    const results = await describe(send, open, client).catch(asValue);
+    if (isKafkaError(results) && results.code !== ErrorCode.UNSUPPORTED_VERSION) throw results;
+    open = open.filter((groupId, i) => {
+      const result = isKafkaError(results) ? results : results[i];
+      if (result === undefined || hasCode(result, ErrorCode.UNSUPPORTED_VERSION)) return true;
+      found.set(groupId, result);
+      return hasCode(result, ErrorCode.GROUP_ID_NOT_FOUND);
+    });
+  }
+  return groupIds.map(
+    (groupId) => found.get(groupId) ?? new KafkaError(ErrorCode.UNSUPPORTED_VERSION, `group ${groupId}`),
+  );
+};
 
 function consumerGroup(group: ConsumerGroupDescribeResponse['groups'][number]): Described {
   const assigned = ({ topicPartitions }: (typeof group.members)[number]['assignment']): TopicPartition[] =>

@@ -93,6 +93,11 @@ async function describe(session: Session, groupId: string): Promise<void> {
       client: each.clientId,
       host: each.clientHost,
       partitions: each.assignment.length,
+      ...(each.activeTasks && {
+        process: each.processId,
+        active: each.activeTasks.join(' '),
+        standby: each.standbyTasks?.join(' '),
+      }),
     })),
     partitions,
   );

@@ -100,8 +100,8 @@ function validate(step: Step, request: ConsumerGroupHeartbeatRequest, version: n
       ErrorCode.UNSUPPORTED_ASSIGNOR,
       `ServerAssignor ${serverAssignor} is not supported. Supported assignors: ${[...assignors].sort().join(', ')}.`,
     );
-  const keys = [groupId, memberId, request.subscribedTopicRegex ?? ''];
-  return keys.every(isStorable) ? undefined : TOO_LARGE;
+  const texts = [groupId, memberId, instanceId, rackId, request.subscribedTopicRegex, ...(request.subscribedTopicNames ?? [])];
+  return texts.every((text) => isStorable(text ?? '')) ? undefined : TOO_LARGE;
 }
 
 function keep(

@@ -1,4 +1,5 @@
 /** Validates a heartbeat against its group and works out what it changes, without changing anything. */
+import { WireError } from '../../wire/index.ts';
 import type { StreamsGroupHeartbeatRequest } from '../../wire/messages/index.ts';
 import type { GroupChange } from '../group-change.ts';
 import type { RequestContext } from '../group-requests.ts';
@@ -72,8 +73,14 @@ export function readHeartbeat(
 }
 
 function fits({ config }: Step, record: StreamsRecord): boolean {
-  const { key, value } = streamsRecordFormat.write(record);
-  return OVERHEAD_BYTES + key.length + (value?.length ?? 0) <= config.maxRecordBytes;
+  try {
+    const { key, value } = streamsRecordFormat.write(record);
+    return OVERHEAD_BYTES + key.length + (value?.length ?? 0) <= config.maxRecordBytes;
+  } catch (error) {
+    // Decoding replaces each invalid byte by three bytes, so a string of a request can be too long for a record.
+    if (error instanceof WireError) return false;
+    throw error;
+  }
 }
 
 /** Null fields leave the member's values unchanged, except that a member that joins without an endpoint has none. */

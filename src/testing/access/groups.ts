@@ -12,7 +12,7 @@ import type { TestTarget } from './target.ts';
 /** A search for the coordinator would create its topic. */
 const hasCoordinator = (target: TestTarget): boolean => target.image().topics.byName(GROUPS_TOPIC) !== undefined;
 
-/** The state of a classic or consumer group; undefined if it does not exist. */
+/** The state of a group of any kind; undefined if it does not exist. */
 export async function describeGroup(target: TestTarget, groupId: string): Promise<GroupDescription | undefined> {
   if (!hasCoordinator(target)) return undefined;
   const groups = await describeGroups(target.client, [groupId]);

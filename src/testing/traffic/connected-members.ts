@@ -1,8 +1,14 @@
-import { ConsumerGroupHeartbeat, Heartbeat, JoinGroup, SyncGroup } from '../../wire/messages/index.ts';
+import {
+  ConsumerGroupHeartbeat,
+  Heartbeat,
+  JoinGroup,
+  StreamsGroupHeartbeat,
+  SyncGroup,
+} from '../../wire/messages/index.ts';
 import type { Exchange } from './exchange.ts';
 
 const APIS: ReadonlySet<number> = new Set(
-  [JoinGroup, SyncGroup, Heartbeat, ConsumerGroupHeartbeat].map(({ request }) => request.apiKey),
+  [JoinGroup, SyncGroup, Heartbeat, ConsumerGroupHeartbeat, StreamsGroupHeartbeat].map(({ request }) => request.apiKey),
 );
 
 /** Fields that the requests or responses of these APIs contain. */

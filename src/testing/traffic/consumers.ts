@@ -1,6 +1,6 @@
 import { partitionName, type TopicPartition } from '../../client/index.ts';
 import { subscriptionIn } from '../../groups/index.ts';
-import { ConsumerGroupHeartbeat, Fetch, JoinGroup } from '../../wire/messages/index.ts';
+import { ConsumerGroupHeartbeat, Fetch, JoinGroup, StreamsGroupHeartbeat } from '../../wire/messages/index.ts';
 import type { TopicNames } from '../faults/partitions.ts';
 import type { Exchange } from './exchange.ts';
 
@@ -39,6 +39,9 @@ export class Consumers {
     const join = exchange.bodyOf(JoinGroup.request);
     if (join?.protocolType === 'consumer')
       for (const { metadata } of join.protocols) this.#subscribe(join.groupId, subscriptionIn(metadata)?.topics ?? []);
+    const { groupId = '', topology } = exchange.bodyOf(StreamsGroupHeartbeat.request) ?? {};
+    for (const { sourceTopics, repartitionSourceTopics } of topology?.subtopologies ?? [])
+      this.#subscribe(groupId, [...sourceTopics, ...repartitionSourceTopics.map(({ name }) => name)]);
     const heartbeat = exchange.bodyOf(ConsumerGroupHeartbeat.request);
     if (heartbeat === undefined) return;
     const owned = (heartbeat.topicPartitions ?? []).flatMap(({ topicId }) => this.#names(topicId) ?? []);

@@ -1,0 +1,100 @@
+/** Moves the coordinator of a streams group between Ottla and Apache Kafka in the middle of rebalances. */
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  AlterPartitionReassignments,
+  CreateTopics,
+  DeleteGroups,
+  ElectLeaders,
+  FindCoordinator,
+  StreamsGroupDescribe,
+} from '../../src/wire/messages/index.ts';
+import { StreamsMember, topologyOf } from '../../test/kit/streams-member.ts';
+import { WireClient } from '../../test/kit/wire-client.ts';
+import { Cluster, type ClusterNode } from '../cluster/cluster.ts';
+import type { Tally } from '../tally.ts';
+
+const GROUP = 'shop';
+const OFFSETS = '__consumer_offsets';
+const GROUP_ID_NOT_FOUND = 69;
+const PARTITIONS = 6;
+
+const CONFIGS = [
+  'offsets.topic.num.partitions=1',
+  'group.streams.initial.rebalance.delay.ms=0',
+  'group.streams.assignment.interval.ms=0',
+  'group.streams.num.standby.replicas=1',
+  'group.streams.max.session.timeout.ms=600000',
+  'group.streams.session.timeout.ms=600000',
+];
+
+async function until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
+  for (const deadline = Date.now() + 60_000; !(await isTrue()); await sleep(50))
+    if (Date.now() > deadline) throw new Error(`waited a minute for ${what}`);
+}
+
+/** The group without what a coordinator keeps only in memory: the partition counts of internal topics. */
+async function describe(wire: WireClient) {
+  const request = { groupIds: [GROUP], includeAuthorizedOperations: false };
+  const [group] = (await wire.request(StreamsGroupDescribe, 1, request)).groups;
+  assert.ok(group !== undefined);
+  const topology = JSON.stringify(group.topology, (name, value: unknown) => (name === 'partitions' ? 0 : value));
+  return { ...group, topology, members: group.members.toSorted((a, b) => a.memberId.localeCompare(b.memberId)) };
+}
+
+/** Makes the broker the leader of the group's partition, and returns a connection to it. */
+async function moveCoordinator(cluster: Cluster, to: ClusterNode): Promise<WireClient> {
+  const wire = await WireClient.connect(to.port);
+  const replicas = [to, ...cluster.brokers.filter((each) => each !== to)].map(({ id }) => id);
+  await until(`${to.name} to coordinate the group`, async () => {
+    await wire.request(FindCoordinator, 4, { coordinatorKeys: [GROUP] });
+    await wire.request(AlterPartitionReassignments, 0, {
+      topics: [{ name: OFFSETS, partitions: [{ partitionIndex: 0, replicas }] }],
+    });
+    await wire.request(ElectLeaders, 2, { electionType: 0, topicPartitions: [{ topic: OFFSETS, partitions: [0] }] });
+    return [0, GROUP_ID_NOT_FOUND].includes((await describe(wire)).errorCode);
+  });
+  return wire;
+}
+
+async function settle(wire: WireClient, members: readonly StreamsMember[]): Promise<void> {
+  await until('a stable group', async () => {
+    for (const member of members) assert.equal((await member.heartbeat(wire)).errorCode, 0);
+    return (await describe(wire)).groupState === 'Stable';
+  });
+  const running = members.flatMap(({ partitions }) => partitions).sort();
+  assert.deepEqual(running, [...Array(PARTITIONS).keys()]);
+}
+
+export async function testFailover(tally: Tally): Promise<void> {
+  const cluster = await Cluster.start({ brokers: ['ottla', 'apache', 'ottla'], controller: 'ottla', configs: CONFIGS });
+  try {
+    const [ottla, apache] = cluster.brokers as [ClusterNode, ClusterNode];
+    let wire = await moveCoordinator(cluster, ottla);
+    const orders = { name: 'orders', numPartitions: PARTITIONS, replicationFactor: 3, assignments: [], configs: [] };
+    await wire.request(CreateTopics, 7, { topics: [orders], timeoutMs: 30_000 });
+    const newMember = (memberId: string): StreamsMember =>
+      new StreamsMember(GROUP, memberId, topologyOf(['orders'], 'shop-changelog'));
+    const members = [newMember('first')];
+    await settle(wire, members);
+    for (const to of [apache, ottla])
+      await tally.check(`${to.name} takes over a streams group and completes its rebalance`, async () => {
+        members.push(newMember(`before-${to.kind}`));
+        // The older members are told to revoke tasks, and have not confirmed it.
+        for (const member of members.toReversed()) await member.heartbeat(wire);
+        const before = await describe(wire);
+        assert.equal(before.groupState, 'Reconciling');
+        wire = await moveCoordinator(cluster, to);
+        assert.deepEqual(await describe(wire), before);
+        await settle(wire, members);
+        assert.equal((await describe(wire)).groupEpoch, before.groupEpoch);
+      });
+    await tally.check(`${apache.name} reads the deletion of a streams group`, async () => {
+      for (const member of members) await member.heartbeat(wire, { memberEpoch: -1 });
+      await wire.request(DeleteGroups, 2, { groupsNames: [GROUP] });
+      assert.equal((await describe(await moveCoordinator(cluster, apache))).errorCode, GROUP_ID_NOT_FOUND);
+    });
+  } finally {
+    await cluster.dispose();
+  }
+}

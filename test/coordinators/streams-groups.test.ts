@@ -1,0 +1,189 @@
+import { describe, expect, test } from '@jest/globals';
+import { systemClock } from '../../src/base/index.ts';
+import { AclOperation, AclPattern, AclPermission, AclResource } from '../../src/metadata/index.ts';
+import type { TestBrokerOptions } from '../../src/testing/index.ts';
+import { ErrorCode } from '../../src/wire/index.ts';
+import {
+  ApiVersions,
+  CreateAcls,
+  CreateTopics,
+  OffsetCommit,
+  SaslAuthenticate,
+  SaslHandshake,
+  StreamsGroupDescribe,
+} from '../../src/wire/messages/index.ts';
+import { startBrokerIn } from '../kit/broker-in.ts';
+import { broker, client, createTopic, findCoordinator } from '../kit/broker.ts';
+import { commandsFor } from '../kit/client-command.ts';
+import { StreamsMember, topologyOf } from '../kit/streams-member.ts';
+import { WireClient } from '../kit/wire-client.ts';
+
+const NO_DELAYS = { 'group.streams.initial.rebalance.delay.ms': '0', 'group.streams.assignment.interval.ms': '0' };
+
+async function started(options: TestBrokerOptions = { config: NO_DELAYS }) {
+  const kafka = await broker(options);
+  const wire = await client(kafka);
+  const commands = commandsFor(kafka.bootstrapServers);
+  await commands.json('topics create orders -p 2');
+  await findCoordinator(wire, 'group', 'shop');
+  return { kafka, wire, ...commands };
+}
+
+const member = (memberId: string, changelog?: string): StreamsMember =>
+  new StreamsMember('shop', memberId, topologyOf(['orders'], changelog));
+
+describe('a streams group', () => {
+  test('gets its internal topics, and then its tasks', async () => {
+    const { kafka, wire, json } = await started();
+    const a = member('a', 'shop-changelog');
+    expect((await a.heartbeat(wire)).status).toEqual([
+      { statusCode: 3, statusDetail: 'Internal topics are missing: shop-changelog' },
+    ]);
+    await kafka.waitForTopic('shop-changelog');
+    expect(await json('topics describe shop-changelog')).toMatchObject({
+      configs: { 'cleanup.policy': 'compact' },
+      partitions: [{}, {}],
+    });
+    expect((await a.heartbeat(wire)).status).toEqual([]);
+    expect(a.partitions).toEqual([0, 1]);
+  });
+
+  test('continues on a copy of the broker without a rebalance', async () => {
+    const { kafka, wire } = await started();
+    const a = member('a');
+    const { memberEpoch } = await a.heartbeat(wire);
+    const copy = await kafka.fork();
+    await copy.waitForGroup('shop');
+    expect(await a.heartbeat(await client(copy))).toMatchObject({ errorCode: 0, memberEpoch, activeTasks: null });
+    await copy.stop();
+  });
+
+  test('appears in `ottla groups` with its tasks and its lag', async () => {
+    const { kafka, wire, json, run } = await started();
+    await createTopic(wire, 'single');
+    await kafka.produce('orders', { partition: 0, value: 'x' }, { partition: 0, value: 'y' });
+    const a = new StreamsMember('shop', 'a', topologyOf(['orders', 'single']));
+    await a.heartbeat(wire);
+    const commit = (committedOffset: number) =>
+      wire.request(OffsetCommit, 9, {
+        groupId: 'shop',
+        memberId: 'a',
+        generationIdOrMemberEpoch: a.epoch,
+        topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: '' }] }],
+      });
+    await commit(1);
+    expect(await json('groups')).toEqual([{ group: 'shop', type: 'streams', state: 'Stable', members: 1, lag: 1 }]);
+    expect(await json('groups describe shop')).toMatchObject({
+      assignor: 'sticky',
+      members: [{ processId: 'process-a', activeTasks: ['0_0', '0_1'], standbyTasks: [] }],
+      partitions: [{ topic: 'orders', lag: 1, member: 'a' }, { topic: 'orders' }, { topic: 'single', partition: 0 }],
+    });
+    expect((await run('groups describe shop')).out).toMatch(/process-a +0_0 0_1/);
+    await expect(kafka.waitForZeroLag('shop', { timeout: 50 })).rejects.toThrow('1 in orders-0');
+    await commit(2);
+    await kafka.waitForZeroLag('shop');
+    expect((await run('groups delete shop')).err).toMatch('NON_EMPTY_GROUP');
+    await a.heartbeat(wire, { memberEpoch: -1 });
+    await json('groups delete shop');
+    expect(await json('groups')).toEqual([]);
+  });
+
+  test('follows the clock of a test broker, and its history says why it changed', async () => {
+    const { kafka, wire } = await started({ config: { 'group.streams.initial.rebalance.delay.ms': '3600000' } });
+    const [a, b] = [member('a'), member('b')];
+    for (const each of [a, b]) await each.heartbeat(wire);
+    await expect(kafka.waitForGroup('shop', { timeout: 50 })).rejects.toThrow(/is Assigning with 2[^]*member b joined/);
+    await kafka.clock.advance('1 hour');
+    for (const each of [a, b]) await each.heartbeat(wire);
+    expect(await kafka.waitForGroup('shop', { members: 2 })).toMatchObject([{ memberId: 'a' }, { memberId: 'b' }]);
+    expect([...a.partitions, ...b.partitions].sort()).toEqual([0, 1]);
+    await kafka.clock.advance('1 minute', { expire: true });
+    expect((await a.heartbeat(wire)).errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
+  });
+});
+
+describe('streams groups are disabled', () => {
+  test('at streams.version 0, until the command in the error raises it', async () => {
+    const { wire, json } = await started();
+    await json('cluster features downgrade streams.version=0 --execute');
+    const { errorCode, errorMessage } = await member('a').heartbeat(wire);
+    expect(errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION);
+    await json(/`ottla (.+)`/.exec(errorMessage ?? '')?.[1] ?? '');
+    expect((await member('a').heartbeat(wire)).errorCode).toBe(ErrorCode.NONE);
+  });
+
+  test('by group.coordinator.rebalance.protocols', async () => {
+    const { wire } = await started({ config: { 'group.coordinator.rebalance.protocols': 'classic,consumer' } });
+    expect((await member('a').heartbeat(wire)).errorMessage).toMatch('protocols does not include streams');
+  });
+});
+
+test.each([
+  ['4.0', [], ErrorCode.UNKNOWN_SERVER_ERROR],
+  ['4.2', ['88:0', '89:0'], ErrorCode.NONE],
+  ['4.3', ['88:0', '89:0'], ErrorCode.NONE],
+  ['4.4', ['88:1', '89:1', '93:0'], ErrorCode.NONE],
+] as const)('as %s, a broker has the streams APIs of that release', async (release, versions, errorCode) => {
+  const { wire } = await started({ as: release });
+  const { apiKeys } = await wire.request(ApiVersions, 3, { clientSoftwareName: 'test', clientSoftwareVersion: '1' });
+  const listed = apiKeys.filter(({ apiKey }) => [88, 89, 93].includes(apiKey));
+  expect(listed.map(({ apiKey, maxVersion }) => `${apiKey}:${maxVersion}`).sort()).toEqual(versions);
+  const closed = { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR };
+  expect(
+    await member('a')
+      .heartbeat(wire)
+      .catch(() => closed),
+  ).toMatchObject({ errorCode });
+});
+
+test('a member needs Describe on the topics of its topology, and Create on the internal ones', async () => {
+  const { broker: node, port } = await startBrokerIn(
+    { clock: systemClock },
+    {
+      ...NO_DELAYS,
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      listeners: 'SASL_PLAINTEXT://127.0.0.1:0',
+      'security.inter.broker.protocol': 'SASL_PLAINTEXT',
+      'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+      'sasl.enabled.mechanisms': 'PLAIN',
+      'listener.name.sasl_plaintext.plain.sasl.jaas.config':
+        'org.apache.kafka.common.security.plain.PlainLoginModule required user_app="app";',
+      'offsets.topic.num.partitions': '1',
+    },
+  );
+  const grant = (
+    resource: AclResource,
+    resourceName: string,
+    operation: AclOperation,
+    permission: keyof typeof AclPermission = 'allow',
+  ) => {
+    const acl = { resourceType: AclResource[resource], resourceName, operation: AclOperation[operation], host: '*' };
+    const creation = { ...acl, resourcePatternType: AclPattern.literal, permissionType: AclPermission[permission] };
+    return node.request(CreateAcls, { creations: [{ ...creation, principal: 'User:app' }] });
+  };
+  const orders = { name: 'orders', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
+  await node.request(CreateTopics, { topics: [orders], timeoutMs: 1000 });
+  const wire = await WireClient.connect(port);
+  await wire.request(SaslHandshake, 1, { mechanism: 'PLAIN' });
+  await wire.request(SaslAuthenticate, 2, { authBytes: Buffer.from('\0app\0app') });
+  const a = member('a', 'store');
+  expect((await a.heartbeat(wire)).errorCode).toBe(ErrorCode.GROUP_AUTHORIZATION_FAILED);
+  await grant('Group', 'shop', 'Read');
+  await grant('Topic', 'orders', 'Read');
+  await findCoordinator(wire, 'group', 'shop');
+  expect((await a.heartbeat(wire)).errorCode).toBe(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+  await grant('Topic', 'store', 'Describe');
+  expect((await a.heartbeat(wire)).status?.[0]?.statusDetail).toBe(
+    'Internal topics are missing: store; Unauthorized to CREATE on topics store.',
+  );
+  await grant('Topic', 'store', 'Create');
+  while (a.partitions.length === 0) expect((await a.heartbeat(wire)).errorCode).toBe(ErrorCode.NONE);
+  await grant('Topic', 'store', 'Describe', 'deny');
+  const { groups } = await wire.request(StreamsGroupDescribe, 1, {
+    groupIds: ['shop'],
+    includeAuthorizedOperations: false,
+  });
+  expect(groups).toMatchObject([{ errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, topology: null, members: [] }]);
+  wire.close();
+  await node.close();
+});
