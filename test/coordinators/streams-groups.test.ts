@@ -11,6 +11,7 @@ import {
   SaslAuthenticate,
   SaslHandshake,
   StreamsGroupDescribe,
+  UpdateFeatures,
 } from '../../src/wire/messages/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
 import { broker, client, createTopic, findCoordinator } from '../kit/broker.ts';
@@ -105,7 +106,8 @@ describe('a streams group', () => {
 describe('streams groups are disabled', () => {
   test('at streams.version 0, until the command in the error raises it', async () => {
     const { wire, json } = await started();
-    await json('cluster features downgrade streams.version=0 --execute');
+    const downgrade = { feature: 'streams.version', maxVersionLevel: 0, upgradeType: 2 };
+    await wire.request(UpdateFeatures, 1, { timeoutMs: 1000, featureUpdates: [downgrade] });
     const { errorCode, errorMessage } = await member('a').heartbeat(wire);
     expect(errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION);
     await json(/`ottla (.+)`/.exec(errorMessage ?? '')?.[1] ?? '');
