@@ -175,8 +175,8 @@ describe('a new node', () => {
 
   test('takes the offset of its registration as broker epoch', async () => {
     const cluster = await open(new MemoryFileSystem());
-    // Leader change at 0, seven bootstrap records at 1 to 7.
-    expect(cluster.image().brokers.get(1)?.epoch).toBe(8);
+    // Leader change at 0, eight bootstrap records at 1 to 8.
+    expect(cluster.image().brokers.get(1)?.epoch).toBe(9);
   });
 });
 
