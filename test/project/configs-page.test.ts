@@ -46,6 +46,14 @@ const fallbacks: Readonly<Record<string, string>> = {
       ['min', 'max'].map((bound) => [`group.consumer.${bound}.${name}`, `group.consumer.${name}`]),
     ),
   ),
+  ...Object.fromEntries(
+    [...groupConfigs.keys()]
+      .filter((name) => name.startsWith('streams.'))
+      .flatMap((name) =>
+        ['', 'min.', 'max.'].map((bound) => [`group.streams.${bound}${name.replace('streams.', '')}`, name]),
+      ),
+  ),
+  'group.streams.max.standby.replicas': 'streams.num.standby.replicas',
 };
 test('exactly the configs that the code reads are marked as supported', () => {
   for (const { name, supported } of topicConfigs.values()) expect([name, supported]).toEqual([name, used.has(name)]);

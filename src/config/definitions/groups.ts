@@ -115,11 +115,7 @@ const groupTable = {
     supported: true,
     doc: 'The client tags over which standby tasks are spread.',
   }),
-  'streams.assignor.name': string({
-    default: null,
-    supported: true,
-    doc: 'The task assignor: one of group.streams.assignors.',
-  }),
+  'streams.assignor.name': string({ default: null, doc: 'The task assignor: one of group.streams.assignors.' }),
   'consumer.assignor.offload.enable': boolean({
     default: true,
     internal: true,

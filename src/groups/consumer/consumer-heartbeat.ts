@@ -100,7 +100,14 @@ function validate(step: Step, request: ConsumerGroupHeartbeatRequest, version: n
       ErrorCode.UNSUPPORTED_ASSIGNOR,
       `ServerAssignor ${serverAssignor} is not supported. Supported assignors: ${[...assignors].sort().join(', ')}.`,
     );
-  const texts = [groupId, memberId, instanceId, rackId, request.subscribedTopicRegex, ...(request.subscribedTopicNames ?? [])];
+  const texts = [
+    groupId,
+    memberId,
+    instanceId,
+    rackId,
+    request.subscribedTopicRegex,
+    ...(request.subscribedTopicNames ?? []),
+  ];
   return texts.every((text) => isStorable(text ?? '')) ? undefined : TOO_LARGE;
 }
 

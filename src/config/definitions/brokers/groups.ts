@@ -325,7 +325,6 @@ export const groupsConfigs = {
   'group.streams.assignors': list({
     default: ['sticky'],
     nonEmpty: true,
-    supported: true,
     doc: 'The task assignors of streams groups; the first is the default.',
   }),
   'group.streams.topology.description.plugin.class': className({
