@@ -87,11 +87,13 @@ export class SchemaProcess {
 function forkProgram(heapMiB: number): ChildProcess {
   const here = fileURLToPath(import.meta.url);
   const isSource = here.endsWith('.ts');
+  // The options of a test process can start a debugger or an agent. Only Yarn needs them, to find packages.
+  const inherited = process.versions['pnp'] === undefined ? '' : (process.env['NODE_OPTIONS'] ?? '');
   return fork(`${dirname(here)}/${isSource ? 'main.ts' : 'schema-process.cjs'}`, {
     ...(isSource && { cwd: dirname(here) }),
-    execArgv: [`--max-old-space-size=${heapMiB}`, ...(isSource ? ['--import', 'tsx'] : [])],
-    // The options of a test process can start a debugger or an agent. Only Yarn needs them, to find packages.
-    env: { ...process.env, ...(process.versions['pnp'] === undefined && { NODE_OPTIONS: '' }) },
+    execArgv: isSource ? ['--import', 'tsx'] : [],
+    // The single executable takes options of Node only from this variable.
+    env: { ...process.env, NODE_OPTIONS: `${inherited} --max-old-space-size=${heapMiB}` },
     serialization: 'advanced',
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
   });

@@ -1,0 +1,116 @@
+package ottla
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/url"
+	"reflect"
+	"time"
+)
+
+// Error is a refusal of the control API.
+type Error struct {
+	// Code is "timeout" or "tooManyRecords" if the condition of a wait is false, and otherwise "invalid", "failed",
+	// "notFound" and so on.
+	Code    string `json:"code"`
+	Message string `json:"error"`
+}
+
+func (e *Error) Error() string { return "ottla: " + e.Message }
+
+// Without a proxy, and without idle connections that a detector of leaked goroutines would report.
+var client = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+
+type object map[string]any
+
+// set adds a property unless its value is the zero value, and returns the object.
+func (o object) set(name string, value any) object {
+	if value == nil || reflect.ValueOf(value).IsZero() {
+		return o
+	}
+	if duration, is := value.(time.Duration); is {
+		value = milliseconds(duration)
+	}
+	o[name] = value
+	return o
+}
+
+func milliseconds(duration time.Duration) float64 {
+	return float64(duration) / float64(time.Millisecond)
+}
+
+// A WaitOption changes a wait. A wait refuses the options of other waits.
+type WaitOption struct{ parameters object }
+
+// Timeout is the real time after which a wait fails. The default is 4 seconds.
+func Timeout(limit time.Duration) WaitOption {
+	return WaitOption{object{"timeout": milliseconds(limit)}}
+}
+
+// Count is the number of records or of changed requests to wait for. The default is 1.
+func Count(count int) WaitOption { return WaitOption{object{"count": count}} }
+
+// Exact makes a wait for records fail if there are more of them.
+func Exact() WaitOption { return WaitOption{object{"exact": true}} }
+
+// AnyOrder lets [Broker.WaitForEach] accept the records in any order.
+func AnyOrder() WaitOption { return WaitOption{object{"ordered": false}} }
+
+// Members is the number of members for [Broker.WaitForGroup]. The default is at least one.
+func Members(count int) WaitOption { return WaitOption{object{"members": count}} }
+
+// Topics are those of [Broker.WaitForZeroLag]. The default is all topics of the group.
+func Topics(names ...string) WaitOption { return WaitOption{object{}.set("topics", names)} }
+
+func (o object) with(options []WaitOption) object {
+	for _, option := range options {
+		maps.Copy(o, option.parameters)
+	}
+	return o
+}
+
+// call runs an operation, and decodes its result into result unless that is nil.
+func (b *Broker) call(ctx context.Context, operation string, parameters object, result any) error {
+	body, err := json.Marshal(parameters)
+	if err != nil {
+		return fmt.Errorf("ottla: %s: %w", operation, err)
+	}
+	return b.send(ctx, http.MethodPost, operation, bytes.NewReader(body), result)
+}
+
+func (b *Broker) send(ctx context.Context, method, operation string, body io.Reader, result any) error {
+	address := b.process.controlURL + "/" + operation
+	if b.fork != "" {
+		address += "?" + url.Values{"broker": {b.fork}}.Encode()
+	}
+	request, err := http.NewRequestWithContext(ctx, method, address, body)
+	if err != nil {
+		return fmt.Errorf("ottla: %w", err)
+	}
+	request.Header.Set("Content-Type", "application/json")
+	response, err := client.Do(request)
+	if err != nil {
+		return fmt.Errorf("ottla: %w", err)
+	}
+	defer response.Body.Close()
+	refusal := &Error{}
+	if response.StatusCode != http.StatusOK {
+		result = refusal
+	} else if result == nil {
+		return nil
+	}
+	decoder := json.NewDecoder(response.Body)
+	decoder.UseNumber()
+	if err := decoder.Decode(result); err != nil {
+		return fmt.Errorf("ottla: the answer to %s: %w", operation, err)
+	}
+	if response.StatusCode != http.StatusOK {
+		return refusal
+	}
+	return nil
+}

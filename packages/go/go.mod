@@ -1,0 +1,3 @@
+module ottla
+
+go 1.24

@@ -1,0 +1,124 @@
+package ottla
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+)
+
+const (
+	stopLimit = 30 * time.Second
+	keptLines = 200
+)
+
+var (
+	controlLine = regexp.MustCompile(`^Control API: (http://[^/]+)`)
+	// Variables of the application under test, which the broker would read as its own settings.
+	brokerVariable = regexp.MustCompile(`^(KAFKA_|OTTLA_|SCHEMA_REGISTRY_|CLUSTER_ID=|NODE_OPTIONS=)`)
+)
+
+// process is "ottla start" with a control API. It ends with its standard input, so also when the tests are killed.
+type process struct {
+	command *exec.Cmd
+	input   io.Closer
+	// controlURL is set before ready is closed.
+	controlURL string
+	ready      chan struct{}
+	ended      chan struct{}
+
+	mutex sync.Mutex
+	lines []string
+}
+
+func startProcess(ctx context.Context, flags []string) (*process, error) {
+	fixed := []string{"start", "--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text"}
+	command := exec.Command("ottla", append(fixed, flags...)...)
+	if command.Err != nil {
+		return nil, fmt.Errorf("ottla: put the executable on the path, under the name ottla: %w", command.Err)
+	}
+	command.Env = slices.DeleteFunc(os.Environ(), func(variable string) bool {
+		return brokerVariable.MatchString(variable) && !strings.HasPrefix(variable, "OTTLA_CACHE_DIR=")
+	})
+	input, err := command.StdinPipe()
+	if err != nil {
+		return nil, fmt.Errorf("ottla: %w", err)
+	}
+	output, err := command.StdoutPipe()
+	if err != nil {
+		return nil, fmt.Errorf("ottla: %w", err)
+	}
+	command.Stderr = command.Stdout
+	if err := command.Start(); err != nil {
+		return nil, fmt.Errorf("ottla: %w", err)
+	}
+	p := &process{command: command, input: input, ready: make(chan struct{}), ended: make(chan struct{})}
+	go p.read(output)
+	select {
+	case <-p.ready:
+		return p, nil
+	case <-p.ended:
+		return nil, fmt.Errorf("ottla did not start (%v):\n%s", command.ProcessState, p.output())
+	case <-ctx.Done():
+		p.stop()
+		return nil, fmt.Errorf("ottla did not start: %w\n%s", ctx.Err(), p.output())
+	}
+}
+
+// read follows the output until the process has ended.
+func (p *process) read(output io.Reader) {
+	defer close(p.ended)
+	isReady := false
+	for reader := bufio.NewReader(output); ; {
+		line, err := reader.ReadString('\n')
+		p.mutex.Lock()
+		p.lines = append(p.lines[max(0, len(p.lines)-keptLines):], line)
+		p.mutex.Unlock()
+		if err != nil {
+			break
+		}
+		if isReady {
+			continue
+		}
+		if found := controlLine.FindStringSubmatch(line); found != nil {
+			p.controlURL = found[1]
+		} else if isReady = strings.HasPrefix(line, "Ottla is ready"); isReady {
+			close(p.ready)
+		}
+	}
+	// The output has the reason for a failure.
+	_ = p.command.Wait()
+}
+
+func (p *process) output() string {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	return strings.Join(p.lines, "")
+}
+
+func (p *process) hasEnded() bool {
+	select {
+	case <-p.ended:
+		return true
+	default:
+		return false
+	}
+}
+
+// stop waits until the process has ended. Closing and killing fail only if it already has.
+func (p *process) stop() {
+	_ = p.input.Close()
+	select {
+	case <-p.ended:
+	case <-time.After(stopLimit):
+		_ = p.command.Process.Kill()
+		<-p.ended
+	}
+}

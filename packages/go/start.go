@@ -1,0 +1,109 @@
+// Package ottla starts a Kafka-wire-compatible broker for tests, and controls it.
+//
+//	broker := ottla.Start(t)
+//	client, err := kgo.NewClient(kgo.SeedBrokers(broker.Addresses...))
+//
+// The command ottla must be on the path.
+package ottla
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"testing"
+	"time"
+)
+
+const startLimit = 2 * time.Minute
+
+type settings struct {
+	flags          []string
+	config         map[string]string
+	port           int
+	dataDir        string
+	schemaRegistry bool
+}
+
+// An Option changes the broker that [Start] or [Run] starts.
+type Option func(*settings)
+
+// WithBrokers starts a cluster of this size.
+func WithBrokers(count int) Option { return WithFlags("--brokers=" + strconv.Itoa(count)) }
+
+// WithConfig sets a broker config of Apache Kafka.
+func WithConfig(name, value string) Option { return func(s *settings) { s.config[name] = value } }
+
+// WithContents loads a JSON file with topics, records, users and groups, to which [Broker.Reset] returns.
+func WithContents(path string) Option { return WithFlags("--contents=" + path) }
+
+// WithSchemaRegistry starts a schema registry.
+func WithSchemaRegistry() Option { return func(s *settings) { s.schemaRegistry = true } }
+
+// WithRelease offers the APIs of an older Apache Kafka, such as "2.8".
+func WithRelease(release string) Option { return WithFlags("--as=" + release) }
+
+// WithStrict turns off the intended differences from Apache Kafka.
+func WithStrict() Option { return WithFlags("--strict") }
+
+// WithPort sets the port of the first broker; the others get the following ones.
+func WithPort(port int) Option { return func(s *settings) { s.port = port } }
+
+// WithDataDir keeps the data in a folder instead of in memory.
+func WithDataDir(path string) Option { return func(s *settings) { s.dataDir = path } }
+
+// WithFlags adds other flags of "ottla start".
+func WithFlags(flags ...string) Option {
+	return func(s *settings) { s.flags = append(s.flags, flags...) }
+}
+
+func flagsOf(options []Option) []string {
+	s := settings{config: map[string]string{}}
+	for _, option := range options {
+		option(&s)
+	}
+	flags := []string{"--memory", "--no-schema-registry"}
+	if s.dataDir != "" {
+		flags[0] = "--data-dir=" + s.dataDir
+	}
+	if s.schemaRegistry {
+		flags[1] = "--schema-registry-port=0"
+	}
+	if _, isSet := s.config["listeners"]; !isSet || s.port != 0 {
+		flags = append(flags, "--host=localhost", "--port="+strconv.Itoa(s.port))
+	}
+	if _, isSet := s.config["ottla.metrics.listener"]; !isSet {
+		flags = append(flags, "--no-metrics")
+	}
+	for name, value := range s.config {
+		flags = append(flags, fmt.Sprintf("--config=%s=%s", name, value))
+	}
+	return append(flags, s.flags...)
+}
+
+// Start starts a broker on a free port, with its data in memory, and stops it at the end of the test.
+// The test fails if the broker does not start.
+func Start(t testing.TB, options ...Option) *Broker {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), startLimit)
+	defer cancel()
+	broker, err := Run(ctx, options...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(broker.process.stop)
+	return broker
+}
+
+// Run is [Start] for TestMain and other programs, which call [Broker.Close] themselves. The context limits only the
+// start. The broker also ends with this process.
+func Run(ctx context.Context, options ...Option) (*Broker, error) {
+	process, err := startProcess(ctx, flagsOf(options))
+	if err != nil {
+		return nil, err
+	}
+	broker, err := connect(ctx, process, "")
+	if err != nil {
+		process.stop()
+	}
+	return broker, err
+}

@@ -1,0 +1,234 @@
+package ottla;
+
+import com.grack.nanojson.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+/**
+ * A running broker or cluster. Several threads can use it. A wait throws an {@link AssertionError} if its condition is
+ * false; other failures are an {@link OttlaException}.
+ */
+public final class Ottla implements AutoCloseable {
+    /** A saved state of a broker. */
+    public record Snapshot(String id) {}
+
+    /** The time of a broker, and the sum of all its advances. */
+    public record Time(Instant now, Duration ahead) {}
+
+    /** The position of a stored record. */
+    public record Position(int partition, long offset) {}
+
+    /** A member of a consumer group. */
+    public record Member(String memberId, String clientId) {}
+
+    /** The end of a transaction. */
+    public enum Outcome { COMMITTED, ABORTED }
+
+    private final BrokerProcess process;
+    private final Control control;
+    private final JsonObject overview;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+
+    Ottla(BrokerProcess process, Control control) {
+        this.process = process;
+        this.control = control;
+        overview = control.overview();
+    }
+
+    /** Starts a broker on a free port, with its data in memory. */
+    public static Ottla start() {
+        return builder().start();
+    }
+
+    public static OttlaBuilder builder() {
+        return new OttlaBuilder();
+    }
+
+    public String bootstrapServers() {
+        return overview.getString("bootstrapServers");
+    }
+
+    /** The host and port of each broker. */
+    public List<String> addresses() {
+        return Json.texts(overview, "addresses");
+    }
+
+    public String clusterId() {
+        return overview.getString("clusterId");
+    }
+
+    /** Needs {@link OttlaBuilder#schemaRegistry}. */
+    public String schemaRegistryUrl() {
+        return Optional.ofNullable(overview.getString("schemaRegistryUrl"))
+                .orElseThrow(() -> new IllegalStateException("start the broker with schemaRegistry()"));
+    }
+
+    /** The APIs and versions of {@link OttlaBuilder#release} that Ottla does not have. */
+    public List<String> missing() {
+        return Json.texts(overview, "missing");
+    }
+
+    /** The last lines that the process has printed. */
+    public String log() {
+        return process.output();
+    }
+
+    public Cluster cluster() {
+        return new Cluster(control);
+    }
+
+    /** Stops the broker and its forks, and waits until they have ended. Can be called repeatedly. */
+    @Override
+    public void close() {
+        if (control.fork() == null) {
+            process.stop();
+        } else if (!isClosed.getAndSet(true) && process.isRunning()) {
+            control.call("stop");
+        }
+    }
+
+    /** Removes records, faults and recorded requests. Clients stay connected. */
+    public void clear() {
+        control.call("clear");
+    }
+
+    /** Closes the connections of clients, and returns to the state after the start. */
+    public void reset() {
+        control.call("reset");
+    }
+
+    public Snapshot snapshot() {
+        return new Snapshot(control.call("snapshot").getString("snapshot"));
+    }
+
+    public void restore(Snapshot snapshot) {
+        control.call("restore", Json.of("snapshot", snapshot.id()));
+    }
+
+    /** Starts another broker with the same state. */
+    public Ottla fork() {
+        return new Ottla(process, control.of(control.call("fork")));
+    }
+
+    public Ottla fork(Snapshot snapshot) {
+        return new Ottla(process, control.of(control.call("fork", Json.of("snapshot", snapshot.id()))));
+    }
+
+    public void createTopics(String... names) {
+        control.call("createTopics", Json.of("topics", List.of(names)));
+    }
+
+    public void createTopics(Topic... topics) {
+        control.call("createTopics", Json.of("topics", Stream.of(topics).map(Topic::properties).toList()));
+    }
+
+    /** Moves the time of the broker forward. Connected members of groups do not time out. */
+    public Time advanceClock(Duration duration) {
+        return advance(duration, false);
+    }
+
+    /** Also lets the connected members of these groups time out; without groups, those of all. */
+    public Time advanceClockAndExpire(Duration duration, String... groups) {
+        return advance(duration, groups.length == 0 ? Boolean.TRUE : List.of(groups));
+    }
+
+    /** Appends records with these values. A missing topic is created. */
+    public List<Position> produce(String topic, String... values) {
+        return produce(topic, Stream.of(values).map(TestRecord::of).toArray(TestRecord[]::new));
+    }
+
+    public List<Position> produce(String topic, TestRecord... records) {
+        Json request = Json.of("topic", topic).with("records", Stream.of(records).map(TestRecord::properties).toList());
+        JsonObject answer = control.call("produce", request);
+        return Json.list(answer, "records", each -> new Position(each.getInt("partition"), each.getLong("offset")));
+    }
+
+    /** The committed records of a topic, by partition and offset. */
+    public List<ReceivedRecord> records(String topic) {
+        return recordsOf(control.call("records", Json.of("topic", topic)));
+    }
+
+    public List<ReceivedRecord> records(String topic, TestRecord match) {
+        return recordsOf(control.call("records", Json.of("topic", topic).with("match", match.properties())));
+    }
+
+    /** Waits for matching records; earlier ones count too. Takes {@link Wait#count} and {@link Wait#exact}. */
+    public List<ReceivedRecord> waitForRecords(String topic, TestRecord match, Wait... options) {
+        return waitFor(topic, match.properties(), options);
+    }
+
+    /** Waits for one record for each match, in their order. Takes {@link Wait#anyOrder} and {@link Wait#exact}. */
+    public List<ReceivedRecord> waitForRecords(String topic, List<TestRecord> matches, Wait... options) {
+        return waitFor(topic, matches.stream().map(TestRecord::properties).toList(), options);
+    }
+
+    public void waitForTopic(String topic, Wait... options) {
+        control.call("waitForTopic", Json.of("topic", topic).with(options));
+    }
+
+    /** Waits until the group is stable. Takes {@link Wait#members}. */
+    public List<Member> waitForGroup(String group, Wait... options) {
+        JsonObject answer = control.call("waitForGroup", Json.of("group", group).with(options));
+        return Json.list(answer, "members", each -> new Member(each.getString("memberId"), each.getString("clientId")));
+    }
+
+    /** Waits until the group has read and committed everything. Takes {@link Wait#topics}. */
+    public void waitForZeroLag(String group, Wait... options) {
+        control.call("waitForZeroLag", Json.of("group", group).with(options));
+    }
+
+    /** Waits until the last transaction of the producer has ended. */
+    public Outcome waitForTransaction(String id, Wait... options) {
+        JsonObject answer = control.call("waitForTransaction", Json.of("transactionalId", id).with(options));
+        return "committed".equals(answer.getString("result")) ? Outcome.COMMITTED : Outcome.ABORTED;
+    }
+
+    /** Makes requests fail. The first rule that matches applies. */
+    public Fault addFault(FaultRule rule) {
+        return new Fault(control, control.call("addFault", rule.json()).getString("fault"));
+    }
+
+    public void clearFaults() {
+        control.call("clearFaults");
+    }
+
+    /** One line for each state change of a group, with its reason. */
+    public String explain(String group) {
+        return control.call("explain", Json.of("group", group)).getString("text");
+    }
+
+    /** The recorded requests of clients with their answers, oldest first. */
+    public List<RecordedRequest> requests() {
+        return Json.list(control.call("requests"), "requests", RecordedRequest::of);
+    }
+
+    public List<RecordedRequest> requests(int last) {
+        return Json.list(control.call("requests", Json.of("last", last)), "requests", RecordedRequest::of);
+    }
+
+    /** The last requests as text, for the output of a failed test. */
+    public String transcript() {
+        return control.call("transcript").getString("text");
+    }
+
+    public String transcript(int last) {
+        return control.call("transcript", Json.of("last", last)).getString("text");
+    }
+
+    private Time advance(Duration duration, Object expire) {
+        JsonObject time = control.call("clock/advance", Json.of("duration", duration).with("expire", expire));
+        return new Time(Instant.ofEpochMilli(time.getLong("now")), Duration.ofMillis(time.getLong("ahead")));
+    }
+
+    private List<ReceivedRecord> waitFor(String topic, Object match, Wait... options) {
+        return recordsOf(control.call("waitForRecords", Json.of("topic", topic).with("match", match).with(options)));
+    }
+
+    private static List<ReceivedRecord> recordsOf(JsonObject answer) {
+        return Json.list(answer, "records", ReceivedRecord::of);
+    }
+}

@@ -1,0 +1,61 @@
+package ottla;
+
+import com.grack.nanojson.JsonObject;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A record of a topic. What it does not have is null.
+ *
+ * @param headers the last value of each header
+ * @param headerList all headers in their order
+ * @param decodedValue maps, lists, strings, numbers and booleans, if the value has a schema in the registry
+ */
+public record ReceivedRecord(
+        String topic,
+        int partition,
+        long offset,
+        Instant timestamp,
+        String key,
+        String value,
+        byte[] keyBytes,
+        byte[] valueBytes,
+        Map<String, String> headers,
+        List<Header> headerList,
+        Object decodedKey,
+        Object decodedValue,
+        Integer keySchemaId,
+        Integer schemaId,
+        String decodeError) {
+
+    /** A header of a record. */
+    public record Header(String key, String value, byte[] valueBytes) {
+        static Header of(JsonObject json) {
+            return new Header(json.getString("key"), json.getString("value"), Json.bytes(json, "valueBytes"));
+        }
+    }
+
+    static ReceivedRecord of(JsonObject json) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        json.getObject("headers").forEach((key, value) -> headers.put(key, (String) value));
+        return new ReceivedRecord(
+                json.getString("topic"),
+                json.getInt("partition"),
+                json.getLong("offset"),
+                Instant.ofEpochMilli(json.getLong("timestamp")),
+                json.getString("key"),
+                json.getString("value"),
+                Json.bytes(json, "keyBytes"),
+                Json.bytes(json, "valueBytes"),
+                Collections.unmodifiableMap(headers),
+                Json.list(json, "headerList", Header::of),
+                json.get("decodedKey"),
+                json.get("decodedValue"),
+                Json.optionalInt(json, "keySchemaId"),
+                Json.optionalInt(json, "schemaId"),
+                json.getString("decodeError"));
+    }
+}

@@ -1,0 +1,21 @@
+package ottla.spring;
+
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.kafka.test.EmbeddedKafkaBroker;
+import org.springframework.test.context.ContextCustomizer;
+import org.springframework.test.context.MergedContextConfiguration;
+
+/** Adds the beans. A record, because Spring reuses a context for tests with equal customizers. */
+record BrokerCustomizer(EmbeddedKafka annotation) implements ContextCustomizer {
+    @Override
+    public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
+        // Started now, because the definitions of other beans need the addresses.
+        OttlaKafkaBroker broker = AnnotatedBroker.start(annotation, context.getEnvironment()::resolvePlaceholders);
+        BeanDefinitionRegistry beans = (BeanDefinitionRegistry) context.getBeanFactory();
+        beans.registerBeanDefinition(
+                EmbeddedKafkaBroker.BEAN_NAME, new RootBeanDefinition(OttlaKafkaBroker.class, () -> broker));
+        context.getBeanFactory().registerSingleton("embeddedOttla", broker.ottla());
+    }
+}

@@ -1,0 +1,86 @@
+package ottla.spring;
+
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.ConditionEvaluationResult;
+import org.junit.jupiter.api.extension.ExecutionCondition;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.kafka.test.EmbeddedKafkaBroker;
+import org.springframework.test.context.junit.jupiter.SpringExtension;
+import ottla.Ottla;
+
+/**
+ * Runs the broker of a test class that has no Spring context. It is a condition, like Spring's class of this name,
+ * because static fields of the test can need the broker before any callback runs.
+ */
+public final class EmbeddedKafkaCondition implements ExecutionCondition, AfterAllCallback, ParameterResolver {
+    private static final ExtensionContext.Namespace NAMESPACE =
+            ExtensionContext.Namespace.create(EmbeddedKafkaCondition.class);
+    private static final ThreadLocal<OttlaKafkaBroker> CURRENT = new ThreadLocal<>();
+
+    /** From 5.13 on, JUnit closes it also if another condition disables the class; before, it ends with the JVM. */
+    private record Started(OttlaKafkaBroker broker, String owner) implements AutoCloseable {
+        @Override
+        public void close() {
+            broker.destroy();
+        }
+    }
+
+    /** The broker of the test class that runs in this thread; null in a test with a Spring context. */
+    public static EmbeddedKafkaBroker getBroker() {
+        return CURRENT.get();
+    }
+
+    @Override
+    public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+        if (context.getElement().orElse(null) instanceof Class<?> test && started(context) == null) {
+            EmbeddedKafka annotation = AnnotatedElementUtils.findMergedAnnotation(test, EmbeddedKafka.class);
+            if (annotation != null && !hasSpringContext(context)) {
+                OttlaKafkaBroker broker = AnnotatedBroker.start(annotation, UnaryOperator.identity());
+                context.getStore(NAMESPACE).put(Started.class, new Started(broker, context.getUniqueId()));
+                CURRENT.set(broker);
+            }
+        }
+        return ConditionEvaluationResult.enabled("Ottla disables no test");
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) {
+        Started started = started(context);
+        if (started != null && started.owner().equals(context.getUniqueId())) {
+            CURRENT.remove();
+            started.close();
+        }
+    }
+
+    @Override
+    public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+        Class<?> type = parameter.getParameter().getType();
+        return (type == Ottla.class || type == EmbeddedKafkaBroker.class || type == OttlaKafkaBroker.class)
+                && started(context) != null;
+    }
+
+    @Override
+    public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+        OttlaKafkaBroker broker = started(context).broker();
+        return parameter.getParameter().getType() == Ottla.class ? broker.ottla() : broker;
+    }
+
+    /** The store also has the values of enclosing classes. */
+    private static Started started(ExtensionContext context) {
+        return context.getStore(NAMESPACE).get(Started.class, Started.class);
+    }
+
+    private static boolean hasSpringContext(ExtensionContext context) {
+        return AnnotationSupport.findRepeatableAnnotations(context.getElement(), ExtendWith.class).stream()
+                        .flatMap(each -> Stream.of(each.value()))
+                        .anyMatch(SpringExtension.class::isAssignableFrom)
+                || context.getParent().filter(EmbeddedKafkaCondition::hasSpringContext).isPresent();
+    }
+}

@@ -1,0 +1,346 @@
+"""A broker or cluster, with one method for each operation of the control API."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime, timedelta, timezone
+from typing import Any, Literal, NamedTuple, TypeAlias
+
+from ._control import Control, without_none
+from ._process import Process
+from ._values import (
+    ClusterBroker,
+    Configs,
+    Duration,
+    GroupMember,
+    ProducedRecord,
+    ReceivedRecord,
+    RecordedRequest,
+    RecordLike,
+    Topic,
+    cluster_broker,
+    received_record,
+    record_json,
+    recorded_request,
+)
+
+_Path: TypeAlias = str | os.PathLike[str]
+_Node: TypeAlias = int | Literal["controller"]
+
+
+def start(
+    *,
+    brokers: int | None = None,
+    config: Configs | None = None,
+    contents: _Path | Sequence[_Path] = (),
+    schema_registry: bool = False,
+    release: str | None = None,
+    strict: bool = False,
+    port: int = 0,
+    data_dir: _Path | None = None,
+    flags: Sequence[str] = (),
+) -> Broker:
+    """Starts a broker on a free port, with its data in memory. Use it in a `with` statement, or call `stop`.
+
+    Args:
+        brokers: starts a cluster of this size.
+        config: broker configs of Apache Kafka.
+        contents: JSON files with topics, records, users and groups, to which `reset` returns.
+        release: offers the APIs of an older Apache Kafka, such as "2.8".
+        strict: turns off the intended differences from Apache Kafka.
+        flags: other flags of `ottla start`.
+    """
+    config = config or {}
+    files = [contents] if isinstance(contents, str | os.PathLike) else contents
+    words = [
+        "--memory" if data_dir is None else f"--data-dir={os.fspath(data_dir)}",
+        "--schema-registry-port=0" if schema_registry else "--no-schema-registry",
+        *(f"--config={name}={str(each).lower() if isinstance(each, bool) else each}" for name, each in config.items()),
+        *(f"--contents={os.fspath(file)}" for file in files),
+    ]
+    if "listeners" not in config or port != 0:
+        words += ["--host=localhost", f"--port={port}"]
+    if "ottla.metrics.listener" not in config:
+        words.append("--no-metrics")
+    if brokers is not None:
+        words.append(f"--brokers={brokers}")
+    if release is not None:
+        words.append(f"--as={release}")
+    if strict:
+        words.append("--strict")
+    process = Process([*words, *flags])
+    try:
+        return Broker(process, Control(process.control_port))
+    except BaseException:
+        process.stop()
+        raise
+
+
+@dataclass(frozen=True)
+class Snapshot:
+    id: str
+
+
+class BrokerTime(NamedTuple):
+    now: datetime
+    ahead: timedelta
+
+
+class Fault:
+    """An active fault rule."""
+
+    def __init__(self, control: Control, fault_id: str) -> None:
+        self._control = control
+        self._id = fault_id
+
+    def wait(self, count: int | None = None, *, timeout: Duration | None = None) -> int:
+        """Waits until the rule has changed `count` requests, by default one. Returns how many it has changed."""
+        return int(self._control.call("fault/wait", {"fault": self._id, "count": count, "timeout": timeout})["count"])
+
+    def remove(self) -> None:
+        self._control.call("fault/remove", {"fault": self._id})
+
+
+class Broker:
+    """A running broker or cluster. A wait raises `ConditionError` after its `timeout`, by default 4 seconds."""
+
+    def __init__(self, process: Process, control: Control) -> None:
+        self._process = process
+        self._control = control
+        self._is_stopped = False
+        overview = control.overview()
+        self.bootstrap_servers: str = overview["bootstrapServers"]
+        self.addresses: list[str] = overview["addresses"]
+        self.cluster_id: str = overview["clusterId"]
+        self.schema_registry_url: str | None = overview.get("schemaRegistryUrl")
+        self.missing: list[str] = overview["missing"]
+        """The APIs and versions of `release` that Ottla does not have."""
+
+    def __enter__(self) -> Broker:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.stop()
+
+    def __repr__(self) -> str:
+        return f"<ottla.Broker {self.bootstrap_servers}>"
+
+    @property
+    def is_running(self) -> bool:
+        return not self._is_stopped and self._process.is_running
+
+    @property
+    def log(self) -> str:
+        """The last lines that the process has printed."""
+        return self._process.output
+
+    def stop(self) -> None:
+        """Stops the broker and its forks, and waits until they have ended. Can be called repeatedly."""
+        if self._control.fork is None:
+            self._process.stop()
+        elif self.is_running:
+            self._control.call("stop")
+        self._is_stopped = True
+
+    def clear(self) -> None:
+        """Removes records, faults and recorded requests. Clients stay connected."""
+        self._control.call("clear")
+
+    def reset(self) -> None:
+        """Closes the connections of clients, and returns to the state after the start."""
+        self._control.call("reset")
+
+    def snapshot(self) -> Snapshot:
+        """Saves the current state for `restore` and `fork`."""
+        return Snapshot(self._control.call("snapshot")["snapshot"])
+
+    def restore(self, snapshot: Snapshot) -> None:
+        self._control.call("restore", {"snapshot": snapshot.id})
+
+    def fork(self, snapshot: Snapshot | None = None) -> Broker:
+        """Starts another broker with the state of this one or of a snapshot."""
+        fork = self._control.call("fork", {"snapshot": snapshot and snapshot.id})
+        return Broker(self._process, Control(self._control.port, fork["broker"]))
+
+    def create_topics(self, *topics: str | Topic) -> None:
+        listed = [
+            topic
+            if isinstance(topic, str)
+            else without_none({"name": topic.name, "partitions": topic.partitions, "config": topic.config})
+            for topic in topics
+        ]
+        self._control.call("createTopics", {"topics": listed})
+
+    def advance_clock(self, duration: Duration, *, expire: bool | Sequence[str] = False) -> BrokerTime:
+        """Moves the broker's time forward. `expire` lets connected members of all groups, or of these, time out."""
+        time = self._control.call("clock/advance", {"duration": duration, "expire": expire})
+        now = datetime.fromtimestamp(time["now"] / 1000, timezone.utc)
+        return BrokerTime(now, timedelta(milliseconds=time["ahead"]))
+
+    def produce(self, topic: str, *records: RecordLike) -> list[ProducedRecord]:
+        """Appends records, each a value or a `Record`. A missing topic is created."""
+        answer = self._control.call("produce", {"topic": topic, "records": [record_json(each) for each in records]})
+        return [ProducedRecord(each["partition"], each["offset"]) for each in answer["records"]]
+
+    def records(self, topic: str, match: RecordLike | None = None) -> list[ReceivedRecord]:
+        """The committed records of a topic by partition and offset, or those that match."""
+        answer = self._control.call("records", {"topic": topic, "match": None if match is None else record_json(match)})
+        return [received_record(each) for each in answer["records"]]
+
+    def wait_for_records(
+        self,
+        topic: str,
+        match: RecordLike | Sequence[RecordLike] | None = None,
+        *,
+        count: int | None = None,
+        exact: bool | None = None,
+        ordered: bool | None = None,
+        timeout: Duration | None = None,
+    ) -> list[ReceivedRecord]:
+        """Waits for `count` matching records, or for one record for each match of a list. Earlier records count too.
+
+        `exact` fails if there are more. `ordered=False` accepts the records of a list in any order.
+        """
+        __tracebackhide__ = True
+        wanted: object = None
+        if isinstance(match, str | bytes | Mapping | ReceivedRecord):
+            wanted = record_json(match)
+        elif match is not None:
+            wanted = [record_json(each) for each in match]
+        options = {"count": count, "exact": exact, "ordered": ordered, "timeout": timeout}
+        answer = self._control.call("waitForRecords", {"topic": topic, "match": wanted, **options})
+        return [received_record(each) for each in answer["records"]]
+
+    def wait_for_topic(self, topic: str, *, timeout: Duration | None = None) -> None:
+        __tracebackhide__ = True
+        self._control.call("waitForTopic", {"topic": topic, "timeout": timeout})
+
+    def wait_for_group(
+        self, group: str, *, members: int | None = None, timeout: Duration | None = None
+    ) -> list[GroupMember]:
+        """Waits until the group is stable with this number of members; by default, with at least one."""
+        __tracebackhide__ = True
+        answer = self._control.call("waitForGroup", {"group": group, "members": members, "timeout": timeout})
+        return [GroupMember(each["memberId"], each["clientId"]) for each in answer["members"]]
+
+    def wait_for_zero_lag(
+        self, group: str, *, topics: Sequence[str] | None = None, timeout: Duration | None = None
+    ) -> None:
+        """Waits until the group has committed the end offsets of `topics`; by default, of all its topics."""
+        __tracebackhide__ = True
+        self._control.call("waitForZeroLag", {"group": group, "topics": topics, "timeout": timeout})
+
+    def wait_for_transaction(
+        self, transactional_id: str, *, timeout: Duration | None = None
+    ) -> Literal["committed", "aborted"]:
+        """Waits until the last transaction of the producer has ended."""
+        __tracebackhide__ = True
+        answer = self._control.call("waitForTransaction", {"transactionalId": transactional_id, "timeout": timeout})
+        result: Literal["committed", "aborted"] = answer["result"]
+        return result
+
+    def add_fault(
+        self,
+        *,
+        api: str | Sequence[str] | None = None,
+        version: int | None = None,
+        client_id: str | None = None,
+        topic: str | None = None,
+        partition: int | None = None,
+        group: str | None = None,
+        transactional_id: str | None = None,
+        node_id: int | None = None,
+        call: int | None = None,
+        times: int | None = None,
+        probability: float | None = None,
+        seed: int | None = None,
+        error: str | int | None = None,
+        delay: Duration | None = None,
+        close: Literal["before", "after"] | None = None,
+        truncate: int | None = None,
+        answer: Literal[False] | Mapping[str, Any] | None = None,
+        throttle: Duration | None = None,
+        disk: Literal["read", "write", "sync"] | None = None,
+    ) -> Fault:
+        """Makes requests fail. The parameters up to `seed` select the requests, and the others are the effect."""
+        rule = {
+            "api": api,
+            "version": version,
+            "clientId": client_id,
+            "topic": topic,
+            "partition": partition,
+            "group": group,
+            "transactionalId": transactional_id,
+            "nodeId": node_id,
+            "call": call,
+            "times": times,
+            "probability": probability,
+            "seed": seed,
+            "error": error,
+            "delay": delay,
+            "close": close,
+            "truncate": truncate,
+            "answer": answer,
+            "throttle": throttle,
+            "disk": disk,
+        }
+        return Fault(self._control, self._control.call("addFault", rule)["fault"])
+
+    def clear_faults(self) -> None:
+        self._control.call("clearFaults")
+
+    def explain(self, group: str) -> str:
+        """One line for each state change of a group, with its reason."""
+        return str(self._control.call("explain", {"group": group})["text"])
+
+    def requests(self, last: int | None = None) -> list[RecordedRequest]:
+        """The last requests of clients with their answers, oldest first."""
+        return [recorded_request(each) for each in self._control.call("requests", {"last": last})["requests"]]
+
+    def transcript(self, last: int | None = None) -> str:
+        """The same as text."""
+        return str(self._control.call("transcript", {"last": last})["text"])
+
+    def brokers(self) -> list[ClusterBroker]:
+        """The brokers of a cluster. This method and the following ones need the option `brokers`."""
+        return [cluster_broker(each) for each in self._control.call("brokers")["brokers"]]
+
+    def leader(self, topic: str, partition: int = 0, *, timeout: Duration | None = None) -> ClusterBroker:
+        """Waits until the partition has a running leader."""
+        __tracebackhide__ = True
+        parameters = {"topic": topic, "partition": partition, "timeout": timeout}
+        return cluster_broker(self._control.call("leader", parameters))
+
+    def wait_for_replicas(self, topic: str | None = None, *, timeout: Duration | None = None) -> None:
+        """Waits until all replicas of a topic are in sync; by default, of all topics."""
+        __tracebackhide__ = True
+        self._control.call("waitForReplicas", {"topic": topic, "timeout": timeout})
+
+    def kill_broker(self, node_id: int) -> ClusterBroker:
+        """Ends a broker at once, like kill -9."""
+        return cluster_broker(self._control.call("broker/kill", {"nodeId": node_id}))
+
+    def stop_broker(self, node_id: int) -> ClusterBroker:
+        """Stops a broker after others have taken over its partitions."""
+        return cluster_broker(self._control.call("broker/stop", {"nodeId": node_id}))
+
+    def restart_broker(self, node_id: int) -> ClusterBroker:
+        """Starts a broker with its data, and stops it first if it runs."""
+        return cluster_broker(self._control.call("broker/restart", {"nodeId": node_id}))
+
+    def pause_broker(self, node_id: int) -> ClusterBroker:
+        """Suspends a broker with open connections, like kill -STOP."""
+        return cluster_broker(self._control.call("broker/pause", {"nodeId": node_id}))
+
+    def resume_broker(self, node_id: int) -> ClusterBroker:
+        return cluster_broker(self._control.call("broker/resume", {"nodeId": node_id}))
+
+    def cut(self, nodes: _Node | Sequence[_Node], from_: _Node | Sequence[_Node] | None = None) -> None:
+        """Stops the traffic between `nodes` and `from_`; by default, all other nodes. Clients reach every broker."""
+        self._control.call("cut", {"nodes": nodes, "from": from_})
+
+    def heal(self) -> None:
+        """Ends all cuts."""
+        self._control.call("heal")

@@ -1,0 +1,42 @@
+import socket
+import subprocess
+import sys
+import time
+from importlib.metadata import version
+from pathlib import Path
+
+from ottla import start
+
+
+def is_open(address: str) -> bool:
+    host, port = address.split(":")
+    try:
+        socket.create_connection((host, int(port))).close()
+    except ConnectionError:
+        return False
+    return True
+
+
+def test_the_command_has_the_version_of_the_package() -> None:
+    command = Path(sys.executable).with_name("ottla")
+    assert subprocess.check_output([command, "--version"], text=True).strip() == version("ottla")
+
+
+def test_stop_waits_for_the_end_of_the_process() -> None:
+    with start() as broker:
+        assert is_open(broker.bootstrap_servers)
+    assert not is_open(broker.bootstrap_servers)
+    broker.stop()
+
+
+def test_the_broker_ends_when_the_tests_are_killed() -> None:
+    program = "import ottla; broker = ottla.start(); print(broker.bootstrap_servers, flush=True); input()"
+    with subprocess.Popen([sys.executable, "-c", program], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as tests:
+        assert tests.stdout is not None
+        address = tests.stdout.readline().decode().strip()
+        assert is_open(address)
+        tests.kill()
+    deadline = time.monotonic() + 60
+    while is_open(address):
+        assert time.monotonic() < deadline
+        time.sleep(0.02)

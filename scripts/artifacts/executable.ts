@@ -1,0 +1,55 @@
+/** Builds a single executable application from the Node that runs this script. */
+import { createHash } from 'node:crypto';
+import { chmodSync, copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { build } from 'esbuild';
+import { pack } from './archive.ts';
+import { root, run, version } from './checkout.ts';
+import { runtimeFiles } from './runtime.ts';
+
+/** From Node's documentation of single executable applications. */
+const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
+
+/** The executable contains Node, so it must carry Node's licence. */
+function nodeLicence(): Buffer {
+  const folder = dirname(process.execPath);
+  // On Windows, in the archives for other systems, and in packages for Linux.
+  const path = ['LICENSE', '../LICENSE', '../share/doc/nodejs/copyright']
+    .map((each) => join(folder, each))
+    .find(existsSync);
+  if (path === undefined) throw new Error(`${process.execPath} has no LICENSE: use a Node from nodejs.org`);
+  return readFileSync(path);
+}
+
+/** @param work an empty folder */
+export async function buildExecutable(path: string, work: string): Promise<void> {
+  const files = new Map<string, Buffer>(
+    runtimeFiles('this machine').map((file) => [file, readFileSync(join(root, file))]),
+  );
+  const archive = pack(files.set('LICENSE-NODE', nodeLicence()));
+  const name = `${version}-${createHash('sha256').update(archive).digest('hex').slice(0, 16)}`;
+  writeFileSync(join(work, 'runtime'), archive);
+  await build({
+    entryPoints: [join(root, 'scripts/artifacts/executable-main.ts')],
+    outfile: join(work, 'main.cjs'),
+    bundle: true,
+    platform: 'node',
+    define: { RUNTIME_NAME: JSON.stringify(name) },
+  });
+  const config = {
+    main: 'main.cjs',
+    output: 'blob',
+    assets: { runtime: 'runtime' },
+    disableExperimentalSEAWarning: true,
+  };
+  writeFileSync(join(work, 'sea.json'), JSON.stringify(config));
+  await run(process.execPath, ['--experimental-sea-config', 'sea.json'], work);
+  copyFileSync(process.execPath, path);
+  chmodSync(path, 0o755);
+  const isMac = process.platform === 'darwin';
+  if (isMac) await run('codesign', ['--remove-signature', path]);
+  const postject = join(root, 'node_modules/postject/dist/cli.js');
+  const segment = isMac ? ['--macho-segment-name', 'NODE_SEA'] : [];
+  await run(process.execPath, [postject, path, 'NODE_SEA_BLOB', 'blob', '--sentinel-fuse', FUSE, ...segment], work);
+  if (isMac) await run('codesign', ['--sign', '-', path]);
+}
