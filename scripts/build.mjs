@@ -9,6 +9,11 @@ import { fileURLToPath } from 'node:url';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const tsc = `${root}node_modules/typescript-native/bin/tsc`;
 if (!existsSync(tsc)) {
+  // For `npm install --global git+URL`, npm installs no dependencies in its clone. The package would have no command.
+  if (process.env.npm_config_global === 'true' && !existsSync(`${root}dist`)) {
+    console.error('ottla: npm cannot build a global package from git; run: npm install --global "$(npm pack git+URL)"');
+    process.exit(1);
+  }
   console.log('ottla: the compiler is not installed (production install), so dist/ is not rebuilt');
   process.exit(0);
 }

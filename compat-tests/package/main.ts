@@ -1,6 +1,6 @@
 /** Installs the packed package into sample projects and runs their tests, with several Node versions. */
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
@@ -52,6 +52,23 @@ function checkLicences(): void {
   if (missing.length > 0) throw new Error(`LICENSES.txt has no licence of ${missing.join(', ')}`);
 }
 
+/** Checks that each link of the packed manual leads to a packed file. */
+function checkLinks(): void {
+  const folder = join(projects, 'node_modules/ottla');
+  const pages = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) =>
+    /^(?!node_modules).*\.md$/.test(path),
+  );
+  const links = pages.flatMap((page) =>
+    [...readFileSync(join(folder, page), 'utf8').matchAll(/\]\((?!\w+:)([^)#\s]+)[^)]*\)/g)].map(([, target = '']) => ({
+      page,
+      target,
+    })),
+  );
+  if (links.length === 0) throw new Error('the manual has no links');
+  const dead = links.filter(({ page, target }) => !existsSync(join(folder, dirname(page), target)));
+  if (dead.length > 0) throw new Error(dead.map(({ page, target }) => `${target} in ${page}`).join(', '));
+}
+
 /** Runs a sample. It fails after the time limit if something prevents the test runner from exiting. */
 async function check({ sample, version, node }: Job): Promise<void> {
   const folder = join(projects, `${sample.name}-${version}`.replaceAll(/\W+/g, '-'));
@@ -77,6 +94,7 @@ async function check({ sample, version, node }: Job): Promise<void> {
 try {
   await install();
   await tally.check('the package contains the licences of all bundled packages', checkLicences);
+  await tally.check('the manual in the package has no dead links', checkLinks);
   const nodes = await Promise.all(NODE_VERSIONS.map(async (version) => ({ version, node: await nodeBinary(version) })));
   const jobs = samples
     .filter(({ name }) => name.includes(options.only))

@@ -16,16 +16,15 @@ jobs:
       - run: npm ci
       - run: npm test
 
-  # Tests that start `ottla` themselves, as in the examples for pytest, JUnit 5 and Go.
+  # The wheel brings its own Node.
   python:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-python@v6
         with:
-          node-version: 24
-      - run: npm install --global ./ottla-0.1.0.tgz
-      - run: pip install -r requirements.txt
+          python-version: '3.13'
+      - run: pip install ./ottla-0.1.0-py3-none-any.whl -r requirements.txt
       - run: pytest
 
   # One broker on localhost:9092 for all steps.

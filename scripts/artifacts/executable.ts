@@ -1,8 +1,12 @@
 /** Builds a single executable application from the Node that runs this script. */
+import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
+import { once } from 'node:events';
 import { chmodSync, copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { build } from 'esbuild';
+import { CACHE, TEST_BROKER_CACHE } from '../../src/cli/code-cache.ts';
 import { pack } from './archive.ts';
 import { root, run, version } from './checkout.ts';
 import { runtimeFiles } from './runtime.ts';
@@ -21,8 +25,23 @@ function nodeLicence(): Buffer {
   return readFileSync(path);
 }
 
+/** Runs a test broker until it has written V8's code caches, so that the first start of the executable has them. */
+async function makeCodeCaches(): Promise<void> {
+  const folder = join(root, 'dist/cli');
+  const flags = '--memory --host localhost --port 0 --no-metrics --no-schema-registry --control 127.0.0.1:0';
+  const args = [join(folder, 'main.js'), 'start', '--stop-with-stdin', '--log-level', 'error', ...flags.split(' ')];
+  const broker = spawn(process.execPath, args, { stdio: ['pipe', 'ignore', 'inherit'] });
+  const ended = once(broker, 'exit');
+  const areWritten = (): boolean => [CACHE, TEST_BROKER_CACHE].every((name) => existsSync(join(folder, name)));
+  for (let tries = 0; tries < 600 && broker.exitCode === null && !areWritten(); tries++) await sleep(100);
+  broker.kill();
+  await ended;
+  if (!areWritten()) throw new Error(`the broker has written no code cache to ${folder}`);
+}
+
 /** @param work an empty folder */
 export async function buildExecutable(path: string, work: string): Promise<void> {
+  await makeCodeCaches();
   const files = new Map<string, Buffer>(
     runtimeFiles('this machine').map((file) => [file, readFileSync(join(root, file))]),
   );

@@ -37,7 +37,8 @@ export function runtimeFiles(target: 'any machine' | 'this machine'): string[] {
     .filter(([folder, each]) => !(each.optional ?? each.devOptional) || (!isPortable && existsSync(join(root, folder))))
     .flatMap(([folder]) => filesIn(folder))
     .filter((path) => !UNUSED.test(path) && (PREBUILD.exec(path)?.[1] ?? machine) === machine);
-  const ofDist = filesIn('dist').filter((path) => !(isPortable && path.endsWith('.cache')));
+  const ownCache = `-${process.version}-${process.arch}.cache`;
+  const ofDist = filesIn('dist').filter((path) => !path.includes('.cache') || (!isPortable && path.endsWith(ownCache)));
   return ['package.json', 'LICENSE', ...ofDist, ...ofPackages].sort();
 }
 

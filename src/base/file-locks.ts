@@ -43,6 +43,8 @@ interface NativeLocks {
  * Locks of the optional package fs-native-extensions. Undefined where it is not installed or has no build for this machine.
  */
 export function nativeFileLocks(): FileLocks | undefined {
+  // The module needs functions of libuv. Without them, Deno ends the process at its first call.
+  if ('deno' in process.versions) return undefined;
   const require = createRequire(import.meta.url);
   let native: NativeLocks;
   try {

@@ -1,11 +1,11 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { spawnSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { buildSync } from 'esbuild';
-import { CACHE, SCRIPT } from './code-cache.ts';
+import { CACHE, SCRIPT, TEST_BROKER, TEST_BROKER_CACHE, type RunOptions } from './code-cache.ts';
 
 const built = mkdtempSync(join(tmpdir(), 'ottla-built-'));
 const compiled = join(built, 'code-cache.mjs');
@@ -17,15 +17,16 @@ afterAll(() => rmSync(built, { recursive: true }));
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'ottla-cache-'));
+  folder = join(mkdtempSync(join(tmpdir(), 'ottla-cache-')), 'cli');
+  for (const each of [folder, join(folder, '../testing')]) mkdirSync(each);
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(join(folder, '..'), { recursive: true }));
 
 /** Runs a script through the code cache for the given time. Returns its output. */
-function run(script: string, ms = 0): string {
+function run(script: string, ms = 0, options: RunOptions = {}): string {
   const program = `(function (require, __url, __import) { ${script}; setTimeout(() => {}, ${ms}); })`;
   writeFileSync(join(folder, SCRIPT), program);
-  const code = `import(${JSON.stringify(compiled)}).then(({ runCached }) => runCached(${JSON.stringify(folder)}))`;
+  const code = `import(${JSON.stringify(compiled)}).then(({ runCached }) => runCached(...${JSON.stringify([folder, options])}))`;
   const { stdout, stderr } = spawnSync(process.execPath, ['-e', code], { encoding: 'utf8' });
   return stdout + stderr;
 }
@@ -48,7 +49,16 @@ test('a script that ends at once writes no cache', () => {
   expect(existsSync(join(folder, CACHE))).toBe(false);
 });
 
-test('a damaged cache is ignored', () => {
+test('a damaged cache is ignored, and replaced', () => {
   writeFileSync(join(folder, CACHE), Buffer.alloc(1000, 7));
-  expect(run(script)).toBe(expected);
+  expect(run(script, 1_500)).toBe(expected);
+  expect(readFileSync(join(folder, CACHE))).not.toEqual(Buffer.alloc(1000, 7));
+});
+
+test('the test broker has a cache of its own, and runs once', () => {
+  writeFileSync(join(folder, TEST_BROKER), `console.log('é'); module.exports = { sep: require('node:path').posix.sep };`);
+  const importing = `for (const _ of [1, 2]) __import('${TEST_BROKER}').then(({ sep }) => console.log(sep))`;
+  expect(run(importing, 1_500, { withTestBroker: true })).toBe('é\n/\n/\n');
+  expect(readdirSync(folder)).toContain(TEST_BROKER_CACHE);
+  expect(run(importing, 0, { withTestBroker: true })).toBe('é\n/\n/\n');
 });

@@ -7,6 +7,11 @@ import { startClientCommand } from './client-call.ts';
 import { runCached } from './code-cache.ts';
 import { startScript } from './script-call.ts';
 
+if ('bun' in process.versions) {
+  console.error('ottla: Node 20 or newer is needed; Ottla does not run in Bun');
+  process.exit(1);
+}
+
 /** Duration of a start without log recovery. */
 const START_MS = 500;
 
@@ -31,9 +36,14 @@ setFlagsFromString('--no-parallel-scavenge');
 /** For commands that stream records: a larger young generation would keep their dead buffers longer, and save no time. */
 const keepYoungGenerationSmall = (): void => setFlagsFromString('--semi-space-growth-factor=1');
 
+function setFlagsOfStart(): void {
+  flags.start.forEach(setFlagsFromString);
+  systemClock.after(START_MS, () => flags.afterwards.forEach(setFlagsFromString));
+}
+
 if (startScript() || startClientCommand()) keepYoungGenerationSmall();
 else
-  runCached(fileURLToPath(new URL('.', import.meta.url)), () => {
-    flags.start.forEach(setFlagsFromString);
-    systemClock.after(START_MS, () => flags.afterwards.forEach(setFlagsFromString));
+  runCached(fileURLToPath(new URL('.', import.meta.url)), {
+    withTestBroker: process.argv[2] === 'start' && process.argv.some((word) => /^--control(=|$)/.test(word)),
+    onLoaded: setFlagsOfStart,
   });

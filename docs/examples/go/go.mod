@@ -2,7 +2,13 @@ module shop
 
 go 1.26.0
 
-require github.com/twmb/franz-go v1.22.2
+require (
+	github.com/twmb/franz-go v1.22.2
+	ottla v0.0.0
+)
+
+// The unpacked archive ottla-go-VERSION.tar.gz, or packages/go of a checkout.
+replace ottla => ../ottla-go
 
 require (
 	github.com/klauspost/compress v1.20.3 // indirect

@@ -6,13 +6,18 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"ottla"
 )
 
 func TestAnOrderIsPublishedAndRead(t *testing.T) {
-	broker := StartOttla(t)
-	broker.Call(t, "createTopics", object{"topics": []string{"orders"}})
+	broker := ottla.Start(t)
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	defer cancel()
+	if err := broker.CreateTopics(ctx, ottla.Topic{Name: "orders"}); err != nil {
+		t.Fatal(err)
+	}
 	client, err := kgo.NewClient(
-		kgo.SeedBrokers(broker.BootstrapServers),
+		kgo.SeedBrokers(broker.Addresses...),
 		kgo.ConsumerGroup("kitchen"),
 		kgo.ConsumeTopics("orders"),
 	)
@@ -20,14 +25,14 @@ func TestAnOrderIsPublishedAndRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer client.Close()
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
-	defer cancel()
 
 	order := &kgo.Record{Topic: "orders", Key: []byte("1"), Value: []byte("coffee")}
 	if err := client.ProduceSync(ctx, order).FirstErr(); err != nil {
 		t.Fatal(err)
 	}
-	broker.Call(t, "waitForRecords", object{"topic": "orders", "match": object{"key": "1", "value": "coffee"}})
+	if _, err := broker.WaitForRecords(ctx, "orders", ottla.Record{Key: "1", Value: "coffee"}); err != nil {
+		t.Fatal(err)
+	}
 
 	fetches := client.PollFetches(ctx)
 	if err := fetches.Err(); err != nil {

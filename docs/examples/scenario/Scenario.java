@@ -1,9 +1,3 @@
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,30 +8,14 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import ottla.Fault;
+import ottla.FaultRule;
+import ottla.Ottla;
+import ottla.ReceivedRecord;
+import ottla.Wait;
 
-/**
- * Faults and a moved clock, over HTTP, with kafka-clients and jackson-databind on the class path.
- *
- * <pre>
- * ottla start --memory --control 127.0.0.1:9405
- * java -cp 'libs/*' Scenario.java localhost:9092 http://127.0.0.1:9405
- * </pre>
- */
+/** Faults and a moved clock, with Ottla's jars and kafka-clients on the class path: java -cp 'libs/*' Scenario.java */
 public class Scenario {
-    static final ObjectMapper json = new ObjectMapper();
-    static final HttpClient http = HttpClient.newHttpClient();
-    static String control;
-
-    static JsonNode call(String name, Map<String, ?> parameters) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(control + "/" + name))
-                .header("content-type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(json.writeValueAsString(parameters)))
-                .build();
-        HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
-        if (response.statusCode() != 200) throw new AssertionError(response.body());
-        return json.readTree(response.body());
-    }
-
     static String read(KafkaConsumer<String, String> consumer, int count) {
         List<String> values = new ArrayList<>();
         while (values.size() < count)
@@ -46,42 +24,46 @@ public class Scenario {
     }
 
     public static void main(String[] args) throws Exception {
-        Map<String, Object> client = Map.of("bootstrap.servers", args[0]);
-        control = args[1];
+        try (Ottla broker = Ottla.start()) {
+            run(broker);
+        }
+    }
+
+    static void run(Ottla broker) throws Exception {
+        Map<String, Object> client = Map.of("bootstrap.servers", broker.bootstrapServers());
 
         try (var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
-            JsonNode moved = call("addFault", Map.of("api", "Produce", "error", "NOT_LEADER_OR_FOLLOWER", "times", 2));
+            Fault moved = broker.addFault(FaultRule.on("Produce").error("NOT_LEADER_OR_FOLLOWER").times(2));
             producer.send(new ProducerRecord<>("orders", "coffee")).get();
-            call("fault/wait", Map.of("fault", moved.get("fault"), "count", 2));
+            moved.await(Wait.count(2));
             System.out.println("coffee was sent again after 2 errors");
 
-            JsonNode lost = call("addFault", Map.of("api", "Produce", "close", "after", "times", 1));
+            Fault lost = broker.addFault(FaultRule.on("Produce").closeAfter().times(1));
             producer.send(new ProducerRecord<>("orders", "tea")).get();
-            call("fault/wait", Map.of("fault", lost.get("fault")));
+            lost.await();
             System.out.println("tea was sent again after its answer was lost");
         }
-        JsonNode written = call("records", Map.of("topic", "orders")).get("records");
-        System.out.println("written: " + String.join(", ", written.findValuesAsText("value")));
+        List<String> written = broker.records("orders").stream().map(ReceivedRecord::value).toList();
+        System.out.println("written: " + String.join(", ", written));
 
         Map<String, Object> member = Map.of(
-                "bootstrap.servers", args[0], "group.id", "kitchen", "auto.offset.reset", "earliest");
+                "bootstrap.servers", broker.bootstrapServers(), "group.id", "kitchen", "auto.offset.reset", "earliest");
         try (var consumer = new KafkaConsumer<>(member, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(List.of("orders"));
             System.out.println("read: " + read(consumer, 2));
 
-            JsonNode before = call("waitForGroup", Map.of("group", "kitchen"));
-            call("clock/advance", Map.of("duration", "8 days")); // retention.ms is 7 days
-            JsonNode after = call("waitForGroup", Map.of("group", "kitchen"));
+            List<Ottla.Member> before = broker.waitForGroup("kitchen");
+            broker.advanceClock(Duration.ofDays(8)); // retention.ms is 7 days
+            List<Ottla.Member> after = broker.waitForGroup("kitchen");
             if (!after.equals(before)) throw new AssertionError(after);
             System.out.println("the consumer is still a member after 8 days");
-            JsonNode left = call("records", Map.of("topic", "orders")).get("records");
-            System.out.println("records left: " + left.size());
+            System.out.println("records left: " + broker.records("orders").size());
 
-            call("produce", Map.of("topic", "orders", "records", List.of("cake")));
+            broker.produce("orders", "cake");
             System.out.println("read: " + read(consumer, 1));
         }
 
-        call("reset", Map.of());
+        broker.reset();
         try (Admin admin = Admin.create(client)) {
             System.out.println("topics after the reset: " + admin.listTopics().names().get().size());
         }

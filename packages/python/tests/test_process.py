@@ -1,6 +1,7 @@
 import socket
 import subprocess
 import sys
+import sysconfig
 import time
 from importlib.metadata import version
 from pathlib import Path
@@ -18,7 +19,7 @@ def is_open(address: str) -> bool:
 
 
 def test_the_command_has_the_version_of_the_package() -> None:
-    command = Path(sys.executable).with_name("ottla")
+    command = Path(sysconfig.get_path("scripts"), "ottla")
     assert subprocess.check_output([command, "--version"], text=True).strip() == version("ottla")
 
 

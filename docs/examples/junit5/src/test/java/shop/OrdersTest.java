@@ -10,33 +10,26 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.ExtendWith;
+import ottla.Ottla;
+import ottla.OttlaExtension;
+import ottla.TestRecord;
 
+@ExtendWith(OttlaExtension.class)
 class OrdersTest {
-    @RegisterExtension
-    static final Ottla broker = new Ottla();
-
-    @BeforeEach
-    void empty() throws Exception {
-        broker.call("reset", "{}");
-    }
-
     @Test
-    void anOrderIsPublished() throws Exception {
+    void anOrderIsPublished(Ottla broker) throws Exception {
         Map<String, Object> configs = Map.of("bootstrap.servers", broker.bootstrapServers());
         try (var producer = new KafkaProducer<>(configs, new StringSerializer(), new StringSerializer())) {
             producer.send(new ProducerRecord<>("orders", "1", "coffee")).get();
         }
-        broker.call("waitForRecords", """
-                {"topic": "orders", "match": {"key": "1", "value": "coffee"}}""");
+        broker.waitForRecords("orders", TestRecord.of("coffee").key("1"));
     }
 
     @Test
-    void theKitchenReadsAnOrder() throws Exception {
-        broker.call("produce", """
-                {"topic": "orders", "records": ["tea"]}""");
+    void theKitchenReadsAnOrder(Ottla broker) {
+        broker.produce("orders", "tea");
         Map<String, Object> configs = Map.of(
                 "bootstrap.servers", broker.bootstrapServers(),
                 "group.id", "kitchen",

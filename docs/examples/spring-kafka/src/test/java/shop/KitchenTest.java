@@ -2,26 +2,21 @@ package shop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.kafka.core.KafkaTemplate;
-import org.springframework.test.annotation.DirtiesContext;
-import org.springframework.test.context.DynamicPropertyRegistry;
-import org.springframework.test.context.DynamicPropertySource;
+import ottla.Ottla;
+import ottla.Wait;
+import ottla.spring.EmbeddedKafka;
 
 @SpringBootTest(properties = "spring.kafka.consumer.auto-offset-reset=earliest")
-@DirtiesContext // the listeners stop before the broker does
+@EmbeddedKafka(topics = "orders")
 class KitchenTest {
-    @RegisterExtension
-    static final Ottla broker = new Ottla();
-
-    @DynamicPropertySource
-    static void kafka(DynamicPropertyRegistry registry) {
-        registry.add("spring.kafka.bootstrap-servers", broker::bootstrapServers);
-    }
+    @Autowired
+    Ottla broker;
 
     @Autowired
     KafkaTemplate<String, String> orders;
@@ -32,8 +27,7 @@ class KitchenTest {
     @Test
     void theKitchenMakesWhatIsOrdered() throws Exception {
         orders.send("orders", "coffee").get();
-        broker.call("waitForZeroLag", """
-                {"group": "kitchen", "timeout": 20000}""");
+        broker.waitForZeroLag("kitchen", Wait.timeout(Duration.ofSeconds(20)));
         assertEquals(List.of("coffee"), kitchen.made());
     }
 }
