@@ -40,6 +40,8 @@ function validator(draft: Draft): Ajv {
           ? new Ajv2020(OPTIONS)
           : new Ajv(OPTIONS);
   for (const keyword of UNCHECKED) made.removeKeyword(keyword);
+  // Compiles before caching: a time limit can interrupt the compilation, and ajv is unusable after that.
+  made.getSchema(url);
   validators.set(url, made);
   return made;
 }
