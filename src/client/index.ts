@@ -104,8 +104,8 @@ export {
   type TopicPartition,
 } from './partitions.ts';
 export { clientProperties, readClientProperties, readPropertiesLayer } from './properties/client-properties.ts';
-export { mergeLayers } from './properties/librdkafka.ts';
-export { createClient, parseBootstrapServers, type ClientEnvironment } from './properties/create-client.ts';
+export { jaasText, mergeLayers } from './properties/librdkafka.ts';
+export { connectOf, createClient, parseBootstrapServers, type ClientEnvironment } from './properties/create-client.ts';
 export { ClientPropertiesError, numberIn } from './properties/values.ts';
 export {
   brokerTransport,

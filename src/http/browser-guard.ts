@@ -12,6 +12,8 @@ export interface BrowserRules {
   readonly hostNames: readonly string[];
   /** With TLS, the browser checks the host name against the certificate. */
   readonly hasTls: boolean;
+  /** Whether the interface has pages of its own, which may use it. */
+  readonly hasPages?: boolean | undefined;
 }
 
 interface RequestHead {
@@ -35,7 +37,7 @@ export function parseOrigin(text: string): string | undefined {
 export function browserRefusal({ method, headers }: RequestHead, rules: BrowserRules): string | undefined {
   const { origin, host = '', 'sec-fetch-site': site = 'none' } = headers;
   if (rules.allowedOrigins.includes(ANY_ORIGIN) || !isFromBrowser(headers)) return undefined;
-  if (origin !== undefined)
+  if (origin !== undefined && !isOwnPage(headers, rules))
     return rules.allowedOrigins.includes(origin) ? undefined : `the origin ${origin} is not allowed`;
   if (!isOwnHost(host, rules)) return `a browser may not use the host name ${host}; use localhost or an IP address`;
   // A page cannot read the document that one of its links opens.
@@ -50,9 +52,10 @@ export const isPreflight = ({ method, headers }: RequestHead): boolean =>
   method === 'OPTIONS' && headers.origin !== undefined && headers['access-control-request-method'] !== undefined;
 
 /** The CORS headers of the response to a request that may pass. */
-export function corsHeaders(request: RequestHead, { allowedOrigins }: BrowserRules): Record<string, string> {
+export function corsHeaders(request: RequestHead, rules: BrowserRules): Record<string, string> {
+  const { allowedOrigins } = rules;
   const { origin, 'access-control-request-headers': requested = '' } = request.headers;
-  if (origin === undefined) return {};
+  if (origin === undefined || isOwnPage(request.headers, rules)) return {};
   return {
     vary: 'Origin',
     // Only a named origin may use the password that the browser has stored.
@@ -76,6 +79,9 @@ function isFromBrowser(headers: IncomingHttpHeaders): boolean {
   const agent = headers['user-agent'] ?? '';
   return agent.startsWith('Mozilla/') && !agent.includes('PowerShell/');
 }
+
+const isOwnPage = ({ origin, host }: IncomingHttpHeaders, { hasPages, hasTls }: BrowserRules): boolean =>
+  hasPages === true && origin === `${hasTls ? 'https' : 'http'}://${host}`;
 
 function isOwnHost(host: string, { allowedOrigins, hostNames, hasTls }: BrowserRules): boolean {
   const name = host.toLowerCase().replace(/\.?(:\d*)?$/, '');

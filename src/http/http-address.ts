@@ -32,3 +32,6 @@ export function formatAddress({ host, port }: HttpAddress): string {
 /** The URL of an endpoint for clients on this machine. */
 export const formatUrl = (endpoint: Omit<HttpEndpoint, 'hasUsers'>): string =>
   `${endpoint.hasTls ? 'https' : 'http'}://${formatAddress(endpoint)}`;
+
+export const isLoopback = (host: string): boolean =>
+  host === 'localhost' || host === '::1' || /^127\.\d+\.\d+\.\d+$/.test(host);

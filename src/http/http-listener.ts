@@ -25,6 +25,8 @@ export interface HttpListenerOptions {
    * headers, ms. The time of the handler does not count.
    */
   readonly timeoutMs: number;
+  /** Whether the handler serves pages, whose requests pass the guard. */
+  readonly hasPages?: boolean;
   /** Called for the first connection. */
   readonly load: () => Promise<RequestHandler>;
   readonly clock: Clock;
@@ -156,7 +158,7 @@ export class HttpListener {
   }
 
   async #load(): Promise<(socket: Socket) => void> {
-    const { load, listener, security, timeoutMs, keepsAlive } = this.#options;
+    const { load, listener, security, timeoutMs, keepsAlive, hasPages } = this.#options;
     const { createServer: createHttpServer } = await inOwnTurn(() => import('node:http'));
     // Node loads the classes of `fetch` on first use.
     await inOwnTurn(() => Response);
@@ -171,6 +173,7 @@ export class HttpListener {
       allowedOrigins: listener.allowedOrigins ?? [],
       hostNames: [listener.host.toLowerCase(), hostname().toLowerCase()],
       hasTls: security?.secure !== undefined,
+      hasPages,
     };
     const limits = { maxHeaderSize: MAX_HEADER_BYTES, keepAliveTimeout: timeoutMs };
     const server = createHttpServer(limits, (request, response) => {

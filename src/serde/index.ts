@@ -8,6 +8,7 @@ export {
   type RegistryAddress,
   type RegistryTransport,
 } from './registry-client.ts';
+export { registryTls } from './registry-tls.ts';
 export { bytesOfBase64 } from './scalars.ts';
 export { hasSchemaId, Serde, type Decoded, type Encoder, type SchemaChoice } from './serde.ts';
 export { checkedTime, hasTimeZone } from './times.ts';

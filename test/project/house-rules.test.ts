@@ -30,7 +30,9 @@ const LAYERS: Readonly<Record<string, number>> = {
   server: 7,
   metrics: 7,
   broker: 8,
-  testing: 9,
+  records: 8,
+  console: 9,
+  testing: 10,
   commands: 9,
   'kafka-scripts': 10,
   cli: 11,
@@ -187,6 +189,8 @@ const RULES: readonly Rule[] = [
 const paths = readdirSync(root, { recursive: true, encoding: 'utf8' });
 const sources = paths
   .filter((path) => path.endsWith('.ts') && !path.endsWith('.test.ts') && !path.endsWith('.check.ts'))
+  // The console's page runs in a browser.
+  .filter((path) => !path.startsWith('console/page/'))
   .map((path) => parse(path, readFileSync(join(root, path), 'utf8')));
 
 test('the sources are found', () => {

@@ -23,6 +23,8 @@ export interface ConsumedRecord extends PartitionOffset {
   readonly key: Buffer | null;
   readonly value: Buffer | null;
   readonly headers: readonly RecordHeader[];
+  /** Only with `keepsAborted`. */
+  readonly isAborted?: true;
 }
 
 export type FetchedPartition = FetchResponse['responses'][number]['partitions'][number];
@@ -45,7 +47,7 @@ const MAX_RECORDS = 500;
 const MAX_BYTES = 1024 * 1024;
 
 /** Decodes the records of a range piece by piece, without markers and aborted transactions (CompletedFetch). */
-export async function* decodeFetched(fetched: FetchedPartition, range: OffsetRange): AsyncGenerator<Decoded, void> {
+export async function* decodeFetched(fetched: FetchedPartition, range: OffsetRange, keepsAborted = false): AsyncGenerator<Decoded, void> {
   const aborted = new AbortedTransactions(fetched);
   let records: ConsumedRecord[] = [];
   let [next, bytes] = [range.offset, 0];
@@ -53,10 +55,11 @@ export async function* decodeFetched(fetched: FetchedPartition, range: OffsetRan
     for (const batch of batchesOf(fetched.records ?? Buffer.alloc(0))) {
       if (!batch.isValid()) throw new Error('the checksum is wrong');
       if (!isCompressionReady(batch.compressionType)) await prepareCompression(batch.compressionType);
-      if (aborted.isVisible(batch)) {
+      const isVisible = aborted.isVisible(batch);
+      if (isVisible || (keepsAborted && !batch.isControl)) {
         const cursor = cursorOf(batch);
         bytes += cursor.bytes.length;
-        while (fill(records, cursor, batch, range)) {
+        while (fill(records, cursor, batch, range, isVisible)) {
           yield { records, next: (next = cursor.offset + 1) };
           records = [];
         }
@@ -79,14 +82,15 @@ const cursorOf = (batch: RecordBatch): RecordCursor =>
   openRecords(batch, { maxBytes: MAX_DECOMPRESSED_BYTES, offsets: 'any offsets' });
 
 /** Returns true if `records` is full, and false at the end of the batch or range. */
-function fill(records: ConsumedRecord[], cursor: RecordCursor, batch: RecordBatch, range: OffsetRange): boolean {
+function fill(records: ConsumedRecord[], cursor: RecordCursor, batch: RecordBatch, range: OffsetRange, isVisible: boolean): boolean {
   const { topic, partition } = range;
   const { timestampType, partitionLeaderEpoch: leaderEpoch } = batch;
   while (cursor.next() && cursor.offset < range.end) {
     if (cursor.offset < range.offset) continue;
     const { offset, timestampMs, key, value } = cursor;
     const headers = cursor.headers();
-    records.push({ topic, partition, offset, timestampMs, timestampType, leaderEpoch, key, value, headers });
+    const record = { topic, partition, offset, timestampMs, timestampType, leaderEpoch, key, value, headers };
+    records.push(isVisible ? record : { ...record, isAborted: true });
     if (records.length === MAX_RECORDS) return true;
   }
   return false;

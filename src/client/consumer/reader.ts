@@ -13,6 +13,8 @@ export interface ReaderOptions extends FetchOptions {
   /** Where to continue if an offset is outside the log; `none` fails. By default at the nearer end of the log. */
   readonly offsetReset?: 'earliest' | 'latest' | 'none' | undefined;
   readonly maxWaitMs?: number | undefined;
+  /** With `read_committed`, returns the records of aborted transactions too, marked. */
+  readonly keepsAborted?: boolean | undefined;
   /** If set, the reader reports unavailable partitions and keeps trying. Otherwise it fails after the timeout of the client. */
   readonly onUnavailable?: ((error: KafkaError) => void) | undefined;
 }
@@ -180,7 +182,7 @@ export class Reader {
       const part = partOf(cursor);
       const error = part && errorIn(part, partitionName(cursor));
       if (error !== undefined && error.code !== ErrorCode.OFFSET_OUT_OF_RANGE) return error;
-      if (part?.records?.length) this.#fetched.push({ cursor, pieces: decodeFetched(part, { ...cursor }) });
+      if (part?.records?.length) this.#fetched.push({ cursor, pieces: decodeFetched(part, { ...cursor }, this.#options.keepsAborted) });
       else cursor.isBusy = false;
       // The rest of the range was compacted, or belongs to an open transaction.
       if (isEmpty && error === undefined && part !== undefined && part.highWatermark >= cursor.end)

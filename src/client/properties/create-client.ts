@@ -50,7 +50,8 @@ export function parseBootstrapServers(list: string): Address[] {
   });
 }
 
-async function connectOf(properties: Properties, environment: ClientEnvironment): Promise<Connect> {
+/** Opens connections with the TLS and SASL of the properties. */
+export async function connectOf(properties: Properties, environment: ClientEnvironment): Promise<Connect> {
   const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
   const protocol = choiceIn(properties, 'security.protocol', protocols) ?? 'PLAINTEXT';
   if (protocol === 'PLAINTEXT') return connectTcp;

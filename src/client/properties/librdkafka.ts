@@ -133,7 +133,7 @@ const pairs = (text: string | undefined, separator: RegExp): JaasOption[] =>
     .filter((pair) => pair.includes('='))
     .map((pair) => [pair.slice(0, pair.indexOf('=')).trim(), pair.slice(pair.indexOf('=') + 1)]);
 
-function jaasText(module: string, options: readonly JaasOption[]): string {
+export function jaasText(module: string, options: readonly JaasOption[]): string {
   const texts = options.map(([name, value]) => ` ${name}="${value.replace(/["\\]/g, '\\$&')}"`);
   return `org.apache.kafka.common.security.${module} required${texts.join('')};`;
 }

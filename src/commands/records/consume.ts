@@ -1,10 +1,9 @@
-import { Command, Option } from 'commander';
+import { InvalidArgumentError, Command, Option } from 'commander';
+import { MAX_LAST } from '../../records/index.ts';
 import type { Define } from '../session/action.ts';
 import { duration, listOf, repeated, wholeNumber } from '../session/arguments.ts';
 import { Consuming, type ConsumeOptions } from './consuming.ts';
-import { MAX_LAST } from './last-records.ts';
 import { FIELD_NAMES, unescaped } from './record-formats.ts';
-import { regularExpression } from './selection.ts';
 
 export function consumeCommand(define: Define): Command {
   const anyNumber = wholeNumber(0, Number.MAX_SAFE_INTEGER);
@@ -46,4 +45,12 @@ export function consumeCommand(define: Define): Command {
   return define(command, async (session, topics: string[], options: ConsumeOptions) =>
     new Consuming(session, await session.client(), await session.properties(), options).run(topics),
   );
+}
+
+function regularExpression(text: string): RegExp {
+  try {
+    return text.startsWith('(?i)') ? new RegExp(text.slice(4), 'i') : new RegExp(text);
+  } catch (error) {
+    throw new InvalidArgumentError((error as Error).message);
+  }
 }

@@ -13,16 +13,13 @@ import {
   type TopicPartition,
 } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
+import { isDecodeError, lastRecords, LF, Schemas, selection, type Filters, type Select, type ShownRecord } from '../../records/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { counted } from '../output/text.ts';
 import { pointInTime, UsageError } from '../session/arguments.ts';
 import { REGISTRY_URL } from '../session/connection.ts';
 import type { Session } from '../session/session.ts';
-import { lastRecords } from './last-records.ts';
-import { LF } from './lines.ts';
 import { jsonFormat, templateFormat, type Format } from './record-formats.ts';
-import { isDecodeError, Schemas } from './schemas.ts';
-import { selection, type Filters, type Select, type ShownRecord } from './selection.ts';
 
 export interface ConsumeOptions extends Filters {
   readonly follow?: boolean;
@@ -67,7 +64,7 @@ export class Consuming {
     this.#reading = readingOf(options, properties, client.clock.now());
     const { json, long, format = long === true ? LONG_FORMAT : '%v\n', raw, group } = options;
     this.#format = json === true ? jsonFormat : templateFormat(format, session.terminal.stdout.isTTY === true);
-    const schemas = new Schemas(session, (error) => {
+    const schemas = new Schemas(() => session.registry(), (error) => {
       if (isDecodeError(error)) this.#warn('bytes', `Some records are printed as bytes: ${error.message}`);
       else if (properties.has(REGISTRY_URL))
         throw new Error(`${error.message}\n--raw prints records without the registry`);

@@ -1,9 +1,8 @@
 import { resolve } from 'node:path';
 import { addAbortSignal } from 'node:stream';
 import { streamOfFile } from '../../base/index.ts';
+import { cleanText, isBlank, JsonSplitter, Parts, readLines, type Encoding, type Item } from '../../records/index.ts';
 import type { Session } from '../session/session.ts';
-import { isBlank, JsonSplitter, type Item } from './json-splitter.ts';
-import { cleanText, Parts, readLines, type Encoding } from './lines.ts';
 
 /** How the input is divided into records. */
 export type Framing = 'lines' | 'json' | 'whole';

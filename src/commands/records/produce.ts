@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import { describeConfigs, describeTopics, Producer, producerOptions, type Client } from '../../client/index.ts';
+import { ENCODINGS } from '../../records/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { COMPRESSION_TYPES, type CompressionType } from '../../wire/records/index.ts';
 import { counted } from '../output/text.ts';
@@ -8,7 +9,6 @@ import type { Define } from '../session/action.ts';
 import { assignment, oneOf, repeated, UsageError, wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
 import { Input } from './input.ts';
-import { ENCODINGS } from './lines.ts';
 import { unescaped } from './record-formats.ts';
 import { framingOf, recordParser, type ParseRecord, type ParserOptions } from './record-parser.ts';
 

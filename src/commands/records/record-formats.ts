@@ -1,9 +1,8 @@
 import { isUtf8 } from 'node:buffer';
 import { isoTime } from '../../base/index.ts';
-import { exactJson, type Decoded } from '../../serde/index.ts';
+import { contentOf, jsonOf, type ShownRecord } from '../../records/index.ts';
 import { printable } from '../output/text.ts';
 import { UsageError } from '../session/arguments.ts';
-import { contentOf, type ShownRecord } from './selection.ts';
 
 /** Returns the output for records, with its line ends. */
 export type Format = (records: readonly ShownRecord[]) => Buffer;
@@ -11,31 +10,6 @@ export type Format = (records: readonly ShownRecord[]) => Buffer;
 /** One JSON object in each line, from which `produce --json` restores every byte. */
 export const jsonFormat: Format = (records) =>
   Buffer.from(records.map((record) => `${printable(jsonOf(record))}\n`).join(''));
-
-function jsonOf({
-  topic,
-  partition,
-  offset,
-  timestampMs,
-  key,
-  value,
-  headers,
-  decodedKey,
-  decodedValue,
-}: ShownRecord): string {
-  const place = `"topic":${JSON.stringify(topic)},"partition":${partition},"offset":${offset},"timestamp":${timestampMs}`;
-  const listed = headers.map((header) => `{"key":${JSON.stringify(header.key)},${jsonFields('value', header.value)}}`);
-  return `{${place},${jsonFields('key', key, decodedKey)},${jsonFields('value', value, decodedValue)},"headers":[${listed.join()}]}`;
-}
-
-function jsonFields(name: string, bytes: Buffer | null, decoded?: Decoded): string {
-  if (bytes === null) return `"${name}":null`;
-  if (decoded === undefined && bytes[0] !== 0 && isUtf8(bytes)) return `"${name}":${JSON.stringify(bytes.toString())}`;
-  const base64 = `"${name}Base64":"${bytes.toString('base64')}"`;
-  return decoded === undefined
-    ? base64
-    : `"${name}":${exactJson(decoded.value)},"${name}SchemaId":${decoded.schemaId},${base64}`;
-}
 
 type Field = (record: ShownRecord) => Buffer;
 

@@ -1,13 +1,9 @@
-import { isUtf8 } from 'node:buffer';
 import type { ProducerRecord } from '../../client/index.ts';
-import { parseExactJson, type Encoder } from '../../serde/index.ts';
+import { checkText, compactJson, isDecodeError, jsonIn, readJsonRecord, schemaChoice, Schemas, type Encoding, type Part, type PartSchema } from '../../records/index.ts';
+import type { Encoder } from '../../serde/index.ts';
 import { UsageError, type Assignment } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
 import type { Framing } from './input.ts';
-import { readJsonRecord, type Part, type PartSchema } from './json-record.ts';
-import { compactJson } from './json-splitter.ts';
-import type { Encoding } from './lines.ts';
-import { isDecodeError, schemaChoice, Schemas } from './schemas.ts';
 
 export interface ParserOptions {
   readonly json?: boolean;
@@ -48,7 +44,7 @@ export function framingOf({
 
 /** Rejects if a schema of the options is not registered. */
 export async function recordParser(session: Session, topic: string, options: ParserOptions): Promise<ParseRecord> {
-  const schemas = new Schemas(session, (error) => {
+  const schemas = new Schemas(() => session.registry(), (error) => {
     if (!isDecodeError(error))
       session.output.note(`Records with schemas are copied from their Base64 fields unchecked: ${error.message}`);
   });
@@ -124,19 +120,3 @@ function valueParser(
 const encoded = (bytes: Buffer, encode: Encoder | undefined): Buffer =>
   encode === undefined ? bytes : encode(jsonIn(bytes));
 
-function checkText(bytes: Buffer): void {
-  // Zero bytes are valid UTF-8, but here they come from UTF-16 or UTF-32 without a mark.
-  if (!isUtf8(bytes) || bytes.includes(0))
-    throw new Error(
-      'the text is not UTF-8: name its encoding, such as --encoding windows-1252, or keep the bytes with --encoding binary',
-    );
-}
-
-function jsonIn(bytes: Buffer): unknown {
-  checkText(bytes);
-  try {
-    return parseExactJson(bytes.toString());
-  } catch (cause) {
-    throw new Error(`invalid JSON: ${(cause as Error).message}`, { cause });
-  }
-}

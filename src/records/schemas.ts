@@ -1,17 +1,16 @@
-import { hasSchemaId, Serde, type Decoded, type Encoder, type SchemaChoice } from '../../serde/index.ts';
-import type { Session } from '../session/session.ts';
+import { hasSchemaId, Serde, type Decoded, type Encoder, type RegistryClient, type SchemaChoice } from '../serde/index.ts';
 
 /** Decodes and encodes through the schema registry, which it contacts only for records that need it. */
 export class Schemas {
-  readonly #session: Session;
+  readonly #registry: () => Promise<RegistryClient>;
   readonly #onProblem: (error: Error) => void;
   readonly #encoders = new Map<string, Promise<Encoder>>();
   #serde: Promise<Serde> | undefined;
   #isUnavailable = false;
 
   /** @param onProblem gets the errors of `decode`, and may throw them */
-  constructor(session: Session, onProblem: (error: Error) => void) {
-    this.#session = session;
+  constructor(registry: () => Promise<RegistryClient>, onProblem: (error: Error) => void) {
+    this.#registry = registry;
     this.#onProblem = onProblem;
   }
 
@@ -39,7 +38,7 @@ export class Schemas {
   }
 
   #open(): Promise<Serde> {
-    return (this.#serde ??= this.#session.registry().then((registry) => new Serde(registry)));
+    return (this.#serde ??= this.#registry().then((registry) => new Serde(registry)));
   }
 }
 

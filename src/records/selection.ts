@@ -1,6 +1,5 @@
-import { InvalidArgumentError } from 'commander';
-import type { ConsumedRecord } from '../../client/index.ts';
-import { exactJson, type Decoded } from '../../serde/index.ts';
+import type { ConsumedRecord } from '../client/index.ts';
+import { exactJson, type Decoded } from '../serde/index.ts';
 import type { Schemas } from './schemas.ts';
 
 export interface ShownRecord extends ConsumedRecord {
@@ -73,10 +72,3 @@ function headerTest(filter: string): Test {
     headers.some(({ key, value }) => key === name && (wanted === undefined || value?.toString() === wanted));
 }
 
-export function regularExpression(text: string): RegExp {
-  try {
-    return text.startsWith('(?i)') ? new RegExp(text.slice(4), 'i') : new RegExp(text);
-  } catch (error) {
-    throw new InvalidArgumentError((error as Error).message);
-  }
-}

@@ -1,7 +1,8 @@
-/** Reads the records of `produce --json`. `consume --json` writes them: see record-formats.ts. */
-import type { ProducerRecord } from '../../client/index.ts';
-import { bytesOfBase64, checkedTime, exactJson, isPlainObject, type Encoder } from '../../serde/index.ts';
-import type { RecordHeader } from '../../wire/records/index.ts';
+/** Reads the records of `produce --json`. `consume --json` writes them: see record-json.ts. */
+import { isUtf8 } from 'node:buffer';
+import type { ProducerRecord } from '../client/index.ts';
+import { bytesOfBase64, checkedTime, exactJson, isPlainObject, parseExactJson, type Encoder } from '../serde/index.ts';
+import type { RecordHeader } from '../wire/records/index.ts';
 import type { Schemas } from './schemas.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -114,4 +115,21 @@ function headersOf(headers: unknown): RecordHeader[] {
     if (typeof fields['key'] !== 'string') throw new Error(`a header has no text as its "key": ${advice}`);
     return { key: fields['key'], value: plainBytes(fields, 'value') };
   });
+}
+
+export function checkText(bytes: Buffer): void {
+  // Zero bytes are valid UTF-8, but here they come from UTF-16 or UTF-32 without a mark.
+  if (!isUtf8(bytes) || bytes.includes(0))
+    throw new Error(
+      'the text is not UTF-8: name its encoding, such as --encoding windows-1252, or keep the bytes with --encoding binary',
+    );
+}
+
+export function jsonIn(bytes: Buffer): unknown {
+  checkText(bytes);
+  try {
+    return parseExactJson(bytes.toString());
+  } catch (cause) {
+    throw new Error(`invalid JSON: ${(cause as Error).message}`, { cause });
+  }
 }
