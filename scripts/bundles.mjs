@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import { consolePage } from './console-page.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -36,6 +37,7 @@ const apart = {
   releases: { entry: 'src/server/imitation/releases.ts', imported: /\/releases\.ts$/ },
   'streams-groups': { entry: 'src/groups/streams/streams-kind.ts', imported: /\/streams-kind\.ts$/ },
   codecs: { entry: 'src/serde/codecs/codec-of.ts', imported: /\/codec-of\.ts$/ },
+  console: { entry: 'src/console/server/console-app.ts', imported: /\/console-app\.ts$/ },
 };
 
 /** The same for modules that the test broker does not need. */
@@ -111,6 +113,7 @@ async function bundles() {
     banner,
     external: externalBut('commander', 'jose', 'hono'),
   });
+  const page = await consolePage(root);
   const body = program.outputFiles[0].text.replaceAll(/(?<![\w$.])import\(/g, '__import(');
   return {
     files: {
@@ -119,9 +122,10 @@ async function bundles() {
       'cli/program.cjs': `(function (require, __url, __import) {${body}\n})\n`,
       ...besideTesting.files,
       ...programApart.files,
+      ...page.files,
     },
     metafiles: [
-      ...[testing, launch, program].map(({ metafile }) => metafile),
+      ...[testing, launch, program, page].map(({ metafile }) => metafile),
       ...besideTesting.metafiles,
       ...programApart.metafiles,
     ],

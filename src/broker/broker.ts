@@ -5,6 +5,7 @@ import type { MetadataImage } from '../metadata/index.ts';
 import type { Connect } from '../network/index.ts';
 import type { Replicas } from '../replication/index.ts';
 import type { ConnectionContext, Interceptor, KeptPorts, OwnRequests } from '../server/index.ts';
+import type { ConsoleAccess } from './console-access.ts';
 import type { RegistryListener } from './schema-registry.ts';
 import type { ListenerPlan } from './settings.ts';
 
@@ -41,6 +42,7 @@ export interface Broker {
   readonly request: OwnRequests;
   /** For a client that reaches the whole cluster with the rights of this broker. */
   readonly access: BrokerAccess;
+  readonly forConsole: ConsoleAccess;
   /** The partitions on this broker. */
   readonly replicas: Pick<Replicas, 'replica' | 'leader' | 'checkpointLogStarts'>;
   /** Gives these group members more time to send heartbeats and to rejoin. */

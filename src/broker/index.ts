@@ -1,5 +1,7 @@
 export { startClusterRegistry, type ClusterRegistry } from './cluster-registry.ts';
 export { clusterTransport } from './cluster-transport.ts';
+export type { BrokerActivity } from './console-access.ts';
+export { openSecurity } from './security.ts';
 export type { RegistryListener } from './schema-registry.ts';
 export {
   UnusableConfigError,

@@ -29,7 +29,7 @@ export interface PartitionsOptions {
   readonly connect: Connect;
   /** The clock for replication. */
   readonly clusterClock: Clock;
-  readonly controls: BrokerControls | undefined;
+  readonly controls: Pick<BrokerControls, 'onGroupEvent' | 'usedProducerIds'> | undefined;
 }
 
 /** Creates the replicas and coordinators. They open and close logs when they get the metadata (`follow-metadata.ts`). */

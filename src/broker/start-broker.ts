@@ -8,6 +8,7 @@ import type { Broker, BrokerExtras, Environment } from './broker.ts';
 import { Cleanups } from './cleanups.ts';
 import { clientRequests } from './client-requests.ts';
 import { clusterIdToJoin, hasRemoteController, openCluster } from './cluster.ts';
+import { consoleAccess, Rebalances } from './console-access.ts';
 import { CurrentConfig, type BrokerContext } from './context.ts';
 import { reportCordoned, reportFailures } from './controller-reports.ts';
 import { quotaWindows } from './effective-configs.ts';
@@ -116,7 +117,9 @@ async function start(
   failWhenReplaced(context, cluster, storage.metadataFailed);
   current.update(cluster.image());
 
-  const partitions = openPartitions(context, { directories, cluster, connect, clusterClock, controls });
+  const rebalances = new Rebalances(clock, controls?.onGroupEvent);
+  const ofPartitions = { ...controls, onGroupEvent: rebalances.add };
+  const partitions = openPartitions(context, { directories, cluster, connect, clusterClock, controls: ofPartitions });
   const { replicas, coordinators, producerIds, throttles } = partitions;
   reportFailures(cluster, directories, environment);
   await followMetadata(context, cluster, partitions, ({ isOfThisBroker }) => {
@@ -241,6 +244,7 @@ async function start(
     image: () => cluster.image(),
     request,
     access,
+    forConsole: consoleAccess(context, { pipeline, listening, security, rebalances }),
     replicas,
     postponeTimeouts: (memberIds, byMs) => groups.postponeTimeouts(memberIds, byMs),
     async cleanLogs() {

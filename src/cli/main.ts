@@ -1,5 +1,6 @@
 import { createRequire } from 'node:module';
 import { Command } from 'commander';
+import { consoleCommand } from './console-command.ts';
 import { controllerCommand } from './controller/controller-command.ts';
 import { logCommand } from './log.ts';
 import { configureUsageErrors } from './misuse.ts';
@@ -24,8 +25,11 @@ const program = new Command('ottla')
 
 async function run(): Promise<void> {
   // The client commands would add to the start time and the memory of a broker.
-  if (!program.commands.some((command) => command.name() === process.argv[2]))
-    (await import('../commands/index.ts')).addClientCommands(program, process);
+  if (!program.commands.some((command) => command.name() === process.argv[2])) {
+    const commands = await import('../commands/index.ts');
+    program.addCommand(consoleCommand(commands));
+    commands.addClientCommands(program, process);
+  }
   configureUsageErrors(program);
   await program.parseAsync();
 }

@@ -1,7 +1,7 @@
 /** The lines of the ready message about everything that can be used without signing in. */
 import { listenerForHttp, type ListenerPlan, type NodeSettings } from '../broker/index.ts';
 import { listenerProtocol, NODE_LISTENER, type BrokerConfig } from '../config/index.ts';
-import type { HttpEndpoint } from '../http/index.ts';
+import { isLoopback, type HttpEndpoint } from '../http/index.ts';
 import type { ControlEndpoint } from './control-address.ts';
 
 /** The line about the control API of a node with security; otherwise empty. */
@@ -51,7 +51,7 @@ function requiresSignIn(config: BrokerConfig, listener: string): boolean {
   return listenerProtocol(config, listener) === 'SSL' && requiresCertificate(config, listener);
 }
 
-function httpRequiresSignIn(config: BrokerConfig, { hasTls, hasUsers }: HttpEndpoint): boolean {
+export function httpRequiresSignIn(config: BrokerConfig, { hasTls, hasUsers }: HttpEndpoint): boolean {
   const listener = listenerForHttp(config);
   return (hasUsers && !takesUnsignedTokens(config, listener)) || (hasTls && requiresCertificate(config, listener));
 }
@@ -70,6 +70,3 @@ function takesUnsignedTokens(config: BrokerConfig, listener: string): boolean {
     !own('server.callback.handler.class').includes('OAuthBearerValidatorCallbackHandler')
   );
 }
-
-const isLoopback = (host: string): boolean =>
-  host === 'localhost' || host === '::1' || /^127\.\d+\.\d+\.\d+$/.test(host);

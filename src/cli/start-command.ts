@@ -2,6 +2,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { controlAddress, controlEndpoint, controlTokenOption } from './control-address.ts';
 import { logFormatOption, logLevelOption } from './log-options.ts';
 import { DEFAULT_SECURE_FOLDER } from './secure-folder.ts';
+import { consoleOptions, parsePort } from './start-console.ts';
 import { DEFAULT_DATA_DIR, DEFAULT_METRICS_PORT, DEFAULT_PORT, DEFAULT_REGISTRY_PORT } from './start-settings.ts';
 import { start, type StartCommandOptions } from './start.ts';
 
@@ -9,6 +10,7 @@ import { start, type StartCommandOptions } from './start.ts';
 const MAX_BROKERS = 99;
 
 export function startCommand(): Command {
+  const [consolePort, consoleHost, consoleOrigin] = consoleOptions('console-');
   return new Command('start')
     .description('run a broker')
     .addOption(
@@ -42,6 +44,10 @@ export function startCommand(): Command {
       ).argParser(parsePort),
     )
     .option('--no-schema-registry', 'disable the schema registry')
+    .addOption(consolePort)
+    .addOption(consoleHost)
+    .addOption(consoleOrigin)
+    .option('--no-console', 'disable the web console')
     .option(
       '--secure [folder]',
       `require TLS and a password; write the keys and settings for clients to this folder (default ${DEFAULT_SECURE_FOLDER})`,
@@ -84,6 +90,11 @@ export function startCommand(): Command {
     .action((options: StartCommandOptions, command: Command) => {
       const [argument] = command.args;
       if (argument !== undefined) command.error(refusalOf(argument));
+      const ofConsole = [consolePort, consoleHost, consoleOrigin].find(
+        (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
+      );
+      if (options.console === false && ofConsole !== undefined)
+        command.error(`error: --no-console and ${ofConsole.long} contradict each other: use only one of them`);
       const control = controlEndpoint(command);
       return start({ ...options, ...(control && { control }) });
     });
@@ -93,12 +104,6 @@ export function startCommand(): Command {
 function refusalOf(argument: string): string {
   const option = `${/^\d+$/.test(argument) ? '--port' : '--properties'} ${argument}`;
   return `error: '${argument}' needs an option before it, such as ${option}; with npm: npm start -- ${option}`;
-}
-
-function parsePort(text: string): number {
-  const value = Number(text);
-  if (!/^\d+$/.test(text) || value > 65_535) throw new InvalidArgumentError('a port is a number from 0 to 65535.');
-  return value;
 }
 
 function parseBrokerCount(text: string): number {

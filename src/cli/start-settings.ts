@@ -24,6 +24,7 @@ import {
 } from '../broker/index.ts';
 import { adviceOn } from './print-error.ts';
 import type { ControlEndpoint } from './control-address.ts';
+import type { ConsoleFlags } from './start-console.ts';
 
 export const DEFAULT_PORT = 9092;
 export const DEFAULT_DATA_DIR = './data';
@@ -34,7 +35,7 @@ export const DEFAULT_REGISTRY_PORT = 8081;
 
 const ZOOKEEPER = 'zookeeper.connect';
 
-export interface StartOptions {
+export interface StartOptions extends ConsoleFlags {
   readonly host?: string;
   readonly port?: number;
   readonly dataDir?: string;

@@ -17,6 +17,7 @@ import {
   type NodeSettings,
   type VoterSettings,
 } from '../broker/index.ts';
+import { ownTarget, type ConsoleTarget } from '../console/index.ts';
 import { imitationConfigs, missingApis, unreachable } from '../server/index.ts';
 import { refuseBrokerFolder, refuseClusterFolder, refuseFile } from './cluster/folders.ts';
 import { removeSecretsFile } from './cluster/secrets-file.ts';
@@ -30,6 +31,7 @@ import type { SecureFolder } from './secure-folder.ts';
 import { describeSecure, refusePlainListeners, secureFolder } from './secure-start.ts';
 import { controlLine } from './control-address.ts';
 import { controllerReadyMessage, readyMessage } from './ready-message.ts';
+import { startConsole } from './start-console.ts';
 import { readStartSettings, type StartSettings, type StartOptions } from './start-settings.ts';
 import { Stopping } from './stopping.ts';
 
@@ -83,12 +85,15 @@ export async function start(options: StartCommandOptions): Promise<void> {
       process.stdout.write(controllerReadyMessage(controller, settings, where, systemClock.elapsed()));
       return image?.started(settings, undefined, exitWith);
     }
-    const broker = await startWithContents(options, settings, environment);
+    const { broker, consoleTarget: target } = await startWithContents(options, settings, environment);
     stopping.started(broker);
     await image?.fill(broker, settings);
     if (cluster === undefined) warnOfLowerMinIsr(broker.image(), settings.config, logger);
-    if (cluster === undefined) await printReady(broker, options, settings, { where, secure });
-    else cluster.ready({ ...broker, port: broker.addresses[0]?.port ?? 0 });
+    if (cluster === undefined) {
+      const { security } = broker.forConsole;
+      const ofConsole = await startConsole(options, { settings, target, security, logger, close: () => broker.close() });
+      await printReady(broker, options, settings, { where, secure, ofConsole });
+    } else cluster.ready({ ...broker, port: broker.addresses[0]?.port ?? 0 }, () => broker.forConsole.activity());
     image?.started(settings, broker, exitWith);
     const { clusterId } = settings;
     if (clusterId !== undefined && clusterId !== broker.clusterId)
@@ -131,19 +136,19 @@ async function startWithContents(
   { control, contents, memory }: StartOptions,
   settings: StartSettings,
   environment: Environment,
-): Promise<Broker> {
+): Promise<{ readonly broker: Broker; readonly consoleTarget: () => ConsoleTarget }> {
   if (control !== undefined) {
     // Imported only here, because other starts do not need the test broker.
     const { startControlled } = await import('../testing/index.ts');
     const { logger, logLevel } = environment;
     const isInMemory = memory === true;
-    const { broker, port } = await startControlled(
+    const { broker, port, consoleTarget } = await startControlled(
       { nodeSettings: settings, newClusterId: settings.clusterId, isInMemory, logger, logLevel },
       control,
       contents ?? [],
     );
     process.stdout.write(controlLine({ ...control, port }));
-    return broker;
+    return { broker, consoleTarget };
   }
   const broker = await startBroker(settings.config, settings.listeners, environment, settings.metrics, {
     newClusterId: settings.clusterId,
@@ -151,7 +156,8 @@ async function startWithContents(
     controllerListeners: settings.controllerListeners,
   });
   if (contents !== undefined) await fillBroker(broker, contents);
-  return broker;
+  const cluster = { settings, brokers: [broker], registryPort: broker.schemaRegistryPort, local: () => [broker] };
+  return { broker, consoleTarget: () => ownTarget(cluster) };
 }
 
 /** Prints the addresses and, with `--secure` or `--as`, what clients need to know. */
@@ -159,12 +165,12 @@ async function printReady(
   broker: Broker,
   options: StartOptions,
   settings: StartSettings,
-  { where, secure }: { readonly where: string; readonly secure: SecureFolder | undefined },
+  { where, secure, ofConsole }: { readonly where: string; readonly ofConsole: string; readonly secure: SecureFolder | undefined },
 ): Promise<void> {
   const ofControl = openControlApi(options.control, settings);
   // The settings of clients must exist before a script sees the first line.
   const ofSecure = secure === undefined ? '' : describeSecure(secure, settings, [broker], broker.schemaRegistryPort);
-  process.stdout.write(readyMessage(broker, settings, where, systemClock.elapsed()) + ofControl + ofSecure);
+  process.stdout.write(readyMessage(broker, settings, where, systemClock.elapsed()) + ofConsole + ofControl + ofSecure);
   if (options.as !== undefined) process.stdout.write(await describeRelease(options.as, broker));
 }
 

@@ -1,6 +1,7 @@
 export { AUTHORIZER_LOGGER, loadAuthorization } from './authorization.ts';
 export { autoTopics, type TopicCreation } from './auto-topics.ts';
 export { BufferPool } from './connections/buffer-pool.ts';
+export { ClientWatch, type WatchedConnection } from './client-watch.ts';
 export type { ConnectionLimits } from './connections/connection.ts';
 export { ClientTelemetry, loggingReceiver, TELEMETRY_LOG_REPORTER } from './telemetry/client-telemetry.ts';
 export { FetchSessions } from './fetch/fetch-sessions.ts';

@@ -57,6 +57,8 @@ export class Pipeline {
   readonly #quotas: RequestQuotas | undefined;
   /** Bytes of encoded responses that no socket has accepted yet, over all connections. */
   #outstandingBytes = 0;
+  /** Gets each response before it is encoded. */
+  onReply: ((route: Route, reply: unknown, connection: ConnectionContext) => void) | undefined;
 
   /**
    * @param maxReplyBytes limit of one response, for APIs that can return less than requested
@@ -181,6 +183,7 @@ export class Pipeline {
         if (given === noReply) return quotas === undefined ? nothing : this.#withinQuota(ready, busyMs, undefined);
         const reply = change === undefined ? given : change(given);
         timing?.replied(reply);
+        this.onReply?.(route, reply, context.connection);
         if (quotas !== undefined) return this.#withinQuota(ready, busyMs, reply as object);
         return route.encode(reply, header.apiVersion, header.correlationId);
       } catch (error) {

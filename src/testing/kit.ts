@@ -1,3 +1,4 @@
+import type { OpenConsole } from '../console/index.ts';
 import { missingApis } from '../server/index.ts';
 import { settle } from './access/settling.ts';
 import { ENDING, lastTransaction, transactionalIdsIn } from './access/transactions.ts';
@@ -17,6 +18,7 @@ export class Kit {
   readonly activity: Activity;
   /** The identities of the transactions that had ended at the last `clear`. A wait must not report them to the next test. */
   readonly clearedTransactions = new Set<string>();
+  readonly consoles: OpenConsole[] = [];
   #missing: readonly string[] = [];
   /** The state to which `reset` returns. */
   #initial: SavedNodes | undefined;
@@ -108,11 +110,11 @@ export class Kit {
     });
   }
 
-  stop(): Promise<void> {
+  async stop(): Promise<void> {
     const stopped = this.nodes.stop();
     this.traffic.faults.end();
     this.activity.changed();
-    return stopped;
+    await Promise.all([stopped, ...this.consoles.map((each) => each.close())]);
   }
 
   #outage(): string | undefined {

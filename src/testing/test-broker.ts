@@ -2,6 +2,7 @@ import { randomUuid, systemRandom } from '../base/index.ts';
 import { formatAddress } from '../http/index.ts';
 import { createTopics } from './access/topics.ts';
 import type { Snapshot, TestBroker } from './api/index.ts';
+import { openTestConsole } from './console.ts';
 import type { Kit } from './kit.ts';
 import { brokerClock } from './nodes/broker-clock.ts';
 import type { BrokerNode } from './nodes/broker-node.ts';
@@ -32,6 +33,7 @@ export function testBroker(kit: Kit): TestBroker {
   const { nodes, activity, traffic } = kit;
   const { faults, history, recorder } = traffic;
   const addresses = nodes.brokerNodes.map((node) => formatAddress(addressOf(node)));
+  const clock = brokerClock(nodes, traffic.members, activity);
   return {
     addresses,
     bootstrapServers: addresses.join(),
@@ -44,7 +46,7 @@ export function testBroker(kit: Kit): TestBroker {
     get clusterId() {
       return nodes.first.identity.clusterId;
     },
-    clock: brokerClock(nodes, traffic.members, activity),
+    clock,
 
     clear: () => kit.clear(),
     reset: () => kit.reset(),
@@ -63,6 +65,7 @@ export function testBroker(kit: Kit): TestBroker {
     requests: (last = Infinity) => recorder.last(last).flatMap((frames) => decoded(frames) ?? []),
     transcript: (last = 20) => transcript(recorder.last(last)),
     saveRequests: (path) => saveRecording(path, recorder.frames),
+    openConsole: (port = 0) => openTestConsole(kit, { clock }, port),
 
     createTopics: (...topics) => createTopics(nodes, topics),
     ...recordMethods(nodes, activity, nodes.settings.logger),

@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import type { Clock, Logger, Timer } from '../../base/index.ts';
-import { BROKER_OF_CLUSTER, type BrokerStartedMessage } from './messages.ts';
+import { BROKER_OF_CLUSTER, type ActivityMessage, type BrokerStartedMessage } from './messages.ts';
 
 export interface BrokerProcessOptions {
   readonly nodeId: number;
@@ -19,6 +19,9 @@ export interface BrokerProcessOptions {
 const SOON_MS = 10_000;
 const PAUSE = { firstMs: 500, maxMs: 10_000 } as const;
 
+/** A suspended broker delays the console by this time, ms. */
+const ACTIVITY_MS = 1_000;
+
 /**
  * Runs a broker of a local cluster in its own process. If the process crashes or is killed, it is restarted. After a clean exit,
  * such as on SIGTERM, it is not.
@@ -27,6 +30,7 @@ export class BrokerProcess {
   readonly #options: BrokerProcessOptions;
   #child: ChildProcess | undefined;
   #ready: BrokerStartedMessage | undefined;
+  readonly #awaitingActivity = new Set<(activity?: ActivityMessage['activity']) => void>();
   #startedAtMs = 0;
   #pauseMs = 0;
   #isStopping = false;
@@ -64,6 +68,20 @@ export class BrokerProcess {
     });
   }
 
+  /** Resolves to undefined if the broker does not answer. */
+  activity(): Promise<ActivityMessage['activity'] | undefined> {
+    return new Promise((resolve) => {
+      const answered = (activity?: ActivityMessage['activity']): void => {
+        this.#awaitingActivity.delete(answered);
+        resolve(activity);
+      };
+      if (this.#child === undefined) return answered();
+      this.#awaitingActivity.add(answered);
+      this.#options.clock.after(ACTIVITY_MS, answered);
+      this.#child.send('activity', (error) => error && answered());
+    });
+  }
+
   /** Ends the process at once. */
   kill(): void {
     this.#isStopping = true;
@@ -82,9 +100,10 @@ export class BrokerProcess {
     });
     this.#child = child;
     let isReady = false;
-    child.on('message', (message) => {
+    child.on('message', (message: ActivityMessage | BrokerStartedMessage) => {
+      if ('activity' in message) return this.#awaitingActivity.forEach((answered) => answered(message.activity));
       isReady = true;
-      this.#ready = message as BrokerStartedMessage;
+      this.#ready = message;
       logger.info(`broker ${nodeId} is ready on port ${this.#ready.port} in process ${child.pid}`);
       first?.(this.#ready);
     });

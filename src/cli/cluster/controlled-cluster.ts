@@ -10,6 +10,7 @@ import { updateMinIsr } from '../min-insync-replicas.ts';
 import { openControlApi } from '../open-access.ts';
 import { clusterReadyMessage } from '../ready-message.ts';
 import { describeSecure } from '../secure-start.ts';
+import { startConsole } from '../start-console.ts';
 import type { StartOptions } from '../start-settings.ts';
 import type { Stopping } from '../stopping.ts';
 import type { ClusterSettings } from './cluster-settings.ts';
@@ -57,11 +58,19 @@ export async function startControlledCluster(
   );
   // A signal during the start waits for it, so that the contents are complete. The failure of a node is part of the test.
   stopping.started({ failed: new Promise(() => {}), close: async () => (await starting).broker.close() });
-  const { broker, brokers, port } = await starting;
+  const { broker, brokers, port, consoleTarget: target } = await starting;
   const { schemaRegistryPort } = broker;
+  const ofConsole = await startConsole(options, {
+    settings: firstBroker,
+    target,
+    security: broker.forConsole.security,
+    logger: log.logger,
+    close: () => broker.close(),
+  });
   const lines = [
     controlLine({ ...control, port }),
     clusterReadyMessage(brokers, schemaRegistryPort, firstBroker, where, systemClock.elapsed()),
+    ofConsole,
     openControlApi(control, firstBroker),
     secure === undefined ? '' : describeSecure(secure, firstBroker, brokers, schemaRegistryPort),
   ];

@@ -1,4 +1,4 @@
-import type { Address } from '../../broker/index.ts';
+import type { Address, BrokerActivity } from '../../broker/index.ts';
 
 /** The message of a local cluster's broker to the process that started it, sent when clients can connect. */
 export interface BrokerStartedMessage {
@@ -7,6 +7,11 @@ export interface BrokerStartedMessage {
   /** In the order of `ClusterLayout.listeners`. */
   readonly addresses: readonly Address[];
   readonly metricsPort: number | undefined;
+}
+
+/** The answer of a broker to the console. */
+export interface ActivityMessage {
+  readonly activity: BrokerActivity;
 }
 
 /** Environment variable with the node id, set only for the brokers of `ottla start --brokers`. */

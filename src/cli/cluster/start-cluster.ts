@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { diskFileSystem, MemoryFileSystem, systemClock, systemRandom } from '../../base/index.ts';
 import {
+  openSecurity,
   startClusterRegistry,
   startController,
   UnusableConfigError,
@@ -8,10 +9,12 @@ import {
   type Controller,
 } from '../../broker/index.ts';
 import type { Properties } from '../../config/index.ts';
+import { ownTarget } from '../../console/index.ts';
 import type { LogOptions, OpenedLog } from '../log-options.ts';
 import { updateMinIsr } from '../min-insync-replicas.ts';
 import { clusterReadyMessage } from '../ready-message.ts';
 import { describeSecure } from '../secure-start.ts';
+import { startConsole } from '../start-console.ts';
 import { DEFAULT_DATA_DIR, type StartOptions } from '../start-settings.ts';
 import type { Stopping } from '../stopping.ts';
 import { brokerArguments } from './broker-arguments.ts';
@@ -136,9 +139,18 @@ export async function startCluster(
     throw error;
   }
   const registryPort = registry?.port;
+  const activity = async () => (await Promise.all(brokers.map((each) => each.activity()))).flatMap((each) => each ?? []);
+  const services = { ...environment, image: () => controller.image() };
+  const ofConsole = await startConsole(options, {
+    settings: firstBroker,
+    target: () => ownTarget({ settings: firstBroker, brokers: started, registryPort, activity }),
+    security: async (endpoint) => (await openSecurity(firstBroker.config, firstBroker.listeners, services)).http(endpoint),
+    logger,
+    close,
+  });
   const ofSecure = secure === undefined ? '' : describeSecure(secure, firstBroker, started, registryPort);
   process.stdout.write(
-    clusterReadyMessage(started, registryPort, firstBroker, where, systemClock.elapsed()) + ofSecure,
+    clusterReadyMessage(started, registryPort, firstBroker, where, systemClock.elapsed()) + ofConsole + ofSecure,
   );
 }
 

@@ -1,9 +1,11 @@
-import { BROKER_OF_CLUSTER, type BrokerStartedMessage } from './messages.ts';
+import type { BrokerActivity } from '../../broker/index.ts';
+import { BROKER_OF_CLUSTER, type ActivityMessage, type BrokerStartedMessage } from './messages.ts';
 
 /** The process of `ottla start --brokers`, as its brokers can reach it. */
 export interface Supervisor {
   readonly nodeId: number;
-  ready(message: BrokerStartedMessage): void;
+  /** @param activity answers each later message of the process */
+  ready(message: BrokerStartedMessage, activity: () => BrokerActivity): void;
   /** Calls `then` when the process has ended for any reason. */
   onEnded(then: () => void): void;
 }
@@ -14,7 +16,11 @@ export function supervisor(): Supervisor | undefined {
   if (nodeId === undefined || process.send === undefined) return undefined;
   return {
     nodeId: Number(nodeId),
-    ready: ({ port, addresses, metricsPort }) => void process.send?.({ port, addresses, metricsPort }),
+    ready({ port, addresses, metricsPort }, activity) {
+      // The callback takes the error of a closed channel.
+      process.on('message', () => process.send?.({ activity: activity() } satisfies ActivityMessage, () => {}));
+      process.send?.({ port, addresses, metricsPort });
+    },
     onEnded: (then) => {
       if (process.connected) process.once('disconnect', then);
       else then();

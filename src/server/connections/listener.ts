@@ -97,6 +97,10 @@ export class Listeners {
     this.#closeIdle();
   }
 
+  get contexts(): ConnectionContext[] {
+    return [...this.#connections].map(({ context }) => context);
+  }
+
   /** Open connections by listener. */
   get connectionsByListener(): ReadonlyMap<string, number> {
     return this.#admission.countByListener;

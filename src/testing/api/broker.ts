@@ -143,6 +143,8 @@ export interface TestBroker extends RecordMethods, WaitMethods {
   transcript(last?: number): string;
   /** Writes the last requests to a file for `ottla trace` and `replay`. */
   saveRequests(path: string): void;
+  /** Serves the web console on localhost until the broker stops, by default on a free port. Resolves to its URL. */
+  openConsole(port?: number): Promise<string>;
 
   /** Creates topics. They are ready for use when the promise resolves. */
   createTopics(...topics: readonly TopicToCreate[]): Promise<void>;

@@ -1,8 +1,10 @@
 /** `ottla start --control`: a test broker or cluster with an HTTP API. */
 import { systemClock } from '../../base/index.ts';
 import type { Broker, NodeSettings } from '../../broker/index.ts';
+import type { ConsoleTarget } from '../../console/index.ts';
 import { HttpListener, type HttpAddress } from '../../http/index.ts';
 import { ListenError } from '../../server/index.ts';
+import { consoleTarget } from '../console.ts';
 import { readContents } from '../contents/contents-input.ts';
 import { Kit } from '../kit.ts';
 import {
@@ -32,6 +34,7 @@ export interface Controlled {
   readonly brokers: readonly Pick<Broker, 'addresses' | 'metricsPort'>[];
   /** Port of the control API. */
   readonly port: number;
+  readonly consoleTarget: () => ConsoleTarget;
 }
 
 /**
@@ -68,6 +71,7 @@ export async function startControlled(
       broker: { ...nodes.current, schemaRegistryPort: nodes.schemaRegistryPort, failed: new Promise(() => {}), close },
       brokers: nodes.brokerNodes.map(({ identity }) => identity),
       port,
+      consoleTarget: () => consoleTarget(kit, controlled, token),
     };
   } catch (cause) {
     await controlled.stop();

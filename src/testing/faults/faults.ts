@@ -65,6 +65,11 @@ export class Faults {
     };
   }
 
+  /** The active faults, which the caller may remove. */
+  get active(): Set<ActiveFault> {
+    return this.#active;
+  }
+
   clear(): void {
     this.#active.clear();
   }

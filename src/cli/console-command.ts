@@ -1,0 +1,51 @@
+import { Command } from 'commander';
+import { systemClock } from '../base/index.ts';
+import type * as Commands from '../commands/index.ts';
+import { isLoopback } from '../http/index.ts';
+import { openLog } from './log-options.ts';
+import { consoleOptions, DEFAULT_CONSOLE_PORT, listenForBrowsers } from './start-console.ts';
+
+interface Options {
+  readonly port?: number;
+  readonly host?: string;
+  readonly origin?: readonly string[];
+  readonly signIn?: true;
+}
+
+const WITH_PASSWORD = ['PLAIN', 'SCRAM-SHA-512', 'SCRAM-SHA-256'];
+const CREDENTIALS = /^(sasl\.jaas\.config|(schema\.registry\.)?basic\.auth\.user\.info)$/;
+
+/** @param commands loaded by the caller, because a broker does not need them */
+export function consoleCommand({ defineOn, registryUrlOf, UsageError }: typeof Commands): Command {
+  const command = new Command('console').description('serve the web console').helpGroup('For any Kafka cluster:');
+  for (const option of consoleOptions('')) command.addOption(option);
+  command.option('--sign-in', 'ask each visitor for a user and a password, even if the client properties have them');
+  return defineOn(process)(command, async (session, { port, host, origin, signIn }: Options) => {
+    const given = await session.properties();
+    const hasSasl = /^sasl_/i.test(given.get('security.protocol') ?? '');
+    if (signIn === true && !hasSasl) throw new UsageError('--sign-in needs security.protocol SASL_SSL or SASL_PLAINTEXT');
+    const named = WITH_PASSWORD.filter((name) => name === given.get('sasl.mechanism')?.toUpperCase());
+    const lacksAccount = hasSasl && !given.has('sasl.jaas.config') && (named.length > 0 || !given.has('sasl.mechanism'));
+    const asks = signIn ?? lacksAccount;
+    // Reports invalid properties now. The brokers may start later.
+    if (!asks) await session.client();
+    const target = {
+      properties: asks ? new Map([...given].filter(([name]) => !CREDENTIALS.test(name))) : given,
+      mechanisms: asks ? [...new Set([...named, ...WITH_PASSWORD])] : undefined,
+      registry: { url: registryUrlOf(given), isOwn: false },
+    };
+    const flags = { consolePort: port, consoleHost: host, consoleOrigin: origin };
+    const { logger } = openLog({ logLevel: 'info' }, undefined);
+    const url = await listenForBrowsers(flags, { target: () => target, logger }, DEFAULT_CONSOLE_PORT);
+    const isLocal = isLoopback(host || 'localhost');
+    if (asks && !isLocal) session.output.note('Passwords reach the console without TLS: put a proxy with TLS before it.');
+    if (!asks && (hasSasl || !isLocal))
+      session.output.note(
+        `${isLocal ? 'Programs on this machine' : 'Other machines'} can use the console without signing in, with the rights of this command.`,
+      );
+    await session.output.result({ url }, `The console is on ${url}`);
+    await new Promise((stopped) => session.stopSignal().addEventListener('abort', stopped));
+    // Requests of browsers may still wait for brokers.
+    systemClock.endOfTurn(() => process.exit());
+  });
+}

@@ -1,0 +1,159 @@
+import type { JSX } from 'preact';
+import { useEffect, useRef } from 'preact/hooks';
+import type { Status } from '../api.ts';
+import { call, LIVE_MS, refresh, SESSION, useCall } from './calls.ts';
+import { openPalette, SECTIONS } from './palette.tsx';
+import { Field, Form } from './parts/dialog.tsx';
+import { Icon } from './parts/icon.tsx';
+import { Button, Page } from './parts/layout.tsx';
+import { Empty, Notice, Problem, sentence } from './parts/states.tsx';
+import { Toast } from './parts/toast.tsx';
+import { link, useRoute, type Route } from './route.ts';
+import { switchTheme } from './theme.ts';
+import { AccessPage } from './views/access.tsx';
+import { ClientsPage } from './views/clients.tsx';
+import { ControlPage } from './views/control.tsx';
+import { GroupPage } from './views/group.tsx';
+import { GroupsPage } from './views/groups.tsx';
+import { BrokerPage, OverviewPage } from './views/overview.tsx';
+import { SubjectPage, SubjectsPage } from './views/schemas.tsx';
+import { TopicPage } from './views/topic.tsx';
+import { TopicsPage } from './views/topics.tsx';
+import { TransactionsPage } from './views/transactions.tsx';
+
+export function App(): JSX.Element {
+  const { data: status, failure } = useCall('status', {});
+  return (
+    <>
+      {status === undefined ? failure && <main class="alone"><Problem failure={failure} /></main> : status.needsSignIn ? <SignIn status={status} /> : <Shell status={status} />}
+      <Toast />
+    </>
+  );
+}
+
+function SignIn({ status }: { readonly status: Status }): JSX.Element {
+  useEffect(() => document.querySelector('input')?.focus(), []);
+  return (
+    <main class="alone">
+      <div class="card sign-in">
+        <img src="icon.svg" alt="" />
+        <h1>Sign in</h1>
+        <p>
+          Use your Kafka account on <code>{status.bootstrapServers.split(',')[0]}</code>. The console has the rights of that user.
+        </p>
+        <Form
+          action="Sign in"
+          canCancel={false}
+          run={async ({ text }) => {
+            localStorage.setItem(SESSION, (await call('signIn', { user: text('user'), password: text('password') })).token);
+            refresh();
+            return undefined;
+          }}
+        >
+          <Field label="User" name="user" autocomplete="username" required />
+          <Field label="Password" name="password" type="password" autocomplete="current-password" required />
+        </Form>
+      </div>
+    </main>
+  );
+}
+
+function signOut(): void {
+  const forget = (): void => {
+    localStorage.removeItem(SESSION);
+    refresh();
+  };
+  call('signOut', {}).then(forget, forget);
+}
+
+function useShortcuts(status: Status): void {
+  useEffect(() => {
+    const pressed = (event: KeyboardEvent): void => {
+      if (document.querySelector('dialog') !== null) return;
+      const isTyping = (event.target as Element).matches('input, textarea, select');
+      if (event.key === 'k' && (event.ctrlKey || event.metaKey)) openPalette(status);
+      else if (event.key === '/' && !isTyping) document.querySelector<HTMLElement>('main [type=search]')?.focus();
+      else if (event.key === 'ArrowDown' && (event.target as Element).matches('[type=search]'))
+        document.querySelector<HTMLElement>('main td:first-child > a')?.focus();
+      else return;
+      event.preventDefault();
+    };
+    addEventListener('keydown', pressed);
+    return () => removeEventListener('keydown', pressed);
+  }, [status]);
+}
+
+function Shell({ status }: { readonly status: Status }): JSX.Element {
+  const route = useRoute();
+  const { failure } = useCall('ping', {}, LIVE_MS);
+  const main = useRef<HTMLElement>(null);
+  const [first = '', name] = route.path;
+  const section = first === '' || first === 'brokers' ? 'overview' : first;
+  const page = JSON.stringify([first, name]);
+  useShortcuts(status);
+  const shown = useRef(page);
+  useEffect(() => {
+    if (shown.current !== page) main.current?.focus();
+    shown.current = page;
+  }, [page]);
+  return (
+    <div class="shell">
+      <button class="skip" onClick={() => main.current?.focus()}>Skip to the content</button>
+      <aside class="side" aria-label="Console">
+        <a class="brand" href={link([])}><img src="icon.svg" alt="" />Ottla</a>
+        <button class="jump" onClick={() => openPalette(status)}>
+          <Icon name="search" /> <span>Go to…</span> <kbd aria-hidden="true">{/Mac/.test(navigator.userAgent) ? '⌘K' : 'Ctrl K'}</kbd>
+        </button>
+        <nav aria-label="Sections">
+          {SECTIONS.filter(([each]) => each !== 'control' || status.hasControl).map(([each, label]) => (
+            <a key={each} href={link([each])} aria-current={each === section ? 'page' : undefined}>
+              <Icon name={each} />
+              {label}
+            </a>
+          ))}
+        </nav>
+        <div class="account">
+          <span class={`dot ${failure ? 'bad' : 'good'}`} />
+          <span title={status.bootstrapServers}>{status.user ?? status.bootstrapServers}</span>
+          <Button kind="icon" icon="theme" label="Switch between light and dark" onClick={switchTheme} />
+          {status.user !== null && localStorage.getItem(SESSION) !== null && <Button kind="icon" icon="out" label="Sign out" onClick={signOut} />}
+        </div>
+      </aside>
+      <main ref={main} tabIndex={-1}>
+        {failure?.kind === 'gone' && (
+          <Notice tone="bad">
+            <strong>No broker answers.</strong> The console keeps trying. {sentence(failure.message)}
+          </Notice>
+        )}
+        <View key={page} route={route} status={status} />
+      </main>
+    </div>
+  );
+}
+
+function View({ route: { path }, status }: { readonly route: Route; readonly status: Status }): JSX.Element {
+  const [section, name, tab] = path;
+  switch (section) {
+    case '':
+    case 'overview':
+      return <OverviewPage status={status} />;
+    case 'brokers':
+      return <BrokerPage id={name ?? ''} />;
+    case 'topics':
+      return name ? <TopicPage topic={name} tab={tab ?? 'records'} /> : <TopicsPage />;
+    case 'groups':
+      return name === undefined ? <GroupsPage /> : <GroupPage id={name} tab={tab ?? 'lag'} />;
+    case 'transactions':
+      return <TransactionsPage />;
+    case 'schemas':
+      return name ? <SubjectPage subject={name} /> : <SubjectsPage />;
+    case 'access':
+      return <AccessPage tab={name ?? 'users'} />;
+    case 'clients':
+      return <ClientsPage />;
+    case 'control':
+      return <ControlPage />;
+    default:
+      return <Page title="Not found"><Empty title="The console has no such page" icon="search" /></Page>;
+  }
+}

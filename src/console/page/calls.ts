@@ -1,0 +1,111 @@
+import { useEffect, useState } from 'preact/hooks';
+import type { AllCalls, Failure, ImportOptions } from '../api.ts';
+
+export type Output<Name extends keyof AllCalls> = AllCalls[Name]['output'];
+
+export const SESSION = 'ottla-session';
+export const CONTROL_TOKEN = 'ottla-control';
+
+export class CallError extends Error implements Failure {
+  readonly kind: Failure['kind'];
+
+  constructor({ kind, message }: Failure) {
+    super(message);
+    this.kind = kind;
+  }
+}
+
+export const failureOf = (error: unknown): Failure =>
+  error instanceof CallError ? error : { kind: 'failed', message: (error as Error).message };
+
+const events = new EventTarget();
+
+/** Makes all views load their data again. */
+export const refresh = (): void => void events.dispatchEvent(new Event('refresh'));
+
+async function post<T>(path: string, body: BodyInit, signal?: AbortSignal): Promise<T> {
+  const headers = {
+    'x-ottla-session': localStorage.getItem(SESSION) ?? '',
+    'x-ottla-control': sessionStorage.getItem(CONTROL_TOKEN) ?? '',
+  };
+  let response: Response;
+  let json: unknown;
+  try {
+    response = await fetch(`api/${path}`, { method: 'POST', headers, body, signal: signal ?? null });
+    json = await response.json();
+  } catch {
+    throw new CallError({ kind: 'gone', message: 'The process that serves the console does not answer.' });
+  }
+  if (response.ok) return json as T;
+  // The guard against other web pages answers without a kind.
+  const { kind = 'denied', message = '' } = json as Partial<Failure>;
+  if (kind === 'signIn' && path !== 'signIn' && localStorage.getItem(SESSION) === headers['x-ottla-session']) {
+    localStorage.removeItem(SESSION);
+    refresh();
+  }
+  throw new CallError({ kind, message });
+}
+
+export const call = <Name extends keyof AllCalls>(
+  name: Name,
+  input: AllCalls[Name]['input'],
+  signal?: AbortSignal,
+): Promise<Output<Name>> => post(name, JSON.stringify(input), signal);
+
+export const importRecords = (options: ImportOptions, file: Blob): Promise<{ readonly count: number }> =>
+  post(`importRecords?${new URLSearchParams(options).toString()}`, file);
+
+/** Neither is set while the first call is in progress. The data stay while no broker answers. */
+export interface Loading<T> {
+  readonly data?: T | undefined;
+  readonly failure?: Failure | undefined;
+}
+
+export const LIVE_MS = 2_000;
+/** On a slow cluster, the pause after a call is this multiple of its duration. */
+const PAUSE_FACTOR = 3;
+const MAX_PAUSE_MS = 10_000;
+
+/** Calls at once, after each `refresh`, and at an interval while the page is visible. */
+export function useCall<Name extends keyof AllCalls>(
+  name: Name,
+  input: AllCalls[Name]['input'],
+  everyMs?: number,
+): Loading<Output<Name>> {
+  const key = name + JSON.stringify(input);
+  const [state, setState] = useState<Loading<Output<Name>> & { readonly key?: string }>({});
+  useEffect(() => {
+    let current = new AbortController();
+    let timer: number | undefined;
+    const stop = (): void => {
+      current.abort();
+      clearTimeout(timer);
+    };
+    const load = async (): Promise<void> => {
+      stop();
+      const { signal } = (current = new AbortController());
+      const beganMs = performance.now();
+      const result: Loading<Output<Name>> = await call(name, input, signal).then(
+        (data) => ({ data }),
+        (error) => ({ failure: failureOf(error) }),
+      );
+      if (signal.aborted) return;
+      const isGone = result.failure?.kind === 'gone';
+      setState((old) => ({ key, ...(isGone && old.key === key && { data: old.data }), ...result }));
+      const slowMs = Math.min(PAUSE_FACTOR * (performance.now() - beganMs), MAX_PAUSE_MS);
+      if (isGone || everyMs !== undefined) timer = setTimeout(again, isGone ? LIVE_MS : Math.max(everyMs ?? 0, slowMs));
+    };
+    const again = (): void => {
+      if (document.hidden) timer = setTimeout(again, LIVE_MS);
+      else void load();
+    };
+    const now = (): void => void load();
+    now();
+    events.addEventListener('refresh', now);
+    return () => {
+      stop();
+      events.removeEventListener('refresh', now);
+    };
+  }, [key, everyMs]);
+  return state.key === key ? state : {};
+}

@@ -1,0 +1,216 @@
+import type { JSX } from 'preact';
+import type { AclRow, QuotaRow } from '../../api.ts';
+import { call, useCall } from '../calls.ts';
+import { bytes, NONE } from '../format.ts';
+import { confirm, Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
+import { Badge, Button, Card, Filter, Page, Tabs, useFilter } from '../parts/layout.tsx';
+import { Empty, Loaded } from '../parts/states.tsx';
+import { Table } from '../parts/table.tsx';
+import { link } from '../route.ts';
+
+const TABS = { users: 'Users', acls: 'ACLs', quotas: 'Quotas' };
+const ACCESS_MS = 5_000;
+
+export function AccessPage({ tab }: { readonly tab: string }): JSX.Element {
+  const [label, open, List] = tab === 'acls' ? (['New ACL', openAcl, Acls] as const) : tab === 'quotas' ? (['New quota', openQuota, Quotas] as const) : (['New user', openUser, Users] as const);
+  return (
+    <Page title="Access" facts="Who may sign in, what they may do, and how fast" actions={<Button kind="primary" icon="plus" label={label} onClick={() => open()} />}>
+      <Tabs base={['access']} tabs={TABS} current={tab} />
+      <div class="toolbar">
+        <Filter label="Filter" />
+      </div>
+      <Card>
+        <List />
+      </Card>
+    </Page>
+  );
+}
+
+function openUser(known?: { readonly name: string; readonly mechanisms: readonly string[] }): void {
+  const save = async ({ text }: Values): Promise<string> => {
+    const name = known?.name ?? text('name');
+    // All passwords of a user change, or the old one would still work.
+    for (const mechanism of known?.mechanisms ?? [text('mechanism')]) await call('setUser', { name, mechanism, password: text('password') });
+    return `Saved ${name}.`;
+  };
+  openDialog(
+    known ? `Password of ${known.name}` : 'New user',
+    <Form action="Save" run={save}>
+      {known === undefined && <Field label="Name" name="name" required />}
+      <Field label="Password" name="password" type="password" autocomplete="new-password" required />
+      {known === undefined && <Field label="Mechanism" name="mechanism" choices={['SCRAM-SHA-512', 'SCRAM-SHA-256']} />}
+    </Form>,
+  );
+}
+
+function Users(): JSX.Element {
+  const matches = useFilter();
+  const remove = (name: string): void =>
+    confirm('Delete user', <><code>{name}</code> will no longer be able to sign in. The ACLs stay.</>, () => call('deleteUser', { name }).then(() => `Deleted ${name}.`));
+  return (
+    <Loaded from={useCall('users', {}, ACCESS_MS)}>
+      {(users) => (
+        <Table
+          label="Users"
+          rows={users.filter(({ name }) => matches(name))}
+          keyOf={({ name }) => name}
+          href={({ name }) => link(['access', 'acls'], { q: `User:${name}` })}
+          columns={[
+            { title: 'User', cell: ({ name }) => name, sort: ({ name }) => name },
+            { title: 'Mechanisms', cell: ({ mechanisms }) => <span class="badges">{mechanisms.map((each) => <Badge key={each}>{each}</Badge>)}</span> },
+            {
+              title: 'Actions',
+              width: 5.5,
+              style: 'actions',
+              cell: (user) => (
+                <>
+                  <Button kind="icon" icon="edit" label={`Change the password of ${user.name}`} onClick={() => openUser(user)} />
+                  <Button kind="icon" icon="trash" label={`Delete ${user.name}`} onClick={() => remove(user.name)} />
+                </>
+              ),
+            },
+          ]}
+          empty={<Empty title="No users" icon="access">This list has the SCRAM users. Those of PLAIN are in the configs of the brokers.</Empty>}
+        />
+      )}
+    </Loaded>
+  );
+}
+
+const RESOURCES = ['Topic', 'Group', 'Cluster', 'TransactionalId', 'DelegationToken', 'User'];
+const OPERATIONS = ['Read', 'Write', 'Describe', 'Create', 'Delete', 'Alter', 'DescribeConfigs', 'AlterConfigs', 'ClusterAction', 'IdempotentWrite', 'CreateTokens', 'DescribeTokens', 'TwoPhaseCommit', 'All'];
+
+async function createAcls({ text, all }: Values): Promise<string> {
+  const [principal, resourceType] = [text('principal').trim(), text('resourceType')];
+  const shared = {
+    principal: principal.includes(':') ? principal : `User:${principal}`,
+    resourceType,
+    resourceName: resourceType === 'Cluster' ? 'kafka-cluster' : text('resourceName'),
+    pattern: resourceType === 'Cluster' ? 'literal' : text('pattern'),
+    permission: text('permission'),
+    host: text('host').trim() || '*',
+  };
+  if (all('operation').length === 0) throw new Error('Choose at least one operation.');
+  await call('createAcls', { acls: all('operation').map((operation) => ({ ...shared, operation })) });
+  return 'Created the ACLs.';
+}
+
+function openAcl(): void {
+  openDialog(
+    'New ACL',
+    <Form action="Create" run={createAcls}>
+      <div class="fields">
+        <Field label="Principal" name="principal" placeholder="User:alice" required />
+        <Field label="Permission" name="permission" choices={{ allow: 'Allow', deny: 'Deny' }} />
+        <Field label="Host" name="host" placeholder="All hosts" />
+        <Field label="Resource" name="resourceType" choices={RESOURCES} />
+        <Field label="Match" name="pattern" choices={{ literal: 'Exact name', prefixed: 'Names with this prefix' }} />
+        <Field label="Name" name="resourceName" initial="*" hint="* stands for all." />
+      </div>
+      <fieldset>
+        <legend>Operations</legend>
+        {OPERATIONS.map((each) => (
+          <label key={each} class="check">
+            <input type="checkbox" name="operation" value={each} />
+            {each}
+          </label>
+        ))}
+      </fieldset>
+    </Form>,
+    'wide',
+  );
+}
+
+function Acls(): JSX.Element {
+  const matches = useFilter();
+  const textOf = ({ permission, principal, operation, resourceType, resourceName }: AclRow): string => `${permission} ${principal} ${operation} on ${resourceType} ${resourceName}`;
+  const remove = (acl: AclRow): void => confirm('Delete ACL', <code>{textOf(acl)}</code>, () => call('deleteAcl', acl).then(() => 'Deleted the ACL.'));
+  return (
+    <Loaded from={useCall('acls', {}, ACCESS_MS)}>
+      {(acls) => (
+        <Table
+          label="ACLs"
+          rows={acls.filter((each) => matches(textOf(each))).sort((one, other) => textOf(one).localeCompare(textOf(other)))}
+          keyOf={(each) => JSON.stringify(each)}
+          columns={[
+            { title: 'Principal', cell: ({ principal }) => principal, sort: ({ principal }) => principal },
+            { title: 'Right', sort: ({ operation }) => operation, cell: ({ permission, operation }) => <><Badge tone={permission === 'allow' ? 'good' : 'bad'}>{permission}</Badge> {operation}</> },
+            { title: 'Resource', sort: ({ resourceName }) => resourceName, cell: ({ resourceType, resourceName, pattern }) => <><span class="muted">{resourceType}</span> <code>{resourceName}</code> {pattern === 'prefixed' && <Badge>prefix</Badge>}</> },
+            { title: 'Host', width: 9, style: 'extra', cell: ({ host }) => (host === '*' ? <span class="muted">all</span> : host) },
+            { title: 'Actions', width: 3.5, style: 'actions', cell: (each) => <Button kind="icon" icon="trash" label={`Delete: ${textOf(each)}`} onClick={() => remove(each)} /> },
+          ]}
+          empty={<Empty title="No ACLs" icon="access" />}
+        />
+      )}
+    </Loaded>
+  );
+}
+
+const QUOTAS: Readonly<Record<string, string>> = {
+  producer_byte_rate: 'Produce, bytes per second',
+  consumer_byte_rate: 'Fetch, bytes per second',
+  request_percentage: 'Request time, percent',
+  controller_mutation_rate: 'Partition changes per second',
+  connection_creation_rate: 'Connections per second',
+};
+const ENTITIES = { user: 'User', 'client-id': 'Client id', ip: 'IP address' };
+const DEFAULT_ENTITY = '<default>';
+
+const entityText = ({ entity }: QuotaRow): string => Object.entries(entity).map(([type, name]) => `${type} ${name ?? DEFAULT_ENTITY}`).join(', ');
+
+function openQuota(known?: QuotaRow): void {
+  const save = async ({ text, number }: Values): Promise<string> => {
+    const named = Object.keys(ENTITIES).filter((type) => text(type) !== '');
+    const entity = Object.fromEntries(named.map((type) => [type, text(type) === DEFAULT_ENTITY ? null : text(type)]));
+    await call('setQuota', { entity, name: text('name'), ...known, value: number('value') ?? 0 });
+    return 'Saved the quota.';
+  };
+  openDialog(
+    known ? `Quota of ${entityText(known)}` : 'New quota',
+    <Form action="Save" run={save}>
+      {known === undefined && (
+        <>
+          <div class="fields">{Object.entries(ENTITIES).map(([name, label]) => <Field key={name} label={label} name={name} suggestions={[DEFAULT_ENTITY]} />)}</div>
+          <p class="muted">Name a user, a client id, both, or an IP address. {DEFAULT_ENTITY} stands for each that has no quota.</p>
+          <Field label="Quota" name="name" choices={QUOTAS} />
+        </>
+      )}
+      <Field label="Limit" name="value" type="number" initial={known?.value ?? undefined} required />
+    </Form>,
+    'wide',
+  );
+}
+
+function Quotas(): JSX.Element {
+  const matches = useFilter();
+  const remove = (quota: QuotaRow): void =>
+    confirm('Delete quota', <code>{quota.name} of {entityText(quota)}</code>, () => call('setQuota', { ...quota, value: null }).then(() => 'Deleted the quota.'));
+  return (
+    <Loaded from={useCall('quotas', {}, ACCESS_MS)}>
+      {(quotas) => (
+        <Table
+          label="Quotas"
+          rows={quotas.filter((each) => matches(entityText(each), each.name))}
+          keyOf={(each) => JSON.stringify([each.entity, each.name])}
+          columns={[
+            { title: 'Applies to', cell: entityText, sort: entityText },
+            { title: 'Quota', cell: ({ name }) => QUOTAS[name] ?? name, sort: ({ name }) => name },
+            { title: 'Limit', width: 7, style: 'number', cell: ({ name, value }) => (name.endsWith('byte_rate') ? `${bytes(value)}/s` : (value ?? NONE)) },
+            {
+              title: 'Actions',
+              width: 5.5,
+              style: 'actions',
+              cell: (each) => (
+                <>
+                  <Button kind="icon" icon="edit" label={`Edit ${each.name} of ${entityText(each)}`} onClick={() => openQuota(each)} />
+                  <Button kind="icon" icon="trash" label={`Delete ${each.name} of ${entityText(each)}`} onClick={() => remove(each)} />
+                </>
+              ),
+            },
+          ]}
+          empty={<Empty title="No quotas" icon="control" />}
+        />
+      )}
+    </Loaded>
+  );
+}

@@ -1,0 +1,75 @@
+import type { JSX } from 'preact';
+import type { ConfigOwner, ConfigRow } from '../../api.ts';
+import { call, useCall } from '../calls.ts';
+import { bytes, duration, NONE } from '../format.ts';
+import { confirm, Field, Form, openDialog } from '../parts/dialog.tsx';
+import { Badge, Button, Card, Filter, Toggle, useFilter } from '../parts/layout.tsx';
+import { Empty, Loaded } from '../parts/states.tsx';
+import { Table } from '../parts/table.tsx';
+import { useRoute } from '../route.ts';
+
+/** Such as `7 d` for 604800000 ms. */
+function meaningOf({ name, value }: ConfigRow): string {
+  if (!/\.(ms|bytes)$/.test(name)) return '';
+  if (value === '9223372036854775807' || (value === '-1' && name.includes('retention'))) return 'no limit';
+  if (!/^\d{4,}$/.test(value ?? '')) return '';
+  return name.endsWith('.ms') ? duration(Number(value)) : bytes(Number(value));
+}
+
+function openEdit(owner: ConfigOwner, { name: config, value, documentation, isSensitive }: ConfigRow): void {
+  openDialog(
+    config,
+    <Form action="Save" run={({ text }) => call('setConfig', { ...owner, config, value: text('value') }).then(() => `Changed ${config}.`)}>
+      <Field label="Value" name="value" type={isSensitive ? 'password' : 'text'} initial={value ?? ''} hint={documentation} />
+    </Form>,
+  );
+}
+
+const openRevert = (owner: ConfigOwner, { name: config }: ConfigRow): void =>
+  confirm('Use the default', <>The {owner.type} will inherit <code>{config}</code> again.</>, () =>
+    call('setConfig', { ...owner, config, value: null }).then(() => `Removed ${config}.`),
+  );
+
+export function Configs({ type, name }: ConfigOwner): JSX.Element {
+  const owner = { type, name };
+  const configs = useCall('configs', owner);
+  const [matches, isChangedOnly] = [useFilter(), useRoute().query['changed'] !== undefined];
+  return (
+    <>
+      <div class="toolbar">
+        <Filter label="Filter configs" />
+        <Toggle name="changed" label="Hide defaults" />
+      </div>
+      <Card>
+        <Loaded from={configs}>
+          {(rows) => (
+            <Table
+              label="Configs"
+              rows={rows
+                .filter((each) => matches(each.name) && !(isChangedOnly && each.source === 'default'))
+                .sort((one, other) => Number(other.isOwn) - Number(one.isOwn))}
+              keyOf={(each) => each.name}
+              columns={[
+                { title: 'Config', cell: (each) => <code title={each.documentation}>{each.name}</code>, sort: (each) => each.name },
+                { title: 'Value', cell: (each) => <><code>{each.isSensitive ? '••••••' : each.value || NONE}</code> <span class="muted">{meaningOf(each)}</span></> },
+                { title: 'Set by', width: 7, style: 'extra', sort: ({ source }) => source, cell: ({ source, isOwn }) => (source === 'default' ? <span class="muted">default</span> : <Badge tone={isOwn ? 'info' : 'plain'}>{source}</Badge>) },
+                {
+                  title: 'Actions',
+                  width: 5.5,
+                  style: 'actions',
+                  cell: (each) => (
+                    <>
+                      {each.isOwn && <Button kind="icon" icon="refresh" label={`Use the default of ${each.name}`} onClick={() => openRevert(owner, each)} />}
+                      {!each.isReadOnly && <Button kind="icon" icon="edit" label={`Edit ${each.name}`} onClick={() => openEdit(owner, each)} />}
+                    </>
+                  ),
+                },
+              ]}
+              empty={<Empty title="No config matches" icon="search" />}
+            />
+          )}
+        </Loaded>
+      </Card>
+    </>
+  );
+}

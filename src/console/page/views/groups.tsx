@@ -1,0 +1,43 @@
+import type { JSX } from 'preact';
+import { LIVE_MS, useCall } from '../calls.ts';
+import { count, counted } from '../format.ts';
+import { Badge, Card, Filter, GroupState, Page, useFilter } from '../parts/layout.tsx';
+import { Sparkline } from '../parts/plot.tsx';
+import { Empty, Loaded } from '../parts/states.tsx';
+import { figure, Table } from '../parts/table.tsx';
+import { link } from '../route.ts';
+
+export function GroupsPage(): JSX.Element {
+  const groups = useCall('groups', {}, LIVE_MS);
+  const matches = useFilter();
+  const rows = groups.data?.filter(({ id, kind, state, topics }) => matches(id, kind, state, ...topics));
+  return (
+    <Page title="Groups" facts={rows && counted(rows.length, 'group')}>
+      <div class="toolbar">
+        <Filter label="Filter by name, kind, state or topic" />
+      </div>
+      <Card>
+        <Loaded from={groups}>
+          {(all) => (
+            <Table
+              label="Groups"
+              rows={rows ?? []}
+              keyOf={({ id }) => id}
+              href={({ id }) => link(['groups', id])}
+              columns={[
+                { title: 'Group', cell: ({ id }) => id || '(empty name)', sort: ({ id }) => id },
+                { title: 'Kind', cell: ({ kind }) => <Badge>{kind}</Badge>, sort: ({ kind }) => kind, width: 7, style: 'extra' },
+                { title: 'State', cell: ({ state }) => <GroupState state={state} />, sort: ({ state }) => state, width: 8 },
+                { title: 'Topics', cell: ({ topics }) => <span class="muted">{topics.slice(0, 20).join(', ')}</span>, style: 'extra' },
+                figure('Members', ({ members }) => members, count, 'number extra'),
+                figure('Lag', ({ lag }) => lag, count),
+                { title: 'Trend', cell: ({ trend }) => <Sparkline values={trend} />, width: 7, style: 'extra' },
+              ]}
+              empty={all.length > 0 ? <Empty title="No group matches" icon="search" /> : <Empty title="No groups yet" icon="groups">A group appears when a consumer joins it or commits an offset.</Empty>}
+            />
+          )}
+        </Loaded>
+      </Card>
+    </Page>
+  );
+}

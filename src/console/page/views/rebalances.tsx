@@ -1,0 +1,67 @@
+import type { JSX } from 'preact';
+import type { GroupChange } from '../../api.ts';
+import { LIVE_MS, useCall } from '../calls.ts';
+import { counted, duration, time, timeOfDay } from '../format.ts';
+import { Card, GroupState, toneOfState } from '../parts/layout.tsx';
+import { Empty, Loaded, sentence } from '../parts/states.tsx';
+
+const MAX_SHOWN = 100;
+
+type Rebalance = readonly [GroupChange, ...GroupChange[]];
+
+const isSettled = ({ to }: GroupChange): boolean => toneOfState(to) !== 'warn';
+
+/** A rebalance has the changes up to the next settled state. */
+function rebalancesIn(changes: readonly GroupChange[]): Rebalance[] {
+  const all: [GroupChange, ...GroupChange[]][] = [];
+  for (const change of changes) {
+    const open = all.at(-1);
+    if (open === undefined || isSettled(open.at(-1) ?? change)) all.push([change]);
+    else open.push(change);
+  }
+  return all;
+}
+
+export const Rebalances = ({ group }: { readonly group: string }): JSX.Element => (
+  <Card>
+    <Loaded from={useCall('rebalances', { group }, LIVE_MS)}>
+      {(changes) =>
+        changes.length === 0 ? (
+          <Empty title="No rebalances" icon="groups">The group has not changed since its broker started.</Empty>
+        ) : (
+          <ol class="timeline" aria-label="Rebalances">
+            {rebalancesIn(changes).slice(-MAX_SHOWN).reverse().map((steps) => <Entry key={`${steps[0].atMs} ${steps[0].generation}`} steps={steps} />)}
+          </ol>
+        )
+      }
+    </Loaded>
+  </Card>
+);
+
+function Entry({ steps }: { readonly steps: Rebalance }): JSX.Element {
+  const [first, last] = [steps[0], steps.at(-1) ?? steps[0]];
+  const isTimeout = / timeout of /.test(first.reason);
+  return (
+    <li>
+      <span class={`dot ${isTimeout ? 'bad' : toneOfState(last.to)}`} />
+      <div>
+        <strong>{sentence(first.reason.replace('; client reason: not provided', ''))}</strong>
+        <div class="facts">
+          <span>{time(first.atMs).slice(0, -4)}</span>
+          <span>generation {last.generation}</span>
+          <span>{isSettled(last) ? `took ${duration(last.atMs - first.atMs)}` : 'in progress'}</span>
+          <span>{counted(steps.length, 'step')}</span>
+        </div>
+        <ol>
+          {steps.map(({ atMs, to, reason }, at) => (
+            <li key={at}>
+              <span class="muted">{timeOfDay(atMs)}</span>
+              <span><GroupState state={to} /></span>
+              <span>{at > 0 && sentence(reason)}</span>
+            </li>
+          ))}
+        </ol>
+      </div>
+    </li>
+  );
+}

@@ -1,0 +1,65 @@
+import type { JSX } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import type { Range, RecordQuery } from '../../api.ts';
+import { call, importRecords } from '../calls.ts';
+import { counted } from '../format.ts';
+import { saveFile } from '../parts/code.tsx';
+import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
+import { recordsChanged } from './record-events.ts';
+import { offsetsIn } from './record-list.ts';
+
+/** As in the server. */
+const MAX_FILE_MIB = 64;
+
+export const openExport = (query: RecordQuery): void => openDialog('Export records', <Export query={query} />);
+
+function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
+  const [share, setShare] = useState<number>();
+  const [closing] = useState(() => new AbortController());
+  useEffect(() => () => closing.abort(), []);
+  const run = async (): Promise<string> => {
+    // The browser can move blobs to its disk.
+    const parts: Blob[] = [];
+    let [count, total] = [0, 0];
+    for (let rest: readonly Range[] | undefined; rest?.length !== 0; ) {
+      const step = await call('exportRecords', { ...query, rest }, closing.signal);
+      parts.push(new Blob([step.text]));
+      count += step.count;
+      total ||= offsetsIn(step.ranges);
+      rest = step.rest;
+      setShare(1 - offsetsIn(rest) / Math.max(1, total));
+    }
+    saveFile(`${query.topic}.jsonl`, parts);
+    return `Exported ${counted(count, 'record')}.`;
+  };
+  return (
+    <Form action="Export" run={run}>
+      <p>
+        Saves all committed records of <code>{query.topic}</code> that match the current search, start and partition. The file has the format of <code>ottla consume --json</code>, and keeps every byte.
+      </p>
+      {share !== undefined && <progress aria-label="Export" value={share} />}
+    </Form>
+  );
+}
+
+async function send(topic: string, { data, text }: Values): Promise<string> {
+  const file = data.get('file') as File;
+  if (file.size > MAX_FILE_MIB * 2 ** 20)
+    throw new Error(`The file is larger than ${MAX_FILE_MIB} MiB. Send it with: ottla produce ${topic} FILE --json`);
+  const options = { topic, encoding: text('encoding'), partitions: text('partitions'), timestamps: text('timestamps') };
+  const { count } = await importRecords(options, file).finally(recordsChanged);
+  return `Imported ${counted(count, 'record')}.`;
+}
+
+export const openImport = (topic: string): void =>
+  openDialog(
+    'Import records',
+    <Form action="Import" run={(values) => send(topic, values)}>
+      <Field label="File" name="file" type="file" required hint='An export, the output of ottla consume --json, or lines such as {"key": "a", "value": {"n": 1}}.' />
+      <div class="fields">
+        <Field label="Partitions" name="partitions" choices={{ keep: 'As in the file', new: 'By the key' }} />
+        <Field label="Timestamps" name="timestamps" choices={{ keep: 'As in the file', new: 'Now' }} />
+        <Field label="Encoding" name="encoding" choices={{ '': 'UTF-8 or UTF-16', 'windows-1252': 'Windows-1252' }} />
+      </div>
+    </Form>,
+  );

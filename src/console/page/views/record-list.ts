@@ -1,0 +1,125 @@
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import type { Failure, Range, RecordQuery, RecordRow } from '../../api.ts';
+import { call, failureOf } from '../calls.ts';
+
+const PAGE = 50;
+const TAIL_MS = 500;
+/** Limits of the live tail: the records of one poll, and those in the list. */
+const TAIL_PAGE = 200;
+const MAX_TAIL_ROWS = 2_000;
+
+export type Order = 'newest' | 'oldest';
+
+export const offsetsIn = (ranges: readonly Range[]): number => ranges.reduce((sum, { offset, end }) => sum + end - offset, 0);
+
+/** The records that one query has found so far. */
+export class RecordList {
+  rows: readonly RecordRow[] = [];
+  /** What remains to be searched; undefined before the first answer. */
+  rest: readonly Range[] | undefined;
+  total = 0;
+  notes: readonly string[] = [];
+  failure: Failure | undefined;
+  /** Whether the live tail has left out records, so that the list cannot be continued. */
+  hasGaps = false;
+  readonly #query: RecordQuery;
+  readonly #order: Order;
+  readonly #changed: () => void;
+  #loading: AbortController | undefined;
+  /** The ranges whose ends the live tail has reached. */
+  #seen: readonly Range[] | undefined;
+
+  constructor(query: RecordQuery, order: Order, changed: () => void) {
+    this.#query = query;
+    this.#order = order;
+    this.#changed = changed;
+  }
+
+  get isLoading(): boolean {
+    return this.#loading !== undefined;
+  }
+
+  readonly cancel = (): void => {
+    this.#loading?.abort();
+    this.#loading = undefined;
+    this.#changed();
+  };
+
+  /** Searches until it has another page of records. */
+  async more(): Promise<void> {
+    const { signal } = (this.#loading = new AbortController());
+    this.failure = undefined;
+    this.#changed();
+    try {
+      for (let limit = PAGE; limit > 0 && this.rest?.length !== 0; ) {
+        const step = await call('records', { ...this.#query, order: this.#order, limit, rest: this.rest }, signal);
+        if (this.#seen === undefined) [this.#seen, this.total] = [step.ranges, offsetsIn(step.ranges)];
+        [this.rest, this.notes] = [step.rest, step.notes];
+        this.rows = this.#inOrder([...this.rows, ...step.rows]);
+        limit -= step.rows.length;
+        this.#changed();
+      }
+    } catch (error) {
+      if (signal.aborted) return;
+      this.failure = failureOf(error);
+    }
+    this.cancel();
+  }
+
+  /** Adds new records at the top until the signal aborts. */
+  async follow(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      try {
+        if (this.#seen !== undefined) await this.#addNew(this.#seen, signal);
+        else if (this.failure !== undefined) await this.more();
+      } catch (error) {
+        if (!signal.aborted) this.failure = failureOf(error);
+      }
+      this.#changed();
+      await new Promise((done) => setTimeout(done, TAIL_MS));
+    }
+  }
+
+  async #addNew(after: readonly Range[], signal: AbortSignal): Promise<void> {
+    const query = { ...this.#query, order: 'newest', limit: TAIL_PAGE } as const;
+    const first = await call('records', { ...query, after }, signal);
+    const added = [...first.rows];
+    let { rest } = first;
+    while (rest.length > 0 && added.length < TAIL_PAGE) {
+      const step = await call('records', { ...query, rest }, signal);
+      added.push(...step.rows);
+      rest = step.rest;
+    }
+    // A partition without a leader is missing for a while, and keeps its place.
+    this.#seen = [...new Map([...after, ...first.ranges].map((each) => [each.partition, each])).values()];
+    this.total += offsetsIn(first.ranges);
+    this.hasGaps ||= rest.length > 0 || added.length + this.rows.length > MAX_TAIL_ROWS;
+    if (added.length > 0) this.rows = [...this.#inOrder(added), ...this.rows].slice(0, MAX_TAIL_ROWS);
+    [this.failure, this.notes] = [undefined, first.notes];
+  }
+
+  /** The steps of a search advance at different speeds in different partitions. */
+  #inOrder(rows: RecordRow[]): RecordRow[] {
+    const sign = this.#order === 'newest' ? -1 : 1;
+    return this.#query.search ? rows.sort((one, other) => sign * (one.timestampMs - other.timestampMs)) : rows;
+  }
+}
+
+/** @param version a change of it starts the list again */
+export function useRecordList(query: RecordQuery, order: Order, isLive: boolean, version: number): RecordList {
+  const [, setChanges] = useState(0);
+  const list = useMemo(
+    () => new RecordList(query, order, () => setChanges((changes) => changes + 1)),
+    [JSON.stringify(query), order, version],
+  );
+  useEffect(() => {
+    void list.more();
+    return list.cancel;
+  }, [list]);
+  useEffect(() => {
+    const following = new AbortController();
+    if (isLive) void list.follow(following.signal);
+    return () => following.abort();
+  }, [list, isLive]);
+  return list;
+}

@@ -1,0 +1,133 @@
+import type { JSX } from 'preact';
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import type { Content, Format, RecordPlace, RecordRow } from '../../api.ts';
+import { useCall } from '../calls.ts';
+import { bytes, indented, time } from '../format.ts';
+import { Choice, Code, Copy, saveFile } from '../parts/code.tsx';
+import { Badge, Button } from '../parts/layout.tsx';
+import { Loaded, Notice } from '../parts/states.tsx';
+import { link, replaceQuery } from '../route.ts';
+import { openProduce } from './produce.tsx';
+
+export const FORMATS: Readonly<Record<Format, string>> = {
+  json: 'JSON',
+  text: 'Text',
+  binary: 'Hex',
+  avro: 'Avro',
+  protobuf: 'Protobuf',
+  'json-schema': 'JSON Schema',
+};
+
+const HEX_COLUMNS = 12;
+const MAX_HEADERS = 200;
+const MAX_HEADER_LENGTH = 500;
+
+const STATES = {
+  aborted: ['bad', 'Aborted', 'Its transaction was aborted, so read_committed consumers skip it.'],
+  pending: ['warn', 'Pending', 'It is in or behind an open transaction, so read_committed consumers wait for it.'],
+} as const;
+
+export const RecordState = ({ state }: Pick<RecordRow, 'state'>): JSX.Element | null =>
+  state === 'committed' ? null : <Badge tone={STATES[state][0]}>{STATES[state][1]}</Badge>;
+
+function bytesOf({ base64 }: Content): Uint8Array<ArrayBuffer> {
+  const binary = atob(base64);
+  return new Uint8Array(binary.length).map((_, at) => binary.charCodeAt(at));
+}
+
+const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
+const hexOf = (all: Uint8Array): string => Array.from(all, (byte) => HEX[byte]).join(' ');
+
+/** The dump ends after this many bytes; the download has all. */
+const MAX_DUMP_BYTES = 64 * 1024;
+
+function hexDump(all: Uint8Array): string {
+  const lines: string[] = [];
+  for (let at = 0; at < Math.min(all.length, MAX_DUMP_BYTES); at += HEX_COLUMNS) {
+    const row = all.subarray(at, at + HEX_COLUMNS);
+    const letters = String.fromCharCode(...row).replace(/[^ -~]/g, '.');
+    lines.push(`${at.toString(16).padStart(4, '0')}  ${hexOf(row).padEnd(HEX_COLUMNS * 3)} ${letters}`);
+  }
+  return [...lines, ...(all.length > MAX_DUMP_BYTES ? ['… download the bytes for the rest'] : [])].join('\n');
+}
+
+export function RecordPanel({ topic, partition, offset }: RecordPlace): JSX.Element {
+  const record = useCall('record', { topic, partition, offset });
+  const close = (): void => replaceQuery({ record: undefined });
+  useEffect(() => {
+    const pressed = ({ key }: KeyboardEvent): void => void (key === 'Escape' && document.querySelector('dialog') === null && close());
+    addEventListener('keydown', pressed);
+    return () => removeEventListener('keydown', pressed);
+  }, []);
+  const name = `${topic}-${partition}-${offset}`;
+  return (
+    <section class="card panel" aria-label="Record">
+      <div class="card-head">
+        <h2>Partition {partition}, offset {offset}</h2>
+        <div class="actions">
+          {record.data && <Button icon="send" label="Send again" onClick={() => openProduce(topic, record.data)} />}
+          <Copy what="the link" text={new URL(link(['topics', topic], { record: `${partition}-${offset}` }), location.href).href} />
+          <Button kind="icon" icon="close" label="Close" onClick={close} />
+        </div>
+      </div>
+      <Loaded from={record}>
+        {({ timestampMs, state, key, value, headers, notes, ...rest }) => (
+          <div class="panel-body">
+            <div class="facts">
+              <span>{time(timestampMs)}</span>
+              <span>{bytes(rest.bytes)}</span>
+              <RecordState state={state} />
+            </div>
+            {[...notes, ...(state === 'committed' ? [] : [STATES[state][2]])].map((note) => <Notice key={note}>{note}</Notice>)}
+            <Part title="Key" content={key} file={`${name}.key`} />
+            <Part title="Value" content={value} file={`${name}.value`} />
+            {headers.length > 0 && <h3>Headers{headers.length > MAX_HEADERS && ` (the first ${MAX_HEADERS} of ${headers.length})`}</h3>}
+            <dl class="headers">
+              {headers.slice(0, MAX_HEADERS).map(({ key, value }, at) => (
+                <div key={at}>
+                  <dt>{key}</dt>
+                  <dd>{value === null ? <span class="muted">null</span> : cut(value.text ?? hexOf(bytesOf(value).subarray(0, MAX_HEADER_LENGTH)))}</dd>
+                </div>
+              ))}
+            </dl>
+          </div>
+        )}
+      </Loaded>
+    </section>
+  );
+}
+
+const cut = (text: string): string => (text.length > MAX_HEADER_LENGTH ? `${text.slice(0, MAX_HEADER_LENGTH)}…` : text);
+
+function Part({ title, content, file }: { readonly title: string; readonly content: Content | null; readonly file: string }): JSX.Element {
+  const format = content?.format ?? 'text';
+  const views = [...new Set([FORMATS[format], ...(format === 'json' ? ['Text'] : []), 'Hex'])];
+  const [view, setView] = useState(FORMATS[format]);
+  const isJson = view !== 'Hex' && view !== 'Text';
+  const text = useMemo(() => {
+    if (content === null) return '';
+    return view === 'Hex' ? hexDump(bytesOf(content)) : isJson ? indented(content.text ?? '') : (content.text ?? '');
+  }, [content, view]);
+  if (content === null)
+    return (
+      <div class="part-head">
+        <h3>{title}</h3>
+        {title === 'Value' ? <Badge tone="info">Tombstone</Badge> : <span class="muted">null</span>}
+      </div>
+    );
+  const what = title.toLowerCase();
+  return (
+    <>
+      <div class="part-head">
+        <h3>{title}</h3>
+        {content.schemaId !== undefined && <span class="muted">schema {content.schemaId}{content.message && `, ${content.message}`}</span>}
+        <div class="actions">
+          <Choice label={`Format of the ${what}`} choices={views} value={view} onChange={setView} />
+          <Copy what={`the ${what}`} text={text} />
+          <Button kind="icon" icon="download" label={`Download the ${what}`} onClick={() => saveFile(file, [bytesOf(content)])} />
+        </div>
+      </div>
+      <Code key={view} label={title} text={text} isJson={isJson} />
+    </>
+  );
+}

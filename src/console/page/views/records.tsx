@@ -1,0 +1,161 @@
+import type { ComponentChildren, JSX } from 'preact';
+import type { Preview, RecordQuery, RecordRow } from '../../api.ts';
+import { bytes, count, counted, time, timeInput } from '../format.ts';
+import { highlighted } from '../parts/code.tsx';
+import { valuesOf } from '../parts/dialog.tsx';
+import { Icon } from '../parts/icon.tsx';
+import { Badge, Button, Card } from '../parts/layout.tsx';
+import { Empty, Notice, Problem, sentence, Skeleton } from '../parts/states.tsx';
+import { Table, type Column } from '../parts/table.tsx';
+import { go, linkWith, replaceQuery, useRoute, type Query } from '../route.ts';
+import { FORMATS, RecordPanel, RecordState } from './record.tsx';
+import { recordsChanged, useRecordChanges } from './record-events.ts';
+import { openExport, openImport } from './record-files.tsx';
+import { offsetsIn, useRecordList, type RecordList } from './record-list.ts';
+
+const STARTS = { newest: 'Newest first', oldest: 'Oldest first', offset: 'From offset', time: 'From time' };
+const MAX_LISTED_PARTITIONS = 2_000;
+
+const placeOf = ({ partition, offset }: RecordRow): string => `${partition}-${offset}`;
+
+function shown(preview: Preview): ComponentChildren {
+  const { format, text } = preview;
+  if (format === 'text') return <code>{text === '' ? <span class="muted">empty</span> : text}</code>;
+  return (
+    <>
+      {format !== 'json' && <Badge>{FORMATS[format]}</Badge>} <code>{format === 'binary' ? text : highlighted(text)}</code>
+    </>
+  );
+}
+
+const COLUMNS: readonly Column<RecordRow>[] = [
+  { title: 'Time', width: 12.25, cell: ({ timestampMs }) => <span class="time"><span>{time(timestampMs).slice(0, 11)}</span>{time(timestampMs).slice(11)}</span> },
+  { title: 'Partition', width: 5, style: 'number extra', cell: ({ partition }) => partition },
+  { title: 'Offset', width: 6, style: 'number extra', cell: ({ offset }) => offset },
+  { title: 'Key', width: 9.5, style: 'extra', cell: ({ key }) => (key === null ? <span class="muted">null</span> : shown(key)) },
+  { title: 'Value', cell: ({ value, state }) => <><RecordState state={state} /> {value === null ? <Badge tone="info">Tombstone</Badge> : shown(value)}</> },
+  { title: 'Size', width: 5.5, style: 'number extra', cell: (each) => <span class="muted">{bytes(each.bytes)}</span> },
+];
+
+export function Records({ topic, partitions }: { readonly topic: string; readonly partitions: number }): JSX.Element {
+  const { query: given } = useRoute();
+  const { q, from = 'newest', at, partition, live, record } = given;
+  const query: RecordQuery = {
+    topic,
+    search: q,
+    partition: partition === undefined ? undefined : Number(partition),
+    offset: from === 'offset' ? Number(at ?? 0) : undefined,
+    timeMs: from === 'time' ? Number(at ?? 0) : undefined,
+  };
+  const isLive = live !== undefined && from === 'newest';
+  const list = useRecordList(query, from === 'newest' ? 'newest' : 'oldest', isLive, useRecordChanges());
+  const [, openPartition, openOffset] = /^(\d+)-(\d+)$/.exec(record ?? '') ?? [];
+  return (
+    <>
+      <div class="toolbar">
+        <Search key={JSON.stringify([q, from, at, partition])} given={given} partitions={partitions} />
+        <button type="button" class="live" aria-pressed={isLive} onClick={() => replaceQuery(isLive ? { live: undefined } : { live: '1', from: undefined, at: undefined })}>
+          <span class={`dot ${isLive ? 'good' : ''}`} /> Live
+        </button>
+        <Button kind="icon" icon="refresh" label="Reload" onClick={recordsChanged} />
+        <Button kind="icon" icon="download" label="Export" onClick={() => openExport(query)} />
+        <Button kind="icon" icon="upload" label="Import" onClick={() => openImport(topic)} />
+      </div>
+      {list.notes.map((note) => <Notice key={note}>{note}</Notice>)}
+      {list.failure && list.rows.length > 0 && <Notice tone="bad">{sentence(list.failure.message)}</Notice>}
+      <div class={`split ${openOffset === undefined ? '' : 'is-open'}`}>
+        <Card>
+          <Table
+            label="Records"
+            rows={list.rows}
+            keyOf={placeOf}
+            href={(row) => linkWith({ record: placeOf(row) })}
+            classOf={(row) => (placeOf(row) === record ? 'selected' : '')}
+            columns={COLUMNS}
+            empty={<NoRecords list={list} isSearch={q !== undefined} isLive={isLive} />}
+          />
+          {list.rest !== undefined && <Footer list={list} isSearch={q !== undefined} />}
+        </Card>
+        {openOffset !== undefined && <RecordPanel key={record} topic={topic} partition={Number(openPartition)} offset={Number(openOffset)} />}
+      </div>
+    </>
+  );
+}
+
+function Search({ given, partitions }: { readonly given: Query; readonly partitions: number }): JSX.Element {
+  const { q = '', from = 'newest', at = '0', partition = '' } = given;
+  const apply = (form: HTMLFormElement | null): void => {
+    if (form === null) return;
+    const { text } = valuesOf(form);
+    const start = text('from');
+    const fresh = { offset: '0', time: String(Date.now() - 3_600_000) }[start];
+    const typed = start === 'time' ? String(Math.max(0, new Date(text('at')).getTime() || 0)) : text('at');
+    const href = linkWith({
+      q: text('q').trim(),
+      partition: text('partition'),
+      from: start === 'newest' ? undefined : start,
+      at: start === from ? typed : fresh,
+      record: undefined,
+    });
+    if (href === location.hash) recordsChanged();
+    else go(href);
+  };
+  const changed = ({ currentTarget }: Event): void => apply((currentTarget as HTMLInputElement).form);
+  const listed = Array.from({ length: Math.min(partitions, MAX_LISTED_PARTITIONS) }, (_, each) => String(each));
+  return (
+    <form
+      role="search"
+      onSubmit={(event) => {
+        event.preventDefault();
+        apply(event.currentTarget);
+      }}
+    >
+      <label class="search">
+        <Icon name="search" />
+        <input type="search" name="q" defaultValue={q} autocomplete="off" spellcheck={false} aria-label="Search records" placeholder="Search: text  key:42  header:trace=7f  $.user.id=3" />
+        <kbd aria-hidden="true">/</kbd>
+      </label>
+      <select name="from" aria-label="Start" value={from} onChange={changed}>
+        {Object.entries(STARTS).map(([value, label]) => <option key={value} value={value}>{label}</option>)}
+      </select>
+      {from === 'offset' && <input type="number" name="at" aria-label="Offset" min={0} defaultValue={at} />}
+      {from === 'time' && <input type="datetime-local" name="at" aria-label="Time" step={1} defaultValue={timeInput(Number(at))} />}
+      <select name="partition" aria-label="Partition" value={partition} onChange={changed}>
+        <option value="">All partitions</option>
+        {[...new Set([...listed, partition])].filter(Boolean).map((each) => <option key={each} value={each}>Partition {each}</option>)}
+      </select>
+      <button>Search</button>
+    </form>
+  );
+}
+
+function NoRecords({ list, isSearch, isLive }: { readonly list: RecordList; readonly isSearch: boolean; readonly isLive: boolean }): JSX.Element {
+  if (list.failure !== undefined) return <Problem failure={list.failure} />;
+  if (list.rest === undefined || list.isLoading) return <Skeleton />;
+  if (isLive) return <Empty title="Waiting for records">They appear here as they arrive.</Empty>;
+  if (!isSearch) return <Empty title="No records">Produce one, import a file, or switch on Live to wait for them.</Empty>;
+  return (
+    <Empty title={list.rest.length > 0 ? 'No match so far' : 'No record matches'} icon="search">
+      All words must match. Try <code>key:42</code>, <code>value:"two words"</code>, <code>header:trace=7f</code>, <code>$.user.id=3</code>, <code>is:tombstone</code> or <code>is:aborted</code>.
+    </Empty>
+  );
+}
+
+function Footer({ list, isSearch }: { readonly list: RecordList; readonly isSearch: boolean }): JSX.Element {
+  const { rows, total, rest = [], isLoading, hasGaps } = list;
+  const searched = total - offsetsIn(rest);
+  return (
+    <div class="more">
+      <span role="status" aria-live={isLoading ? 'off' : 'polite'}>
+        {isSearch ? `${count(rows.length)} found in ${count(searched)} of ${counted(total, 'offset')}` : counted(rows.length, 'record')}
+        {hasGaps && '. The live tail has left out older records; reload to page through them.'}
+      </span>
+      {isLoading && isSearch && <progress aria-label="Search" max={total} value={searched} />}
+      {isLoading ? (
+        <Button label="Cancel" onClick={list.cancel} />
+      ) : (
+        rest.length > 0 && !hasGaps && <Button label={isSearch ? 'Continue' : 'Load more'} onClick={() => void list.more()} />
+      )}
+    </div>
+  );
+}

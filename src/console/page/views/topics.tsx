@@ -1,0 +1,99 @@
+import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
+import { call, LIVE_MS, useCall } from '../calls.ts';
+import { bytes, count, counted, rate } from '../format.ts';
+import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
+import { Badge, Button, Card, Filter, Page, Toggle, useFilter } from '../parts/layout.tsx';
+import { Empty, Loaded } from '../parts/states.tsx';
+import { figure, Table } from '../parts/table.tsx';
+import type { TopicRow } from '../../api.ts';
+import { go, link, useRoute } from '../route.ts';
+
+const RETENTION_HOURS: Readonly<Record<string, number>> = { '1 hour': 1, '1 day': 24, '7 days': 168, '30 days': 720, Forever: -1 };
+
+async function create({ text, number }: Values): Promise<string> {
+  const topic = text('topic').trim();
+  const lines = text('configs').split('\n').map((line) => line.trim()).filter((line) => line !== '');
+  const configs = lines.map((line): [string, string] => {
+    const [name = '', value] = line.split(/\s*=\s*(.*)/);
+    if (value === undefined) throw new Error(`Write the config ${line} as name=value.`);
+    return [name, value];
+  });
+  if (text('policy') !== '') configs.unshift(['cleanup.policy', text('policy')]);
+  const hours = RETENTION_HOURS[text('retention')];
+  if (hours !== undefined) configs.unshift(['retention.ms', String(Math.max(-1, hours * 3_600_000))]);
+  await call('createTopic', { topic, partitions: number('partitions'), replicas: number('replicas'), configs: Object.fromEntries(configs) });
+  go(link(['topics', topic]));
+  return `Created ${topic}.`;
+}
+
+export const openNewTopic = (): void =>
+  openDialog(
+    'New topic',
+    <Form action="Create" run={create}>
+      <Field label="Name" name="topic" required />
+      <div class="fields">
+        <Field label="Partitions" name="partitions" type="number" placeholder="Broker default" />
+        <Field label="Replicas" name="replicas" type="number" placeholder="Broker default" />
+        <Field label="Cleanup" name="policy" choices={{ '': 'Broker default', delete: 'Delete old records', compact: 'Keep the last of each key', 'compact,delete': 'Both' }} />
+        <Field label="Retention" name="retention" choices={['Broker default', ...Object.keys(RETENTION_HOURS)]} />
+      </div>
+      <Field label="Other configs" name="configs" rows={2} placeholder="max.message.bytes=2000000" hint="One name=value in each line." />
+    </Form>,
+  );
+
+export function TopicsPage(): JSX.Element {
+  const topics = useCall('topics', {}, LIVE_MS);
+  const { query } = useRoute();
+  const matches = useFilter();
+  const rows = useMemo(
+    () => (topics.data ?? []).filter(({ name, isInternal }) => matches(name) && (!isInternal || query['internal'] !== undefined)),
+    [topics.data, query['q'], query['internal']],
+  );
+  return (
+    <Page title="Topics" facts={topics.data && counted(rows.length, 'topic')} actions={<Button kind="primary" icon="plus" label="New topic" onClick={openNewTopic} />}>
+      <div class="toolbar">
+        <Filter label="Filter topics" />
+        <Toggle name="internal" label="Show internal topics" />
+      </div>
+      <Card>
+        <Loaded from={topics}>{() => <TopicTable topics={rows} isFiltered={query['q'] !== undefined} />}</Loaded>
+      </Card>
+    </Page>
+  );
+}
+
+/** Asks for the figures only when the list is there, because they take longer. */
+function TopicTable({ topics, isFiltered }: { readonly topics: readonly TopicRow[]; readonly isFiltered: boolean }): JSX.Element {
+  const { data } = useCall('topicFigures', {}, LIVE_MS);
+  const rows = useMemo(() => {
+    const figures = new Map(data?.map((each) => [each.name, each]));
+    return topics.map((topic) => ({ ...figures.get(topic.name), ...topic }));
+  }, [topics, data]);
+  return (
+    <Table
+      label="Topics"
+      rows={rows}
+      keyOf={({ name }) => name}
+      href={({ name }) => link(['topics', name])}
+      columns={[
+        { title: 'Topic', cell: ({ name }) => name, sort: ({ name }) => name },
+        {
+          title: 'State',
+          width: 11,
+          style: 'extra',
+          sort: ({ offline, underReplicated }) => -offline * 1e6 - underReplicated,
+          cell: ({ offline, underReplicated }) =>
+            offline > 0 ? <Badge tone="bad">{offline} without leader</Badge> : underReplicated > 0 ? <Badge tone="warn">{underReplicated} under-replicated</Badge> : <span class="muted">In sync</span>,
+        },
+        figure('Partitions', ({ partitions }) => partitions, count, 'number extra'),
+        figure('Replicas', ({ replicas }) => replicas, count, 'number extra'),
+        figure('Records', ({ records }) => records, count),
+        figure('Size', (each) => each.bytes, bytes, 'number extra'),
+        figure('Rate', (each) => each.rate, rate, 'number extra'),
+        figure('Lag', ({ lag }) => lag, count),
+      ]}
+      empty={isFiltered ? <Empty title="No topic matches" icon="search" /> : <Empty title="No topics yet">Create one, or let a producer do it.</Empty>}
+    />
+  );
+}

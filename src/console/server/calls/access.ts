@@ -1,0 +1,92 @@
+import { systemRandom } from '../../../base/index.ts';
+import {
+  allSucceeded,
+  alterQuotas,
+  alterUsers,
+  createAcls,
+  deleteAcls,
+  describeAcls,
+  describeQuotas,
+  describeUsers,
+} from '../../../client/index.ts';
+import { AclOperation, AclPattern, AclPermission, AclResource, type Acl } from '../../../metadata/index.ts';
+import type { Handlers } from '../call.ts';
+import type { Fields } from '../fields.ts';
+import { Refusal } from '../refusal.ts';
+
+type Codes = Readonly<Record<string, number>>;
+
+/** Without the patterns of filters, so that a deletion matches one ACL. */
+const PATTERNS: Codes = { literal: AclPattern.literal, prefixed: AclPattern.prefixed };
+
+const nameOf = (codes: Codes, code: number): string =>
+  Object.keys(codes).find((name) => codes[name] === code) ?? String(code);
+
+function aclIn(input: Fields): Acl {
+  const code = (name: string, codes: Codes): number => codes[input.oneOf(name, Object.keys(codes))] as number;
+  return {
+    principal: input.text('principal'),
+    host: input.text('host'),
+    resourceName: input.text('resourceName'),
+    resourceType: code('resourceType', AclResource),
+    patternType: code('pattern', PATTERNS),
+    operation: code('operation', AclOperation),
+    permissionType: code('permission', AclPermission),
+  };
+}
+
+export const accessCalls: Handlers<
+  'users' | 'setUser' | 'deleteUser' | 'acls' | 'createAcls' | 'deleteAcl' | 'quotas' | 'setQuota'
+> = {
+  users: async ({ client }) =>
+    (await describeUsers(client)).map(({ user, credentials }) => ({
+      name: user,
+      mechanisms: credentials.map(({ mechanism }) => mechanism),
+    })),
+
+  async setUser({ client }, input) {
+    const mechanism = input.oneOf('mechanism', ['SCRAM-SHA-256', 'SCRAM-SHA-512']);
+    const [user, password] = [input.text('name'), input.text('password')];
+    if (password === '') throw new Refusal('invalid', 'the password is empty');
+    allSucceeded(await alterUsers(client, [{ user, mechanism, password }], systemRandom));
+    return null;
+  },
+
+  async deleteUser({ client }, input) {
+    for (const { user, credentials } of allSucceeded(await describeUsers(client, [input.text('name')])))
+      for (const { mechanism } of credentials)
+        allSucceeded(await alterUsers(client, [{ user, mechanism, password: null }], systemRandom));
+    return null;
+  },
+
+  acls: async ({ client }) =>
+    (await describeAcls(client)).map(({ principal, host, resourceName, ...acl }) => ({
+      ...{ principal, host, resourceName },
+      resourceType: nameOf(AclResource, acl.resourceType),
+      pattern: nameOf(PATTERNS, acl.patternType),
+      operation: nameOf(AclOperation, acl.operation),
+      permission: nameOf(AclPermission, acl.permissionType),
+    })),
+
+  async createAcls({ client }, input) {
+    allSucceeded(await createAcls(client, input.list('acls').map(aclIn)));
+    return null;
+  },
+
+  async deleteAcl({ client }, input) {
+    allSucceeded(await deleteAcls(client, [aclIn(input)]));
+    return null;
+  },
+
+  quotas: async ({ client }) =>
+    (await describeQuotas(client)).flatMap(({ entity, values }) =>
+      Object.entries(values).map(([name, value]) => ({ entity, name, value })),
+    ),
+
+  async setQuota({ client }, input) {
+    const entity = input.map('entity', (names, type) => (names.has(type) ? names.text(type) : null));
+    const values = { [input.text('name')]: input.has('value') ? input.number('value') : null };
+    allSucceeded(await alterQuotas(client, [{ entity, values }]));
+    return null;
+  },
+};

@@ -1,0 +1,46 @@
+import { createHash, timingSafeEqual } from 'node:crypto';
+import { isLoopback, type HttpClient } from '../../../http/index.ts';
+import type { ConsoleControl } from '../../target.ts';
+import type { Handlers } from '../call.ts';
+import { checking, Refusal } from '../refusal.ts';
+import type { Session } from '../session.ts';
+
+const digestOf = (text: string): Buffer => createHash('sha256').update(text).digest();
+
+/** Applies the rule of the control API: its token, or without one this machine only. Throws a Refusal. */
+export function checkControl(control: ConsoleControl | undefined, given: string | null, { address }: HttpClient): void {
+  if (control === undefined) throw new Refusal('off', 'the broker runs without --control');
+  if (control.token === undefined) {
+    if (!isLoopback(address)) throw new Refusal('denied', 'without --control-token, only this machine has control');
+  } else if (!timingSafeEqual(digestOf(given ?? ''), digestOf(control.token)))
+    throw new Refusal('token', 'This page needs the token of --control-token.');
+}
+
+/** `checkControl` has passed. */
+const controlOf = ({ target }: Session): ConsoleControl => target.control as ConsoleControl;
+
+export const controlCalls: Handlers<'control' | 'request' | 'addFault' | 'removeFault' | 'advanceClock'> = {
+  control: async (session) => controlOf(session).state(),
+
+  async request(session, input) {
+    const found = controlOf(session).request(input.whole('id'));
+    if (found === undefined) throw new Refusal('missing', 'the request is no longer recorded');
+    return { request: JSON.stringify(found.request ?? null), answer: JSON.stringify(found.answer ?? null) };
+  },
+
+  async addFault(session, input) {
+    await checking(() => controlOf(session).addFault(input.object('rule').all));
+    return null;
+  },
+
+  async removeFault(session, input) {
+    controlOf(session).removeFault(input.whole('id'));
+    return null;
+  },
+
+  async advanceClock(session, input) {
+    await checking(() => controlOf(session).advance(input.text('duration')));
+    session.sampler.outdate();
+    return null;
+  },
+};

@@ -1,0 +1,56 @@
+import { deleteGroups, partitionsOf, planOffsetReset, type ResetStrategy } from '../../../client/index.ts';
+import type { Handlers } from '../call.ts';
+import { INT32_MAX, type Fields } from '../fields.ts';
+import { groupRow, readGroup, setOffsets } from '../group-kinds.ts';
+import { leftOut, Refusal } from '../refusal.ts';
+import { changed } from './topics.ts';
+
+/** The number of samples in the small plot of a list. */
+const TREND = 30;
+
+function strategyIn(input: Fields): ResetStrategy {
+  const to = input.oneOf('to', ['earliest', 'latest', 'offset', 'time', 'shift']);
+  if (to === 'offset') return { to, offset: input.whole('value') };
+  if (to === 'time') return { to, timestampMs: input.whole('value') };
+  return to === 'shift' ? { to, by: input.whole('value', -Number.MAX_SAFE_INTEGER) } : { to };
+}
+
+export const groupCalls: Handlers<'groups' | 'group' | 'planReset' | 'reset' | 'deleteGroup'> = {
+  async groups({ sampler }) {
+    const { groups } = await sampler.current();
+    if (groups instanceof Error) throw groups;
+    return groups.map((group) => ({ ...groupRow(group), trend: sampler.lagHistory(group.id, TREND).values }));
+  },
+
+  async group({ client, sampler }, input) {
+    const [group] = await Promise.all([readGroup(client, input.text('group')), sampler.current().catch(leftOut)]);
+    return { ...group, history: sampler.lagHistory(group.id) };
+  },
+
+  async planReset({ client }, input) {
+    const strategy = strategyIn(input);
+    const group = await readGroup(client, input.text('group'));
+    const current = group.partitions.flatMap(({ topic, partition, offset }) =>
+      offset === null ? [] : [{ topic, partition, offset }],
+    );
+    const partitions = input.has('topic') ? await partitionsOf(client, [input.text('topic')]) : current;
+    if (partitions.length === 0) throw new Refusal('invalid', 'the group has no offsets: choose a topic');
+    const plan = await planOffsetReset(client, group.id, strategy, partitions, current);
+    return plan.map(({ topic, partition, offset, current = null, end }) => ({ topic, partition, offset, current, end }));
+  },
+
+  /** Takes the offsets of the preview, so that the user gets what was shown. */
+  async reset(session, input) {
+    const offsets = input.list('offsets').map((each) => ({
+      topic: each.text('topic'),
+      partition: each.whole('partition', 0, INT32_MAX),
+      offset: each.whole('offset'),
+    }));
+    const group = await readGroup(session.client, input.text('group'));
+    if (group.members.length > 0)
+      throw new Refusal('invalid', 'the group has members: stop its consumers before you reset its offsets');
+    return changed(session, await setOffsets(session.client, group, offsets));
+  },
+
+  deleteGroup: async (session, input) => changed(session, await deleteGroups(session.client, [input.text('group')])),
+};

@@ -1,0 +1,103 @@
+import { partitionsOf, Producer, type ProducerRecord } from '../../../client/index.ts';
+import {
+  cleanText,
+  ENCODINGS,
+  jsonIn,
+  JsonSplitter,
+  readJsonRecord,
+  type Item,
+  type Schemas,
+} from '../../../records/index.ts';
+import { bytesOfBase64 } from '../../../serde/index.ts';
+import type { RecordPlace } from '../../api.ts';
+import type { Handlers } from '../call.ts';
+import { INT32_MAX, type Fields } from '../fields.ts';
+import { pacing } from '../pacing.ts';
+import { checking, Refusal } from '../refusal.ts';
+import type { Session } from '../session.ts';
+
+const CHUNK_BYTES = 64 * 1024;
+const AS_IN_RECORD = { encode: undefined, message: undefined };
+
+/** Reads a NewContent. */
+async function bytesOf(record: Fields, name: string, schemas: Schemas): Promise<Buffer | null> {
+  if (!record.has(name)) return null;
+  const content = record.object(name);
+  if (content.has('text')) return Buffer.from(content.content('text'));
+  return checking(
+    async () => {
+      if (content.has('base64')) return bytesOfBase64(content.content('base64').replace(/\s/g, ''));
+      const message = content.has('message') ? content.text('message') : undefined;
+      const isId = typeof content.all['schema'] === 'number';
+      const choice = isId ? { id: content.whole('schema') } : { subject: content.text('schema') };
+      return (await schemas.encoder({ ...choice, message }))(jsonIn(Buffer.from(content.content('json'))));
+    },
+    () => `${name}: `,
+  );
+}
+
+export const producingCalls: Handlers<'produce'> = {
+  async produce(session, input) {
+    const { client } = session;
+    const [topic, schemas] = [input.text('topic'), session.schemas(new Set())];
+    const headers = [];
+    for (const header of input.list('headers'))
+      headers.push({ key: header.text('key'), value: await bytesOf(header, 'value', schemas) });
+    const [key, value] = [await bytesOf(input, 'key', schemas), await bytesOf(input, 'value', schemas)];
+    const partition = input.optionalWhole('partition', 0, INT32_MAX);
+    // A producer would create a missing topic.
+    await partitionsOf(client, [topic]);
+    const [place] = await new Producer(client).send([{ topic, partition, key, value, headers }]);
+    return place as RecordPlace;
+  },
+};
+
+async function* chunksOf(file: Buffer): AsyncGenerator<Buffer> {
+  for (let at = 0; at < file.length; at += CHUNK_BYTES) yield file.subarray(at, at + CHUNK_BYTES);
+}
+
+/** Sends the records of a file in the format of `consume --json`. If one cannot be read, it sends none. */
+export async function importRecords(session: Session, options: Fields, file: Buffer): Promise<{ count: number }> {
+  const topic = options.text('topic');
+  const encoding = options.all['encoding'] ? options.oneOf('encoding', ENCODINGS) : undefined;
+  const keeps = (name: string): boolean => options.oneOf(name, ['keep', 'new']) === 'keep';
+  const [keepsPartitions, keepsTimes] = [keeps('partitions'), keeps('timestamps')];
+  const partitions = (await partitionsOf(session.client, [topic])).length;
+  const [schemas, pace] = [session.schemas(new Set()), pacing()];
+  let line = 1;
+  async function* items(): AsyncGenerator<Item> {
+    const splitter = new JsonSplitter();
+    for await (const chunk of cleanText(chunksOf(file), encoding)) yield* splitter.add(chunk);
+    yield* splitter.end();
+  }
+  async function forEachRecord(use: (record: ProducerRecord) => unknown): Promise<void> {
+    for await (const item of items()) {
+      line = item.line;
+      const record = await readJsonRecord(jsonIn(item.bytes), schemas, { key: AS_IN_RECORD, value: AS_IN_RECORD });
+      const partition = keepsPartitions && partitions > 1 ? record.partition : undefined;
+      if ((partition ?? 0) >= partitions) throw new Error(`${topic} has no partition ${partition}`);
+      await use({ ...record, topic, partition, timestampMs: keepsTimes ? record.timestampMs : undefined });
+      await pace();
+    }
+  }
+  await checking(
+    () => forEachRecord(() => undefined).catch(withoutFlags),
+    () => `Nothing was sent. Line ${line}: `,
+  );
+  const producer = new Producer(session.client);
+  await checking(
+    async () => {
+      await producer.open(topic);
+      await forEachRecord((record) => producer.write(record, line) || producer.drained());
+      await producer.flush();
+    },
+    () => `Records sent: ${producer.delivered}. Line ${producer.failure?.tag ?? 1}: `,
+  );
+  return { count: producer.delivered };
+}
+
+/** The messages of `ottla produce` end with advice on its flags. */
+function withoutFlags(error: Error): never {
+  if (error.name !== 'Error') throw error;
+  throw new Refusal('invalid', error.message.replace(/(, such as|; to send [^;]*,|, or give) (use )?--[a-z].*$/, ''));
+}

@@ -1,0 +1,148 @@
+import {
+  allSucceeded,
+  describeTopics,
+  missingPartition,
+  offsetsAt,
+  readRanges,
+  type Client,
+  type ConsumedRecord,
+  type OffsetRange,
+  type Position,
+} from '../../../client/index.ts';
+import { findLast, jsonOf, selection, type RecordSource } from '../../../records/index.ts';
+import type { Range, RecordStep } from '../../api.ts';
+import type { Handlers } from '../call.ts';
+import { Fields, INT32_MAX } from '../fields.ts';
+import { findFirst } from '../first-records.ts';
+import { pacing } from '../pacing.ts';
+import { detailOf, rowOf } from '../record-views.ts';
+import { Refusal } from '../refusal.ts';
+import { searchFor } from '../search.ts';
+import type { Session } from '../session.ts';
+
+/** A search answers after about this time, ms, so that the page can show progress and cancel. */
+const STEP_MS = 400;
+const MAX_LIMIT = 500;
+const EXPORT_STEP_LENGTH = 2 * 1024 * 1024;
+
+interface Scan extends Pick<RecordSource, 'read' | 'select'> {
+  readonly ranges: readonly OffsetRange[];
+  /** The last stable offset of a partition. */
+  readonly stableEnd: (partition: number) => number;
+  readonly step: (rest: readonly OffsetRange[]) => RecordStep;
+}
+
+const rangesIn = (input: Fields, name: string): Map<number, Range> =>
+  new Map(
+    input.list(name).map((each) => {
+      const partition = each.whole('partition');
+      return [partition, { partition, offset: each.whole('offset'), end: each.whole('end') }];
+    }),
+  );
+
+const forPage = (ranges: readonly OffsetRange[]): Range[] =>
+  ranges.map(({ partition, offset, end }) => ({ partition, offset, end }));
+
+/** Prepares the reading of the records that a RecordQuery selects. */
+async function scanOf(session: Session, input: Fields): Promise<Scan> {
+  const { client } = session;
+  const [topic, only] = [input.text('topic'), input.optionalWhole('partition', 0, INT32_MAX)];
+  const passes = searchFor(input.has('search') ? input.text('search') : '');
+  const all = allSucceeded(await describeTopics(client, [topic])).flatMap(({ partitions }) => partitions);
+  if (only !== undefined && only >= all.length) throw missingPartition({ topic, partition: only }, all.length);
+  const wanted = all.filter(({ partition }) => partition === (only ?? partition));
+  const partitions = wanted.filter(({ leader }) => leader >= 0).map(({ partition }) => ({ topic, partition }));
+  const offline = wanted.filter(({ leader }) => leader < 0).map(({ partition }) => partition);
+  const notes = new Set(offline.length === 0 ? [] : [`Partitions without a leader are left out: ${offline.join(', ')}`]);
+  const from: Position = input.has('timeMs') ? { timestampMs: input.whole('timeMs') } : 'earliest';
+  const [starts, ends] = await Promise.all([
+    offsetsAt(client, partitions, from, undefined),
+    offsetsAt(client, partitions, 'latest', undefined),
+  ]);
+  // After the ends, so that a record that arrives meanwhile does not count as pending.
+  const stableEnds = await offsetsAt(client, partitions, 'latest', 'read_committed');
+  const stable = new Map(partitions.map(({ partition }, at) => [partition, stableEnds[at] ?? 0]));
+  const stableEnd = (partition: number): number => stable.get(partition) ?? 0;
+  const [rest, after] = ['rest', 'after'].map((name) => (input.has(name) ? rangesIn(input, name) : undefined));
+  const lowest = input.optionalWhole('offset') ?? 0;
+  const ranges = partitions.map(({ partition }, at): OffsetRange => {
+    const end = Math.min(ends[at] ?? 0, rest === undefined ? Infinity : (rest.get(partition)?.end ?? 0));
+    const given = rest?.get(partition)?.offset ?? after?.get(partition)?.end ?? lowest;
+    return { topic, partition, offset: Math.min(end, Math.max(starts[at] ?? 0, given)), end };
+  });
+  const [decode, pace] = [selection({}, session.schemas(notes)), pacing()];
+  return {
+    ranges,
+    stableEnd,
+    read: (some) => readAll(client, some, stableEnd),
+    select: async (records) => {
+      await pace();
+      return (await decode(records)).filter(passes);
+    },
+    step: (left) => ({ ranges: forPage(ranges), rest: forPage(left), notes: [...notes] }),
+  };
+}
+
+/** Brokers name the aborted transactions only to read_committed consumers, which see nothing after the last stable offset. */
+async function* readAll(
+  client: Client,
+  ranges: readonly OffsetRange[],
+  stableEnd: Scan['stableEnd'],
+): AsyncGenerator<ConsumedRecord[]> {
+  const stable = ranges.map((each) => ({ ...each, end: Math.min(each.end, stableEnd(each.partition)) }));
+  const pending = ranges.map((each) => ({ ...each, offset: Math.max(each.offset, stableEnd(each.partition)) }));
+  yield* readRanges(client, stable, { isolation: 'read_committed', keepsAborted: true });
+  yield* readRanges(client, pending);
+}
+
+/** Ends a search after STEP_MS, but not before it has read something. */
+function stopOf({ clock }: Client): RecordSource['stop'] {
+  let endMs: number | undefined;
+  return {
+    get aborted() {
+      return clock.elapsed() > (endMs ??= clock.elapsed() + STEP_MS);
+    },
+  };
+}
+
+export const recordCalls: Handlers<'records' | 'record' | 'exportRecords'> = {
+  async records(session, input) {
+    const [order, limit] = [input.oneOf('order', ['newest', 'oldest']), input.whole('limit', 1, MAX_LIMIT)];
+    const scan = await scanOf(session, input);
+    // Without a search, a page is always complete, so that its order across partitions is exact.
+    const isSearch = input.has('search') && input.text('search').trim() !== '';
+    const source = { ...scan, stop: isSearch ? stopOf(session.client) : { aborted: false } };
+    const find = order === 'newest' ? findLast : findFirst;
+    const found = await find(source, scan.ranges, limit, (record) => rowOf(record, scan.stableEnd(record.partition)));
+    const places = 'newest' in found ? found.newest.toReversed() : found.oldest;
+    return { ...scan.step(found.rest), rows: places.map(({ kept }) => kept) };
+  },
+
+  async record(session, input) {
+    const [topic, partition, offset] = [input.text('topic'), input.whole('partition'), input.whole('offset')];
+    const scan = await scanOf(session, new Fields({ topic, partition, rest: [{ partition, offset, end: offset + 1 }] }));
+    for await (const records of scan.read(scan.ranges))
+      for (const record of await scan.select(records))
+        return { ...detailOf(record, scan.stableEnd(partition)), notes: scan.step([]).notes };
+    throw new Refusal('missing', `partition ${partition} has no record at offset ${offset}`);
+  },
+
+  /** Like `consume --json`, it leaves out aborted and pending records. */
+  async exportRecords(session, input) {
+    const scan = await scanOf(session, input);
+    const ranges = scan.ranges.map((each) => ({ ...each, end: Math.min(each.end, scan.stableEnd(each.partition)) }));
+    const [stop, next] = [stopOf(session.client), new Map<number, number>()];
+    let [text, count] = ['', 0];
+    for await (const records of readRanges(session.client, ranges, { isolation: 'read_committed' })) {
+      for (const record of await scan.select(records)) {
+        text += `${jsonOf(record)}\n`;
+        count++;
+      }
+      for (const { partition, offset } of records.slice(-1)) next.set(partition, offset + 1);
+      if (text.length < EXPORT_STEP_LENGTH && !stop.aborted) continue;
+      const rest = ranges.map((each) => ({ ...each, offset: next.get(each.partition) ?? each.offset }));
+      return { ...scan.step(rest.filter(({ offset, end }) => offset < end)), text, count };
+    }
+    return { ...scan.step([]), text, count };
+  },
+};

@@ -1,0 +1,101 @@
+import {
+  allSucceeded,
+  createPartitions,
+  createTopics,
+  deleteRecords,
+  deleteTopics,
+  describeLogDirs,
+  describeTopics,
+  groupBy,
+  partitionsOf,
+  type Outcome,
+} from '../../../client/index.ts';
+import type { TopicFigures } from '../../api.ts';
+import type { Handlers } from '../call.ts';
+import { INT32_MAX } from '../fields.ts';
+import { groupRow } from '../group-kinds.ts';
+import { leftOut } from '../refusal.ts';
+import { groupsIn, isInternal, measureTopics, type Sample } from '../sample.ts';
+import type { Sampler } from '../sampler.ts';
+import type { Session } from '../session.ts';
+import { sumOf } from '../sums.ts';
+
+const INT16_MAX = 2 ** 15 - 1;
+/** As the offset of DeleteRecords. */
+const HIGH_WATERMARK = -1;
+
+export function figuresOf(sample: Sample, sampler: Sampler): TopicFigures[] {
+  const lags = new Map<string, number>();
+  for (const group of groupsIn(sample))
+    for (const [topic, partitions] of groupBy(group.partitions, ({ topic }) => topic))
+      lags.set(topic, Math.max(lags.get(topic) ?? 0, sumOf(partitions.map(({ lag }) => lag)) ?? 0));
+  return sample.topics.map(({ name, partitions }) => ({
+    name,
+    records: sumOf(partitions.map(({ start, end }) => (start === null || end === null ? null : end - start))),
+    bytes: sumOf(partitions.map(({ bytes }) => bytes)),
+    rate: sampler.rateOf(name),
+    lag: lags.get(name) ?? null,
+  }));
+}
+
+/** Throws the first error of a change. */
+export function changed({ sampler }: Session, outcomes: readonly Outcome[]): null {
+  sampler.outdate();
+  allSucceeded(outcomes);
+  return null;
+}
+
+export const topicCalls: Handlers<
+  'topics' | 'topicFigures' | 'topic' | 'topicActivity' | 'createTopic' | 'growTopic' | 'emptyTopic' | 'deleteTopic'
+> = {
+  /** Needs one request, so that the list appears before its figures. */
+  topics: async ({ client }) =>
+    (await describeTopics(client)).map((topic) => ({
+      name: topic.name,
+      isInternal: isInternal(topic),
+      partitions: topic.partitions.length,
+      replicas: topic.partitions[0]?.replicas.length ?? 0,
+      underReplicated: topic.partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length,
+      offline: topic.partitions.filter(({ leader }) => leader < 0).length,
+    })),
+
+  topicFigures: async ({ sampler }) => figuresOf(await sampler.current(), sampler),
+
+  async topic({ client }, input) {
+    const described = allSucceeded(await describeTopics(client, [input.text('topic')]));
+    const directories = await describeLogDirs(client, described[0]?.partitions).catch(leftOut);
+    const [topic] = await measureTopics(client, described, directories);
+    return { id: topic?.id ?? '', partitions: topic?.partitions ?? [] };
+  },
+
+  async topicActivity({ sampler }, input) {
+    const name = input.text('topic');
+    const groups = groupsIn(await sampler.current())
+      .map((group) => ({ ...group, partitions: group.partitions.filter(({ topic }) => topic === name) }))
+      .filter(({ partitions }) => partitions.length > 0);
+    return { produced: sampler.history((point) => sampler.rateOf(name, point)), groups: groups.map(groupRow) };
+  },
+
+  async createTopic(session, input) {
+    const topic = {
+      name: input.text('topic'),
+      partitions: input.optionalWhole('partitions', 1, INT32_MAX),
+      replicationFactor: input.optionalWhole('replicas', 1, INT16_MAX),
+      configs: input.map('configs', (configs, name) => configs.text(name)),
+    };
+    return changed(session, await createTopics(session.client, [topic]));
+  },
+
+  async growTopic(session, input) {
+    const topic = { name: input.text('topic'), count: input.whole('partitions', 1, INT32_MAX) };
+    return changed(session, await createPartitions(session.client, [topic]));
+  },
+
+  async emptyTopic(session, input) {
+    const partitions = await partitionsOf(session.client, [input.text('topic')]);
+    const ends = partitions.map((each) => ({ ...each, offset: HIGH_WATERMARK }));
+    return changed(session, await deleteRecords(session.client, ends));
+  },
+
+  deleteTopic: async (session, input) => changed(session, await deleteTopics(session.client, [input.text('topic')])),
+};

@@ -1,0 +1,140 @@
+import type { Timer } from '../../base/index.ts';
+import { byPartition, type Client } from '../../client/index.ts';
+import type { History } from '../api.ts';
+import { groupsIn, isInternal, takeSample, type Sample } from './sample.ts';
+import { sumOf } from './sums.ts';
+
+/** A sample serves all calls within this time, ms. */
+const FRESH_MS = 1_500;
+/** Between calls, samples are taken at this interval and for this long, ms, so that plots have no gaps. */
+const INTERVAL_MS = 5_000;
+const AFTER_USE_MS = 15 * 60_000;
+/** On a large cluster, the pause after a sample is this multiple of its duration. */
+const PAUSE_FACTOR = 8;
+const HISTORY_MS = 15 * 60_000;
+/** Limit of the values of single topics and groups in the history. */
+const MAX_VALUES = 200_000;
+
+/** Rates are records per second since the sample before. The maps have no zeros. */
+interface Point {
+  readonly atMs: number;
+  readonly produced: number | null;
+  readonly consumed: number | null;
+  readonly lag: number | null;
+  readonly rates: ReadonlyMap<string, number> | undefined;
+  readonly lags: ReadonlyMap<string, number> | undefined;
+}
+
+/** Takes samples of a cluster while a user looks at it, and keeps their history. */
+export class Sampler {
+  readonly #client: Client;
+  #points: Point[] = [];
+  #last: Sample | undefined;
+  #taking: Promise<Sample> | undefined;
+  #freshUntilMs = 0;
+  #usedMs = 0;
+  #changes = 0;
+  #timer: Timer | undefined;
+
+  constructor(client: Client) {
+    this.#client = client;
+  }
+
+  current(): Promise<Sample> {
+    this.#usedMs = this.#client.clock.elapsed();
+    return this.#last !== undefined && this.#usedMs < this.#freshUntilMs ? Promise.resolve(this.#last) : this.#take();
+  }
+
+  /** The user has changed the cluster, and expects to see it. */
+  outdate(): void {
+    this.#changes++;
+    this.#freshUntilMs = 0;
+    this.#taking = undefined;
+  }
+
+  history(valueOf: (point: Point) => number | null, count = Infinity): History {
+    const points = this.#points.slice(-count);
+    return { times: points.map(({ atMs }) => atMs), values: points.map(valueOf) };
+  }
+
+  rateOf(topic: string, point = this.#points.at(-1)): number | null {
+    return point?.rates === undefined ? null : (point.rates.get(topic) ?? 0);
+  }
+
+  lagHistory(group: string, count?: number): History {
+    return this.history(({ lags }) => (lags === undefined ? null : (lags.get(group) ?? 0)), count);
+  }
+
+  stop(): void {
+    this.#usedMs = -Infinity;
+    this.#timer?.cancel();
+  }
+
+  #take(): Promise<Sample> {
+    const { clock } = this.#client;
+    const [beganMs, changes] = [clock.elapsed(), this.#changes];
+    return (this.#taking ??= takeSample(this.#client)
+      .then((sample) => {
+        if (changes !== this.#changes) return sample;
+        this.#add(sample);
+        this.#freshUntilMs = clock.elapsed() + Math.max(FRESH_MS, Math.min(PAUSE_FACTOR * (clock.elapsed() - beganMs), INTERVAL_MS));
+        return sample;
+      })
+      .finally(() => {
+        if (changes === this.#changes) this.#taking = undefined;
+        this.#timer?.cancel();
+        const pauseMs = Math.max(INTERVAL_MS, PAUSE_FACTOR * (clock.elapsed() - beganMs));
+        // The next call reports the error if it lasts.
+        if (clock.elapsed() < this.#usedMs + AFTER_USE_MS)
+          this.#timer = clock.after(pauseMs, () => void this.#take().catch(() => undefined));
+      }));
+  }
+
+  #add(sample: Sample): void {
+    const before = this.#last !== undefined && sample.atMs > this.#last.atMs ? this.#last : undefined;
+    this.#last = sample;
+    const groups = sample.groups instanceof Error ? undefined : sample.groups;
+    const lags = groups && withoutZeros(groups.map(({ id, partitions }) => [id, sumOf(partitions.map(({ lag }) => lag))]));
+    const rates = before && producedBetween(before, sample);
+    const internal = new Set(sample.topics.filter(isInternal).map(({ name }) => name));
+    this.#points.push({
+      atMs: sample.atMs,
+      produced: rates ? (sumOf([...rates].map(([name, rate]) => (internal.has(name) ? 0 : rate))) ?? 0) : null,
+      consumed: before && groups ? consumedBetween(before, sample) : null,
+      lag: lags ? (sumOf([...lags.values()]) ?? 0) : null,
+      rates,
+      lags,
+    });
+    let values = 0;
+    const outdated = this.#points.findLastIndex(
+      ({ atMs, rates, lags }) =>
+        atMs < sample.atMs - HISTORY_MS || (values += (rates?.size ?? 0) + (lags?.size ?? 0)) > MAX_VALUES,
+    );
+    this.#points = this.#points.slice(Math.min(outdated + 1, this.#points.length - 1));
+  }
+}
+
+const withoutZeros = (entries: readonly (readonly [string, number | null])[]): Map<string, number> =>
+  new Map(entries.filter((entry): entry is [string, number] => Boolean(entry[1])));
+
+/** Offsets go back after a reset, and are unknown without a leader. Neither is traffic. */
+const gain = (before: number | null | undefined, now: number | null): number =>
+  now === null ? 0 : Math.max(0, now - (before ?? now));
+
+function producedBetween(before: Sample, now: Sample): Map<string, number> {
+  const earlier = new Map(before.topics.map(({ name, partitions }) => [name, partitions]));
+  return withoutZeros(
+    now.topics.map(({ name, partitions }) => {
+      const records = sumOf(partitions.map(({ partition, end }) => gain(earlier.get(name)?.[partition]?.end, end)));
+      return [name, ((records ?? 0) * 1000) / (now.atMs - before.atMs)];
+    }),
+  );
+}
+
+function consumedBetween(before: Sample, now: Sample): number {
+  const earlier = new Map(groupsIn(before).map(({ id, partitions }) => [id, byPartition(partitions)]));
+  const gains = groupsIn(now).flatMap(({ id, partitions }) =>
+    partitions.map((each) => gain(earlier.get(id)?.(each)?.offset, each.offset)),
+  );
+  return ((sumOf(gains) ?? 0) * 1000) / (now.atMs - before.atMs);
+}

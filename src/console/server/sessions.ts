@@ -1,0 +1,80 @@
+import { systemClock, systemRandom } from '../../base/index.ts';
+import type { ConsoleTarget } from '../target.ts';
+import { Refusal } from './refusal.ts';
+import { checkPassword, Session } from './session.ts';
+
+/** A further session ends the one that was unused for longest. */
+const MAX_SESSIONS = 100;
+const IDLE_MS = 12 * 3_600_000;
+/** A session ends at most this long after the password of its user has changed, ms. */
+const RECHECK_MS = 60_000;
+
+interface Entry {
+  readonly session: Session;
+  usedMs: number;
+  checkedMs: number;
+}
+
+/** The sessions of a console: one for each sign-in, or without passwords one for each certificate. */
+export class Sessions {
+  readonly #target: ConsoleTarget;
+  /** In the order of their last use. */
+  readonly #entries = new Map<string, Entry>();
+
+  constructor(target: ConsoleTarget) {
+    this.#target = target;
+  }
+
+  /** Resolves to the token of the new session. */
+  async signIn(user: string, password: string): Promise<string> {
+    if (this.#target.mechanisms === undefined) throw new Refusal('off', 'this console has no sign-in');
+    await checkPassword(this.#target, user, password);
+    const token = systemRandom.bytes(32).toString('base64url');
+    this.#add(token, new Session(this.#target, { user, password }));
+    return token;
+  }
+
+  signOut(token: string): void {
+    if (this.#target.mechanisms !== undefined) this.#end(token);
+  }
+
+  /** @param certified the user of the browser's certificate */
+  async find(token: string, certified: string | undefined): Promise<Session | undefined> {
+    const hasPasswords = this.#target.mechanisms !== undefined;
+    const key = hasPasswords ? token : (certified ?? '');
+    const now = systemClock.elapsed();
+    for (const [old, { usedMs }] of this.#entries) if (now - usedMs > IDLE_MS) this.#end(old);
+    const entry = this.#entries.get(key);
+    if (entry === undefined)
+      return hasPasswords ? undefined : this.#add(key, new Session(this.#target, { user: certified }));
+    entry.usedMs = now;
+    this.#entries.delete(key);
+    this.#entries.set(key, entry);
+    const { user, password } = entry.session.identity;
+    if (user !== undefined && password !== undefined && now - entry.checkedMs > RECHECK_MS) {
+      entry.checkedMs = now;
+      // A broker that does not answer is no reason to end the session.
+      await checkPassword(this.#target, user, password).catch((error: unknown) => {
+        if (error instanceof Refusal && error.kind === 'signIn') this.#end(key);
+      });
+    }
+    return this.#entries.get(key)?.session;
+  }
+
+  close(): void {
+    for (const key of this.#entries.keys()) this.#end(key);
+  }
+
+  #add(key: string, session: Session): Session {
+    const now = systemClock.elapsed();
+    this.#entries.set(key, { session, usedMs: now, checkedMs: now });
+    const [oldest = ''] = this.#entries.keys();
+    if (this.#entries.size > MAX_SESSIONS) this.#end(oldest);
+    return session;
+  }
+
+  #end(key: string): void {
+    this.#entries.get(key)?.session.close();
+    this.#entries.delete(key);
+  }
+}
