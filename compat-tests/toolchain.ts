@@ -293,6 +293,15 @@ export const busybox = once(() =>
   }),
 );
 
+/** Path of Chromium: `CHROMIUM`, or Debian's. Installs that with apt-get if it is missing, which needs root. */
+export const chromium = once(() =>
+  orMissing('Chromium (apt-get install chromium, or set CHROMIUM)', async () => {
+    const path = process.env['CHROMIUM'] ?? '/usr/bin/chromium';
+    await debianPackages(['chromium', 'fonts-dejavu-core'], path);
+    return path;
+  }),
+);
+
 /** Folder with PostgreSQL's programs (initdb, postgres, psql). Installs them with apt-get if they are missing, which needs root. */
 export const postgresPrograms = once(() =>
   orMissing('PostgreSQL (apt-get install postgresql)', async () => {

@@ -23,9 +23,11 @@ export function consoleCommand({ defineOn, registryUrlOf, UsageError }: typeof C
   return defineOn(process)(command, async (session, { port, host, origin, signIn }: Options) => {
     const given = await session.properties();
     const hasSasl = /^sasl_/i.test(given.get('security.protocol') ?? '');
-    if (signIn === true && !hasSasl) throw new UsageError('--sign-in needs security.protocol SASL_SSL or SASL_PLAINTEXT');
+    if (signIn === true && !hasSasl)
+      throw new UsageError('--sign-in needs security.protocol SASL_SSL or SASL_PLAINTEXT');
     const named = WITH_PASSWORD.filter((name) => name === given.get('sasl.mechanism')?.toUpperCase());
-    const lacksAccount = hasSasl && !given.has('sasl.jaas.config') && (named.length > 0 || !given.has('sasl.mechanism'));
+    const lacksAccount =
+      hasSasl && !given.has('sasl.jaas.config') && (named.length > 0 || !given.has('sasl.mechanism'));
     const asks = signIn ?? lacksAccount;
     // Reports invalid properties now. The brokers may start later.
     if (!asks) await session.client();
@@ -38,7 +40,8 @@ export function consoleCommand({ defineOn, registryUrlOf, UsageError }: typeof C
     const { logger } = openLog({ logLevel: 'info' }, undefined);
     const url = await listenForBrowsers(flags, { target: () => target, logger }, DEFAULT_CONSOLE_PORT);
     const isLocal = isLoopback(host || 'localhost');
-    if (asks && !isLocal) session.output.note('Passwords reach the console without TLS: put a proxy with TLS before it.');
+    if (asks && !isLocal)
+      session.output.note('Passwords reach the console without TLS: put a proxy with TLS before it.');
     if (!asks && (hasSasl || !isLocal))
       session.output.note(
         `${isLocal ? 'Programs on this machine' : 'Other machines'} can use the console without signing in, with the rights of this command.`,

@@ -32,7 +32,10 @@ function parseOrigins(text: string, before: readonly string[] = []): string[] {
 
 /** @param prefix `console-` for `ottla start` */
 export const consoleOptions = (prefix: string): [port: Option, host: Option, origin: Option] => [
-  new Option(`--${prefix}port <port>`, `port for the web console (default ${DEFAULT_CONSOLE_PORT}, or a free one if that is busy)`)
+  new Option(
+    `--${prefix}port <port>`,
+    `port for the web console (default ${DEFAULT_CONSOLE_PORT}, or a free one if that is busy)`,
+  )
     .env('OTTLA_CONSOLE_PORT')
     .argParser(parsePort),
   new Option(`--${prefix}host <address>`, 'address for the web console; 0.0.0.0 for all (default localhost)').env(
@@ -69,7 +72,10 @@ export interface OwnConsole extends Omit<Served, 'secure'> {
 }
 
 /** Resolves to the lines of the ready message. Rejects with ListenError only for an address that the user chose. */
-export async function startConsole(flags: ConsoleFlags, { settings, security, close, ...served }: OwnConsole): Promise<string> {
+export async function startConsole(
+  flags: ConsoleFlags,
+  { settings, security, close, ...served }: OwnConsole,
+): Promise<string> {
   if (flags.console === false) return '';
   const isLocal = isLoopback(flags.consoleHost || 'localhost');
   const endpoint = { host: '', port: 0, hasTls: needsTls(settings, isLocal), hasUsers: false };
@@ -79,7 +85,8 @@ export async function startConsole(flags: ConsoleFlags, { settings, security, cl
     const defaultPort = settings.listeners[0]?.port === 0 ? 0 : DEFAULT_CONSOLE_PORT;
     const url = await listenForBrowsers(flags, { ...served, secure }, defaultPort);
     const isOpen =
-      !isLocal && !httpRequiresSignIn(settings.config, { ...endpoint, hasUsers: served.target().mechanisms !== undefined });
+      !isLocal &&
+      !httpRequiresSignIn(settings.config, { ...endpoint, hasUsers: served.target().mechanisms !== undefined });
     return `${isOpen ? 'Other machines can use the console without signing in\n' : ''}The console is on ${url}\n`;
   } catch (error) {
     if (error instanceof ListenError && (flags.consolePort ?? flags.consoleHost) === undefined) {

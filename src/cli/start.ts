@@ -91,7 +91,13 @@ export async function start(options: StartCommandOptions): Promise<void> {
     if (cluster === undefined) warnOfLowerMinIsr(broker.image(), settings.config, logger);
     if (cluster === undefined) {
       const { security } = broker.forConsole;
-      const ofConsole = await startConsole(options, { settings, target, security, logger, close: () => broker.close() });
+      const ofConsole = await startConsole(options, {
+        settings,
+        target,
+        security,
+        logger,
+        close: () => broker.close(),
+      });
       await printReady(broker, options, settings, { where, secure, ofConsole });
     } else cluster.ready({ ...broker, port: broker.addresses[0]?.port ?? 0 }, () => broker.forConsole.activity());
     image?.started(settings, broker, exitWith);
@@ -165,7 +171,11 @@ async function printReady(
   broker: Broker,
   options: StartOptions,
   settings: StartSettings,
-  { where, secure, ofConsole }: { readonly where: string; readonly ofConsole: string; readonly secure: SecureFolder | undefined },
+  {
+    where,
+    secure,
+    ofConsole,
+  }: { readonly where: string; readonly ofConsole: string; readonly secure: SecureFolder | undefined },
 ): Promise<void> {
   const ofControl = openControlApi(options.control, settings);
   // The settings of clients must exist before a script sees the first line.

@@ -1,5 +1,12 @@
 export { parseOrigin } from './browser-guard.ts';
-export { formatAddress, formatUrl, isLoopback, parseHttpAddress, type HttpAddress, type HttpEndpoint } from './http-address.ts';
+export {
+  formatAddress,
+  formatUrl,
+  isLoopback,
+  parseHttpAddress,
+  type HttpAddress,
+  type HttpEndpoint,
+} from './http-address.ts';
 export { HttpListener, type HttpListenerOptions, type RequestHandler } from './http-listener.ts';
 export { httpSender, type HttpRequest, type SendHttpRequest } from './http-request.ts';
 export type { HttpClient, HttpSecurity } from './http-security.ts';

@@ -70,7 +70,10 @@ export async function* lastRecords(
 
 /** About the memory of a record, bytes. */
 export const sizeOf = ({ key, value, headers }: ConsumedRecord): number =>
-  headers.reduce((sum, each) => sum + (each.value?.length ?? 0), RECORD_BYTES + (key?.length ?? 0) + (value?.length ?? 0));
+  headers.reduce(
+    (sum, each) => sum + (each.value?.length ?? 0),
+    RECORD_BYTES + (key?.length ?? 0) + (value?.length ?? 0),
+  );
 
 /** The number of offsets for the next round of a search, after a round that has read `bytes` in `offsets`. */
 export const nextWindow = (offsets: number, bytes: number): number =>
@@ -96,9 +99,11 @@ export async function findLast<T>(
   }));
   const dropped = new Map<string, number>();
   let newest: Found<T>[] = [];
-  for (let offsets = Math.min(count, ROUND_OFFSETS); count > 0 && !source.stop.aborted; ) {
+  for (let offsets = Math.min(count, ROUND_OFFSETS); count > 0 && !source.stop.aborted;) {
     const oldest = newest.length === count ? newest[0] : undefined;
-    const searches = all.filter((each) => each.offset > each.start && (oldest === undefined || compare(each, oldest) > 0));
+    const searches = all.filter(
+      (each) => each.offset > each.start && (oldest === undefined || compare(each, oldest) > 0),
+    );
     if (searches.length === 0) break;
     const { found, bytes } = await stepBack(source, searches, Math.ceil(offsets / searches.length), keep);
     newest = [...found, ...newest].sort(compare);

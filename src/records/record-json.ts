@@ -27,4 +27,3 @@ function jsonFields(name: string, bytes: Buffer | null, decoded?: Decoded): stri
     ? base64
     : `"${name}":${exactJson(decoded.value)},"${name}SchemaId":${decoded.schemaId},${base64}`;
 }
-

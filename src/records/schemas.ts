@@ -1,4 +1,11 @@
-import { hasSchemaId, Serde, type Decoded, type Encoder, type RegistryClient, type SchemaChoice } from '../serde/index.ts';
+import {
+  hasSchemaId,
+  Serde,
+  type Decoded,
+  type Encoder,
+  type RegistryClient,
+  type SchemaChoice,
+} from '../serde/index.ts';
 
 /** Decodes and encodes through the schema registry, which it contacts only for records that need it. */
 export class Schemas {

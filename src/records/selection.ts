@@ -71,4 +71,3 @@ function headerTest(filter: string): Test {
   return ({ headers }) =>
     headers.some(({ key, value }) => key === name && (wanted === undefined || value?.toString() === wanted));
 }
-

@@ -5,7 +5,11 @@ import type { RegistryAddress } from './registry-client.ts';
 const PREFIX = 'schema.registry.';
 
 /** From client properties; undefined for plain HTTP. Without `schema.registry.ssl.*`, the stores for the brokers apply. */
-export async function registryTls(url: string, properties: Properties, fs: FileSystem): Promise<RegistryAddress['tls']> {
+export async function registryTls(
+  url: string,
+  properties: Properties,
+  fs: FileSystem,
+): Promise<RegistryAddress['tls']> {
   if (!/https:/i.test(url)) return undefined;
   const own = [...properties]
     .filter(([name]) => name.startsWith(`${PREFIX}ssl.`))

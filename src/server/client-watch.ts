@@ -1,12 +1,15 @@
 import type { Clock } from '../base/index.ts';
 import { ErrorCode, errorName } from '../wire/index.ts';
-import type { ConnectionContext } from './connections/connection-context.ts';
+import type { AnsweredApi, ConnectionContext } from './connections/connection-context.ts';
 import { errorCounter } from './error-counts.ts';
-import type { Route } from './route.ts';
 
 const MAX_CLOSED = 200;
-/** Part of every first join of a group (KIP-394). */
-const HARMLESS: number = ErrorCode.MEMBER_ID_REQUIRED;
+/** Steps of the protocols for groups and transactions, which would hide real errors. */
+const ROUTINE: readonly number[] = [
+  ErrorCode.MEMBER_ID_REQUIRED,
+  ErrorCode.REBALANCE_IN_PROGRESS,
+  ErrorCode.CONCURRENT_TRANSACTIONS,
+];
 
 interface Seen {
   requests: number;
@@ -31,14 +34,14 @@ export class ClientWatch {
   /** A response can come after its connection has closed. */
   readonly #ended = new WeakSet<ConnectionContext>();
   readonly #closed: WatchedConnection[] = [];
-  readonly #counters = new Map<Route, ReturnType<typeof errorCounter>>();
+  readonly #counters = new Map<AnsweredApi, ReturnType<typeof errorCounter>>();
   readonly #errors = new Map<number, number>();
 
   constructor(clock: Pick<Clock, 'now'>) {
     this.#clock = clock;
   }
 
-  readonly replied = (route: Route, reply: unknown, connection: ConnectionContext): void => {
+  readonly replied = (route: AnsweredApi, reply: unknown, connection: ConnectionContext): void => {
     // The broker's own requests have no socket.
     if (connection.clientPort === 0 || this.#ended.has(connection)) return;
     const seen = this.#seenOf(connection);
@@ -50,7 +53,7 @@ export class ClientWatch {
     count(reply, this.#errors);
     if (this.#errors.size === 0) return;
     for (const code of this.#errors.keys())
-      if (code !== HARMLESS) seen.lastError = { name: errorName(code), api: route.name, atMs: seen.lastMs };
+      if (!ROUTINE.includes(code)) seen.lastError = { name: errorName(code), api: route.name, atMs: seen.lastMs };
     this.#errors.clear();
   };
 
@@ -63,6 +66,7 @@ export class ClientWatch {
     if (known !== undefined) return known;
     const seen: Seen = { requests: 0, lastApi: null, lastMs: null, lastError: null };
     this.#open.set(connection, seen);
+    connection.onOtherReply = this.replied;
     connection.onClosed(() => {
       this.#open.delete(connection);
       this.#ended.add(connection);

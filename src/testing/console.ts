@@ -40,7 +40,15 @@ function controlOf({ traffic }: Kit, { clock }: Pick<TestBroker, 'clock'>, token
     const request = decoded(frames);
     if (request === undefined) return [];
     const { clientId, api, version, took: tookMs = null, answer } = request;
-    const row = { id: idOf(frames), atMs: frames.atMs, clientId, api, version, tookMs, errors: [...new Set(errorsIn(answer))] };
+    const row = {
+      id: idOf(frames),
+      atMs: frames.atMs,
+      clientId,
+      api,
+      version,
+      tookMs,
+      errors: [...new Set(errorsIn(answer))],
+    };
     if (tookMs !== null) answered.set(frames, row);
     return [row];
   };

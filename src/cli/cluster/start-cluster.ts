@@ -139,12 +139,14 @@ export async function startCluster(
     throw error;
   }
   const registryPort = registry?.port;
-  const activity = async () => (await Promise.all(brokers.map((each) => each.activity()))).flatMap((each) => each ?? []);
+  const activity = async () =>
+    (await Promise.all(brokers.map((each) => each.activity()))).flatMap((each) => each ?? []);
   const services = { ...environment, image: () => controller.image() };
   const ofConsole = await startConsole(options, {
     settings: firstBroker,
     target: () => ownTarget({ settings: firstBroker, brokers: started, registryPort, activity }),
-    security: async (endpoint) => (await openSecurity(firstBroker.config, firstBroker.listeners, services)).http(endpoint),
+    security: async (endpoint) =>
+      (await openSecurity(firstBroker.config, firstBroker.listeners, services)).http(endpoint),
     logger,
     close,
   });

@@ -35,7 +35,8 @@ export async function planOffsetReset(
   partitions?: readonly TopicPartition[],
   current?: readonly PartitionOffset[],
 ): Promise<PlannedOffset[]> {
-  const committed = current ?? allSucceeded(await committedOffsets(client, [groupId])).flatMap(({ offsets }) => offsets);
+  const committed =
+    current ?? allSucceeded(await committedOffsets(client, [groupId])).flatMap(({ offsets }) => offsets);
   const chosen = partitions ?? (strategy.to === 'offsets' ? strategy.offsets : committed);
   const list = async (at: OffsetSpec) => allSucceeded(await listOffsets(client, chosen, at));
   const [starts, ends] = await Promise.all([list('earliest'), list('latest')]);

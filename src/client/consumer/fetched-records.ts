@@ -47,7 +47,11 @@ const MAX_RECORDS = 500;
 const MAX_BYTES = 1024 * 1024;
 
 /** Decodes the records of a range piece by piece, without markers and aborted transactions (CompletedFetch). */
-export async function* decodeFetched(fetched: FetchedPartition, range: OffsetRange, keepsAborted = false): AsyncGenerator<Decoded, void> {
+export async function* decodeFetched(
+  fetched: FetchedPartition,
+  range: OffsetRange,
+  keepsAborted = false,
+): AsyncGenerator<Decoded, void> {
   const aborted = new AbortedTransactions(fetched);
   let records: ConsumedRecord[] = [];
   let [next, bytes] = [range.offset, 0];
@@ -82,7 +86,13 @@ const cursorOf = (batch: RecordBatch): RecordCursor =>
   openRecords(batch, { maxBytes: MAX_DECOMPRESSED_BYTES, offsets: 'any offsets' });
 
 /** Returns true if `records` is full, and false at the end of the batch or range. */
-function fill(records: ConsumedRecord[], cursor: RecordCursor, batch: RecordBatch, range: OffsetRange, isVisible: boolean): boolean {
+function fill(
+  records: ConsumedRecord[],
+  cursor: RecordCursor,
+  batch: RecordBatch,
+  range: OffsetRange,
+  isVisible: boolean,
+): boolean {
   const { topic, partition } = range;
   const { timestampType, partitionLeaderEpoch: leaderEpoch } = batch;
   while (cursor.next() && cursor.offset < range.end) {

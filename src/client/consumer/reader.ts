@@ -182,7 +182,8 @@ export class Reader {
       const part = partOf(cursor);
       const error = part && errorIn(part, partitionName(cursor));
       if (error !== undefined && error.code !== ErrorCode.OFFSET_OUT_OF_RANGE) return error;
-      if (part?.records?.length) this.#fetched.push({ cursor, pieces: decodeFetched(part, { ...cursor }, this.#options.keepsAborted) });
+      if (part?.records?.length)
+        this.#fetched.push({ cursor, pieces: decodeFetched(part, { ...cursor }, this.#options.keepsAborted) });
       else cursor.isBusy = false;
       // The rest of the range was compacted, or belongs to an open transaction.
       if (isEmpty && error === undefined && part !== undefined && part.highWatermark >= cursor.end)

@@ -13,7 +13,16 @@ import {
   type TopicPartition,
 } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
-import { isDecodeError, lastRecords, LF, Schemas, selection, type Filters, type Select, type ShownRecord } from '../../records/index.ts';
+import {
+  isDecodeError,
+  lastRecords,
+  LF,
+  Schemas,
+  selection,
+  type Filters,
+  type Select,
+  type ShownRecord,
+} from '../../records/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { counted } from '../output/text.ts';
 import { pointInTime, UsageError } from '../session/arguments.ts';
@@ -64,16 +73,19 @@ export class Consuming {
     this.#reading = readingOf(options, properties, client.clock.now());
     const { json, long, format = long === true ? LONG_FORMAT : '%v\n', raw, group } = options;
     this.#format = json === true ? jsonFormat : templateFormat(format, session.terminal.stdout.isTTY === true);
-    const schemas = new Schemas(() => session.registry(), (error) => {
-      if (isDecodeError(error)) this.#warn('bytes', `Some records are printed as bytes: ${error.message}`);
-      else if (properties.has(REGISTRY_URL))
-        throw new Error(`${error.message}\n--raw prints records without the registry`);
-      else
-        this.#warn(
-          'registry',
-          `Records with schemas are printed as bytes: ${error.message}. Use --schema-registry or --raw.`,
-        );
-    });
+    const schemas = new Schemas(
+      () => session.registry(),
+      (error) => {
+        if (isDecodeError(error)) this.#warn('bytes', `Some records are printed as bytes: ${error.message}`);
+        else if (properties.has(REGISTRY_URL))
+          throw new Error(`${error.message}\n--raw prints records without the registry`);
+        else
+          this.#warn(
+            'registry',
+            `Records with schemas are printed as bytes: ${error.message}. Use --schema-registry or --raw.`,
+          );
+      },
+    );
     this.#selection = selection(options, raw === true ? undefined : schemas);
     if (group === undefined && properties.has('group.id'))
       session.output.note('The property group.id is not used; --group joins a group.');

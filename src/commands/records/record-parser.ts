@@ -1,5 +1,16 @@
 import type { ProducerRecord } from '../../client/index.ts';
-import { checkText, compactJson, isDecodeError, jsonIn, readJsonRecord, schemaChoice, Schemas, type Encoding, type Part, type PartSchema } from '../../records/index.ts';
+import {
+  checkText,
+  compactJson,
+  isDecodeError,
+  jsonIn,
+  readJsonRecord,
+  schemaChoice,
+  Schemas,
+  type Encoding,
+  type Part,
+  type PartSchema,
+} from '../../records/index.ts';
 import type { Encoder } from '../../serde/index.ts';
 import { UsageError, type Assignment } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
@@ -44,10 +55,13 @@ export function framingOf({
 
 /** Rejects if a schema of the options is not registered. */
 export async function recordParser(session: Session, topic: string, options: ParserOptions): Promise<ParseRecord> {
-  const schemas = new Schemas(() => session.registry(), (error) => {
-    if (!isDecodeError(error))
-      session.output.note(`Records with schemas are copied from their Base64 fields unchecked: ${error.message}`);
-  });
+  const schemas = new Schemas(
+    () => session.registry(),
+    (error) => {
+      if (!isDecodeError(error))
+        session.output.note(`Records with schemas are copied from their Base64 fields unchecked: ${error.message}`);
+    },
+  );
   const schemaOf = async (part: Part): Promise<PartSchema> => {
     const [named, message] = [options[`${part}Schema`], options[`${part}Message`]];
     if (named === undefined && message !== undefined && options.json !== true)
@@ -119,4 +133,3 @@ function valueParser(
 
 const encoded = (bytes: Buffer, encode: Encoder | undefined): Buffer =>
   encode === undefined ? bytes : encode(jsonIn(bytes));
-

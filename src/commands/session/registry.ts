@@ -15,7 +15,8 @@ export async function registryOf(properties: Properties, environment: ClientEnvi
   return new RegistryClient(httpTransport({ url, credentials, tls, timeoutMs }));
 }
 
-export const registryUrlOf = (properties: Properties): string => properties.get(REGISTRY_URL) ?? besideBroker(properties);
+export const registryUrlOf = (properties: Properties): string =>
+  properties.get(REGISTRY_URL) ?? besideBroker(properties);
 
 function besideBroker(properties: Properties): string {
   const host = parseBootstrapServers(properties.get(BOOTSTRAP) ?? '')[0]?.host ?? '';

@@ -25,7 +25,17 @@ export function App(): JSX.Element {
   const { data: status, failure } = useCall('status', {});
   return (
     <>
-      {status === undefined ? failure && <main class="alone"><Problem failure={failure} /></main> : status.needsSignIn ? <SignIn status={status} /> : <Shell status={status} />}
+      {status === undefined ? (
+        failure && (
+          <main class="alone">
+            <Problem failure={failure} />
+          </main>
+        )
+      ) : status.needsSignIn ? (
+        <SignIn status={status} />
+      ) : (
+        <Shell status={status} />
+      )}
       <Toast />
     </>
   );
@@ -39,13 +49,17 @@ function SignIn({ status }: { readonly status: Status }): JSX.Element {
         <img src="icon.svg" alt="" />
         <h1>Sign in</h1>
         <p>
-          Use your Kafka account on <code>{status.bootstrapServers.split(',')[0]}</code>. The console has the rights of that user.
+          Use your Kafka account on <code>{status.bootstrapServers.split(',')[0]}</code>. The console has the rights of
+          that user.
         </p>
         <Form
           action="Sign in"
           canCancel={false}
           run={async ({ text }) => {
-            localStorage.setItem(SESSION, (await call('signIn', { user: text('user'), password: text('password') })).token);
+            localStorage.setItem(
+              SESSION,
+              (await call('signIn', { user: text('user'), password: text('password') })).token,
+            );
             refresh();
             return undefined;
           }}
@@ -98,17 +112,23 @@ function Shell({ status }: { readonly status: Status }): JSX.Element {
   }, [page]);
   return (
     <div class="shell">
-      <button class="skip" onClick={() => main.current?.focus()}>Skip to the content</button>
+      <button class="skip" onClick={() => main.current?.focus()}>
+        Skip to the content
+      </button>
       <aside class="side" aria-label="Console">
-        <a class="brand" href={link([])}><img src="icon.svg" alt="" />Ottla</a>
+        <a class="brand" href={link([])}>
+          <img src="icon.svg" alt="" />
+          Ottla
+        </a>
         <button class="jump" onClick={() => openPalette(status)}>
-          <Icon name="search" /> <span>Go to…</span> <kbd aria-hidden="true">{/Mac/.test(navigator.userAgent) ? '⌘K' : 'Ctrl K'}</kbd>
+          <Icon name="search" /> <span>Go to…</span>{' '}
+          <kbd aria-hidden="true">{/Mac/.test(navigator.userAgent) ? '⌘K' : 'Ctrl K'}</kbd>
         </button>
         <nav aria-label="Sections">
           {SECTIONS.filter(([each]) => each !== 'control' || status.hasControl).map(([each, label]) => (
             <a key={each} href={link([each])} aria-current={each === section ? 'page' : undefined}>
               <Icon name={each} />
-              {label}
+              <span>{label}</span>
             </a>
           ))}
         </nav>
@@ -116,7 +136,9 @@ function Shell({ status }: { readonly status: Status }): JSX.Element {
           <span class={`dot ${failure ? 'bad' : 'good'}`} />
           <span title={status.bootstrapServers}>{status.user ?? status.bootstrapServers}</span>
           <Button kind="icon" icon="theme" label="Switch between light and dark" onClick={switchTheme} />
-          {status.user !== null && localStorage.getItem(SESSION) !== null && <Button kind="icon" icon="out" label="Sign out" onClick={signOut} />}
+          {status.user !== null && localStorage.getItem(SESSION) !== null && (
+            <Button kind="icon" icon="out" label="Sign out" onClick={signOut} />
+          )}
         </div>
       </aside>
       <main ref={main} tabIndex={-1}>
@@ -154,6 +176,10 @@ function View({ route: { path }, status }: { readonly route: Route; readonly sta
     case 'control':
       return <ControlPage />;
     default:
-      return <Page title="Not found"><Empty title="The console has no such page" icon="search" /></Page>;
+      return (
+        <Page title="Not found">
+          <Empty title="The console has no such page" icon="search" />
+        </Page>
+      );
   }
 }

@@ -6,6 +6,8 @@ const SHORT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignific
 type Figure = number | null | undefined;
 
 export const count = (value: Figure): string => (typeof value === 'number' ? WHOLE.format(value) : NONE);
+/** For offsets, which people copy. */
+export const digits = (value: Figure): string => String(value ?? NONE);
 export const short = (value: Figure): string =>
   typeof value === 'number' ? SHORT.format(Math.round(value * 10) / 10) : NONE;
 export const rate = (value: Figure): string => (typeof value === 'number' ? `${short(value)}/s` : NONE);
@@ -19,7 +21,12 @@ export function bytes(value: Figure): string {
 }
 
 export function duration(ms: number): string {
-  const units = [[86_400_000, 'd'], [3_600_000, 'h'], [60_000, 'min'], [1_000, 's']] as const;
+  const units = [
+    [86_400_000, 'd'],
+    [3_600_000, 'h'],
+    [60_000, 'min'],
+    [1_000, 's'],
+  ] as const;
   const [size, unit] = units.find(([size]) => ms >= size) ?? [1, 'ms'];
   return `${Number((ms / size).toFixed(ms / size < 10 ? 1 : 0))} ${unit}`;
 }

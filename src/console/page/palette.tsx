@@ -28,10 +28,27 @@ function Palette({ status }: { readonly status: Status }): JSX.Element {
   const named = (icon: IconName, kind: string, names: readonly string[] = []) =>
     names.map((name) => ({ icon, kind, name, path: [icon, name] }));
   const all = [
-    ...SECTIONS.filter(([icon]) => icon !== 'control' || status.hasControl).map(([icon, name]) => ({ icon, kind: 'Page', name, path: [icon] })),
-    ...named('topics', 'Topic', useCall('topics', {}).data?.map(({ name }) => name)),
-    ...named('groups', 'Group', useCall('groups', {}).data?.map(({ id }) => id)),
-    ...named('schemas', 'Subject', useCall('subjects', {}).data?.map(({ name }) => name)),
+    ...SECTIONS.filter(([icon]) => icon !== 'control' || status.hasControl).map(([icon, name]) => ({
+      icon,
+      kind: 'Page',
+      name,
+      path: [icon],
+    })),
+    ...named(
+      'topics',
+      'Topic',
+      useCall('topics', {}).data?.map(({ name }) => name),
+    ),
+    ...named(
+      'groups',
+      'Group',
+      useCall('groups', {}).data?.map(({ id }) => id),
+    ),
+    ...named(
+      'schemas',
+      'Subject',
+      useCall('subjects', {}).data?.map(({ name }) => name),
+    ),
   ];
   const found = all
     .map((each) => ({ ...each, at: each.name.toLowerCase().indexOf(text.trim().toLowerCase()) }))

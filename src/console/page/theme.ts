@@ -1,9 +1,11 @@
 import { refresh } from './calls.ts';
 
 const THEME = 'ottla-theme';
-const systemTheme = (): string => (matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light');
+export const systemIsDark = matchMedia('(prefers-color-scheme: dark)');
+const systemTheme = (): string => (systemIsDark.matches ? 'dark' : 'light');
 
-export const applyTheme = (): void => void (document.documentElement.style.colorScheme = localStorage.getItem(THEME) ?? '');
+export const applyTheme = (): void =>
+  void (document.documentElement.style.colorScheme = localStorage.getItem(THEME) ?? '');
 
 /** A switch back to the theme of the system follows the system again. */
 export function switchTheme(): void {

@@ -80,7 +80,11 @@ export class ConsoleApp {
     if (name === 'status') return this.#status(session === undefined, session?.identity.user);
     if (session === undefined) throw new Refusal('signIn', 'Sign in first.');
     if (name === 'importRecords')
-      return importRecords(session, new Fields(Object.fromEntries(searchParams)), await bodyOf(request, MAX_FILE_BYTES));
+      return importRecords(
+        session,
+        new Fields(Object.fromEntries(searchParams)),
+        await bodyOf(request, MAX_FILE_BYTES),
+      );
     if (!Object.hasOwn(HANDLERS, name)) throw new Refusal('missing', 'there is no such call');
     if (Object.hasOwn(controlCalls, name))
       checkControl(this.#target.control, request.headers.get('x-ottla-control'), client);

@@ -18,13 +18,15 @@ export async function findFirst<T>(
 ): Promise<{ readonly oldest: Found<T>[]; readonly rest: OffsetRange[] }> {
   const searches = new Map(ranges.map((range) => [range.partition, { ...range, time: -Infinity, dropped: Infinity }]));
   const oldest: Found<T>[] = [];
-  for (let offsets = count; !stop.aborted; ) {
+  for (let offsets = count; !stop.aborted;) {
     const lastTime = oldest[count - 1]?.time ?? Infinity;
     const open = [...searches.values()].filter(({ offset, end, time }) => offset < end && time < lastTime);
     if (open.length === 0) break;
     const window = Math.ceil(offsets / open.length);
     let bytes = 0;
-    for await (const records of read(open.map((each) => ({ ...each, end: Math.min(each.end, each.offset + window) })))) {
+    for await (const records of read(
+      open.map((each) => ({ ...each, end: Math.min(each.end, each.offset + window) })),
+    )) {
       const selected = new Map((await select(records)).map((record) => [record.offset, record]));
       for (const record of records) {
         const { partition, offset, timestampMs } = record;

@@ -66,7 +66,9 @@ async function consumerGroups(client: Client, ids: readonly string[]): Promise<(
 function shareGroups(client: Client, ids: readonly string[]): Promise<(Described | KafkaError)[]> {
   return client.toCoordinators('group', ids, async (send, groupIds) => {
     const { groups } = await send(ShareGroupDescribe, { groupIds, includeAuthorizedOperations: false });
-    const stored = await send(DescribeShareGroupOffsets, { groups: groupIds.map((groupId) => ({ groupId, topics: null })) });
+    const stored = await send(DescribeShareGroupOffsets, {
+      groups: groupIds.map((groupId) => ({ groupId, topics: null })),
+    });
     const [groupOf, storedOf] = [byId(groups), byId(stored.groups)];
     return groupIds.map((id) => {
       const [group, starts] = [groupOf(id), storedOf(id)];
@@ -82,7 +84,12 @@ function shareGroups(client: Client, ids: readonly string[]): Promise<(Described
         }),
         offsets: partitionsIn(starts.topics.map(({ topicName: name, partitions }) => ({ name, partitions })))
           .filter(({ startOffset, errorCode }) => errorCode === ErrorCode.NONE && startOffset >= 0)
-          .map(({ topic, partition, startOffset: offset, lag }) => ({ topic, partition, offset, ...(lag >= 0 && { lag }) })),
+          .map(({ topic, partition, startOffset: offset, lag }) => ({
+            topic,
+            partition,
+            offset,
+            ...(lag >= 0 && { lag }),
+          })),
       };
     });
   });
@@ -132,10 +139,19 @@ export async function readGroups(client: Client, listed: readonly Listed[]): Pro
   const readers = groupBy(listed, ({ type }) =>
     type === 'share' ? shareGroups : type === 'streams' ? streamsGroups : consumerGroups,
   );
-  const results = await Promise.all([...readers].map(([read, all]) => read(client, all.map(({ groupId }) => groupId))));
+  const results = await Promise.all(
+    [...readers].map(([read, all]) =>
+      read(
+        client,
+        all.map(({ groupId }) => groupId),
+      ),
+    ),
+  );
   const described = results.flat().filter((each): each is Described => !isKafkaError(each));
   const partitionsOf = ({ offsets, members }: Described): TopicPartition[] => [
-    ...new Map([...offsets, ...members.flatMap(({ reads }) => reads)].map((each) => [partitionName(each), each])).values(),
+    ...new Map(
+      [...offsets, ...members.flatMap(({ reads }) => reads)].map((each) => [partitionName(each), each]),
+    ).values(),
   ];
   const lagOf = await measureLag(client, described.flatMap(partitionsOf), { timeoutMs: END_OFFSETS_MS });
   const groups = described.map((group): Group => {
@@ -184,7 +200,9 @@ export async function setOffsets(
   const topics = byTopic(offsets, ({ partition, offset }) => ({ partitionIndex: partition, startOffset: offset }));
   const body = { groupId, topics: topics.map(({ name, partitions }) => ({ topicName: name, partitions })) };
   const { responses } = checked(await client.toCoordinator('group', groupId, AlterShareGroupOffsets, body));
-  return responses.flatMap(({ topicName, partitions }) => partitions.map((each) => ({ error: errorIn(each, topicName) })));
+  return responses.flatMap(({ topicName, partitions }) =>
+    partitions.map((each) => ({ error: errorIn(each, topicName) })),
+  );
 }
 
 export const groupRow = ({ id, kind, state, members, partitions }: Group): GroupRow => ({

@@ -57,7 +57,8 @@ export async function measureTopics(
   const [startOf, endOf] = [await list('earliest'), await list('latest')];
   const sizes = new Map<string, number>();
   for (const { nodeId, replicas } of directories ?? [])
-    for (const replica of replicas) if (!replica.isFuture) sizes.set(`${nodeId} ${partitionName(replica)}`, replica.bytes);
+    for (const replica of replicas)
+      if (!replica.isFuture) sizes.set(`${nodeId} ${partitionName(replica)}`, replica.bytes);
   return topics.map((described) => ({
     ...described,
     partitions: described.partitions.map((each) => {

@@ -77,7 +77,8 @@ export class Sampler {
       .then((sample) => {
         if (changes !== this.#changes) return sample;
         this.#add(sample);
-        this.#freshUntilMs = clock.elapsed() + Math.max(FRESH_MS, Math.min(PAUSE_FACTOR * (clock.elapsed() - beganMs), INTERVAL_MS));
+        this.#freshUntilMs =
+          clock.elapsed() + Math.max(FRESH_MS, Math.min(PAUSE_FACTOR * (clock.elapsed() - beganMs), INTERVAL_MS));
         return sample;
       })
       .finally(() => {
@@ -94,7 +95,8 @@ export class Sampler {
     const before = this.#last !== undefined && sample.atMs > this.#last.atMs ? this.#last : undefined;
     this.#last = sample;
     const groups = sample.groups instanceof Error ? undefined : sample.groups;
-    const lags = groups && withoutZeros(groups.map(({ id, partitions }) => [id, sumOf(partitions.map(({ lag }) => lag))]));
+    const lags =
+      groups && withoutZeros(groups.map(({ id, partitions }) => [id, sumOf(partitions.map(({ lag }) => lag))]));
     const rates = before && producedBetween(before, sample);
     const internal = new Set(sample.topics.filter(isInternal).map(({ name }) => name));
     this.#points.push({

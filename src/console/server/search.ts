@@ -42,7 +42,8 @@ function testOf(word: string): Test {
     case 'header': {
       const [name = '', part] = unquoted(text).split(/=(.*)/s);
       const hasPart = part === undefined ? () => true : containing(part);
-      return ({ headers }) => headers.some(({ key, value }) => key.toLowerCase() === name.toLowerCase() && hasPart(value));
+      return ({ headers }) =>
+        headers.some(({ key, value }) => key.toLowerCase() === name.toLowerCase() && hasPart(value));
     }
     case 'is':
       if (text.toLowerCase() === 'tombstone') return ({ value }) => value === null;

@@ -79,7 +79,9 @@ export class Session {
     const configured = properties.get('basic.auth.user.info') ?? properties.get('schema.registry.basic.auth.user.info');
     const credentials = password === undefined ? configured : `${user}:${password}`;
     // The certificate of this process names its public address, not the one on which it reaches itself.
-    const tls = registry.isOwn ? { rejectUnauthorized: false } : await registryTls(registry.url, properties, diskFileSystem);
+    const tls = registry.isOwn
+      ? { rejectUnauthorized: false }
+      : await registryTls(registry.url, properties, diskFileSystem);
     const send = httpTransport({ url: registry.url, credentials, tls });
     return new RegistryClient((...request) =>
       send(...request).catch(({ message }: Error) => {

@@ -1,4 +1,10 @@
 import { ANONYMOUS, type Principal } from '../../metadata/index.ts';
+import type { Message } from '../../wire/index.ts';
+
+export interface AnsweredApi {
+  readonly name: string;
+  readonly response: Message;
+}
 
 /** The properties of a connection that handlers may read. */
 export class ConnectionContext {
@@ -24,6 +30,8 @@ export class ConnectionContext {
   isRefused = false;
   /** Reads no further requests for this time, ms. Set by the connection. */
   mute: (forMs: number) => void = () => {};
+  /** Set while a console watches the connection. Gets the responses that do not come from the pipeline. */
+  onOtherReply: ((api: AnsweredApi, reply: unknown, connection: ConnectionContext) => void) | undefined;
   #onClosed = new Set<() => void>();
 
   constructor(facts: {

@@ -112,7 +112,8 @@ function throttle({ throttle: duration }: FaultRule): ChangeReply {
   return (reply) => ({ ...(reply as object), throttleTimeMs });
 }
 
-function answered({ api, version, correlationId }: Exchange, reply: unknown): BegunRequest {
+function answered({ api, version, correlationId, connection }: Exchange, reply: unknown): BegunRequest {
+  connection.onOtherReply?.(api, reply, connection);
   const frame = encodeResponseFrame(api.response, version, correlationId, reply as Struct);
   return { ready: undefined, reply: frame, timing: undefined };
 }

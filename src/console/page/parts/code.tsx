@@ -20,9 +20,20 @@ export function highlighted(json: string): ComponentChildren[] {
   return [...parts, json.slice(end)];
 }
 
-export function Code({ text, isJson = false, label }: { readonly text: string; readonly isJson?: boolean; readonly label: string }): JSX.Element {
+export function Code({
+  text,
+  isJson = false,
+  label,
+}: {
+  readonly text: string;
+  readonly isJson?: boolean;
+  readonly label: string;
+}): JSX.Element {
   const [length, setLength] = useState(PART_LENGTH);
-  const shown = useMemo(() => (isJson ? highlighted(text.slice(0, length)) : text.slice(0, length)), [text, length, isJson]);
+  const shown = useMemo(
+    () => (isJson ? highlighted(text.slice(0, length)) : text.slice(0, length)),
+    [text, length, isJson],
+  );
   return (
     <>
       <pre class="code" tabIndex={0} role="group" aria-label={label}>

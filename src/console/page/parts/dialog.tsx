@@ -17,7 +17,13 @@ export function openDialog(label: string, content: JSX.Element, style = ''): voi
     dialog.remove();
   });
   addEventListener('hashchange', close);
-  render(<>{style !== 'palette' && <h2>{label}</h2>}{content}</>, dialog);
+  render(
+    <>
+      {style !== 'palette' && <h2>{label}</h2>}
+      {content}
+    </>,
+    dialog,
+  );
   dialog.showModal();
 }
 
@@ -50,7 +56,15 @@ interface FormProps extends Parent {
 }
 
 /** Runs an action, and shows its error beside the input that caused it. */
-export function Form({ action, isDangerous, isBlocked = false, run, onInput, canCancel = true, children }: FormProps): JSX.Element {
+export function Form({
+  action,
+  isDangerous,
+  isBlocked = false,
+  run,
+  onInput,
+  canCancel = true,
+  children,
+}: FormProps): JSX.Element {
   const [state, setState] = useState<{ readonly isBusy?: true; readonly error?: string }>({});
   const submit = async (form: HTMLFormElement): Promise<void> => {
     setState({ isBusy: true });
@@ -78,7 +92,11 @@ export function Form({ action, isDangerous, isBlocked = false, run, onInput, can
       {state.error !== undefined && <Notice tone="bad">{state.error}</Notice>}
       <div class="actions">
         {canCancel && <Button label="Cancel" onClick={closeDialog} />}
-        <button class={isDangerous === true ? 'is-dangerous' : 'is-primary'} disabled={isBlocked} aria-busy={state.isBusy}>
+        <button
+          class={isDangerous === true ? 'is-dangerous' : 'is-primary'}
+          disabled={isBlocked}
+          aria-busy={state.isBusy}
+        >
           {action}
         </button>
       </div>
@@ -88,7 +106,12 @@ export function Form({ action, isDangerous, isBlocked = false, run, onInput, can
 
 /** Asks before an action that cannot be undone. */
 export function confirm(action: string, text: ComponentChildren, run: () => Promise<string>): void {
-  openDialog(action, <Form action={action} isDangerous run={run}><p>{text}</p></Form>);
+  openDialog(
+    action,
+    <Form action={action} isDangerous run={run}>
+      <p>{text}</p>
+    </Form>,
+  );
 }
 
 interface FieldProps {
@@ -107,19 +130,54 @@ interface FieldProps {
   readonly autocomplete?: 'username' | 'current-password' | 'new-password';
 }
 
-export function Field({ label, hint, initial, rows, choices, suggestions, type = 'text', autocomplete, ...rest }: FieldProps): JSX.Element {
+export function Field({
+  label,
+  hint,
+  initial,
+  rows,
+  choices,
+  suggestions,
+  type = 'text',
+  autocomplete,
+  ...rest
+}: FieldProps): JSX.Element {
   const id = `field-${rest.name}-${useId()}`;
   const shared = { ...rest, id, 'aria-describedby': hint && `${id}-hint` };
   const text = { ...shared, spellcheck: false, ...(initial !== undefined && { defaultValue: String(initial) }) };
-  const options = choices && Object.entries(choices).map(([key, title]) => [Array.isArray(choices) ? title : key, title]);
+  const options =
+    choices && Object.entries(choices).map(([key, title]) => [Array.isArray(choices) ? title : key, title]);
   // The options must be made once, or each rendering would select the initial one again.
-  const [list] = useState(() => options?.map(([value, title]) => <option key={value} value={value} selected={value === initial}>{title}</option>));
-  const input = { ...text, type, autocomplete: autocomplete ?? 'off', step: type === 'number' ? 'any' : 1, list: suggestions && `${id}-list` };
+  const [list] = useState(() =>
+    options?.map(([value, title]) => (
+      <option key={value} value={value} selected={value === initial}>
+        {title}
+      </option>
+    )),
+  );
+  const input = {
+    ...text,
+    type,
+    autocomplete: autocomplete ?? 'off',
+    step: type === 'number' ? 'any' : 1,
+    list: suggestions && `${id}-list`,
+  };
   return (
     <div class="field">
       <label for={id}>{label}</label>
-      {list ? <select {...shared}>{list}</select> : rows === undefined ? <input {...(input as object)} /> : <textarea {...text} rows={rows} />}
-      {suggestions && <datalist id={`${id}-list`}>{suggestions.map((each) => <option key={each} value={each} />)}</datalist>}
+      {list ? (
+        <select {...shared}>{list}</select>
+      ) : rows === undefined ? (
+        <input {...(input as object)} />
+      ) : (
+        <textarea {...text} rows={rows} />
+      )}
+      {suggestions && (
+        <datalist id={`${id}-list`}>
+          {suggestions.map((each) => (
+            <option key={each} value={each} />
+          ))}
+        </datalist>
+      )}
       {hint && <small id={`${id}-hint`}>{hint}</small>}
     </div>
   );

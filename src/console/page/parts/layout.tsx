@@ -37,7 +37,11 @@ export function Page({ title, parent, facts, actions, children }: PageProps): JS
   );
 }
 
-export const Card = ({ title, aside, children }: Parent & { readonly title?: string; readonly aside?: ComponentChildren }): JSX.Element => (
+export const Card = ({
+  title,
+  aside,
+  children,
+}: Parent & { readonly title?: string; readonly aside?: ComponentChildren }): JSX.Element => (
   <section class="card">
     {title !== undefined && (
       <div class="card-head">
@@ -77,7 +81,12 @@ export const GroupState = ({ state }: { readonly state: string }): JSX.Element =
   <Badge tone={toneOfState(state)}>{words(state)}</Badge>
 );
 
-export const Stat = ({ label, value, tone, children }: Parent & { readonly label: string; readonly value: string; readonly tone?: Tone }): JSX.Element => (
+export const Stat = ({
+  label,
+  value,
+  tone,
+  children,
+}: Parent & { readonly label: string; readonly value: string; readonly tone?: Tone }): JSX.Element => (
   <div class={`card stat ${tone ?? ''}`}>
     <span>{label}</span>
     <strong>{value}</strong>
@@ -95,7 +104,13 @@ interface ButtonProps {
 }
 
 export const Button = ({ label, icon, kind, disabled = false, onClick }: ButtonProps): JSX.Element => (
-  <button type="button" class={kind && `is-${kind}`} disabled={disabled} onClick={onClick} {...(kind === 'icon' && { 'aria-label': label, title: label })}>
+  <button
+    type="button"
+    class={kind && `is-${kind}`}
+    disabled={disabled}
+    onClick={onClick}
+    {...(kind === 'icon' && { 'aria-label': label, title: label })}
+  >
     {icon && <Icon name={icon} />}
     {kind !== 'icon' && label}
   </button>
@@ -107,7 +122,13 @@ export function Filter({ label }: { readonly label: string }): JSX.Element {
   return (
     <label class="search">
       <Icon name="search" />
-      <input type="search" aria-label={label} placeholder={label} value={q} onInput={({ currentTarget }) => replaceQuery({ q: currentTarget.value })} />
+      <input
+        type="search"
+        aria-label={label}
+        placeholder={label}
+        value={q}
+        onInput={({ currentTarget }) => replaceQuery({ q: currentTarget.value })}
+      />
       <kbd aria-hidden="true">/</kbd>
     </label>
   );

@@ -3,10 +3,11 @@ import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
 import type { History } from '../../api.ts';
 import { short, timeOfDay } from '../format.ts';
+import { systemIsDark } from '../theme.ts';
 
 const HEIGHT_PX = 170;
 const MIN_SPAN_S = 60;
-const FONT = '11px system-ui, sans-serif';
+const FONT = '11px Inter, system-ui, sans-serif';
 
 export interface Series {
   readonly label: string;
@@ -16,7 +17,13 @@ export interface Series {
 }
 
 /** The series have the same times. The legend has the latest values, or those under the pointer. */
-export function Plot({ series, format }: { readonly series: readonly Series[]; readonly format: (value: number | null | undefined) => string }): JSX.Element {
+export function Plot({
+  series,
+  format,
+}: {
+  readonly series: readonly Series[];
+  readonly format: (value: number | null | undefined) => string;
+}): JSX.Element {
   const frame = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | undefined>(undefined);
   useEffect(() => {
@@ -29,7 +36,8 @@ export function Plot({ series, format }: { readonly series: readonly Series[]; r
     const axis = { stroke: colorOf('.legend'), font: FONT, ticks: { show: false } };
     const showValues = ({ cursor, data }: uPlot): void => {
       const at = cursor.idx ?? data[0].length - 1;
-      for (const [index, { color }] of series.entries()) part(`.${color} + b`).textContent = format(data[index + 1]?.[at]);
+      for (const [index, { color }] of series.entries())
+        part(`.${color} + b`).textContent = format(data[index + 1]?.[at]);
     };
     const made = new uPlot(
       {
@@ -43,7 +51,13 @@ export function Plot({ series, format }: { readonly series: readonly Series[]; r
           y: { range: (_, _min, max) => [0, Math.max(max * 1.15, 4)] },
         },
         axes: [
-          { ...axis, grid: { show: false }, size: 28, space: 90, values: (_, times) => times.map((s) => timeOfDay(s * 1000).slice(0, 8)) },
+          {
+            ...axis,
+            grid: { show: false },
+            size: 28,
+            space: 90,
+            values: (_, times) => times.map((s) => timeOfDay(s * 1000).slice(0, 8)),
+          },
           { ...axis, grid, size: 48, space: 34, values: (_, values) => values.map(short) },
         ],
         series: [
@@ -63,7 +77,10 @@ export function Plot({ series, format }: { readonly series: readonly Series[]; r
     plot.current = made;
     const observer = new ResizeObserver(() => made.setSize({ width: area.clientWidth, height: HEIGHT_PX }));
     observer.observe(area);
+    const redraw = (): void => made.redraw();
+    systemIsDark.addEventListener('change', redraw);
     return () => {
+      systemIsDark.removeEventListener('change', redraw);
       observer.disconnect();
       made.destroy();
     };

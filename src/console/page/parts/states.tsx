@@ -5,7 +5,11 @@ import type { Loading } from '../calls.ts';
 import { Icon, type IconName } from './icon.tsx';
 import type { Parent, Tone } from './layout.tsx';
 
-export const Empty = ({ title, icon = 'inbox', children }: Parent & { readonly title: string; readonly icon?: IconName }): JSX.Element => (
+export const Empty = ({
+  title,
+  icon = 'inbox',
+  children,
+}: Parent & { readonly title: string; readonly icon?: IconName }): JSX.Element => (
   <div class="empty">
     <Icon name={icon} />
     <strong>{title}</strong>
@@ -24,7 +28,8 @@ const PROBLEMS: Readonly<Record<Failure['kind'], readonly [string, IconName]>> =
   failed: ['The request failed', 'warning'],
 };
 
-export const sentence = (text: string): string => text.replace(/^[a-z]+(?= )/, (word) => word.charAt(0).toUpperCase() + word.slice(1));
+export const sentence = (text: string): string =>
+  text.replace(/^[a-z]+(?= )/, (word) => word.charAt(0).toUpperCase() + word.slice(1));
 
 export const Problem = ({ failure: { kind, message } }: { readonly failure: Failure }): JSX.Element => (
   <div role="alert">
@@ -49,7 +54,13 @@ export const Skeleton = (): JSX.Element => (
   </div>
 );
 
-export function Loaded<T>({ from: { data, failure }, children }: { readonly from: Loading<T>; readonly children: (data: T) => ComponentChildren }): JSX.Element {
+export function Loaded<T>({
+  from: { data, failure },
+  children,
+}: {
+  readonly from: Loading<T>;
+  readonly children: (data: T) => ComponentChildren;
+}): JSX.Element {
   if (data === undefined) return failure === undefined ? <Skeleton /> : <Problem failure={failure} />;
   return (
     <>

@@ -1,6 +1,7 @@
 import { elementScroll, observeElementOffset, observeElementRect, Virtualizer } from '@tanstack/virtual-core';
 import type { ComponentChildren, JSX } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { count as whole } from '../format.ts';
 import { go } from '../route.ts';
 
 /** As in the style sheet. */
@@ -19,17 +20,23 @@ export interface Column<T> {
 }
 
 /** A sortable column of numbers. */
-export const figure = <T,>(
-  title: string,
-  value: (row: T) => number | null | undefined,
-  format: (value: number | null | undefined) => string,
-  style: 'number' | 'number extra' = 'number',
-): Column<T> => ({ title, cell: (row) => format(value(row)), sort: (row) => value(row) ?? null, width: 6.5, style });
+interface Figures<T> extends Pick<Column<T>, 'title' | 'width' | 'style'> {
+  readonly figure: (row: T) => number | null | undefined;
+  readonly format?: (value: number | null | undefined) => string;
+}
+
+const asColumn = <T,>({ figure, format = whole, ...rest }: Figures<T>): Column<T> => ({
+  cell: (row) => format(figure(row)),
+  sort: (row) => figure(row) ?? null,
+  width: 6.5,
+  style: 'number',
+  ...rest,
+});
 
 interface TableProps<T> {
   readonly label: string;
   readonly rows: readonly T[];
-  readonly columns: readonly Column<T>[];
+  readonly columns: readonly (Column<T> | Figures<T>)[];
   readonly keyOf: (row: T) => string | number;
   /** Makes the first cell a link, which a click on the row follows. */
   readonly href?: (row: T) => string;
@@ -48,19 +55,21 @@ export function Table<T>(props: TableProps<T>): JSX.Element {
   return props.rows.length === 0 ? <>{props.empty}</> : <Rows {...props} />;
 }
 
-function Rows<T>({ label, rows, columns, keyOf, href, classOf }: TableProps<T>): JSX.Element {
+function Rows<T>({ label, rows, columns: given, keyOf, href, classOf }: TableProps<T>): JSX.Element {
+  const columns = given.map((each) => ('figure' in each ? asColumn(each) : each));
   const [order, setOrder] = useState<{ readonly title: string; readonly sign: number }>();
   const sorted = useMemo(() => {
     const sort = columns.find(({ title }) => title === order?.title)?.sort;
     return sort && order ? rows.toSorted((one, other) => order.sign * compare(sort(one), sort(other))) : rows;
   }, [rows, order]);
   const { scroller, first, end } = useVisible(rows.length);
-  const gap = (count: number): ComponentChildren => count > 0 && <tr aria-hidden="true" style={{ height: `${count * ROW_PX}px` }} />;
+  const gap = (count: number): ComponentChildren =>
+    count > 0 && <tr aria-hidden="true" style={{ height: `${count * ROW_PX}px` }} />;
   const sortBy = ({ title, style }: Column<T>): void =>
     setOrder({ title, sign: order?.title === title ? -order.sign : style?.startsWith('number') ? -1 : 1 });
   return (
     <div class="table" ref={scroller} tabIndex={0} role="group" aria-label={label} onKeyDown={moveFocus}>
-      <table aria-label={label} aria-rowcount={rows.length + 1}>
+      <table class={rows.length > MAX_PLAIN_ROWS ? '' : 'may-wrap'} aria-label={label} aria-rowcount={rows.length + 1}>
         <thead>
           <tr aria-rowindex={1}>
             {columns.map((column) => (
@@ -71,7 +80,13 @@ function Rows<T>({ label, rows, columns, keyOf, href, classOf }: TableProps<T>):
                 style={column.width === undefined ? {} : { width: `${column.width}rem` }}
                 aria-sort={order?.title === column.title ? (order.sign > 0 ? 'ascending' : 'descending') : undefined}
               >
-                {column.sort ? <button type="button" onClick={() => sortBy(column)}>{column.title}</button> : <span>{column.title}</span>}
+                {column.sort ? (
+                  <button type="button" onClick={() => sortBy(column)}>
+                    {column.title}
+                  </button>
+                ) : (
+                  <span>{column.title}</span>
+                )}
               </th>
             ))}
           </tr>
@@ -79,7 +94,12 @@ function Rows<T>({ label, rows, columns, keyOf, href, classOf }: TableProps<T>):
         <tbody>
           {gap(first)}
           {sorted.slice(first, end).map((row, at) => (
-            <tr key={keyOf(row)} aria-rowindex={first + at + 2} class={`${href ? 'linked' : ''} ${classOf?.(row) ?? ''}`} onClick={href && ((event) => follow(event, href(row)))}>
+            <tr
+              key={keyOf(row)}
+              aria-rowindex={first + at + 2}
+              class={`${href ? 'linked' : ''} ${classOf?.(row) ?? ''}`}
+              onClick={href && ((event) => follow(event, href(row)))}
+            >
               {columns.map(({ title, cell, style }, index) => (
                 <td key={title} class={style} onMouseEnter={showWhole}>
                   {index === 0 && href ? <a href={href(row)}>{cell(row)}</a> : cell(row)}

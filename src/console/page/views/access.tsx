@@ -12,9 +12,18 @@ const TABS = { users: 'Users', acls: 'ACLs', quotas: 'Quotas' };
 const ACCESS_MS = 5_000;
 
 export function AccessPage({ tab }: { readonly tab: string }): JSX.Element {
-  const [label, open, List] = tab === 'acls' ? (['New ACL', openAcl, Acls] as const) : tab === 'quotas' ? (['New quota', openQuota, Quotas] as const) : (['New user', openUser, Users] as const);
+  const [label, open, List] =
+    tab === 'acls'
+      ? (['New ACL', openAcl, Acls] as const)
+      : tab === 'quotas'
+        ? (['New quota', openQuota, Quotas] as const)
+        : (['New user', openUser, Users] as const);
   return (
-    <Page title="Access" facts="Who may sign in, what they may do, and how fast" actions={<Button kind="primary" icon="plus" label={label} onClick={() => open()} />}>
+    <Page
+      title="Access"
+      facts="Users, their rights and their quotas"
+      actions={<Button kind="primary" icon="plus" label={label} onClick={() => open()} />}
+    >
       <Tabs base={['access']} tabs={TABS} current={tab} />
       <div class="toolbar">
         <Filter label="Filter" />
@@ -30,7 +39,8 @@ function openUser(known?: { readonly name: string; readonly mechanisms: readonly
   const save = async ({ text }: Values): Promise<string> => {
     const name = known?.name ?? text('name');
     // All passwords of a user change, or the old one would still work.
-    for (const mechanism of known?.mechanisms ?? [text('mechanism')]) await call('setUser', { name, mechanism, password: text('password') });
+    for (const mechanism of known?.mechanisms ?? [text('mechanism')])
+      await call('setUser', { name, mechanism, password: text('password') });
     return `Saved ${name}.`;
   };
   openDialog(
@@ -46,7 +56,13 @@ function openUser(known?: { readonly name: string; readonly mechanisms: readonly
 function Users(): JSX.Element {
   const matches = useFilter();
   const remove = (name: string): void =>
-    confirm('Delete user', <><code>{name}</code> will no longer be able to sign in. The ACLs stay.</>, () => call('deleteUser', { name }).then(() => `Deleted ${name}.`));
+    confirm(
+      'Delete user',
+      <>
+        <code>{name}</code> will no longer be able to sign in. The ACLs stay.
+      </>,
+      () => call('deleteUser', { name }).then(() => `Deleted ${name}.`),
+    );
   return (
     <Loaded from={useCall('users', {}, ACCESS_MS)}>
       {(users) => (
@@ -57,20 +73,38 @@ function Users(): JSX.Element {
           href={({ name }) => link(['access', 'acls'], { q: `User:${name}` })}
           columns={[
             { title: 'User', cell: ({ name }) => name, sort: ({ name }) => name },
-            { title: 'Mechanisms', cell: ({ mechanisms }) => <span class="badges">{mechanisms.map((each) => <Badge key={each}>{each}</Badge>)}</span> },
+            {
+              title: 'Mechanisms',
+              cell: ({ mechanisms }) => (
+                <span class="badges">
+                  {mechanisms.map((each) => (
+                    <Badge key={each}>{each}</Badge>
+                  ))}
+                </span>
+              ),
+            },
             {
               title: 'Actions',
               width: 5.5,
               style: 'actions',
               cell: (user) => (
                 <>
-                  <Button kind="icon" icon="edit" label={`Change the password of ${user.name}`} onClick={() => openUser(user)} />
+                  <Button
+                    kind="icon"
+                    icon="edit"
+                    label={`Change the password of ${user.name}`}
+                    onClick={() => openUser(user)}
+                  />
                   <Button kind="icon" icon="trash" label={`Delete ${user.name}`} onClick={() => remove(user.name)} />
                 </>
               ),
             },
           ]}
-          empty={<Empty title="No users" icon="access">This list has the SCRAM users. Those of PLAIN are in the configs of the brokers.</Empty>}
+          empty={
+            <Empty title="No users" icon="access">
+              This list has the SCRAM users. Those of PLAIN are in the configs of the brokers.
+            </Empty>
+          }
         />
       )}
     </Loaded>
@@ -78,7 +112,22 @@ function Users(): JSX.Element {
 }
 
 const RESOURCES = ['Topic', 'Group', 'Cluster', 'TransactionalId', 'DelegationToken', 'User'];
-const OPERATIONS = ['Read', 'Write', 'Describe', 'Create', 'Delete', 'Alter', 'DescribeConfigs', 'AlterConfigs', 'ClusterAction', 'IdempotentWrite', 'CreateTokens', 'DescribeTokens', 'TwoPhaseCommit', 'All'];
+const OPERATIONS = [
+  'Read',
+  'Write',
+  'Describe',
+  'Create',
+  'Delete',
+  'Alter',
+  'DescribeConfigs',
+  'AlterConfigs',
+  'ClusterAction',
+  'IdempotentWrite',
+  'CreateTokens',
+  'DescribeTokens',
+  'TwoPhaseCommit',
+  'All',
+];
 
 async function createAcls({ text, all }: Values): Promise<string> {
   const [principal, resourceType] = [text('principal').trim(), text('resourceType')];
@@ -123,21 +172,54 @@ function openAcl(): void {
 
 function Acls(): JSX.Element {
   const matches = useFilter();
-  const textOf = ({ permission, principal, operation, resourceType, resourceName }: AclRow): string => `${permission} ${principal} ${operation} on ${resourceType} ${resourceName}`;
-  const remove = (acl: AclRow): void => confirm('Delete ACL', <code>{textOf(acl)}</code>, () => call('deleteAcl', acl).then(() => 'Deleted the ACL.'));
+  const textOf = ({ permission, principal, operation, resourceType, resourceName }: AclRow): string =>
+    `${permission} ${principal} ${operation} on ${resourceType} ${resourceName}`;
+  const remove = (acl: AclRow): void =>
+    confirm('Delete ACL', <code>{textOf(acl)}</code>, () => call('deleteAcl', acl).then(() => 'Deleted the ACL.'));
   return (
     <Loaded from={useCall('acls', {}, ACCESS_MS)}>
       {(acls) => (
         <Table
           label="ACLs"
-          rows={acls.filter((each) => matches(textOf(each))).sort((one, other) => textOf(one).localeCompare(textOf(other)))}
+          rows={acls
+            .filter((each) => matches(textOf(each)))
+            .sort((one, other) => textOf(one).localeCompare(textOf(other)))}
           keyOf={(each) => JSON.stringify(each)}
           columns={[
             { title: 'Principal', cell: ({ principal }) => principal, sort: ({ principal }) => principal },
-            { title: 'Right', sort: ({ operation }) => operation, cell: ({ permission, operation }) => <><Badge tone={permission === 'allow' ? 'good' : 'bad'}>{permission}</Badge> {operation}</> },
-            { title: 'Resource', sort: ({ resourceName }) => resourceName, cell: ({ resourceType, resourceName, pattern }) => <><span class="muted">{resourceType}</span> <code>{resourceName}</code> {pattern === 'prefixed' && <Badge>prefix</Badge>}</> },
-            { title: 'Host', width: 9, style: 'extra', cell: ({ host }) => (host === '*' ? <span class="muted">all</span> : host) },
-            { title: 'Actions', width: 3.5, style: 'actions', cell: (each) => <Button kind="icon" icon="trash" label={`Delete: ${textOf(each)}`} onClick={() => remove(each)} /> },
+            {
+              title: 'Right',
+              sort: ({ operation }) => operation,
+              cell: ({ permission, operation }) => (
+                <>
+                  <Badge tone={permission === 'allow' ? 'good' : 'bad'}>{permission}</Badge> {operation}
+                </>
+              ),
+            },
+            {
+              title: 'Resource',
+              sort: ({ resourceName }) => resourceName,
+              cell: ({ resourceType, resourceName, pattern }) => (
+                <>
+                  <span class="muted">{resourceType}</span> <code>{resourceName}</code>{' '}
+                  {pattern === 'prefixed' && <Badge>prefix</Badge>}
+                </>
+              ),
+            },
+            {
+              title: 'Host',
+              width: 9,
+              style: 'extra',
+              cell: ({ host }) => (host === '*' ? <span class="muted">all</span> : host),
+            },
+            {
+              title: 'Actions',
+              width: 3.5,
+              style: 'actions',
+              cell: (each) => (
+                <Button kind="icon" icon="trash" label={`Delete: ${textOf(each)}`} onClick={() => remove(each)} />
+              ),
+            },
           ]}
           empty={<Empty title="No ACLs" icon="access" />}
         />
@@ -156,7 +238,10 @@ const QUOTAS: Readonly<Record<string, string>> = {
 const ENTITIES = { user: 'User', 'client-id': 'Client id', ip: 'IP address' };
 const DEFAULT_ENTITY = '<default>';
 
-const entityText = ({ entity }: QuotaRow): string => Object.entries(entity).map(([type, name]) => `${type} ${name ?? DEFAULT_ENTITY}`).join(', ');
+const entityText = ({ entity }: QuotaRow): string =>
+  Object.entries(entity)
+    .map(([type, name]) => `${type} ${name ?? DEFAULT_ENTITY}`)
+    .join(', ');
 
 function openQuota(known?: QuotaRow): void {
   const save = async ({ text, number }: Values): Promise<string> => {
@@ -170,8 +255,14 @@ function openQuota(known?: QuotaRow): void {
     <Form action="Save" run={save}>
       {known === undefined && (
         <>
-          <div class="fields">{Object.entries(ENTITIES).map(([name, label]) => <Field key={name} label={label} name={name} suggestions={[DEFAULT_ENTITY]} />)}</div>
-          <p class="muted">Name a user, a client id, both, or an IP address. {DEFAULT_ENTITY} stands for each that has no quota.</p>
+          <div class="fields">
+            {Object.entries(ENTITIES).map(([name, label]) => (
+              <Field key={name} label={label} name={name} suggestions={[DEFAULT_ENTITY]} />
+            ))}
+          </div>
+          <p class="muted">
+            Name a user, a client id, both, or an IP address. {DEFAULT_ENTITY} stands for each that has no quota.
+          </p>
           <Field label="Quota" name="name" choices={QUOTAS} />
         </>
       )}
@@ -184,7 +275,13 @@ function openQuota(known?: QuotaRow): void {
 function Quotas(): JSX.Element {
   const matches = useFilter();
   const remove = (quota: QuotaRow): void =>
-    confirm('Delete quota', <code>{quota.name} of {entityText(quota)}</code>, () => call('setQuota', { ...quota, value: null }).then(() => 'Deleted the quota.'));
+    confirm(
+      'Delete quota',
+      <code>
+        {quota.name} of {entityText(quota)}
+      </code>,
+      () => call('setQuota', { ...quota, value: null }).then(() => 'Deleted the quota.'),
+    );
   return (
     <Loaded from={useCall('quotas', {}, ACCESS_MS)}>
       {(quotas) => (
@@ -195,15 +292,30 @@ function Quotas(): JSX.Element {
           columns={[
             { title: 'Applies to', cell: entityText, sort: entityText },
             { title: 'Quota', cell: ({ name }) => QUOTAS[name] ?? name, sort: ({ name }) => name },
-            { title: 'Limit', width: 7, style: 'number', cell: ({ name, value }) => (name.endsWith('byte_rate') ? `${bytes(value)}/s` : (value ?? NONE)) },
+            {
+              title: 'Limit',
+              width: 7,
+              style: 'number',
+              cell: ({ name, value }) => (name.endsWith('byte_rate') ? `${bytes(value)}/s` : (value ?? NONE)),
+            },
             {
               title: 'Actions',
               width: 5.5,
               style: 'actions',
               cell: (each) => (
                 <>
-                  <Button kind="icon" icon="edit" label={`Edit ${each.name} of ${entityText(each)}`} onClick={() => openQuota(each)} />
-                  <Button kind="icon" icon="trash" label={`Delete ${each.name} of ${entityText(each)}`} onClick={() => remove(each)} />
+                  <Button
+                    kind="icon"
+                    icon="edit"
+                    label={`Edit ${each.name} of ${entityText(each)}`}
+                    onClick={() => openQuota(each)}
+                  />
+                  <Button
+                    kind="icon"
+                    icon="trash"
+                    label={`Delete ${each.name} of ${entityText(each)}`}
+                    onClick={() => remove(each)}
+                  />
                 </>
               ),
             },

@@ -19,15 +19,28 @@ function meaningOf({ name, value }: ConfigRow): string {
 function openEdit(owner: ConfigOwner, { name: config, value, documentation, isSensitive }: ConfigRow): void {
   openDialog(
     config,
-    <Form action="Save" run={({ text }) => call('setConfig', { ...owner, config, value: text('value') }).then(() => `Changed ${config}.`)}>
-      <Field label="Value" name="value" type={isSensitive ? 'password' : 'text'} initial={value ?? ''} hint={documentation} />
+    <Form
+      action="Save"
+      run={({ text }) => call('setConfig', { ...owner, config, value: text('value') }).then(() => `Changed ${config}.`)}
+    >
+      <Field
+        label="Value"
+        name="value"
+        type={isSensitive ? 'password' : 'text'}
+        initial={value ?? ''}
+        hint={documentation}
+      />
     </Form>,
   );
 }
 
 const openRevert = (owner: ConfigOwner, { name: config }: ConfigRow): void =>
-  confirm('Use the default', <>The {owner.type} will inherit <code>{config}</code> again.</>, () =>
-    call('setConfig', { ...owner, config, value: null }).then(() => `Removed ${config}.`),
+  confirm(
+    'Use the default',
+    <>
+      The {owner.type} will inherit <code>{config}</code> again.
+    </>,
+    () => call('setConfig', { ...owner, config, value: null }).then(() => `Removed ${config}.`),
   );
 
 export function Configs({ type, name }: ConfigOwner): JSX.Element {
@@ -50,17 +63,54 @@ export function Configs({ type, name }: ConfigOwner): JSX.Element {
                 .sort((one, other) => Number(other.isOwn) - Number(one.isOwn))}
               keyOf={(each) => each.name}
               columns={[
-                { title: 'Config', cell: (each) => <code title={each.documentation}>{each.name}</code>, sort: (each) => each.name },
-                { title: 'Value', cell: (each) => <><code>{each.isSensitive ? '••••••' : each.value || NONE}</code> <span class="muted">{meaningOf(each)}</span></> },
-                { title: 'Set by', width: 7, style: 'extra', sort: ({ source }) => source, cell: ({ source, isOwn }) => (source === 'default' ? <span class="muted">default</span> : <Badge tone={isOwn ? 'info' : 'plain'}>{source}</Badge>) },
+                {
+                  title: 'Config',
+                  cell: (each) => <code title={each.documentation}>{each.name}</code>,
+                  sort: (each) => each.name,
+                },
+                {
+                  title: 'Value',
+                  cell: (each) => (
+                    <>
+                      <code>{each.isSensitive ? '••••••' : each.value || NONE}</code>{' '}
+                      {meaningOf(each) !== '' && <Badge>{meaningOf(each)}</Badge>}
+                    </>
+                  ),
+                },
+                {
+                  title: 'Set by',
+                  width: 7,
+                  style: 'extra',
+                  sort: ({ source }) => source,
+                  cell: ({ source, isOwn }) =>
+                    source === 'default' ? (
+                      <span class="muted">default</span>
+                    ) : (
+                      <Badge tone={isOwn ? 'info' : 'plain'}>{source}</Badge>
+                    ),
+                },
                 {
                   title: 'Actions',
                   width: 5.5,
                   style: 'actions',
                   cell: (each) => (
                     <>
-                      {each.isOwn && <Button kind="icon" icon="refresh" label={`Use the default of ${each.name}`} onClick={() => openRevert(owner, each)} />}
-                      {!each.isReadOnly && <Button kind="icon" icon="edit" label={`Edit ${each.name}`} onClick={() => openEdit(owner, each)} />}
+                      {each.isOwn && (
+                        <Button
+                          kind="icon"
+                          icon="refresh"
+                          label={`Use the default of ${each.name}`}
+                          onClick={() => openRevert(owner, each)}
+                        />
+                      )}
+                      {!each.isReadOnly && (
+                        <Button
+                          kind="icon"
+                          icon="edit"
+                          label={`Edit ${each.name}`}
+                          onClick={() => openEdit(owner, each)}
+                        />
+                      )}
                     </>
                   ),
                 },

@@ -2,18 +2,40 @@ import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
 import type { ControlState } from '../../api.ts';
 import { call, CONTROL_TOKEN, failureOf, refresh, useCall } from '../calls.ts';
-import { count, duration, indented, NONE, time, timeOfDay } from '../format.ts';
+import { duration, indented, NONE, time, timeOfDay } from '../format.ts';
 import { Code, highlighted } from '../parts/code.tsx';
 import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
 import { Badge, Button, Card, Filter, Page, Toggle, useFilter } from '../parts/layout.tsx';
 import { Empty, Loaded } from '../parts/states.tsx';
-import { figure, Table } from '../parts/table.tsx';
+import { Table } from '../parts/table.tsx';
 import { toast } from '../parts/toast.tsx';
 import { linkWith, replaceQuery, useRoute } from '../route.ts';
 
 const CONTROL_MS = 1_000;
-const APIS = ['Produce', 'Fetch', 'Metadata', 'ListOffsets', 'OffsetCommit', 'OffsetFetch', 'FindCoordinator', 'JoinGroup', 'SyncGroup', 'Heartbeat', 'ConsumerGroupHeartbeat', 'InitProducerId', 'EndTxn'];
-const ERRORS = ['NOT_LEADER_OR_FOLLOWER', 'NOT_ENOUGH_REPLICAS', 'REQUEST_TIMED_OUT', 'MESSAGE_TOO_LARGE', 'TOPIC_AUTHORIZATION_FAILED', 'COORDINATOR_NOT_AVAILABLE', 'REBALANCE_IN_PROGRESS'];
+const APIS = [
+  'Produce',
+  'Fetch',
+  'Metadata',
+  'ListOffsets',
+  'OffsetCommit',
+  'OffsetFetch',
+  'FindCoordinator',
+  'JoinGroup',
+  'SyncGroup',
+  'Heartbeat',
+  'ConsumerGroupHeartbeat',
+  'InitProducerId',
+  'EndTxn',
+];
+const ERRORS = [
+  'NOT_LEADER_OR_FOLLOWER',
+  'NOT_ENOUGH_REPLICAS',
+  'REQUEST_TIMED_OUT',
+  'MESSAGE_TOO_LARGE',
+  'TOPIC_AUTHORIZATION_FAILED',
+  'COORDINATOR_NOT_AVAILABLE',
+  'REBALANCE_IN_PROGRESS',
+];
 
 export function ControlPage(): JSX.Element {
   const control = useCall('control', {}, CONTROL_MS);
@@ -54,19 +76,39 @@ const TokenForm = (): JSX.Element => (
 );
 
 const Clock = ({ nowMs, aheadMs }: ControlState): JSX.Element => (
-  <Card title="Clock" aside={aheadMs > 0 ? <Badge tone="warn">{duration(aheadMs)} ahead</Badge> : <Badge>Real time</Badge>}>
+  <Card
+    title="Clock"
+    aside={aheadMs > 0 ? <Badge tone="warn">{duration(aheadMs)} ahead</Badge> : <Badge>Real time</Badge>}
+  >
     <div class="clock">
       <strong>{time(nowMs).slice(0, -4)}</strong>
-      <Form action="Advance" canCancel={false} run={({ text }) => call('advanceClock', { duration: text('duration') }).then(() => `Advanced the clock by ${text('duration')}.`)}>
-        <Field label="Duration" name="duration" initial="1 hour" suggestions={['1 minute', '1 hour', '1 day', '7 days']} required />
+      <Form
+        action="Advance"
+        canCancel={false}
+        run={({ text }) =>
+          call('advanceClock', { duration: text('duration') }).then(() => `Advanced the clock by ${text('duration')}.`)
+        }
+      >
+        <Field
+          label="Duration"
+          name="duration"
+          initial="1 hour"
+          suggestions={['1 minute', '1 hour', '1 day', '7 days']}
+          required
+        />
       </Form>
     </div>
   </Card>
 );
 
 async function addFault({ text, number }: Values): Promise<string> {
-  const given = [...['api', 'topic', 'clientId', 'error', 'delay', 'close'].map((name) => [name, text(name).trim() || undefined]), ...['times', 'probability'].map((name) => [name, number(name)])];
-  await call('addFault', { rule: Object.fromEntries(given.filter(([, value]) => value !== undefined)) as Record<string, string | number> });
+  const given = [
+    ...['api', 'topic', 'clientId', 'error', 'delay', 'close'].map((name) => [name, text(name).trim() || undefined]),
+    ...['times', 'probability'].map((name) => [name, number(name)]),
+  ];
+  await call('addFault', {
+    rule: Object.fromEntries(given.filter(([, value]) => value !== undefined)) as Record<string, string | number>,
+  });
   return 'Added the fault.';
 }
 
@@ -80,7 +122,11 @@ const openFault = (): void =>
         <Field label="Client id" name="clientId" placeholder="All" />
         <Field label="Answer with the error" name="error" suggestions={ERRORS} />
         <Field label="Delay" name="delay" placeholder="2 s" />
-        <Field label="Close the connection" name="close" choices={{ '': 'No', before: 'Before handling', after: 'After handling' }} />
+        <Field
+          label="Close the connection"
+          name="close"
+          choices={{ '': 'No', before: 'Before handling', after: 'After handling' }}
+        />
         <Field label="Times" name="times" type="number" placeholder="No limit" />
         <Field label="Probability" name="probability" type="number" placeholder="1" />
       </div>
@@ -88,7 +134,8 @@ const openFault = (): void =>
     'wide',
   );
 
-const removeFault = (id: number): void => void call('removeFault', { id }).then(refresh, (error) => toast(failureOf(error).message));
+const removeFault = (id: number): void =>
+  void call('removeFault', { id }).then(refresh, (error) => toast(failureOf(error).message));
 
 const Faults = ({ faults }: ControlState): JSX.Element => (
   <Card title="Faults" aside={<Button icon="plus" label="New fault" onClick={openFault} />}>
@@ -98,10 +145,19 @@ const Faults = ({ faults }: ControlState): JSX.Element => (
       keyOf={({ id }) => id}
       columns={[
         { title: 'Rule', cell: ({ rule }) => <code>{highlighted(rule)}</code> },
-        { ...figure('Hits', (each) => each.count, count), width: 4.5 },
-        { title: 'Actions', width: 3.5, style: 'actions', cell: ({ id }) => <Button kind="icon" icon="trash" label="Remove the fault" onClick={() => removeFault(id)} /> },
+        { title: 'Hits', figure: (each) => each.count, width: 4.5 },
+        {
+          title: 'Actions',
+          width: 3.5,
+          style: 'actions',
+          cell: ({ id }) => (
+            <Button kind="icon" icon="trash" label="Remove the fault" onClick={() => removeFault(id)} />
+          ),
+        },
       ]}
-      empty={<p class="inset muted">No faults are active. A fault makes requests fail, wait, or lose their connection.</p>}
+      empty={
+        <p class="inset muted">No faults are active. A fault makes requests fail, wait, or lose their connection.</p>
+      }
     />
   </Card>
 );
@@ -122,16 +178,39 @@ function Requests({ requests }: ControlState): JSX.Element {
         <Card>
           <Table
             label="Requests"
-            rows={shown.current.filter(({ api, clientId, errors }) => matches(api, clientId ?? '', ...errors) && (errors.length > 0 || errorsOnly === undefined))}
+            rows={shown.current.filter(
+              ({ api, clientId, errors }) =>
+                matches(api, clientId ?? '', ...errors) && (errors.length > 0 || errorsOnly === undefined),
+            )}
             keyOf={({ id }) => id}
             href={({ id }) => linkWith({ request: String(id) })}
             classOf={({ id }) => (String(id) === open ? 'selected' : '')}
             columns={[
               { title: 'Time', width: 7.5, cell: ({ atMs }) => <span class="time">{timeOfDay(atMs)}</span> },
               { title: 'Client', style: 'extra', cell: ({ clientId }) => clientId ?? NONE },
-              { title: 'Request', cell: ({ api, version }) => <>{api} <span class="muted">v{version}</span></> },
-              { title: 'Result', cell: ({ errors, tookMs }) => (errors.length > 0 ? <Badge tone="bad">{errors.join(', ')}</Badge> : <span class="muted">{tookMs === null ? 'waiting' : 'OK'}</span>) },
-              { title: 'Took', width: 6, style: 'number extra', cell: ({ tookMs }) => (tookMs === null ? NONE : duration(tookMs)) },
+              {
+                title: 'Request',
+                cell: ({ api, version }) => (
+                  <>
+                    {api} <span class="muted">v{version}</span>
+                  </>
+                ),
+              },
+              {
+                title: 'Result',
+                cell: ({ errors, tookMs }) =>
+                  errors.length > 0 ? (
+                    <Badge tone="bad">{errors.join(', ')}</Badge>
+                  ) : (
+                    <span class="muted">{tookMs === null ? 'waiting' : 'OK'}</span>
+                  ),
+              },
+              {
+                title: 'Took',
+                width: 6,
+                style: 'number extra',
+                cell: ({ tookMs }) => (tookMs === null ? NONE : duration(tookMs)),
+              },
             ]}
             empty={<Empty title="No requests">The requests of clients appear here as they arrive.</Empty>}
           />

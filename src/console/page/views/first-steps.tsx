@@ -7,7 +7,7 @@ import { openNewTopic } from './topics.tsx';
 
 const examples = (servers: string) =>
   ({
-    Ottla: `echo 'Hello' | npx ottla produce greetings -b ${servers}`,
+    Ottla: `echo 'Hello' | ottla produce greetings -b ${servers}`,
     kcat: `echo 'Hello' | kcat -P -t greetings -b ${servers}`,
     'Node.js': `import { Kafka } from 'kafkajs';
 
@@ -29,18 +29,32 @@ try (var producer = new KafkaProducer<>(config, new StringSerializer(), new Stri
 type Language = keyof ReturnType<typeof examples>;
 
 /** Shown while the user sees no topic. */
-export function FirstSteps({ status: { bootstrapServers, isSecured, user } }: { readonly status: Status }): JSX.Element {
+export function FirstSteps({
+  status: { bootstrapServers, isSecured, user },
+}: {
+  readonly status: Status;
+}): JSX.Element {
   const [language, setLanguage] = useState<Language>('Ottla');
   const all = examples(bootstrapServers);
   return (
     <section class="card first-steps">
       <h2>Send your first record</h2>
-      <p>{user === null ? 'The cluster is ready and has no topics yet.' : `The cluster has no topic that ${user} may see.`} This page changes as soon as there is one.</p>
+      <p>
+        {user === null
+          ? 'The cluster is ready and has no topics yet.'
+          : `The cluster has no topic that ${user} may see.`}{' '}
+        This page changes as soon as there is one.
+      </p>
       <ol>
         <li>
           <h3>Point any Kafka client at this address</h3>
           <Snippet text={bootstrapServers} what="the address" />
-          {isSecured && <p>Clients also need the settings for TLS or SASL. With <code>--secure</code>, they are in the folder <code>ottla-security</code>.</p>}
+          {isSecured && (
+            <p>
+              Clients also need the settings for TLS or SASL. With <code>--secure</code>, they are in the folder{' '}
+              <code>ottla-security</code>.
+            </p>
+          )}
         </li>
         <li>
           <h3>Produce a record</h3>

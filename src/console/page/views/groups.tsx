@@ -1,10 +1,10 @@
 import type { JSX } from 'preact';
 import { LIVE_MS, useCall } from '../calls.ts';
-import { count, counted } from '../format.ts';
+import { counted } from '../format.ts';
 import { Badge, Card, Filter, GroupState, Page, useFilter } from '../parts/layout.tsx';
 import { Sparkline } from '../parts/plot.tsx';
 import { Empty, Loaded } from '../parts/states.tsx';
-import { figure, Table } from '../parts/table.tsx';
+import { Table } from '../parts/table.tsx';
 import { link } from '../route.ts';
 
 export function GroupsPage(): JSX.Element {
@@ -26,14 +26,37 @@ export function GroupsPage(): JSX.Element {
               href={({ id }) => link(['groups', id])}
               columns={[
                 { title: 'Group', cell: ({ id }) => id || '(empty name)', sort: ({ id }) => id },
-                { title: 'Kind', cell: ({ kind }) => <Badge>{kind}</Badge>, sort: ({ kind }) => kind, width: 7, style: 'extra' },
-                { title: 'State', cell: ({ state }) => <GroupState state={state} />, sort: ({ state }) => state, width: 8 },
-                { title: 'Topics', cell: ({ topics }) => <span class="muted">{topics.slice(0, 20).join(', ')}</span>, style: 'extra' },
-                figure('Members', ({ members }) => members, count, 'number extra'),
-                figure('Lag', ({ lag }) => lag, count),
+                {
+                  title: 'Kind',
+                  cell: ({ kind }) => <Badge>{kind}</Badge>,
+                  sort: ({ kind }) => kind,
+                  width: 7,
+                  style: 'extra',
+                },
+                {
+                  title: 'State',
+                  cell: ({ state }) => <GroupState state={state} />,
+                  sort: ({ state }) => state,
+                  width: 8,
+                },
+                {
+                  title: 'Topics',
+                  cell: ({ topics }) => <span class="muted">{topics.slice(0, 20).join(', ')}</span>,
+                  style: 'extra',
+                },
+                { title: 'Members', figure: ({ members }) => members, style: 'number extra' },
+                { title: 'Lag', figure: ({ lag }) => lag },
                 { title: 'Trend', cell: ({ trend }) => <Sparkline values={trend} />, width: 7, style: 'extra' },
               ]}
-              empty={all.length > 0 ? <Empty title="No group matches" icon="search" /> : <Empty title="No groups yet" icon="groups">A group appears when a consumer joins it or commits an offset.</Empty>}
+              empty={
+                all.length > 0 ? (
+                  <Empty title="No group matches" icon="search" />
+                ) : (
+                  <Empty title="No groups yet" icon="groups">
+                    A group appears when a consumer joins it or commits an offset.
+                  </Empty>
+                )
+              }
             />
           )}
         </Loaded>

@@ -5,7 +5,7 @@ import { bytes, count, counted, rate } from '../format.ts';
 import { Badge, Card, GroupState, Page, Stat } from '../parts/layout.tsx';
 import { Plot } from '../parts/plot.tsx';
 import { Empty, Loaded } from '../parts/states.tsx';
-import { figure, Table } from '../parts/table.tsx';
+import { Table } from '../parts/table.tsx';
 import { link } from '../route.ts';
 import { Configs } from './configs.tsx';
 import { FirstSteps } from './first-steps.tsx';
@@ -18,7 +18,9 @@ export function OverviewPage({ status }: { readonly status: Status }): JSX.Eleme
   const facts = data && (
     <>
       {failure === undefined && <Badge tone={isHealthy ? 'good' : 'warn'}>{isHealthy ? 'Healthy' : 'Degraded'}</Badge>}
-      <span>Cluster <code>{data.clusterId}</code></span>
+      <span>
+        Cluster <code>{data.clusterId}</code>
+      </span>
     </>
   );
   return (
@@ -37,7 +39,8 @@ export function OverviewPage({ status }: { readonly status: Status }): JSX.Eleme
 
 function Traffic(data: Overview): JSX.Element {
   const { brokers, troubled, troubledCount } = data;
-  const sum = (name: 'replicas' | 'inSync' | 'bytes'): number => brokers.reduce((all, each) => all + (each[name] ?? 0), 0);
+  const sum = (name: 'replicas' | 'inSync' | 'bytes'): number =>
+    brokers.reduce((all, each) => all + (each[name] ?? 0), 0);
   const down = brokers.filter(({ isUp }) => !isUp).length;
   return (
     <>
@@ -45,18 +48,30 @@ function Traffic(data: Overview): JSX.Element {
         <Stat label="Brokers" value={`${brokers.length - down} of ${brokers.length}`} tone={down > 0 ? 'bad' : 'plain'}>
           {down > 0 ? `${counted(down, 'broker')} down` : 'all running'}
         </Stat>
-        <Stat label="Replicas in sync" value={`${count(sum('inSync'))} of ${count(sum('replicas'))}`} tone={troubledCount > 0 ? 'warn' : 'plain'}>
+        <Stat
+          label="Replicas in sync"
+          value={`${count(sum('inSync'))} of ${count(sum('replicas'))}`}
+          tone={troubledCount > 0 ? 'warn' : 'plain'}
+        >
           {troubledCount > 0 ? `${counted(troubledCount, 'partition')} affected` : 'none behind'}
         </Stat>
         <Stat label="Topics" value={count(data.topics)}>
           {counted(data.partitions, 'partition')}
           {brokers.some((each) => each.bytes !== null) && `, ${bytes(sum('bytes'))}`}
         </Stat>
-        <Stat label="Groups" value={count(data.groups)}>{count(data.lag.values.at(-1))} records behind</Stat>
+        <Stat label="Groups" value={count(data.groups)}>
+          {count(data.lag.values.at(-1))} records behind
+        </Stat>
       </div>
       <div class="pair">
         <Card title="Throughput">
-          <Plot format={rate} series={[{ label: 'Produced', color: 'teal', history: data.produced }, { label: 'Committed', color: 'violet', history: data.consumed }]} />
+          <Plot
+            format={rate}
+            series={[
+              { label: 'Produced', color: 'teal', history: data.produced },
+              { label: 'Committed', color: 'violet', history: data.consumed },
+            ]}
+          />
         </Card>
         <Card title="Lag">
           <Plot format={count} series={[{ label: 'All groups', color: 'amber', history: data.lag }]} />
@@ -67,7 +82,11 @@ function Traffic(data: Overview): JSX.Element {
             rows={data.busiest}
             keyOf={({ name }) => name}
             href={({ name }) => link(['topics', name])}
-            columns={[{ title: 'Topic', cell: ({ name }) => name }, figure('Rate', (each) => each.rate, rate), figure('Records', ({ records }) => records, count)]}
+            columns={[
+              { title: 'Topic', cell: ({ name }) => name },
+              { title: 'Rate', figure: (each) => each.rate, format: rate },
+              { title: 'Records', figure: ({ records }) => records },
+            ]}
             empty={null}
           />
         </Card>
@@ -77,13 +96,26 @@ function Traffic(data: Overview): JSX.Element {
             rows={data.slowest}
             keyOf={({ id }) => id}
             href={({ id }) => link(['groups', id])}
-            columns={[{ title: 'Group', cell: ({ id }) => id }, { title: 'State', cell: ({ state }) => <GroupState state={state} />, width: 8 }, figure('Lag', ({ lag }) => lag, count)]}
+            columns={[
+              { title: 'Group', cell: ({ id }) => id },
+              { title: 'State', cell: ({ state }) => <GroupState state={state} />, width: 8 },
+              { title: 'Lag', figure: ({ lag }) => lag },
+            ]}
             empty={<Empty title="No groups yet" icon="groups" />}
           />
         </Card>
       </div>
       {troubledCount > 0 && (
-        <Card title="Partitions that need attention" aside={troubled.length < troubledCount && <span>{troubled.length} of {count(troubledCount)}</span>}>
+        <Card
+          title="Partitions that need attention"
+          aside={
+            troubled.length < troubledCount && (
+              <span>
+                {troubled.length} of {count(troubledCount)}
+              </span>
+            )
+          }
+        >
           <Table
             label="Partitions that need attention"
             rows={troubled}
@@ -91,7 +123,12 @@ function Traffic(data: Overview): JSX.Element {
             href={({ topic }) => link(['topics', topic, 'partitions'])}
             columns={[
               { title: 'Partition', cell: ({ topic, partition }) => `${topic}-${partition}` },
-              { title: 'Problem', style: 'extra', cell: ({ leader }) => (leader < 0 ? <Badge tone="bad">No leader</Badge> : <Badge tone="warn">Under-replicated</Badge>) },
+              {
+                title: 'Problem',
+                style: 'extra',
+                cell: ({ leader }) =>
+                  leader < 0 ? <Badge tone="bad">No leader</Badge> : <Badge tone="warn">Under-replicated</Badge>,
+              },
               { title: 'Replicas', cell: (each) => <ReplicaList {...each} /> },
             ]}
             empty={null}
@@ -111,12 +148,23 @@ const Brokers = ({ brokers }: Overview): JSX.Element => (
       href={({ id }) => link(['brokers', id])}
       columns={[
         { title: 'Broker', cell: ({ id }) => `Broker ${id}`, width: 7 },
-        { title: 'State', cell: ({ isUp }) => <Badge tone={isUp ? 'good' : 'bad'}>{isUp ? 'Running' : 'Down'}</Badge>, width: 6.5 },
-        { title: 'Address', cell: ({ address, rack }) => <><code>{address}</code> {rack !== null && <Badge>{rack}</Badge>}</> },
-        figure('Leaders', ({ leaders }) => leaders, count, 'number extra'),
-        figure('Replicas', ({ replicas }) => replicas, count, 'number extra'),
-        figure('In sync', ({ inSync }) => inSync, count, 'number extra'),
-        figure('Size', (each) => each.bytes, bytes, 'number extra'),
+        {
+          title: 'State',
+          cell: ({ isUp }) => <Badge tone={isUp ? 'good' : 'bad'}>{isUp ? 'Running' : 'Down'}</Badge>,
+          width: 6.5,
+        },
+        {
+          title: 'Address',
+          cell: ({ address, rack }) => (
+            <>
+              <code>{address}</code> {rack !== null && <Badge>{rack}</Badge>}
+            </>
+          ),
+        },
+        { title: 'Leaders', figure: ({ leaders }) => leaders, style: 'number extra' },
+        { title: 'Replicas', figure: ({ replicas }) => replicas, style: 'number extra' },
+        { title: 'In sync', figure: ({ inSync }) => inSync, style: 'number extra' },
+        { title: 'Size', figure: (each) => each.bytes, format: bytes, style: 'number extra' },
       ]}
       empty={null}
     />

@@ -20,19 +20,28 @@ function draftOf(original: Original): { readonly mode: Mode; readonly text: stri
   const { format, text, base64, schemaId } = original;
   if (base64.length > MAX_EDITED_LENGTH) return { mode: 'original', text: '' };
   if (text === null) return { mode: 'base64', text: base64 };
-  return schemaId === undefined ? { mode: format === 'json' ? 'json' : 'text', text } : { mode: 'schema', text: indented(text) };
+  return schemaId === undefined
+    ? { mode: format === 'json' ? 'json' : 'text', text }
+    : { mode: 'schema', text: indented(text) };
 }
 
 /** Fields change line ends, so what the user has not edited is sent as the original bytes. */
-const isUnedited = (typed: string, text: string, lineEnd: string): boolean => typed === text.replace(/\r\n?|\n/g, lineEnd);
+const isUnedited = (typed: string, text: string, lineEnd: string): boolean =>
+  typed === text.replace(/\r\n?|\n/g, lineEnd);
 
 function contentOf({ text: field }: Values, part: Part, original: Original): NewContent {
   const [mode, text, subject] = [field(`${part}-mode`) as Mode, field(part), field(`${part}-subject`)];
   const draft = draftOf(original);
   if (mode === 'null' || (part === 'key' && mode === 'text' && text === '' && !original)) return null;
-  if (original && mode === draft.mode && subject === '' && isUnedited(text, draft.text, '\n')) return { base64: original.base64 };
+  if (original && mode === draft.mode && subject === '' && isUnedited(text, draft.text, '\n'))
+    return { base64: original.base64 };
   if (mode === 'base64') return { base64: text };
-  if (mode === 'schema') return { json: text, schema: subject || (original?.schemaId ?? ''), message: field(`${part}-message`) || undefined };
+  if (mode === 'schema')
+    return {
+      json: text,
+      schema: subject || (original?.schemaId ?? ''),
+      message: field(`${part}-message`) || undefined,
+    };
   try {
     if (mode === 'json') JSON.parse(text);
   } catch (cause) {
@@ -45,7 +54,13 @@ function contentOf({ text: field }: Values, part: Part, original: Original): New
 export const openProduce = (topic: string, original?: RecordDetail): void =>
   openDialog(original ? 'Send again' : 'Produce a record', <Produce topic={topic} original={original} />, 'wide');
 
-function Produce({ topic, original }: { readonly topic: string; readonly original: RecordDetail | undefined }): JSX.Element {
+function Produce({
+  topic,
+  original,
+}: {
+  readonly topic: string;
+  readonly original: RecordDetail | undefined;
+}): JSX.Element {
   const [modes, setModes] = useState({ key: draftOf(original?.key).mode, value: draftOf(original?.value).mode });
   const [headers, setHeaders] = useState(() => (original?.headers ?? []).map((_, id) => id));
   const [nextId, setNextId] = useState(headers.length);
@@ -60,28 +75,52 @@ function Produce({ topic, original }: { readonly topic: string; readonly origina
       headers: headers.map((id) => {
         const [before, typed] = [original?.headers[id]?.value, text(`header-value-${id}`)];
         const isKept = before !== undefined && isUnedited(typed, before?.text ?? '', '');
-        return { key: text(`header-name-${id}`), value: isKept ? before && { base64: before.base64 } : { text: typed } };
+        return {
+          key: text(`header-name-${id}`),
+          value: isKept ? before && { base64: before.base64 } : { text: typed },
+        };
       }),
     });
     recordsChanged();
     return `Sent to ${place.topic}, partition ${place.partition}, offset ${place.offset}.`;
   };
   return (
-    <Form action="Send" run={send} onInput={({ text }) => setModes({ key: text('key-mode') as Mode, value: text('value-mode') as Mode })}>
+    <Form
+      action="Send"
+      run={send}
+      onInput={({ text }) => setModes({ key: text('key-mode') as Mode, value: text('value-mode') as Mode })}
+    >
       <div class="fields">
         <Field label="Topic" name="topic" initial={topic} required />
         <Field label="Partition" name="partition" type="number" placeholder="By the key" />
       </div>
       {(['key', 'value'] as const).map((part) => (
-        <PartFields key={part} part={part} mode={modes[part]} original={original?.[part]} subjects={subjects} topic={topic} />
+        <PartFields
+          key={part}
+          part={part}
+          mode={modes[part]}
+          original={original?.[part]}
+          subjects={subjects}
+          topic={topic}
+        />
       ))}
       {headers.map((id) => {
         const header = original?.headers[id];
         return (
           <div key={id} class="fields with-button">
             <Field label="Header name" name={`header-name-${id}`} initial={header?.key} />
-            <Field label="Header value" name={`header-value-${id}`} initial={header?.value?.text ?? undefined} placeholder={header?.value === null ? 'null' : header?.value.text === null ? 'the original bytes' : ''} />
-            <Button kind="icon" icon="trash" label="Remove the header" onClick={() => setHeaders(headers.filter((each) => each !== id))} />
+            <Field
+              label="Header value"
+              name={`header-value-${id}`}
+              initial={header?.value?.text ?? undefined}
+              placeholder={header?.value === null ? 'null' : header?.value.text === null ? 'the original bytes' : ''}
+            />
+            <Button
+              kind="icon"
+              icon="trash"
+              label="Remove the header"
+              onClick={() => setHeaders(headers.filter((each) => each !== id))}
+            />
           </div>
         );
       })}
@@ -121,14 +160,32 @@ function PartFields({ part, mode, original, subjects, topic }: PartProps): JSX.E
   return (
     <div class="fields part">
       <div hidden={mode === 'null' || mode === 'original'}>
-        <Field label={title} name={part} rows={part === 'key' ? 1 : 9} initial={draft.text} placeholder={part === 'key' && !original ? 'null' : ''} />
+        <Field
+          label={title}
+          name={part}
+          rows={part === 'key' ? 1 : 9}
+          initial={draft.text}
+          placeholder={part === 'key' && !original ? 'null' : ''}
+        />
       </div>
       <div class="form">
         <Field label={`${title} format`} name={`${part}-mode`} choices={choices} initial={draft.mode} />
         {mode === 'schema' && (
           <>
-            <Field label={`${title} subject`} name={`${part}-subject`} suggestions={subjects} required={id === undefined} initial={id === undefined ? `${topic}-${part}` : ''} placeholder={id === undefined ? '' : `schema ${id}`} />
-            <Field label="Protobuf message" name={`${part}-message`} initial={original?.message} placeholder="The first" />
+            <Field
+              label={`${title} subject`}
+              name={`${part}-subject`}
+              suggestions={subjects}
+              required={id === undefined}
+              initial={id === undefined ? `${topic}-${part}` : ''}
+              placeholder={id === undefined ? '' : `schema ${id}`}
+            />
+            <Field
+              label="Protobuf message"
+              name={`${part}-message`}
+              initial={original?.message}
+              placeholder="The first"
+            />
           </>
         )}
       </div>

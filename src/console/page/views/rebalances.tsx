@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import type { GroupChange } from '../../api.ts';
 import { LIVE_MS, useCall } from '../calls.ts';
-import { counted, duration, time, timeOfDay } from '../format.ts';
+import { duration, time, timeOfDay } from '../format.ts';
 import { Card, GroupState, toneOfState } from '../parts/layout.tsx';
 import { Empty, Loaded, sentence } from '../parts/states.tsx';
 
@@ -10,6 +10,14 @@ const MAX_SHOWN = 100;
 type Rebalance = readonly [GroupChange, ...GroupChange[]];
 
 const isSettled = ({ to }: GroupChange): boolean => toneOfState(to) !== 'warn';
+
+/** The start of a UUID is enough to tell members apart. */
+const reasonText = (reason: string): string =>
+  sentence(
+    reason
+      .replaceAll('; client reason: not provided', '')
+      .replace(/(?<=-[\da-f]{8})(-[\da-f]{4}){3}-[\da-f]{12}/g, '…'),
+  );
 
 /** A rebalance has the changes up to the next settled state. */
 function rebalancesIn(changes: readonly GroupChange[]): Rebalance[] {
@@ -27,10 +35,17 @@ export const Rebalances = ({ group }: { readonly group: string }): JSX.Element =
     <Loaded from={useCall('rebalances', { group }, LIVE_MS)}>
       {(changes) =>
         changes.length === 0 ? (
-          <Empty title="No rebalances" icon="groups">The group has not changed since its broker started.</Empty>
+          <Empty title="No rebalances" icon="groups">
+            The group has not changed since its broker started.
+          </Empty>
         ) : (
           <ol class="timeline" aria-label="Rebalances">
-            {rebalancesIn(changes).slice(-MAX_SHOWN).reverse().map((steps) => <Entry key={`${steps[0].atMs} ${steps[0].generation}`} steps={steps} />)}
+            {rebalancesIn(changes)
+              .slice(-MAX_SHOWN)
+              .reverse()
+              .map((steps) => (
+                <Entry key={`${steps[0].atMs} ${steps[0].generation}`} steps={steps} />
+              ))}
           </ol>
         )
       }
@@ -45,19 +60,20 @@ function Entry({ steps }: { readonly steps: Rebalance }): JSX.Element {
     <li>
       <span class={`dot ${isTimeout ? 'bad' : toneOfState(last.to)}`} />
       <div>
-        <strong>{sentence(first.reason.replace('; client reason: not provided', ''))}</strong>
+        <strong>{reasonText(first.reason)}</strong>
         <div class="facts">
           <span>{time(first.atMs).slice(0, -4)}</span>
           <span>generation {last.generation}</span>
           <span>{isSettled(last) ? `took ${duration(last.atMs - first.atMs)}` : 'in progress'}</span>
-          <span>{counted(steps.length, 'step')}</span>
         </div>
         <ol>
           {steps.map(({ atMs, to, reason }, at) => (
             <li key={at}>
               <span class="muted">{timeOfDay(atMs)}</span>
-              <span><GroupState state={to} /></span>
-              <span>{at > 0 && sentence(reason)}</span>
+              <span>
+                <GroupState state={to} />
+              </span>
+              <span>{at > 0 ? reasonText(reason) : 'The rebalance began'}</span>
             </li>
           ))}
         </ol>

@@ -21,7 +21,7 @@ function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
     // The browser can move blobs to its disk.
     const parts: Blob[] = [];
     let [count, total] = [0, 0];
-    for (let rest: readonly Range[] | undefined; rest?.length !== 0; ) {
+    for (let rest: readonly Range[] | undefined; rest?.length !== 0;) {
       const step = await call('exportRecords', { ...query, rest }, closing.signal);
       parts.push(new Blob([step.text]));
       count += step.count;
@@ -35,7 +35,8 @@ function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
   return (
     <Form action="Export" run={run}>
       <p>
-        Saves all committed records of <code>{query.topic}</code> that match the current search, start and partition. The file has the format of <code>ottla consume --json</code>, and keeps every byte.
+        Saves all committed records of <code>{query.topic}</code> that match the current search, start and partition.
+        The file has the format of <code>ottla consume --json</code>, and keeps every byte.
       </p>
       {share !== undefined && <progress aria-label="Export" value={share} />}
     </Form>
@@ -55,7 +56,13 @@ export const openImport = (topic: string): void =>
   openDialog(
     'Import records',
     <Form action="Import" run={(values) => send(topic, values)}>
-      <Field label="File" name="file" type="file" required hint='An export, the output of ottla consume --json, or lines such as {"key": "a", "value": {"n": 1}}.' />
+      <Field
+        label="File"
+        name="file"
+        type="file"
+        required
+        hint='An export, the output of ottla consume --json, or lines such as {"key": "a", "value": {"n": 1}}.'
+      />
       <div class="fields">
         <Field label="Partitions" name="partitions" choices={{ keep: 'As in the file', new: 'By the key' }} />
         <Field label="Timestamps" name="timestamps" choices={{ keep: 'As in the file', new: 'Now' }} />

@@ -10,7 +10,8 @@ const MAX_TAIL_ROWS = 2_000;
 
 export type Order = 'newest' | 'oldest';
 
-export const offsetsIn = (ranges: readonly Range[]): number => ranges.reduce((sum, { offset, end }) => sum + end - offset, 0);
+export const offsetsIn = (ranges: readonly Range[]): number =>
+  ranges.reduce((sum, { offset, end }) => sum + end - offset, 0);
 
 /** The records that one query has found so far. */
 export class RecordList {
@@ -51,7 +52,7 @@ export class RecordList {
     this.failure = undefined;
     this.#changed();
     try {
-      for (let limit = PAGE; limit > 0 && this.rest?.length !== 0; ) {
+      for (let limit = PAGE; limit > 0 && this.rest?.length !== 0;) {
         const step = await call('records', { ...this.#query, order: this.#order, limit, rest: this.rest }, signal);
         if (this.#seen === undefined) [this.#seen, this.total] = [step.ranges, offsetsIn(step.ranges)];
         [this.rest, this.notes] = [step.rest, step.notes];

@@ -55,7 +55,8 @@ export function RecordPanel({ topic, partition, offset }: RecordPlace): JSX.Elem
   const record = useCall('record', { topic, partition, offset });
   const close = (): void => replaceQuery({ record: undefined });
   useEffect(() => {
-    const pressed = ({ key }: KeyboardEvent): void => void (key === 'Escape' && document.querySelector('dialog') === null && close());
+    const pressed = ({ key }: KeyboardEvent): void =>
+      void (key === 'Escape' && document.querySelector('dialog') === null && close());
     addEventListener('keydown', pressed);
     return () => removeEventListener('keydown', pressed);
   }, []);
@@ -63,10 +64,15 @@ export function RecordPanel({ topic, partition, offset }: RecordPlace): JSX.Elem
   return (
     <section class="card panel" aria-label="Record">
       <div class="card-head">
-        <h2>Partition {partition}, offset {offset}</h2>
+        <h2>
+          Partition {partition}, offset {offset}
+        </h2>
         <div class="actions">
           {record.data && <Button icon="send" label="Send again" onClick={() => openProduce(topic, record.data)} />}
-          <Copy what="the link" text={new URL(link(['topics', topic], { record: `${partition}-${offset}` }), location.href).href} />
+          <Copy
+            what="the link"
+            text={new URL(link(['topics', topic], { record: `${partition}-${offset}` }), location.href).href}
+          />
           <Button kind="icon" icon="close" label="Close" onClick={close} />
         </div>
       </div>
@@ -78,15 +84,25 @@ export function RecordPanel({ topic, partition, offset }: RecordPlace): JSX.Elem
               <span>{bytes(rest.bytes)}</span>
               <RecordState state={state} />
             </div>
-            {[...notes, ...(state === 'committed' ? [] : [STATES[state][2]])].map((note) => <Notice key={note}>{note}</Notice>)}
+            {[...notes, ...(state === 'committed' ? [] : [STATES[state][2]])].map((note) => (
+              <Notice key={note}>{note}</Notice>
+            ))}
             <Part title="Key" content={key} file={`${name}.key`} />
             <Part title="Value" content={value} file={`${name}.value`} />
-            {headers.length > 0 && <h3>Headers{headers.length > MAX_HEADERS && ` (the first ${MAX_HEADERS} of ${headers.length})`}</h3>}
+            {headers.length > 0 && (
+              <h3>Headers{headers.length > MAX_HEADERS && ` (the first ${MAX_HEADERS} of ${headers.length})`}</h3>
+            )}
             <dl class="headers">
               {headers.slice(0, MAX_HEADERS).map(({ key, value }, at) => (
                 <div key={at}>
                   <dt>{key}</dt>
-                  <dd>{value === null ? <span class="muted">null</span> : cut(value.text ?? hexOf(bytesOf(value).subarray(0, MAX_HEADER_LENGTH)))}</dd>
+                  <dd>
+                    {value === null ? (
+                      <span class="muted">null</span>
+                    ) : (
+                      cut(value.text ?? hexOf(bytesOf(value).subarray(0, MAX_HEADER_LENGTH)))
+                    )}
+                  </dd>
                 </div>
               ))}
             </dl>
@@ -99,7 +115,15 @@ export function RecordPanel({ topic, partition, offset }: RecordPlace): JSX.Elem
 
 const cut = (text: string): string => (text.length > MAX_HEADER_LENGTH ? `${text.slice(0, MAX_HEADER_LENGTH)}…` : text);
 
-function Part({ title, content, file }: { readonly title: string; readonly content: Content | null; readonly file: string }): JSX.Element {
+function Part({
+  title,
+  content,
+  file,
+}: {
+  readonly title: string;
+  readonly content: Content | null;
+  readonly file: string;
+}): JSX.Element {
   const format = content?.format ?? 'text';
   const views = [...new Set([FORMATS[format], ...(format === 'json' ? ['Text'] : []), 'Hex'])];
   const [view, setView] = useState(FORMATS[format]);
@@ -120,11 +144,21 @@ function Part({ title, content, file }: { readonly title: string; readonly conte
     <>
       <div class="part-head">
         <h3>{title}</h3>
-        {content.schemaId !== undefined && <span class="muted">schema {content.schemaId}{content.message && `, ${content.message}`}</span>}
+        {content.schemaId !== undefined && (
+          <span class="muted">
+            schema {content.schemaId}
+            {content.message && `, ${content.message}`}
+          </span>
+        )}
         <div class="actions">
           <Choice label={`Format of the ${what}`} choices={views} value={view} onChange={setView} />
           <Copy what={`the ${what}`} text={text} />
-          <Button kind="icon" icon="download" label={`Download the ${what}`} onClick={() => saveFile(file, [bytesOf(content)])} />
+          <Button
+            kind="icon"
+            icon="download"
+            label={`Download the ${what}`}
+            onClick={() => saveFile(file, [bytesOf(content)])}
+          />
         </div>
       </div>
       <Code key={view} label={title} text={text} isJson={isJson} />

@@ -1,4 +1,5 @@
 import type { ComponentChildren, JSX } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { Preview, RecordQuery, RecordRow } from '../../api.ts';
 import { bytes, count, counted, time, timeInput } from '../format.ts';
 import { highlighted } from '../parts/code.tsx';
@@ -23,17 +24,39 @@ function shown(preview: Preview): ComponentChildren {
   if (format === 'text') return <code>{text === '' ? <span class="muted">empty</span> : text}</code>;
   return (
     <>
-      {format !== 'json' && <Badge>{FORMATS[format]}</Badge>} <code>{format === 'binary' ? text : highlighted(text)}</code>
+      {format !== 'json' && <Badge>{FORMATS[format]}</Badge>}{' '}
+      <code>{format === 'binary' ? text : highlighted(text)}</code>
     </>
   );
 }
 
 const COLUMNS: readonly Column<RecordRow>[] = [
-  { title: 'Time', width: 12.25, cell: ({ timestampMs }) => <span class="time"><span>{time(timestampMs).slice(0, 11)}</span>{time(timestampMs).slice(11)}</span> },
+  {
+    title: 'Time',
+    width: 12.25,
+    cell: ({ timestampMs }) => (
+      <span class="time">
+        <span>{time(timestampMs).slice(0, 11)}</span>
+        {time(timestampMs).slice(11)}
+      </span>
+    ),
+  },
   { title: 'Partition', width: 5, style: 'number extra', cell: ({ partition }) => partition },
   { title: 'Offset', width: 6, style: 'number extra', cell: ({ offset }) => offset },
-  { title: 'Key', width: 9.5, style: 'extra', cell: ({ key }) => (key === null ? <span class="muted">null</span> : shown(key)) },
-  { title: 'Value', cell: ({ value, state }) => <><RecordState state={state} /> {value === null ? <Badge tone="info">Tombstone</Badge> : shown(value)}</> },
+  {
+    title: 'Key',
+    width: 9.5,
+    style: 'extra',
+    cell: ({ key }) => (key === null ? <span class="muted">null</span> : shown(key)),
+  },
+  {
+    title: 'Value',
+    cell: ({ value, state }) => (
+      <>
+        <RecordState state={state} /> {value === null ? <Badge tone="info">Tombstone</Badge> : shown(value)}
+      </>
+    ),
+  },
   { title: 'Size', width: 5.5, style: 'number extra', cell: (each) => <span class="muted">{bytes(each.bytes)}</span> },
 ];
 
@@ -53,15 +76,22 @@ export function Records({ topic, partitions }: { readonly topic: string; readonl
   return (
     <>
       <div class="toolbar">
-        <Search key={JSON.stringify([q, from, at, partition])} given={given} partitions={partitions} />
-        <button type="button" class="live" aria-pressed={isLive} onClick={() => replaceQuery(isLive ? { live: undefined } : { live: '1', from: undefined, at: undefined })}>
+        <Search given={given} partitions={partitions} />
+        <button
+          type="button"
+          class="live"
+          aria-pressed={isLive}
+          onClick={() => replaceQuery(isLive ? { live: undefined } : { live: '1', from: undefined, at: undefined })}
+        >
           <span class={`dot ${isLive ? 'good' : ''}`} /> Live
         </button>
         <Button kind="icon" icon="refresh" label="Reload" onClick={recordsChanged} />
-        <Button kind="icon" icon="download" label="Export" onClick={() => openExport(query)} />
-        <Button kind="icon" icon="upload" label="Import" onClick={() => openImport(topic)} />
+        <Button icon="download" label="Export" onClick={() => openExport(query)} />
+        <Button icon="upload" label="Import" onClick={() => openImport(topic)} />
       </div>
-      {list.notes.map((note) => <Notice key={note}>{note}</Notice>)}
+      {list.notes.map((note) => (
+        <Notice key={note}>{note}</Notice>
+      ))}
       {list.failure && list.rows.length > 0 && <Notice tone="bad">{sentence(list.failure.message)}</Notice>}
       <div class={`split ${openOffset === undefined ? '' : 'is-open'}`}>
         <Card>
@@ -76,7 +106,9 @@ export function Records({ topic, partitions }: { readonly topic: string; readonl
           />
           {list.rest !== undefined && <Footer list={list} isSearch={q !== undefined} />}
         </Card>
-        {openOffset !== undefined && <RecordPanel key={record} topic={topic} partition={Number(openPartition)} offset={Number(openOffset)} />}
+        {openOffset !== undefined && (
+          <RecordPanel key={record} topic={topic} partition={Number(openPartition)} offset={Number(openOffset)} />
+        )}
       </div>
     </>
   );
@@ -100,10 +132,16 @@ function Search({ given, partitions }: { readonly given: Query; readonly partiti
     if (href === location.hash) recordsChanged();
     else go(href);
   };
+  const fields = useRef<HTMLFormElement>(null);
+  // The fields follow the URL, such as after the browser's Back, but other renderings keep what the user types.
+  useLayoutEffect(() => {
+    for (const input of fields.current?.querySelectorAll('input') ?? []) input.value = input.defaultValue;
+  }, [q, from, at]);
   const changed = ({ currentTarget }: Event): void => apply((currentTarget as HTMLInputElement).form);
   const listed = Array.from({ length: Math.min(partitions, MAX_LISTED_PARTITIONS) }, (_, each) => String(each));
   return (
     <form
+      ref={fields}
       role="search"
       onSubmit={(event) => {
         event.preventDefault();
@@ -112,31 +150,59 @@ function Search({ given, partitions }: { readonly given: Query; readonly partiti
     >
       <label class="search">
         <Icon name="search" />
-        <input type="search" name="q" defaultValue={q} autocomplete="off" spellcheck={false} aria-label="Search records" placeholder="Search: text  key:42  header:trace=7f  $.user.id=3" />
+        <input
+          type="search"
+          name="q"
+          defaultValue={q}
+          autocomplete="off"
+          spellcheck={false}
+          aria-label="Search records"
+          placeholder="Search: text  key:42  header:trace=7f  $.user.id=3"
+        />
         <kbd aria-hidden="true">/</kbd>
       </label>
       <select name="from" aria-label="Start" value={from} onChange={changed}>
-        {Object.entries(STARTS).map(([value, label]) => <option key={value} value={value}>{label}</option>)}
+        {Object.entries(STARTS).map(([value, label]) => (
+          <option key={value} value={value}>
+            {label}
+          </option>
+        ))}
       </select>
       {from === 'offset' && <input type="number" name="at" aria-label="Offset" min={0} defaultValue={at} />}
-      {from === 'time' && <input type="datetime-local" name="at" aria-label="Time" step={1} defaultValue={timeInput(Number(at))} />}
+      {from === 'time' && (
+        <input type="datetime-local" name="at" aria-label="Time" step={1} defaultValue={timeInput(Number(at))} />
+      )}
       <select name="partition" aria-label="Partition" value={partition} onChange={changed}>
         <option value="">All partitions</option>
-        {[...new Set([...listed, partition])].filter(Boolean).map((each) => <option key={each} value={each}>Partition {each}</option>)}
+        {[...new Set([...listed, partition])].filter(Boolean).map((each) => (
+          <option key={each} value={each}>
+            Partition {each}
+          </option>
+        ))}
       </select>
       <button>Search</button>
     </form>
   );
 }
 
-function NoRecords({ list, isSearch, isLive }: { readonly list: RecordList; readonly isSearch: boolean; readonly isLive: boolean }): JSX.Element {
+function NoRecords({
+  list,
+  isSearch,
+  isLive,
+}: {
+  readonly list: RecordList;
+  readonly isSearch: boolean;
+  readonly isLive: boolean;
+}): JSX.Element {
   if (list.failure !== undefined) return <Problem failure={list.failure} />;
   if (list.rest === undefined || list.isLoading) return <Skeleton />;
   if (isLive) return <Empty title="Waiting for records">They appear here as they arrive.</Empty>;
-  if (!isSearch) return <Empty title="No records">Produce one, import a file, or switch on Live to wait for them.</Empty>;
+  if (!isSearch)
+    return <Empty title="No records">Produce one, import a file, or switch on Live to wait for them.</Empty>;
   return (
     <Empty title={list.rest.length > 0 ? 'No match so far' : 'No record matches'} icon="search">
-      All words must match. Try <code>key:42</code>, <code>value:"two words"</code>, <code>header:trace=7f</code>, <code>$.user.id=3</code>, <code>is:tombstone</code> or <code>is:aborted</code>.
+      All words must match. Try <code>key:42</code>, <code>value:"two words"</code>, <code>header:trace=7f</code>,{' '}
+      <code>$.user.id=3</code>, <code>is:tombstone</code> or <code>is:aborted</code>.
     </Empty>
   );
 }
@@ -147,14 +213,17 @@ function Footer({ list, isSearch }: { readonly list: RecordList; readonly isSear
   return (
     <div class="more">
       <span role="status" aria-live={isLoading ? 'off' : 'polite'}>
-        {isSearch ? `${count(rows.length)} found in ${count(searched)} of ${counted(total, 'offset')}` : counted(rows.length, 'record')}
+        {isSearch
+          ? `${count(rows.length)} found in ${count(searched)} of ${counted(total, 'offset')}`
+          : counted(rows.length, 'record')}
         {hasGaps && '. The live tail has left out older records; reload to page through them.'}
       </span>
       {isLoading && isSearch && <progress aria-label="Search" max={total} value={searched} />}
       {isLoading ? (
         <Button label="Cancel" onClick={list.cancel} />
       ) : (
-        rest.length > 0 && !hasGaps && <Button label={isSearch ? 'Continue' : 'Load more'} onClick={() => void list.more()} />
+        rest.length > 0 &&
+        !hasGaps && <Button label={isSearch ? 'Continue' : 'Load more'} onClick={() => void list.more()} />
       )}
     </div>
   );

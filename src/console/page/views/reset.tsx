@@ -2,12 +2,18 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Group, Reset } from '../../api.ts';
 import { call, useCall } from '../calls.ts';
-import { count, counted, NONE, timeInput } from '../format.ts';
+import { count, counted, digits, timeInput } from '../format.ts';
 import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
 import { Loaded, Notice } from '../parts/states.tsx';
-import { figure, Table } from '../parts/table.tsx';
+import { Table } from '../parts/table.tsx';
 
-const TARGETS = { earliest: 'The earliest offset', latest: 'The latest offset', time: 'A time', offset: 'An offset', shift: 'A distance from the current offset' };
+const TARGETS = {
+  earliest: 'The earliest offset',
+  latest: 'The latest offset',
+  time: 'A time',
+  offset: 'An offset',
+  shift: 'A distance from the current offset',
+};
 
 export const openReset = (group: Group): void => openDialog('Reset offsets', <ResetForm group={group} />, 'wide');
 
@@ -25,16 +31,33 @@ function ResetForm({ group }: { readonly group: Group }): JSX.Element {
     await call('reset', { group: group.id, offsets });
     return `Reset ${counted(offsets.length, 'offset')}.`;
   };
-  const plain = (value: number | null | undefined): string => String(value ?? NONE);
   return (
     <Form action="Reset" isDangerous isBlocked={plan.data === undefined} run={apply} onInput={changed}>
-      {group.members.length > 0 && <Notice>The group has {counted(group.members.length, 'member')}. Stop its consumers before you reset its offsets.</Notice>}
+      {group.members.length > 0 && (
+        <Notice>
+          The group has {counted(group.members.length, 'member')}. Stop its consumers before you reset its offsets.
+        </Notice>
+      )}
       <div class="fields">
-        <Field label="Topic" name="topic" placeholder="All topics of the group" suggestions={[...new Set(group.partitions.map(({ topic }) => topic))]} />
+        <Field
+          label="Topic"
+          name="topic"
+          placeholder="All topics of the group"
+          suggestions={[...new Set(group.partitions.map(({ topic }) => topic))]}
+        />
         <Field label="Reset to" name="to" choices={TARGETS} />
         {reset.to === 'time' && <Field label="Time" name="time" type="datetime-local" initial={hourAgo} required />}
         {reset.to === 'offset' && <Field label="Offset" name="offset" type="number" initial={0} required />}
-        {reset.to === 'shift' && <Field label="Distance" name="shift" type="number" initial={0} required hint="A negative number reads records again." />}
+        {reset.to === 'shift' && (
+          <Field
+            label="Distance"
+            name="shift"
+            type="number"
+            initial={0}
+            required
+            hint="A negative number reads records again."
+          />
+        )}
       </div>
       <div class="card preview">
         <Loaded from={plan}>
@@ -45,13 +68,20 @@ function ResetForm({ group }: { readonly group: Group }): JSX.Element {
               keyOf={({ topic, partition }) => `${topic}-${partition}`}
               columns={[
                 { title: 'Partition', cell: ({ topic, partition }) => `${topic}-${partition}` },
-                figure('Now', ({ current }) => current, plain, 'number extra'),
-                figure('New offset', ({ offset }) => offset, plain),
+                { title: 'Now', figure: ({ current }) => current, format: digits, style: 'number extra' },
+                { title: 'New offset', figure: ({ offset }) => offset, format: digits },
                 {
                   title: 'Effect',
-                  cell: ({ current, offset }) => (current === null || current === offset ? <span class="muted">{current === null ? 'new' : 'none'}</span> : offset < current ? `reads ${count(current - offset)} again` : `skips ${count(offset - current)}`),
+                  cell: ({ current, offset }) =>
+                    current === null || current === offset ? (
+                      <span class="muted">{current === null ? 'new' : 'none'}</span>
+                    ) : offset < current ? (
+                      `reads ${count(current - offset)} again`
+                    ) : (
+                      `skips ${count(offset - current)}`
+                    ),
                 },
-                figure('New lag', ({ end, offset }) => end - offset, count, 'number extra'),
+                { title: 'New lag', figure: ({ end, offset }) => end - offset, style: 'number extra' },
               ]}
               empty={null}
             />

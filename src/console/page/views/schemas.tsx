@@ -8,7 +8,7 @@ import { Code, Copy } from '../parts/code.tsx';
 import { confirm, Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
 import { Badge, Button, Card, Filter, Page, useFilter } from '../parts/layout.tsx';
 import { Empty, Loaded } from '../parts/states.tsx';
-import { figure, Table } from '../parts/table.tsx';
+import { Table } from '../parts/table.tsx';
 import { go, link, linkWith, useRoute } from '../route.ts';
 
 const TYPES: Readonly<Record<string, string>> = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
@@ -21,7 +21,12 @@ const textOf = ({ type, text }: SchemaVersion): string => (type === 'PROTOBUF' ?
 function openRegister(latest?: SchemaVersion): void {
   const register = async ({ text }: Values): Promise<string> => {
     const subject = latest?.name ?? text('subject').trim();
-    const { id } = await call('registerSchema', { subject, type: text('type'), text: text('text'), references: latest?.references ?? [] });
+    const { id } = await call('registerSchema', {
+      subject,
+      type: text('type'),
+      text: text('text'),
+      references: latest?.references ?? [],
+    });
     go(link(['schemas', subject]));
     return `Registered as schema ${id}.`;
   };
@@ -42,7 +47,13 @@ export function SubjectsPage(): JSX.Element {
   const subjects = useCall('subjects', {}, SUBJECTS_MS);
   const matches = useFilter();
   return (
-    <Page title="Schemas" facts={subjects.data && counted(subjects.data.length, 'subject')} actions={subjects.data && <Button kind="primary" icon="plus" label="New subject" onClick={() => openRegister()} />}>
+    <Page
+      title="Schemas"
+      facts={subjects.data && counted(subjects.data.length, 'subject')}
+      actions={
+        subjects.data && <Button kind="primary" icon="plus" label="New subject" onClick={() => openRegister()} />
+      }
+    >
       <div class="toolbar">
         <Filter label="Filter subjects" />
       </div>
@@ -56,11 +67,24 @@ export function SubjectsPage(): JSX.Element {
               href={({ name }) => link(['schemas', name])}
               columns={[
                 { title: 'Subject', cell: ({ name }) => name, sort: ({ name }) => name },
-                { title: 'Type', cell: ({ type }) => <Badge>{TYPES[type] ?? type}</Badge>, sort: ({ type }) => type, width: 8 },
-                figure('Version', ({ version }) => version, String),
-                figure('Schema id', ({ id }) => id, String, 'number extra'),
+                {
+                  title: 'Type',
+                  cell: ({ type }) => <Badge>{TYPES[type] ?? type}</Badge>,
+                  sort: ({ type }) => type,
+                  width: 8,
+                },
+                { title: 'Version', figure: ({ version }) => version, format: String },
+                { title: 'Schema id', figure: ({ id }) => id, format: String, style: 'number extra' },
               ]}
-              empty={all.length > 0 ? <Empty title="No subject matches" icon="search" /> : <Empty title="No schemas yet" icon="schemas">Serializers register them on their first record.</Empty>}
+              empty={
+                all.length > 0 ? (
+                  <Empty title="No subject matches" icon="search" />
+                ) : (
+                  <Empty title="No schemas yet" icon="schemas">
+                    Serializers register them on their first record.
+                  </Empty>
+                )
+              }
             />
           )}
         </Loaded>
@@ -72,17 +96,34 @@ export function SubjectsPage(): JSX.Element {
 const openCompatibility = (subject: string, current: string): void =>
   openDialog(
     'Compatibility',
-    <Form action="Save" run={({ text }) => call('setCompatibility', { subject, level: text('level') }).then(() => 'Changed the compatibility.')}>
-      <Field label="Level" name="level" choices={LEVELS} initial={current} hint="The registry refuses new versions that break this rule." />
+    <Form
+      action="Save"
+      run={({ text }) =>
+        call('setCompatibility', { subject, level: text('level') }).then(() => 'Changed the compatibility.')
+      }
+    >
+      <Field
+        label="Level"
+        name="level"
+        choices={LEVELS}
+        initial={current}
+        hint="The registry refuses new versions that break this rule."
+      />
     </Form>,
   );
 
 const openDelete = (subject: string): void =>
-  confirm('Delete subject', <>All versions of <code>{subject}</code> will be deleted. Records with their ids stay readable.</>, async () => {
-    await call('deleteSubject', { subject });
-    go(link(['schemas']));
-    return `Deleted ${subject}.`;
-  });
+  confirm(
+    'Delete subject',
+    <>
+      All versions of <code>{subject}</code> will be deleted. Records with their ids stay readable.
+    </>,
+    async () => {
+      await call('deleteSubject', { subject });
+      go(link(['schemas']));
+      return `Deleted ${subject}.`;
+    },
+  );
 
 export const SubjectPage = ({ subject }: { readonly subject: string }): JSX.Element => {
   const loading = useCall('subject', { subject });
@@ -94,7 +135,15 @@ export const SubjectPage = ({ subject }: { readonly subject: string }): JSX.Elem
   );
 };
 
-function Subject({ subject, versions, compatibility }: { readonly subject: string; readonly versions: readonly number[]; readonly compatibility: string | null }): JSX.Element {
+function Subject({
+  subject,
+  versions,
+  compatibility,
+}: {
+  readonly subject: string;
+  readonly versions: readonly number[];
+  readonly compatibility: string | null;
+}): JSX.Element {
   const { query } = useRoute();
   const version = Number(query['version'] ?? versions.at(-1));
   const base = query['compare'] === undefined ? undefined : Number(query['compare']);
@@ -110,28 +159,61 @@ function Subject({ subject, versions, compatibility }: { readonly subject: strin
     <>
       <Button label="Compatibility" onClick={() => openCompatibility(subject, compatibility ?? '')} />
       <Button label="Delete" kind="danger" onClick={() => openDelete(subject)} />
-      <Button label="New version" kind="primary" icon="plus" disabled={schema.data === undefined} onClick={() => openRegister(schema.data)} />
+      <Button
+        label="New version"
+        kind="primary"
+        icon="plus"
+        disabled={schema.data === undefined}
+        onClick={() => openRegister(schema.data)}
+      />
     </>
   );
-  const options = (label: string) => versions.toReversed().map((each) => <option key={each} value={each}>{label} {each}</option>);
+  const options = (label: string) =>
+    versions.toReversed().map((each) => (
+      <option key={each} value={each}>
+        {label} {each}
+      </option>
+    ));
   return (
     <Page title={subject} parent={['Schemas', link(['schemas'])]} facts={facts} actions={actions}>
       <div class="toolbar">
-        <select aria-label="Version" value={version} onChange={({ currentTarget }) => go(linkWith({ version: currentTarget.value }))}>{options('Version')}</select>
-        <select aria-label="Compare" value={base ?? ''} onChange={({ currentTarget }) => go(linkWith({ compare: currentTarget.value }))}>
+        <select
+          aria-label="Version"
+          value={version}
+          onChange={({ currentTarget }) => go(linkWith({ version: currentTarget.value }))}
+        >
+          {options('Version')}
+        </select>
+        <select
+          aria-label="Compare"
+          value={base ?? ''}
+          onChange={({ currentTarget }) => go(linkWith({ compare: currentTarget.value }))}
+        >
           <option value="">No comparison</option>
           {options('Compare with version')}
         </select>
       </div>
       <Loaded from={schema}>
         {(shown) => (
-          <Card title={`Version ${version}, schema id ${shown.id}`} aside={<Copy what="the schema" text={textOf(shown)} />}>
+          <Card
+            title={`Version ${version}, schema id ${shown.id}`}
+            aside={<Copy what="the schema" text={textOf(shown)} />}
+          >
             {shown.references.length > 0 && (
               <div class="facts inset">
-                Refers to {shown.references.map((each) => <a key={each.name} href={link(['schemas', each.subject], { version: String(each.version) })}>{each.subject} {each.version}</a>)}
+                Refers to{' '}
+                {shown.references.map((each) => (
+                  <a key={each.name} href={link(['schemas', each.subject], { version: String(each.version) })}>
+                    {each.subject} {each.version}
+                  </a>
+                ))}
               </div>
             )}
-            {base === undefined ? <Code label="Schema" text={textOf(shown)} isJson /> : <Difference shown={shown} base={base} />}
+            {base === undefined ? (
+              <Code label="Schema" text={textOf(shown)} isJson />
+            ) : (
+              <Difference shown={shown} base={base} />
+            )}
           </Card>
         )}
       </Loaded>
@@ -141,7 +223,10 @@ function Subject({ subject, versions, compatibility }: { readonly subject: strin
 
 function Difference({ shown, base }: { readonly shown: SchemaVersion; readonly base: number }): JSX.Element {
   const older = useCall('schema', { subject: shown.name, version: base });
-  const parts = useMemo(() => older.data && diffLines(`${textOf(older.data)}\n`, `${textOf(shown)}\n`, { timeout: MAX_DIFF_MS }), [older.data, shown]);
+  const parts = useMemo(
+    () => older.data && diffLines(`${textOf(older.data)}\n`, `${textOf(shown)}\n`, { timeout: MAX_DIFF_MS }),
+    [older.data, shown],
+  );
   const marked = (text: string, mark: string): string => text.replace(/^(?=.|\n)/gm, mark);
   return (
     <Loaded from={older}>
@@ -150,7 +235,15 @@ function Difference({ shown, base }: { readonly shown: SchemaVersion; readonly b
           <Empty title="The versions differ too much to compare" />
         ) : (
           <pre class="code diff" tabIndex={0} role="group" aria-label="Differences">
-            {parts.map(({ added, removed, value }, at) => (added ? <ins key={at}>{marked(value, '+ ')}</ins> : removed ? <del key={at}>{marked(value, '- ')}</del> : <span key={at}>{marked(value, '  ')}</span>))}
+            {parts.map(({ added, removed, value }, at) =>
+              added ? (
+                <ins key={at}>{marked(value, '+ ')}</ins>
+              ) : removed ? (
+                <del key={at}>{marked(value, '- ')}</del>
+              ) : (
+                <span key={at}>{marked(value, '  ')}</span>
+              ),
+            )}
           </pre>
         )
       }

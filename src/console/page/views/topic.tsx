@@ -1,12 +1,12 @@
 import type { JSX } from 'preact';
 import type { PartitionRow, Replicas } from '../../api.ts';
 import { call, LIVE_MS, useCall } from '../calls.ts';
-import { bytes, count, counted, NONE, rate } from '../format.ts';
+import { bytes, counted, digits, rate } from '../format.ts';
 import { confirm, Field, Form, openDialog } from '../parts/dialog.tsx';
 import { Badge, Button, Card, GroupState, Page, Tabs } from '../parts/layout.tsx';
 import { Bar, Plot } from '../parts/plot.tsx';
 import { Empty, Loaded } from '../parts/states.tsx';
-import { figure, Table } from '../parts/table.tsx';
+import { Table } from '../parts/table.tsx';
 import { go, link } from '../route.ts';
 import { Configs } from './configs.tsx';
 import { openProduce } from './produce.tsx';
@@ -15,41 +15,69 @@ import { Records } from './records.tsx';
 
 const TABS = { records: 'Records', partitions: 'Partitions', consumers: 'Consumers', configs: 'Configs' };
 
-const recordsIn = ({ start, end }: PartitionRow): number | null => (start === null || end === null ? null : end - start);
+const recordsIn = ({ start, end }: PartitionRow): number | null =>
+  start === null || end === null ? null : end - start;
 
 const openEmpty = (topic: string): void =>
-  confirm('Empty topic', <>All records of <code>{topic}</code> will be deleted. Its partitions, configs and offsets stay.</>, async () => {
-    await call('emptyTopic', { topic });
-    recordsChanged();
-    return `Emptied ${topic}.`;
-  });
+  confirm(
+    'Empty topic',
+    <>
+      All records of <code>{topic}</code> will be deleted. Its partitions, configs and offsets stay.
+    </>,
+    async () => {
+      await call('emptyTopic', { topic });
+      recordsChanged();
+      return `Emptied ${topic}.`;
+    },
+  );
 
 const openDelete = (topic: string): void =>
-  confirm('Delete topic', <><code>{topic}</code> and all its records will be deleted. This cannot be undone.</>, async () => {
-    await call('deleteTopic', { topic });
-    go(link(['topics']));
-    return `Deleted ${topic}.`;
-  });
+  confirm(
+    'Delete topic',
+    <>
+      <code>{topic}</code> and all its records will be deleted. This cannot be undone.
+    </>,
+    async () => {
+      await call('deleteTopic', { topic });
+      go(link(['topics']));
+      return `Deleted ${topic}.`;
+    },
+  );
 
 const openGrow = (topic: string, partitions: number): void =>
   openDialog(
     'Add partitions',
-    <Form action="Add" run={({ number }) => call('growTopic', { topic, partitions: number('count') ?? 0 }).then(() => 'Added partitions.')}>
-      <Field label="Partitions afterwards" name="count" type="number" initial={partitions + 1} required hint="Keys then map to other partitions. Partitions cannot be removed." />
+    <Form
+      action="Add"
+      run={({ number }) =>
+        call('growTopic', { topic, partitions: number('count') ?? 0 }).then(() => 'Added partitions.')
+      }
+    >
+      <Field
+        label="Partitions afterwards"
+        name="count"
+        type="number"
+        initial={partitions + 1}
+        required
+        hint="Keys then map to other partitions. Partitions cannot be removed."
+      />
     </Form>,
   );
 
 export function TopicPage({ topic, tab }: { readonly topic: string; readonly tab: string }): JSX.Element {
   const loading = useCall('topic', { topic }, LIVE_MS);
   const partitions = loading.data?.partitions;
-  const sum = (valueOf: (each: PartitionRow) => number | null): number => (partitions ?? []).reduce((all, each) => all + (valueOf(each) ?? 0), 0);
+  const sum = (valueOf: (each: PartitionRow) => number | null): number =>
+    (partitions ?? []).reduce((all, each) => all + (valueOf(each) ?? 0), 0);
   const facts = partitions ? (
     <>
       <span>{counted(sum(recordsIn), 'record')}</span>
       {partitions.some((each) => each.bytes !== null) && <span>{bytes(sum((each) => each.bytes))}</span>}
       <span>{counted(partitions.length, 'partition')}</span>
       <span>{counted(partitions[0]?.replicas.length ?? 0, 'replica')}</span>
-      {partitions.some(({ isr, replicas }) => isr.length < replicas.length) && <Badge tone="warn">Under-replicated</Badge>}
+      {partitions.some(({ isr, replicas }) => isr.length < replicas.length) && (
+        <Badge tone="warn">Under-replicated</Badge>
+      )}
     </>
   ) : (
     '\u00a0'
@@ -65,7 +93,9 @@ export function TopicPage({ topic, tab }: { readonly topic: string; readonly tab
     <Page title={topic} parent={['Topics', link(['topics'])]} facts={facts} actions={actions}>
       <Tabs base={['topics', topic]} tabs={TABS} current={tab} />
       {tab === 'records' && <Records topic={topic} partitions={partitions?.length ?? 0} />}
-      {tab === 'partitions' && <Loaded from={loading}>{({ partitions }) => <Partitions topic={topic} rows={partitions} />}</Loaded>}
+      {tab === 'partitions' && (
+        <Loaded from={loading}>{({ partitions }) => <Partitions topic={topic} rows={partitions} />}</Loaded>
+      )}
       {tab === 'consumers' && <Consumers topic={topic} />}
       {tab === 'configs' && <Configs type="topic" name={topic} />}
     </Page>
@@ -86,7 +116,10 @@ export const ReplicaList = ({ leader, replicas, isr }: Replicas): JSX.Element =>
 function Partitions({ topic, rows }: { readonly topic: string; readonly rows: readonly PartitionRow[] }): JSX.Element {
   const most = rows.reduce((top, each) => Math.max(top, recordsIn(each) ?? 0), 0);
   return (
-    <Card title="Partitions" aside={<Button icon="plus" label="Add partitions" onClick={() => openGrow(topic, rows.length)} />}>
+    <Card
+      title="Partitions"
+      aside={<Button icon="plus" label="Add partitions" onClick={() => openGrow(topic, rows.length)} />}
+    >
       <Table
         label="Partitions"
         rows={rows}
@@ -95,11 +128,16 @@ function Partitions({ topic, rows }: { readonly topic: string; readonly rows: re
         columns={[
           { title: 'Partition', cell: ({ partition }) => partition, sort: ({ partition }) => partition, width: 6 },
           { title: 'Replicas', cell: (each) => <ReplicaList {...each} /> },
-          figure('Start offset', ({ start }) => start, (value) => String(value ?? NONE), 'number extra'),
-          figure('End offset', ({ end }) => end, (value) => String(value ?? NONE), 'number extra'),
-          figure('Size', (each) => each.bytes, bytes, 'number extra'),
-          figure('Records', recordsIn, count),
-          { title: 'Distribution', width: 10, style: 'extra', cell: (each) => <Bar share={(recordsIn(each) ?? 0) / most} /> },
+          { title: 'Start offset', figure: ({ start }) => start, format: digits, style: 'number extra' },
+          { title: 'End offset', figure: ({ end }) => end, format: digits, style: 'number extra' },
+          { title: 'Size', figure: (each) => each.bytes, format: bytes, style: 'number extra' },
+          { title: 'Records', figure: recordsIn },
+          {
+            title: 'Distribution',
+            width: 10,
+            style: 'extra',
+            cell: (each) => <Bar share={(recordsIn(each) ?? 0) / most} />,
+          },
         ]}
         empty={null}
       />
@@ -123,8 +161,8 @@ const Consumers = ({ topic }: { readonly topic: string }): JSX.Element => (
             columns={[
               { title: 'Group', cell: ({ id }) => id, sort: ({ id }) => id },
               { title: 'State', cell: ({ state }) => <GroupState state={state} />, width: 11, style: 'extra' },
-              figure('Members', ({ members }) => members, count),
-              figure('Lag', ({ lag }) => lag, count),
+              { title: 'Members', figure: ({ members }) => members },
+              { title: 'Lag', figure: ({ lag }) => lag },
             ]}
             empty={<Empty title="No group reads this topic" icon="groups" />}
           />

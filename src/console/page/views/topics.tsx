@@ -1,19 +1,28 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { call, LIVE_MS, useCall } from '../calls.ts';
-import { bytes, count, counted, rate } from '../format.ts';
+import { bytes, counted, rate } from '../format.ts';
 import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
 import { Badge, Button, Card, Filter, Page, Toggle, useFilter } from '../parts/layout.tsx';
 import { Empty, Loaded } from '../parts/states.tsx';
-import { figure, Table } from '../parts/table.tsx';
+import { Table } from '../parts/table.tsx';
 import type { TopicRow } from '../../api.ts';
 import { go, link, useRoute } from '../route.ts';
 
-const RETENTION_HOURS: Readonly<Record<string, number>> = { '1 hour': 1, '1 day': 24, '7 days': 168, '30 days': 720, Forever: -1 };
+const RETENTION_HOURS: Readonly<Record<string, number>> = {
+  '1 hour': 1,
+  '1 day': 24,
+  '7 days': 168,
+  '30 days': 720,
+  Forever: -1,
+};
 
 async function create({ text, number }: Values): Promise<string> {
   const topic = text('topic').trim();
-  const lines = text('configs').split('\n').map((line) => line.trim()).filter((line) => line !== '');
+  const lines = text('configs')
+    .split('\n')
+    .map((line) => line.trim())
+    .filter((line) => line !== '');
   const configs = lines.map((line): [string, string] => {
     const [name = '', value] = line.split(/\s*=\s*(.*)/);
     if (value === undefined) throw new Error(`Write the config ${line} as name=value.`);
@@ -22,7 +31,12 @@ async function create({ text, number }: Values): Promise<string> {
   if (text('policy') !== '') configs.unshift(['cleanup.policy', text('policy')]);
   const hours = RETENTION_HOURS[text('retention')];
   if (hours !== undefined) configs.unshift(['retention.ms', String(Math.max(-1, hours * 3_600_000))]);
-  await call('createTopic', { topic, partitions: number('partitions'), replicas: number('replicas'), configs: Object.fromEntries(configs) });
+  await call('createTopic', {
+    topic,
+    partitions: number('partitions'),
+    replicas: number('replicas'),
+    configs: Object.fromEntries(configs),
+  });
   go(link(['topics', topic]));
   return `Created ${topic}.`;
 }
@@ -35,10 +49,25 @@ export const openNewTopic = (): void =>
       <div class="fields">
         <Field label="Partitions" name="partitions" type="number" placeholder="Broker default" />
         <Field label="Replicas" name="replicas" type="number" placeholder="Broker default" />
-        <Field label="Cleanup" name="policy" choices={{ '': 'Broker default', delete: 'Delete old records', compact: 'Keep the last of each key', 'compact,delete': 'Both' }} />
+        <Field
+          label="Cleanup"
+          name="policy"
+          choices={{
+            '': 'Broker default',
+            delete: 'Delete old records',
+            compact: 'Keep the last of each key',
+            'compact,delete': 'Both',
+          }}
+        />
         <Field label="Retention" name="retention" choices={['Broker default', ...Object.keys(RETENTION_HOURS)]} />
       </div>
-      <Field label="Other configs" name="configs" rows={2} placeholder="max.message.bytes=2000000" hint="One name=value in each line." />
+      <Field
+        label="Other configs"
+        name="configs"
+        rows={2}
+        placeholder="max.message.bytes=2000000"
+        hint="One name=value in each line."
+      />
     </Form>,
   );
 
@@ -47,11 +76,18 @@ export function TopicsPage(): JSX.Element {
   const { query } = useRoute();
   const matches = useFilter();
   const rows = useMemo(
-    () => (topics.data ?? []).filter(({ name, isInternal }) => matches(name) && (!isInternal || query['internal'] !== undefined)),
+    () =>
+      (topics.data ?? []).filter(
+        ({ name, isInternal }) => matches(name) && (!isInternal || query['internal'] !== undefined),
+      ),
     [topics.data, query['q'], query['internal']],
   );
   return (
-    <Page title="Topics" facts={topics.data && counted(rows.length, 'topic')} actions={<Button kind="primary" icon="plus" label="New topic" onClick={openNewTopic} />}>
+    <Page
+      title="Topics"
+      facts={topics.data && counted(rows.length, 'topic')}
+      actions={<Button kind="primary" icon="plus" label="New topic" onClick={openNewTopic} />}
+    >
       <div class="toolbar">
         <Filter label="Filter topics" />
         <Toggle name="internal" label="Show internal topics" />
@@ -64,7 +100,13 @@ export function TopicsPage(): JSX.Element {
 }
 
 /** Asks for the figures only when the list is there, because they take longer. */
-function TopicTable({ topics, isFiltered }: { readonly topics: readonly TopicRow[]; readonly isFiltered: boolean }): JSX.Element {
+function TopicTable({
+  topics,
+  isFiltered,
+}: {
+  readonly topics: readonly TopicRow[];
+  readonly isFiltered: boolean;
+}): JSX.Element {
   const { data } = useCall('topicFigures', {}, LIVE_MS);
   const rows = useMemo(() => {
     const figures = new Map(data?.map((each) => [each.name, each]));
@@ -84,16 +126,28 @@ function TopicTable({ topics, isFiltered }: { readonly topics: readonly TopicRow
           style: 'extra',
           sort: ({ offline, underReplicated }) => -offline * 1e6 - underReplicated,
           cell: ({ offline, underReplicated }) =>
-            offline > 0 ? <Badge tone="bad">{offline} without leader</Badge> : underReplicated > 0 ? <Badge tone="warn">{underReplicated} under-replicated</Badge> : <span class="muted">In sync</span>,
+            offline > 0 ? (
+              <Badge tone="bad">{offline} without leader</Badge>
+            ) : underReplicated > 0 ? (
+              <Badge tone="warn">{underReplicated} under-replicated</Badge>
+            ) : (
+              <span class="muted">In sync</span>
+            ),
         },
-        figure('Partitions', ({ partitions }) => partitions, count, 'number extra'),
-        figure('Replicas', ({ replicas }) => replicas, count, 'number extra'),
-        figure('Records', ({ records }) => records, count),
-        figure('Size', (each) => each.bytes, bytes, 'number extra'),
-        figure('Rate', (each) => each.rate, rate, 'number extra'),
-        figure('Lag', ({ lag }) => lag, count),
+        { title: 'Partitions', figure: ({ partitions }) => partitions, style: 'number extra' },
+        { title: 'Replicas', figure: ({ replicas }) => replicas, style: 'number extra' },
+        { title: 'Records', figure: ({ records }) => records },
+        { title: 'Size', figure: (each) => each.bytes, format: bytes, style: 'number extra' },
+        { title: 'Rate', figure: (each) => each.rate, format: rate, style: 'number extra' },
+        { title: 'Lag', figure: ({ lag }) => lag },
       ]}
-      empty={isFiltered ? <Empty title="No topic matches" icon="search" /> : <Empty title="No topics yet">Create one, or let a producer do it.</Empty>}
+      empty={
+        isFiltered ? (
+          <Empty title="No topic matches" icon="search" />
+        ) : (
+          <Empty title="No topics yet">Create one, or let a producer do it.</Empty>
+        )
+      }
     />
   );
 }

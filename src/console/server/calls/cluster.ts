@@ -54,7 +54,11 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
     });
     const troubled = partitions
       .filter(({ leader, replicas, isr }) => leader < 0 || isr.length < replicas.length)
-      .sort((one, other) => Number(other.leader < 0) - Number(one.leader < 0) || Number(one.topic.startsWith('_')) - Number(other.topic.startsWith('_')));
+      .sort(
+        (one, other) =>
+          Number(other.leader < 0) - Number(one.leader < 0) ||
+          Number(one.topic.startsWith('_')) - Number(other.topic.startsWith('_')),
+      );
     const topics = sample.topics.filter((topic) => !isInternal(topic));
     return {
       clusterId: cluster.clusterId,

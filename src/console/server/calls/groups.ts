@@ -36,7 +36,13 @@ export const groupCalls: Handlers<'groups' | 'group' | 'planReset' | 'reset' | '
     const partitions = input.has('topic') ? await partitionsOf(client, [input.text('topic')]) : current;
     if (partitions.length === 0) throw new Refusal('invalid', 'the group has no offsets: choose a topic');
     const plan = await planOffsetReset(client, group.id, strategy, partitions, current);
-    return plan.map(({ topic, partition, offset, current = null, end }) => ({ topic, partition, offset, current, end }));
+    return plan.map(({ topic, partition, offset, current = null, end }) => ({
+      topic,
+      partition,
+      offset,
+      current,
+      end,
+    }));
   },
 
   /** Takes the offsets of the preview, so that the user gets what was shown. */

@@ -53,7 +53,9 @@ async function scanOf(session: Session, input: Fields): Promise<Scan> {
   const wanted = all.filter(({ partition }) => partition === (only ?? partition));
   const partitions = wanted.filter(({ leader }) => leader >= 0).map(({ partition }) => ({ topic, partition }));
   const offline = wanted.filter(({ leader }) => leader < 0).map(({ partition }) => partition);
-  const notes = new Set(offline.length === 0 ? [] : [`Partitions without a leader are left out: ${offline.join(', ')}`]);
+  const notes = new Set(
+    offline.length === 0 ? [] : [`Partitions without a leader are left out: ${offline.join(', ')}`],
+  );
   const from: Position = input.has('timeMs') ? { timestampMs: input.whole('timeMs') } : 'earliest';
   const [starts, ends] = await Promise.all([
     offsetsAt(client, partitions, from, undefined),
@@ -120,7 +122,10 @@ export const recordCalls: Handlers<'records' | 'record' | 'exportRecords'> = {
 
   async record(session, input) {
     const [topic, partition, offset] = [input.text('topic'), input.whole('partition'), input.whole('offset')];
-    const scan = await scanOf(session, new Fields({ topic, partition, rest: [{ partition, offset, end: offset + 1 }] }));
+    const scan = await scanOf(
+      session,
+      new Fields({ topic, partition, rest: [{ partition, offset, end: offset + 1 }] }),
+    );
     for await (const records of scan.read(scan.ranges))
       for (const record of await scan.select(records))
         return { ...detailOf(record, scan.stableEnd(partition)), notes: scan.step([]).notes };

@@ -36,7 +36,7 @@ export const schemaCalls: Handlers<
     const registry = await session.registry();
     const rows = new Map<string, SubjectRow>();
     // A registry limits the length of its responses, and one that ignores `offset` repeats them.
-    for (let before = -1; rows.size > before; ) {
+    for (let before = -1; rows.size > before;) {
       before = rows.size;
       for (const each of await registry.request<Registered[]>('GET', `/schemas?latestOnly=true&offset=${before}`))
         rows.set(each.subject, rowOf(each));
@@ -62,7 +62,9 @@ export const schemaCalls: Handlers<
   },
 
   async registerSchema(session, input) {
-    const { id } = await (await session.registry()).request<Registered>('POST', `/subjects/${subjectIn(input)}/versions`, {
+    const { id } = await (
+      await session.registry()
+    ).request<Registered>('POST', `/subjects/${subjectIn(input)}/versions`, {
       schemaType: input.oneOf('type', ['AVRO', 'PROTOBUF', 'JSON']),
       schema: input.content('text'),
       references: input.list('references').map(({ all }) => all),
@@ -71,7 +73,9 @@ export const schemaCalls: Handlers<
   },
 
   async setCompatibility(session, input) {
-    await (await session.registry()).request('PUT', `/config/${subjectIn(input)}`, { compatibility: input.text('level') });
+    await (
+      await session.registry()
+    ).request('PUT', `/config/${subjectIn(input)}`, { compatibility: input.text('level') });
     return null;
   },
 

@@ -30,7 +30,10 @@ export const transactionCalls: Handlers<'transactions' | 'abortTransaction'> = {
     const ends = await listOffsets(client, partitions, 'latest', { timeoutMs: OFFSETS_MS });
     const available = ends.filter(({ error }) => error === undefined);
     const [endOf, producersOf] = [byPartition(available), byPartition(await describeProducers(client, available))];
-    const groups = groupsIn(await sampler.current()).map(({ id, partitions }) => ({ id, has: byPartition(partitions) }));
+    const groups = groupsIn(await sampler.current()).map(({ id, partitions }) => ({
+      id,
+      has: byPartition(partitions),
+    }));
     return open.map(({ transactionalId: id, state, producerId, producerEpoch: epoch, timeoutMs, ...transaction }) => ({
       ...{ id, state, producerId, epoch, timeoutMs },
       startMs: transaction.startTimeMs < 0 ? null : transaction.startTimeMs,

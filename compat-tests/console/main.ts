@@ -1,0 +1,180 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { Broker } from '../brokers.ts';
+import { Tally } from '../tally.ts';
+import { groupKindsTask } from './group-kinds.ts';
+import { OTTLA_TASKS } from './ottla-tasks.ts';
+import { asFlags, BROKERS, CONTROL, kafkaAt, post, REGISTRY, serve, startOttla } from './served.ts';
+import { MARKUP, TASKS, type Task } from './tasks.ts';
+import { launchBrowser, Visitor } from './visitor.ts';
+
+const { values: options } = parseArgs({ options: { only: { type: 'string', default: '' } } });
+const tally = new Tally('console');
+const browser = await launchBrowser();
+
+const CONFIGS = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS;User:admin',
+  'group.initial.rebalance.delay.ms': '0',
+  'offsets.topic.num.partitions': '3',
+  'transaction.state.log.num.partitions': '3',
+};
+const CONTROLLED = ['--memory', '--control', '127.0.0.1:0', ...asFlags(CONFIGS)];
+
+async function perform(setup: string, url: string, brokers: string, tasks: readonly Task[]): Promise<void> {
+  const visitor = await Visitor.at(browser, url);
+  for (const [what, run] of tasks) {
+    await tally.check(
+      `${setup}: ${what}`,
+      async () => {
+        await run({ visitor, kafka: kafkaAt(brokers, MARKUP) });
+        await visitor.checkPage();
+      },
+      600_000,
+    );
+    if ((await visitor.dialog.count()) > 0) await visitor.page.keyboard.press('Escape');
+  }
+  await visitor.page.context().close();
+}
+
+async function oneBroker(setup: string): Promise<void> {
+  const ottla = await startOttla(...CONTROLLED);
+  const brokers = ottla.printed(BROKERS);
+  await perform(setup, ottla.url, brokers, [
+    [
+      'an empty broker shows how to send the first record',
+      async ({ visitor }) => {
+        await visitor.open('');
+        await visitor.sees(`ottla produce greetings -b ${brokers}`);
+        await visitor.checkAccessibility();
+      },
+    ],
+    ...TASKS,
+    ...OTTLA_TASKS,
+    [
+      'says when the broker is gone',
+      async ({ visitor }) => {
+        await ottla.stop();
+        await visitor.sees('No broker answers.');
+      },
+    ],
+  ]);
+}
+
+async function threeBrokers(setup: string): Promise<void> {
+  const ottla = await startOttla(...CONTROLLED, '--brokers', '3');
+  const brokers = ottla.printed(BROKERS);
+  // Over sockets, where a killed broker refuses connections.
+  const served = await serve('console', '--port', '0', '-b', brokers, '--schema-registry', ottla.printed(REGISTRY));
+  const kill: Task = [
+    'shows the killed broker and the partitions that lack it',
+    async ({ visitor, kafka }) => {
+      // The internal topics need all three brokers.
+      const [producer, admin] = [kafka.producer({ transactionalId: 'first' }), kafka.admin()];
+      await Promise.all([producer.connect(), admin.connect()]);
+      await admin.describeGroups(['first']);
+      await Promise.all([producer.disconnect(), admin.disconnect()]);
+      await post(`${served.url}/api/setCompatibility`, { subject: 'first', level: 'NONE' });
+      await post(`${served.url}/api/createTopic`, { topic: 'replicated', replicas: 3, configs: {} });
+      await visitor.open('');
+      await visitor.sees('Healthy');
+      await post(`${ottla.printed(CONTROL)}/broker/kill`, { nodeId: 1 });
+      await visitor.seesRow('Brokers', 'Broker 1', 'Down');
+      await visitor.seesRow('Partitions that need attention', 'replicated-0', '1 out of sync');
+      await post(`${served.url}/api/deleteTopic`, { topic: 'replicated' });
+    },
+  ];
+  await perform(setup, served.url, brokers, [kill, ...TASKS]);
+  await Promise.all([served.stop(), ottla.stop()]);
+}
+
+async function apacheKafka(setup: string): Promise<void> {
+  const configs = {
+    ...CONFIGS,
+    'share.coordinator.state.topic.num.partitions': '1',
+    'share.coordinator.state.topic.replication.factor': '1',
+    'share.coordinator.state.topic.min.isr': '1',
+    'group.streams.initial.rebalance.delay.ms': '0',
+  };
+  const [apache, registry] = await Promise.all([Broker.start('apache', configs), startOttla('--memory')]);
+  const served = await serve(
+    'console',
+    '--port',
+    '0',
+    '-b',
+    apache.address,
+    '--schema-registry',
+    registry.printed(REGISTRY),
+  );
+  await perform(setup, served.url, apache.address, [...TASKS, groupKindsTask(apache.port)]);
+  await Promise.all([served.stop(), registry.stop(), apache.dispose()]);
+}
+
+async function fewRights(setup: string): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'ottla-console-'));
+  process.on('exit', () => rmSync(folder, { recursive: true }));
+  const contents = {
+    records: { orders: ['for everybody'], salaries: ['secret'] },
+    users: { reader: ' pass"word ' },
+    acls: [{ principal: 'reader', operations: ['Read'], topic: 'orders' }],
+  };
+  writeFileSync(join(folder, 'contents.json'), JSON.stringify(contents));
+  const ottla = await startOttla(
+    '--memory',
+    '--secure',
+    folder,
+    '--contents',
+    join(folder, 'contents.json'),
+    ...asFlags(CONFIGS),
+  );
+  const served = await serve('console', '--port', '0', '--sign-in', '-F', join(folder, 'client.properties'));
+  const task: Task = [
+    'signs in, sees and does only what the ACLs allow, and signs out',
+    async ({ visitor }) => {
+      const main = visitor.page.locator('main');
+      await visitor.open('topics');
+      await visitor.fill({ User: 'reader', Password: 'wrong' }, main);
+      await visitor.click('Sign in');
+      await visitor.sees('the password is wrong');
+      await visitor.checkAccessibility();
+      await visitor.fill({ Password: contents.users.reader }, main);
+      await visitor.click('Sign in');
+      await visitor.seesRow('Topics', 'orders');
+      assert.equal(await visitor.rows('Topics').count(), 1);
+      await visitor.open('topics/orders');
+      await visitor.sees('for everybody');
+      for (const button of ['Produce', 'Delete']) {
+        await visitor.click(button);
+        await visitor.submit('AUTHORIZATION_FAILED');
+        await visitor.click('Cancel');
+      }
+      for (const path of ['topics/salaries', 'access/users', 'topics/orders/configs']) {
+        await visitor.open(path);
+        await visitor.page.reload();
+        await visitor.sees('Access denied');
+      }
+      await visitor.click('Sign out');
+      await visitor.sees('Use your Kafka account');
+    },
+  ];
+  await perform(`${setup}, ottla start`, ottla.url, ottla.printed(BROKERS), [task]);
+  await perform(`${setup}, ottla console`, served.url, ottla.printed(BROKERS), [task]);
+  await Promise.all([served.stop(), ottla.stop()]);
+}
+
+const LANES = [
+  { 'one broker': oneBroker, 'few rights': fewRights },
+  { 'three brokers': threeBrokers, 'Apache Kafka': apacheKafka },
+];
+await Promise.all(
+  LANES.map(async (setups) => {
+    for (const [name, run] of Object.entries(setups))
+      if (name.includes(options.only)) await run(name).catch((error: unknown) => tally.fail(name, error));
+  }),
+);
+await browser.close();
+tally.close();
+process.exit();
