@@ -9,15 +9,16 @@ let show: (text: string) => void = () => {};
 export const toast = (text: string): void => show(text);
 
 export function Toast(): JSX.Element {
-  const [shown, setShown] = useState<{ readonly text: string }>();
+  const [shown, setShown] = useState<{ readonly text: string; readonly isOver?: true }>();
   show = (text) => setShown({ text });
   useEffect(() => {
-    const timer = setTimeout(() => setShown(undefined), SHOWN_MS);
+    if (shown === undefined || shown.isOver) return undefined;
+    const timer = setTimeout(() => setShown({ ...shown, isOver: true }), SHOWN_MS);
     return () => clearTimeout(timer);
   }, [shown]);
   return (
     <div class="toast" role="status">
-      {shown && <div>{shown.text}</div>}
+      {shown && <div class={shown.isOver && 'is-over'}>{shown.text}</div>}
     </div>
   );
 }
