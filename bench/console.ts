@@ -57,9 +57,12 @@ const residentMiB = ({ pid }: Served): number =>
 /** Opens a link in a browser with an empty cache. Resolves when the table has a row. */
 async function firstVisit(what: string, ottla: Served, path: string, table: string): Promise<Visitor> {
   const visitor = await Visitor.at(browser, ottla.url);
-  const hasRow = `document.querySelector('table[aria-label="${table}"] td') !== null && performance.now()`;
+  const untilRow = `new Promise(function check(done) {
+    if (document.querySelector('table[aria-label="${table}"] td')) done(performance.now());
+    else requestAnimationFrame(() => check(done));
+  })`;
   await visitor.open(path);
-  report(what, Number(await (await visitor.page.waitForFunction(hasRow)).jsonValue()), 'ms', 1_000);
+  report(what, Number(await visitor.page.evaluate(untilRow)), 'ms', 1_000);
   return visitor;
 }
 

@@ -217,8 +217,12 @@ export const TASKS: readonly Task[] = [
     'shows the members and lag of a group, and resets its offsets after a preview',
     async ({ visitor, kafka }) => {
       const consumer = kafka.consumer({ groupId: GROUP, maxWaitTimeInMs: 100 });
+      // While a new coordinator loads, `run` can return without a member. kafkajs then tries again.
+      const joined = new Promise((done) => consumer.on(consumer.events.GROUP_JOIN, done));
+      await consumer.connect();
       await consumer.subscribe({ topic: 'orders', fromBeginning: true });
       await consumer.run({ autoCommit: false, eachMessage: async () => {} });
+      await joined;
       await consumer.commitOffsets([{ topic: 'orders', partition: 2, offset: '20' }]);
       await visitor.open(`${groupPath}/members`);
       await visitor.seesRow('Members', MARKUP, 'orders: 0–2');

@@ -13,7 +13,8 @@ export function Toast(): JSX.Element {
   show = (text) => setShown({ text });
   useEffect(() => {
     if (shown === undefined || shown.isOver) return undefined;
-    const timer = setTimeout(() => setShown({ ...shown, isOver: true }), SHOWN_MS);
+    // The next confirmation can come before this effect is cleaned up.
+    const timer = setTimeout(() => setShown((now) => (now === shown ? { ...shown, isOver: true } : now)), SHOWN_MS);
     return () => clearTimeout(timer);
   }, [shown]);
   return (
