@@ -19,6 +19,8 @@ const CONFIGS = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS;User:admin',
   'group.initial.rebalance.delay.ms': '0',
+  // A busy machine must not fence the brokers.
+  'broker.session.timeout.ms': '120000',
   'offsets.topic.num.partitions': '3',
   'transaction.state.log.num.partitions': '3',
 };

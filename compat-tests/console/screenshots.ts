@@ -11,6 +11,7 @@ const [folder = '.', seconds = '60'] = process.argv.slice(2);
 const configs = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS',
+  'broker.session.timeout.ms': '120000',
 };
 const [ottla, browser] = await Promise.all([
   startOttla('--memory', '--brokers', '3', '--control', '127.0.0.1:0', ...asFlags(configs)),

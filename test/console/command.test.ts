@@ -36,7 +36,8 @@ test('a busy default port moves the console; a busy chosen port ends the start',
   const busy = createServer().listen(0, '127.0.0.1');
   await once(busy, 'listening');
   const { port } = busy.address() as AddressInfo;
-  const target = () => ({ properties: new Map(), mechanisms: undefined, registry: undefined });
+  const properties = new Map([['bootstrap.servers', `127.0.0.1:${port}`]]);
+  const target = () => ({ properties, mechanisms: undefined, registry: undefined });
   const moved = await openConsole({ host: '127.0.0.1', port, mayMove: true, target, logger: silentLogger });
   expect(await post(`${moved.url}/api/status`)).toMatchObject({ needsSignIn: false });
   await moved.close();

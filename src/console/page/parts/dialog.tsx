@@ -30,10 +30,10 @@ export function openDialog(label: string, content: JSX.Element, style = ''): voi
 export const closeDialog = (): void => document.querySelector('dialog')?.close();
 
 export interface Values {
-  text(name: string): string;
+  readonly text: (name: string) => string;
   /** Undefined for an empty field. */
-  number(name: string): number | undefined;
-  all(name: string): string[];
+  readonly number: (name: string) => number | undefined;
+  readonly all: (name: string) => string[];
   readonly data: FormData;
 }
 
