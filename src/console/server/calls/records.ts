@@ -22,6 +22,8 @@ import type { Session } from '../session.ts';
 
 /** A search answers after about this time, ms, so that the page can show progress and cancel. */
 const STEP_MS = 400;
+/** The first rounds of a step read few offsets. With a slow broker, a search would hardly advance without the later ones. */
+const MIN_ROUNDS = 8;
 const MAX_LIMIT = 500;
 const EXPORT_STEP_LENGTH = 2 * 1024 * 1024;
 
@@ -97,12 +99,13 @@ async function* readAll(
   yield* readRanges(client, pending);
 }
 
-/** Ends a search after STEP_MS, but not before it has read something. */
+/** A search asks before each round. */
 function stopOf({ clock }: Client): RecordSource['stop'] {
-  let endMs: number | undefined;
+  const endMs = clock.elapsed() + STEP_MS;
+  let rounds = 0;
   return {
     get aborted() {
-      return clock.elapsed() > (endMs ??= clock.elapsed() + STEP_MS);
+      return ++rounds > MIN_ROUNDS && clock.elapsed() > endMs;
     },
   };
 }
