@@ -88,9 +88,18 @@ export const TASKS: readonly Task[] = [
     },
   ],
   [
-    'searches by key, value, header and field, with a link to the result',
+    'searches by key, value, header and field, with progress, cancel and a link to the result',
     async ({ visitor }) => {
-      await visitor.open('topics/orders');
+      await visitor.open('topics/orders?q=order');
+      await visitor.sees('50 found in');
+      // Holds the next step, so that the search lasts.
+      await visitor.page.route('**/api/records', () => {});
+      await visitor.click('Continue');
+      await visitor.page.getByRole('progressbar').waitFor();
+      await visitor.click('Cancel');
+      await visitor.page.unrouteAll();
+      await visitor.click('Continue');
+      await visitor.sees('90 found in 90 of 90 offsets');
       for (const [words, found] of [
         ['key:KEY-7.', 7],
         ['value:"order 12."', 12],
