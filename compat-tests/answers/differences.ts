@@ -39,22 +39,6 @@ export const differences: readonly Difference[] = [
     reason: 'some clients do not retry, others do so forever',
   },
   {
-    where: /^FindCoordinator v\d unsupported key types/,
-    path: /./,
-    what: 'FindCoordinator: share groups',
-    apache: 'their coordinator, or its error',
-    ottla: 'INVALID_REQUEST with a message',
-    reason: 'share groups are not supported yet, and a client should get an error immediately',
-  },
-  {
-    where: /^ListConfigResources v1 all/,
-    path: /^configResources\.__share_group_state$/,
-    what: 'ListConfigResources: the topic of share groups',
-    apache: 'listed after the first request for a share group',
-    ottla: 'not listed',
-    reason: 'share groups are not supported yet',
-  },
-  {
     where: /^Produce v\d+ batches with a wrong header: a wrong record length, (gzip|snappy|lz4|zstd)/,
     path: /errorCode$|baseOffset$/,
     what: 'Produce: a compressed batch with a wrong record length',
@@ -117,6 +101,14 @@ export const differences: readonly Difference[] = [
     apache: 'by the offset of their markers',
     ottla: 'by their first offset',
     reason: 'some clients rely on this order, and otherwise return aborted records',
+  },
+  {
+    where: /^ShareFetch v\d deleted records: from the log start offset/,
+    path: /^firstOffset$/,
+    what: 'ShareFetch: a batch of which DeleteRecords has deleted a part',
+    apache: 'all its records are acquired',
+    ottla: 'its records from the log start offset on are acquired',
+    reason: 'deleted records should not be delivered',
   },
   {
     where: /^DescribeConfigs v\d other resources: this broker/,

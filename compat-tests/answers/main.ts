@@ -10,6 +10,7 @@ import type { Conversation } from './conversation.ts';
 import { differences, differencesPage, type Difference } from './differences.ts';
 import { pick } from './fit.ts';
 import { conversations } from './lists/index.ts';
+import { untilShareCoordinators } from './share-member.ts';
 import { compareRandomRequests } from './random/index.ts';
 import { Report, describeMismatch } from './report.ts';
 import { fromSchema } from './schema/conversations.ts';
@@ -25,6 +26,10 @@ const settings = {
   // Group members of finished conversations must not expire before the end of the run.
   'group.consumer.max.session.timeout.ms': '900000',
   'group.consumer.session.timeout.ms': '900000',
+  'group.share.assignment.interval.ms': '0',
+  'group.share.max.session.timeout.ms': '900000',
+  'group.share.session.timeout.ms': '900000',
+  'group.share.min.record.lock.duration.ms': '1000',
   'group.streams.max.session.timeout.ms': '900000',
   'group.streams.session.timeout.ms': '900000',
   'group.streams.initial.rebalance.delay.ms': '0',
@@ -170,6 +175,7 @@ async function createInternalTopics(address: Address): Promise<void> {
     return groups.every((_, i) => pick(answer, 'transactionStates', i, 'errorCode') === UNKNOWN_TRANSACTIONAL_ID);
   });
   const topic = await talk.topic('topic');
+  await untilShareCoordinators(talk, topic);
   const topics = [{ ...topic, partitions: [{ committedMetadata: '' }] }];
   await talk.askUnrecorded('OffsetCommit', { groupId: '', topics }, { version: 9 });
   talk.close();

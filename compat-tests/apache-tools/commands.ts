@@ -6,6 +6,7 @@ const classes = {
   topics: 'org.apache.kafka.tools.TopicCommand',
   configs: 'org.apache.kafka.tools.ConfigCommand',
   'consumer-groups': 'org.apache.kafka.tools.consumer.group.ConsumerGroupCommand',
+  'share-groups': 'org.apache.kafka.tools.consumer.group.ShareGroupCommand',
   'streams-groups': 'org.apache.kafka.tools.streams.StreamsGroupCommand',
   groups: 'org.apache.kafka.tools.GroupsCommand',
   'get-offsets': 'org.apache.kafka.tools.GetOffsetShell',
@@ -23,6 +24,7 @@ const classes = {
   transactions: 'org.apache.kafka.tools.TransactionsCommand',
   'console-producer': 'org.apache.kafka.tools.ConsoleProducer',
   'console-consumer': 'org.apache.kafka.tools.consumer.ConsoleConsumer',
+  'console-share-consumer': 'org.apache.kafka.tools.consumer.ConsoleShareConsumer',
 } as const;
 
 export type Tool = keyof typeof classes;
@@ -273,6 +275,28 @@ const streamsGroups: readonly Command[] = [
   read('streams-groups', '--list'),
 ];
 
+const shareGroups: readonly Command[] = [
+  change('topics', '--create --topic share-jobs --partitions 1'),
+  change('console-producer', '--topic share-jobs', { input: 'a\nb\nc\n' }),
+  change('share-groups', '--reset-offsets --group workers --topic share-jobs --to-earliest --execute'),
+  read('share-groups', '--describe --group workers --offsets --verbose'),
+  change(
+    'console-share-consumer',
+    '--topic share-jobs --group workers --max-messages 3 --timeout-ms 60000 --formatter-property print.offset=true --formatter-property print.delivery=true',
+  ),
+  read('share-groups', '--list --state'),
+  read('groups', '--list --share'),
+  read('share-groups', '--describe --group workers'),
+  read('share-groups', '--describe --group workers --state'),
+  read('share-groups', '--describe --group workers --members'),
+  read('share-groups', '--describe --group nobody'),
+  change('share-groups', '--reset-offsets --group workers --topic share-jobs --to-latest --dry-run'),
+  change('share-groups', '--delete-offsets --group workers --topic share-jobs'),
+  read('share-groups', '--describe --group workers'),
+  change('share-groups', '--delete --group workers'),
+  read('share-groups', '--list'),
+];
+
 const cluster: readonly Command[] = [
   read('reassign-partitions', '--generate --broker-list 1 --topics-to-move-json-file FILE', {
     file: { version: 1, topics: [{ topic: 'orders' }] },
@@ -426,4 +450,5 @@ export const commands: readonly Command[] = [
   ...cluster,
   ...transactions,
   ...streamsGroups,
+  ...shareGroups,
 ];

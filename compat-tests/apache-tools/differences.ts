@@ -9,13 +9,8 @@ export interface Difference {
 
 export const differences: readonly Difference[] = [
   {
-    where: /^broker-api-versions/,
-    line: /^\t(\w*ShareGroup\w+|Share(Fetch|Acknowledge))\(\d+\):/,
-    why: 'Ottla does not support share groups',
-  },
-  {
     where: /^features describe/,
-    line: /^Feature: (share|kraft)\.version/,
+    line: /^Feature: kraft\.version/,
     why: 'Ottla does not advertise features that it does not support',
   },
   {

@@ -24,10 +24,12 @@ import {
   groupCoordinator,
   GROUPS_TOPIC,
   localMarkers,
+  SHARE_STATE_TOPIC,
   topicToCreate,
   transactionCoordinator,
   transactionMembership,
   TRANSACTIONS_TOPIC,
+  type BufferPool,
   type CoordinatorTopicOptions,
   type MetadataFollower,
   type ProducerIdSource,
@@ -41,6 +43,7 @@ import {
 } from '../transactions/index.ts';
 import { isCompressionReady, prepareCompression } from '../wire/records/index.ts';
 import type { CreatePeers } from './peers.ts';
+import { LazyShare } from './share.ts';
 
 const TOPICS = [GROUPS_TOPIC, TRANSACTIONS_TOPIC];
 
@@ -51,7 +54,9 @@ export interface CoordinatorsOptions {
   readonly nodeId: number;
   readonly peersFor: CreatePeers;
   readonly config: () => BrokerConfig;
+  readonly pool: BufferPool;
   readonly clock: Clock;
+  readonly networkClock: Clock;
   readonly random: Random;
   readonly loggers: Readonly<Record<'groups' | 'transactions', Logger>>;
   readonly onGroupEvent?: ((event: GroupEvent) => void) | undefined;
@@ -61,6 +66,7 @@ export interface CoordinatorsOptions {
 export class Coordinators {
   readonly groups;
   readonly transactions;
+  readonly share: LazyShare;
   /** Writes markers for other nodes to the partitions that this broker leads. */
   readonly markers;
   readonly membership;
@@ -110,7 +116,8 @@ export class Coordinators {
       clock,
       config: () => membershipConfig(config()),
     });
-    this.#followers = [{ follow: (_, image) => this.#markersByLeader.follow(image) }, this.groups];
+    this.share = new LazyShare({ ...options, logger: options.loggers.groups });
+    this.#followers = [{ follow: (_, image) => this.#markersByLeader.follow(image) }, this.groups, this.share];
     const byTopic = new Map([this.groupShards, this.transactionShards].map((shards) => [shards.topic, shards]));
     replicas.onLeadership({
       elected: (name, partition, leader) => byTopic.get(name)?.elected(partition, leader),
@@ -123,7 +130,7 @@ export class Coordinators {
    * Returns undefined if all are loaded. Must be awaited before the logs get their configs.
    */
   prepareCodecs({ configs }: MetadataImage): Promise<void> | undefined {
-    const missing = TOPICS.flatMap((topic) => {
+    const missing = [...TOPICS, SHARE_STATE_TOPIC].flatMap((topic) => {
       const type = logConfig(this.#options.config(), configs.of(ConfigResourceType.topic, topic)).compressionType;
       return type === 'producer' || type === 'uncompressed' || isCompressionReady(type) ? [] : [type];
     });
@@ -144,6 +151,7 @@ export class Coordinators {
   }
 
   close(): void {
+    this.share.close();
     this.transactionShards.close();
     this.groupShards.close();
     for (const peers of this.#peers) peers.close();

@@ -9,6 +9,7 @@ import type { LogCleanerConfig, LogConfig } from '../storage/index.ts';
 import { ConfigResourceType, type MetadataImage } from '../metadata/index.ts';
 import type { TransactionsConfig } from '../transactions/index.ts';
 import { COMPRESSION_TYPES, type CompressionType } from '../wire/records/index.ts';
+import { shareGroupsConfig } from './share-settings.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -108,6 +109,7 @@ export function groupsConfig(
     offsetsRetentionMs: broker.get('offsets.retention.minutes') * MINUTE_MS,
     offsetsRetentionCheckIntervalMs: broker.get('offsets.retention.check.interval.ms'),
     consumer: consumerGroupsConfig(broker, now),
+    share: shareGroupsConfig(broker, now),
     streams: streamsGroupsConfig(broker, now),
   };
 }

@@ -3,7 +3,7 @@ import { readListeners, topicConfig } from '../config/index.ts';
 import { ConfigResourceType, type Cluster } from '../metadata/index.ts';
 import type { Connect } from '../network/index.ts';
 import { IsrChanges, Replicas, type ReplicationThrottles } from '../replication/index.ts';
-import { producerIdSource, type ProducerIdSource } from '../server/index.ts';
+import { producerIdSource, type BufferPool, type ProducerIdSource } from '../server/index.ts';
 import type { LogDirectories } from '../storage/index.ts';
 import type { BrokerControls } from './broker.ts';
 import type { BrokerContext } from './context.ts';
@@ -29,13 +29,14 @@ export interface PartitionsOptions {
   readonly connect: Connect;
   /** The clock for replication. */
   readonly clusterClock: Clock;
+  readonly pool: BufferPool;
   readonly controls: BrokerControls | undefined;
 }
 
 /** Creates the replicas and coordinators. They open and close logs when they get the metadata (`follow-metadata.ts`). */
 export function openPartitions(
   context: BrokerContext,
-  { directories, cluster, connect, clusterClock, controls }: PartitionsOptions,
+  { directories, cluster, connect, clusterClock, pool, controls }: PartitionsOptions,
 ): OpenedPartitions {
   const { nodeId, staticConfig, current, clock, networkClock, random, levels, cleanups } = context;
   const config = () => current.value;
@@ -93,7 +94,9 @@ export function openPartitions(
       clock: networkClock,
     }),
     config,
+    pool,
     clock,
+    networkClock,
     random,
     onGroupEvent: controls?.onGroupEvent,
     loggers: { groups: levels.logger(LOGGERS.groups), transactions: levels.logger(LOGGERS.transactions) },

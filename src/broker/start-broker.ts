@@ -116,7 +116,7 @@ async function start(
   failWhenReplaced(context, cluster, storage.metadataFailed);
   current.update(cluster.image());
 
-  const partitions = openPartitions(context, { directories, cluster, connect, clusterClock, controls });
+  const partitions = openPartitions(context, { directories, cluster, connect, clusterClock, pool, controls });
   const { replicas, coordinators, producerIds, throttles } = partitions;
   reportFailures(cluster, directories, environment);
   await followMetadata(context, cluster, partitions, ({ isOfThisBroker }) => {
@@ -145,6 +145,7 @@ async function start(
       directories,
       groups,
       transactions,
+      share: coordinators.share,
       membership,
       markers,
       pool,
@@ -221,6 +222,7 @@ async function start(
       connections: () => listening.connectionsByListener,
       unsentBytes: () => pipeline.outstandingBytes,
       fetchSessions: () => sessions.size,
+      share: () => coordinators.share.figures,
     },
     {
       offlineDirectories: () =>

@@ -29,6 +29,7 @@ import type {
 import type { CompressionType } from '../wire/records/index.ts';
 import type { TransactionEnd } from './group-records.ts';
 import type { ModernGroupsConfig } from './modern/modern-group.ts';
+import type { ShareGroupApis, ShareGroupsConfig } from './share/share-requests.ts';
 import type { StreamsGroupApis, StreamsGroupsConfig } from './streams/streams-requests.ts';
 
 /** The broker's group configs. */
@@ -52,6 +53,7 @@ export interface GroupsConfig {
   /** `offsets.retention.check.interval.ms` */
   readonly offsetsRetentionCheckIntervalMs: number;
   readonly consumer: ConsumerGroupsConfig;
+  readonly share: ShareGroupsConfig;
   readonly streams: StreamsGroupsConfig;
 }
 
@@ -115,7 +117,7 @@ export interface DeletedTopics {
 }
 
 /** Request and response type of each API. */
-export interface GroupApis extends StreamsGroupApis {
+export interface GroupApis extends ShareGroupApis, StreamsGroupApis {
   joinGroup: { request: JoinGroupRequest; response: Input<typeof JoinGroupResponse> };
   syncGroup: { request: SyncGroupRequest; response: Input<typeof SyncGroupResponse> };
   heartbeat: { request: HeartbeatRequest; response: Input<typeof HeartbeatResponse> };

@@ -23,6 +23,20 @@ interface Entry {
 const MODERN_KINDS: readonly Entry[] = [
   { type: 'consumer', recordTypes: [3, 4, 5, 6, 7, 8, 16], kind: consumerKind },
   {
+    type: 'share',
+    recordTypes: [10, 11, 12, 13, 14, 15],
+    lazy: {
+      apis: [
+        'shareGroupHeartbeat',
+        'describeShareGroup',
+        'listSharePartitions',
+        'beginShareInitialization',
+        'beginShareDeletion',
+      ],
+      load: async () => (await import('./share/share-kind.ts')).shareKind,
+    },
+  },
+  {
     type: 'streams',
     recordTypes: [17, 19, 20, 21, 22, 23],
     lazy: {

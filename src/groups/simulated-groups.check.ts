@@ -28,6 +28,13 @@ const defaults: GroupsConfig = {
   offsetMetadataMaxBytes: 4096,
   offsetsRetentionMs: 7 * 24 * HOUR,
   offsetsRetentionCheckIntervalMs: 10 * MINUTE,
+  share: {
+    maxSize: 200,
+    initializeRetryIntervalMs: 30_000,
+    sessionTimeoutMs: () => 45_000,
+    heartbeatIntervalMs: () => 5_000,
+    assignmentIntervalMs: () => 0,
+  },
   consumer: {
     assignors: ['uniform', 'range'],
     maxSize: 2 ** 31 - 1,

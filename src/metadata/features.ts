@@ -14,6 +14,8 @@ export const KRAFT_VERSION = 'kraft.version';
 export const TRANSACTION_VERSION = 'transaction.version';
 /** The feature that enables the consumer group protocol (KIP-848). */
 export const GROUP_VERSION = 'group.version';
+/** The feature that enables share groups (KIP-932), and from level 2 their dead-letter topics (KIP-1191). */
+export const SHARE_VERSION = 'share.version';
 /** The feature that enables streams groups (KIP-1071). */
 export const STREAMS_VERSION = 'streams.version';
 export const ELIGIBLE_LEADER_REPLICAS_VERSION = 'eligible.leader.replicas.version';
@@ -29,27 +31,23 @@ export interface ServedFeature {
   readonly needs?: Readonly<Record<string, number>>;
 }
 
-/**
- * The features that this release supports, in the order of their records in a new log. share.version
- * is not supported yet.
- */
+/** The features that this release supports, in the order of their records in a new log. */
 export const SERVED_FEATURES: readonly ServedFeature[] = [
   { name: METADATA_VERSION, min: 7, max: 33, initial: 33 },
   { name: TRANSACTION_VERSION, min: 0, max: 2, initial: 2 },
   { name: GROUP_VERSION, min: 0, max: 1, initial: 1 },
   { name: ELIGIBLE_LEADER_REPLICAS_VERSION, min: 0, max: 1, initial: 1, needs: { [METADATA_VERSION]: 23 } },
+  { name: SHARE_VERSION, min: 0, max: 2, initial: 2 },
   { name: STREAMS_VERSION, min: 0, max: 1, initial: 1 },
 ];
 
 /**
  * The features with which this broker registers in a cluster of Apache Kafka controllers, which admit only brokers that support
- * every finalized feature. This release keeps the records of share groups; their coordinators must be Java
- * brokers.
+ * every finalized feature.
  */
 export const REGISTERED_FEATURES: readonly Pick<ServedFeature, 'name' | 'min' | 'max'>[] = [
   ...SERVED_FEATURES,
   { name: KRAFT_VERSION, min: 0, max: 1 },
-  { name: 'share.version', min: 0, max: 2 },
 ];
 
 /**

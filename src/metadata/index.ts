@@ -45,6 +45,7 @@ export {
   METADATA_VERSION,
   REGISTERED_FEATURES,
   SERVED_FEATURES,
+  SHARE_VERSION,
   TRANSACTION_VERSION,
   type Features,
   type ServedFeature,

@@ -4,6 +4,7 @@ import type { ShardSet } from '../coordinator/index.ts';
 import type { GroupApi, GroupApis, GroupReply, GroupRequest, RequestContext } from '../groups/index.ts';
 import type { Replicas } from '../replication/index.ts';
 import { ErrorCode } from '../wire/index.ts';
+import { shareLags } from './share-lags.ts';
 
 /** The shards of the group coordinator. */
 export type GroupShards = Pick<ShardSet<unknown, unknown, GroupRequest, GroupReply, unknown>, 'request' | 'partitions'>;
@@ -35,7 +36,11 @@ interface LagSources {
 
 /** The groups that this broker coordinates. It loads the client only if other brokers lead some of their partitions. */
 export async function groupLags(sources: LagSources, maxOffsets: number): Promise<GroupFigures[]> {
-  const groups = await localLags(sources, maxOffsets);
+  const groups = await Promise.all(
+    (await localLags(sources, maxOffsets)).map(async (group) =>
+      group.type === 'share' ? { ...group, offsets: await shareLags(group.groupId, sources) } : group,
+    ),
+  );
   const remote: TopicPartition[] = groups.flatMap(({ offsets }) => offsets.filter(({ lag }) => lag === undefined));
   if (remote.length === 0) return groups;
   const { remoteLag } = await import('./remote-lag.ts');

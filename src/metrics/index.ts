@@ -5,6 +5,7 @@ import { groupLags, type GroupFigures } from './group-lags.ts';
 import { metricsPage, type MetricsPage } from './page.ts';
 import { partitionCountFamilies, partitionCounts, type PartitionCounts } from './partition-counts.ts';
 import { requestFamilies } from './request-families.ts';
+import { shareFamilies } from './share-families.ts';
 import type { MetricsSettings } from './settings.ts';
 import type { MetricsSources } from './sources.ts';
 import { transactionCounts, transactionFamily } from './transaction-counts.ts';
@@ -33,6 +34,7 @@ export function brokerPage(sources: MetricsSources, settings: MetricsSettings): 
     ...brokerFamilies(sources),
     ...partitionCountFamilies(() => partitions),
     ...requestFamilies(sources),
+    ...shareFamilies(sources),
     transactionFamily(() => transactions),
     ...ofEach.map((family) => ({
       ...family,

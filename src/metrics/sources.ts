@@ -2,6 +2,7 @@ import type { Clock, EventLoopDelay, FileSystemFigures, Histogram } from '../bas
 import type { BrokerAccess } from '../client/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
 import type { Replicas } from '../replication/index.ts';
+import type { ShareFigures } from '../share/index.ts';
 import type { LogCleanerFigures, LogDirectories } from '../storage/index.ts';
 import type { GroupShards } from './group-lags.ts';
 import type { TransactionShards } from './transaction-counts.ts';
@@ -52,6 +53,8 @@ export interface MetricsSources {
   /** Size of responses that are not written to a socket yet. */
   readonly unsentBytes: () => number;
   readonly fetchSessions: () => number;
+  /** Undefined if share groups have not been used. */
+  readonly share: () => ShareFigures | undefined;
   readonly fileSystem: FileSystemFigures;
   readonly eventLoopDelay: EventLoopDelay;
   readonly clock: Clock;

@@ -9,13 +9,20 @@ import { withinMutationQuota } from './forwarding/quota-client.ts';
 import type { RequestContext } from './route.ts';
 import { topicToCreate } from './internal-topics.ts';
 
+type TopicConfigs = Readonly<Record<string, string>>;
+
 /** Creates missing topics that a client requests. */
 export interface TopicCreation {
   /**
    * Resolves when this broker's metadata contain the topics, or after `MAX_WAIT_MS`, to the error codes of the topics that could
    * not be created. The topics are created with the rights and the quota of `client`; by default, with those of this broker.
+   * @param configs for topics that are not internal
    */
-  create(names: readonly string[], client?: RequestContext): Promise<ReadonlyMap<string, number>>;
+  create(
+    names: readonly string[],
+    client?: RequestContext,
+    configs?: TopicConfigs,
+  ): Promise<ReadonlyMap<string, number>>;
   /** Asks the controller for topics with given settings. Rejects with NodeUnavailableError if no controller answers. */
   request(topics: CreateTopicsRequest['topics'], client?: RequestContext): Promise<Input<typeof CreateTopics.response>>;
 }
@@ -67,8 +74,9 @@ export function autoTopics(services: {
   const createTopics = async (
     names: readonly string[],
     client: RequestContext | undefined,
+    configs?: TopicConfigs,
   ): Promise<Map<string, number>> => {
-    const topics = names.map((name) => topicToCreate(name, config()));
+    const topics = names.map((name) => topicToCreate(name, config(), configs));
     const answer = await request(topics, client).catch((error: unknown) => {
       if (!(error instanceof NodeUnavailableError)) throw error;
       logger.warn('topics could not be created automatically: no controller answered', { topics: names });
@@ -90,8 +98,8 @@ export function autoTopics(services: {
   };
 
   /** Creates the topics with one request. Waits at most `MAX_WAIT_MS` for each. */
-  const begin = (names: readonly string[], client: RequestContext | undefined): void => {
-    const answer = createTopics(names, client);
+  const begin = (names: readonly string[], client: RequestContext | undefined, configs?: TopicConfigs): void => {
+    const answer = createTopics(names, client, configs);
     for (const name of names) {
       const created = answer.then(async (codes) => {
         const code = codes.get(name) ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
@@ -112,12 +120,12 @@ export function autoTopics(services: {
 
   return {
     request,
-    async create(names, client) {
+    async create(names, client, configs) {
       const errors = new Map<string, number>();
       for (const name of names) if (!isValidTopicName(name)) errors.set(name, ErrorCode.INVALID_TOPIC_EXCEPTION);
       const valid = names.filter((name) => !errors.has(name));
       const fresh = valid.filter((name) => !underWay.has(name));
-      if (fresh.length > 0) begin(fresh, client);
+      if (fresh.length > 0) begin(fresh, client, configs);
       const outcomes = valid.map(async (name) => [name, await underWay.get(name)] as const);
       for (const [name, code] of await Promise.all(outcomes))
         if (code !== undefined && code !== ErrorCode.NONE) errors.set(name, code);

@@ -42,3 +42,6 @@ export { transactionMembership, type MembershipConfig } from './coordinators/tra
 export { failedAuthentication, SignIn } from './connections/sign-in.ts';
 export { voterRoutes } from './voter-routes.ts';
 export type { MetadataFollower } from './coordinators/metadata-follower.ts';
+export { coordinatorTopic } from './coordinators/coordinator-topic.ts';
+export type { ShareAccess } from './coordinators/share-access.ts';
+export { SHARE_STATE_TOPIC } from './internal-topics.ts';

@@ -3,7 +3,7 @@ import type { CreateTopicsRequest } from '../wire/messages/index.ts';
 
 export const GROUPS_TOPIC = '__consumer_offsets';
 export const TRANSACTIONS_TOPIC = '__transaction_state';
-const SHARE_GROUPS_TOPIC = '__share_group_state';
+export const SHARE_STATE_TOPIC = '__share_group_state';
 
 type TopicToCreate = CreateTopicsRequest['topics'][number];
 
@@ -46,7 +46,7 @@ const INTERNAL_TOPICS: ReadonlyMap<string, InternalTopic> = new Map([
     },
   ],
   [
-    SHARE_GROUPS_TOPIC,
+    SHARE_STATE_TOPIC,
     {
       configPrefix: 'share.coordinator.state.topic',
       partitionCount: (config) => config.get('share.coordinator.state.topic.num.partitions'),
@@ -74,7 +74,11 @@ const CONTROLLERS_DEFAULT = -1;
  * The settings of an automatically created topic: internal topics have their own configs. Other topics get the defaults that are
  * set on this broker, otherwise those of the controller.
  */
-export function topicToCreate(name: string, config: BrokerConfig): TopicToCreate {
+export function topicToCreate(
+  name: string,
+  config: BrokerConfig,
+  configs: Readonly<Record<string, string>> = {},
+): TopicToCreate {
   const internal = INTERNAL_TOPICS.get(name);
   const defaultOf = (setting: 'num.partitions' | 'default.replication.factor'): number =>
     config.isSet(setting) ? config.get(setting) : CONTROLLERS_DEFAULT;
@@ -83,6 +87,6 @@ export function topicToCreate(name: string, config: BrokerConfig): TopicToCreate
     numPartitions: internal?.partitionCount(config) ?? defaultOf('num.partitions'),
     replicationFactor: internal?.replicationFactor(config) ?? defaultOf('default.replication.factor'),
     assignments: [],
-    configs: Object.entries(internal?.configs(config) ?? {}).map(([key, value]) => ({ name: key, value })),
+    configs: Object.entries(internal?.configs(config) ?? configs).map(([key, value]) => ({ name: key, value })),
   };
 }

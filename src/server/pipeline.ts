@@ -13,11 +13,10 @@ import type { BegunRequest, Reply } from './begun-request.ts';
 import type { ConnectionContext } from './connections/connection-context.ts';
 import { ApiVersionsResponse } from '../wire/messages/index.ts';
 import type { RequestMetrics, RequestTiming } from './request-metrics.ts';
-import type { RequestQuotas } from './request-quotas.ts';
+import { returnsRecords, type RequestQuotas } from './request-quotas.ts';
 import type { ChangeReply, Interceptor } from './interceptor.ts';
 import { noReply, type RequestContext, type Route } from './route.ts';
 
-const FETCH = 1;
 const API_VERSIONS = 18;
 
 interface ReadyRequest {
@@ -144,7 +143,7 @@ export class Pipeline {
       maxReplyBytes: this.isCrowded ? 0 : this.#maxReplyBytes,
     };
     const quotas = this.#quotas?.concerns(header.apiKey, request, context) === true ? this.#quotas : undefined;
-    if (quotas !== undefined && header.apiKey === FETCH)
+    if (quotas !== undefined && returnsRecords(header.apiKey))
       context = { ...context, maxReplyBytes: Math.min(context.maxReplyBytes, quotas.fetchBytes(context)) };
     const timing = this.#metrics?.begin(route, { version: header.apiVersion, bytes: frame.length, arrivedMs });
     const answer = (prepared: unknown): Reply =>

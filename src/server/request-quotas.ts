@@ -10,6 +10,10 @@ import type { RequestContext } from './route.ts';
 const PRODUCE = 0;
 const FETCH = 1;
 const WRITE_TXN_MARKERS = 27;
+const SHARE_FETCH = 78;
+
+/** Whether responses of the API count towards `consumer_byte_rate`. */
+export const returnsRecords = (apiKey: number): boolean => apiKey === FETCH || apiKey === SHARE_FETCH;
 
 /** A request whose response is about to be encoded. */
 export interface ServedRequest {
@@ -64,9 +68,11 @@ export class RequestQuotas {
     let chunks = reply === undefined ? [] : encode(reply);
     if (apiKey === PRODUCE)
       pauseMs = Math.max(pauseMs, this.#rates.record('producer_byte_rate', client, requestBytes, now));
-    const fetched = apiKey === FETCH ? chunks.reduce((sum, { length }) => sum + length, 0) : 0;
-    if (apiKey === FETCH) pauseMs = Math.max(pauseMs, this.#rates.record('consumer_byte_rate', client, fetched, now));
+    const fetched = returnsRecords(apiKey) ? chunks.reduce((sum, { length }) => sum + length, 0) : 0;
+    if (returnsRecords(apiKey))
+      pauseMs = Math.max(pauseMs, this.#rates.record('consumer_byte_rate', client, fetched, now));
     if (pauseMs === 0) return chunks;
+    // ShareFetch keeps its records: they are locked, and nobody could have them until the locks expire.
     if (apiKey === FETCH) {
       const request = served.request as FetchRequest;
       // The records are not sent, so they do not count.

@@ -71,6 +71,18 @@ import { removeRaftVoter } from './handlers/remove-raft-voter.ts';
 import { renewDelegationToken } from './handlers/renew-delegation-token.ts';
 import { saslAuthenticate } from './handlers/sasl-authenticate.ts';
 import { saslHandshake } from './handlers/sasl-handshake.ts';
+import { alterShareGroupOffsets } from './handlers/alter-share-group-offsets.ts';
+import { deleteShareGroupOffsets } from './handlers/delete-share-group-offsets.ts';
+import { deleteShareGroupState } from './handlers/delete-share-group-state.ts';
+import { describeShareGroupOffsets } from './handlers/describe-share-group-offsets.ts';
+import { initializeShareGroupState } from './handlers/initialize-share-group-state.ts';
+import { readShareGroupState } from './handlers/read-share-group-state.ts';
+import { readShareGroupStateSummary } from './handlers/read-share-group-state-summary.ts';
+import { shareAcknowledge } from './handlers/share-acknowledge.ts';
+import { shareFetch } from './handlers/share-fetch.ts';
+import { shareGroupDescribe } from './handlers/share-group-describe.ts';
+import { shareGroupHeartbeat } from './handlers/share-group-heartbeat.ts';
+import { writeShareGroupState } from './handlers/write-share-group-state.ts';
 import { streamsGroupDescribe } from './handlers/streams-group-describe.ts';
 import { streamsGroupHeartbeat } from './handlers/streams-group-heartbeat.ts';
 import { streamsGroupTopologyDescriptionUpdate } from './handlers/streams-group-topology-description-update.ts';
@@ -81,6 +93,7 @@ import { unregisterController } from './handlers/unregister-controller.ts';
 import { updateFeatures } from './handlers/update-features.ts';
 import { writeTxnMarkers } from './handlers/write-txn-markers.ts';
 import type { ProducerIdSource } from './coordinators/producer-ids.ts';
+import { askGroup, type ShareAccess } from './coordinators/share-access.ts';
 import type { Route } from './route.ts';
 import type { TransactionCoordinator } from './coordinators/transaction-coordinator.ts';
 import type { TransactionMembership } from './coordinators/transaction-membership.ts';
@@ -100,6 +113,7 @@ export interface Services {
   readonly directories: LogDirectories;
   readonly groups: GroupCoordinator;
   readonly transactions: TransactionCoordinator;
+  readonly share: ShareAccess;
   readonly membership: TransactionMembership;
   readonly markers: MarkerChannel;
   readonly autoTopics: TopicCreation;
@@ -129,6 +143,7 @@ export function routes(services: Services): Route[] {
     directories,
     groups,
     transactions,
+    share,
     membership,
     markers,
     autoTopics,
@@ -230,7 +245,7 @@ export function routes(services: Services): Route[] {
     writeTxnMarkers({ markers, replicas, image }),
     describeTransactions({ transactions }),
     listTransactions({ transactions }),
-    findCoordinator({ image, groups, transactions, autoTopics, clock }),
+    findCoordinator({ image, groups, transactions, share, autoTopics, clock }),
     joinGroup({ groups }),
     syncGroup({ groups }),
     heartbeat({ groups }),
@@ -245,7 +260,23 @@ export function routes(services: Services): Route[] {
     offsetDelete({ groups, image }),
     listGroups({ groups }),
     describeGroups({ groups }),
-    deleteGroups({ groups }),
+    deleteGroups({
+      groups,
+      deleteExternalState: async (groupId, context) =>
+        (await share.load()).groupState.deleteAll(askGroup(groups, context), groupId),
+    }),
+    shareGroupHeartbeat({ share, groups }),
+    shareGroupDescribe({ share, groups }),
+    describeShareGroupOffsets({ share, groups }),
+    alterShareGroupOffsets({ share, groups }),
+    deleteShareGroupOffsets({ share, groups }),
+    shareFetch({ share, image }),
+    shareAcknowledge({ share, image }),
+    initializeShareGroupState({ share }),
+    readShareGroupState({ share }),
+    writeShareGroupState({ share }),
+    deleteShareGroupState({ share }),
+    readShareGroupStateSummary({ share }),
     createDelegationToken({ cluster, clock }),
     renewDelegationToken({ cluster, clock }),
     expireDelegationToken({ cluster, clock }),

@@ -27,3 +27,4 @@ export type {
   TransactionsConfig,
 } from './transaction-requests.ts';
 export { transactionsMachine, type TransactionsMachine } from './transactions-machine.ts';
+export { GroupedRequests } from './grouped-requests.ts';

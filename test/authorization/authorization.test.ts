@@ -9,6 +9,7 @@ import type { Message } from '../../src/wire/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { apis } from '../../src/wire/messages/apis.ts';
 import {
+  AlterShareGroupOffsets,
   ApiVersions,
   ConsumerGroupHeartbeat,
   CreateAcls,
@@ -71,8 +72,6 @@ const sets: readonly (readonly [string, readonly Grant[], (recorded: RecordedCas
 
 /** Differences that are not caused by rights: lines of Apache Kafka's response, with what Ottla responds instead. */
 const DIFFERENCES: ReadonlyMap<string, Errors> = new Map([
-  // Share groups are not supported yet.
-  ['coordinators[walk-share:$walk:0]=NONE', ['coordinators[walk-share:$walk:0]=INVALID_REQUEST']],
   // A topic that Metadata creates is ready when the response is sent.
   [
     'topics[walk-fresh]=UNKNOWN_TOPIC_OR_PARTITION',
@@ -117,6 +116,7 @@ async function replay({ name, api, version, request, all }: RecordedCase): Promi
   const pair = apis.get(api) as { request: Message; response: Message };
   const values = new Map<string, unknown>([
     ['$walk', walkId],
+    ['walk-share:$walk:0', `walk-share:${walkId}:0`],
     ['$nobody', NOBODY],
     ['$fresh', `walk-fresh-${++made}`],
     ['$hmac', token.hmac],
@@ -163,6 +163,7 @@ beforeAll(async () => {
       'group.consumer.session.timeout.ms': '3600000',
       'offsets.topic.num.partitions': '1',
       'transaction.state.log.num.partitions': '1',
+      'share.coordinator.state.topic.num.partitions': '1',
     },
   );
   wire = await WireClient.connect(running.port);
@@ -194,6 +195,10 @@ beforeAll(async () => {
     rebalanceTimeoutMs: 60_000,
     subscribedTopicNames: ['walk'],
     topicPartitions: [],
+  });
+  await wire.request(AlterShareGroupOffsets, 0, {
+    groupId: 'walk-offsets',
+    topics: [{ topicName: 'walk', partitions: [{ partitionIndex: 0, startOffset: 0 }] }],
   });
 });
 

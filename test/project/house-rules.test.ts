@@ -26,6 +26,7 @@ const LAYERS: Readonly<Record<string, number>> = {
   transactions: 5,
   client: 5,
   registry: 6,
+  share: 6,
   serde: 7,
   server: 7,
   metrics: 7,

@@ -40,7 +40,7 @@ export const clusterConversations: readonly Conversation[] = [
   }),
   conversation(
     'FindCoordinator',
-    'unsupported key types',
+    'share partitions',
     async (talk) => {
       for (const [keyType, key] of [
         [2, 'g'],

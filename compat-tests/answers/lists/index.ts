@@ -13,6 +13,9 @@ import { produceConversations } from './produce.ts';
 import { quorumConversations } from './quorum.ts';
 import { quotaConversations } from './quotas.ts';
 import { scramConversations } from './scram.ts';
+import { shareFetchConversations } from './share-fetch.ts';
+import { shareGroupConversations } from './share-groups.ts';
+import { shareStateConversations } from './share-state.ts';
 import { streamsGroupConversations } from './streams-groups.ts';
 import { telemetryConversations } from './telemetry.ts';
 import { rebalanceConversations } from './rebalances.ts';
@@ -33,6 +36,9 @@ export const conversations: readonly Conversation[] = [
   ...quorumConversations,
   ...groupConversations,
   ...consumerGroupConversations,
+  ...shareGroupConversations,
+  ...shareFetchConversations,
+  ...shareStateConversations,
   ...streamsGroupConversations,
   ...rebalanceConversations,
   ...pipeliningConversations,

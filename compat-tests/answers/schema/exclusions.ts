@@ -33,6 +33,10 @@ export const exclusions: readonly Exclusion[] = [
     request: /^DeleteGroups v\d: (one of each|groupsNames\[0\] empty)$/,
     reason: 'all conversations share the group with the empty id',
   },
+  {
+    request: /^DescribeShareGroupOffsets v\d: groups\[0\]\.topics\[0\]\.partitions\[0\] 2147483647$/,
+    reason: 'Apache Kafka asks the share coordinator for the unknown partition again and again, for half a minute',
+  },
   { request: /^ElectLeaders v\d: topicPartitions( null|: size -2)$/, reason: everyTopic },
   { request: /^DescribeTopicPartitions v\d: (default values|topics empty)$/, reason: everyTopic },
 ];

@@ -22,6 +22,7 @@ import {
 import { compareNames, comparePartitions, type TopicPartition } from '../partitions.ts';
 import { askEachBroker } from './cluster.ts';
 import type { Described, DescribeKind, GroupDescription, ListedGroup } from './group-description.ts';
+import { describeShareGroups } from './share-groups.ts';
 import { describeStreamsGroups } from './streams-groups.ts';
 
 export type { GroupDescription, ListedGroup, MemberDescription } from './group-description.ts';
@@ -69,6 +70,7 @@ const KINDS: readonly DescribeKind[] = [
     return groupIds.map(byGroup(groups)).map((group) => (isKafkaError(group) ? group : classicGroup(group)));
   },
   describeStreamsGroups,
+  describeShareGroups,
 ];
 
 const hasCode = (result: Described | KafkaError | undefined, code: number): boolean =>

@@ -1,9 +1,10 @@
 import type { CallOptions, Client } from '../client.ts';
-import type { Outcome } from '../kafka-error.ts';
+import { asValue, isKafkaError, type Outcome } from '../kafka-error.ts';
 import { byPartition, comparePartitions, partitionName, type TopicPartition } from '../partitions.ts';
 import { committedOffsets, type CommittedOffset } from './group-offsets.ts';
 import { describeGroups, type GroupDescription, type MemberDescription } from './groups.ts';
 import { listOffsets } from './log-offsets.ts';
+import { shareOffsets } from './share-groups.ts';
 
 interface Progress extends TopicPartition {
   readonly committed: CommittedOffset | undefined;
@@ -31,12 +32,28 @@ const END_OFFSETS_MS = 5_000;
 
 export async function groupLags(client: Client, groupIds: readonly string[]): Promise<GroupLag[]> {
   const [groups, offsets] = await Promise.all([describeGroups(client, groupIds), committedOffsets(client, groupIds)]);
-  const progress = groups.map(({ members }, index) => progressOf(members, offsets[index]?.offsets ?? []));
+  const shares = await Promise.all(
+    groups.map(async ({ groupId, type }) => (type === 'share' ? shareOffsets(client, groupId).catch(asValue) : [])),
+  );
+  const starts = shares.map((each) => (isKafkaError(each) ? [] : each));
+  const progress = groups.map(({ members }, index) => {
+    const asCommitted = (starts[index] ?? []).map((each) => ({ ...each, leaderEpoch: -1, metadata: '' }));
+    return progressOf(members, [
+      ...(offsets[index]?.offsets ?? []),
+      ...asCommitted.filter(({ offset }) => offset >= 0),
+    ]);
+  });
   const lagOf = await measureLag(client, progress.flat(), { timeoutMs: Math.min(client.timeoutMs, END_OFFSETS_MS) });
   return groups.map((group, index) => {
-    const partitions = (progress[index] ?? []).map((each) => ({ ...each, ...lagOf(each, each.committed?.offset) }));
+    const [share, startOf] = [shares[index], byPartition(starts[index] ?? [])];
+    const partitions = (progress[index] ?? []).map((each) => {
+      const measured = lagOf(each, each.committed?.offset);
+      // A share group has finished some records after its start offset.
+      const { lag = measured.lag, error = measured.error } = startOf(each) ?? {};
+      return { ...each, ...measured, lag, error };
+    });
     const lag = partitions.reduce((sum, each) => sum + (each.lag ?? 0), 0);
-    return { ...group, partitions, lag, error: group.error ?? offsets[index]?.error };
+    return { ...group, partitions, lag, error: group.error ?? (isKafkaError(share) ? share : offsets[index]?.error) };
   });
 }
 

@@ -26,14 +26,17 @@ export interface PlannedOffset extends PartitionOffset {
  * Computes new offsets for a group and changes nothing: `commitOffsets` applies the plan. Rejects if a partition is missing or has
  * no leader (ConsumerGroupCommand).
  * @param partitions by default those of the strategy, or those with a committed offset
+ * @param startOffsets those of a share group, which has no committed offsets
  */
 export async function planOffsetReset(
   client: Client,
   groupId: string,
   strategy: ResetStrategy,
   partitions?: readonly TopicPartition[],
+  startOffsets?: readonly PartitionOffset[],
 ): Promise<PlannedOffset[]> {
-  const committed = allSucceeded(await committedOffsets(client, [groupId])).flatMap(({ offsets }) => offsets);
+  const committed =
+    startOffsets ?? allSucceeded(await committedOffsets(client, [groupId])).flatMap(({ offsets }) => offsets);
   const chosen = partitions ?? (strategy.to === 'offsets' ? strategy.offsets : committed);
   const list = async (at: OffsetSpec) => allSucceeded(await listOffsets(client, chosen, at));
   const [starts, ends] = await Promise.all([list('earliest'), list('latest')]);

@@ -1,15 +1,18 @@
 import { Command, InvalidArgumentError } from 'commander';
 import {
   allSucceeded,
+  alterShareOffsets,
   commitOffsets,
   deleteGroups,
   deleteOffsets,
+  deleteShareOffsets,
   describeGroups,
   groupLags,
   listGroups,
   partitionName,
   partitionsOf,
   planOffsetReset,
+  shareOffsets,
   type Client,
   type GroupLag,
   type ResetStrategy,
@@ -147,15 +150,19 @@ async function reset(session: Session, groupId: string, options: ResetOptions): 
   const { topic, execute: executed = false } = options;
   const strategy = strategyOf(options, session.environment.clock.now());
   const client = await session.client();
-  const plan = await planOffsetReset(client, groupId, strategy, topic && (await selected(client, topic)));
+  const [group] = await describeGroups(client, [groupId]);
+  const starts = group?.type === 'share' ? allSucceeded(await shareOffsets(client, groupId)) : undefined;
+  const plan = await planOffsetReset(client, groupId, strategy, topic && (await selected(client, topic)), starts);
   if (plan.length === 0) throw new Error(`group ${groupId} has no committed offsets; name a topic with --topic`);
-  const members = (await describeGroups(client, [groupId]))[0]?.members.length ?? 0;
+  const members = group?.members.length ?? 0;
   if (members > 0) {
     const problem = `group ${groupId} has ${counted(members, 'member')}; stop its consumers before you reset its offsets`;
     if (executed) throw new Error(problem);
     session.output.note(problem);
   }
-  const results = executed ? await commitOffsets(client, groupId, plan) : [];
+  const results = executed
+    ? await (starts === undefined ? commitOffsets : alterShareOffsets)(client, groupId, plan)
+    : [];
   const offsets = session.output
     .succeeded(plan.map((each, index) => ({ ...each, error: results[index]?.error })))
     .map(({ topic, partition, current = null, offset, end }) => ({
@@ -186,6 +193,12 @@ async function removeOffsets(
   { topic }: { readonly topic: readonly Selection[] },
 ): Promise<void> {
   const client = await session.client();
+  if ((await describeGroups(client, [groupId]))[0]?.type === 'share') {
+    if (topic.some(({ partitions }) => partitions !== undefined))
+      throw new UsageError('the offsets of a share group can be deleted only for whole topics');
+    const deleted = await deleteShareOffsets(client, groupId, [...new Set(topic.map((each) => each.topic))]);
+    return session.output.changes(deleted, (each) => `Deleted the offsets of ${each.topic}.`);
+  }
   const results = await deleteOffsets(client, groupId, await selected(client, topic));
   await session.output.changes(results, (each) => `Deleted the offset of ${partitionName(each)}.`);
 }

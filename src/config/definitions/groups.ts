@@ -25,37 +25,54 @@ const groupTable = {
   'share.session.timeout.ms': int({
     default: 45000,
     min: 1,
+    supported: true,
     doc: 'A share group member that sends no heartbeat for this long is removed.',
   }),
-  'share.heartbeat.interval.ms': int({ default: 5000, min: 1, doc: 'Heartbeat interval of share group members.' }),
+  'share.heartbeat.interval.ms': int({
+    default: 5000,
+    min: 1,
+    supported: true,
+    doc: 'Heartbeat interval of share group members.',
+  }),
   'share.assignment.interval.ms': int({
     default: 1000,
     min: 0,
+    supported: true,
     doc: 'Minimum time between two assignments of the share group.',
   }),
   'share.record.lock.duration.ms': int({
     default: 30000,
     min: 1000,
+    supported: true,
     doc: 'How long an acquired record stays locked for its consumer.',
   }),
-  'share.delivery.count.limit': int({ default: 5, min: 2, doc: 'Maximum number of deliveries of a record.' }),
+  'share.delivery.count.limit': int({
+    default: 5,
+    min: 2,
+    supported: true,
+    doc: 'Maximum number of deliveries of a record.',
+  }),
   'share.partition.max.record.locks': int({
     default: 2000,
     min: 100,
+    supported: true,
     doc: 'Maximum number of records in flight per share partition.',
   }),
   'share.auto.offset.reset': string({
     default: 'latest',
     check: autoOffsetReset,
+    supported: true,
     doc: 'Where a new share group starts: latest, earliest, or by_duration:PnDTnHnMn.nS before now.',
   }),
   'share.isolation.level': string({
     default: 'read_uncommitted',
     values: ['read_committed', 'read_uncommitted'],
+    supported: true,
     doc: 'The isolation level: read_committed hides records of open and aborted transactions.',
   }),
   'share.renew.acknowledge.enable': boolean({
     default: true,
+    supported: true,
     doc: 'Let consumers extend the lock of an acquired record.',
   }),
   'streams.session.timeout.ms': int({
@@ -134,10 +151,12 @@ const groupTable = {
   'errors.deadletterqueue.topic.name': string({
     default: '',
     check: (name) => (name.startsWith('__') ? 'it must not start with __' : undefined),
+    supported: true,
     doc: 'The topic for records that the share group rejects or delivers too often; empty for none.',
   }),
   'errors.deadletterqueue.copy.record.enable': boolean({
     default: false,
+    supported: true,
     doc: 'Copy key and value of a record to the dead-letter topic.',
   }),
 };

@@ -23,6 +23,7 @@ export const standaloneProperties: Properties = new Map([
 export const testProperties: Properties = new Map([
   ['offsets.topic.num.partitions', '1'],
   ['transaction.state.log.num.partitions', '1'],
+  ['share.coordinator.state.topic.num.partitions', '1'],
 ]);
 
 /**

@@ -189,6 +189,7 @@ const topicTable = {
   'remote.copy.lag.ms': long({ default: 0, min: -1, doc: 'Age at which a segment is copied to tiered storage.' }),
   'errors.deadletterqueue.group.enable': boolean({
     default: false,
+    supported: true,
     doc: 'Let share groups use the topic as their dead-letter topic.',
   }),
 };

@@ -1,11 +1,10 @@
 /**
- * FindCoordinator v0-6: finds the broker that coordinates a group or a transactional id.
+ * FindCoordinator v0-6: finds the broker that coordinates a group, a transactional id or a share partition.
  *
  * - The first request creates the coordinator's topic. The response is sent when the coordinator is available, at the latest
  *   after some seconds; Apache Kafka returns COORDINATOR_NOT_AVAILABLE until then.
  * - Up to v3, requests have one key and responses one coordinator; from v4 both have lists.
- * - v0 supports groups only. Share groups are not supported yet: the error is INVALID_REQUEST with a message, because
- *   clients would retry COORDINATOR_NOT_AVAILABLE.
+ * - v0 supports groups only. v6 supports share partitions, whose key is `group:topic id:partition`.
  */
 import type { Clock } from '../../base/index.ts';
 import { NO_LEADER, type MetadataImage } from '../../metadata/index.ts';
@@ -14,10 +13,13 @@ import { FindCoordinator } from '../../wire/messages/index.ts';
 import type { TopicCreation } from '../auto-topics.ts';
 import { brokerAddresses } from '../broker-endpoints.ts';
 import type { CoordinatorTopic } from '../coordinators/coordinator-topic.ts';
+import type { ShareAccess } from '../coordinators/share-access.ts';
 import { route, type Route } from '../route.ts';
 
 const SHARE = 2;
 const FIRST_WITH_LIST = 4;
+const FIRST_WITH_SHARE = 6;
+const SHARE_KEY = /^(.*):([\w-]{22})(?:==)?:([+-]?\d{1,10})$/s;
 const NO_NODE = { nodeId: -1, host: '', port: -1 };
 
 /** Maximum wait for the creation of the topic and for a loading coordinator on this broker, ms. The client then retries. */
@@ -35,21 +37,26 @@ interface Services {
   readonly image: () => MetadataImage;
   readonly groups: CoordinatorTopic;
   readonly transactions: CoordinatorTopic;
+  readonly share: Pick<ShareAccess, 'stateTopic'>;
   readonly autoTopics: TopicCreation;
   readonly clock: Clock;
 }
 
 export function findCoordinator(services: Services): Route {
-  const coordinators = [services.groups, services.transactions];
+  const coordinators = [services.groups, services.transactions, services.share.stateTopic];
   const ensureAvailable = waitForCoordinator(services);
   return route(FindCoordinator, {}, async ({ key, keyType, coordinatorKeys }, { version, connection }) => {
     const keys = version >= FIRST_WITH_LIST ? coordinatorKeys : [key];
     const coordinator = coordinators[keyType];
-    if (coordinator !== undefined && keys.length > 0) await ensureAvailable(coordinator, keys);
-    const find = (wanted: string): Found =>
-      coordinator === undefined
-        ? unsupported(keyType)
-        : locate(services.image(), coordinator, wanted, connection.listener);
+    const idOf = (wanted: string): string | undefined => (keyType === SHARE ? shareKey(wanted, version) : wanted);
+    const ids = keys.flatMap((wanted) => idOf(wanted) ?? []);
+    if (coordinator !== undefined && ids.length > 0) await ensureAvailable(coordinator, ids);
+    const find = (wanted: string): Found => {
+      if (coordinator === undefined) return invalid(`there are no coordinators of type ${keyType}`);
+      const id = idOf(wanted);
+      if (id === undefined) return invalid(version >= FIRST_WITH_LIST ? '' : 'share partitions need version 6');
+      return locate(services.image(), coordinator, id, connection.listener);
+    };
     if (version >= FIRST_WITH_LIST) return { coordinators: keys.map((wanted) => ({ key: wanted, ...find(wanted) })) };
     const found = find(key);
     return { ...found, errorMessage: found.errorCode === ErrorCode.NONE ? 'NONE' : found.errorMessage };
@@ -87,8 +94,11 @@ function locate(image: MetadataImage, coordinator: CoordinatorTopic, key: string
   return { errorCode: ErrorCode.NONE, errorMessage: '', nodeId: address.id, host: address.host, port: address.port };
 }
 
-function unsupported(keyType: number): Found {
-  const errorMessage =
-    keyType === SHARE ? 'share groups are not supported' : `there are no coordinators of type ${keyType}`;
-  return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage, ...NO_NODE };
+/** The key of a share partition as its coordinator hashes it; undefined if it is not valid (SharePartitionKey). */
+function shareKey(key: string, version: number): string | undefined {
+  const [, groupId = '', topicId, partition] = SHARE_KEY.exec(key) ?? [];
+  const isValid = version >= FIRST_WITH_SHARE && groupId.trim() !== '' && Number(partition) === (Number(partition) | 0);
+  return isValid ? `${groupId}:${topicId}:${Number(partition)}` : undefined;
 }
+
+const invalid = (errorMessage: string): Found => ({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage, ...NO_NODE });

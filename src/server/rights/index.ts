@@ -9,6 +9,7 @@ import { configGuards } from './config-guards.ts';
 import { groupGuards } from './group-guards.ts';
 import { guarded } from './guard.ts';
 import { Rights, type TopicRights } from './rights.ts';
+import { shareGuards } from './share-guards.ts';
 import { streamsGuards } from './streams-guards.ts';
 import { topicGuards } from './topic-guards.ts';
 import { transactionGuards } from './transaction-guards.ts';
@@ -58,6 +59,7 @@ export function authorized(routes: readonly Route[], services: AuthorizationServ
       ...configGuards,
       ...topicGuards(services),
       ...groupGuards(services),
+      ...shareGuards(services),
       ...streamsGuards,
       ...transactionGuards(services),
       ...(services.isController === true ? controllerGuards : []),

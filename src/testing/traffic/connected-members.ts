@@ -2,13 +2,16 @@ import {
   ConsumerGroupHeartbeat,
   Heartbeat,
   JoinGroup,
+  ShareGroupHeartbeat,
   StreamsGroupHeartbeat,
   SyncGroup,
 } from '../../wire/messages/index.ts';
 import type { Exchange } from './exchange.ts';
 
 const APIS: ReadonlySet<number> = new Set(
-  [JoinGroup, SyncGroup, Heartbeat, ConsumerGroupHeartbeat, StreamsGroupHeartbeat].map(({ request }) => request.apiKey),
+  [JoinGroup, SyncGroup, Heartbeat, ConsumerGroupHeartbeat, ShareGroupHeartbeat, StreamsGroupHeartbeat].map(
+    ({ request }) => request.apiKey,
+  ),
 );
 
 /** Fields that the requests or responses of these APIs contain. */

@@ -1,6 +1,6 @@
 import { partitionName, type TopicPartition } from '../../client/index.ts';
 import { subscriptionIn } from '../../groups/index.ts';
-import { ConsumerGroupHeartbeat, Fetch, JoinGroup, StreamsGroupHeartbeat } from '../../wire/messages/index.ts';
+import { ConsumerGroupHeartbeat, Fetch, JoinGroup, ShareGroupHeartbeat, StreamsGroupHeartbeat } from '../../wire/messages/index.ts';
 import type { TopicNames } from '../faults/partitions.ts';
 import type { Exchange } from './exchange.ts';
 
@@ -42,6 +42,8 @@ export class Consumers {
     const { groupId = '', topology } = exchange.bodyOf(StreamsGroupHeartbeat.request) ?? {};
     for (const { sourceTopics, repartitionSourceTopics } of topology?.subtopologies ?? [])
       this.#subscribe(groupId, [...sourceTopics, ...repartitionSourceTopics.map(({ name }) => name)]);
+    const share = exchange.bodyOf(ShareGroupHeartbeat.request);
+    if (share !== undefined) this.#subscribe(share.groupId, share.subscribedTopicNames ?? []);
     const heartbeat = exchange.bodyOf(ConsumerGroupHeartbeat.request);
     if (heartbeat === undefined) return;
     const owned = (heartbeat.topicPartitions ?? []).flatMap(({ topicId }) => this.#names(topicId) ?? []);

@@ -4,6 +4,7 @@ import { partitionsOfTopic, unreadRecords } from '../access/reading.ts';
 import type { WaitOptions } from '../api/index.ts';
 import { checkType, checkValues } from '../input/checks.ts';
 import type { Kit } from '../kit.ts';
+import { shareLag } from './share-lag.ts';
 import { checkWaitOptions } from './waiting.ts';
 
 /** The default of `auto.commit.interval.ms` in the Java client and in librdkafka. */
@@ -32,6 +33,7 @@ export async function waitForZeroLag(
     async () => {
       progress = await progressOf(kit, groupId, topics);
       if (progress.problem !== undefined) return undefined;
+      if (progress.positions.length === 0) return true;
       const unread = unreadRecords(kit.nodes, progress.positions);
       const { done = false } = await unread.next();
       await unread.return();
@@ -44,6 +46,7 @@ export async function waitForZeroLag(
 async function progressOf(kit: Kit, groupId: string, given: readonly string[] | undefined): Promise<Progress> {
   const { nodes } = kit;
   const group = await describeGroup(nodes, groupId);
+  if (group?.type === 'share') return { group, positions: [], problem: await shareLag(kit, group, given) };
   const committed = await offsetsOfGroup(nodes, groupId);
   const topics = new Set(given ?? [...committed.map(({ topic }) => topic), ...subscriptionOf(kit, group)]);
   const committedOf = byPartition(committed);

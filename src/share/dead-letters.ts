@@ -1,0 +1,176 @@
+/** Writes rejected and undeliverable records to the dead-letter topic of their group (KIP-1191, ShareGroupDLQStateManager). */
+import type { Clock, Logger } from '../base/index.ts';
+import type { MetadataImage } from '../metadata/index.ts';
+import type { PartitionLog } from '../storage/index.ts';
+import { ErrorCode, errorName, isRetriable } from '../wire/index.ts';
+import {
+  buildBatch,
+  prepareCompression,
+  recordsOf,
+  scanBatches,
+  type Record,
+  type RecordInput,
+} from '../wire/records/index.ts';
+import type { Leaders } from './leaders.ts';
+import type { LedPartition } from './partition/led-partition.ts';
+import type { DeadRange } from './partition/share-partition.ts';
+import type { Retries } from './retries.ts';
+import type { GroupSettings } from './settings.ts';
+
+/** The effective configs of the broker and of a dead-letter topic. */
+export interface DeadLetterRules {
+  readonly namePrefix: string;
+  readonly createsTopics: boolean;
+  /** `errors.deadletterqueue.group.enable` */
+  readonly isEnabled: boolean;
+  readonly maxMessageBytes: number;
+}
+
+export interface DeadLettersOptions {
+  readonly image: () => MetadataImage;
+  readonly settingsOf: (groupId: string) => GroupSettings;
+  readonly rulesOf: (topic: string) => DeadLetterRules;
+  /** Resolves when this broker knows the topic, or its creation has failed. */
+  readonly createTopic: (topic: string) => Promise<unknown>;
+  readonly leaders: Pick<Leaders, 'append'>;
+  readonly retries: Retries;
+  readonly counts: { written: number; failed: number };
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+const CAUSES = {
+  rejected: 'Offset rejected by client.',
+  'delivery limit': 'Offset delivery count exceeded the threshold.',
+} as const;
+
+/** The size of a batch header, and the maximum size that lengths and deltas add to a record with its headers. */
+const BATCH_OVERHEAD_BYTES = 61;
+const RECORD_OVERHEAD_BYTES = 60;
+const READ_BYTES = 1024 * 1024;
+const MAX_DECOMPRESSED_BYTES = 256 * 1024 * 1024;
+
+/**
+ * Resolves to false if the share partition has ended meanwhile. As in Apache Kafka, records that cannot be written are given up,
+ * so that they do not stop the group.
+ */
+export async function writeDeadLetters(
+  options: DeadLettersOptions,
+  source: LedPartition,
+  ranges: readonly DeadRange[],
+): Promise<boolean> {
+  const { image, rulesOf, leaders, retries, counts, logger } = options;
+  const settings = options.settingsOf(source.key.groupId).deadLetters;
+  if (settings === undefined) return true;
+  const { topic, copiesRecords } = settings;
+  const giveUp = (records: number, reason: string): void => {
+    counts.failed += records;
+    const { log } = source.leader;
+    const fields = { group: source.key.groupId, source: `${log.topic}-${log.partition}`, topic, records };
+    logger.error(`records were not written to the dead-letter topic: ${reason}`, fields);
+  };
+  const problem = await topicProblem(options, topic);
+  if (problem !== undefined) {
+    giveUp(
+      ranges.reduce((sum, { firstOffset, lastOffset }) => sum + lastOffset - firstOffset + 1, 0),
+      problem,
+    );
+    return true;
+  }
+  const partition = source.key.partition % (image().topics.byName(topic)?.partitions.length ?? 1);
+  const letters = lettersOf(options, source, ranges, copiesRecords);
+  for await (const records of inBatches(letters, rulesOf(topic).maxMessageBytes)) {
+    if (source.ended !== undefined) return false;
+    const errorCode = await retries.run(
+      () => leaders.append({ topic, partition }, buildBatch({ baseOffset: 0, records })),
+      (code) => isRetriable(code) && source.ended === undefined,
+    );
+    if (errorCode === ErrorCode.NONE) counts.written += records.length;
+    else if (source.ended === undefined) giveUp(records.length, errorName(errorCode));
+  }
+  return source.ended === undefined;
+}
+
+/** Creates the topic if that is allowed. Resolves to the reason if it cannot be used. */
+async function topicProblem({ image, rulesOf, createTopic }: DeadLettersOptions, topic: string) {
+  const exists = (): boolean => image().topics.byName(topic) !== undefined;
+  const { namePrefix, createsTopics } = rulesOf(topic);
+  if (!topic.startsWith(namePrefix))
+    return `its name must start with '${namePrefix}' (errors.deadletterqueue.topic.name.prefix)`;
+  if (!exists() && !createsTopics)
+    return 'it does not exist, and errors.deadletterqueue.auto.create.topics.enable is false';
+  if (!exists()) await createTopic(topic);
+  if (!exists()) return 'it could not be created';
+  return rulesOf(topic).isEnabled ? undefined : 'its config errors.deadletterqueue.group.enable is false';
+}
+
+/** One record for each offset. It has no key and value if the original is gone or cannot be read. */
+async function* lettersOf(
+  { clock, logger }: DeadLettersOptions,
+  { key, leader: { log } }: LedPartition,
+  ranges: readonly DeadRange[],
+  copiesRecords: boolean,
+): AsyncGenerator<RecordInput> {
+  let originals = new Map<number, Record>();
+  let [readFrom, readUpTo] = [0, 0];
+  for (const { firstOffset, lastOffset, deliveryCount, cause } of ranges) {
+    for (let offset = firstOffset; offset <= lastOffset; offset++) {
+      if (copiesRecords && (offset < readFrom || offset >= readUpTo) && offset >= log.logStartOffset) {
+        readFrom = offset;
+        [originals, readUpTo] = await readRecords(log, offset).catch((error: unknown) => {
+          logger.warn('records could not be copied to the dead-letter topic', { topic: log.topic, offset, error });
+          return [new Map<number, Record>(), lastOffset + 1] as const;
+        });
+      }
+      const headers = Object.entries({
+        topic: log.topic,
+        partition: key.partition,
+        offset,
+        group: key.groupId,
+        'delivery.count': deliveryCount,
+        message: CAUSES[cause],
+      }).map(([name, value]) => ({ key: `__dlq.errors.${name}`, value: Buffer.from(String(value)) }));
+      const original = originals.get(offset);
+      yield { timestampMs: clock.now(), key: original?.key ?? null, value: original?.value ?? null, headers };
+    }
+  }
+}
+
+/** Some records from `from` on by offset, and the offset after them. */
+async function readRecords(log: PartitionLog, from: number): Promise<readonly [Map<number, Record>, number]> {
+  const plan = log.plan({ from, maxBytes: READ_BYTES, upTo: log.highWatermark, minOneBatch: true });
+  if (plan.kind === 'refused') throw new Error(errorName(plan.errorCode));
+  const records = new Map<number, Record>();
+  let next = from + 1;
+  let bytes = 0;
+  for (const batch of scanBatches(await log.readLater(plan)).batches) {
+    await prepareCompression(batch.compressionType);
+    for (const record of batch.isControl ? [] : recordsOf(batch, { maxBytes: MAX_DECOMPRESSED_BYTES })) {
+      records.set(record.offset, record);
+      bytes += sizeOf(record);
+    }
+    next = batch.nextOffset;
+    if (bytes >= READ_BYTES) break;
+  }
+  return [records, next];
+}
+
+const sizeOf = ({ key, value, headers = [] }: RecordInput): number =>
+  headers.reduce(
+    (sum, header) => sum + header.key.length + (header.value?.length ?? 0),
+    RECORD_OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0),
+  );
+
+async function* inBatches(records: AsyncIterable<RecordInput>, maxBytes: number): AsyncGenerator<RecordInput[]> {
+  let batch: RecordInput[] = [];
+  let bytes = BATCH_OVERHEAD_BYTES;
+  for await (const record of records) {
+    if (batch.length > 0 && bytes + sizeOf(record) > maxBytes) {
+      yield batch;
+      [batch, bytes] = [[], BATCH_OVERHEAD_BYTES];
+    }
+    batch.push(record);
+    bytes += sizeOf(record);
+  }
+  if (batch.length > 0) yield batch;
+}

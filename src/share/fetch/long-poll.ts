@@ -1,0 +1,69 @@
+/** Waits for records in share partitions, and acquires them (Kafka's DelayedShareFetch). */
+import type { Clock } from '../../base/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
+import type { Demand } from '../partition/acquiring.ts';
+import { NO_DELIVERY, type Delivery, type LedPartition } from '../partition/led-partition.ts';
+import type { Connection, ShareSession } from './share-sessions.ts';
+
+export interface Poll {
+  readonly partitions: readonly LedPartition[];
+  readonly demand: Demand;
+  readonly minBytes: number;
+  readonly maxBytes: number;
+  readonly maxWaitMs: number;
+  readonly session: ShareSession;
+  readonly connection: Connection;
+  readonly clock: Clock;
+}
+
+/** By index of the partition: its records or error code; undefined if it is loading or has too many records in flight. */
+export type Polled = readonly (Delivery | number | undefined)[];
+
+export function longPoll(poll: Poll): Polled | Promise<Polled> {
+  return attempt(poll, poll.maxWaitMs <= 0) ?? wait(poll);
+}
+
+function wait(poll: Poll): Promise<Polled> {
+  return new Promise((resolve) => {
+    const complete = (polled: Polled | undefined): void => {
+      if (polled === undefined) return;
+      timer.cancel();
+      for (const stop of stops) stop();
+      resolve(polled);
+    };
+    const again = (): void => complete(attempt(poll, false));
+    const timer = poll.clock.after(poll.maxWaitMs, () => complete(attempt(poll, true)));
+    const stops = poll.partitions.map((partition) => partition.wait(again));
+    stops.push(poll.connection.onClosed(() => complete([])));
+  });
+}
+
+/** Returns undefined if the request has acquired nothing and can wait longer. */
+function attempt(poll: Poll, isLast: boolean): Polled | undefined {
+  const { partitions, demand, minBytes, session } = poll;
+  // Nobody would release records that are acquired after the end of the session.
+  if (!session.isOpen) return [];
+  const isDue =
+    isLast ||
+    partitions.every(({ ended }) => ended !== undefined) ||
+    partitions.some(({ ended }) => ended?.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) ||
+    (minBytes <= 0 && partitions.some(({ state }) => state?.canAcquire));
+  if (!isDue && minBytes > 1 && partitions.reduce((sum, each) => sum + each.availableBytes(minBytes), 0) < minBytes)
+    return undefined;
+  let { maxRecords } = demand;
+  let { maxBytes } = poll;
+  let hasResult = false;
+  const polled = partitions.map((partition) => {
+    if (partition.ended !== undefined) return partition.ended.errorCode;
+    if (partition.state?.canAcquire !== true) return undefined;
+    if (maxRecords <= 0 || maxBytes <= 0) return NO_DELIVERY;
+    const minOneBatch = maxBytes === poll.maxBytes;
+    const delivery = partition.deliver({ ...demand, maxRecords }, { maxBytes, minOneBatch });
+    if (delivery !== NO_DELIVERY) hasResult = true;
+    if (typeof delivery === 'number') return delivery;
+    maxRecords -= delivery.count;
+    maxBytes -= delivery.records.length;
+    return delivery;
+  });
+  return isDue || hasResult ? polled : undefined;
+}

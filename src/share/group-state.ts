@@ -1,0 +1,226 @@
+/** The requests that need both the group coordinator and the share coordinator (Kafka's GroupCoordinatorService). */
+import { ZERO_UUID, type Logger } from '../base/index.ts';
+import type { GroupApi, GroupApis } from '../groups/index.ts';
+import type { MetadataImage } from '../metadata/index.ts';
+import { ErrorCode, errorName, type Input } from '../wire/index.ts';
+import type {
+  AlterShareGroupOffsetsRequest,
+  AlterShareGroupOffsetsResponse,
+  DeleteShareGroupOffsetsRequest,
+  DeleteShareGroupOffsetsResponse,
+  DescribeShareGroupOffsetsRequest,
+  DescribeShareGroupOffsetsResponse,
+} from '../wire/messages/index.ts';
+import { failure, isFailed, SUCCESS, type Failure } from './failure.ts';
+import type { Leaders } from './leaders.ts';
+import { joinTopics, partitionText, type ShareKey } from './share-key.ts';
+import type { Persister } from './state/persister.ts';
+import { UNSET } from './state/state-requests.ts';
+
+/** Sends a request to the coordinator of a group on this broker. Resolves to an error code if it is unavailable. */
+export type AskGroup = <A extends GroupApi>(
+  api: A,
+  request: GroupApis[A]['request'] & { readonly groupId: string },
+) => Promise<GroupApis[A]['response'] | number>;
+
+export interface GroupStateOptions {
+  readonly persister: Persister;
+  readonly leaders: Pick<Leaders, 'endOffset'>;
+  readonly image: () => MetadataImage;
+  /** Called when the stored state of an empty group was replaced or deleted. */
+  readonly onReplaced: (groupId: string) => void;
+  readonly logger: Logger;
+}
+
+type StateWork = NonNullable<GroupApis['shareGroupHeartbeat']['response']['initialize']>;
+type DescribedGroup = Input<typeof DescribeShareGroupOffsetsResponse>['groups'][number];
+type DescribedPartition = DescribedGroup['topics'][number]['partitions'][number];
+
+const UNKNOWN = failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+/** Apache Kafka fails with an exception for a negative partition, an empty list of them or an empty group id. */
+const MALFORMED = failure(
+  ErrorCode.UNKNOWN_SERVER_ERROR,
+  'The server experienced an unexpected error when processing the request.',
+);
+const NO_OFFSET = { startOffset: UNSET, leaderEpoch: 0, lag: UNSET, errorCode: ErrorCode.NONE };
+
+const workOf = (answer: StateWork | Failure | number): StateWork | Failure =>
+  typeof answer === 'number' ? failure(answer) : answer;
+
+export class GroupState {
+  readonly #options: GroupStateOptions;
+
+  constructor(options: GroupStateOptions) {
+    this.#options = options;
+  }
+
+  /** Creates the state of newly subscribed partitions. After a failure, the next heartbeat begins again. */
+  async initialize(ask: AskGroup, groupId: string, work: StateWork): Promise<void> {
+    const failures = await this.#initialize(ask, groupId, work, () => UNSET);
+    const [first] = failures.values();
+    if (first === undefined) return;
+    const fields = { group: groupId, partitions: failures.size, error: errorName(first.errorCode) };
+    this.#options.logger.warn('the state of share partitions could not be initialized', fields);
+  }
+
+  async describeOffsets(
+    ask: AskGroup,
+    { groupId, topics: wanted }: DescribeShareGroupOffsetsRequest['groups'][number],
+  ): Promise<DescribedGroup> {
+    const { topics } = this.#options.image();
+    const isMalformed = ({ topicName, partitions }: NonNullable<typeof wanted>[number]): boolean =>
+      topics.byName(topicName) !== undefined &&
+      (groupId === '' || partitions.length === 0 || partitions.some((id) => id < 0));
+    if (wanted?.some(isMalformed) === true) return { groupId, topics: [], ...MALFORMED };
+    const listed = wanted === null ? await ask('listSharePartitions', { groupId }) : { topics: [] };
+    if (typeof listed === 'number') return { groupId, topics: [], ...failure(listed) };
+    const named =
+      wanted ??
+      listed.topics.flatMap(({ topicId, partitions }) => {
+        const topicName = topics.byId(topicId)?.name;
+        return topicName === undefined ? [] : [{ topicName, partitions }];
+      });
+    const described = joinTopics(named, ({ topicName }) => topicName).map(async ({ topicName, partitions }) => {
+      const topicId = topics.byName(topicName)?.id ?? ZERO_UUID;
+      const describe = (partition: number): Promise<DescribedPartition> =>
+        this.#describePartition({ groupId, topicId, partition }, topicName);
+      return { topicName, topicId, partitions: await Promise.all([...new Set(partitions)].map(describe)) };
+    });
+    return { groupId, topics: await Promise.all(described), ...SUCCESS };
+  }
+
+  async alterOffsets(
+    ask: AskGroup,
+    { groupId, topics: given }: AlterShareGroupOffsetsRequest,
+  ): Promise<Input<typeof AlterShareGroupOffsetsResponse>> {
+    if (groupId === '') return { ...failure(ErrorCode.INVALID_GROUP_ID), responses: [] };
+    const { topics } = this.#options.image();
+    const wanted = joinTopics(given, ({ topicName }) => topicName);
+    const offsets = new Map<string, number>();
+    const existing = new Map<string, number[]>();
+    for (const { topicName, partitions } of wanted) {
+      const topic = topics.byName(topicName);
+      for (const { partitionIndex, startOffset } of partitions) {
+        if (topic !== undefined && partitionIndex < 0) return { ...MALFORMED, responses: [] };
+        if (topic?.partitions[partitionIndex] === undefined) continue;
+        offsets.set(partitionText(topic.id, partitionIndex), startOffset);
+        if (!existing.has(topic.id)) existing.set(topic.id, []);
+        existing.get(topic.id)?.push(partitionIndex);
+      }
+    }
+    const chosen = [...existing].map(([topicId, partitions]) => ({ topicId, partitions }));
+    const work = workOf(await ask('beginShareInitialization', { groupId, topics: chosen }));
+    if ('errorCode' in work) return { ...work, responses: [] };
+    const failures = await this.#initialize(ask, groupId, work, (id) => offsets.get(id) ?? UNSET);
+    this.#options.onReplaced(groupId);
+    const responses = wanted.map(({ topicName, partitions }) => {
+      const topicId = topics.byName(topicName)?.id ?? ZERO_UUID;
+      const resultOf = (id: string): Failure => (offsets.has(id) ? (failures.get(id) ?? SUCCESS) : UNKNOWN);
+      return {
+        topicName,
+        topicId,
+        partitions: partitions.map(({ partitionIndex }) => ({
+          ...resultOf(partitionText(topicId, partitionIndex)),
+          partitionIndex,
+        })),
+      };
+    });
+    return { ...SUCCESS, responses };
+  }
+
+  async deleteOffsets(
+    ask: AskGroup,
+    { groupId, topics: wanted }: DeleteShareGroupOffsetsRequest,
+  ): Promise<Input<typeof DeleteShareGroupOffsetsResponse>> {
+    if (groupId === '') return { ...failure(ErrorCode.INVALID_GROUP_ID), responses: [] };
+    const { topics } = this.#options.image();
+    const topicIds = wanted.flatMap(({ topicName }) => topics.byName(topicName)?.id ?? []);
+    const results = await this.#delete(ask, { groupId, topicIds });
+    if (!(results instanceof Map)) return { ...results, responses: [] };
+    const responses = wanted.map(({ topicName }) => {
+      const topicId = topics.byName(topicName)?.id;
+      if (topicId === undefined) return { topicName, topicId: ZERO_UUID, ...UNKNOWN };
+      const result = results.get(topicId);
+      if (result !== undefined) return { topicName, topicId, ...result };
+      return { topicName, topicId: ZERO_UUID, ...UNKNOWN, errorMessage: 'There is no offset information to delete.' };
+    });
+    return { ...SUCCESS, responses };
+  }
+
+  /** Deletes the whole state of an empty group, for DeleteGroups. Resolves to the first failure, if any. */
+  async deleteAll(ask: AskGroup, groupId: string): Promise<Failure | undefined> {
+    const results = await this.#delete(ask, { groupId });
+    return results instanceof Map ? [...results.values()].find(isFailed) : results;
+  }
+
+  /** Resolves to the failures by partition. */
+  async #initialize(
+    ask: AskGroup,
+    groupId: string,
+    { stateEpoch, topics }: StateWork,
+    startOffsetOf: (id: string) => number,
+  ): Promise<Map<string, Failure>> {
+    const failures = new Map<string, Failure>();
+    const requests = topics.flatMap(({ topicId, partitions }) =>
+      partitions.map(async (partition) => {
+        const id = partitionText(topicId, partition);
+        const given = { stateEpoch, startOffset: startOffsetOf(id) };
+        const result = await this.#options.persister.request('initialize', { groupId, topicId, partition }, given);
+        if (isFailed(result)) failures.set(id, failure(result.errorCode, result.errorMessage));
+      }),
+    );
+    await Promise.all(requests);
+    for (const hasSucceeded of failures.size === 0 ? [true] : [true, false]) {
+      const ended = topics.map(({ topicId, partitions }) => ({
+        topicId,
+        partitions: partitions.filter((partition) => failures.has(partitionText(topicId, partition)) !== hasSucceeded),
+      }));
+      const answer = await ask('endShareInitialization', { groupId, topics: ended, hasSucceeded });
+      // The group would initialize these partitions again, with other start offsets.
+      if (typeof answer === 'number')
+        for (const { topicId, partitions } of ended)
+          for (const partition of partitions) failures.set(partitionText(topicId, partition), failure(answer));
+    }
+    return failures;
+  }
+
+  /** Resolves to the results by the ids of the topics that had a state. */
+  async #delete(
+    ask: AskGroup,
+    request: GroupApis['beginShareDeletion']['request'],
+  ): Promise<Map<string, Failure> | Failure> {
+    const { groupId } = request;
+    const work = workOf(await ask('beginShareDeletion', request));
+    if ('errorCode' in work) return work;
+    const results = new Map(work.topics.map(({ topicId }) => [topicId, SUCCESS]));
+    const requests = work.topics.flatMap(({ topicId, partitions }) =>
+      partitions.map(async (partition) => {
+        const result = await this.#options.persister.request('delete', { groupId, topicId, partition }, {});
+        if (isFailed(result)) results.set(topicId, failure(result.errorCode));
+      }),
+    );
+    await Promise.all(requests);
+    this.#options.onReplaced(groupId);
+    const topicIds = [...results].filter(([, result]) => !isFailed(result)).map(([topicId]) => topicId);
+    const answer = await ask('endShareDeletion', { groupId, topicIds });
+    return typeof answer === 'number' ? failure(answer) : results;
+  }
+
+  /** The lag is the number of offsets that are not done (KIP-1226). */
+  async #describePartition(key: ShareKey, topic: string): Promise<DescribedPartition> {
+    const { persister, leaders } = this.#options;
+    const { topicId, partition: partitionIndex } = key;
+    if (topicId === ZERO_UUID) return { partitionIndex, ...NO_OFFSET };
+    const summary = await persister.request('summary', key, { leaderEpoch: 0 });
+    const { errorCode, startOffset, leaderEpoch, deliveryCompleteCount } = summary;
+    // Apache Kafka reports no offset then too, which would look like a group that has not begun.
+    if (errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE)
+      return { partitionIndex, ...NO_OFFSET, ...failure(errorCode) };
+    if (errorCode !== ErrorCode.NONE) return { partitionIndex, ...NO_OFFSET };
+    const known = { partitionIndex, ...NO_OFFSET, startOffset, leaderEpoch };
+    if (startOffset === UNSET || deliveryCompleteCount === UNSET) return known;
+    const end = await leaders.endOffset({ topic, partition: partitionIndex });
+    if (isFailed(end)) return { partitionIndex, ...NO_OFFSET, startOffset: 0, ...failure(end.errorCode) };
+    return { ...known, lag: end.offset - startOffset - deliveryCompleteCount };
+  }
+}

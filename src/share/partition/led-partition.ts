@@ -1,0 +1,256 @@
+import type { Clock } from '../../base/index.ts';
+import type { PartitionLeader } from '../../replication/index.ts';
+import { isInPageCache } from '../../storage/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
+import { storageErrorCode } from '../expected-errors.ts';
+import { failure, isFailed, type Failure } from '../failure.ts';
+import type { GroupSettings } from '../settings.ts';
+import type { ShareKey } from '../share-key.ts';
+import type { Persister } from '../state/persister.ts';
+import { UNSET } from '../state/state-requests.ts';
+import type { AcquiredRange, Demand } from './acquiring.ts';
+import { abortedBatches, batchesIn, bytesOf, planRead, type ReadRange } from './reading.ts';
+import { clientFailure, SharePartition, type DeadRange, type RecordCounts } from './share-partition.ts';
+import { sizeOf } from './spans.ts';
+
+/** Provides the buffers that hold records until they are sent. */
+export interface Buffers {
+  take(size: number): Buffer;
+  recycle(part: Buffer): void;
+}
+
+export interface LedPartitionServices {
+  readonly persister: Persister;
+  readonly settingsOf: (groupId: string) => GroupSettings;
+  readonly writeDeadLetters: (source: LedPartition, ranges: readonly DeadRange[]) => Promise<boolean>;
+  readonly buffers: Buffers;
+  readonly counts: RecordCounts;
+  readonly clock: Clock;
+}
+
+/** Acquired records with their batches. */
+export interface Delivery {
+  readonly records: Buffer;
+  readonly acquiredRecords: readonly AcquiredRange[];
+  readonly count: number;
+}
+
+export type SizeLimit = Pick<ReadRange, 'maxBytes' | 'minOneBatch'>;
+
+export const NO_DELIVERY: Delivery = { records: Buffer.alloc(0), acquiredRecords: [], count: 0 };
+
+/** After these errors of the share coordinator, the state in memory is not the stored one. */
+const FENCING: ReadonlySet<number> = new Set([
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  ErrorCode.GROUP_ID_NOT_FOUND,
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  ErrorCode.UNKNOWN_SERVER_ERROR,
+]);
+
+/** A share partition on the leader of its partition: loads its state, reads its records, and notifies waiting requests. */
+export class LedPartition {
+  readonly key: ShareKey;
+  readonly leader: PartitionLeader;
+  readonly #services: LedPartitionServices;
+  readonly #onEnded: (writing: Promise<void> | undefined) => void;
+  readonly #unfollow: () => void;
+  #state: SharePartition | undefined;
+  #ended: Failure | undefined;
+  /** In the order of their arrival. */
+  readonly #waiters = new Set<() => void>();
+  #isWakeScheduled = false;
+  #isReading = false;
+  /** The result of a read from disk, for the next request. */
+  #readAhead: { readonly from: number; readonly records: Buffer | number } | undefined;
+
+  /**
+   * @param earlierWrites the writes of an earlier instance, which must be in the state that this one loads
+   * @param onEnded gets the writes that are still in progress
+   */
+  constructor(
+    key: ShareKey,
+    leader: PartitionLeader,
+    services: LedPartitionServices,
+    earlierWrites: Promise<void> | undefined,
+    onEnded: (writing: Promise<void> | undefined) => void,
+  ) {
+    this.key = key;
+    this.leader = leader;
+    this.#services = services;
+    this.#onEnded = onEnded;
+    this.#unfollow = leader.onAdvance(() => {
+      const errorCode = leader.checkEpoch(UNSET);
+      if (errorCode !== ErrorCode.NONE) this.end(failure(errorCode));
+      else this.#wakeLater();
+    });
+    void this.#load(earlierWrites);
+  }
+
+  /** Undefined while it is loading, and after its end. */
+  get state(): SharePartition | undefined {
+    return this.#state;
+  }
+
+  /** Why this instance is no longer used. */
+  get ended(): Failure | undefined {
+    return this.#ended;
+  }
+
+  /** Whether `deliver` may find records. */
+  get hasRecords(): boolean {
+    const state = this.#state;
+    if (state === undefined || this.#isReading || !state.canAcquire) return false;
+    const { nextOffset } = state;
+    return nextOffset < this.leader.endFor(this.#settings().isolation) || nextOffset < this.leader.logStartOffset;
+  }
+
+  /** The size of the readable batches, up to `maxBytes`. */
+  availableBytes(maxBytes: number): number {
+    if (this.#state === undefined || !this.hasRecords) return 0;
+    const from = Math.max(this.#state.nextOffset, this.leader.logStartOffset);
+    const plan = this.leader.plan({ from, maxBytes, isolation: this.#settings().isolation, minOneBatch: true });
+    return plan.kind === 'plan' ? plan.sizeInBytes : maxBytes;
+  }
+
+  /** Acquires records and returns them, or an error code. Records that must come from disk are read for a later call. */
+  deliver(demand: Demand, limit: SizeLimit): Delivery | number {
+    const { leader } = this;
+    const state = this.#state;
+    if (state === undefined || !this.hasRecords) return NO_DELIVERY;
+    if (state.nextOffset < leader.logStartOffset) state.skipDeleted(leader.logStartOffset);
+    const { isolation } = this.#settings();
+    const from = state.nextOffset;
+    const range = { ...limit, from, lastWantedOffset: state.lastWantedOffset(demand), isolation };
+    const records = this.#read(range);
+    if (typeof records === 'number') return records;
+    const batches = batchesIn(records, range);
+    const aborted = isolation === 'read committed' ? abortedBatches(leader.log, batches) : [];
+    const acquiredRecords = batches.length === 0 ? [] : state.acquire(demand, { from, batches, aborted });
+    if (acquiredRecords.length === 0) {
+      this.#services.buffers.recycle(records);
+      return NO_DELIVERY;
+    }
+    const bytes = bytesOf(records, batches, acquiredRecords);
+    const count = acquiredRecords.reduce((sum, each) => sum + sizeOf(each), 0);
+    leader.wasRead(bytes.length, count);
+    return { records: bytes, acquiredRecords, count };
+  }
+
+  /** Calls `waiter` when there may be records, and at the end. Returns a function that removes it. */
+  wait(waiter: () => void): () => void {
+    this.#waiters.add(waiter);
+    return () => this.#waiters.delete(waiter);
+  }
+
+  end(reason: Failure): void {
+    if (this.#ended !== undefined) return;
+    this.#ended = reason;
+    this.#unfollow();
+    this.#onEnded(this.#state?.close());
+    this.#state = this.#readAhead = undefined;
+    for (const waiter of this.#waiters) waiter();
+  }
+
+  #settings(): GroupSettings {
+    return this.#services.settingsOf(this.key.groupId);
+  }
+
+  async #load(earlierWrites: Promise<void> | undefined): Promise<void> {
+    const { persister, counts, clock, writeDeadLetters } = this.#services;
+    const { leaderEpoch } = this.leader;
+    await earlierWrites;
+    const stored = await persister.request('read', this.key, { leaderEpoch });
+    if (isFailed(stored)) return this.end(clientFailure(stored));
+    const startOffset = stored.startOffset === UNSET ? await this.#resetOffset() : stored.startOffset;
+    if (typeof startOffset !== 'number') return this.end(startOffset);
+    if (this.#ended !== undefined) return;
+    const { stateEpoch, stateBatches } = stored;
+    this.#state = new SharePartition({
+      startOffset,
+      isStartStable: stored.startOffset !== UNSET || this.#settings().offsetReset === 'earliest',
+      stateBatches,
+      settings: () => this.#settings(),
+      store: async (state) => {
+        const result = clientFailure(await persister.request('write', this.key, { ...state, stateEpoch, leaderEpoch }));
+        if (FENCING.has(result.errorCode)) this.end(result);
+        return result;
+      },
+      writeDeadLetters: (ranges) => writeDeadLetters(this, ranges),
+      onAvailable: () => this.#wakeLater(),
+      counts,
+      clock,
+    });
+    this.#wakeLater();
+  }
+
+  async #resetOffset(): Promise<number | Failure> {
+    const { leader } = this;
+    const reset = this.#settings().offsetReset;
+    if (this.#ended !== undefined) return this.#ended;
+    if (reset === 'earliest') return leader.logStartOffset;
+    if (reset === 'latest')
+      return leader.isHighWatermarkStale ? failure(ErrorCode.OFFSET_NOT_AVAILABLE) : leader.highWatermark;
+    const { highWatermark } = leader;
+    try {
+      const found = await leader.log.offsetForTimestamp(this.#services.clock.now() - reset.beforeNowMs);
+      return Math.min(found?.offset ?? highWatermark, highWatermark);
+    } catch (error) {
+      return failure(storageErrorCode(error));
+    }
+  }
+
+  #read(range: ReadRange): Buffer | number {
+    const { log } = this.leader;
+    const ahead = this.#readAhead;
+    this.#readAhead = undefined;
+    if (ahead?.from === range.from) return ahead.records;
+    const preparation = log.planPreparation(range.from, range.maxBytes);
+    if (preparation !== undefined) return this.#readLater(range, preparation);
+    const plan = planRead(this.leader, range);
+    if (plan.kind === 'refused') return plan.errorCode;
+    if (plan.sizeInBytes === 0) return NO_DELIVERY.records;
+    if (!isInPageCache(plan)) return this.#readLater(range, undefined);
+    try {
+      return log.read(plan, this.#services.buffers.take(plan.sizeInBytes));
+    } catch (error) {
+      return storageErrorCode(error);
+    }
+  }
+
+  /** Reads without blocking the event loop. Other requests wait, because they would read the same records. */
+  #readLater(range: ReadRange, preparation: Promise<void> | undefined): Buffer {
+    const read = async (): Promise<Buffer | number> => {
+      await preparation;
+      if (this.#ended !== undefined) return this.#ended.errorCode;
+      const plan = planRead(this.leader, { ...range, minOneBatch: true });
+      if (plan.kind === 'refused')
+        return plan.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE ? NO_DELIVERY.records : plan.errorCode;
+      const records = await this.leader.log.readLater(plan, this.#services.buffers.take(plan.sizeInBytes));
+      // If the read has found the first batch damaged, a new plan returns the error.
+      const again = records.length === 0 && this.#ended === undefined ? planRead(this.leader, range) : plan;
+      return again.kind === 'refused' && again.errorCode === ErrorCode.CORRUPT_MESSAGE ? again.errorCode : records;
+    };
+    this.#isReading = true;
+    void read()
+      .catch(storageErrorCode)
+      .then((records) => {
+        this.#isReading = false;
+        this.#readAhead = { from: range.from, records };
+        this.#wakeLater();
+      });
+    return NO_DELIVERY.records;
+  }
+
+  /** Notifies waiting requests only as long as records are left, so that one record does not wake a thousand members. */
+  #wakeLater(): void {
+    if (this.#isWakeScheduled) return;
+    this.#isWakeScheduled = true;
+    this.#services.clock.endOfTurn(() => {
+      this.#isWakeScheduled = false;
+      for (const waiter of this.#waiters) {
+        if (!this.hasRecords) break;
+        waiter();
+      }
+    });
+  }
+}

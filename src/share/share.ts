@@ -1,0 +1,170 @@
+import type { Clock, Logger } from '../base/index.ts';
+import type { MetadataDelta, MetadataImage } from '../metadata/index.ts';
+import type { Peers } from '../network/index.ts';
+import type { Replicas } from '../replication/index.ts';
+import type { ShareAcknowledgeRequest, ShareFetchRequest } from '../wire/messages/index.ts';
+import { writeDeadLetters, type DeadLetterRules } from './dead-letters.ts';
+import { shareAcknowledge, type Acknowledged } from './fetch/share-acknowledge.ts';
+import { shareFetch, type Fetched } from './fetch/share-fetch.ts';
+import type { DeliveryServices, ShareContext } from './fetch/share-request.ts';
+import { ShareSessions } from './fetch/share-sessions.ts';
+import { GroupState } from './group-state.ts';
+import { Leaders } from './leaders.ts';
+import type { Buffers } from './partition/led-partition.ts';
+import { LedPartitions } from './partition/led-partitions.ts';
+import type { RecordCounts } from './partition/share-partition.ts';
+import { Retries } from './retries.ts';
+import type { GroupSettings } from './settings.ts';
+import { persister } from './state/persister.ts';
+import { ShareCoordinator, type CoordinatorSettings, type StateTopic } from './state/share-coordinator.ts';
+
+export interface ShareSettings {
+  readonly coordinator: CoordinatorSettings;
+  readonly maxSessions: number;
+  readonly requestTimeoutMs: number;
+  /** `fetch.max.bytes` */
+  readonly maxBytes: () => number;
+  /** Whether `share.version` is at least 1. */
+  readonly isEnabled: () => boolean;
+  /** Computes the settings of a group. They change only with the configs and features in the metadata. */
+  readonly ofGroup: (groupId: string) => GroupSettings;
+  readonly deadLetterRulesOf: (topic: string) => DeadLetterRules;
+}
+
+export interface ShareOptions {
+  readonly nodeId: number;
+  readonly settings: ShareSettings;
+  readonly image: () => MetadataImage;
+  readonly replicas: Pick<Replicas, 'leader'>;
+  readonly stateTopic: StateTopic;
+  /** Resolves when this broker knows the topic, or its creation has failed. */
+  readonly createTopic: (name: string, configs?: Readonly<Record<string, string>>) => Promise<unknown>;
+  readonly peersFor: (clientId: string) => Peers;
+  readonly buffers: Buffers;
+  /** The clock for locks and records. */
+  readonly clock: Clock;
+  /** The clock for long polls and retries. Only test brokers have a separate one. */
+  readonly networkClock: Clock;
+  readonly logger: Logger;
+}
+
+/** What the share groups have on this broker, and have done since its start. */
+export interface ShareFigures {
+  readonly sessions: number;
+  readonly partitions: number;
+  readonly recordsInFlight: number;
+  readonly records: Readonly<RecordCounts>;
+  readonly deadLetters: { readonly written: number; readonly failed: number };
+}
+
+const DEAD_LETTER_CONFIGS = { 'errors.deadletterqueue.group.enable': 'true', 'message.timestamp.type': 'CreateTime' };
+/** Requests can name any group, so the settings of at most this many are kept. */
+const MAX_CACHED_SETTINGS = 10_000;
+
+/** Everything that a broker needs for share groups, except their members, which the group coordinator has. */
+export class Share {
+  readonly coordinator: ShareCoordinator;
+  readonly groupState: GroupState;
+  readonly #settings: ShareSettings;
+  readonly #delivery: DeliveryServices;
+  readonly #retries: Retries;
+  readonly #peers: readonly Peers[];
+  readonly #settingsByGroup = new Map<string, GroupSettings>();
+  readonly #counts: RecordCounts = { acquired: 0, accept: 0, release: 0, reject: 0, renew: 0, gap: 0, expired: 0 };
+  readonly #deadLetterCounts = { written: 0, failed: 0 };
+
+  constructor(options: ShareOptions) {
+    const { nodeId, settings, image, replicas, stateTopic, createTopic, clock, networkClock, logger } = options;
+    const { requestTimeoutMs } = settings;
+    this.#settings = settings;
+    const statePeers = options.peersFor(`share-state-persister-${nodeId}`);
+    const leaderPeers = options.peersFor(`share-leader-client-${nodeId}`);
+    this.#peers = [statePeers, leaderPeers];
+    const retries = (this.#retries = new Retries(networkClock));
+    const settingsOf = (groupId: string): GroupSettings => this.#settingsOf(groupId);
+    this.coordinator = new ShareCoordinator({
+      stateTopic,
+      settings: settings.coordinator,
+      partitionCount: (topicId) => image().topics.byId(topicId)?.partitions.length ?? 0,
+      clock,
+      logger,
+    });
+    const states = persister({
+      ...{ nodeId, image, stateTopic, retries, requestTimeoutMs },
+      createStateTopic: () => createTopic(stateTopic.topic),
+      local: this.coordinator,
+      peers: statePeers,
+    });
+    const leaders = new Leaders({ nodeId, image, replicas, peers: leaderPeers, requestTimeoutMs, clock: networkClock });
+    const deadLetters = {
+      ...{ image, settingsOf, leaders, retries, clock, logger },
+      rulesOf: settings.deadLetterRulesOf,
+      createTopic: (name: string) => createTopic(name, DEAD_LETTER_CONFIGS),
+      counts: this.#deadLetterCounts,
+    };
+    const partitions = new LedPartitions(replicas, {
+      persister: states,
+      settingsOf,
+      writeDeadLetters: (source, ranges) => writeDeadLetters(deadLetters, source, ranges),
+      buffers: options.buffers,
+      counts: this.#counts,
+      clock,
+    });
+    const forget = (groupId: string): void => partitions.forget(groupId);
+    const sessions = new ShareSessions({
+      maxSessions: settings.maxSessions,
+      onLeft: (groupId, memberId) => partitions.release(groupId, memberId),
+      onGroupGone: forget,
+    });
+    this.#delivery = { sessions, partitions, image, settingsOf, maxBytes: settings.maxBytes, clock: networkClock };
+    this.groupState = new GroupState({ persister: states, leaders, image, onReplaced: forget, logger });
+  }
+
+  /** Resolves to an error code if the request fails as a whole. */
+  fetch(request: ShareFetchRequest, context: ShareContext): Promise<Fetched | number> {
+    return shareFetch(this.#delivery, request, context);
+  }
+
+  /** Resolves to an error code if the request fails as a whole. */
+  acknowledge(request: ShareAcknowledgeRequest, context: ShareContext): Promise<Acknowledged | number> {
+    return shareAcknowledge(this.#delivery, request, context);
+  }
+
+  get figures(): ShareFigures {
+    const partitions = [...this.#delivery.partitions.all()];
+    return {
+      sessions: this.#delivery.sessions.size,
+      partitions: partitions.length,
+      recordsInFlight: partitions.reduce((sum, { state }) => sum + (state?.inFlight ?? 0), 0),
+      records: this.#counts,
+      deadLetters: this.#deadLetterCounts,
+    };
+  }
+
+  follow({ topics: { deleted }, configs, features }: MetadataDelta): void {
+    if (configs.changed.length > 0 || features.changed.size > 0) this.#settingsByGroup.clear();
+    if (deleted.length > 0) this.coordinator.forgetTopics(new Set(deleted.map(({ id }) => id)));
+    if (!this.#settings.isEnabled()) this.#forgetAll();
+  }
+
+  close(): void {
+    this.#retries.close();
+    this.#forgetAll();
+    this.coordinator.close();
+    for (const peers of this.#peers) peers.close();
+  }
+
+  #forgetAll(): void {
+    this.#delivery.sessions.closeAll();
+    this.#delivery.partitions.forgetAll();
+  }
+
+  #settingsOf(groupId: string): GroupSettings {
+    let settings = this.#settingsByGroup.get(groupId);
+    if (settings === undefined) {
+      if (this.#settingsByGroup.size >= MAX_CACHED_SETTINGS) this.#settingsByGroup.clear();
+      this.#settingsByGroup.set(groupId, (settings = this.#settings.ofGroup(groupId)));
+    }
+    return settings;
+  }
+}

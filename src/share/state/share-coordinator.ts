@@ -1,0 +1,161 @@
+import { every, type Clock, type Logger } from '../../base/index.ts';
+import {
+  CommitTimeoutError,
+  CoordinatorLoadInProgressError,
+  NotCoordinatorError,
+  ShardSet,
+} from '../../coordinator/index.ts';
+import type { PartitionLeader } from '../../replication/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
+import type { CompressionType } from '../../wire/records/index.ts';
+import { failure, isFailed } from '../failure.ts';
+import { joinTopics, keyText, type ShareKey } from '../share-key.ts';
+import {
+  stateMachine,
+  stateSerializer,
+  type PartitionRequest,
+  type StateMachineOptions,
+  type StateRequest,
+} from './state-machine.ts';
+import { failedResult, type StateApi, type StateArguments, type StateResult } from './state-requests.ts';
+
+export interface CoordinatorSettings extends Pick<StateMachineOptions, 'updatesPerSnapshot'> {
+  readonly compressionType: CompressionType;
+  readonly writeTimeoutMs: number;
+  readonly pruneIntervalMs: number;
+  readonly coldSnapshotIntervalMs: number;
+}
+
+/** `__share_group_state` */
+export interface StateTopic {
+  readonly topic: string;
+  partitionOf(key: string): number;
+}
+
+export interface ShareCoordinatorOptions extends Pick<StateMachineOptions, 'partitionCount'> {
+  readonly stateTopic: StateTopic;
+  readonly settings: CoordinatorSettings;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** A request of one of the five APIs of the share coordinator. */
+export interface StateApiRequest<A extends StateApi> {
+  readonly groupId: string;
+  readonly topics: readonly {
+    readonly topicId: string;
+    readonly partitions: readonly (StateArguments[A] & { readonly partition: number })[];
+  }[];
+}
+
+export interface StateApiResponse {
+  readonly results: readonly {
+    readonly topicId: string;
+    readonly partitions: readonly (StateResult & { readonly partition: number })[];
+  }[];
+}
+
+/** The shards of the share coordinator on this broker, and the pruning of their logs (Kafka's ShareCoordinatorService). */
+export class ShareCoordinator {
+  readonly #stateTopic: StateTopic;
+  readonly #shards;
+  readonly #leaders = new Map<number, PartitionLeader>();
+  readonly #stops: readonly (() => void)[];
+
+  constructor({ stateTopic, settings, partitionCount, clock, logger }: ShareCoordinatorOptions) {
+    this.#stateTopic = stateTopic;
+    this.#shards = new ShardSet({
+      topic: stateTopic.topic,
+      machine: () => stateMachine({ updatesPerSnapshot: settings.updatesPerSnapshot, partitionCount }),
+      serializer: stateSerializer,
+      compressionType: settings.compressionType,
+      commitTimeoutMs: settings.writeTimeoutMs,
+      clock,
+      logger,
+    });
+    const olderThanMs = settings.coldSnapshotIntervalMs;
+    this.#stops = [
+      every(clock, olderThanMs, () => {
+        // A topic can be deleted while a shard has no leader or is loading.
+        this.#requestFromAll({ api: 'forgetTopics' });
+        this.#requestFromAll({ api: 'snapshotCold', olderThanMs });
+      }),
+      every(clock, settings.pruneIntervalMs, () => {
+        for (const [partition, leader] of this.#leaders) void this.#prune(partition, leader);
+      }),
+    ];
+  }
+
+  elected(partition: number, leader: PartitionLeader): void {
+    this.#leaders.set(partition, leader);
+    this.#shards.elected(partition, leader);
+  }
+
+  resigned(partition: number): void {
+    this.#leaders.delete(partition);
+    this.#shards.resigned(partition);
+  }
+
+  /** Resolves when the shard is no longer loading. Undefined if it is not loading. */
+  loading(partition: number): Promise<void> | undefined {
+    return this.#shards.loading(partition);
+  }
+
+  /** Answers a request of another broker. As in Apache Kafka, one with an empty id or list gets an empty response. */
+  async answer<A extends StateApi>(api: A, { groupId, topics }: StateApiRequest<A>): Promise<StateApiResponse> {
+    if (groupId === '' || topics.some(({ partitions }) => partitions.length === 0)) return { results: [] };
+    const answerPartition = async (topicId: string, given: StateArguments[A] & { readonly partition: number }) => {
+      const { partition } = given;
+      return { ...(await this.request(api, { groupId, topicId, partition }, given)), partition };
+    };
+    const results = joinTopics(topics, ({ topicId }) => topicId).map(async ({ topicId, partitions }) => ({
+      topicId,
+      partitions: await Promise.all(
+        new Map(partitions.map((each) => [each.partition, answerPartition(topicId, each)])).values(),
+      ),
+    }));
+    return { results: await Promise.all(results) };
+  }
+
+  request<A extends StateApi>(api: A, key: ShareKey, given: StateArguments[A]): Promise<StateResult> {
+    const partition = this.#stateTopic.partitionOf(keyText(key));
+    return this.#request(partition, { api, key, arguments: given } as PartitionRequest);
+  }
+
+  forgetTopics(topicIds: ReadonlySet<string>): void {
+    this.#requestFromAll({ api: 'forgetTopics', topicIds });
+  }
+
+  close(): void {
+    for (const stop of this.#stops) stop();
+    this.#shards.close();
+    this.#leaders.clear();
+  }
+
+  async #request(partition: number, request: StateRequest): Promise<StateResult> {
+    const isWriting = request.api !== 'summary';
+    if (isWriting && !this.#shards.canCommit(partition))
+      return failedResult(failure(ErrorCode.COORDINATOR_NOT_AVAILABLE));
+    try {
+      return await this.#shards.request(partition, request);
+    } catch (error) {
+      const isExpected =
+        error instanceof NotCoordinatorError ||
+        error instanceof CoordinatorLoadInProgressError ||
+        error instanceof CommitTimeoutError;
+      if (!isExpected) throw error;
+      return failedResult(failure(error.code));
+    }
+  }
+
+  #requestFromAll(request: StateRequest): void {
+    for (const partition of this.#shards.partitions) void this.#request(partition, request);
+  }
+
+  /** The topic is not compacted, because updates with the same key add to each other. */
+  async #prune(partition: number, leader: PartitionLeader): Promise<void> {
+    const result = await this.#request(partition, { api: 'firstNeededOffset' });
+    if (!isFailed(result) && this.#leaders.get(partition) === leader)
+      leader.log.deleteRecordsBefore(result.startOffset);
+  }
+}

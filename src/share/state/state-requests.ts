@@ -1,0 +1,60 @@
+import { ErrorCode } from '../../wire/index.ts';
+import {
+  DeleteShareGroupState,
+  InitializeShareGroupState,
+  ReadShareGroupState,
+  ReadShareGroupStateSummary,
+  WriteShareGroupState,
+} from '../../wire/messages/index.ts';
+import type { Failure } from '../failure.ts';
+import type { StateBatch } from './state-batches.ts';
+
+/** An offset, count or epoch that is not set. */
+export const UNSET = -1;
+
+/** What each API of the share coordinator takes for one partition. */
+export interface StateArguments {
+  readonly initialize: { readonly stateEpoch: number; readonly startOffset: number };
+  readonly read: { readonly leaderEpoch: number };
+  readonly write: {
+    readonly stateEpoch: number;
+    readonly leaderEpoch: number;
+    readonly startOffset: number;
+    /** The number of records from the start offset on that will not be delivered again (KIP-1226). */
+    readonly deliveryCompleteCount: number;
+    readonly stateBatches: readonly StateBatch[];
+  };
+  readonly delete: object;
+  readonly summary: { readonly leaderEpoch: number };
+}
+
+export type StateApi = keyof StateArguments;
+
+export const STATE_MESSAGES = {
+  initialize: InitializeShareGroupState,
+  read: ReadShareGroupState,
+  write: WriteShareGroupState,
+  delete: DeleteShareGroupState,
+  summary: ReadShareGroupStateSummary,
+} as const;
+
+/** The result of any of the APIs for one partition. Each response has some of these fields. */
+export interface StateResult extends Failure {
+  readonly stateEpoch: number;
+  readonly leaderEpoch: number;
+  readonly startOffset: number;
+  readonly deliveryCompleteCount: number;
+  readonly stateBatches: readonly StateBatch[];
+}
+
+export const EMPTY_RESULT: StateResult = {
+  errorCode: ErrorCode.NONE,
+  errorMessage: null,
+  stateEpoch: 0,
+  leaderEpoch: 0,
+  startOffset: 0,
+  deliveryCompleteCount: UNSET,
+  stateBatches: [],
+};
+
+export const failedResult = (error: Failure): StateResult => ({ ...EMPTY_RESULT, ...error });

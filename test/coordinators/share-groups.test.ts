@@ -1,0 +1,331 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterEach, describe, expect, jest, test } from '@jest/globals';
+import { RecordingLogger } from '../../src/base/index.ts';
+import { startBroker, startCluster, type TestBroker, type TestBrokerOptions } from '../../src/testing/index.ts';
+import { ErrorCode } from '../../src/wire/index.ts';
+import {
+  AlterClientQuotas,
+  AlterShareGroupOffsets,
+  DeleteGroups,
+  FindCoordinator,
+  ListOffsets,
+  ShareGroupDescribe,
+  ShareGroupHeartbeat,
+  UpdateFeatures,
+} from '../../src/wire/messages/index.ts';
+import { batchesOf, recordsOf } from '../../src/wire/records/index.ts';
+import { commandsFor } from '../kit/client-command.ts';
+import { figure, getPage, parsePage } from '../kit/metrics-page.ts';
+import { batchOf, createTopic, fetchFrom, produceTo } from '../kit/requests.ts';
+import {
+  ACCEPT,
+  configureGroup,
+  joinShareGroup,
+  REJECT,
+  RELEASE,
+  RENEW,
+  shareOffsets,
+  ShareSession,
+} from '../kit/share-member.ts';
+import { WireClient } from '../kit/wire-client.ts';
+
+jest.setTimeout(120_000);
+
+const cleanups: (() => unknown)[] = [];
+afterEach(async () => {
+  for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
+});
+
+const CONFIG = { 'group.share.assignment.interval.ms': 0, 'log.retention.ms': -1 };
+const NOW = { maxWaitMs: 0 };
+
+interface Setup extends TestBrokerOptions {
+  readonly group?: Readonly<Record<string, string>>;
+  readonly topic?: Readonly<Record<string, string>>;
+}
+
+/** A broker with the records a, b and c in the topic `jobs`, and a member of the group `workers` that has acquired them. */
+async function withAcquired({ group, topic, ...options }: Setup = {}) {
+  const broker = await startBroker({ ...options, config: { ...CONFIG, ...options.config } });
+  cleanups.push(() => broker.stop());
+  const wire = await WireClient.connect(broker.port);
+  await createTopic(wire, 'jobs', 1, topic);
+  await configureGroup(wire, 'workers', { 'share.auto.offset.reset': 'earliest', ...group });
+  await produceTo(wire, 'jobs', batchOf(['a', 'b', 'c']));
+  const first = await member(broker, 'first');
+  expect(await values(first)).toEqual(['a 1', 'b 1', 'c 1']);
+  return { broker, wire, first };
+}
+
+const member = ({ port }: Pick<TestBroker, 'port'>, memberId: string, groupId = 'workers') =>
+  ShareSession.join(port, groupId, memberId, 'jobs');
+
+/** The next records with their delivery counts. */
+const values = async (session: ShareSession, options = {}): Promise<string[]> =>
+  (await session.fetch(options)).map(({ value, deliveryCount }) => `${value} ${deliveryCount}`);
+
+async function until(isTrue: () => Promise<boolean> | boolean): Promise<void> {
+  while (!(await isTrue())) await sleep(5);
+}
+
+describe('locks', () => {
+  test('expire when the clock advances, unless they were renewed', async () => {
+    const { broker, first } = await withAcquired();
+    const second = await member(broker, 'second');
+    await broker.clock.advance('20 s');
+    expect(await first.acknowledge(RENEW, 1)).toBe(ErrorCode.NONE);
+    expect(await values(second, NOW)).toEqual([]);
+    await broker.clock.advance('11 s');
+    expect(await values(second)).toEqual(['a 2', 'c 2']);
+    expect(await first.acknowledge(ACCEPT, 0)).toBe(ErrorCode.INVALID_RECORD_STATE);
+    expect(await first.acknowledge(ACCEPT, 1)).toBe(ErrorCode.NONE);
+  });
+
+  test('end with the connection of their member, and a waiting member gets the records', async () => {
+    const { broker, first } = await withAcquired();
+    const waiting = values(await member(broker, 'second'));
+    await first.acknowledge(ACCEPT, 0);
+    first.wire.close();
+    expect(await waiting).toEqual(['b 2', 'c 2']);
+  });
+});
+
+describe('members', () => {
+  const memberCount = async (wire: WireClient) => {
+    const request = { groupIds: ['workers'], includeAuthorizedOperations: false };
+    return (await wire.request(ShareGroupDescribe, 1, request)).groups[0]?.members.length;
+  };
+
+  test('stay during an advance of the clock while they are connected, and explain shows their timeout', async () => {
+    const { broker, wire } = await withAcquired();
+    await broker.clock.advance('1 h');
+    expect(await memberCount(wire)).toBe(1);
+    await broker.clock.advance('1 min', { expire: true });
+    expect(await memberCount(wire)).toBe(0);
+    expect(broker.explain('workers')).toContain('session timeout of first');
+  });
+
+  test('are limited by group.share.max.size', async () => {
+    const { broker } = await withAcquired({ config: { 'group.share.max.size': 1 } });
+    await expect(member(broker, 'second')).rejects.toThrow('maximum capacity of 1 members');
+  });
+});
+
+describe('the start of a new group', () => {
+  test('latest skips old records, and records that were delivered once are not skipped after a reload', async () => {
+    const { broker, wire } = await withAcquired();
+    const late = await member(broker, 'late', 'others');
+    expect(await values(late, { minBytes: 0 })).toEqual([]);
+    await produceTo(wire, 'jobs', batchOf(['d']));
+    expect(await values(late)).toEqual(['d 1']);
+    await until(async () => (await shareOffsets(wire, 'others'))[0]?.startOffset === 3);
+    await broker.restore(await broker.snapshot());
+    expect(await values(await member(broker, 'late', 'others'))).toEqual([expect.stringMatching(/^d /)]);
+  });
+
+  test('by_duration begins at the first record that is young enough', async () => {
+    const { broker, wire } = await withAcquired({ topic: { 'message.timestamp.type': 'LogAppendTime' } });
+    await broker.clock.advance('2 h');
+    await produceTo(wire, 'jobs', batchOf(['d']));
+    await configureGroup(wire, 'others', { 'share.auto.offset.reset': 'by_duration:PT1H30M' });
+    expect(await values(await member(broker, 'late', 'others'))).toEqual(['d 1']);
+  });
+
+  test('offsets that compaction has removed are skipped and do not count as lag', async () => {
+    const { broker, wire } = await withAcquired();
+    await createTopic(wire, 'table', 1, { 'cleanup.policy': 'compact', 'segment.ms': '1000' });
+    for (const value of ['1', '2', '3']) await produceTo(wire, 'table', batchOf([['key', value]]));
+    await broker.clock.advance('1 h');
+    await configureGroup(wire, 'others', { 'share.auto.offset.reset': 'earliest' });
+    const reader = await ShareSession.join(broker.port, 'others', 'reader', 'table');
+    expect(await reader.fetch()).toEqual([{ offset: 2, value: '3', deliveryCount: 1 }]);
+    await reader.acknowledge(ACCEPT, 2);
+    expect(await shareOffsets(wire, 'others')).toMatchObject([{ lag: 0 }]);
+  });
+});
+
+describe('the stored state', () => {
+  test('survives pruning of its topic and a restart', async () => {
+    const dataDir = mkdtempSync(join(tmpdir(), 'ottla-share-'));
+    cleanups.push(() => rmSync(dataDir, { recursive: true }));
+    const config = { ...CONFIG, 'share.coordinator.snapshot.update.records.per.snapshot': 2 };
+    const { broker, wire, first } = await withAcquired({ dataDir, config });
+    for (const [offset, type] of [RELEASE, ACCEPT, RELEASE].entries()) await first.acknowledge(type, offset);
+    await broker.clock.advance('11 min');
+    const topics = [{ name: '__share_group_state', partitions: [{ partitionIndex: 0, timestamp: -2 }] }];
+    await until(async () => {
+      const earliest = await wire.request(ListOffsets, 7, { replicaId: -1, isolationLevel: 0, topics });
+      return (earliest.topics[0]?.partitions[0]?.offset ?? 0) > 0;
+    });
+    await broker.stop();
+    const restarted = await startBroker({ dataDir, config });
+    cleanups.push(() => restarted.stop());
+    expect(await values(await member(restarted, 'first'))).toEqual(['a 2', 'c 2']);
+  });
+
+  test('is replaced by new start offsets and deleted with the group, also while a connection stays open', async () => {
+    const { broker, wire, first } = await withAcquired();
+    const leave = (memberId: string) =>
+      wire.request(ShareGroupHeartbeat, 1, { groupId: 'workers', memberId, memberEpoch: -1 });
+    await first.acknowledge(ACCEPT, 0, 2);
+    await leave('first');
+    const topics = [{ topicName: 'jobs', partitions: [{ partitionIndex: 0, startOffset: 2 }] }];
+    await wire.request(AlterShareGroupOffsets, 0, { groupId: 'workers', topics });
+    expect(await values(await member(broker, 'second'))).toEqual(['c 1']);
+    await leave('second');
+    const { results } = await wire.request(DeleteGroups, 2, { groupsNames: ['workers'] });
+    expect(results).toMatchObject([{ errorCode: ErrorCode.NONE }]);
+    expect(await values(await member(broker, 'third'))).toEqual(['a 1', 'b 1', 'c 1']);
+  });
+
+  test('clear removes records that are in flight, and reset removes the group', async () => {
+    const { broker, wire, first } = await withAcquired();
+    await broker.clear();
+    await first.acknowledge(RELEASE, 0, 2);
+    await produceTo(wire, 'jobs', batchOf(['d']));
+    expect(await values(first)).toEqual(['d 1']);
+    await broker.reset();
+    const again = await WireClient.connect(broker.port);
+    await again.request(FindCoordinator, 4, { keyType: 0, coordinatorKeys: ['workers'] });
+    expect(await shareOffsets(again, 'workers')).toEqual([]);
+  });
+});
+
+describe('dead letters', () => {
+  const group = {
+    'errors.deadletterqueue.topic.name': 'dlq.jobs',
+    'errors.deadletterqueue.copy.record.enable': 'true',
+  };
+
+  test('go to a topic that is created for them, with their origin in headers', async () => {
+    const config = { 'errors.deadletterqueue.auto.create.topics.enable': true };
+    const { broker, wire, first } = await withAcquired({ group, config });
+    await first.acknowledge(REJECT, 1);
+    await broker.waitForTopic('dlq.jobs', { timeout: '1 min' });
+    const { records } = await fetchFrom(wire, 'dlq.jobs', 0, { maxWaitMs: 30_000 });
+    const letters = [...batchesOf(records as Buffer)].flatMap((batch) => recordsOf(batch, { maxBytes: 1 << 20 }));
+    expect(letters.map(({ value }) => String(value))).toEqual(['b']);
+    expect(letters[0]?.headers.map(({ key, value }) => `${key}=${String(value)}`)).toEqual([
+      '__dlq.errors.topic=jobs',
+      '__dlq.errors.partition=0',
+      '__dlq.errors.offset=1',
+      '__dlq.errors.group=workers',
+      '__dlq.errors.delivery.count=1',
+      '__dlq.errors.message=Offset rejected by client.',
+    ]);
+  });
+
+  test('without a usable topic are given up with an error in the log, and the group continues', async () => {
+    const logger = new RecordingLogger();
+    const { wire, first } = await withAcquired({ group, logger });
+    await first.acknowledge(REJECT, 0, 2);
+    await until(async () => (await shareOffsets(wire, 'workers'))[0]?.lag === 0);
+    expect(JSON.stringify(logger)).toContain('errors.deadletterqueue.auto.create.topics.enable is false');
+  });
+
+  test('are not written at the share.version of Apache Kafka 4.3', async () => {
+    const { wire, first } = await withAcquired({ group, as: '4.3' });
+    await createTopic(wire, 'dlq.jobs', 1, { 'errors.deadletterqueue.group.enable': 'true' });
+    await first.acknowledge(REJECT, 0, 2);
+    expect(await shareOffsets(wire, 'workers')).toMatchObject([{ lag: 0 }]);
+    expect((await fetchFrom(wire, 'dlq.jobs', 0)).highWatermark).toBe(0);
+  });
+});
+
+test('with share.version 0, the error says how to raise it', async () => {
+  const { broker, wire } = await withAcquired();
+  const setLevel = (maxVersionLevel: number, upgradeType: number) =>
+    wire.request(UpdateFeatures, 2, {
+      timeoutMs: 10_000,
+      featureUpdates: [{ feature: 'share.version', maxVersionLevel, upgradeType }],
+    });
+  await setLevel(0, 2);
+  await expect(member(broker, 'second')).rejects.toThrow('ottla cluster features upgrade share.version=1 --execute');
+  await setLevel(1, 1);
+  expect(await values(await member(broker, 'second'))).toHaveLength(3);
+});
+
+test('a member above consumer_byte_rate gets its records with a throttle time', async () => {
+  const { wire, first } = await withAcquired();
+  await produceTo(wire, 'jobs', batchOf(['x'.repeat(50_000)]));
+  const entity = [{ entityType: 'client-id', entityName: 'test' }];
+  const ops = [{ key: 'consumer_byte_rate', value: 1_000, remove: false }];
+  await wire.request(AlterClientQuotas, 1, { entries: [{ entity, ops }], validateOnly: false });
+  const { throttleTimeMs, responses } = await first.fetchResponse();
+  expect(throttleTimeMs).toBeGreaterThan(0);
+  expect(responses[0]?.partitions[0]?.acquiredRecords).toEqual([{ firstOffset: 3, lastOffset: 3, deliveryCount: 1 }]);
+});
+
+test('the waits see the members of a share group, and the records that it has not acknowledged', async () => {
+  const { broker, first } = await withAcquired();
+  const patiently = { timeout: '1 min' };
+  expect(await broker.waitForGroup('workers', patiently)).toEqual([{ memberId: 'first', clientId: 'test' }]);
+  await first.acknowledge(ACCEPT, 1, 2);
+  await expect(broker.waitForZeroLag('workers', { timeout: 200 })).rejects.toThrow('not acknowledged: 1 in jobs-0');
+  const waiting = broker.waitForZeroLag('workers', patiently);
+  await first.acknowledge(REJECT, 0);
+  await waiting;
+});
+
+test('ottla groups lists, describes, resets and deletes a share group', async () => {
+  const { broker, wire, first } = await withAcquired();
+  const { json, run } = commandsFor(broker.bootstrapServers);
+  await first.acknowledge(ACCEPT, 1, 2);
+  expect(await json('groups list')).toEqual([{ group: 'workers', type: 'share', state: 'Stable', members: 1, lag: 1 }]);
+  expect(await json('groups describe workers')).toMatchObject({
+    partitions: [{ topic: 'jobs', partition: 0, committed: 0, end: 3, lag: 1, member: 'first' }],
+  });
+  await wire.request(ShareGroupHeartbeat, 1, { groupId: 'workers', memberId: 'first', memberEpoch: -1 });
+  await json('groups reset workers --to 1 --execute');
+  expect(await shareOffsets(wire, 'workers')).toMatchObject([{ startOffset: 1, lag: 2 }]);
+  expect((await run('groups delete-offsets workers -t jobs:0')).err).toContain('only for whole topics');
+  await json('groups delete-offsets workers -t jobs');
+  expect(await shareOffsets(wire, 'workers')).toEqual([]);
+  await json('groups delete workers');
+  expect(await json('groups list')).toEqual([]);
+});
+
+test('metrics count sessions, records in flight and acknowledgements', async () => {
+  const { broker, first } = await withAcquired({ config: { 'ottla.metrics.listener': '127.0.0.1:0' } });
+  await first.acknowledge(ACCEPT, 0);
+  const page = parsePage((await getPage(broker.metricsPort, '/metrics')).body);
+  const names = [
+    'ottla_share_sessions',
+    'ottla_share_records_in_flight',
+    'ottla_share_records_total{event="acquired"}',
+    'ottla_share_records_total{event="accept"}',
+    'ottla_groups{type="share",state="Stable"}',
+    'ottla_group_lag{group="workers",topic="jobs",partition="0"}',
+  ];
+  expect(names.map((name) => figure(page, name))).toEqual([1, 2, 3, 1, 1, 2]);
+});
+
+test('in a cluster, accepted records stay accepted while each broker is killed in turn', async () => {
+  const config = { ...CONFIG, 'share.coordinator.state.topic.num.partitions': 3 };
+  const cluster = await startCluster({ config, topics: ['jobs'] });
+  cleanups.push(() => cluster.stop());
+  const any = await WireClient.connect(cluster.port);
+  const { coordinators } = await any.request(FindCoordinator, 4, { keyType: 0, coordinatorKeys: ['workers'] });
+  await configureGroup(any, 'workers', { 'share.auto.offset.reset': 'earliest' });
+  const coordinator = await WireClient.connect(coordinators[0]?.port ?? 0);
+  const { topicId } = await joinShareGroup(coordinator, 'workers', 'member', 'jobs');
+  const patiently = { timeout: '1 min' };
+  const atLeader = async () => {
+    const wire = await WireClient.connect((await cluster.leader('jobs', 0, patiently)).port);
+    return new ShareSession(wire, 'workers', 'member', topicId);
+  };
+  await produceTo((await atLeader()).wire, 'jobs', batchOf(['a', 'b', 'c', 'd']));
+  for (const [offset, broker] of cluster.brokers.entries()) {
+    const session = await atLeader();
+    expect((await session.fetch({ maxRecords: 1, shareAcquireMode: 1 }))[0]?.offset).toBe(offset);
+    expect(await session.acknowledge(ACCEPT, offset)).toBe(ErrorCode.NONE);
+    session.wire.close();
+    await broker.kill();
+    await broker.restart();
+    await cluster.waitForReplicas(undefined, patiently);
+  }
+  expect(await values(await atLeader())).toEqual(['d 1']);
+});
