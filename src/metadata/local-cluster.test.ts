@@ -157,6 +157,7 @@ describe('a new node', () => {
       ['transaction.version', 2],
       ['group.version', 1],
       ['eligible.leader.replicas.version', 1],
+      ['share.version', 2],
       ['streams.version', 1],
     ]);
     expect(image.configs.of(ConfigResourceType.broker, '').get('min.insync.replicas')).toBe('1');

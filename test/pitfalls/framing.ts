@@ -120,6 +120,13 @@ export const framing: readonly Row[] = [
       [],
     );
   }),
+  row('C-44', 'the APIs of share groups begin at version 1, without their early access version', async (stage) => {
+    const ofMembers = (await apiVersions(stage)).apiKeys.filter(({ apiKey }) => apiKey >= 76 && apiKey <= 79);
+    assert.deepEqual(
+      ofMembers.map(({ minVersion }) => minVersion),
+      [1, 1, 1, 1],
+    );
+  }),
   row('C-10', 'unknown tagged fields are skipped, in the header and in the body', async (stage) => {
     const unknownTag = Buffer.from([1, 9, 3, 1, 2, 3]);
     const body = Buffer.from([2, 0x67, 0, 0, 0, 1, 2, 0x6d, 0]);

@@ -6,11 +6,11 @@ import { groups, INITIAL_REBALANCE_DELAY_MS } from './groups.ts';
 import { metadata } from './metadata.ts';
 import { produce } from './produce.ts';
 import { quotas } from './quotas.ts';
-import type { Row, Waiting } from './row.ts';
+import type { Row } from './row.ts';
 import { transactions } from './transactions.ts';
 
 export { Stage } from './stage.ts';
-export type { Row, Waiting } from './row.ts';
+export type { Row } from './row.ts';
 
 export const rows: readonly Row[] = [
   ...framing,
@@ -29,7 +29,3 @@ export const brokerConfig: Readonly<Record<string, string>> = {
   'group.initial.rebalance.delay.ms': String(INITIAL_REBALANCE_DELAY_MS),
   'log.retention.ms': '-1',
 };
-
-export const waiting: readonly Waiting[] = [
-  { id: 'C-44', what: 'share groups without version 0', for: 'share groups', api: 76 },
-];

@@ -1,8 +1,7 @@
 /** Runs the list of known incompatibilities; compat-tests/pitfalls runs it against Apache Kafka. */
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { startBroker, type TestBroker } from '../../src/testing/index.ts';
-import { ApiVersions } from '../../src/wire/messages/index.ts';
-import { brokerConfig, rows, Stage, waiting } from './index.ts';
+import { brokerConfig, rows, Stage } from './index.ts';
 
 jest.setTimeout(30_000);
 
@@ -25,16 +24,9 @@ afterAll(() => broker.stop());
 describe('pitfalls', () => {
   test.each(rows.map((row) => [`${row.id} ${row.what}`, row] as const))('%s', (_, row) => row.run(stage));
 
-  test('each row has a test, or names the feature that is missing', () => {
-    const accounted = new Set([...rows, ...waiting].map(({ id }) => id).concat(elsewhere));
+  test('each row has a test', () => {
+    const accounted = new Set(rows.map(({ id }) => id).concat(elsewhere));
     const all = Array.from({ length: LAST }, (_, i) => `C-${i + 1}`);
     expect(all.filter((id) => !accounted.has(id))).toEqual([]);
-  });
-
-  test('no row names a feature that exists', async () => {
-    const api = ApiVersions;
-    const { apiKeys } = await stage.request(api, 4, { clientSoftwareName: 'test', clientSoftwareVersion: '1' });
-    const served = new Set(apiKeys.map(({ apiKey }) => apiKey));
-    expect(waiting.filter((each) => served.has(each.api))).toEqual([]);
   });
 });

@@ -11,13 +11,3 @@ export interface Row {
 }
 
 export const row = (id: string, what: string, run: Row['run']): Row => ({ id, what, run });
-
-/** An incompatibility in a feature that Ottla does not support yet. */
-export interface Waiting {
-  readonly id: string;
-  readonly what: string;
-  /** The missing feature. */
-  readonly for: 'share groups';
-  /** An API that is advertised when the feature is supported. */
-  readonly api: number;
-}

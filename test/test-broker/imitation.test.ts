@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { decodeMessage, encodeRequestFrame } from '../../src/wire/index.ts';
 import {
-  apis,
   ApiVersions,
   DescribeTopicPartitions,
   Fetch,
@@ -67,8 +66,7 @@ describe('a broker that imitates an older release', () => {
     expect(missing).toContain('Produce 0-2');
     expect(missing.filter((each) => each.startsWith('Metadata'))).toEqual([]);
     expect((await broker({ as: '4.0' })).missing).toEqual([]);
-    const names = [...apis.values()].map(({ name }) => name);
-    expect((await broker()).missing.every((each) => names.includes(each.split(' ')[0] ?? ''))).toBe(true);
+    expect((await broker()).missing).toEqual([]);
   });
 
   test('rejects an unknown release with a list of the known ones', async () => {

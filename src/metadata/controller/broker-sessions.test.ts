@@ -84,6 +84,7 @@ describe('a registration', () => {
       ['transaction.version', 0, 2],
       ['group.version', 0, 1],
       ['eligible.leader.replicas.version', 0, 1],
+      ['share.version', 0, 2],
       ['streams.version', 0, 1],
     ];
     expect(codeFor(...others)).toBe(ErrorCode.INVALID_REGISTRATION);
