@@ -43,11 +43,10 @@ interface Services {
 }
 
 export function findCoordinator(services: Services): Route {
-  const coordinators = [services.groups, services.transactions, services.share.stateTopic];
   const ensureAvailable = waitForCoordinator(services);
   return route(FindCoordinator, {}, async ({ key, keyType, coordinatorKeys }, { version, connection }) => {
     const keys = version >= FIRST_WITH_LIST ? coordinatorKeys : [key];
-    const coordinator = coordinators[keyType];
+    const coordinator = [services.groups, services.transactions, services.share.stateTopic][keyType];
     const idOf = (wanted: string): string | undefined => (keyType === SHARE ? shareKey(wanted, version) : wanted);
     const ids = keys.flatMap((wanted) => idOf(wanted) ?? []);
     if (coordinator !== undefined && ids.length > 0) await ensureAvailable(coordinator, ids);
