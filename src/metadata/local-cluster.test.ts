@@ -176,8 +176,8 @@ describe('a new node', () => {
 
   test('takes the offset of its registration as broker epoch', async () => {
     const cluster = await open(new MemoryFileSystem());
-    // Leader change at 0, eight bootstrap records at 1 to 8.
-    expect(cluster.image().brokers.get(1)?.epoch).toBe(9);
+    // Leader change at 0, nine bootstrap records at 1 to 9.
+    expect(cluster.image().brokers.get(1)?.epoch).toBe(10);
   });
 });
 

@@ -14,7 +14,9 @@ export interface Subscriber {
  * balanced by itself.
  */
 export function assignShared(members: readonly Subscriber[], partitions: Assignment): Map<string, TopicPartitions> {
-  const result = new Map(members.map(({ memberId }): [string, TopicPartitions] => [memberId, new Map()]));
+  const result = new Map(
+    members.map(({ memberId }): [string, TopicPartitions] => [memberId, new Map<string, Set<number>>()]),
+  );
   const subscribers = new Map<string, Subscriber[]>();
   for (const member of members) {
     for (const topicId of member.topicIds) {

@@ -1,6 +1,12 @@
 import { partitionName, type TopicPartition } from '../../client/index.ts';
 import { subscriptionIn } from '../../groups/index.ts';
-import { ConsumerGroupHeartbeat, Fetch, JoinGroup, ShareGroupHeartbeat, StreamsGroupHeartbeat } from '../../wire/messages/index.ts';
+import {
+  ConsumerGroupHeartbeat,
+  Fetch,
+  JoinGroup,
+  ShareGroupHeartbeat,
+  StreamsGroupHeartbeat,
+} from '../../wire/messages/index.ts';
 import type { TopicNames } from '../faults/partitions.ts';
 import type { Exchange } from './exchange.ts';
 
