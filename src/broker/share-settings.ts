@@ -66,7 +66,7 @@ export function shareGroupsConfig(
   broker: BrokerConfig,
   now: { config(): BrokerConfig; ofGroup(groupId: string): Properties },
 ): GroupsConfig['share'] {
-  const of =
+  const valueOf =
     (name: 'share.session.timeout.ms' | 'share.heartbeat.interval.ms' | 'share.assignment.interval.ms') =>
     (groupId: string): number => {
       const own = now.ofGroup(groupId);
@@ -75,8 +75,8 @@ export function shareGroupsConfig(
   return {
     maxSize: broker.get('group.share.max.size'),
     initializeRetryIntervalMs: broker.get('group.share.initialize.retry.interval.ms'),
-    sessionTimeoutMs: of('share.session.timeout.ms'),
-    heartbeatIntervalMs: of('share.heartbeat.interval.ms'),
-    assignmentIntervalMs: of('share.assignment.interval.ms'),
+    sessionTimeoutMs: valueOf('share.session.timeout.ms'),
+    heartbeatIntervalMs: valueOf('share.heartbeat.interval.ms'),
+    assignmentIntervalMs: valueOf('share.assignment.interval.ms'),
   };
 }

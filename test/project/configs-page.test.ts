@@ -53,6 +53,13 @@ const fallbacks: Readonly<Record<string, string>> = {
         ['', 'min.', 'max.'].map((bound) => [`group.streams.${bound}${name.replace('streams.', '')}`, name]),
       ),
   ),
+  ...Object.fromEntries(
+    [...groupConfigs.keys()]
+      .filter((name) => name.startsWith('share.'))
+      .flatMap((name) =>
+        ['', 'min.', 'max.'].map((bound) => [`group.share.${bound}${name.replace('share.', '')}`, name]),
+      ),
+  ),
   'group.streams.max.standby.replicas': 'streams.num.standby.replicas',
 };
 test('exactly the configs that the code reads are marked as supported', () => {
