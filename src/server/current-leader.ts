@@ -2,7 +2,7 @@ import type { MetadataImage } from '../metadata/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { brokerAddresses } from './broker-endpoints.ts';
 
-interface NodeEndpoint {
+export interface NodeEndpoint {
   readonly nodeId: number;
   readonly host: string;
   readonly port: number;
