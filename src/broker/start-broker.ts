@@ -119,7 +119,14 @@ async function start(
 
   const rebalances = new Rebalances(clock, controls?.onGroupEvent);
   const ofPartitions = { ...controls, onGroupEvent: rebalances.add };
-  const partitions = openPartitions(context, { directories, cluster, connect, clusterClock, controls: ofPartitions });
+  const partitions = openPartitions(context, {
+    directories,
+    cluster,
+    connect,
+    clusterClock,
+    pool,
+    controls: ofPartitions,
+  });
   const { replicas, coordinators, producerIds, throttles } = partitions;
   reportFailures(cluster, directories, environment);
   await followMetadata(context, cluster, partitions, ({ isOfThisBroker }) => {
@@ -148,6 +155,7 @@ async function start(
       directories,
       groups,
       transactions,
+      share: coordinators.share,
       membership,
       markers,
       pool,
@@ -224,6 +232,7 @@ async function start(
       connections: () => listening.connectionsByListener,
       unsentBytes: () => pipeline.outstandingBytes,
       fetchSessions: () => sessions.size,
+      share: () => coordinators.share.figures,
     },
     {
       offlineDirectories: () =>
