@@ -36,7 +36,7 @@ export function logConfig(broker: BrokerConfig, overrides: Properties): LogConfi
   const cleanup = topic.get('cleanup.policy');
   const compressionType = oneOf(TOPIC_COMPRESSION_TYPES, topic.get('compression.type'));
   return {
-    segmentBytes: topic.get('segment.bytes'),
+    segmentBytes: topic.get('internal.segment.bytes') ?? topic.get('segment.bytes'),
     segmentMs: topic.get('segment.ms'),
     segmentJitterMs: topic.get('segment.jitter.ms'),
     segmentIndexBytes: topic.get('segment.index.bytes'),

@@ -15,6 +15,7 @@ import {
   isSameTopicId,
   TopicIdMismatchError,
   type LogConfig,
+  type LogDirectory,
   type PartitionLog,
 } from '../storage/index.ts';
 import { ErrorCode } from '../wire/index.ts';
@@ -35,12 +36,17 @@ export interface ReplicaLogsOptions extends WithheldReplicasOptions {
   readonly clock: Clock;
 }
 
+/** Limit of the directories that are remembered for replicas that do not exist; the oldest is forgotten first. */
+const MAX_PREFERRED = 100_000;
+
 /** Opens, configures and deletes the logs of this broker's replicas, according to the metadata. */
 export class ReplicaLogs {
   readonly withheld: WithheldReplicas;
   readonly #options: ReplicaLogsOptions;
   /** Replicas that are in another directory than the controller has recorded. */
   readonly #misplaced: Assignment[] = [];
+  /** The directories that AlterReplicaLogDirs chose for replicas before they existed, by partition. */
+  readonly #preferred = new Map<string, LogDirectory>();
   /** Cached while metadata are applied, because consecutive partitions usually belong to the same topic. */
   #lastConfig: { readonly topic: string; readonly image: MetadataImage; readonly config: LogConfig } | undefined;
   #reportedAtStart: Promise<void> | undefined;
@@ -67,6 +73,19 @@ export class ReplicaLogs {
     this.#isClosed = true;
   }
 
+  /** Chooses the directory for a replica that this broker gets later, unless it restarts before. */
+  prefer(topic: string, partition: number, directory: LogDirectory): void {
+    this.#preferred.set(`${topic}-${partition}`, directory);
+    const [oldest = ''] = this.#preferred.keys();
+    if (this.#preferred.size > MAX_PREFERRED) this.#preferred.delete(oldest);
+  }
+
+  #takePreferred(topic: string, partition: number): string | undefined {
+    const directory = this.#preferred.get(`${topic}-${partition}`);
+    this.#preferred.delete(`${topic}-${partition}`);
+    return directory?.isOffline === false ? directory.directoryId : undefined;
+  }
+
   /** Opens the partition's log; returns an error code if that fails. */
   open(topic: Topic, partition: Partition, image: MetadataImage): PartitionLog | number {
     const { directories, logger } = this.#options;
@@ -83,7 +102,7 @@ export class ReplicaLogs {
         ...where,
         topicId: topic.id,
         config,
-        directoryId: directoryId === UNASSIGNED ? undefined : directoryId,
+        directoryId: directoryId === UNASSIGNED ? this.#takePreferred(topic.name, partition.index) : directoryId,
       });
       if (log !== undefined) {
         // The log may have been open without a role, in which it gets no changes of its config.

@@ -371,6 +371,7 @@ export class Replicas {
     const directory = this.#moves.target(topic, partition, path);
     if (typeof directory === 'number') return directory;
     const replica = this.replica(topic, partition);
+    if (typeof replica === 'number') this.#logs.prefer(topic, partition, directory);
     if (replica === ErrorCode.NOT_LEADER_OR_FOLLOWER) return ErrorCode.REPLICA_NOT_AVAILABLE;
     return typeof replica === 'number' ? replica : this.#moves.move(replica, directory);
   }

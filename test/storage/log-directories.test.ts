@@ -171,6 +171,20 @@ describe('a broker with several log directories', () => {
     expect(await values(machine, 'orders', 5)).toEqual(['x']);
   });
 
+  test('creates a replica in the directory that AlterReplicaLogDirs named before it existed', async () => {
+    const machine = await new Machine().start();
+    for (const partition of [0, 1, 2]) expect(await machine.move('orders', partition, '/c')).not.toBe(NONE);
+    await createTopic(machine.wire, 'orders', 3);
+    expect(await machine.places('orders')).toEqual({ '/a': [], '/b': [], '/c': [0, 1, 2] });
+  });
+
+  test('starts a new segment at internal.segment.bytes', async () => {
+    const machine = await new Machine().start({ 'log.dirs': '/a' });
+    await createTopic(machine.wire, 'orders', 1, { 'internal.segment.bytes': '100' });
+    for (const value of ['a', 'b', 'c']) expect(await machine.produce('orders', 0, value)).toBe(NONE);
+    expect(machine.fs.list('/a/orders-0').filter((name) => name.endsWith('.log'))).toHaveLength(3);
+  });
+
   test('keeps the metadata log in metadata.log.dir', async () => {
     const machine = await new Machine().start({ 'metadata.log.dir': '/c' });
     expect(machine.fs.list('/c')).toContain('__cluster_metadata-0');

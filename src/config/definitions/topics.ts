@@ -73,6 +73,7 @@ const topicTable = {
   'internal.segment.bytes': int({
     default: null,
     internal: true,
+    supported: true,
     doc: 'For tests: segment size, which can be below the usual minimum.',
   }),
   'local.retention.bytes': long({

@@ -1,6 +1,7 @@
 /**
  * AlterReplicaLogDirs v1-2: moves replicas of this broker to other log directories (KIP-113). The response follows when the
- * moves have started; DescribeLogDirs shows their progress. If a partition is named twice, the last directory applies.
+ * moves have started; DescribeLogDirs shows their progress. If a partition is named twice, the last directory applies. A replica
+ * that this broker does not have yet gets an error, but is created in the requested directory.
  */
 import type { Replicas } from '../../replication/index.ts';
 import { AlterReplicaLogDirs } from '../../wire/messages/index.ts';
