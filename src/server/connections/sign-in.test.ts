@@ -102,10 +102,12 @@ describe('before authentication, a client', () => {
     expect(context.closeReason).toMatch(/requested the SASL mechanism C/);
   });
 
-  test('cannot make other requests between the handshake and its token', async () => {
-    const { handshake, use } = connection();
+  test('gets ILLEGAL_SASL_STATE for another request between the handshake and its token, and is disconnected', async () => {
+    const { context, handshake, versions, use } = connection();
     await handshake();
-    expect(await use()).toBe('closed');
+    expect(await versions()).toMatchObject({ errorCode: 34, apiKeys: [] });
+    expect(context.closeReason).toMatch(/api key 18 during authentication/);
+    expect(await use()).toMatchObject({ brokers: [], topics: [] });
   });
 });
 

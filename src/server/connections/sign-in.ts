@@ -1,17 +1,18 @@
-import type { Clock, Logger } from '../../base/index.ts';
+import { assert, type Clock, type Logger } from '../../base/index.ts';
 import type { SaslExchange, SaslSettings, SaslStep, SignedIn, SignInRefused } from '../../authentication/index.ts';
 import { principalText, type Principal } from '../../metadata/index.ts';
 import {
   decodeMessage,
   encodeResponseFrame,
   ErrorCode,
+  errorResponse,
   Reader,
   readRequestHeader,
   WireError,
   type Chunk,
   type RequestFrameHeader,
 } from '../../wire/index.ts';
-import { ApiVersions, SaslAuthenticate, SaslHandshake } from '../../wire/messages/index.ts';
+import { apis, ApiVersions, SaslAuthenticate, SaslHandshake } from '../../wire/messages/index.ts';
 import type { ConnectionContext } from './connection-context.ts';
 import type { Requests } from './listener-security.ts';
 import type { BegunRequest } from '../begun-request.ts';
@@ -121,13 +122,13 @@ export class SignIn implements Requests {
     if (state.name === 'wrong mechanism') return refusal(state.reason);
     if (state.name === 'tokens' && state.isBare) return this.#step(state, frame, undefined);
     const reader = new Reader(frame);
-    const header = readRequestHeader(reader, (apiKey) => PERMITTED.get(apiKey)?.flexibleSince);
+    const header = readRequestHeader(reader, (apiKey) => apis.get(apiKey)?.request.flexibleSince);
     connection.lastClientId = header.clientId;
     const { apiKey, apiVersion } = header;
     if (state.name === 'tokens') {
-      if (apiKey !== SaslAuthenticate.request.apiKey || !isSupported(header))
-        return refusal(`the client sent a request with api key ${apiKey} during authentication`);
+      if (!isSupported(header)) return refusal(unexpected(header));
       const body = frame.subarray(header.bodyAt);
+      if (apiKey !== SaslAuthenticate.request.apiKey) return this.#answerUnexpected(header, body);
       const { authBytes } = decodeMessage(SaslAuthenticate.request, apiVersion, body);
       return this.#step(state, authBytes, header);
     }
@@ -141,6 +142,17 @@ export class SignIn implements Requests {
       );
     const { mechanism } = decodeMessage(SaslHandshake.request, apiVersion, frame.subarray(header.bodyAt));
     return this.#answerHandshake(mechanism, header);
+  }
+
+  /** Any other request than SaslAuthenticate after the handshake gets ILLEGAL_SASL_STATE, and ends the connection. */
+  #answerUnexpected(header: RequestFrameHeader, body: Buffer): BegunRequest {
+    const { apiKey, apiVersion, correlationId } = header;
+    const api = apis.get(apiKey);
+    assert(api !== undefined, 'the request has a supported version');
+    const request = decodeMessage(api.request, apiVersion, body);
+    const reply = errorResponse(api, apiVersion, request, ErrorCode.ILLEGAL_SASL_STATE);
+    const answer = encodeResponseFrame(api.response, apiVersion, correlationId, reply);
+    return this.#endAfter(answer, { kind: 'refused', reason: unexpected(header) });
   }
 
   #answerHandshake(mechanism: string, header: RequestFrameHeader): BegunRequest {
@@ -239,12 +251,11 @@ export class SignIn implements Requests {
   }
 }
 
-const PERMITTED = new Map(
-  [ApiVersions, SaslHandshake, SaslAuthenticate].map(({ request }) => [request.apiKey, request]),
-);
+const unexpected = ({ apiKey }: RequestFrameHeader): string =>
+  `the client sent a request with api key ${apiKey} during authentication`;
 
 function isSupported({ apiKey, apiVersion }: RequestFrameHeader): boolean {
-  const [lowest, highest] = PERMITTED.get(apiKey)?.versions ?? [0, -1];
+  const [lowest, highest] = apis.get(apiKey)?.request.versions ?? [0, -1];
   return apiVersion >= lowest && apiVersion <= highest;
 }
 
