@@ -4,8 +4,10 @@ import { encodeRequestFrame, type Input, type Message, type MessagePair } from '
 import {
   AddPartitionsToTxn,
   AlterConfigs,
+  ConsumerGroupDescribe,
   Fetch,
   JoinGroup,
+  ListGroups,
   Produce,
   WriteTxnMarkers,
 } from '../../wire/messages/index.ts';
@@ -66,6 +68,8 @@ test('JoinGroup with an unreadable subscription, or with the same protocol twice
   // Version 0, no topics, no user data.
   const metadata = Buffer.from('000000000000ffffffff', 'hex');
   expect(await joining([{ name: 'range', metadata }])).toMatchObject(all);
+  for (const cutAt of [0, 1, 4, 8])
+    expect(await joining([{ name: 'range', metadata: metadata.subarray(0, cutAt) }])).toMatchObject(all);
   expect(await joining([{ name: 'range', metadata: Buffer.from('unreadable') }])).toMatchObject(nothing);
   expect(
     await joining([
@@ -99,6 +103,15 @@ test('WriteTxnMarkers with the same partition twice writes the markers, but gets
     });
   expect(await marking([0, 1])).toMatchObject(all);
   expect(await marking([0, 0])).toMatchObject({ isDone: true, isAnswered: false });
+});
+
+test('groups and their members are in the order of Kafka’s hash tables', async () => {
+  const listed = await outcome(ListGroups, 5, {});
+  const groups = [{ groupId: 'grp-1' }, { groupId: 'grp-4' }];
+  expect(listed.change?.({ groups })).toEqual({ groups: [...groups].reverse() });
+  const described = await outcome(ConsumerGroupDescribe, 1, { groupIds: [], includeAuthorizedOperations: false });
+  const members = [{ memberId: 'member-1' }, { memberId: 'member-2' }];
+  expect(described.change?.({ groups: [{ members }] })).toEqual({ groups: [{ members: [...members].reverse() }] });
 });
 
 test('aborted transactions are in the order of their markers', async () => {

@@ -3,6 +3,7 @@
  * refused or corrected: the log could not read them back.
  */
 import { ZERO_UUID } from '../../base/index.ts';
+import { javaHashCode } from '../../coordinator/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import {
   decodeMessage,
@@ -17,10 +18,11 @@ import {
   AddPartitionsToTxn,
   AlterConfigs,
   apis,
-  ConsumerProtocolSubscription,
+  ConsumerGroupDescribe,
   Fetch,
   FindCoordinator,
   JoinGroup,
+  ListGroups,
   Metadata,
   Produce,
   WriteTxnMarkers,
@@ -47,6 +49,8 @@ const rules: ReadonlyMap<number, Rule> = new Map([
   [Metadata.request.apiKey, rule(metadata)],
   [FindCoordinator.request.apiKey, rule(findCoordinator)],
   [Fetch.request.apiKey, rule(() => fetch)],
+  [ListGroups.request.apiKey, rule(() => listGroups)],
+  [ConsumerGroupDescribe.request.apiKey, rule(() => consumerGroupDescribe)],
   [
     Produce.request.apiKey,
     rule(({ topicData }: ProduceRequest) =>
@@ -175,24 +179,54 @@ const fetch: ChangeReply = (reply) => {
   };
 };
 
+const listGroups: ChangeReply = (reply) => {
+  const answer = reply as Input<typeof ListGroups.response>;
+  return { ...answer, groups: inTimelineOrder(answer.groups, ({ groupId }) => groupId) };
+};
+
+const consumerGroupDescribe: ChangeReply = (reply) => {
+  const answer = reply as Input<typeof ConsumerGroupDescribe.response>;
+  const groups = (answer.groups ?? []).map((group) => ({
+    ...group,
+    members: inTimelineOrder(group.members, ({ memberId }) => memberId),
+  }));
+  return { ...answer, groups };
+};
+
+/** 2^64 divided by the golden ratio. */
+const FIBONACCI_MULTIPLIER = 0x9e3779b97f4a7c15n;
+
+/** The order of the keys in Kafka's TimelineHashMap, unless two of them collide. */
+function inTimelineOrder<T>(items: readonly T[] | undefined, keyOf: (item: T) => string | undefined): T[] {
+  const slotOf = (item: T): number =>
+    Number(BigInt.asUintN(64, BigInt(javaHashCode(keyOf(item) ?? '')) * FIBONACCI_MULTIPLIER));
+  return (items ?? [])
+    .map((item) => ({ item, slot: slotOf(item) }))
+    .sort((one, other) => one.slot - other.slot)
+    .map(({ item }) => item);
+}
+
 function isReadable({ protocolType, protocols }: JoinGroupRequest): boolean {
   if (hasTwice(protocols.map(({ name }) => name))) return false;
-  return protocolType !== 'consumer' || protocols.every(({ metadata }) => isSubscription(metadata));
+  return protocolType !== 'consumer' || !protocols.some(({ metadata }) => hasWrongLength(metadata));
 }
 
 /**
- * Decodes only the fields of v0, with which every version begins (ClassicGroup), because some clients send v1 without its last
- * field.
+ * Whether a length in the fields of a subscription v0 is negative or exceeds the remaining bytes. ClassicGroup accepts a
+ * subscription that ends before a length or has a negative version, but fails for these.
  */
-function isSubscription(metadata: Buffer): boolean {
-  if (metadata.length < 2 || metadata.readInt16BE(0) < 0) return false;
-  try {
-    decodeMessage(ConsumerProtocolSubscription, 0, metadata, 2);
-    return true;
-  } catch (error) {
-    if (error instanceof WireError) return false;
-    throw error;
+function hasWrongLength(metadata: Buffer): boolean {
+  if (metadata.length < 6 || metadata.readInt16BE(0) < 0) return false;
+  const topics = metadata.readInt32BE(2);
+  let at = 6;
+  if (topics < 0 || topics > metadata.length - at) return true;
+  for (let topic = 0; topic < topics; topic++) {
+    if (at + 2 > metadata.length) return false;
+    const length = metadata.readInt16BE(at);
+    at += 2 + length;
+    if (length < 0 || at > metadata.length) return true;
   }
+  return at + 4 <= metadata.length && metadata.readInt32BE(at) > metadata.length - at - 4;
 }
 
 const hasTwice = (names: readonly string[]): boolean => new Set(names).size < names.length;
