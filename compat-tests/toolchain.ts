@@ -91,6 +91,16 @@ export async function mavenJars(artifact: string, withoutGroups: readonly string
   });
 }
 
+/** Folder with the jars of all dependencies in a pom.xml, whose property `kafka.version` is `release`. */
+export function jarsOfPom(pom: string, release: string): Promise<string> {
+  return orMissing(`the dependencies of ${pom} from Maven Central, and Maven`, () =>
+    builtOnce(`jars-${release}`, dirname(pom), async (place) => {
+      const copy = ['dependency:copy-dependencies', `-DoutputDirectory=${place}`];
+      await run('mvn', ['-q', '-B', '-f', pom, `-Dkafka.version=${release}`, ...copy]);
+    }),
+  );
+}
+
 function pomOf(dependency: string): string {
   const [group, artifact, version] = dependency.split(':');
   const named = (group = '', artifact = '', version = ''): string =>

@@ -1,0 +1,68 @@
+/** Tests that do not run, or that run with flags. Each is a regular expression for `Class#method`. */
+
+export const leftOut: readonly { readonly why: string; readonly tests: readonly string[] }[] = [
+  {
+    why: 'they need the loggers of Java classes',
+    tests: [
+      'PlaintextAdminIntegrationTest#.*Log4jLogLevels.*',
+      'ConfigCommandIntegrationTest#testBrokerLoggerConfigUpdate',
+    ],
+  },
+  {
+    why: 'they need a Java plug-in',
+    tests: ['DynamicBrokerReconfigurationTest#test(MetricsReporterUpdate|UpdatesUsingConfigProvider)'],
+  },
+  { why: 'they need tiered storage', tests: ['GetOffsetShellTest#testGetOffsetsBy(EarliestLocal|.*Tiered)Spec'] },
+  {
+    why: 'they read metrics or write metadata inside the JVM of the test',
+    tests: [
+      'ConfigCommandIntegrationTest#testUpdateBrokerConfigNotAffectedByInvalidConfig',
+      'ProduceRequestTest#testCorruptLz4ProduceRequest',
+    ],
+  },
+  {
+    why: 'they expect unstable versions of APIs or features, which the adapter turns off',
+    tests: [
+      'BootstrapControllersIntegrationTest#testDescribeFeatures.*',
+      'SaslApiVersionsRequestTest#testApiVersionsRequest(BeforeSaslHandshakeRequest|WithUnsupportedVersion)',
+    ],
+  },
+  {
+    why: 'it expects an error message that Apache Kafka 4.4 has changed',
+    tests: ['PlaintextAdminIntegrationTest#testIncrementalAlterAndDescribeGroupConfigs'],
+  },
+  {
+    why: 'it expects a TLS alert for an untrusted client certificate, which Node cannot send (docs/security.md)',
+    tests: ['DynamicBrokerReconfigurationTest#testTrustStoreAlter'],
+  },
+  {
+    why: 'they assume that less than a second passes, or Apache Kafka marks them as flaky',
+    tests: [
+      'ConsumerProtocolMigrationTest#testOnlineMigrationWith.*AssignmentStrategy.*',
+      'PlaintextConsumerTest#testCloseLeavesGroupOnInterrupt',
+    ],
+  },
+];
+
+export const flagsOfTests: readonly {
+  readonly flags: string;
+  readonly why: string;
+  readonly tests: readonly string[];
+}[] = [
+  {
+    flags: '--strict',
+    why: 'they expect an error for a topic that the request creates',
+    tests: [
+      'DeleteTopicsRequestTest#test(DeleteTopicsVersions|ValidDeleteTopicRequests)',
+      'MetadataRequestTest#testAuto(CreateTopicWithInvalidReplicationFactor|TopicCreation)',
+    ],
+  },
+  {
+    flags: '--strict',
+    why: 'they expect groups and members in the order of a hash table',
+    tests: [
+      'ConsumerGroupDescribeRequestTest#testConsumerGroupDescribeWithNewGroupCoordinator',
+      'ListGroupsRequestTest#testListGroupsWithNewConsumerGroupProtocol',
+    ],
+  },
+];
