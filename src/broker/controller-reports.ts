@@ -1,6 +1,6 @@
 /** Reports of failed and cordoned log directories to the controller (KIP-858, KIP-1066). */
 import type { Clock, Logger } from '../base/index.ts';
-import type { Cluster } from '../metadata/index.ts';
+import { CORDONED_DIRECTORIES_LEVEL, METADATA_VERSION, type Cluster, type MetadataImage } from '../metadata/index.ts';
 import type { LogDirectories } from '../storage/index.ts';
 
 interface Services {
@@ -19,11 +19,16 @@ export function reportFailures(cluster: Cluster, directories: LogDirectories, { 
   );
 }
 
-/** Reports cordoned log directories each time they change. Returns a function that stops the reports. */
+/**
+ * Reports cordoned log directories each time they change, and when metadata.version reaches the level that records them. Returns a
+ * function that stops the reports.
+ */
 export function reportCordoned(cluster: Cluster, directories: LogDirectories, { clock, logger }: Services): () => void {
-  let reported = String(directories.cordonedIds);
-  return cluster.subscribe(() => {
-    const ids = directories.cordonedIds;
+  const recordable = ({ features }: MetadataImage): readonly string[] =>
+    (features.get(METADATA_VERSION) ?? 0) >= CORDONED_DIRECTORIES_LEVEL ? directories.cordonedIds : [];
+  let reported = String(recordable(cluster.image()));
+  return cluster.subscribe((_, image) => {
+    const ids = recordable(image);
     if (String(ids) === reported) return;
     reported = String(ids);
     clock.endOfTurn(() => {

@@ -12,7 +12,7 @@ export async function followMetadata(
   { nodeId, current, cleanups }: BrokerContext,
   cluster: Cluster,
   { replicas, coordinators }: Pick<OpenedPartitions, 'replicas' | 'coordinators'>,
-  onConfigs: (change: { readonly isOfThisBroker: boolean }) => void,
+  onConfigs: (change: { readonly isOfThisBroker: boolean }) => Promise<void> | undefined,
 ): Promise<void> {
   await coordinators.prepareCodecs(cluster.image());
   await replicas.prepare(cluster.image());
@@ -27,11 +27,11 @@ export async function followMetadata(
     const { changed } = delta.configs;
     if (changed.length === 0) return follow();
     current.update(image);
-    onConfigs({
+    const applied = onConfigs({
       isOfThisBroker: changed.some(({ type, name }) => type === ConfigResourceType.broker && name === String(nodeId)),
     });
     const codecs = coordinators.prepareCodecs(image);
-    return codecs === undefined ? follow() : codecs.then(follow);
+    return (codecs ?? applied) === undefined ? follow() : Promise.all([codecs, applied]).then(follow);
   });
   cleanups.add(unsubscribe);
 }

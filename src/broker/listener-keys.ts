@@ -1,14 +1,28 @@
 import type * as Authentication from '../authentication/index.ts';
 import type { TlsAcceptor, TlsSettings } from '../authentication/index.ts';
 import { diskFileSystem, type Logger } from '../base/index.ts';
-import { listenerProtocol, type BrokerConfig } from '../config/index.ts';
+import { listenerProtocol, readListeners, type BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType, type MetadataImage } from '../metadata/index.ts';
 
 /** Changed dynamic configs of a broker by name; null removes a config. */
 export type ConfigChanges = ReadonlyMap<string, string | null>;
 
+/** The configs of a broker as they would be after changes of its own dynamic configs. */
+export function configAfter(config: BrokerConfig, changes: ConfigChanges, { configs }: MetadataImage): BrokerConfig {
+  const own = new Map(configs.of(ConfigResourceType.broker, String(config.get('node.id'))));
+  for (const [name, value] of changes) {
+    if (value === null) own.delete(name);
+    else own.set(name, value);
+  }
+  return config.with({ clusterDefaults: configs.of(ConfigResourceType.broker, ''), brokerOverrides: own });
+}
+
 export const hasTls = (protocol: string): boolean => protocol === 'SSL' || protocol === 'SASL_SSL';
 export const hasSasl = (protocol: string): boolean => protocol.startsWith('SASL_');
+
+/** Whether one side accepts the certificate of the other, as far as the stores show (Kafka's SslEngineValidator). */
+const trusts = ({ trust }: TlsSettings, { cert }: TlsSettings): boolean =>
+  trust === undefined || cert === undefined || trust.isAnchorOf(cert);
 
 /** The TLS settings of the listeners. Their keys and certificates can be replaced while the broker runs (KIP-226). */
 export class ListenerKeys {
@@ -61,19 +75,19 @@ export class ListenerKeys {
   }
 
   /** Returns the reason if a listener cannot use its keys after these changes of the broker's own configs. */
-  problemOf(changes: ConfigChanges, { configs }: MetadataImage): string | undefined {
-    const own = new Map(configs.of(ConfigResourceType.broker, String(this.#config.get('node.id'))));
-    for (const [name, value] of changes) {
-      if (value === null) own.delete(name);
-      else own.set(name, value);
-    }
-    const clusterDefaults = configs.of(ConfigResourceType.broker, '');
-    const next = this.#config.with({ clusterDefaults, brokerOverrides: own });
+  problemOf(changes: ConfigChanges, image: MetadataImage): string | undefined {
+    const next = configAfter(this.#config, changes, image);
     for (const [listener, before] of this.#settings) {
       const prefix = `listener.name.${listener.toLowerCase()}.ssl.`;
       if (![...changes.keys()].some((name) => name.startsWith(prefix))) continue;
       const result = this.#replacement(next, listener, before);
       if (typeof result === 'string') return `listener ${listener}: ${result}`;
+      const connectsBrokers = image.brokers.size > 1 && listener === readListeners(next).listeners.interBrokerName;
+      if (connectsBrokers && trusts(before, before) && !(trusts(before, result) && trusts(result, before)))
+        return (
+          `listener ${listener}: brokers with the old and the new stores would not trust each other; ` +
+          'add the new authority to the trust stores first, and remove the old one last'
+        );
     }
     return undefined;
   }

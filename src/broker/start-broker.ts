@@ -11,6 +11,7 @@ import { clusterIdToJoin, hasRemoteController, openCluster } from './cluster.ts'
 import { consoleAccess, Rebalances } from './console-access.ts';
 import { CurrentConfig, type BrokerContext } from './context.ts';
 import { reportCordoned, reportFailures } from './controller-reports.ts';
+import { DynamicListeners } from './dynamic-listeners.ts';
 import { quotaWindows } from './effective-configs.ts';
 import { removeExpiredTokens } from './expired-tokens.ts';
 import { failWhenReplaced, followMetadata, checkClusterAtStart, unsupportedDynamicConfigs } from './follow-metadata.ts';
@@ -66,16 +67,17 @@ async function start(
   // The metrics listener closes last, because `/health` reports the shutdown.
   cleanups.add(() => metrics.close());
 
+  const ofSecurity = {
+    clock: networkClock,
+    random,
+    logger: levels.logger(LOGGERS.network),
+    image: (): MetadataImage => cluster.image(),
+    connect: environment.connect,
+  };
   const security = await openSecurity(
     staticConfig,
     plans,
-    {
-      clock: networkClock,
-      random,
-      logger: levels.logger(LOGGERS.network),
-      image: () => cluster.image(),
-      connect: environment.connect,
-    },
+    ofSecurity,
     [shown.listener, registryListener].filter((endpoint) => endpoint !== undefined),
   );
   const connect = environment.connect ?? security.connect.brokers;
@@ -122,9 +124,17 @@ async function start(
   const partitions = openPartitions(context, { directories, cluster, connect, clusterClock, controls: ofPartitions });
   const { replicas, coordinators, producerIds, throttles } = partitions;
   reportFailures(cluster, directories, environment);
+  const dynamicListeners = new DynamicListeners(context, {
+    listening,
+    plans,
+    security,
+    securityOf: (config, listener) => openSecurity(config, [listener], ofSecurity),
+    openPorts,
+    image: ofSecurity.image,
+  });
   await followMetadata(context, cluster, partitions, ({ isOfThisBroker }) => {
     listening.limitsChanged();
-    if (isOfThisBroker) security.reload(current.value);
+    return isOfThisBroker ? dynamicListeners.configsChanged() : undefined;
   });
   cleanups.add(reportCordoned(cluster, directories, environment));
   await storage.unlessFailed(replicas.directoriesReported());
@@ -155,13 +165,14 @@ async function start(
       producerIds,
       clock: networkClock,
       levels,
-      securityProblem: (changes) => security.problemOf(changes),
+      securityProblem: (changes) => dynamicListeners.problemOf(changes),
       config: () => current.value,
     },
     { staticConfig, clock, random, metrics: metrics.requests, interceptor: controls?.interceptor },
   );
   if (controller === undefined) await storage.unlessFailed(serve());
   await openFixedPorts();
+  await dynamicListeners.start();
   const rates = new ConnectionRates(
     () => cluster.image().clientQuotas,
     () => current.acceptLimits,

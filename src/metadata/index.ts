@@ -28,6 +28,7 @@ export {
   incrementalChanges,
   isOnline,
   LOST,
+  malformedChanges,
   MIGRATING,
   UNASSIGNED,
   replacingChanges,
@@ -56,11 +57,11 @@ export { MetadataLogError } from './metadata-log-error.ts';
 export { ANONYMOUS, THIS_BROKER, principalText, type Principal } from './principal.ts';
 export { PRODUCER_ID_BLOCK_SIZE, type ProducerIds } from './producer-ids.ts';
 export { ScramMechanism, type ScramCredential, type ScramCredentials } from './scram-credentials.ts';
-export { isValidTopicName, METADATA_TOPIC, METADATA_TOPIC_ID } from './topic-name.ts';
+export { isValidTopicName, METADATA_TOPIC, METADATA_TOPIC_ID, topicNameProblem } from './topic-name.ts';
 export { NO_LEADER, Topics, type Partition, type Topic, type TopicChange } from './topics.ts';
 export { clusterIdOfControllers, joinCluster } from './join-cluster.ts';
 export type { ForwardedClient, NotForwarded, RemoteCluster, RemoteClusterOptions } from './remote/index.ts';
 export { untilKnown } from './until-known.ts';
 export { writeBootstrapFiles } from './bootstrap.ts';
-export type { MetadataRecord } from './record.ts';
 export { agreedVoters, hasQuorumState, refuseForVoter, storeAgreedVoters } from './voter-folder.ts';
+export { CORDONED_DIRECTORIES_LEVEL, type MetadataRecord } from './record.ts';

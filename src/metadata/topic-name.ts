@@ -1,4 +1,6 @@
 const MAX_LENGTH = 249;
+/** Characters of a name that an error message quotes. */
+const MAX_QUOTED = 1_000;
 const LEGAL = /^[a-zA-Z0-9._-]+$/;
 
 /** The topic of the metadata log. Clients cannot create it. */
@@ -8,11 +10,13 @@ export const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ';
 
 /** The error of an invalid topic name, or undefined (the rules of Kafka's Topic.validate). */
 export function topicNameProblem(name: string): string | undefined {
-  if (name === '') return 'the topic name is empty';
-  if (name === '.' || name === '..') return `the topic name '${name}' is not allowed`;
-  if (name.length > MAX_LENGTH) return `the topic name has ${name.length} characters; the maximum is ${MAX_LENGTH}`;
-  if (!LEGAL.test(name)) return `the topic name '${name}' has characters other than letters, digits, '.', '_' and '-'`;
-  return undefined;
+  const invalid = (reason: string): string => `Topic name is invalid: ${reason}`;
+  if (name === '') return invalid('the empty string is not allowed');
+  if (name === '.' || name === '..') return invalid(`'${name}' is not allowed`);
+  if (name.length > MAX_LENGTH)
+    return invalid(`the length of '${name.slice(0, MAX_QUOTED)}' is longer than the max allowed length ${MAX_LENGTH}`);
+  if (LEGAL.test(name)) return undefined;
+  return invalid(`'${name}' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'`);
 }
 
 /** Whether a topic may have this name. */

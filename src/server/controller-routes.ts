@@ -82,8 +82,12 @@ export async function controllerRoutes(services: ControllerServices): Promise<Ro
     alterPartitionReassignments({ cluster }),
     listPartitionReassignments({ image }),
     // Unlike the routes of a broker, these do not alter the levels of loggers.
-    route(AlterConfigs, {}, (request) => cluster.request('alterConfigs', request)),
-    route(IncrementalAlterConfigs, {}, (request) => cluster.request('incrementalAlterConfigs', request)),
+    route(AlterConfigs, {}, (request, { connection }) =>
+      cluster.request('alterConfigs', { ...request, isDirect: !connection.isForwarded }),
+    ),
+    route(IncrementalAlterConfigs, {}, (request, { connection }) =>
+      cluster.request('incrementalAlterConfigs', { ...request, isDirect: !connection.isForwarded }),
+    ),
     alterClientQuotas({ cluster }),
     alterUserScramCredentials({ cluster }),
     updateFeatures({ cluster }),

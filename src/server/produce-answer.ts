@@ -74,10 +74,10 @@ export function refusedPartition(
  */
 export function unverifiedPartition(index: number, errorCode: number, version: number): PartitionAnswer {
   if (errorCode === ErrorCode.INVALID_TXN_STATE)
-    return { ...failedPartition(index, errorCode), errorMessage: 'the partition was not added to the transaction' };
+    return { ...failedPartition(index, errorCode), errorMessage: 'Partition was not added to the transaction' };
   const isKnown = errorCode === ErrorCode.CONCURRENT_TRANSACTIONS && version >= FIRST_ADDING;
   if (isKnown || !RETURNED_AS_NOT_ENOUGH_REPLICAS.has(errorCode)) return failedPartition(index, errorCode);
-  const errorMessage = `the transaction coordinator could not verify the partition: ${errorName(errorCode)}`;
+  const errorMessage = `Unable to verify the partition has been added to the transaction. Underlying error: ${errorName(errorCode)}`;
   return { ...failedPartition(index, ErrorCode.NOT_ENOUGH_REPLICAS), errorMessage };
 }
 

@@ -113,8 +113,8 @@ export interface Services {
   readonly levels: LogLevels;
   /** Returns the current config, including dynamic changes. */
   readonly config: () => BrokerConfig;
-  /** Returns the reason if this broker cannot apply changed TLS configs. */
-  readonly securityProblem: (changes: ReadonlyMap<string, string | null>) => string | undefined;
+  /** Resolves to the reason if this broker cannot apply changed configs of its listeners. */
+  readonly securityProblem: (changes: ReadonlyMap<string, string | null>) => Promise<string | undefined>;
   /** Undefined without an authorizer. */
   readonly authorization?: Authorization | undefined;
 }
@@ -147,7 +147,7 @@ export function routes(services: Services): Route[] {
   const speaksConsumerProtocol = (): boolean =>
     (image().features.get(GROUP_VERSION) ?? 0) > 0 &&
     config().get('group.coordinator.rebalance.protocols').includes('consumer');
-  const checkConfigs: BrokerConfigCheck = (name, changes) => {
+  const checkConfigs: BrokerConfigCheck = async (name, changes) => {
     const problem = forward === undefined ? undefined : brokerConfigProblem(image(), config(), name, changes);
     return problem ?? (name === '' ? undefined : services.securityProblem(changes));
   };
@@ -169,7 +169,7 @@ export function routes(services: Services): Route[] {
     offsetForLeaderEpoch({ replicas }),
     deleteRecords({ replicas, clock }),
     describeProducers({ replicas, image }),
-    describeLogDirs({ directories }),
+    describeLogDirs({ directories, image }),
     alterReplicaLogDirs({ replicas }),
     metadata({
       nodeId,
@@ -235,7 +235,7 @@ export function routes(services: Services): Route[] {
     syncGroup({ groups }),
     heartbeat({ groups }),
     leaveGroup({ groups }),
-    consumerGroupHeartbeat({ groups, isEnabled: speaksConsumerProtocol }),
+    consumerGroupHeartbeat({ groups, image, isEnabled: speaksConsumerProtocol }),
     consumerGroupDescribe({ groups, isEnabled: speaksConsumerProtocol }),
     streamsGroupHeartbeat({ groups, autoTopics, image, config, clock }),
     streamsGroupDescribe({ groups, image, config }),

@@ -13,7 +13,7 @@ export function voterChangeRefusal(
   otherProblem?: string,
 ): { errorCode: number; errorMessage: string } {
   if (voter.clusterId !== null && voter.clusterId !== clusterId) {
-    const errorMessage = `this is cluster ${clusterId}, not ${voter.clusterId}`;
+    const errorMessage = `The given id "${voter.clusterId}" doesn't match the cluster id "${clusterId}"`;
     return { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID, errorMessage };
   }
   if (voter.voterId < 0 || voter.voterDirectoryId === ZERO_UUID)

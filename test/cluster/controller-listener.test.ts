@@ -185,6 +185,22 @@ describe('the controller', () => {
     );
   });
 
+  test('lets only a broker cordon its directories, and any client uncordon them', async () => {
+    const node = await controllerWith();
+    const broker = await brokerOf(node, 1, { 'log.dirs': '/a,/b,/c' });
+    const cordon = async (wire: WireClient, value: string): Promise<number | undefined> => {
+      const configs = [{ name: 'cordoned.log.dirs', configOperation: 0, value }];
+      const resources = [{ resourceType: BROKER, resourceName: '1', configs }];
+      return (await wire.request(IncrementalAlterConfigs, 1, { resources, validateOnly: false })).responses[0]
+        ?.errorCode;
+    };
+    const [direct, ofBroker] = [await connect(node.port), await connect(broker.addresses[0]?.port ?? 0)];
+    expect(await cordon(direct, '/a')).toBe(ErrorCode.INVALID_CONFIG);
+    expect(await cordon(ofBroker, '/a,/b')).toBe(ErrorCode.NONE);
+    expect(await cordon(direct, '/b')).toBe(ErrorCode.NONE);
+    expect(await cordon(direct, '/b,/c')).toBe(ErrorCode.INVALID_CONFIG);
+  });
+
   test('removes expired delegation tokens', async () => {
     const controller = await controllerWith({
       'delegation.token.secret.key': 'made up',

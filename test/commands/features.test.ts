@@ -51,7 +51,7 @@ test('a folder keeps its feature levels until the command in the error message r
 
 test.each([
   ['nope', 'is not a feature'],
-  ['metadata.version=99', 'supports levels 7 to 33'],
+  ['metadata.version=99', 'only supports versions 7-33'],
   ['metadata.version=30', 'downgrade'],
 ])('an upgrade to %s is refused', async (wanted, reason) => {
   const { code, err } = await commandsFor((await broker()).bootstrapServers).run(

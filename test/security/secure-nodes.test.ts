@@ -3,7 +3,7 @@ import { issueCertificate, readLogin, readTlsSettings, secureConnect } from '../
 import { diskFileSystem, systemClock, systemRandom } from '../../src/base/index.ts';
 import { BrokerConfig, standaloneProperties } from '../../src/config/index.ts';
 import { NodeClient } from '../../src/network/index.ts';
-import { CreateTopics, ListGroups } from '../../src/wire/messages/index.ts';
+import { CreateTopics, IncrementalAlterConfigs, ListGroups } from '../../src/wire/messages/index.ts';
 import type { TestBroker } from '../../src/testing/index.ts';
 import { batchOf, broker, client, produceTo } from '../kit/broker.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
@@ -63,34 +63,50 @@ test('a node authenticates again before its session expires', async () => {
   client.close();
 });
 
-test.each(['SSL', 'SASL_SSL'])('a broker with the controller role replicates over %s', async (protocol) => {
-  const environment = { clock: systemClock, random: systemRandom };
-  const authority = issueCertificate({ commonName: 'Test CA', days: 1 }, undefined, environment);
-  const names = { commonName: 'localhost', hosts: ['localhost', '127.0.0.1'], days: 1 };
-  const server = issueCertificate(names, authority, environment);
-  const jaas = 'org.apache.kafka.common.security.plain.PlainLoginModule required';
-  const configs = {
-    'listener.security.protocol.map': `BROKERS:${protocol},CLIENTS:PLAINTEXT,CONTROLLER:PLAINTEXT`,
-    'inter.broker.listener.name': 'BROKERS',
-    'ssl.keystore.type': 'PEM',
-    'ssl.keystore.key': server.keyPem,
-    'ssl.keystore.certificate.chain': server.certificatePem,
-    'ssl.truststore.type': 'PEM',
-    'ssl.truststore.certificates': authority.certificatePem,
-    'sasl.enabled.mechanisms': 'PLAIN',
-    'sasl.mechanism.inter.broker.protocol': 'PLAIN',
-    'listener.name.brokers.plain.sasl.jaas.config': `${jaas} username="node" password="secret" user_node="secret";`,
-  };
-  const own = 'CLIENTS://127.0.0.1:0,BROKERS://127.0.0.1:0';
-  const first = await startBrokerIn(environment, { ...configs, listeners: `${own},CONTROLLER://127.0.0.1:0` });
-  const port = first.broker.openPorts.get('CONTROLLER') ?? 0;
-  const second = await member(2, { port }, { configs: { ...configs, listeners: own } });
-  const wire = await client(second);
-  const assignments = [{ partitionIndex: 0, brokerIds: [2, 1] }];
-  const topics = [{ name: 'orders', numPartitions: -1, replicationFactor: -1, assignments, configs: [] }];
-  await wire.request(CreateTopics, 7, { topics, timeoutMs: 10_000, validateOnly: false });
-  await until(() => second.broker.image().topics.partition('orders', 0)?.leader === 2);
-  expect(await produceTo(wire, 'orders', batchOf(['a']), { acks: -1 })).toMatchObject({ errorCode: 0 });
-  await second.broker.close();
-  await first.broker.close();
-});
+test.each(['SSL', 'SASL_SSL'])(
+  'a broker with the controller role replicates over %s, and refuses keys that would end that',
+  async (protocol) => {
+    const environment = { clock: systemClock, random: systemRandom };
+    const authority = issueCertificate({ commonName: 'Test CA', days: 1 }, undefined, environment);
+    const names = { commonName: 'localhost', hosts: ['localhost', '127.0.0.1'], days: 1 };
+    const server = issueCertificate(names, authority, environment);
+    const jaas = 'org.apache.kafka.common.security.plain.PlainLoginModule required';
+    const configs = {
+      'listener.security.protocol.map': `BROKERS:${protocol},CLIENTS:PLAINTEXT,CONTROLLER:PLAINTEXT`,
+      'inter.broker.listener.name': 'BROKERS',
+      'ssl.keystore.type': 'PEM',
+      'ssl.keystore.key': server.keyPem,
+      'ssl.keystore.certificate.chain': server.certificatePem,
+      'ssl.truststore.type': 'PEM',
+      'ssl.truststore.certificates': authority.certificatePem,
+      'sasl.enabled.mechanisms': 'PLAIN',
+      'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+      'listener.name.brokers.plain.sasl.jaas.config': `${jaas} username="node" password="secret" user_node="secret";`,
+    };
+    const own = 'CLIENTS://127.0.0.1:0,BROKERS://127.0.0.1:0';
+    const first = await startBrokerIn(environment, { ...configs, listeners: `${own},CONTROLLER://127.0.0.1:0` });
+    const port = first.broker.openPorts.get('CONTROLLER') ?? 0;
+    const second = await member(2, { port }, { configs: { ...configs, listeners: own } });
+    const wire = await client(second);
+    const assignments = [{ partitionIndex: 0, brokerIds: [2, 1] }];
+    const topics = [{ name: 'orders', numPartitions: -1, replicationFactor: -1, assignments, configs: [] }];
+    await wire.request(CreateTopics, 7, { topics, timeoutMs: 10_000, validateOnly: false });
+    await until(() => second.broker.image().topics.partition('orders', 0)?.leader === 2);
+    expect(await produceTo(wire, 'orders', batchOf(['a']), { acks: -1 })).toMatchObject({ errorCode: 0 });
+    const replaceBy = async ({ keyPem, certificatePem }: typeof server): Promise<number | undefined> => {
+      const configs = Object.entries({ key: keyPem, 'certificate.chain': certificatePem }).map(([name, value]) => ({
+        name: `listener.name.brokers.ssl.keystore.${name}`,
+        configOperation: 0,
+        value,
+      }));
+      const resources = [{ resourceType: 4, resourceName: '2', configs }];
+      return (await wire.request(IncrementalAlterConfigs, 1, { resources, validateOnly: false })).responses[0]
+        ?.errorCode;
+    };
+    const otherAuthority = issueCertificate({ commonName: 'Test CA', days: 1 }, undefined, environment);
+    expect(await replaceBy(issueCertificate(names, otherAuthority, environment))).toBe(42);
+    expect(await replaceBy(issueCertificate(names, authority, environment))).toBe(0);
+    await second.broker.close();
+    await first.broker.close();
+  },
+);

@@ -21,6 +21,7 @@ const WRONG_ISSUER = ['CERT_SIGNATURE_FAILURE', 'SELF_SIGNED_CERT_IN_CHAIN'];
 export class TrustAnchors {
   /** For the option `ca` of Node. */
   readonly pem: readonly string[];
+  readonly #all: readonly X509Certificate[];
   /** The anchors that OpenSSL may not find. */
   readonly #overlooked: readonly X509Certificate[];
 
@@ -32,6 +33,7 @@ export class TrustAnchors {
     const hasNamesake = ({ subject }: X509Certificate): boolean => bySubject.get(subject)?.length !== 1;
     const hasIssuer = (each: X509Certificate): boolean =>
       bySubject.get(each.issuer)?.some((issuer) => isSignedBy(each, issuer)) === true;
+    this.#all = all;
     this.#overlooked = all.filter((each) => hasNamesake(each) || !hasIssuer(each));
     this.pem = all.map((each) =>
       each.ca && !isSignedBy(each, each)
@@ -43,6 +45,12 @@ export class TrustAnchors {
   /** If not, a peer that OpenSSL refuses must be checked with `accepts`. */
   get isOpenSslEnough(): boolean {
     return this.#overlooked.length === 0;
+  }
+
+  /** Whether the signatures of a chain in PEM lead to an anchor. For checking configs only: it ignores validity and usages. */
+  isAnchorOf(chainPem: string): boolean {
+    const chain = chainPem.split(/(?=-----BEGIN )/).map((pem) => new X509Certificate(pem));
+    return chain.some((each) => this.#all.some((anchor) => anchor.raw.equals(each.raw) || isSignedBy(each, anchor)));
   }
 
   /** Whether a certificate that OpenSSL has refused is an anchor itself, or is signed by one that OpenSSL did not try. */

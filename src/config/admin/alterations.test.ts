@@ -60,7 +60,7 @@ describe('topic configs', () => {
 });
 
 describe('dynamic broker configs', () => {
-  test('cannot change the listeners', () => {
+  test('cannot move a listener', () => {
     expect(validateBrokerConfigs(map({ listeners: 'PLAINTEXT://:1' }), 'broker', broker)).toMatchObject([
       { name: 'listeners', error: 'INVALID_REQUEST' },
     ]);

@@ -8,6 +8,7 @@ import { configSource, type BrokerConfig } from '../effective/broker-config.ts';
 import { brokenRules } from '../effective/broker-rules.ts';
 import { groupBounds, groupTimings } from '../effective/group-bounds.ts';
 import { groupConfig, streamsAssignorNames } from '../effective/group-config.ts';
+import { brokenByListenerChange, STORE_CONFIGS, LISTENER_LIMITS } from './listener-changes.ts';
 import { brokenTopicRules } from './topic-rules.ts';
 
 /** The reason for refusing a change, with Kafka's error code. */
@@ -24,23 +25,20 @@ export function validateTopicConfigs(
   broker: BrokerConfig,
   existing: Properties = new Map(),
 ): AlterationProblem[] {
-  const problems = badValues('topic', topicConfigs, overrides);
+  const problems = badValues('Unknown topic config name', topicConfigs, overrides);
   return as('INVALID_CONFIG', problems.length > 0 ? problems : brokenTopicRules(overrides, broker, existing));
 }
 
 /** Validates all overrides of a group as they would be after the change (GroupConfig.validate). */
 export function validateGroupConfigs(overrides: Properties, broker: BrokerConfig): AlterationProblem[] {
-  const problems = badValues('group', groupConfigs, overrides);
+  const problems = badValues('Unknown group config name', groupConfigs, overrides);
   if (problems.length > 0) return as('INVALID_CONFIG', problems);
   const group = groupConfig(broker, overrides);
   for (const { name, min, max } of groupBounds) {
     const value = group.get(name);
-    const atLeast = min === undefined ? undefined : broker.get(min);
-    const atMost = max === undefined ? Infinity : broker.get(max);
-    if (atLeast !== undefined && value < atLeast) {
-      problems.push({ name, message: `${name} cannot be ${value}: ${min} is ${atLeast}` });
-    }
-    if (value > atMost) problems.push({ name, message: `${name} cannot be ${value}: ${max} is ${atMost}` });
+    const [least, most] = [min && broker.get(min), max && broker.get(max)];
+    if (value >= (least ?? -Infinity) && value <= (most ?? Infinity)) continue;
+    problems.push({ name, message: `${name} must be ${rangeText(least, most)}` });
   }
   const [assignor, assignors] = [group.get(STREAMS_ASSIGNOR), streamsAssignorNames(broker)];
   if (assignor !== null && !assignors.includes(assignor)) {
@@ -49,15 +47,20 @@ export function validateGroupConfigs(overrides: Properties, broker: BrokerConfig
   }
   for (const { session, heartbeat } of groupTimings) {
     if (group.get(session) > group.get(heartbeat)) continue;
-    const message = `${session} (${group.get(session)}) must be more than ${heartbeat} (${group.get(heartbeat)})`;
+    const message = `${session} must be greater than ${heartbeat}`;
     problems.push({ name: session, message });
   }
   return as('INVALID_CONFIG', problems);
 }
 
+function rangeText(least: number | undefined, most: number | undefined): string {
+  if (least === undefined) return `less than or equal to ${most}`;
+  return most === undefined ? `greater than or equal to ${least}` : `in the range ${least} to ${most} inclusive.`;
+}
+
 /** Validates a client metrics subscription (ClientMetricsConfigs.validate). */
 export function validateClientMetricsConfigs(overrides: Properties): AlterationProblem[] {
-  const problems = badValues('client metrics', clientMetricsConfigs, overrides);
+  const problems = badValues('Unknown client metrics configuration', clientMetricsConfigs, overrides);
   return problems.map((problem) => {
     // Kafka uses another error code for an invalid name or interval than for a value that cannot be parsed.
     const text = overrides.get(problem.name)?.trim() ?? '';
@@ -82,9 +85,8 @@ export function validateBrokerConfigs(
   const problems: ConfigProblem[] = [];
   for (const [name, text] of properties) {
     const misplaced = dynamicProblem(name, resource);
-    const parsed = definitionOf(name)?.parse(text);
-    if (misplaced !== undefined) problems.push({ name, message: `${name} ${misplaced}` });
-    else if (parsed !== undefined && 'message' in parsed) problems.push({ ...parsed, name });
+    const message = misplaced === undefined ? definitionOf(name)?.refusal(text) : `${misplaced}: [${name}]`;
+    if (message !== undefined) problems.push({ name, message });
     else if (positiveIfDynamic.has(definitionOf(name)?.name ?? '') && Number(text) === 0)
       problems.push({ name, message: `${name} must be more than 0: clients could not connect to change it again` });
   }
@@ -104,25 +106,8 @@ function brokenByChange(
     clusterDefaults: resource === 'cluster' ? properties : current.layer(configSource.dynamicDefaultBroker),
     brokerOverrides: resource === 'broker' ? properties : current.layer(configSource.dynamicBroker),
   });
-  return [...brokenRules(next), ...abruptThreadChanges(current, next)];
+  return [...brokenRules(next), ...abruptThreadChanges(current, next), ...brokenByListenerChange(current, next)];
 }
-
-/**
- * Key store, trust store and login configs that can change at runtime only with a listener prefix
- * (DynamicBrokerConfig.DYNAMIC_SECURITY_CONFIGS).
- */
-const perListener = new Set<string>([
-  'ssl.keystore.type',
-  'ssl.keystore.location',
-  'ssl.keystore.password',
-  'ssl.keystore.key',
-  'ssl.keystore.certificate.chain',
-  'ssl.key.password',
-  'ssl.truststore.type',
-  'ssl.truststore.location',
-  'ssl.truststore.password',
-  'ssl.truststore.certificates',
-] satisfies BrokerConfigName[]);
 
 /** Configs that can be 0 in the static configs, but not as dynamic ones (ConnectionQuotas.ListenerConnectionQuota). */
 const positiveIfDynamic = new Set<string>([
@@ -130,25 +115,18 @@ const positiveIfDynamic = new Set<string>([
   'max.connection.creation.rate',
 ] satisfies BrokerConfigName[]);
 
-/** Listener configs that can also be set as cluster-wide defaults. */
-const clusterWideForListener = new Set<string>([
-  'max.connections',
-  'max.connection.creation.rate',
-  'num.network.threads',
-] satisfies BrokerConfigName[]);
-
 function dynamicProblem(name: string, resource: 'broker' | 'cluster'): string | undefined {
   const definition = definitionOf(name);
-  const needsBroker = 'can be set for single brokers only';
+  const needsBroker = 'Cannot update these configs at default cluster level, broker id must be specified';
   if (definition?.name !== name) {
     const isForListener = name.startsWith('listener.name.');
-    const isClusterWide = clusterWideForListener.has(definition?.name ?? '');
+    const isClusterWide = LISTENER_LIMITS.has(definition?.name ?? '');
     return isForListener && resource === 'cluster' && !isClusterWide ? needsBroker : undefined;
   }
-  if (definition.scope === 'read-only') return 'cannot change while the broker runs';
-  if (perListener.has(name)) return 'can change only for a listener: listener.name.<listener>.' + name;
+  if (definition.scope === 'read-only') return 'Cannot update these configs dynamically';
+  if (STORE_CONFIGS.has(name))
+    return 'These security configs can be dynamically updated only per-listener using the listener prefix';
   if (resource === 'cluster' && definition.scope === 'per-broker') return needsBroker;
-  if (name === 'listeners') return 'cannot yet change while the broker runs';
   return undefined;
 }
 
@@ -171,10 +149,9 @@ function abruptThreadChanges(current: BrokerConfig, next: BrokerConfig): ConfigP
   for (const name of threadPools) {
     const [before, after] = [current.get(name), next.get(name)];
     if (after <= before * 2 && after >= Math.trunc(before / 2)) continue;
-    problems.push({
-      name,
-      message: `${name} cannot change from ${before} to ${after}: one change can at most double or halve it`,
-    });
+    const limit = after > before ? 'not be greater than double' : 'be at least half';
+    const message = `Dynamic thread count update validation failed for ${name}=${after}, value should ${limit} the current value ${before}`;
+    problems.push({ name, message });
   }
   return problems;
 }
@@ -186,19 +163,19 @@ function abruptThreadChanges(current: BrokerConfig, next: BrokerConfig): ConfigP
 function differingMinIsr(properties: Properties): ConfigProblem[] {
   const name = 'min.insync.replicas';
   if (!properties.has(name)) return [];
-  return [{ name, message: `${name} cannot be set for one broker, but for the cluster or a topic` }];
+  return [{ name, message: `Broker-level ${name} cannot be altered while ELR is enabled.` }];
 }
 
 function badValues(
-  kind: string,
+  unknown: string,
   definitions: ReadonlyMap<string, ConfigDefinition>,
   overrides: Properties,
 ): ConfigProblem[] {
   const problems: ConfigProblem[] = [];
   for (const [name, text] of overrides) {
-    const parsed = definitions.get(name)?.parse(text);
-    if (parsed === undefined) problems.push({ name, message: `there is no ${kind} config called ${name}` });
-    else if ('message' in parsed) problems.push(parsed);
+    const definition = definitions.get(name);
+    const message = definition === undefined ? `${unknown}: ${name}` : definition.refusal(text);
+    if (message !== undefined) problems.push({ name, message });
   }
   return problems;
 }

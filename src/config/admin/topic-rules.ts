@@ -8,7 +8,7 @@ export function brokenTopicRules(overrides: Properties, broker: BrokerConfig, ex
   const problems: ConfigProblem[] = [];
   const [least, most] = [topic.get('min.compaction.lag.ms'), topic.get('max.compaction.lag.ms')];
   if (least > most) {
-    const message = `min.compaction.lag.ms (${least}) must not be more than max.compaction.lag.ms (${most})`;
+    const message = `conflict topic config setting min.compaction.lag.ms (${least}) > max.compaction.lag.ms (${most})`;
     problems.push({ name: 'min.compaction.lag.ms', message });
   }
   if (topic.get('remote.storage.enable')) problems.push(...tieredProblems(topic, broker));

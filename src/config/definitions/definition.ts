@@ -42,6 +42,8 @@ export interface ConfigDefinition<T extends ConfigValue = ConfigValue> {
   readonly supported: boolean;
   readonly doc: string;
   parse(text: string): ParsedConfig<NonNullable<T>> | ConfigProblem;
+  /** The problem of `parse` in the words of Kafka's ConfigDef, for clients; undefined for a valid value. */
+  refusal(text: string): string | undefined;
 }
 
 interface Options {
@@ -84,8 +86,24 @@ export interface ConfigSpec<T extends ConfigValue> {
   readonly define: (name: string) => ConfigDefinition<T>;
 }
 
-/** Returns the value and its canonical text, or the reason why it is invalid: the end of "x cannot be y: …". */
-type Reader<T> = (text: string) => ParsedConfig<T> | string;
+/** Why a value is invalid. */
+interface Invalid {
+  /** The end of "x cannot be y: …". */
+  readonly reason: string;
+  /** The same in Kafka's words, if it has this rule: the end of "Invalid value y for configuration x: …". */
+  readonly forClients?: string;
+  /** The part of the value that Kafka quotes, as it prints it. */
+  readonly quoted?: string;
+  /** Instead of `forClients`, the end of "Configuration 'x' …". */
+  readonly ofList?: string;
+}
+
+/** Returns the value and its canonical text, or why it is invalid. */
+type Reader<T> = (text: string) => ParsedConfig<T> | Invalid;
+
+const shortened = (text: string): string => (text.length > 200 ? `${text.slice(0, 200)}…` : text);
+
+const invalidIf = (reason: string | undefined): Invalid | undefined => (reason === undefined ? undefined : { reason });
 
 function spec<T extends ConfigValue>(
   type: ConfigType,
@@ -97,9 +115,9 @@ function spec<T extends ConfigValue>(
     define(name) {
       const parse = (text: string): ParsedConfig<NonNullable<T>> | ConfigProblem => {
         const parsed = read(text);
-        if (typeof parsed !== 'string') return parsed;
-        const shown = sensitive ? 'the given value' : `'${text.length > 200 ? `${text.slice(0, 200)}…` : text}'`;
-        return { name, message: `${name} cannot be ${shown}: ${parsed}` };
+        if (!('reason' in parsed)) return parsed;
+        const shown = sensitive ? 'the given value' : `'${shortened(text)}'`;
+        return { name, message: `${name} cannot be ${shown}: ${parsed.reason}` };
       };
       // Parsed on first use, because a starting broker needs only few of its configs.
       let initial: ParsedConfig<T | null> | undefined;
@@ -119,6 +137,13 @@ function spec<T extends ConfigValue>(
         supported: options.supported ?? false,
         doc: options.doc,
         parse,
+        refusal(text) {
+          const parsed = read(text);
+          if (!('reason' in parsed)) return undefined;
+          const { reason, forClients = reason, quoted = text, ofList } = parsed;
+          if (ofList !== undefined) return `Configuration '${name}' ${ofList}`;
+          return `Invalid value ${sensitive ? '[hidden]' : shortened(quoted)} for configuration ${name}: ${forClients}`;
+        },
       };
     },
   };
@@ -138,25 +163,36 @@ function readDefault<T>(
 export function boolean(options: Options & WithDefault<boolean>): ConfigSpec<boolean> {
   return spec('boolean', options, (text) => {
     const lower = text.trim().toLowerCase();
-    if (lower !== 'true' && lower !== 'false') return 'it is either true or false';
+    if (lower !== 'true' && lower !== 'false')
+      return { reason: 'it is either true or false', forClients: 'Expected value to be either true or false' };
     return { value: lower === 'true', text: lower };
   });
 }
 
-function outside(value: number, { min, max, or }: NumberOptions): string | undefined {
+function outside({ value, text: quoted }: ParsedConfig<number>, { min, max, or }: NumberOptions): Invalid | undefined {
   const also = or === undefined ? '' : ` (or ${or})`;
   if (value === or) return undefined;
-  if (min !== undefined && !(value >= min)) return `it must be at least ${min}${also}`;
-  if (max !== undefined && !(value <= max)) return `it must be at most ${max}${also}`;
+  if (min !== undefined && !(value >= min))
+    return { reason: `it must be at least ${min}${also}`, forClients: `Value must be at least ${min}${also}`, quoted };
+  if (max !== undefined && !(value <= max))
+    return {
+      reason: `it must be at most ${max}${also}`,
+      forClients: `Value must be no more than ${max}${also}`,
+      quoted,
+    };
   return undefined;
 }
 
 function wholeSpec(type: 'short' | 'int' | 'long', bits: number, options: Loose<NumberOptions>): ConfigSpec<number> {
   return spec(type, options, (text) => {
     const exact = wholeNumber(text.trim(), bits);
-    if (exact === undefined) return `it must be a whole number of ${bits} bits`;
-    const value = Number(exact);
-    return outside(value, options) ?? { value, text: String(exact) };
+    if (exact === undefined)
+      return {
+        reason: `it must be a whole number of ${bits} bits`,
+        forClients: `Not a number of type ${type.toUpperCase()}`,
+      };
+    const parsed = { value: Number(exact), text: String(exact) };
+    return outside(parsed, options) ?? parsed;
   });
 }
 
@@ -179,22 +215,27 @@ export function long(options: Loose<NumberOptions>): ConfigSpec<number | null> {
 export function double(options: NumberOptions & WithDefault<number>): ConfigSpec<number> {
   return spec('double', options, (text) => {
     const trimmed = text.trim();
-    if (!/^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?[fd]?$/i.test(trimmed)) return 'it must be a number';
+    if (!/^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?[fd]?$/i.test(trimmed))
+      return { reason: 'it must be a number', forClients: 'Not a number of type DOUBLE' };
     const value = Number(trimmed.replace(/[fd]$/i, ''));
-    if (!Number.isFinite(value)) return 'it must be a finite number';
-    return outside(value, options) ?? { value, text: canonicalDouble(value) };
+    if (!Number.isFinite(value)) return { reason: 'it must be a finite number' };
+    const parsed = { value, text: canonicalDouble(value) };
+    return outside(parsed, options) ?? parsed;
   });
 }
 
 function stringSpec<V extends string>(type: 'string' | 'class', options: Loose<StringOptions<V>>): ConfigSpec<V> {
   return spec(type, options, (text) => {
     const value = text.trim();
-    if (options.nonEmpty === true && value === '') return 'it must not be empty';
+    if (options.nonEmpty === true && value === '')
+      return { reason: 'it must not be empty', forClients: 'String must be non-empty' };
     if (options.values !== undefined && !includes(options.values, value, options.anyCase ?? false)) {
-      return `it must be one of ${options.values.join(', ')}`;
+      const values = options.values.join(', ');
+      const forClients = `String must be one of${options.anyCase ? ' (case insensitive)' : ''}: ${values}`;
+      return { reason: `it must be one of ${values}`, forClients, quoted: value };
     }
     // `V` is `string` unless `values` is given, and then the value was checked above.
-    return options.check?.(value) ?? { value: value as V, text: value };
+    return invalidIf(options.check?.(value)) ?? { value: value as V, text: value };
   });
 }
 
@@ -231,10 +272,20 @@ export function list(options: Loose<ListOptions<string>>): ConfigSpec<readonly s
     const items = splitList(text);
     const value = options.verbatim === true ? items : [...new Set(items)];
     const invalid = options.values && value.find((item) => !options.values?.includes(item));
-    if (options.nonEmpty === true && value.length === 0) return 'it must not be empty';
-    if (options.verbatim !== true && value.includes('')) return 'an item of the list is empty';
-    if (invalid !== undefined) return `'${invalid}' is not one of ${options.values?.join(', ')}`;
-    return options.check?.(value) ?? { value, text: value.join(',') };
+    const values = options.values?.join(', ');
+    if (options.nonEmpty === true && value.length === 0) {
+      const valid = values === undefined ? 'any non-empty value' : `[${values}]`;
+      return { reason: 'it must not be empty', ofList: `must not be empty. Valid values include: ${valid}` };
+    }
+    if (options.verbatim !== true && value.includes(''))
+      return { reason: 'an item of the list is empty', ofList: 'values must not be empty.' };
+    if (invalid !== undefined)
+      return {
+        reason: `'${invalid}' is not one of ${values}`,
+        forClients: `String must be one of: ${values}`,
+        quoted: invalid,
+      };
+    return invalidIf(options.check?.(value)) ?? { value, text: value.join(',') };
   });
 }
 

@@ -22,7 +22,7 @@ export function createAcls({ image, random }: ControllerContext, { creations }: 
   const results = creations.map(({ resourcePatternType: patternType, ...rest }) => {
     const acl: Acl = { ...rest, patternType };
     const problem = problemOf(acl);
-    if (problem !== undefined) return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: problem };
+    if (problem !== undefined) return refused(ErrorCode.INVALID_REQUEST, problem);
     const refusal = hostRefusal(acl.host, image.features);
     if (refusal !== undefined) return refusal;
     const key = aclKey(acl);
@@ -61,16 +61,17 @@ function hostRefusal(host: string, features: Features): Refusal | undefined {
 
 function problemOf(acl: Acl): string | undefined {
   const { resourceType, resourceName, patternType, principal, host, operation, permissionType } = acl;
-  if (resourceType === ANY_ACL_CODE) return 'the resource type of an ACL must not be ANY';
+  if (resourceType === ANY_ACL_CODE) return 'Invalid resourceType ANY';
   if (patternType !== AclPattern.literal && patternType !== AclPattern.prefixed)
     return 'the pattern type of an ACL must be LITERAL or PREFIXED';
-  if (operation === ANY_ACL_CODE) return 'the operation of an ACL must not be ANY';
+  if (operation === ANY_ACL_CODE) return 'Invalid operation ANY';
   if (permissionType !== AclPermission.allow && permissionType !== AclPermission.deny)
     return 'the permission type of an ACL must be ALLOW or DENY';
-  if (resourceName === '') return 'the resource name is empty';
+  if (resourceName === '') return 'Invalid empty resource name';
   if (resourceType === AclResource.Cluster && resourceName !== CLUSTER_NAME)
-    return `the only name of a CLUSTER resource is ${CLUSTER_NAME}`;
-  if (!principal.includes(':')) return `'${principal}' is no principal: it needs a type, as in User:alice`;
+    return `The only valid name for the CLUSTER resource is ${CLUSTER_NAME}`;
+  if (!principal.includes(':'))
+    return `Could not parse principal from \`${principal}\` (no colon is present separating the principal type from the principal name)`;
   if (!fitsRecord(resourceName, principal, host)) return `a text is longer than ${MAX_TEXT_BYTES} bytes`;
   return undefined;
 }

@@ -47,9 +47,10 @@ function reassign(
 ): MetadataRecord | Refusal | undefined {
   const topic = context.image.topics.byName(name);
   const partition = topic?.partitions[index];
-  if (topic === undefined) return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `there is no topic ${name}`);
+  if (topic === undefined)
+    return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Unable to find a topic named ${name}.`);
   if (partition === undefined)
-    return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `${name} has no partition ${index}`);
+    return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Unable to find partition ${name}:${index}.`);
   const target =
     replicas === null
       ? cancellation(context, topic, partition)
@@ -75,7 +76,7 @@ function cancellation(
   if (before.isUnclean && election !== 'unclean')
     return refused(
       ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-      'the original replicas are not in sync, and unclean leader election is not enabled',
+      `Unable to revert partition assignment for ${topic.name}:${partition.index} because it would require an unclean leader election.`,
     );
   const { replicas, isr } = before;
   return { replicas, isr, addingReplicas: [], removingReplicas: [], election };
@@ -93,7 +94,7 @@ function newAssignment(
   if (!mayChangeReplicationFactor && replicas.length !== count)
     return refused(
       ErrorCode.INVALID_REPLICATION_FACTOR,
-      `the partition has ${count} replicas, the request has ${replicas.length}`,
+      `The replication factor is changed from ${count} to ${replicas.length}`,
     );
   // Replaces a reassignment in progress. Kafka keeps the remaining changes of the earlier one if the new one adds and
   // removes nothing, so that reverting by naming the original replicas would never complete.

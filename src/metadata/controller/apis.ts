@@ -46,6 +46,7 @@ import type {
 } from '../../wire/messages/index.ts';
 import type { Input } from '../../wire/index.ts';
 import type { Principal } from '../principal.ts';
+import type { ConfigRequestOrigin } from './config-rules.ts';
 import type { MutationRequest } from './mutation-quotas.ts';
 
 /** The principal that requests a change of delegation tokens, and the time of the request. */
@@ -67,10 +68,10 @@ export interface ControllerApis {
     response: Input<typeof CreatePartitionsResponse>;
   };
   incrementalAlterConfigs: {
-    request: IncrementalAlterConfigsRequest;
+    request: IncrementalAlterConfigsRequest & ConfigRequestOrigin;
     response: Input<typeof IncrementalAlterConfigsResponse>;
   };
-  alterConfigs: { request: AlterConfigsRequest; response: Input<typeof AlterConfigsResponse> };
+  alterConfigs: { request: AlterConfigsRequest & ConfigRequestOrigin; response: Input<typeof AlterConfigsResponse> };
   alterClientQuotas: { request: AlterClientQuotasRequest; response: Input<typeof AlterClientQuotasResponse> };
   alterUserScramCredentials: {
     request: AlterUserScramCredentialsRequest;

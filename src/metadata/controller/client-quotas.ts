@@ -1,3 +1,4 @@
+import { occurrences } from '../../base/index.ts';
 import { inHashMapOrder, javaHashCode } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { AlterClientQuotasRequest } from '../../wire/messages/index.ts';
@@ -5,6 +6,7 @@ import { quotaEntityKey, type QuotaEntity } from '../client-quotas.ts';
 import { fitsRecord, MAX_TEXT_BYTES, type MetadataRecord } from '../record.ts';
 import type { Answer } from './apis.ts';
 import type { ControllerContext, Decision } from './context.ts';
+import { refused } from './refusal.ts';
 
 type Response = Answer<'alterClientQuotas'>;
 type Op = AlterClientQuotasRequest['entries'][number]['ops'][number];
@@ -46,11 +48,10 @@ export function alterClientQuotas(
     const key = quotaEntityKey(entity);
     const isDuplicate = results.has(key);
     const problem = isDuplicate
-      ? 'the request contains the entity more than once'
-      : (entityProblem(entity) ?? opsProblem(entity, ops));
+      ? `Ignoring duplicate entity ${entityText(named)}`
+      : (entityProblem(entity) ?? opsProblem(entity, named, ops));
     results.set(key, {
-      errorCode: problem === undefined ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST,
-      errorMessage: problem ?? null,
+      ...refused(problem === undefined ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST, problem ?? null),
       entity: named,
     });
     if (problem === undefined) records.push(...changes(image.clientQuotas.of(entity), named, ops));
@@ -70,28 +71,34 @@ function changes(
 }
 
 function entityProblem(entity: QuotaEntity): string | undefined {
-  if (entity.size === 0) return 'the entity is empty';
+  if (entity.size === 0) return 'Invalid empty client quota entity';
   for (const [type, name] of entity) {
-    if (!['user', 'client-id', 'ip'].includes(type)) return `there are no quotas for entities of type '${type}'`;
-    if (name === '') return `the name of the ${type} is empty; use null for the default`;
+    if (!['user', 'client-id', 'ip'].includes(type)) return `Unhandled client quota entity type: ${type}`;
+    if (name === '') return `Empty ${type} not supported`;
     if (name !== null && !fitsRecord(name)) return `the name of the ${type} is longer than ${MAX_TEXT_BYTES} bytes`;
   }
-  return entity.has('ip') && entity.size > 1 ? 'an ip cannot be combined with a user or client-id' : undefined;
+  return entity.has('ip') && entity.size > 1
+    ? 'Invalid quota entity combination, IP entity shouldnot be combined with User or ClientId'
+    : undefined;
 }
 
-function opsProblem(entity: QuotaEntity, ops: readonly Op[]): string | undefined {
+const entityText = (parts: readonly EntityPart[]): string =>
+  `ClientQuotaEntity(entries={${parts.map(({ entityType, entityName }) => `${entityType}=${entityName}`).join(', ')}})`;
+
+function opsProblem(entity: QuotaEntity, parts: readonly EntityPart[], ops: readonly Op[]): string | undefined {
   const keys = entity.has('ip') ? ipKeys : userAndClientKeys;
-  if (new Set(ops.map(({ key }) => key)).size < ops.length) return 'the request contains a quota more than once';
+  for (const [key, times] of occurrences(ops.map(({ key }) => key)))
+    if (times > 1) return `Duplicate quota key ${key} not updating quota for this entity ${entityText(parts)}`;
   for (const { key, value, remove } of ops) {
     // Removing an unknown quota is not an error.
     if (remove) continue;
-    if (!keys.has(key)) return `there is no quota ${key} for this type of entity`;
+    if (!keys.has(key)) return `Invalid configuration key ${key}`;
     if (!Number.isFinite(value)) return `Quota ${key} must be a finite number`;
-    if (value <= 0) return `${key} must be more than 0`;
+    if (value <= 0) return `Quota ${key} must be greater than 0`;
     const most = keys.get(key);
     if (most === undefined) continue;
-    if (value > most) return `${key} must be at most ${most}`;
-    if (Math.abs(value - Math.trunc(value)) > ROUNDING_TOLERANCE) return `${key} must be a whole number`;
+    if (value > most) return `Proposed value for ${key} is too large for ${most === INT_MAX ? 'an INT' : 'a LONG'}.`;
+    if (Math.abs(value - Math.trunc(value)) > ROUNDING_TOLERANCE) return `${key} cannot be a fractional value.`;
   }
   return undefined;
 }

@@ -13,6 +13,12 @@ import { refused, type Refusal } from './refusal.ts';
 
 export const MIN_ISR = 'min.insync.replicas';
 
+/** The way that a request took. */
+export type ConfigRequestOrigin = {
+  /** Whether a client sent it to the controller's listener, so that no broker has validated it. */
+  readonly isDirect?: boolean;
+};
+
 /** Validates all configs that a resource would have after a change; undefined if they are valid. */
 export function configRefusal(
   context: ControllerContext,
@@ -21,7 +27,10 @@ export function configRefusal(
 ): Refusal | undefined {
   for (const [key, value] of after)
     if (!fitsRecord(name, key, value))
-      return refused(ErrorCode.INVALID_CONFIG, `${key.slice(0, 100)} is longer than ${MAX_TEXT_BYTES} bytes`);
+      return refused(
+        ErrorCode.INVALID_CONFIG,
+        `The configuration value cannot be added because it exceeds the maximum value size of ${MAX_TEXT_BYTES} bytes.`,
+      );
   const [problem] = problemsOf(context, { type, name }, after);
   return problem === undefined ? undefined : refused(ErrorCode[problem.error], problem.message);
 }

@@ -3,10 +3,11 @@ import { brokerConfigs, topicConfigs, type ConfigDefinition } from '../../config
 import { ErrorCode } from '../../wire/index.ts';
 import type { AlterConfigsRequest, IncrementalAlterConfigsRequest } from '../../wire/messages/index.ts';
 import { ConfigResourceType } from '../configs.ts';
+import { METADATA_VERSION, missingFeature } from '../features.ts';
 import { CORDONED_DIRECTORIES_LEVEL, type MetadataRecord } from '../record.ts';
 import { topicNameProblem } from '../topic-name.ts';
 import type { Answer } from './apis.ts';
-import { configRefusal, MIN_ISR } from './config-rules.ts';
+import { configRefusal, MIN_ISR, type ConfigRequestOrigin } from './config-rules.ts';
 import type { ControllerContext, Decision } from './context.ts';
 import { refused, type Refusal } from './refusal.ts';
 
@@ -14,6 +15,8 @@ type IncrementalResponse = Answer<'incrementalAlterConfigs'>;
 type LegacyResponse = Answer<'alterConfigs'>;
 
 const Operation = { set: 0, delete: 1, append: 2, subtract: 3 } as const;
+
+const CORDONED = 'cordoned.log.dirs';
 
 interface Resource {
   readonly resourceType: number;
@@ -29,7 +32,7 @@ export type Changes = ReadonlyMap<string, string | null>;
  */
 export function incrementalAlterConfigs(
   context: ControllerContext,
-  request: IncrementalAlterConfigsRequest,
+  request: IncrementalAlterConfigsRequest & ConfigRequestOrigin,
 ): Decision<IncrementalResponse> {
   return alter(context, request, (resource) =>
     incrementalChanges(resource, context.image.configs.of(resource.resourceType, resource.resourceName)),
@@ -41,10 +44,8 @@ export function incrementalChanges(
   { resourceType, configs }: IncrementalAlterConfigsRequest['resources'][number],
   now: ReadonlyMap<string, string>,
 ): Changes | Refusal {
-  if (new Set(configs.map(({ name }) => name)).size < configs.length)
-    return refused(ErrorCode.INVALID_REQUEST, 'the request contains a config more than once');
-  const missing = configs.find(({ configOperation: op, value }) => op !== Operation.delete && value === null);
-  if (missing !== undefined) return refused(ErrorCode.INVALID_REQUEST, `${missing.name} needs a value`);
+  const malformed = malformedChanges(configs);
+  if (malformed !== undefined) return malformed;
   const changes = new Map<string, string | null>();
   for (const { name, configOperation, value } of configs) {
     switch (configOperation) {
@@ -57,7 +58,10 @@ export function incrementalChanges(
       case Operation.append:
       case Operation.subtract: {
         if (definitionsOf(resourceType)?.get(name)?.type !== 'list')
-          return refused(ErrorCode.INVALID_CONFIG, `${name} is not a list: APPEND and SUBTRACT do not apply`);
+          return refused(
+            ErrorCode.INVALID_CONFIG,
+            `Can't ${configOperation === Operation.append ? 'APPEND' : 'SUBTRACT'} to key ${name} because its type is not LIST.`,
+          );
         const items = (value ?? '').split(',');
         const before = listOf(resourceType, name, now.get(name));
         const after =
@@ -74,8 +78,27 @@ export function incrementalChanges(
   return changes;
 }
 
+/** The error for changes that name a config twice or lack a value. */
+export function malformedChanges(
+  configs: readonly { readonly name: string; readonly value: string | null; readonly configOperation?: number }[],
+): Refusal | undefined {
+  if (new Set(configs.map(({ name }) => name)).size < configs.length)
+    return refused(ErrorCode.INVALID_REQUEST, 'Error due to duplicate config keys');
+  const missing = configs.filter(
+    ({ configOperation, value }) => configOperation !== Operation.delete && value === null,
+  );
+  if (missing.length === 0) return undefined;
+  return refused(
+    ErrorCode.INVALID_REQUEST,
+    `Null value not supported for : ${missing.map(({ name }) => name).join(', ')}`,
+  );
+}
+
 /** AlterConfigs, the older API: it removes the configs that the request omits. */
-export function alterConfigs(context: ControllerContext, request: AlterConfigsRequest): Decision<LegacyResponse> {
+export function alterConfigs(
+  context: ControllerContext,
+  request: AlterConfigsRequest & ConfigRequestOrigin,
+): Decision<LegacyResponse> {
   return alter(context, request, (resource) =>
     replacingChanges(resource, context.image.configs.of(resource.resourceType, resource.resourceName)),
   );
@@ -86,10 +109,8 @@ export function replacingChanges(
   { configs }: AlterConfigsRequest['resources'][number],
   now: ReadonlyMap<string, string>,
 ): Changes | Refusal {
-  if (new Set(configs.map(({ name }) => name)).size < configs.length)
-    return refused(ErrorCode.INVALID_REQUEST, 'the request contains a config more than once');
-  const missing = configs.find(({ value }) => value === null);
-  if (missing !== undefined) return refused(ErrorCode.INVALID_REQUEST, `${missing.name} needs a value`);
+  const malformed = malformedChanges(configs);
+  if (malformed !== undefined) return malformed;
   const changes = new Map<string, string | null>();
   for (const name of now.keys()) changes.set(name, null);
   for (const { name, value } of configs) changes.set(name, value);
@@ -98,7 +119,11 @@ export function replacingChanges(
 
 function alter<R extends Resource>(
   context: ControllerContext,
-  { resources, validateOnly }: { readonly resources: readonly R[]; readonly validateOnly: boolean },
+  {
+    resources,
+    validateOnly,
+    isDirect = false,
+  }: { readonly resources: readonly R[]; readonly validateOnly: boolean } & ConfigRequestOrigin,
   changesOf: (resource: R) => Changes | Refusal,
 ): Decision<{ responses: (Refusal & Resource)[] }> {
   const records: MetadataRecord[] = [];
@@ -108,8 +133,8 @@ function alter<R extends Resource>(
     const { resourceType, resourceName } = resource;
     const outcome =
       times.get(keyOf(resource)) === 1
-        ? alterResource(context, resource, changesOf)
-        : refused(ErrorCode.INVALID_REQUEST, 'the request contains the resource more than once');
+        ? alterResource(context, resource, changesOf, isDirect)
+        : refused(ErrorCode.INVALID_REQUEST, 'Each resource must appear at most once.');
     if (!Array.isArray(outcome)) return { ...outcome, resourceType, resourceName };
     records.push(...outcome);
     return { errorCode: ErrorCode.NONE, errorMessage: null, resourceType, resourceName };
@@ -121,6 +146,7 @@ function alterResource<R extends Resource>(
   context: ControllerContext,
   resource: R,
   changesOf: (resource: R) => Changes | Refusal,
+  isDirect: boolean,
 ): MetadataRecord[] | Refusal {
   const { resourceType, resourceName } = resource;
   const resourceRefusal = resourceProblem(resource);
@@ -135,19 +161,18 @@ function alterResource<R extends Resource>(
       if (resourceName !== '')
         return refused(
           ErrorCode.INVALID_CONFIG,
-          'min.insync.replicas cannot be set for one broker while ELR is enabled',
+          'Broker-level min.insync.replicas cannot be altered while ELR is enabled.',
         );
       if (value === null)
         return refused(
           ErrorCode.INVALID_CONFIG,
-          'min.insync.replicas of the cluster cannot be removed while ELR is enabled',
+          'Cluster-level min.insync.replicas cannot be removed while ELR is enabled.',
         );
     }
-    if (name === 'cordoned.log.dirs' && resourceType === ConfigResourceType.broker && !context.canCordon)
-      return refused(
-        ErrorCode.INVALID_CONFIG,
-        `cordoned.log.dirs needs metadata.version ${CORDONED_DIRECTORIES_LEVEL} or higher; \`ottla cluster features upgrade\` raises it`,
-      );
+    if (name === CORDONED && resourceType === ConfigResourceType.broker) {
+      const refusal = cordonRefusal(context, now.get(name), value, isDirect);
+      if (refusal !== undefined) return refusal;
+    }
     if (value === null) after.delete(name);
     else after.set(name, value);
     // A broker reloads the files that a config names, such as a key store, even if the value is unchanged.
@@ -157,11 +182,33 @@ function alterResource<R extends Resource>(
   const problem = configRefusal(context, { type: resourceType, name: resourceName }, after);
   if (problem !== undefined) return problem;
   if (resourceType === ConfigResourceType.topic && context.image.topics.byName(resourceName) === undefined)
-    return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `there is no topic ${resourceName}`);
+    return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `The topic '${resourceName}' does not exist.`);
   if (resourceType === ConfigResourceType.broker && resourceName !== '' && !isNode(context, Number(resourceName)))
-    return refused(ErrorCode.BROKER_ID_NOT_REGISTERED, `there is no node with id ${resourceName}`);
+    return refused(ErrorCode.BROKER_ID_NOT_REGISTERED, `No node with id ${resourceName} found.`);
   records.push(...elrResets(context, resource, changes));
   return records;
+}
+
+/** A controller does not know the paths of a broker's directories, so a client that bypasses the broker can only uncordon some. */
+function cordonRefusal(
+  { image }: ControllerContext,
+  before: string | undefined,
+  after: string | null,
+  isDirect: boolean,
+): Refusal | undefined {
+  const advice = missingFeature(image.features, METADATA_VERSION, CORDONED_DIRECTORIES_LEVEL);
+  if (advice !== undefined)
+    return refused(
+      ErrorCode.INVALID_CONFIG,
+      `The ${CORDONED} configuration value cannot be set because it requires metadata.version >= 4.3-IV0. ${advice}`,
+    );
+  const cordoned = new Set(listOf(ConfigResourceType.broker, CORDONED, before));
+  if (!isDirect || listOf(ConfigResourceType.broker, CORDONED, after ?? '').every((path) => cordoned.has(path)))
+    return undefined;
+  return refused(
+    ErrorCode.INVALID_CONFIG,
+    `When updating ${CORDONED} via controllers,  the new value must be a subset of the current configuration value.`,
+  );
 }
 
 /** Controllers have configs too. */
@@ -187,20 +234,22 @@ function resourceProblem({ resourceType, resourceName }: Resource): Refusal | un
     case ConfigResourceType.topic:
       return topicProblem(resourceName);
     case ConfigResourceType.group:
-      return resourceName === '' ? refused(ErrorCode.INVALID_REQUEST, 'the group id is empty') : undefined;
+      return resourceName === ''
+        ? refused(ErrorCode.INVALID_REQUEST, 'Default group resources are not allowed.')
+        : undefined;
     case ConfigResourceType.clientMetrics:
-      return resourceName === '' ? refused(ErrorCode.INVALID_REQUEST, 'the subscription name is empty') : undefined;
+      return resourceName === '' ? refused(ErrorCode.INVALID_REQUEST, "Subscription name can't be empty") : undefined;
     case ConfigResourceType.broker:
       return /^\d*$/.test(resourceName)
         ? undefined
-        : refused(ErrorCode.INVALID_REQUEST, `'${resourceName}' is not a broker id`);
+        : refused(ErrorCode.INVALID_REQUEST, `Node id must be an integer, but it is: ${resourceName}`);
     default:
-      return refused(ErrorCode.INVALID_REQUEST, `configs of resource type ${resourceType} are not supported`);
+      return refused(ErrorCode.INVALID_REQUEST, `Unknown resource type ${resourceType}`);
   }
 }
 
 function topicProblem(name: string): Refusal | undefined {
-  if (name === '') return refused(ErrorCode.INVALID_REQUEST, 'the topic name is empty');
+  if (name === '') return refused(ErrorCode.INVALID_REQUEST, 'Default topic resources are not allowed.');
   const problem = topicNameProblem(name);
   return problem === undefined ? undefined : refused(ErrorCode.INVALID_TOPIC_EXCEPTION, problem);
 }

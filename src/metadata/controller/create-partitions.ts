@@ -37,7 +37,7 @@ export function createPartitions(
   const results: Response['results'][number][] = twice.map((name) => ({
     name,
     errorCode: ErrorCode.INVALID_REQUEST,
-    errorMessage: `the request contains ${name} more than once`,
+    errorMessage: 'Duplicate topic name.',
   }));
   for (const topic of distinct) {
     const { name } = topic;
@@ -67,17 +67,17 @@ function addPartitions(
   const topic = context.image.topics.byName(name);
   if (topic === undefined) return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, null);
   const before = topic.partitions.length;
-  if (count === before) return refused(ErrorCode.INVALID_PARTITIONS, `${name} already has ${before} partitions`);
+  if (count === before) return refused(ErrorCode.INVALID_PARTITIONS, `Topic already has ${before} partition(s).`);
   if (count < before)
     return refused(
       ErrorCode.INVALID_PARTITIONS,
-      `${name} has ${before} partitions, which cannot be reduced to ${count}`,
+      `The topic ${name} currently has ${before} partition(s); ${count} would not be an increase.`,
     );
   const additional = count - before;
   if (assignments !== null && assignments.length !== additional)
     return refused(
       ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-      `the request adds ${additional} partitions, but has ${assignments.length} assignments`,
+      `Attempted to add ${additional} additional partition(s), but only ${assignments.length} assignment(s) were specified.`,
     );
   const quotaProblem = quota.take(context, additional);
   if (quotaProblem !== undefined) return quotaProblem;
@@ -85,7 +85,7 @@ function addPartitions(
   const placed =
     assignments === null
       ? placeReplicas(context, additional, replicationFactor)
-      : chosenReplicas(context, assignments, replicationFactor);
+      : chosenReplicas(context, before, assignments, replicationFactor);
   if ('errorCode' in placed) return placed;
   return placed.map((replicas, place) => ({
     type: 'PartitionRecord',
@@ -95,11 +95,12 @@ function addPartitions(
 
 function chosenReplicas(
   context: ControllerContext,
+  firstPartition: number,
   assignments: NonNullable<RequestedTopic['assignments']>,
   replicationFactor: number,
 ): (readonly number[])[] | Refusal {
-  for (const { brokerIds } of assignments) {
-    const problem = assignmentProblem(context, brokerIds, replicationFactor);
+  for (const [place, { brokerIds }] of assignments.entries()) {
+    const problem = assignmentProblem(context, firstPartition + place, brokerIds, replicationFactor);
     if (problem !== undefined) return problem;
   }
   return assignments.map(({ brokerIds }) => brokerIds);

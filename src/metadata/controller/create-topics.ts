@@ -49,11 +49,11 @@ export function createTopics(
   }
   const duplicates = [...times.keys()]
     .filter((name) => (times.get(name) ?? 0) > 1)
-    .map((name) => failure(name, refused(ErrorCode.INVALID_REQUEST, `the request contains ${name} more than once`)));
+    .map((name) => failure(name, refused(ErrorCode.INVALID_REQUEST, 'Duplicate topic name.')));
   const quota = context.mutationQuotas.of(request);
   const begun = { validateOnly: request.validateOnly, left: once, created: [], failed: [], duplicates, quota };
   if (!isTooLarge(context, once)) return createNextTopics(context, begun);
-  const tooMany = `a request creates at most ${MAX_RECORDS_PER_REQUEST} topics, configs and partitions`;
+  const tooMany = 'Excessively large number of partitions per request.';
   const failed = request.topics.map(({ name }) => failure(name, refused(ErrorCode.POLICY_VIOLATION, tooMany)));
   return { records: [], response: { topics: failed } };
 }
@@ -112,10 +112,13 @@ function createTopic(context: ControllerContext, topic: RequestedTopic, quota: M
   const nameProblem = nameRefusal(context, name);
   if (nameProblem !== undefined) return nameProblem;
   const configs = new Map<string, string>();
+  const withoutValue: string[] = [];
   for (const { name: key, value } of topic.configs) {
-    if (value === null) return refused(ErrorCode.INVALID_CONFIG, `${key} has no value`);
-    configs.set(key, value);
+    if (value === null) withoutValue.push(key);
+    else configs.set(key, value);
   }
+  if (withoutValue.length > 0)
+    return refused(ErrorCode.INVALID_CONFIG, `Null value not supported for topic configs: ${withoutValue.join(',')}`);
   const configProblem = configRefusal(context, { type: ConfigResourceType.topic, name }, configs);
   if (configProblem !== undefined) return configProblem;
   const assignment = topic.assignments.length > 0 ? chosenReplicas(context, topic) : spreadReplicas(context, topic);
@@ -156,14 +159,15 @@ function describedConfigs(context: ControllerContext, configs: ReadonlyMap<strin
 }
 
 function nameRefusal({ image }: ControllerContext, name: string): Refusal | undefined {
-  if (name === METADATA_TOPIC) return refused(ErrorCode.INVALID_REQUEST, `${name} is reserved for the metadata log`);
+  if (name === METADATA_TOPIC)
+    return refused(ErrorCode.INVALID_REQUEST, `Creation of internal topic ${name} is prohibited.`);
   const problem = topicNameProblem(name);
   if (problem !== undefined) return refused(ErrorCode.INVALID_TOPIC_EXCEPTION, problem);
   if (image.topics.byName(name) !== undefined)
-    return refused(ErrorCode.TOPIC_ALREADY_EXISTS, `the topic ${name} already exists`);
+    return refused(ErrorCode.TOPIC_ALREADY_EXISTS, `Topic '${name}' already exists.`);
   const other = image.topics.collidingWith(name);
   if (other === undefined) return undefined;
-  return refused(ErrorCode.INVALID_TOPIC_EXCEPTION, `${name} and the topic ${other} would have the same metric names`);
+  return refused(ErrorCode.INVALID_TOPIC_EXCEPTION, `Topic '${name}' collides with existing topic: ${other}`);
 }
 
 function newTopicId({ image, random }: ControllerContext): string {
@@ -175,15 +179,24 @@ function newTopicId({ image, random }: ControllerContext): string {
 
 function chosenReplicas(context: ControllerContext, topic: RequestedTopic): (readonly number[])[] | Refusal {
   if (topic.replicationFactor !== -1)
-    return refused(ErrorCode.INVALID_REQUEST, 'with assignments, the replication factor must be -1');
+    return refused(
+      ErrorCode.INVALID_REQUEST,
+      'A manual partition assignment was specified, but replication factor was not set to -1.',
+    );
   if (topic.numPartitions !== -1)
-    return refused(ErrorCode.INVALID_REQUEST, 'with assignments, the number of partitions must be -1');
+    return refused(
+      ErrorCode.INVALID_REQUEST,
+      'A manual partition assignment was specified, but numPartitions was not set to -1.',
+    );
   const byIndex = new Map<number, readonly number[]>();
   let replicaCount: number | undefined;
   for (const { partitionIndex, brokerIds } of topic.assignments) {
     if (byIndex.has(partitionIndex))
-      return refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, `partition ${partitionIndex} is assigned twice`);
-    const problem = assignmentProblem(context, brokerIds, replicaCount);
+      return refused(
+        ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+        `Found multiple manual partition assignments for partition ${partitionIndex}`,
+      );
+    const problem = assignmentProblem(context, partitionIndex, brokerIds, replicaCount);
     if (problem !== undefined) return problem;
     replicaCount = brokerIds.length;
     byIndex.set(partitionIndex, brokerIds);
@@ -192,7 +205,10 @@ function chosenReplicas(context: ControllerContext, topic: RequestedTopic): (rea
   for (let index = 0; index < byIndex.size; index++) {
     const replicas = byIndex.get(index);
     if (replicas === undefined)
-      return refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, `the assignments have no partition ${index}`);
+      return refused(
+        ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+        'partitions should be a consecutive 0-based integer sequence',
+      );
     assignment.push(replicas);
   }
   return assignment;
@@ -203,14 +219,13 @@ function spreadReplicas(context: ControllerContext, topic: RequestedTopic): (rea
   if (replicationFactor < -1 || replicationFactor === 0)
     return refused(
       ErrorCode.INVALID_REPLICATION_FACTOR,
-      'the replication factor must be at least 1, or -1 for the default',
+      'Replication factor must be larger than 0, or -1 to use the default value.',
     );
   if (numPartitions < -1 || numPartitions === 0)
-    return refused(ErrorCode.INVALID_PARTITIONS, 'the number of partitions must be at least 1, or -1 for the default');
+    return refused(ErrorCode.INVALID_PARTITIONS, 'Number of partitions was set to an invalid non-positive value.');
   const { config } = context;
-  return placeReplicas(
-    context,
-    numPartitions === -1 ? config.get('num.partitions') : numPartitions,
-    replicationFactor === -1 ? config.get('default.replication.factor') : replicationFactor,
-  );
+  const replicas = replicationFactor === -1 ? config.get('default.replication.factor') : replicationFactor;
+  const placed = placeReplicas(context, numPartitions === -1 ? config.get('num.partitions') : numPartitions, replicas);
+  if (!('errorCode' in placed)) return placed;
+  return refused(placed.errorCode, `Unable to replicate the partition ${replicas} time(s): ${placed.errorMessage}`);
 }

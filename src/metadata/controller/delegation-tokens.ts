@@ -7,6 +7,7 @@ import type {
   RenewDelegationTokenRequest,
 } from '../../wire/messages/index.ts';
 import type { DelegationToken } from '../delegation-tokens.ts';
+import { METADATA_VERSION } from '../features.ts';
 import { principalText } from '../principal.ts';
 import { fitsRecord } from '../record.ts';
 import type { Answer, TokenRequest } from './apis.ts';
@@ -17,10 +18,12 @@ export const tokenHmac = (tokenId: string, secretKey: string): Buffer =>
   createHmac('sha512', secretKey).update(tokenId).digest();
 
 const USER = 'User';
+/** The level of metadata.version that added the records of tokens: 3.6-IV2. */
+const TOKENS_LEVEL = 14;
 
 /** CreateDelegationToken (DelegationTokenControlManager). */
 export function createDelegationToken(
-  { config, random }: ControllerContext,
+  { config, image, random }: ControllerContext,
   request: CreateDelegationTokenRequest & TokenRequest,
 ): Decision<Answer<'createDelegationToken'>> {
   const { requester, nowMs, ownerPrincipalName, ownerPrincipalType, renewers, maxLifetimeMs } = request;
@@ -41,6 +44,8 @@ export function createDelegationToken(
   const secretKey = config.get('delegation.token.secret.key');
   if (secretKey === null)
     return { records: [], response: { ...response, errorCode: ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED } };
+  if ((image.features.get(METADATA_VERSION) ?? 0) < TOKENS_LEVEL)
+    return { records: [], response: { ...response, errorCode: ErrorCode.UNSUPPORTED_VERSION } };
   if (renewers.some(({ principalType }) => principalType !== USER))
     return { records: [], response: { ...response, errorCode: ErrorCode.INVALID_PRINCIPAL_TYPE } };
   const longest = config.get('delegation.token.max.lifetime.ms');

@@ -49,23 +49,25 @@ export function deleteTopics(
     const { name, topicId } = one;
     const hasId = topicId !== ZERO_UUID;
     if (name === null && !hasId) {
-      failed.push(failure(one, ErrorCode.INVALID_REQUEST, 'the request contains neither a name nor an id'));
+      failed.push(failure(one, ErrorCode.INVALID_REQUEST, 'Neither topic name nor id were specified.'));
     } else if (name !== null && hasId) {
-      failed.push(failure(one, ErrorCode.INVALID_REQUEST, 'the request must contain a name or an id, not both'));
+      failed.push(failure(one, ErrorCode.INVALID_REQUEST, 'You may not specify both topic name and topic id.'));
     } else if ((times.get(keyOf(one)) ?? 0) > 1) {
       if (!reported.has(keyOf(one)))
-        failed.push(failure(one, ErrorCode.INVALID_REQUEST, 'the request contains the topic more than once'));
+        failed.push(failure(one, ErrorCode.INVALID_REQUEST, `Duplicate topic ${hasId ? 'id' : 'name'}.`));
       reported.add(keyOf(one));
     } else if (name !== null) {
       const topic = topics.byName(name);
       if (topic === undefined) {
-        failed.push(failure(one, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `there is no topic ${name}`));
+        failed.push(
+          failure(one, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'This server does not host this topic-partition.'),
+        );
       } else if (times.has(topic.id)) {
         failed.push(
           failure(
             { name, topicId: topic.id },
             ErrorCode.INVALID_REQUEST,
-            'the request contains the topic by name and by id',
+            'The provided topic name maps to an ID that was already supplied.',
           ),
         );
       } else {
@@ -74,7 +76,7 @@ export function deleteTopics(
     } else {
       const topic = topics.byId(topicId);
       if (topic === undefined)
-        failed.push(failure(one, ErrorCode.UNKNOWN_TOPIC_ID, `there is no topic with id ${topicId}`));
+        failed.push(failure(one, ErrorCode.UNKNOWN_TOPIC_ID, 'This server does not host this topic ID.'));
       else if (times.get(keyOf({ name: topic.name, topicId: ZERO_UUID })) !== 1) remove(topic);
     }
   }

@@ -5,6 +5,7 @@ import { NO_LEADER } from '../topics.ts';
 import type { Answer } from './apis.ts';
 import type { ControllerContext, Decision } from './context.ts';
 import { changePartition } from './partition-change.ts';
+import { refused } from './refusal.ts';
 
 type Response = Answer<'electLeaders'>;
 type PartitionResult = Response['replicaElectionResults'][number]['partitionResult'][number];
@@ -45,9 +46,7 @@ function unknownType({ electionType, topicPartitions }: ElectLeadersRequest): De
   const { INVALID_REQUEST } = ErrorCode;
   const replicaElectionResults = (topicPartitions ?? []).map(({ topic, partitions }) => ({
     topic,
-    partitionResult: partitions.map((index) =>
-      failed(index, INVALID_REQUEST, `there is no election type ${electionType}`),
-    ),
+    partitionResult: partitions.map((index) => failed(index, INVALID_REQUEST, `Unknown election type ${electionType}`)),
   }));
   return { records: [], response: { errorCode: INVALID_REQUEST, replicaElectionResults } };
 }
@@ -61,22 +60,22 @@ function electLeader(
 ): PartitionResult {
   const topic = context.image.topics.byName(topicName);
   const partition = topic?.partitions[index];
-  if (topic === undefined) return failed(index, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `there is no topic ${topicName}`);
+  if (topic === undefined) return failed(index, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `No such topic as ${topicName}`);
   if (partition === undefined)
-    return failed(index, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `${topicName} has no partition ${index}`);
+    return failed(index, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `No such partition as ${topicName}-${index}`);
   const isNeeded =
     election === 'preferred' ? partition.leader !== partition.replicas[0] : partition.leader === NO_LEADER;
-  if (!isNeeded) return failed(index, ErrorCode.ELECTION_NOT_NEEDED, 'the partition has a suitable leader already');
+  if (!isNeeded) return failed(index, ErrorCode.ELECTION_NOT_NEEDED, 'Leader election not needed for topic partition.');
   const isAcceptable = (id: number): boolean => context.isActive(id);
   const record = changePartition(context, topic, partition, { election, isAcceptable });
   if (record === undefined)
     return election === 'preferred'
-      ? failed(index, ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, 'the preferred leader is not in sync or not available')
-      : failed(index, ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, 'no eligible replica is available');
+      ? failed(index, ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, 'The preferred leader was not available.')
+      : failed(index, ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, 'Eligible topic partition leaders are not available.');
   records.push(record);
   return { partitionId: index, errorCode: ErrorCode.NONE, errorMessage: null };
 }
 
 function failed(partitionId: number, errorCode: number, errorMessage: string): PartitionResult {
-  return { partitionId, errorCode, errorMessage };
+  return { partitionId, ...refused(errorCode, errorMessage) };
 }

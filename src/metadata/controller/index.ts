@@ -1,5 +1,5 @@
 export type { ControllerApi, ControllerApis, ControllerReply, ControllerRequest } from './apis.ts';
-export { incrementalChanges, replacingChanges } from './configs.ts';
+export { incrementalChanges, malformedChanges, replacingChanges } from './configs.ts';
 export {
   controllerMachine,
   type ControllerInput,

@@ -18,11 +18,15 @@ export function placeReplicas(
     (broker) => (broker.fenced || !broker.inControlledShutdown) && acceptsReplicas(broker),
   );
   if (usable.every(({ fenced }) => fenced))
-    return refused(ErrorCode.INVALID_REPLICATION_FACTOR, 'no broker is available for a replica');
+    return refused(
+      ErrorCode.INVALID_REPLICATION_FACTOR,
+      'All brokers are currently fenced, or have all their log directories cordoned.',
+    );
   if (replicationFactor > usable.length)
     return refused(
       ErrorCode.INVALID_REPLICATION_FACTOR,
-      `${replicationFactor} replicas need as many brokers; ${usable.length} are available`,
+      `The target replication factor of ${replicationFactor} cannot be reached because only ${usable.length} broker(s) are ` +
+        'registered or some brokers have all their log directories cordoned.',
     );
   const placement = new StripedPlacement(usable, context.random);
   return Array.from({ length: partitionCount }, () => placement.next(replicationFactor));
@@ -31,12 +35,16 @@ export function placeReplicas(
 /** Validates the requested replicas of a new partition. */
 export function assignmentProblem(
   context: ControllerContext,
+  partition: number,
   replicas: readonly number[],
   expectedCount: number | undefined,
 ): Refusal | undefined {
   const problem = chosenBrokersProblem(context, replicas, expectedCount);
   if (problem !== undefined || replicas.some((id) => context.isActive(id))) return problem;
-  return refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, 'all brokers of the assignment are fenced');
+  return refused(
+    ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+    `All brokers specified in the manual partition assignment for partition ${partition} are fenced or in controlled shutdown.`,
+  );
 }
 
 /** Validates a requested list of brokers. */
@@ -45,20 +53,20 @@ export function chosenBrokersProblem(
   replicas: readonly number[],
   expectedCount: number | undefined,
 ): Refusal | undefined {
-  const problem = (message: string): Refusal => refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
-  if (replicas.length === 0) return problem('the assignment has no brokers');
-  for (const id of replicas) {
+  const includes = (what: string): Refusal =>
+    refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, `The manual partition assignment includes ${what}.`);
+  if (replicas.length === 0) return includes('an empty replica list');
+  const sorted = [...replicas].sort((one, other) => one - other);
+  for (const [at, id] of sorted.entries()) {
     const broker = context.image.brokers.get(id);
-    if (broker === undefined) return problem(`broker ${id} is not registered`);
-    if (!acceptsReplicas(broker))
-      return problem(
-        `The manual partition assignment includes broker ${id}, but all its log directories are cordoned.`,
-      );
+    if (broker === undefined) return includes(`broker ${id}, but no such broker is registered`);
+    if (!acceptsReplicas(broker)) return includes(`broker ${id}, but all its log directories are cordoned`);
+    if (id === sorted[at - 1]) return includes(`the broker ${id} more than once`);
   }
-  if (new Set(replicas).size < replicas.length) return problem('the assignment contains a broker more than once');
-  if (expectedCount !== undefined && replicas.length !== expectedCount)
-    return problem(`the assignment has ${replicas.length} replicas; the other partitions have ${expectedCount}`);
-  return undefined;
+  if (expectedCount === undefined || replicas.length === expectedCount) return undefined;
+  return includes(
+    `a partition with ${replicas.length} replica(s), but this is not consistent with previous partitions, which have ${expectedCount} replica(s)`,
+  );
 }
 
 /** A new partition: the replicas on active brokers are in sync, and the first of them is the leader. */

@@ -2,6 +2,7 @@ import { createHash, createHmac } from 'node:crypto';
 import { occurrences } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { AlterUserScramCredentialsRequest } from '../../wire/messages/index.ts';
+import { METADATA_VERSION } from '../features.ts';
 import { fitsRecord, MAX_TEXT_BYTES, type MetadataRecord } from '../record.ts';
 import { ScramMechanism } from '../scram-credentials.ts';
 import type { Answer } from './apis.ts';
@@ -12,6 +13,8 @@ type Response = Answer<'alterUserScramCredentials'>;
 type Deletion = AlterUserScramCredentialsRequest['deletions'][number];
 type Upsertion = AlterUserScramCredentialsRequest['upsertions'][number];
 
+/** The level of metadata.version that added the records of credentials: 3.5-IV2. */
+const SCRAM_LEVEL = 11;
 const MIN_ITERATIONS = 4096;
 const MAX_ITERATIONS = 16_384;
 
@@ -28,15 +31,18 @@ export function alterUserScramCredentials(
   { image }: ControllerContext,
   { deletions, upsertions }: AlterUserScramCredentialsRequest,
 ): Decision<Response> {
+  const isSupported = (image.features.get(METADATA_VERSION) ?? 0) >= SCRAM_LEVEL;
   const times = occurrences([...deletions, ...upsertions].map(({ name }) => name));
   const outcomes = new Map<string, Refusal | MetadataRecord>();
   const settle = (name: string, outcome: () => Refusal | MetadataRecord): void => {
     const isDuplicate = (times.get(name) ?? 0) > 1;
     const refusal = refused(
       ErrorCode.DUPLICATE_RESOURCE,
-      `the request changes the credentials of ${name} more than once`,
+      'A user credential cannot be altered twice in the same request',
     );
-    if (!isDuplicate) outcomes.set(name, outcome());
+    if (!isSupported)
+      outcomes.set(name, refused(ErrorCode.UNSUPPORTED_VERSION, 'The current metadata.version does not support SCRAM'));
+    else if (!isDuplicate) outcomes.set(name, outcome());
     // For several changes of a user, an error in the first one takes precedence.
     else if (!outcomes.has(name)) outcomes.set(name, firstProblem(outcome()) ?? refusal);
   };
@@ -57,11 +63,10 @@ const firstProblem = (outcome: Refusal | MetadataRecord): Refusal | undefined =>
   'errorCode' in outcome ? outcome : undefined;
 
 function problemOf({ name, mechanism }: Deletion | Upsertion): Refusal | undefined {
-  if (name === '') return refused(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'the user name is empty');
+  if (name === '') return refused(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Username must not be empty');
   if (!fitsRecord(name))
     return refused(ErrorCode.UNACCEPTABLE_CREDENTIAL, `the user name is longer than ${MAX_TEXT_BYTES} bytes`);
-  if (!hashes.has(mechanism))
-    return refused(ErrorCode.UNSUPPORTED_SASL_MECHANISM, `there is no SCRAM mechanism ${mechanism}`);
+  if (!hashes.has(mechanism)) return refused(ErrorCode.UNSUPPORTED_SASL_MECHANISM, 'Unknown SCRAM mechanism');
   return undefined;
 }
 
@@ -69,7 +74,7 @@ function remove(deletion: Deletion, isThere: boolean): Refusal | MetadataRecord 
   const problem = problemOf(deletion);
   if (problem !== undefined) return problem;
   const { name, mechanism } = deletion;
-  if (!isThere) return refused(ErrorCode.RESOURCE_NOT_FOUND, `${name} has no credential for this mechanism`);
+  if (!isThere) return refused(ErrorCode.RESOURCE_NOT_FOUND, 'Attempt to delete a user credential that does not exist');
   return { type: 'RemoveUserScramCredentialRecord', value: { name, mechanism } };
 }
 
@@ -80,10 +85,8 @@ export function credentialRecord(
   const problem = problemOf(upsertion);
   if (problem !== undefined) return problem;
   const { name, mechanism, iterations, salt, saltedPassword } = upsertion;
-  if (iterations < MIN_ITERATIONS || iterations > MAX_ITERATIONS) {
-    const message = `iterations must be ${MIN_ITERATIONS} to ${MAX_ITERATIONS}, not ${iterations}`;
-    return refused(ErrorCode.UNACCEPTABLE_CREDENTIAL, message);
-  }
+  if (iterations < MIN_ITERATIONS) return refused(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Too few iterations');
+  if (iterations > MAX_ITERATIONS) return refused(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Too many iterations');
   // Java's Mac class refuses an empty key, so that Kafka returns this error without a message.
   if (saltedPassword.length === 0) return refused(ErrorCode.UNKNOWN_SERVER_ERROR, null);
   const hash = hashes.get(mechanism) as string;

@@ -13,7 +13,7 @@ export function unregisterBroker(
 ): Decision<Response> {
   const broker = context.image.brokers.get(brokerId);
   if (broker === undefined) {
-    const errorMessage = `broker ${brokerId} is not registered`;
+    const errorMessage = `Broker ID ${brokerId} is not currently registered`;
     return { records: [], response: { errorCode: ErrorCode.BROKER_ID_NOT_REGISTERED, errorMessage } };
   }
   context.sessions.removed(brokerId);

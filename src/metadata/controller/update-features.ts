@@ -12,6 +12,7 @@ import type { MetadataRecord } from '../record.ts';
 import type { Answer } from './apis.ts';
 import { MIN_ISR } from './config-rules.ts';
 import type { ControllerContext, Decision } from './context.ts';
+import { refused } from './refusal.ts';
 
 type Response = Answer<'updateFeatures'>;
 type Update = UpdateFeaturesRequest['featureUpdates'][number];
@@ -32,8 +33,8 @@ export function updateFeatures(context: ControllerContext, request: UpdateFeatur
   for (const update of updates.values()) {
     const problem = problemOf(context, update, updates);
     if (problem === undefined) continue;
-    const errorMessage = `no feature was changed: ${update.feature} cannot have level ${update.maxVersionLevel}: ${problem}`;
-    return { records: [], response: { errorCode: ErrorCode.INVALID_UPDATE_VERSION, errorMessage } };
+    const errorMessage = `The update failed for all features since the following feature had an error: ${problem}`;
+    return { records: [], response: refused(ErrorCode.INVALID_UPDATE_VERSION, errorMessage) };
   }
   const results = featureUpdates.map(({ feature }) => ({
     feature,
@@ -77,38 +78,49 @@ function problemOf(
   updates: ReadonlyMap<string, Update>,
 ): string | undefined {
   const { features } = context.image;
-  if (upgradeType < UPGRADE || upgradeType > UNSAFE_DOWNGRADE) return `there is no upgrade type ${upgradeType}`;
-  if (level < 0) return 'a level cannot be negative';
+  const invalid = (reason: string): string => `Invalid update version ${level} for feature ${feature}. ${reason}`;
+  if (upgradeType < UPGRADE || upgradeType > UNSAFE_DOWNGRADE)
+    return invalid('The controller does not support the given upgrade type.');
+  if (level < 0) return invalid('A feature version cannot be less than 0.');
   const unsupported = unsupportedReason(context, feature, level);
-  if (unsupported !== undefined) return unsupported;
+  if (unsupported !== undefined) return invalid(unsupported);
   const current = features.get(feature) ?? 0;
   if (level < current && upgradeType === UPGRADE)
-    return `it is at ${current}, and a downgrade needs the upgrade type SAFE_DOWNGRADE or UNSAFE_DOWNGRADE`;
-  if (level > current && upgradeType !== UPGRADE) return `it is at ${current}, so this is not a downgrade`;
+    return invalid(
+      "Can't downgrade the version of this feature without setting the upgrade type to either safe or unsafe downgrade.",
+    );
+  if (level > current && upgradeType !== UPGRADE) return invalid("Can't downgrade to a newer version.");
   if (feature === KRAFT_VERSION) return undefined;
   if (feature === METADATA_VERSION) {
     if (level >= current || !isMetadataChanged(current, level)) return undefined;
-    return upgradeType === SAFE_DOWNGRADE
-      ? 'the log may contain records that the lower level does not support'
-      : 'a downgrade that loses records is not supported';
+    const reason =
+      upgradeType === SAFE_DOWNGRADE
+        ? 'Refusing to perform the requested downgrade because it might delete metadata information.'
+        : 'Unsafe metadata downgrade is not supported in this version.';
+    return `Unsupported metadata.version downgrade from ${current} to ${level}. ${reason}`;
   }
   const served = servedFeature(feature);
-  if (served === undefined) return 'the feature does not exist';
+  if (served === undefined) return invalid(`Feature ${feature} not found.`);
   if (level === 0) return undefined;
   for (const [needed, least] of Object.entries(served.needs ?? {}))
     if ((updates.get(needed)?.maxVersionLevel ?? features.get(needed) ?? 0) < least)
-      return `it needs ${needed} at level ${least} or higher`;
+      return invalid(`${feature} could not be set to ${level} because it depends on ${needed} level ${least}`);
   return undefined;
 }
 
 /** Checks this controller, then every broker. All nodes support level 0, even those that do not know the feature. */
-function unsupportedReason({ image }: ControllerContext, feature: string, level: number): string | undefined {
-  const { min = 0, max = 0 } = servedFeature(feature) ?? {};
-  if (level < min || level > max) return `this controller supports levels ${min} to ${max}`;
-  for (const { id, supportedFeatures } of image.brokers.values()) {
-    const supported = supportedFeatures.find(({ name }) => name === feature) ?? { min: 0, max: 0 };
-    if (level < supported.min || level > supported.max)
-      return `broker ${id} supports levels ${supported.min} to ${supported.max}`;
+function unsupportedReason({ image, config }: ControllerContext, feature: string, level: number): string | undefined {
+  const nodes = [
+    { node: `Local controller ${config.get('node.id')}`, range: servedFeature(feature) },
+    ...[...image.brokers.values()].map(({ id, supportedFeatures }) => ({
+      node: `Broker ${id}`,
+      range: supportedFeatures.find(({ name }) => name === feature),
+    })),
+  ];
+  for (const { node, range: { min, max } = { min: 0, max: 0 } } of nodes) {
+    if (level >= min && level <= max) continue;
+    if (max === 0) return `${node} does not support this feature.`;
+    return `${node} only supports versions ${min === max ? min : `${min}-${max}`}`;
   }
   return undefined;
 }

@@ -7,7 +7,7 @@ type ConfigChanges = ReadonlyMap<string, string | null>;
 /**
  * Returns the reason if this broker refuses a change of its own configs, or of the cluster-wide defaults (resource name `''`).
  */
-export type BrokerConfigCheck = (resourceName: string, changes: ConfigChanges) => string | undefined;
+export type BrokerConfigCheck = (resourceName: string, changes: ConfigChanges) => Promise<string | undefined>;
 
 /**
  * Validates a change together with this broker's static configs, which controllers on other nodes do not have (Kafka's

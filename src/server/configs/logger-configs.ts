@@ -45,19 +45,25 @@ export function alterLoggers(levels: LogLevels, changes: readonly Change[], vali
 
 function problemOf(levels: LogLevels, { name, configOperation, value }: Change): Refusal | undefined {
   const invalid = (errorMessage: string): Refusal => ({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage });
-  const unknown: Refusal = { errorCode: ErrorCode.INVALID_CONFIG, errorMessage: `there is no logger called ${name}` };
+  const unknown: Refusal = { errorCode: ErrorCode.INVALID_CONFIG, errorMessage: `Logger ${name} does not exist!` };
   switch (configOperation) {
     case Operation.set:
       if (!levels.names.includes(name)) return unknown;
       if ((LOG_LEVELS as readonly string[]).includes(value ?? '')) return undefined;
-      return { errorCode: ErrorCode.INVALID_CONFIG, errorMessage: `the level must be one of ${LOG_LEVELS.join(', ')}` };
+      return {
+        errorCode: ErrorCode.INVALID_CONFIG,
+        errorMessage: `Cannot set the log level of ${name} to ${value} as it is not a supported log level. Valid log levels are ${[...LOG_LEVELS].sort().join(', ')}`,
+      };
     case Operation.delete:
       if (!levels.names.includes(name)) return unknown;
-      return name === ROOT_LOGGER ? invalid('the root logger always has a level') : undefined;
+      return name === ROOT_LOGGER
+        ? invalid(`Removing the log level of the ${ROOT_LOGGER} logger is not allowed`)
+        : undefined;
     case Operation.append:
+      return invalid('APPEND operation is not allowed for the BROKER_LOGGER resource');
     case Operation.subtract:
-      return invalid('the level of a logger is not a list: nothing can be appended or subtracted');
+      return invalid('SUBTRACT operation is not allowed for the BROKER_LOGGER resource');
     default:
-      return invalid(`there is no operation ${configOperation}`);
+      return invalid(`Unknown operation type ${configOperation} is not allowed for the BROKER_LOGGER resource`);
   }
 }

@@ -16,14 +16,14 @@ type Outcome = Refusal & Resource;
 /** Refuses the configs of another broker, because a broker alters only its own (Kafka's ConfigAdminManager). */
 export function refusalForOtherBroker({ resourceName }: Resource, nodeId: number): Refusal | undefined {
   if (/^[+-]?\d+$/.test(resourceName) && Number(resourceName) === nodeId) return undefined;
-  const errorMessage = `broker ${nodeId} alters only its own configs, not those of broker '${resourceName}'`;
+  const errorMessage = `Unexpected broker id, expected ${nodeId}, but received ${resourceName}`;
   return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage };
 }
 
 interface AlterationRules<R> {
   readonly nodeId: number;
   /** Returns the reason if this broker refuses a change of its own configs, or of the cluster-wide defaults. */
-  readonly problemOf: (resource: R) => string | undefined;
+  readonly problemOf: (resource: R) => Promise<string | undefined>;
   /** Alters a resource that this broker handles itself, and returns the outcome; undefined for other resources. */
   readonly settle?: (resource: R) => Refusal | undefined;
 }
@@ -37,11 +37,11 @@ export async function alterOwn<R extends Resource>(
   { nodeId, problemOf, settle }: AlterationRules<R>,
   alter: (resources: R[]) => Promise<{ readonly responses: readonly Outcome[] }>,
 ): Promise<{ responses: Outcome[] }> {
-  const refusalOf = (resource: R): Refusal | undefined => {
-    const errorMessage = problemOf(resource);
+  const refusalOf = async (resource: R): Promise<Refusal | undefined> => {
+    const errorMessage = await problemOf(resource);
     return errorMessage === undefined ? undefined : { errorCode: ErrorCode.INVALID_REQUEST, errorMessage };
   };
-  const outcomeOf = (resource: R): Refusal | undefined => {
+  const outcomeOf = async (resource: R): Promise<Refusal | undefined> => {
     if (resource.resourceType !== ConfigResourceType.broker) return settle?.(resource);
     if (resource.resourceName === '') return refusalOf(resource);
     return /^[+-]?\d+$/.test(resource.resourceName)
@@ -50,7 +50,7 @@ export async function alterOwn<R extends Resource>(
   };
   const settled = new Map<R, Refusal>();
   for (const resource of resources) {
-    const outcome = outcomeOf(resource);
+    const outcome = await outcomeOf(resource);
     if (outcome !== undefined) settled.set(resource, outcome);
   }
   const others = resources.filter((resource) => !settled.has(resource));

@@ -112,8 +112,13 @@ export class Admission {
 
   /** Closes all connections that are not admitted. */
   close(): void {
-    for (const { sockets } of this.#queues.values()) for (const socket of sockets.splice(0)) socket.destroy();
+    for (const listener of this.#queues.keys()) this.closeWaiting(listener);
     for (const socket of this.#held) socket.destroy();
+  }
+
+  /** Closes the connections of a listener that wait to be admitted. */
+  closeWaiting(listener: string): void {
+    for (const socket of this.#queues.get(listener)?.sockets.splice(0) ?? []) socket.destroy();
   }
 
   /** Admits a new connection as soon as the limits allow, or closes it. */

@@ -19,6 +19,8 @@ export class ConnectionContext {
   principal: Principal;
   /** Whether the client authenticated with a delegation token. */
   isByToken = false;
+  /** Whether a broker forwards the client's request in an Envelope. */
+  isForwarded = false;
   /** Size limit of a request in bytes, in addition to `socket.request.max.bytes`. Lower until the client has authenticated. */
   maxRequestBytes = Infinity;
   /** If set, the connection closes after the current response. The reason is logged. */

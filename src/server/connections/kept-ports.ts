@@ -41,6 +41,12 @@ export class KeptPorts {
     for (const port of this.#ports.values()) port.arrived = undefined;
   }
 
+  /** Closes the port of a listener that the broker no longer has. */
+  release(listener: string): void {
+    for (const server of this.#ports.get(listener)?.servers ?? []) server.close();
+    this.#ports.delete(listener);
+  }
+
   async close(): Promise<void> {
     const closed = [...this.#ports.values()].flatMap(({ servers, waiting }) => {
       for (const socket of waiting) socket.destroy();

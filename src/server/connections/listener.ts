@@ -60,7 +60,8 @@ export class Listeners {
   readonly #memory: RequestMemory;
   readonly #loopTurn: LoopTurn;
   readonly #keptPorts: KeptPorts | undefined;
-  readonly #servers: Server[] = [];
+  /** By listener name, without the kept ports. */
+  readonly #servers = new Map<string, readonly Server[]>();
   readonly #connections = new Set<Connection>();
   readonly #handshakes = new Set<Admitted>();
   /** By listener name. Listeners with neither TLS nor SASL have no entry. */
@@ -111,9 +112,34 @@ export class Listeners {
    * ListenError.
    * @param security undefined for a plain listener
    */
-  async open(address: ListenerAddress, security?: ListenerSecurity): Promise<number> {
+  open(address: ListenerAddress, security?: ListenerSecurity): Promise<number> {
+    return this.#open(address, security, this.#keptPorts);
+  }
+
+  /** Like `open`, for a listener of the dynamic configs, whose port is never kept for another broker. */
+  add(address: ListenerAddress, security?: ListenerSecurity): Promise<number> {
+    return this.#open(address, security, undefined);
+  }
+
+  /** Closes the port and the connections of a listener. */
+  remove(name: string): void {
+    for (const server of this.#servers.get(name) ?? []) server.close();
+    this.#servers.delete(name);
+    this.#keptPorts?.release(name);
+    this.#admission.closeWaiting(name);
+    for (const each of [...this.#handshakes, ...this.#connections])
+      if (each.context.listener === name) each.close('shutdown', 'its listener was removed');
+    this.#security.delete(name);
+  }
+
+  async #open(
+    address: ListenerAddress,
+    security: ListenerSecurity | undefined,
+    keptPorts: KeptPorts | undefined,
+  ): Promise<number> {
     const { name, host, port } = address;
-    if (security !== undefined) this.#security.set(name, security);
+    if (security === undefined) this.#security.delete(name);
+    else this.#security.set(name, security);
     const arrived = (socket: Socket): void => {
       if (this.#closed) socket.destroy();
       else this.#admission.arrived(socket, name);
@@ -129,9 +155,10 @@ export class Listeners {
         server.on('error', (error) => this.#logger.error(`listener ${name} failed`, { error }));
       return listening;
     };
-    if (this.#keptPorts !== undefined) return this.#keptPorts.open(name, arrived, bind);
+    if (keptPorts !== undefined) return keptPorts.open(name, arrived, bind);
     const listening = await bind(arrived);
-    this.#servers.push(...listening.servers);
+    this.#servers.set(name, listening.servers);
+    if (this.#closed) this.remove(name);
     return listening.port;
   }
 
@@ -157,9 +184,9 @@ export class Listeners {
     this.#closed = true;
     this.#keptPorts?.hold();
     this.#admission.close();
-    const closing = this.#servers.map(
-      (server) => new Promise<void>((done) => (server.listening ? server.close(() => done()) : done())),
-    );
+    const closing = [...this.#servers.values()]
+      .flat()
+      .map((server) => new Promise<void>((done) => (server.listening ? server.close(() => done()) : done())));
     for (const each of [...this.#handshakes, ...this.#connections])
       each.close('shutdown', 'the broker is shutting down');
     await Promise.all(closing);

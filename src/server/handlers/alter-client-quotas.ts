@@ -23,7 +23,7 @@ export function alterClientQuotas({ cluster }: { readonly cluster: ControllerReq
     const answer = await cluster.request('alterClientQuotas', { entries: resolved, validateOnly });
     const refused = [...unresolved].map(({ entity }) => ({
       errorCode: ErrorCode.INVALID_REQUEST,
-      errorMessage: 'the ip is neither an address nor a host name that can be resolved',
+      errorMessage: `${entity[0]?.entityName?.slice(0, MAX_HOST_CHARACTERS)} is not a valid IP or resolvable host.`,
       entity,
     }));
     // The results are in the order of Apache Kafka, which collects them in a HashMap.

@@ -25,7 +25,7 @@ export function alterConfigs({
     context: RequestContext,
   ) => Promise<ControllerApis['alterConfigs']['response']>;
 }): Route {
-  const problemOf = (resource: Resource): string | undefined => {
+  const problemOf = async (resource: Resource): Promise<string | undefined> => {
     const { resourceName } = resource;
     const now = image().configs.of(ConfigResourceType.broker, resourceName === '' ? '' : String(nodeId));
     const changes = replacingChanges(resource, now);

@@ -14,8 +14,8 @@ describe('DescribeConfigs and IncrementalAlterConfigs', () => {
       const { results } = await wire.request(DescribeConfigs, 4, { resources });
       return results[0]?.configs.length;
     };
-    expect(await describeConfigs(null)).toBe(33);
-    expect(await describeConfigs([])).toBe(33);
+    expect(await describeConfigs(null)).toBe(37);
+    expect(await describeConfigs([])).toBe(37);
     expect(await describeConfigs(['retention.ms', 'no.such.config'])).toBe(1);
   });
 

@@ -3,6 +3,7 @@
  *
  * In v0 the broker generates member ids; in v1 the client does, and may subscribe by regular expression.
  */
+import { GROUP_VERSION, missingFeature, type MetadataImage } from '../../metadata/index.ts';
 import { ConsumerGroupHeartbeat } from '../../wire/messages/index.ts';
 import { ErrorCode, errorResponse } from '../../wire/index.ts';
 import type { GroupCoordinator } from '../coordinators/group-coordinator.ts';
@@ -12,12 +13,16 @@ interface Services {
   readonly groups: GroupCoordinator;
   /** Whether the consumer protocol is enabled (`group.coordinator.rebalance.protocols`, `group.version`). */
   readonly isEnabled: () => boolean;
+  readonly image: () => MetadataImage;
 }
 
-export function consumerGroupHeartbeat({ groups, isEnabled }: Services): Route {
+export function consumerGroupHeartbeat({ groups, isEnabled, image }: Services): Route {
   return route(ConsumerGroupHeartbeat, {}, async (request, context) => {
-    if (!isEnabled())
-      return errorResponse(ConsumerGroupHeartbeat, context.version, request, ErrorCode.UNSUPPORTED_VERSION);
+    if (!isEnabled()) {
+      const errorMessage = missingFeature(image().features, GROUP_VERSION, 1) ?? null;
+      const error = { errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage };
+      return errorResponse(ConsumerGroupHeartbeat, context.version, request, error);
+    }
     const answer = await groups.request('consumerGroupHeartbeat', request.groupId, request, context);
     return typeof answer === 'number'
       ? errorResponse(ConsumerGroupHeartbeat, context.version, request, answer)

@@ -48,24 +48,31 @@ function filterProblem(
   const invalid = (errorMessage: string) => ({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage });
   const seen = new Set<string>();
   for (const { entityType, matchType, match } of components) {
-    if (entityType === '') return invalid('an entity type is empty');
-    if (seen.has(entityType)) return invalid(`entity type ${entityType} is named more than once`);
+    if (entityType === '') return invalid('Invalid empty entity type.');
+    if (seen.has(entityType)) return invalid(`Entity type ${entityType} cannot appear more than once in the filter.`);
     if (!entityTypes.includes(entityType)) {
-      const errorMessage = `there are no quotas for entities of type '${entityType}'`;
+      const errorMessage = `Unsupported entity type ${entityType}`;
       return { errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage };
     }
     seen.add(entityType);
     switch (matchType) {
       case MatchType.exact:
-        if (match === null) return invalid(`an exact match of ${entityType} needs a name`);
+        if (match === null) return invalid('Request specified MATCH_TYPE_EXACT, but set match string to null.');
         break;
       case MatchType.default:
       case MatchType.any:
-        if (match !== null) return invalid(`only an exact match of ${entityType} may have a name`);
+        if (match !== null)
+          return invalid(
+            `Request specified MATCH_TYPE_${matchType === MatchType.any ? 'SPECIFIED' : 'DEFAULT'}, but also specified a match string.`,
+          );
         break;
       default:
-        return invalid(`there is no match type ${matchType}`);
+        return invalid(`Unknown match type ${matchType}`);
     }
   }
-  return seen.has('ip') && seen.size > 1 ? invalid('an ip cannot be combined with a user or client id') : undefined;
+  return seen.has('ip') && seen.size > 1
+    ? invalid(
+        'Invalid entity filter component combination. IP filter component should not be used with user or clientId filter component.',
+      )
+    : undefined;
 }

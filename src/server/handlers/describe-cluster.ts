@@ -14,6 +14,16 @@ import { route, type Route } from '../route.ts';
 const BROKERS = 1;
 const CONTROLLERS = 2;
 
+const ENDPOINT_NAMES: ReadonlyMap<number, string> = new Map([
+  [BROKERS, 'BROKER'],
+  [CONTROLLERS, 'CONTROLLER'],
+]);
+
+function endpointProblem(own: number, wanted: number): string {
+  if (!ENDPOINT_NAMES.has(wanted)) return `Unsupported endpoint type ${wanted}`;
+  return `The request was sent to an endpoint of type ${ENDPOINT_NAMES.get(own)}, but we wanted an endpoint of type ${ENDPOINT_NAMES.get(wanted)}`;
+}
+
 export function describeCluster(services: { readonly nodeId: number; readonly image: () => MetadataImage }): Route {
   return route(
     DescribeCluster,
@@ -24,7 +34,7 @@ export function describeCluster(services: { readonly nodeId: number; readonly im
         return {
           errorCode:
             endpointType === CONTROLLERS ? ErrorCode.MISMATCHED_ENDPOINT_TYPE : ErrorCode.UNSUPPORTED_ENDPOINT_TYPE,
-          errorMessage: `a broker's listener does not return endpoints of type ${endpointType}`,
+          errorMessage: endpointProblem(BROKERS, endpointType),
           endpointType: BROKERS,
           clusterId: '',
           brokers: [],
@@ -58,7 +68,7 @@ export function describeControllers(services: {
     if (endpointType !== CONTROLLERS) {
       return {
         errorCode: endpointType === BROKERS ? ErrorCode.MISMATCHED_ENDPOINT_TYPE : ErrorCode.UNSUPPORTED_ENDPOINT_TYPE,
-        errorMessage: `a controller's listener does not return endpoints of type ${endpointType}`,
+        errorMessage: endpointProblem(CONTROLLERS, endpointType),
         endpointType: CONTROLLERS,
         clusterId: '',
         brokers: [],

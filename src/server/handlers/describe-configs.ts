@@ -12,7 +12,7 @@ import {
   type BrokerConfig,
   type DescribedConfig,
 } from '../../config/index.ts';
-import { ConfigResourceType, isValidTopicName, type MetadataImage } from '../../metadata/index.ts';
+import { ConfigResourceType, topicNameProblem, type MetadataImage } from '../../metadata/index.ts';
 import { mapInSlices, type Clock, type LogLevels } from '../../base/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
 import { DescribeConfigs, DescribeConfigsResponse } from '../../wire/messages/index.ts';
@@ -72,27 +72,33 @@ function describe(
   const { configs, topics } = image();
   const invalid = (errorMessage: string): Failure => ({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage });
   switch (type) {
-    case ConfigResourceType.topic:
-      if (!isValidTopicName(name))
-        return { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage: `'${name}' is not a valid topic name` };
+    case ConfigResourceType.topic: {
+      const errorMessage = topicNameProblem(name);
+      if (errorMessage !== undefined) return { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage };
       if (topics.byName(name) === undefined)
         return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: '' };
       return describeTopic(config(), configs.of(type, name));
+    }
     case ConfigResourceType.broker:
       if (name === '') return describeClusterDefaults(configs.of(type, ''));
-      if (!/^[+-]?\d+$/.test(name) || Number(name) !== nodeId)
-        return invalid(`broker ${nodeId} describes only its own configs, not those of broker '${name}'`);
+      if (!/^[+-]?\d+$/.test(name)) return invalid(`Broker id must be an integer, but it is: ${name}`);
+      if (Number(name) !== nodeId)
+        return invalid(`Unexpected broker id, expected ${nodeId} or empty string, but received ${name}`);
       return describeBroker(config());
     case ConfigResourceType.brokerLogger:
       return name === String(nodeId)
         ? describeLoggers(levels)
-        : invalid(`broker ${nodeId} describes only its own loggers, not those of broker '${name}'`);
+        : invalid(
+            name === ''
+              ? 'Broker id must not be empty'
+              : `Unexpected broker id, expected ${nodeId} but received ${name}`,
+          );
     case ConfigResourceType.clientMetrics:
       return name === ''
-        ? invalid('the name of a client metrics subscription must not be empty')
+        ? invalid('Client metrics subscription name must not be empty')
         : describeClientMetrics(configs.of(type, name));
     case ConfigResourceType.group:
-      return name === '' ? invalid('the group id must not be empty') : describeGroup(config(), configs.of(type, name));
+      return name === '' ? invalid('Group name must not be empty') : describeGroup(config(), configs.of(type, name));
     default:
       return invalid(`resources of type ${type} have no configs`);
   }

@@ -6,6 +6,7 @@
  * - v3 has a top-level error code, v4 the space of the disk (KIP-827), v5 whether the directory is cordoned (KIP-1066).
  */
 import { FileError } from '../../base/index.ts';
+import { CORDONED_DIRECTORIES_LEVEL, METADATA_VERSION, type MetadataImage } from '../../metadata/index.ts';
 import type { DescribedDirectory, LogDirectories, PartitionLog } from '../../storage/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
 import { DescribeLogDirs, DescribeLogDirsResponse, type DescribeLogDirsRequest } from '../../wire/messages/index.ts';
@@ -17,10 +18,18 @@ type PartitionAnswer = Result['topics'][number]['partitions'][number];
 /** Whether the request includes a partition. */
 type Wanted = (topic: string, partition: number) => boolean;
 
-export function describeLogDirs({ directories }: { readonly directories: LogDirectories }): Route {
+export function describeLogDirs({
+  directories,
+  image,
+}: {
+  readonly directories: LogDirectories;
+  readonly image: () => MetadataImage;
+}): Route {
   return route(DescribeLogDirs, {}, ({ topics }) => {
     const isWanted = wantedBy(topics);
-    return { results: directories.describe().map((each) => describe(directories, each, isWanted)) };
+    const canCordon = (image().features.get(METADATA_VERSION) ?? 0) >= CORDONED_DIRECTORIES_LEVEL;
+    const described = directories.describe().map((each) => ({ ...each, isCordoned: canCordon && each.isCordoned }));
+    return { results: described.map((each) => describe(directories, each, isWanted)) };
   });
 }
 

@@ -2,7 +2,7 @@
  * DescribeProducers v0: the producer states of partitions, with last sequences and open transactions (KIP-664). Followers answer
  * too. As in Apache Kafka, errors of a topic have a message, and those of a partition have none.
  */
-import { isValidTopicName, type MetadataImage } from '../../metadata/index.ts';
+import { topicNameProblem, type MetadataImage } from '../../metadata/index.ts';
 import type { Replicas } from '../../replication/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
 import { DescribeProducers, DescribeProducersResponse } from '../../wire/messages/index.ts';
@@ -33,9 +33,13 @@ export function describeProducers({ replicas, image }: Services): Route {
 
 function problemOf(name: string, { topics }: MetadataImage): { errorCode: number; errorMessage: string } | undefined {
   if (topics.byName(name) !== undefined) return undefined;
-  return isValidTopicName(name)
-    ? { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: `there is no topic ${name}` }
-    : { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage: 'this is not a valid topic name' };
+  const errorMessage = topicNameProblem(name);
+  return errorMessage === undefined
+    ? {
+        errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+        errorMessage: 'This server does not host this topic-partition.',
+      }
+    : { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage };
 }
 
 function describe(replicas: Replicas, topic: string, partition: number): Omit<PartitionAnswer, 'partitionIndex'> {

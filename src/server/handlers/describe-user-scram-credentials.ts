@@ -20,9 +20,17 @@ export function describeUserScramCredentials({ image }: { readonly image: () => 
         errorMessage,
         credentialInfos: [],
       });
-      if (count > 1) return failed(ErrorCode.DUPLICATE_RESOURCE, `${user} is named more than once`);
+      if (count > 1)
+        return failed(
+          ErrorCode.DUPLICATE_RESOURCE,
+          `Cannot describe SCRAM credentials for the same user twice in a single request: ${user}`,
+        );
       const credentials = [...scramCredentials.of(user).values()];
-      if (credentials.length === 0) return failed(ErrorCode.RESOURCE_NOT_FOUND, `${user} has no SCRAM credentials`);
+      if (credentials.length === 0)
+        return failed(
+          ErrorCode.RESOURCE_NOT_FOUND,
+          `Attempt to describe a user credential that does not exist: ${user}`,
+        );
       return {
         user,
         errorCode: ErrorCode.NONE,

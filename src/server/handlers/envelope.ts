@@ -26,6 +26,7 @@ export function envelope(services: {
     const { listener, id } = connection;
     const client = new ConnectionContext({ id, listener, clientAddress, principal: sender.principal });
     client.isByToken = sender.isByToken;
+    client.isForwarded = true;
     try {
       const header = readRequestHeader(new Reader(requestData), (apiKey) => forwardable(apiKey)?.request.flexibleSince);
       const target = forwardable(header.apiKey);

@@ -9,6 +9,7 @@ import { occurrences, type LogLevels } from '../../base/index.ts';
 import {
   ConfigResourceType,
   incrementalChanges,
+  malformedChanges,
   type ControllerApis,
   type MetadataImage,
 } from '../../metadata/index.ts';
@@ -20,8 +21,6 @@ import { alterOwn, refusalForOtherBroker } from '../configs/misdirected-configs.
 import { route, type RequestContext, type Route } from '../route.ts';
 
 type Resource = IncrementalAlterConfigsRequest['resources'][number];
-
-const DELETE = 1;
 
 export function incrementalAlterConfigs({
   nodeId,
@@ -48,7 +47,7 @@ export function incrementalAlterConfigs({
         .filter(({ resourceType }) => resourceType === ConfigResourceType.brokerLogger)
         .map(({ resourceName }) => resourceName),
     );
-    const problemOf = (resource: Resource): string | undefined => {
+    const problemOf = async (resource: Resource): Promise<string | undefined> => {
       const { resourceType, resourceName } = resource;
       const now = image().configs.of(resourceType, resourceName === '' ? '' : String(nodeId));
       const changes = incrementalChanges(resource, now);
@@ -58,12 +57,12 @@ export function incrementalAlterConfigs({
     const settle = (resource: Resource) => {
       const { resourceType, resourceName, configs } = resource;
       if (resourceType !== ConfigResourceType.brokerLogger) return undefined;
-      if ((loggerEntries.get(resourceName) ?? 0) > 1) return invalid('a resource may be named only once');
-      if (new Set(configs.map(({ name }) => name)).size < configs.length)
-        return invalid('a logger is named more than once');
-      if (configs.some(({ configOperation, value }) => configOperation !== DELETE && value === null))
-        return invalid('the level is missing');
-      return refusalForOtherBroker(resource, nodeId) ?? alterLoggers(levels, configs, validateOnly);
+      if ((loggerEntries.get(resourceName) ?? 0) > 1) return invalid('Each resource must appear at most once.');
+      return (
+        malformedChanges(configs) ??
+        refusalForOtherBroker(resource, nodeId) ??
+        alterLoggers(levels, configs, validateOnly)
+      );
     };
     return alterOwn(resources, { nodeId, problemOf, settle }, (own) =>
       alter({ resources: own, validateOnly }, context),

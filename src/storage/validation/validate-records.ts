@@ -52,10 +52,13 @@ export function* checkRecords(
     if (timestampMs > maxTimestampMs) maxTimestampMs = timestampMs;
     if (cursor.offset !== baseOffset + batchIndex) areOffsetsInOrder = false;
     if (needsKey && cursor.keyBytes < 0) {
-      refuse(batchIndex, `a record for a compacted topic has no key (${name})`);
+      refuse(batchIndex, `Compacted topic cannot accept message without key in topic partition ${name}`);
     } else if (isCreateTime && timestampMs !== -1) {
       if (timestampMs >= earliest && timestampMs <= latest) continue;
-      refuse(batchIndex, `timestamp ${timestampMs} is not between ${earliest} and ${latest}, the limits of ${name}`);
+      refuse(
+        batchIndex,
+        `Timestamp ${timestampMs} of message with offset ${cursor.offset} is out of range. The timestamp should be within [${earliest}, ${latest}]`,
+      );
       hasBadTimestamp = true;
     } else if (claimsAppendTime) {
       refuse(batchIndex, `only the broker can set the timestamp type LogAppendTime (${name})`);
@@ -64,10 +67,12 @@ export function* checkRecords(
   }
   if (errorCount === 0) return { kind: 'valid', maxTimestampMs, areOffsetsInOrder };
   if (hasBadTimestamp) {
-    const message = `${errorCount} records are invalid, some because of their timestamps`;
+    const message = 'One or more records have been rejected due to invalid timestamp';
     return invalid('records', ErrorCode.INVALID_TIMESTAMP, message, errors);
   }
-  const shown = errors.slice(0, SHOWN_ERRORS).map((error) => `${error.batchIndex}: ${error.message}`);
-  const message = `${errorCount} records are invalid, for example ${shown.join('; ')}`;
+  const shown = errors
+    .slice(0, SHOWN_ERRORS)
+    .map((error) => `RecordError(batchIndex=${error.batchIndex}, message='${error.message}')`);
+  const message = `One or more records have been rejected due to ${errorCount} record errors in total, and only showing the first three errors at most: [${shown.join(', ')}]`;
   return invalid('records', ErrorCode.INVALID_RECORD, message, errors);
 }
