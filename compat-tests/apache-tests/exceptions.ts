@@ -59,6 +59,11 @@ export const flagsOfTests: readonly {
   },
   {
     flags: '--strict',
+    why: 'they expect no advice in the error for a disabled group protocol',
+    tests: ['.*GroupHeartbeatRequestTest#.*InaccessibleWhen.*(Disabled|NotEnabled).*'],
+  },
+  {
+    flags: '--strict',
     why: 'they expect groups and members in the order of a hash table',
     tests: [
       'ConsumerGroupDescribeRequestTest#testConsumerGroupDescribeWithNewGroupCoordinator',

@@ -5,6 +5,7 @@ import {
   AddPartitionsToTxn,
   AlterConfigs,
   ConsumerGroupDescribe,
+  ConsumerGroupHeartbeat,
   Fetch,
   JoinGroup,
   ListGroups,
@@ -112,6 +113,11 @@ test('groups and their members are in the order of Kafka’s hash tables', async
   const described = await outcome(ConsumerGroupDescribe, 1, { groupIds: [], includeAuthorizedOperations: false });
   const members = [{ memberId: 'member-1' }, { memberId: 'member-2' }];
   expect(described.change?.({ groups: [{ members }] })).toEqual({ groups: [{ members: [...members].reverse() }] });
+});
+
+test('the error for a disabled group protocol has no message', async () => {
+  const { change } = await outcome(ConsumerGroupHeartbeat, 1, { groupId: 'a', memberId: 'b', memberEpoch: 0 });
+  expect(change?.({ errorCode: 35, errorMessage: 'raise it' })).toEqual({ errorCode: 35, errorMessage: null });
 });
 
 test('aborted transactions are in the order of their markers', async () => {

@@ -19,12 +19,15 @@ import {
   AlterConfigs,
   apis,
   ConsumerGroupDescribe,
+  ConsumerGroupHeartbeat,
   Fetch,
   FindCoordinator,
   JoinGroup,
   ListGroups,
   Metadata,
   Produce,
+  ShareGroupHeartbeat,
+  StreamsGroupHeartbeat,
   WriteTxnMarkers,
   type AddPartitionsToTxnRequest,
   type AlterConfigsRequest,
@@ -48,6 +51,9 @@ const rule = <T>(of: (request: T, image: MetadataImage, version: number) => Effe
 const rules: ReadonlyMap<number, Rule> = new Map([
   [Metadata.request.apiKey, rule(metadata)],
   [FindCoordinator.request.apiKey, rule(findCoordinator)],
+  ...[ConsumerGroupHeartbeat, ShareGroupHeartbeat, StreamsGroupHeartbeat].map(
+    ({ request }) => [request.apiKey, rule(() => heartbeat)] as const,
+  ),
   [Fetch.request.apiKey, rule(() => fetch)],
   [ListGroups.request.apiKey, rule(() => listGroups)],
   [ConsumerGroupDescribe.request.apiKey, rule(() => consumerGroupDescribe)],
@@ -177,6 +183,12 @@ const fetch: ChangeReply = (reply) => {
       })),
     })),
   };
+};
+
+/** Removes the advice on how to enable a group protocol. */
+const heartbeat: ChangeReply = (reply) => {
+  const answer = reply as { readonly errorCode?: number };
+  return answer.errorCode === ErrorCode.UNSUPPORTED_VERSION ? { ...answer, errorMessage: null } : answer;
 };
 
 const listGroups: ChangeReply = (reply) => {
