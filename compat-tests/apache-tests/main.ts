@@ -50,7 +50,7 @@ async function brokerEnvironment(): Promise<NodeJS.ProcessEnv> {
       BROKER_CODE: await librariesOf(RELEASE),
     };
   if (options.broker !== 'ottla') throw new Error('--broker must be ottla or apache');
-  const flags = '--no-metrics --no-schema-registry --stop-with-stdin --log-format text';
+  const flags = '--no-console --no-metrics --no-schema-registry --stop-with-stdin --log-format text';
   return {
     BROKER_COMMAND: `"$BROKER_NODE" "$BROKER_CODE" start $OTTLA_FLAGS ${flags} --properties "$0"`,
     BROKER_NODE: process.execPath,
