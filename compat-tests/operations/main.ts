@@ -15,7 +15,7 @@ import { releasedOttla } from '../toolchain.ts';
 import { addBroker, repairLog, replaceBroker, replaceDisk, retireBroker } from './brokers.ts';
 import { moveToApacheControllers, replaceController } from './controllers.ts';
 import { Operator } from './operator.ts';
-import { backUpAndRestore, upgrade } from './whole-cluster.ts';
+import { backUpAndRestore, raiseFeatureLevels, upgrade } from './whole-cluster.ts';
 
 const RELEASED = '504a129';
 const STEP_MS = 400_000;
@@ -23,6 +23,7 @@ const STEP_MS = 400_000;
 /** By the headings of the page. */
 const STEPS: Readonly<Record<string, (operator: Operator) => Promise<void>>> = {
   Upgrade: upgrade,
+  'Feature levels': raiseFeatureLevels,
   'Replace a disk': replaceDisk,
   'Repair a damaged log': repairLog,
   'Replace a broker': replaceBroker,

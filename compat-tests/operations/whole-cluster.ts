@@ -1,4 +1,5 @@
 /** The steps that concern all nodes. */
+import assert from 'node:assert/strict';
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { OTTLA } from '../cluster/cluster.ts';
@@ -8,6 +9,18 @@ export async function upgrade(operator: Operator): Promise<void> {
   const { controller, brokers } = operator.cluster;
   for (const node of [controller, ...brokers]) await operator.restart(node, () => (node.ottla = OTTLA));
   await operator.balance();
+}
+
+export async function raiseFeatureLevels(operator: Operator): Promise<void> {
+  await operator.run('features', 'upgrade', '--execute');
+  await operator.untilHealthy();
+  const features = JSON.parse(await operator.run('features', '--json')) as {
+    name: string;
+    level: number;
+    max: number;
+  }[];
+  const { level, max } = features.find(({ name }) => name === 'metadata.version') ?? assert.fail('no metadata.version');
+  assert.equal(level, max);
 }
 
 export async function backUpAndRestore(operator: Operator): Promise<void> {
