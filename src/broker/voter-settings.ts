@@ -21,7 +21,6 @@ export function readSettingsOfAnyNode(
   const voters = parseVoters(entries);
   const [controller] = voters;
   const roles = splitList(given.get('process.roles') ?? 'broker,controller');
-  if (roles.includes('controller') && entries.length === 0) refuseDynamicQuorum(given);
   if (controller === undefined || entries.length < 2 || voters.length < entries.length || !roles.includes('controller'))
     return { ...readNodeSettings(given, options), voter: undefined };
   const nodeId = Number(given.get('node.id') ?? 1);
@@ -50,16 +49,6 @@ export function readSettingsOfAnyNode(
 function otherPort({ port }: Voter, listeners: NodeSettings['controllerListeners']): string[] {
   if (listeners.some((each) => each.port === port)) return [];
   return [`${VOTERS} has the port ${port} for this node, but its controller listener has ${listeners[0]?.port}`];
-}
-
-/** Each controller of a dynamic quorum (KIP-853) would make a cluster of its own. */
-function refuseDynamicQuorum(given: Properties): void {
-  const servers = splitList(given.get('controller.quorum.bootstrap.servers') ?? '');
-  if (servers.length < 2) return;
-  refuse(
-    `must name the controllers as id@host:port, because Ottla cannot form a quorum from the ${servers.length} addresses in ` +
-      'controller.quorum.bootstrap.servers',
-  );
 }
 
 function refuse(problem: string): never {

@@ -98,6 +98,12 @@ export function readStartSettings(
     const message = '--control is for a single node: controller.quorum.voters must not name others';
     throw new UnusableConfigError([{ name: 'controller.quorum.voters', message }]);
   }
+  if (options.secure !== undefined && nodeSettings.voter !== undefined) {
+    const message =
+      '--secure makes keys that the other nodes of controller.quorum.voters do not trust: set the configs for TLS and SASL ' +
+      'instead (docs/security.md), or use --brokers';
+    throw new UnusableConfigError([{ name: 'controller.quorum.voters', message }]);
+  }
   const { config } = nodeSettings;
   if (options.control !== undefined && config.isSet('process.roles') && config.get('process.roles').length === 1) {
     const message = '--control is for a single node: process.roles must be broker,controller';

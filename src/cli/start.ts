@@ -22,6 +22,7 @@ import { imitationConfigs, missingApis, unreachable } from '../server/index.ts';
 import { refuseBrokerFolder, refuseClusterFolder, refuseFile } from './cluster/folders.ts';
 import { removeSecretsFile } from './cluster/secrets-file.ts';
 import { supervisor } from './cluster/supervisor.ts';
+import { refuseDynamicQuorum } from './dynamic-quorum.ts';
 import type { ImageOptions } from './image/image-start.ts';
 import { warnOfLowerMinIsr } from './min-insync-replicas.ts';
 import { printError } from './print-error.ts';
@@ -66,9 +67,10 @@ export async function start(options: StartCommandOptions): Promise<void> {
     const settings = image?.readSettings(defaults) ?? readStartSettings(options, process.env, defaults);
     if (secure !== undefined) refusePlainListeners(settings);
     for (const note of settings.notes) logger.warn(note);
-    await image?.check(settings);
     const fs = options.memory === true ? new MemoryFileSystem() : diskFileSystem;
     refuseUnusableFolders(fs, settings);
+    refuseDynamicQuorum(fs, settings.config, logger);
+    await image?.check(fs, settings);
     const environment = { fs, clock: systemClock, random: systemRandom, ...forBroker };
     const where = options.memory === true ? 'in memory' : `in ${foldersOf(settings).join(', ')}`;
     if (settings.voter !== undefined)

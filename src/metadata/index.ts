@@ -64,5 +64,5 @@ export { clusterIdOfControllers, joinCluster } from './join-cluster.ts';
 export type { ForwardedClient, NotForwarded, RemoteCluster, RemoteClusterOptions } from './remote/index.ts';
 export { untilKnown } from './until-known.ts';
 export { writeBootstrapFiles } from './bootstrap.ts';
-export { agreedVoters, hasQuorumState, refuseForVoter, storeAgreedVoters } from './voter-folder.ts';
+export { agreedVoters, hasQuorumState, isOfController, refuseForVoter, storeAgreedVoters } from './voter-folder.ts';
 export { CORDONED_DIRECTORIES_LEVEL, type MetadataRecord } from './record.ts';

@@ -4,6 +4,7 @@ import type { FileSystem } from '../base/index.ts';
 import { withoutChecksum } from '../storage/index.ts';
 import { METADATA_FOLDER, metadataEndOffset } from './log-files.ts';
 import { MetadataLogError } from './metadata-log-error.ts';
+import { decodeSnapshot, snapshotFileName } from './snapshot.ts';
 
 /** Has the ids of the voters that have agreed on their controller, in ascending order. Apache Kafka ignores the file. */
 const FILE = 'ottla-voters';
@@ -28,6 +29,13 @@ const quorumStatePath = (folder: string): string => join(folder, METADATA_FOLDER
 /** Ottla writes a quorum state only as controller; Apache Kafka writes one on every node. */
 export const hasQuorumState = (fs: FileSystem, folder: string): boolean =>
   fs.info(quorumStatePath(folder)) !== undefined;
+
+/** Whether a controller has stored metadata in the folder, or the folder is formatted with the voters of a dynamic quorum. */
+export function isOfController(fs: FileSystem, folder: string): boolean {
+  const first = join(folder, METADATA_FOLDER, snapshotFileName({ endOffset: 0, epoch: 0 }));
+  if (hasQuorumState(fs, folder) && metadataEndOffset(fs, folder) > 0) return true;
+  return fs.info(first) !== undefined && decodeSnapshot(first, fs.readFile(first)).voters.kraftVersion > 0;
+}
 
 /** The voters in the quorum state. It lists them only with kraft.version 0; `checkOnlyVoter` handles later versions. */
 function staticVoters(fs: FileSystem, folder: string): readonly number[] {

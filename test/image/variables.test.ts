@@ -4,9 +4,9 @@ import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { ImageStart } from '../../src/cli/image/image-start.ts';
 import { topicsToCreate } from '../../src/cli/image/topics-variable.ts';
 import { resolveVariables, variableNotes, type Container, type Variables } from '../../src/cli/image/variables.ts';
-import type { StartSettings } from '../../src/cli/start-settings.ts';
+import type { StartOptions, StartSettings } from '../../src/cli/start-settings.ts';
 import { readPropertiesFile } from '../../src/config/index.ts';
-import { diskFileSystem } from '../../src/base/index.ts';
+import { diskFileSystem, MemoryFileSystem } from '../../src/base/index.ts';
 import { endAll, ottla, ready } from '../kit/command.ts';
 import { fc } from '../kit/fast-check.ts';
 import { fileWith, SAVED_FORMS, script } from '../kit/kafka-script.ts';
@@ -20,11 +20,16 @@ const containerWith = (files: Readonly<Record<string, string>> = {}): Container 
   run: (variable) => ({ HOSTNAME_COMMAND: 'my-host', PORT_COMMAND: '32768' })[variable] ?? '7',
 });
 
-function image(given: Variables, files: Readonly<Record<string, string>> = {}, file: string | true = true): ImageStart {
+function image(
+  given: Variables,
+  files: Readonly<Record<string, string>> = {},
+  file: string | true = true,
+  flags: Partial<StartOptions> = {},
+): ImageStart {
   const container = containerWith(files);
   const logger = { debug() {}, info() {}, warn() {}, error() {} };
   return new ImageStart(
-    { metrics: true, schemaRegistry: true, image: file },
+    { metrics: true, schemaRegistry: true, image: file, ...flags },
     resolveVariables(given, container),
     container,
     logger,
@@ -64,6 +69,25 @@ describe('the port and the advertised address', () => {
     ],
   ])('of %j are %s', (variables, expected) => {
     expect(listening(variables)).toEqual([expected]);
+  });
+
+  test('of a listener in --config are localhost, unless it overrides a server.properties', () => {
+    const config = new Map([['listeners', 'PLAINTEXT://:9094']]);
+    const hosts = [true as const, fileWith('')].map(
+      (file) => settings({}, {}, file, { config }).listeners[0]?.advertised?.host,
+    );
+    expect(hosts).toEqual(['localhost', hostname()]);
+  });
+
+  test('apply to the listener of --secure', () => {
+    const variables = { KAFKA_ADVERTISED_HOST_NAME: 'kafka', KAFKA_PORT: '9094' };
+    const ofSecure = new Map([
+      ['listeners', 'SASL_SSL://:9092'],
+      ['inter.broker.listener.name', 'SASL_SSL'],
+    ]);
+    expect(image(variables, {}, true, { secure: true }).readSettings(ofSecure).listeners).toMatchObject([
+      { name: 'SASL_SSL', port: 9094, advertised: { host: 'kafka', port: 9094 } },
+    ]);
   });
 });
 
@@ -152,7 +176,6 @@ test.each<[Variables, RegExp]>([
     { KAFKA_CFG_LISTENERS: 'SASL_PLAINTEXT://:1', KAFKA_CLIENT_USERS: 'a,b', KAFKA_CLIENT_PASSWORDS: 'c' },
     /one password for each/,
   ],
-  [{ KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: 'a:1,b:1' }, /controller.quorum.voters must name the controllers/],
   [{ KAFKA_CONTROLLER_QUORUM_VOTERS: '1@a:1,1@b:1' }, /names node 1 twice/],
   [
     { KAFKA_CONTROLLER_QUORUM_VOTERS: '2@a:1,3@b:1', KAFKA_PROCESS_ROLES: 'broker,controller' },
@@ -166,10 +189,23 @@ test.each<[Variables, RegExp]>([
   expect(() => settings(variables)).toThrow(why);
 });
 
+test('a voter warns if its controller listener has another port than its entry', () => {
+  const { notes } = settings({
+    KAFKA_CONTROLLER_QUORUM_VOTERS: '1@a:9093,2@b:9093',
+    KAFKA_LISTENERS: 'PLAINTEXT://:9092,CONTROLLER://:9094',
+  });
+  expect(notes.join()).toMatch(/has the port 9093 for this node, but its controller listener has 9094/);
+});
+
+test('--secure is refused with several voters', () => {
+  const variables = { KAFKA_CONTROLLER_QUORUM_VOTERS: '1@a:1,2@b:1' };
+  expect(() => settings(variables, {}, true, { secure: true })).toThrow(/--secure .* controller.quorum.voters/);
+});
+
 test('a controller does not start alone if it is to join a quorum on another machine', async () => {
   const check = (address: string): Promise<void> => {
     const start = image({ KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: address });
-    return start.check(start.readSettings(new Map()));
+    return start.check(new MemoryFileSystem(), start.readSettings(new Map()));
   };
   await expect(check('127.0.0.1:9093')).resolves.toBeUndefined();
   await expect(check('192.0.2.1:9093')).rejects.toThrow(/KAFKA_CONTROLLER_QUORUM_VOTERS must name all controllers/);

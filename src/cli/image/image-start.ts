@@ -1,6 +1,13 @@
 /** What `ottla start` does in addition as the entry point of the image (docs/docker.md). */
 import { hostname } from 'node:os';
-import { diskFileSystem, FileError, systemClock, systemRandom, type Logger } from '../../base/index.ts';
+import {
+  diskFileSystem,
+  FileError,
+  systemClock,
+  systemRandom,
+  type FileSystem,
+  type Logger,
+} from '../../base/index.ts';
 import { UnusableConfigError, type Broker, type NodeSettings } from '../../broker/index.ts';
 import { mergeProperties, type Properties } from '../../config/index.ts';
 import { formatAddress } from '../../http/index.ts';
@@ -58,19 +65,28 @@ export class ImageStart {
   /** The configs that variables stand for, and those of the mounted file. */
   readonly #defaults: Properties;
   readonly #given: Properties;
+  readonly #advertisesHostName: boolean;
   readonly #contents: Contents;
   readonly #notes: readonly string[];
 
   constructor(options: StartOptions & ImageOptions, variables: Variables, container: Container, logger: Logger) {
     const file = typeof options.image === 'string' ? readConfigFile(options.image, 'the file') : undefined;
     const { given } = gatherConfigs(options, variables, file?.properties);
-    const listeners = listenerConfigs(variables, given, container);
+    const listeners = listenerConfigs(
+      variables,
+      given,
+      container,
+      options.secure === undefined ? 'PLAINTEXT' : 'SASL_SSL',
+    );
     const security = securityConfigs(variables, given, container);
     this.#options = options;
     this.#variables = variables;
     this.#logger = logger;
     this.#defaults = mergeProperties(listeners.configs, security.configs, file?.properties ?? new Map());
     this.#given = mergeProperties(this.#defaults, given);
+    // No other image has the flag --config, but with a file it may stand for the --override of kafka-server-start.
+    const ofVariables = gatherConfigs({ ...options, config: new Map() }, variables, listeners.configs).given;
+    this.#advertisesHostName = advertisesHostName(file === undefined ? ofVariables : this.#given);
     const isOfCluster = ['voters', 'bootstrap.servers'].some((name) => this.#given.has(`controller.quorum.${name}`));
     this.#contents = { topics: topicsToCreate(variables), users: security.scramUsers, isOfCluster };
     this.#notes = [...(file?.notes ?? []), ...listeners.notes, ...security.notes];
@@ -85,13 +101,13 @@ export class ImageStart {
   }
 
   /** Rejects with UnusableConfigError. */
-  async check({ config }: NodeSettings): Promise<void> {
-    await refuseOtherQuorum(config, this.#logger);
+  async check(fs: FileSystem, { config }: NodeSettings): Promise<void> {
+    await refuseOtherQuorum(fs, config, this.#logger);
   }
 
   /** Throws UnusableConfigError. */
   readSettings(defaults: Properties): StartSettings {
-    const host = advertisesHostName(this.#given) ? hostname() : undefined;
+    const host = this.#advertisesHostName ? hostname() : undefined;
     const settings = readStartSettings(this.#options, this.#variables, mergeProperties(defaults, this.#defaults), host);
     return { ...settings, notes: [...this.#notes, ...settings.notes] };
   }

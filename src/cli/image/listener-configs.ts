@@ -4,14 +4,19 @@ import { isForBitnami, refuse, valueOf, type Container, type Variables } from '.
 
 const DOCKER_SOCKET = '/var/run/docker.sock';
 
-/** Returns defaults for the given configs. Throws UnusableConfigError. */
+/**
+ * Returns defaults for the given configs. Throws UnusableConfigError.
+ * @param name the name of the default listener
+ */
 export function listenerConfigs(
   variables: Variables,
   given: Properties,
   container: Container,
+  name: string,
 ): { readonly configs: Properties; readonly notes: readonly string[] } {
   const configs = new Map<string, string>();
   const notes: string[] = [];
+  const listener = (host: string, port: number): string => endpointText({ name, host, port });
   // Kubernetes sets KAFKA_PORT to a URL.
   const port = variables['KAFKA_PORT']?.includes('://') ? undefined : portIn(variables, 'KAFKA_PORT');
   const host = valueOf(variables, 'KAFKA_HOST_NAME');
@@ -19,13 +24,13 @@ export function listenerConfigs(
   const [only] = advertised.length === 1 ? advertised : [];
   // Confluent's image, which needs ZooKeeper or roles, listens on the advertised port. The others listen on 9092.
   const isForConfluent = !isForBitnami(variables) && (given.has('zookeeper.connect') || given.has('process.roles'));
-  if (only?.name === 'PLAINTEXT' && isForConfluent) configs.set('listeners', plaintext('', port ?? only.port));
-  else if ((port ?? host) !== undefined && advertised.every((each) => each?.name === 'PLAINTEXT'))
-    configs.set('listeners', plaintext(host ?? '', port ?? 9092));
+  if (only?.name === name && isForConfluent) configs.set('listeners', listener('', port ?? only.port));
+  else if ((port ?? host) !== undefined && advertised.every((each) => each?.name === name))
+    configs.set('listeners', listener(host ?? '', port ?? 9092));
   const advertisedHost = valueOf(variables, 'KAFKA_ADVERTISED_HOST_NAME');
   const advertisedPort = portIn(variables, 'KAFKA_ADVERTISED_PORT');
   if ((advertisedHost ?? advertisedPort) !== undefined && advertised.length === 0) {
-    const address = plaintext(advertisedHost ?? host ?? '', advertisedPort ?? port ?? 9092);
+    const address = listener(advertisedHost ?? host ?? '', advertisedPort ?? port ?? 9092);
     configs.set('advertised.listeners', address);
     if (advertisedPort === undefined && container.hasFile(DOCKER_SOCKET))
       notes.push(
@@ -44,8 +49,6 @@ export function listenerConfigs(
   return { configs, notes };
 }
 
-const plaintext = (host: string, port: number): string => endpointText({ name: 'PLAINTEXT', host, port });
-
 function portIn(variables: Variables, name: string): number | undefined {
   const text = valueOf(variables, name);
   if (text === undefined) return undefined;
@@ -57,6 +60,10 @@ function portIn(variables: Variables, name: string): number | undefined {
  * container without such configs is for clients on the host, which know only localhost.
  */
 export const advertisesHostName = (given: Properties): boolean =>
-  ['listeners', 'advertised.listeners', 'zookeeper.connect', 'controller.quorum.voters'].some((name) =>
-    given.has(name),
-  );
+  [
+    'listeners',
+    'advertised.listeners',
+    'zookeeper.connect',
+    'controller.quorum.voters',
+    'controller.quorum.bootstrap.servers',
+  ].some((name) => given.has(name));
