@@ -6,7 +6,9 @@
  *   stores them in its folder, which from then on refuses any other controller.
  * - The lowest id becomes the controller when all others have accepted its process. At later starts with the same voters a
  *   majority is sufficient, because the rest cannot elect a leader with Apache Kafka.
- * - A node stops as soon as another voter is Apache Kafka, or a second controller.
+ *   It also waits while any voter finds another process with the lowest id, such as one on a copy of the folder.
+ * - A node stops as soon as another voter is Apache Kafka, or a second controller. The controller stops when a voter accepts a
+ *   later process.
  */
 import { holdProcess, randomUuid, type Clock, type Logger } from '../base/index.ts';
 import type { Voter } from '../config/index.ts';
@@ -76,7 +78,12 @@ class Agreement {
   readonly #needed: number;
   /** For each other voter that was asked: why this node cannot count on it; undefined if it can. */
   readonly #obstacles = new Map<number, string | undefined>();
+  /** The last answer of each other voter that has answered. */
+  readonly #answers = new Map<number, Description>();
+  /** The voters that now find another process with the id of this controller. */
+  readonly #ofOtherProcess = new Set<number>();
   #acceptedProcessId = '';
+  #findsController = false;
   #isReached = false;
   #reached: () => void = () => {};
   #fail: (error: Error) => void = () => {};
@@ -103,6 +110,7 @@ class Agreement {
       voters: this.#ids.map((voterId) => ({ voterId })),
       processId: this.#processId,
       acceptedProcessId: this.#acceptedProcessId,
+      findsController: this.#findsController,
     };
   }
 
@@ -131,7 +139,7 @@ class Agreement {
   }
 
   #mayStart(): boolean {
-    if (this.#obstacles.size < this.#ids.length - 1) return false;
+    if (this.#obstacles.size < this.#ids.length - 1 || this.#ofOtherProcess.size > 0) return false;
     if (!this.isController) return this.#obstacles.get(this.#settings.controller.id) === undefined;
     return [...this.#obstacles.values()].filter((obstacle) => obstacle === undefined).length >= this.#needed;
   }
@@ -139,7 +147,8 @@ class Agreement {
   /** Returns the obstacle, if there is one. Throws MetadataLogError if this node must stop. */
   #judge(voter: Voter, found: Found): string | undefined {
     const { controller } = this.#settings;
-    if (voter === controller) this.#acceptedProcessId = '';
+    if (voter === controller) this.#findsController = found.kind === 'controller';
+    this.#ofOtherProcess.delete(voter.id);
     switch (found.kind) {
       case 'Apache Kafka':
         throw new MetadataLogError(
@@ -159,20 +168,37 @@ class Agreement {
     }
   }
 
-  #judgeVoter(voter: Voter, { nodeId, voters, processId, acceptedProcessId }: Description): string | undefined {
+  #judgeVoter(voter: Voter, description: Description): string | undefined {
+    const { nodeId, voters, processId } = description;
     const { controller } = this.#settings;
     const ids = voters.map(({ voterId }) => voterId);
     if (nodeId !== voter.id) return `node ${nodeId} answers there; correct node.id or controller.quorum.voters`;
     if (ids.join() !== this.#ids.join())
       return `it has the voters ${ids.join(', ')}; give all nodes the same controller.quorum.voters`;
-    if (this.isController)
-      return acceptedProcessId === this.#processId
-        ? undefined
-        : `it does not find this process at its address of node ${controller.id}; check controller.quorum.voters there`;
+    if (this.isController) return this.#judgeAcceptance(voter, description);
     if (voter !== controller) return undefined;
     storeAgreedVoters(this.#environment.fs, this.#folder, this.#ids);
     this.#acceptedProcessId = processId;
+    this.#findsController = true;
     return 'it waits for other voters';
+  }
+
+  #judgeAcceptance(voter: Voter, description: Description): string | undefined {
+    const { acceptedProcessId, findsController } = description;
+    // A first answer may name the process before this one.
+    const before = this.#answers.get(voter.id)?.acceptedProcessId ?? acceptedProcessId;
+    this.#answers.set(voter.id, description);
+    if (acceptedProcessId === this.#processId) return undefined;
+    if (this.#isReached && acceptedProcessId !== '' && acceptedProcessId !== before)
+      throw new MetadataLogError(
+        `${nameOf(voter)} has accepted another process as node ${this.#nodeId}, which replaces this one: run only one of them`,
+      );
+    if (findsController) this.#ofOtherProcess.add(voter.id);
+    return (
+      `it does not find this process at its address of node ${this.#nodeId}; ` +
+      (findsController ? 'stop the process that it finds, or ' : '') +
+      'check controller.quorum.voters there'
+    );
   }
 }
 

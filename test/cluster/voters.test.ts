@@ -1,13 +1,13 @@
 /** Several voters, as processes of the command: whatever happens, at most one of them is a controller. */
 import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo, type Server } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { encodeResponseFrame } from '../../src/wire/index.ts';
 import { ApiVersions, BrokerRegistration, Vote } from '../../src/wire/messages/index.ts';
 import { endAll, ottla, printed, ready, type Run } from '../kit/command.ts';
-import { newFolder, script } from '../kit/kafka-script.ts';
+import { fileWith, newFolder, script } from '../kit/kafka-script.ts';
 
 jest.setTimeout(120_000);
 
@@ -35,13 +35,13 @@ async function nodes() {
   const folderOf = (id: number): string => folders[id] ?? '';
   return {
     folderOf,
-    /** @param at the node whose port and folder the process has */
-    start: (id: number, voters: readonly number[], { roles = 'controller', at = id } = {}): Run => {
+    /** @param at the node whose port and folder the process has; `firstAt`: the node on whose port it looks for node 1 */
+    start: (id: number, voters: readonly number[], { roles = 'controller', at = id, firstAt = 1 } = {}): Run => {
       const configs = [
         `node.id=${id}`,
         `process.roles=${roles}`,
         `listeners=${roles.includes('broker') ? 'PLAINTEXT://127.0.0.1:0,' : ''}CONTROLLER://127.0.0.1:${ports[at]}`,
-        `controller.quorum.voters=${voters.map((each) => `${each}@127.0.0.1:${ports[each]}`).join()}`,
+        `controller.quorum.voters=${voters.map((each) => `${each}@127.0.0.1:${ports[each === 1 ? firstAt : each]}`).join()}`,
       ];
       return ottla(['start', '--no-metrics', '--no-schema-registry', '-d', folderOf(at), '-c', ...configs]);
     },
@@ -134,6 +134,47 @@ describe('several voters', () => {
     expect(copy.output()).not.toMatch(CONTROLLER_READY);
   });
 
+  test('stop the controller when one of them accepts a copy of its folder', async () => {
+    const { start, folderOf } = await nodes();
+    const all = [1, 2, 3];
+    const [original, second, third] = [start(1, all), start(2, all), start(3, all)];
+    await Promise.all([printed(original, CONTROLLER_READY), printed(second, IDLE_READY), printed(third, IDLE_READY)]);
+    cpSync(folderOf(1), folderOf(0), { recursive: true });
+    second.process.kill('SIGKILL');
+    await second.ended;
+    const copy = start(1, all, { at: 0, firstAt: 0 });
+    await printed(copy, /waits for voter 3 .* stop the process that it finds/);
+    start(2, all, { firstAt: 0 });
+    await printed(copy, CONTROLLER_READY);
+    expect(await original.ended).toBe(1);
+    expect(original.output()).toMatch(/voter 2 at \S+ has accepted another process as node 1/);
+  });
+
+  test('stop a controller that wakes up after it was replaced', async () => {
+    const { start } = await nodes();
+    const [old, other] = [start(1, [1, 2]), start(2, [1, 2])];
+    await printed(old, CONTROLLER_READY);
+    old.process.kill('SIGSTOP');
+    other.process.kill('SIGKILL');
+    await other.ended;
+    start(2, [1, 2], { firstAt: 0 });
+    await printed(start(1, [1, 2], { at: 0, firstAt: 0 }), CONTROLLER_READY);
+    old.process.kill('SIGCONT');
+    expect(await old.ended).toBe(1);
+    expect(old.output()).toMatch(/voter 2 at \S+ has accepted another process as node 1/);
+  });
+
+  test('accept the next process of a killed controller while they run', async () => {
+    const { start } = await nodes();
+    const [killed] = [start(1, [1, 2, 3]), start(2, [1, 2, 3]), start(3, [1, 2, 3])];
+    await printed(killed, CONTROLLER_READY);
+    killed.process.kill('SIGKILL');
+    await killed.ended;
+    const next = start(1, [1, 2, 3]);
+    await printed(next, CONTROLLER_READY);
+    expect(next.output()).not.toMatch(/another process/);
+  });
+
   test('refuse to start beside Apache Kafka', async () => {
     const { start, apacheKafka } = await nodes();
     await apacheKafka(2);
@@ -172,5 +213,31 @@ describe('several voters', () => {
       expectRefusal(start(1, [1, 2, 3]), /comes from a quorum of Apache Kafka with the voters 1, 2, 3/),
       expectRefusal(start(2, [1, 2, 3]), /has the metadata of a controller/),
     ]);
+  });
+});
+
+describe('a controller with several bootstrap servers and no voters', () => {
+  const configs = ['process.roles=controller', 'node.id=1', 'controller.listener.names=CONTROLLER'];
+  const QUORUM = 'controller.quorum.bootstrap.servers=127.0.0.1:1,127.0.0.1:2';
+  const start = (folder: string, ...more: string[]): Run =>
+    ottla(['start', '--no-metrics', '-d', folder, '-c', ...configs, 'listeners=CONTROLLER://127.0.0.1:0', ...more]);
+
+  test('is refused with a new folder, and continues its own cluster with a warning', async () => {
+    const folder = newFolder();
+    await expectRefusal(start(folder, QUORUM), /controller.quorum.voters must name the controllers/);
+    await printed(start(folder), CONTROLLER_READY);
+    await endAll();
+    const run = start(folder, QUORUM);
+    await printed(run, CONTROLLER_READY);
+    expect(run.output()).toMatch(/this node is the only controller of its cluster/);
+  });
+
+  test('starts on a folder that is formatted with --standalone', async () => {
+    const folder = newFolder();
+    const file = fileWith([...configs, 'listeners=CONTROLLER://127.0.0.1:1', QUORUM, `log.dirs=${folder}`].join('\n'));
+    await script(`storage format --standalone -t 4L6g3nShT-eMCtK--X86sw -c ${file}`);
+    const run = start(folder, QUORUM);
+    await printed(run, CONTROLLER_READY);
+    expect(run.output()).toMatch(/this node is the only controller of its cluster/);
   });
 });
