@@ -5,7 +5,7 @@ import type { NodeSettings } from '../broker/index.ts';
 import { needsTls, openConsole, type ConsoleTarget } from '../console/index.ts';
 import { isLoopback, parseOrigin, type HttpEndpoint, type HttpSecurity } from '../http/index.ts';
 import { ListenError } from '../server/index.ts';
-import { httpRequiresSignIn } from './open-access.ts';
+import { hasSecurity, httpRequiresSignIn } from './open-access.ts';
 
 /** The port of Confluent's Control Center. With 8080, the broker would take the port of many applications. */
 export const DEFAULT_CONSOLE_PORT = 9021;
@@ -85,9 +85,10 @@ export async function startConsole(
     const defaultPort = settings.listeners[0]?.port === 0 ? 0 : DEFAULT_CONSOLE_PORT;
     const url = await listenForBrowsers(flags, { ...served, secure }, defaultPort);
     const isOpen =
-      !isLocal &&
+      (!isLocal || hasSecurity(settings)) &&
       !httpRequiresSignIn(settings.config, { ...endpoint, hasUsers: served.target().mechanisms !== undefined });
-    return `${isOpen ? 'Other machines can use the console without signing in\n' : ''}The console is on ${url}\n`;
+    const who = isLocal ? 'Programs on this machine' : 'Other machines';
+    return `${isOpen ? `${who} can use the console without signing in\n` : ''}The console is on ${url}\n`;
   } catch (error) {
     if (error instanceof ListenError && (flags.consolePort ?? flags.consoleHost) === undefined) {
       served.logger.warn(`the broker runs without the console: ${error.message}`);

@@ -37,7 +37,7 @@ export async function openConsole(options: ConsoleOptions): Promise<OpenConsole>
     hasPages: true,
     load: async () => {
       const { ConsoleApp } = await import('./server/console-app.ts');
-      return (app = new ConsoleApp(target(), logger)).answer;
+      return (app = new ConsoleApp(target(), logger, allowedOrigins.length > 0)).answer;
     },
     clock: systemClock,
     logger,

@@ -28,10 +28,16 @@ const protocolOf = ({ config }: NodeSettings): string =>
 
 /**
  * Whether the console needs TLS. Passwords on the loopback interface do not, which spares the browser's warning about the
- * certificate. Without SASL, the browser's certificate names the user.
+ * certificate, unless the listener also requires a client certificate. Without SASL, the browser's certificate names the user.
  */
-export const needsTls = (settings: NodeSettings, isLoopback: boolean): boolean =>
-  protocolOf(settings) === 'SSL' || (protocolOf(settings) === 'SASL_SSL' && !isLoopback);
+export function needsTls(settings: NodeSettings, isLoopback: boolean): boolean {
+  const { config } = settings;
+  if (protocolOf(settings) !== 'SASL_SSL') return protocolOf(settings) === 'SSL';
+  // With SASL, the config counts only with the prefix of the listener.
+  const [listener, name] = [listenerForHttp(config), 'ssl.client.auth'] as const;
+  const isSet = config.ownOfListener(listener, name) !== undefined;
+  return !isLoopback || (isSet && config.ofListener(listener, name) === 'required');
+}
 
 export function ownTarget({ settings, brokers, registryPort, local, ...others }: OwnCluster): ConsoleTarget {
   const { config, schemaRegistry } = settings;

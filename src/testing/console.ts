@@ -1,4 +1,11 @@
-import { openConsole, ownTarget, type ConsoleControl, type ConsoleTarget, type RequestRow } from '../console/index.ts';
+import {
+  needsTls,
+  openConsole,
+  ownTarget,
+  type ConsoleControl,
+  type ConsoleTarget,
+  type RequestRow,
+} from '../console/index.ts';
 import { errorName, isErrorCode } from '../wire/index.ts';
 import type { TestBroker } from './api/index.ts';
 import type { Kit } from './kit.ts';
@@ -23,7 +30,16 @@ export function consoleTarget(kit: Kit, broker: Pick<TestBroker, 'clock'>, token
 export async function openTestConsole(kit: Kit, broker: Pick<TestBroker, 'clock'>, port: number): Promise<string> {
   kit.nodes.checkRunning();
   const { logger } = kit.nodes.settings;
-  const opened = await openConsole({ host: 'localhost', port, logger, target: () => consoleTarget(kit, broker) });
+  const endpoint = { host: '', port: 0, hasTls: needsTls(kit.nodes.first.settings, true), hasUsers: false };
+  const secure = kit.nodes.brokers()[0]?.forConsole.security(endpoint)?.secure;
+  if (endpoint.hasTls && secure === undefined) throw new Error('a console with TLS needs a running broker');
+  const opened = await openConsole({
+    host: 'localhost',
+    port,
+    secure,
+    logger,
+    target: () => consoleTarget(kit, broker),
+  });
   kit.consoles.push(opened);
   return opened.url;
 }

@@ -103,6 +103,7 @@ describe('records', () => {
     await expect(importInto('orders', Buffer.from('{"value":"é"}', 'latin1'))).rejects.toThrow(
       /not UTF-8: name its encoding$/,
     );
+    await expect(importInto('orders', Buffer.from('\r\n'))).rejects.toThrow('invalid: the file has no records');
     expect(await importInto('orders', Buffer.from('\ufeff{"value":"é"}\r\n{"value":null}\r\n', 'utf16le'))).toEqual({
       count: 2,
     });
@@ -123,6 +124,23 @@ test('bad input is refused by the name of its field, and creates no topic', asyn
   await expect(call('produce', { topic: 'typo', key: null, value: null, headers: [] })).rejects.toThrow(/^missing/);
   await expect(call('subjects', {})).rejects.toThrow(/^off/);
   expect(await call('topics', {})).toEqual([]);
+});
+
+test('a compacted topic that cannot be emptied names the config', async () => {
+  await start({});
+  await call('createTopic', { topic: 'prices', configs: { 'cleanup.policy': 'compact' } });
+  await expect(call('emptyTopic', { topic: 'prices' })).rejects.toThrow(/^invalid: .*cleanup\.policy/);
+});
+
+test('a live tail can tell that a topic of the same name has replaced its topic', async () => {
+  await start({ records: { orders: ['a'] } });
+  const topicId = async () => (await call('records', { topic: 'orders', order: 'newest', limit: 1 })).topicId;
+  const before = await topicId();
+  expect(await topicId()).toBe(before);
+  await call('deleteTopic', { topic: 'orders' });
+  await expect(topicId()).rejects.toThrow(/^missing/);
+  await broker.createTopics('orders');
+  expect(await topicId()).not.toBe(before);
 });
 
 test('only its own page may call the console', async () => {

@@ -53,6 +53,24 @@ test('the control page needs the token of the control API', async () => {
   expect(await post(`${url}/api/control`, { 'x-ottla-control': 'secret' })).toMatchObject({ aheadMs: 0 });
 });
 
+test('behind a proxy, the control page needs a token, because all browsers seem to be on this machine', async () => {
+  const origin = 'https://kafka.example.com';
+  const url = await urlOf(ottla([...START, '--control', '127.0.0.1:0', '--console-origin', origin]));
+  expect(await post(`${url}/api/topics`, { origin })).toEqual([]);
+  expect(await post(`${url}/api/topics`, { origin: 'https://other.example.com' })).toMatchObject({ error_code: 403 });
+  expect(await post(`${url}/api/control`)).toEqual({
+    kind: 'denied',
+    message: 'with --console-origin, control needs --control-token',
+  });
+});
+
+test('with an authorizer and no sign-in, the ready message names the console as open', async () => {
+  const run = ottla([...START, '-c', 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer']);
+  const url = await urlOf(run);
+  expect(run.output()).toContain('Programs on this machine can use the console without signing in');
+  expect(await post(`${url}/api/clients`)).toMatchObject({ kind: 'denied' });
+});
+
 test('flags that contradict each other are refused by name', async () => {
   const run = ottla([...START, '--no-console', '--console-port', '0']);
   expect(await run.ended).toBe(2);

@@ -40,10 +40,13 @@ const MAX_FILE_BYTES = 64 * KIB * KIB;
 export class ConsoleApp {
   readonly #target: ConsoleTarget;
   readonly #logger: Logger;
+  readonly #hasProxy: boolean;
   readonly #sessions: Sessions;
   readonly #files = new PageFiles();
 
-  constructor(target: ConsoleTarget, logger: Logger) {
+  /** @param hasProxy whether browsers reach the console through a proxy, which hides their addresses */
+  constructor(target: ConsoleTarget, logger: Logger, hasProxy: boolean) {
+    this.#hasProxy = hasProxy;
     this.#target = target;
     this.#logger = logger;
     this.#sessions = new Sessions(target);
@@ -86,8 +89,7 @@ export class ConsoleApp {
         await bodyOf(request, MAX_FILE_BYTES),
       );
     if (!Object.hasOwn(HANDLERS, name)) throw new Refusal('missing', 'there is no such call');
-    if (Object.hasOwn(controlCalls, name))
-      checkControl(this.#target.control, request.headers.get('x-ottla-control'), client);
+    if (Object.hasOwn(controlCalls, name)) checkControl(this.#target.control, request, client, this.#hasProxy);
     return HANDLERS[name as keyof Calls](session, await inputOf(request, MAX_CALL_BYTES));
   }
 

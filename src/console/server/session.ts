@@ -40,6 +40,15 @@ export interface Identity {
   readonly password?: string;
 }
 
+const hasCertificate = ({ user, password }: Identity): boolean => user !== undefined && password === undefined;
+
+/** Only the browser has the key of its certificate. A connection without it would have the rights of `User:ANONYMOUS`. */
+const certificateRefusal = (by: string): Refusal =>
+  new Refusal(
+    'off',
+    `the certificate of the browser does not reach ${by}: use \`ottla console --command-config FILE\``,
+  );
+
 /** The connections of one user to the cluster and the schema registry. All of them have that user's rights. */
 export class Session {
   readonly target: ConsoleTarget;
@@ -48,7 +57,9 @@ export class Session {
   readonly sampler: Sampler;
   #registry: Promise<RegistryClient> | undefined;
 
+  /** Throws a Refusal if no broker can be reached as this user. */
   constructor(target: ConsoleTarget, identity: Identity) {
+    if (hasCertificate(identity) && target.local === undefined) throw certificateRefusal('the brokers of --brokers');
     this.target = target;
     this.identity = identity;
     this.client = new Client({ ...CLIENT, transport: transportOf(target, identity) });
@@ -75,6 +86,8 @@ export class Session {
   async #openRegistry(): Promise<RegistryClient> {
     const { registry, properties } = this.target;
     if (registry === undefined) throw new Refusal('off', 'the cluster runs without a schema registry');
+    if (hasCertificate(this.identity) && registry.url.startsWith('https:'))
+      throw certificateRefusal('the schema registry');
     const { user, password } = this.identity;
     const configured = properties.get('basic.auth.user.info') ?? properties.get('schema.registry.basic.auth.user.info');
     const credentials = password === undefined ? configured : `${user}:${password}`;
@@ -113,7 +126,9 @@ export async function checkPassword(target: ConsoleTarget, user: string, passwor
 
 function transportOf(target: ConsoleTarget, identity: Identity): Transport {
   const { properties, local } = target;
-  const connect = connectAs(target, identity);
+  const connect: Connect = hasCertificate(identity)
+    ? () => Promise.reject(certificateRefusal('other brokers'))
+    : connectAs(target, identity);
   if (local === undefined)
     return networkTransport(parseBootstrapServers(properties.get('bootstrap.servers') ?? ''), connect);
   const { user } = identity;

@@ -13,6 +13,8 @@ interface Entry {
   readonly session: Session;
   usedMs: number;
   checkedMs: number;
+  /** The last check of the password. All calls wait for it, not only the one that began it. */
+  checking?: Promise<void>;
 }
 
 /** The sessions of a console: one for each sign-in, or without passwords one for each certificate. */
@@ -54,10 +56,11 @@ export class Sessions {
     if (user !== undefined && password !== undefined && now - entry.checkedMs > RECHECK_MS) {
       entry.checkedMs = now;
       // A broker that does not answer is no reason to end the session.
-      await checkPassword(this.#target, user, password).catch((error: unknown) => {
+      entry.checking = checkPassword(this.#target, user, password).catch((error: unknown) => {
         if (error instanceof Refusal && error.kind === 'signIn') this.#end(key);
       });
     }
+    await entry.checking;
     return this.#entries.get(key)?.session;
   }
 

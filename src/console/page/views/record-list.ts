@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import type { Failure, Range, RecordQuery, RecordRow } from '../../api.ts';
+import type { Failure, Range, RecordQuery, RecordRow, RecordStep } from '../../api.ts';
 import { call, failureOf } from '../calls.ts';
 
 const PAGE = 50;
@@ -29,6 +29,7 @@ export class RecordList {
   #loading: AbortController | undefined;
   /** The ranges whose ends the live tail has reached. */
   #seen: readonly Range[] | undefined;
+  #topicId: string | undefined;
 
   constructor(query: RecordQuery, order: Order, changed: () => void) {
     this.#query = query;
@@ -54,6 +55,10 @@ export class RecordList {
     try {
       for (let limit = PAGE; limit > 0 && this.rest?.length !== 0;) {
         const step = await call('records', { ...this.#query, order: this.#order, limit, rest: this.rest }, signal);
+        if (this.#forgetsOtherTopic(step)) {
+          limit = PAGE;
+          continue;
+        }
         if (this.#seen === undefined) [this.#seen, this.total] = [step.ranges, offsetsIn(step.ranges)];
         [this.rest, this.notes] = [step.rest, step.notes];
         this.rows = this.#inOrder([...this.rows, ...step.rows]);
@@ -84,6 +89,10 @@ export class RecordList {
   async #addNew(after: readonly Range[], signal: AbortSignal): Promise<void> {
     const query = { ...this.#query, order: 'newest', limit: TAIL_PAGE } as const;
     const first = await call('records', { ...query, after }, signal);
+    if (this.#forgetsOtherTopic(first)) {
+      this.cancel();
+      return this.more();
+    }
     const added = [...first.rows];
     let { rest } = first;
     while (rest.length > 0 && added.length < TAIL_PAGE) {
@@ -97,6 +106,14 @@ export class RecordList {
     this.hasGaps ||= rest.length > 0 || added.length + this.rows.length > MAX_TAIL_ROWS;
     if (added.length > 0) this.rows = [...this.#inOrder(added), ...this.rows].slice(0, MAX_TAIL_ROWS);
     [this.failure, this.notes] = [undefined, first.notes];
+  }
+
+  /** Empties the list if its topic was replaced by one of the same name, as by a reset of a test broker. */
+  #forgetsOtherTopic({ topicId }: RecordStep): boolean {
+    const isOther = topicId !== (this.#topicId ?? topicId);
+    this.#topicId = topicId;
+    if (isOther) [this.rows, this.rest, this.#seen, this.hasGaps] = [[], undefined, undefined, false];
+    return isOther;
   }
 
   /** The steps of a search advance at different speeds in different partitions. */

@@ -8,11 +8,18 @@ import type { Session } from '../session.ts';
 const digestOf = (text: string): Buffer => createHash('sha256').update(text).digest();
 
 /** Applies the rule of the control API: its token, or without one this machine only. Throws a Refusal. */
-export function checkControl(control: ConsoleControl | undefined, given: string | null, { address }: HttpClient): void {
+export function checkControl(
+  control: ConsoleControl | undefined,
+  { url, headers }: Request,
+  { address }: HttpClient,
+  hasProxy: boolean,
+): void {
   if (control === undefined) throw new Refusal('off', 'the broker runs without --control');
   if (control.token === undefined) {
-    if (!isLoopback(address)) throw new Refusal('denied', 'without --control-token, only this machine has control');
-  } else if (!timingSafeEqual(digestOf(given ?? ''), digestOf(control.token)))
+    if (hasProxy) throw new Refusal('denied', 'with --console-origin, control needs --control-token');
+    if (!isLoopback(address) || !isLoopback(new URL(url).hostname.replace(/[[\]]/g, '')))
+      throw new Refusal('denied', 'without --control-token, only this machine has control');
+  } else if (!timingSafeEqual(digestOf(headers.get('x-ottla-control') ?? ''), digestOf(control.token)))
     throw new Refusal('token', 'This page needs the token of --control-token.');
 }
 

@@ -80,10 +80,12 @@ export async function importRecords(session: Session, options: Fields, file: Buf
       await pace();
     }
   }
+  let count = 0;
   await checking(
-    () => forEachRecord(() => undefined).catch(withoutFlags),
+    () => forEachRecord(() => count++).catch(withoutFlags),
     () => `Nothing was sent. Line ${line}: `,
   );
+  if (count === 0) throw new Refusal('invalid', 'the file has no records');
   const producer = new Producer(session.client);
   await checking(
     async () => {

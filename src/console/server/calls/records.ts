@@ -50,7 +50,8 @@ async function scanOf(session: Session, input: Fields): Promise<Scan> {
   const { client } = session;
   const [topic, only] = [input.text('topic'), input.optionalWhole('partition', 0, INT32_MAX)];
   const passes = searchFor(input.has('search') ? input.text('search') : '');
-  const all = allSucceeded(await describeTopics(client, [topic])).flatMap(({ partitions }) => partitions);
+  const [described] = allSucceeded(await describeTopics(client, [topic]));
+  const [topicId, all] = [described?.id ?? '', described?.partitions ?? []];
   if (only !== undefined && only >= all.length) throw missingPartition({ topic, partition: only }, all.length);
   const wanted = all.filter(({ partition }) => partition === (only ?? partition));
   const partitions = wanted.filter(({ leader }) => leader >= 0).map(({ partition }) => ({ topic, partition }));
@@ -83,7 +84,7 @@ async function scanOf(session: Session, input: Fields): Promise<Scan> {
       await pace();
       return (await decode(records)).filter(passes);
     },
-    step: (left) => ({ ranges: forPage(ranges), rest: forPage(left), notes: [...notes] }),
+    step: (left) => ({ topicId, ranges: forPage(ranges), rest: forPage(left), notes: [...notes] }),
   };
 }
 

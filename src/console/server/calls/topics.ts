@@ -10,11 +10,12 @@ import {
   partitionsOf,
   type Outcome,
 } from '../../../client/index.ts';
+import { ErrorCode } from '../../../wire/index.ts';
 import type { TopicFigures } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import { INT32_MAX } from '../fields.ts';
 import { groupRow } from '../group-kinds.ts';
-import { leftOut } from '../refusal.ts';
+import { leftOut, Refusal } from '../refusal.ts';
 import { groupsIn, isInternal, measureTopics, type Sample } from '../sample.ts';
 import type { Sampler } from '../sampler.ts';
 import type { Session } from '../session.ts';
@@ -94,7 +95,11 @@ export const topicCalls: Handlers<
   async emptyTopic(session, input) {
     const partitions = await partitionsOf(session.client, [input.text('topic')]);
     const ends = partitions.map((each) => ({ ...each, offset: HIGH_WATERMARK }));
-    return changed(session, await deleteRecords(session.client, ends));
+    const outcomes = await deleteRecords(session.client, ends);
+    // Kafka's error does not name the policy.
+    if (outcomes.some(({ error }) => error?.code === ErrorCode.POLICY_VIOLATION))
+      throw new Refusal('invalid', 'a topic can be emptied only if its cleanup.policy includes delete');
+    return changed(session, outcomes);
   },
 
   deleteTopic: async (session, input) => changed(session, await deleteTopics(session.client, [input.text('topic')])),
