@@ -176,8 +176,8 @@ export interface RecordQuery {
 
 /** Each call reads for a short time. The page continues with `rest`, or cancels by not doing so. */
 export interface RecordStep {
-  /** Changes when the topic is deleted and created again. Offsets of the earlier topic then mean nothing. */
-  readonly topicId: string;
+  /** Changes when the topic is created again, or a test broker is reset. Earlier offsets then mean nothing. */
+  readonly incarnation: string;
   readonly ranges: readonly Range[];
   readonly rest: readonly Range[];
   readonly notes: readonly string[];

@@ -9,6 +9,8 @@ export interface ConsoleControl {
   /** That of the control API. Without one, only this machine has control. */
   readonly token: string | undefined;
   state(): ControlState;
+  /** The number of resets. Each takes offsets back, and keeps the ids of topics. */
+  resets(): number;
   /** Undefined if it is no longer recorded. */
   request(id: number): { readonly request: unknown; readonly answer: unknown } | undefined;
   addFault(rule: object): void;

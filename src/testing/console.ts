@@ -44,8 +44,8 @@ export async function openTestConsole(kit: Kit, broker: Pick<TestBroker, 'clock'
   return opened.url;
 }
 
-function controlOf({ traffic }: Kit, { clock }: Pick<TestBroker, 'clock'>, token: string | undefined): ConsoleControl {
-  const { faults, recorder } = traffic;
+function controlOf(kit: Kit, { clock }: Pick<TestBroker, 'clock'>, token: string | undefined): ConsoleControl {
+  const { faults, recorder } = kit.traffic;
   const ids = new WeakMap<object, number>();
   const answered = new WeakMap<RecordedFrames, RequestRow>();
   let lastId = 0;
@@ -70,6 +70,7 @@ function controlOf({ traffic }: Kit, { clock }: Pick<TestBroker, 'clock'>, token
   };
   return {
     token,
+    resets: () => kit.restores,
     state: () => ({
       nowMs: clock.now(),
       aheadMs: clock.ahead,

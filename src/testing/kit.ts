@@ -20,6 +20,8 @@ export class Kit {
   readonly clearedTransactions = new Set<string>();
   readonly consoles: OpenConsole[] = [];
   #missing: readonly string[] = [];
+  /** The number of calls of `restore` that have replaced the nodes. */
+  restores = 0;
   /** The state to which `reset` returns. */
   #initial: SavedNodes | undefined;
 
@@ -87,6 +89,7 @@ export class Kit {
       const disconnected = returning.beforeReset();
       await this.nodes.replace(saved, () => {
         disconnected();
+        this.restores++;
         for (const each of [history, consumers, this.clearedTransactions]) each.clear();
       });
       await balance(this.nodes);

@@ -132,15 +132,17 @@ test('a compacted topic that cannot be emptied names the config', async () => {
   await expect(call('emptyTopic', { topic: 'prices' })).rejects.toThrow(/^invalid: .*cleanup\.policy/);
 });
 
-test('a live tail can tell that a topic of the same name has replaced its topic', async () => {
+test('a live tail can tell that its topic was created again or reset', async () => {
   await start({ records: { orders: ['a'] } });
-  const topicId = async () => (await call('records', { topic: 'orders', order: 'newest', limit: 1 })).topicId;
-  const before = await topicId();
-  expect(await topicId()).toBe(before);
+  const incarnation = async () => (await call('records', { topic: 'orders', order: 'newest', limit: 1 })).incarnation;
+  const before = await incarnation();
+  expect(await incarnation()).toBe(before);
   await call('deleteTopic', { topic: 'orders' });
-  await expect(topicId()).rejects.toThrow(/^missing/);
+  await expect(incarnation()).rejects.toThrow(/^missing/);
   await broker.createTopics('orders');
-  expect(await topicId()).not.toBe(before);
+  expect(await incarnation()).not.toBe(before);
+  await broker.reset();
+  expect(await incarnation()).not.toBe(before);
 });
 
 test('only its own page may call the console', async () => {

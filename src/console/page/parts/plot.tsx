@@ -47,7 +47,13 @@ export function Plot({
         legend: { show: false },
         cursor: { y: false, drag: { x: false }, points: { show: false } },
         scales: {
-          x: { range: (_, min, max) => [Math.min(min, max - MIN_SPAN_S), max] },
+          x: {
+            range({ data }, min, max) {
+              // For a single sample, uPlot proposes a span of 1,000 days.
+              const last = data[0].length === 1 ? min : max;
+              return [Math.min(min, last - MIN_SPAN_S), last];
+            },
+          },
           y: { range: (_, _min, max) => [0, Math.max(max * 1.15, 4)] },
         },
         axes: [

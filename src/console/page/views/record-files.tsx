@@ -21,10 +21,11 @@ function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
     // The browser can move blobs to its disk.
     const parts: Blob[] = [];
     let [count, total] = [0, 0];
-    let topicId: string | undefined;
+    let incarnation: string | undefined;
     for (let rest: readonly Range[] | undefined; rest?.length !== 0;) {
       const step = await call('exportRecords', { ...query, rest }, closing.signal);
-      if (step.topicId !== (topicId ??= step.topicId)) throw new Error('The topic was deleted during the export.');
+      if (step.incarnation !== (incarnation ??= step.incarnation))
+        throw new Error('The topic was replaced during the export.');
       parts.push(new Blob([step.text]));
       count += step.count;
       total ||= offsetsIn(step.ranges);

@@ -29,7 +29,7 @@ export class RecordList {
   #loading: AbortController | undefined;
   /** The ranges whose ends the live tail has reached. */
   #seen: readonly Range[] | undefined;
-  #topicId: string | undefined;
+  #incarnation: string | undefined;
 
   constructor(query: RecordQuery, order: Order, changed: () => void) {
     this.#query = query;
@@ -108,10 +108,10 @@ export class RecordList {
     [this.failure, this.notes] = [undefined, first.notes];
   }
 
-  /** Empties the list if its topic was replaced by one of the same name, as by a reset of a test broker. */
-  #forgetsOtherTopic({ topicId }: RecordStep): boolean {
-    const isOther = topicId !== (this.#topicId ?? topicId);
-    this.#topicId = topicId;
+  /** Empties the list if its topic was replaced by one of the same name, or was reset. */
+  #forgetsOtherTopic({ incarnation }: RecordStep): boolean {
+    const isOther = incarnation !== (this.#incarnation ?? incarnation);
+    this.#incarnation = incarnation;
     if (isOther) [this.rows, this.rest, this.#seen, this.hasGaps] = [[], undefined, undefined, false];
     return isOther;
   }

@@ -50,8 +50,10 @@ async function scanOf(session: Session, input: Fields): Promise<Scan> {
   const { client } = session;
   const [topic, only] = [input.text('topic'), input.optionalWhole('partition', 0, INT32_MAX)];
   const passes = searchFor(input.has('search') ? input.text('search') : '');
+  const resets = session.target.control?.resets() ?? 0;
   const [described] = allSucceeded(await describeTopics(client, [topic]));
-  const [topicId, all] = [described?.id ?? '', described?.partitions ?? []];
+  const all = described?.partitions ?? [];
+  const incarnation = `${described?.id} ${resets}`;
   if (only !== undefined && only >= all.length) throw missingPartition({ topic, partition: only }, all.length);
   const wanted = all.filter(({ partition }) => partition === (only ?? partition));
   const partitions = wanted.filter(({ leader }) => leader >= 0).map(({ partition }) => ({ topic, partition }));
@@ -84,7 +86,7 @@ async function scanOf(session: Session, input: Fields): Promise<Scan> {
       await pace();
       return (await decode(records)).filter(passes);
     },
-    step: (left) => ({ topicId, ranges: forPage(ranges), rest: forPage(left), notes: [...notes] }),
+    step: (left) => ({ incarnation, ranges: forPage(ranges), rest: forPage(left), notes: [...notes] }),
   };
 }
 
