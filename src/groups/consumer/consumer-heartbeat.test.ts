@@ -87,6 +87,12 @@ describe('joining', () => {
       112,
       'ServerAssignor best is not supported. Supported assignors: range, uniform.',
     ]);
+    // A record cannot store a string of more than 32,767 bytes.
+    const long = 'é'.repeat(16_384);
+    const tooLarge = [-1, 'The member metadata is too large to be stored.'];
+    for (const field of ['groupId', 'memberId', 'instanceId', 'rackId', 'subscribedTopicRegex'])
+      expect([field, heartbeat({ [field]: long })]).toEqual([field, tooLarge]);
+    expect(heartbeat({ subscribedTopicNames: [long] })).toEqual(tooLarge);
     expect(heartbeat({ memberEpoch: 1 })).toEqual([69, `Consumer group ${GROUP} not found.`]);
     expect(groups.log).toEqual([]);
   });
@@ -182,8 +188,9 @@ describe('reconciliation', () => {
     expect(groups.beat({ epoch: 1, owns: {} }).errorCode).toBe(110);
   });
 
-  test('without an assignment interval, a new assignment does not depend on the wall clock', () => {
-    const groups = new SimulatedGroups();
+  test.each([0, 1000])('with an assignment interval of %d ms, a clock that is set back delays nothing', (ms) => {
+    const { consumer } = new SimulatedGroups().config;
+    const groups = withOrders(4, { consumer: { ...consumer, assignmentIntervalMs: () => ms } });
     groups.beat();
     groups.setWallClock(-MINUTE);
     expect(groups.beat({ memberId: 'b' }).memberEpoch).toBe(3);

@@ -62,6 +62,6 @@ export interface ModernSoftState {
 
 /** Whether the assignment interval has passed since the last target assignment. */
 export function mayAssign({ assignmentTimestampMs }: Readonly<ModernGroup>, intervalMs: number, now: number): boolean {
-  // Without an interval, the group does not depend on the wall clock, which can be set back.
-  return assignmentTimestampMs === 0 || intervalMs === 0 || now >= assignmentTimestampMs + intervalMs;
+  // A timestamp in the future means that the wall clock was set back. The group must not wait until it has caught up.
+  return assignmentTimestampMs === 0 || now < assignmentTimestampMs || now >= assignmentTimestampMs + intervalMs;
 }
