@@ -13,7 +13,7 @@ import { fail } from '../failures.ts';
 import { table } from '../java/table.ts';
 import type { Session } from '../session.ts';
 import type { GroupOptions } from './flags.ts';
-import { isConsumerGroup, selectedGroups } from './listing.ts';
+import { asConsumerGroup, isConsumerGroup, selectedGroups } from './listing.ts';
 
 const NAME = { atLeast: 15 };
 
@@ -24,7 +24,7 @@ export async function describe(client: Client, options: GroupOptions, session: S
     groups: G[],
     linesOf: (group: G, isVerbose: boolean) => string[],
   ): void => {
-    for (const group of allSucceeded(groups)) {
+    for (const group of allSucceeded(groups.map(asConsumerGroup))) {
       const { groupId, state, protocolType } = group;
       if (!isConsumerGroup(group))
         fail(`GroupId ${groupId} is not a consumer group (${protocolType}).`, 'java.lang.IllegalArgumentException');

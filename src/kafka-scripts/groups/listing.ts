@@ -1,4 +1,5 @@
-import { listGroups, type Client, type ListedGroup } from '../../client/index.ts';
+import { KafkaError, listGroups, type Client, type GroupDescription, type ListedGroup } from '../../client/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
 import { misuse } from '../failures.ts';
 import { inNameOrder } from '../java/order.ts';
 import { table } from '../java/table.ts';
@@ -25,6 +26,14 @@ function chosen(options: GroupOptions, flag: 'state' | 'type'): string[] {
 /** A group without a protocol only stores offsets. */
 export const isConsumerGroup = ({ protocolType }: ListedGroup): boolean =>
   protocolType === 'consumer' || protocolType === '';
+
+/** The original can describe only classic and consumer groups. For other kinds, it gets this error from the broker. */
+export function asConsumerGroup<G extends GroupDescription>(group: G): G {
+  const { groupId, type, error } = group;
+  if (error !== undefined || type === 'classic' || type === 'consumer') return group;
+  const why = `Group ${groupId} is not a consumer group.`;
+  return { ...group, error: new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND, undefined, why) };
+}
 
 /** The groups of `--group` or `--all-groups`. */
 export async function selectedGroups(client: Client, options: GroupOptions): Promise<string[]> {

@@ -19,7 +19,7 @@ import { table } from '../java/table.ts';
 import { parseDateTime, parseDuration } from '../java/time.ts';
 import type { Session } from '../session.ts';
 import { topicsIn, type GroupOptions } from './flags.ts';
-import { selectedGroups } from './listing.ts';
+import { asConsumerGroup, selectedGroups } from './listing.ts';
 import { csvLine, parseCsv, type GroupOffset } from './offsets-csv.ts';
 
 const STRATEGY_FLAGS = [
@@ -41,7 +41,7 @@ export async function resetOffsets(client: Client, options: GroupOptions, sessio
   for (const group of await describeGroups(client, ids)) {
     const { groupId, state } = group;
     const strategy = strategyOf(groupId);
-    if (isActive(group))
+    if (isActive(asConsumerGroup(group)))
       session.print(
         `\nError: Assignments can only be reset if the group '${groupId}' is inactive, but the current state is ${state}.`,
       );
