@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { systemClock } from '../../src/base/index.ts';
+import { RecordingLogger, systemClock } from '../../src/base/index.ts';
 import { AclOperation, AclPattern, AclPermission, AclResource } from '../../src/metadata/index.ts';
 import type { TestBrokerOptions } from '../../src/testing/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
@@ -14,8 +14,10 @@ import {
   UpdateFeatures,
 } from '../../src/wire/messages/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
-import { broker, client, createTopic, findCoordinator } from '../kit/broker.ts';
+import { broker, client, createTopic, deleteTopic, findCoordinator } from '../kit/broker.ts';
 import { commandsFor } from '../kit/client-command.ts';
+import { scriptsFor } from '../kit/kafka-script.ts';
+import { figure, getPage, parsePage } from '../kit/metrics-page.ts';
 import { StreamsMember, topologyOf } from '../kit/streams-member.ts';
 import { WireClient } from '../kit/wire-client.ts';
 
@@ -87,6 +89,86 @@ describe('a streams group', () => {
     await a.heartbeat(wire, { memberEpoch: -1 });
     await json('groups delete shop');
     expect(await json('groups')).toEqual([]);
+  });
+
+  test('appears in the metrics, and the log has the reason of each rebalance', async () => {
+    const logger = new RecordingLogger();
+    const { kafka, wire } = await started({
+      logger,
+      config: { ...NO_DELAYS, 'ottla.metrics.listener': '127.0.0.1:0' },
+    });
+    const a = member('a');
+    await a.heartbeat(wire);
+    const page = parsePage((await getPage(kafka.metricsPort, '/metrics')).body);
+    expect(figure(page, 'ottla_groups{type="streams",state="Stable"}')).toBe(1);
+    expect(figure(page, 'ottla_group_state{group="shop",type="streams",state="Stable"}')).toBe(1);
+    await deleteTopic(wire, 'orders');
+    await a.heartbeat(wire);
+    await a.heartbeat(wire, { memberEpoch: -1 });
+    expect(logger.lines.filter(({ message }) => message === 'group changed').map(({ fields }) => fields)).toMatchObject(
+      [
+        { type: 'streams', groupId: 'shop', from: 'Empty', to: 'Stable', reason: expect.stringMatching('a joined') },
+        { to: 'NotReady', reason: 'subscribed topics changed' },
+        { to: 'Empty', reason: expect.stringMatching('a left') },
+      ],
+    );
+  });
+
+  test('is not a consumer group for kafka-consumer-groups, which cannot move its offsets while it runs', async () => {
+    const { kafka, wire } = await started();
+    await member('a').heartbeat(wire);
+    const run = scriptsFor(kafka);
+    expect((await run('consumer-groups --list')).out).toBe('');
+    for (const view of ['--offsets', '--members', '--state']) {
+      const { out, err } = await run(`consumer-groups --describe --group shop ${view}`);
+      expect(out + err).toMatch('GroupIdNotFoundException: Group shop is not a consumer group.');
+    }
+    const reset = 'consumer-groups --reset-offsets --group shop --topic orders:0 --to-earliest';
+    expect((await run(`${reset} --dry-run --export`)).out).toBe('orders,0,0\n\n');
+    const { out, err } = await run(`${reset} --execute`);
+    expect(out + err).toMatch('UnknownMemberIdException');
+  });
+
+  test('divides internal topics that are too much for one request to the controller', async () => {
+    const { kafka, wire } = await started();
+    // Configs count like partitions, and are quicker. With its two partitions, this topic fills a request.
+    const unknown = Array.from({ length: 9_997 }, (_, i) => ({ key: `config-${i}`, value: '' }));
+    const stateChangelogTopics = [
+      { name: 'large', partitions: 0, replicationFactor: 0, topicConfigs: unknown },
+      { name: 'small', partitions: 0, replicationFactor: 0, topicConfigs: [] },
+    ];
+    const subtopologies = topologyOf(['orders']).subtopologies.map((each) => ({ ...each, stateChangelogTopics }));
+    const a = new StreamsMember('shop', 'a', { epoch: 0, subtopologies });
+    await a.heartbeat(wire);
+    await a.heartbeat(wire);
+    await kafka.waitForTopic('small');
+    expect((await a.heartbeat(wire)).status?.[0]?.statusDetail).toMatch(/^Internal topics are missing: large(;|$)/);
+  });
+
+  test('gets a shortened text if a response cannot hold all topic names', async () => {
+    const { wire } = await started();
+    const names = Array.from({ length: 140 }, (_, i) => String(i).padEnd(249, 'x'));
+    const invalid = new StreamsMember('shop', 'a', topologyOf(names.map((name) => `!${name}`)));
+    expect(await invalid.heartbeat(wire)).toMatchObject({
+      errorCode: ErrorCode.STREAMS_INVALID_TOPOLOGY,
+      errorMessage: expect.stringMatching(/^Topic names !0x.*\.\.\. are not valid topic names\.$/),
+    });
+    const topics = names.map((name) => ({
+      name,
+      numPartitions: 1,
+      replicationFactor: 1,
+      assignments: [],
+      configs: [],
+    }));
+    await wire.request(CreateTopics, 5, { topics, timeoutMs: 30_000, validateOnly: false });
+    const sources = [...names, 'orders'];
+    const copartitionGroups = [
+      { sourceTopics: [...sources.keys()], sourceTopicRegex: [], repartitionSourceTopics: [] },
+    ];
+    const subtopologies = topologyOf(sources).subtopologies.map((each) => ({ ...each, copartitionGroups }));
+    expect((await new StreamsMember('shop', 'a', { epoch: 0, subtopologies }).heartbeat(wire)).status).toEqual([
+      { statusCode: 2, statusDetail: expect.stringMatching(/^Following topics do not have the same .*\.\.\.$/) },
+    ]);
   });
 
   test('follows the clock of a test broker, and its history says why it changed', async () => {

@@ -28,10 +28,22 @@ export function topicsOfTopology(
 }
 
 const NAMED_ERRORS = 3;
+/** The controller refuses all topics of a request that needs more metadata records. */
+const MAX_RECORDS = 10_000;
+
+/** The first topics that fit into one request, at least one. */
+function firstRequestOf(topics: Topics): Topics {
+  let records = 0;
+  return topics.filter(({ numPartitions, configs }, i) => {
+    records += 1 + configs.length + numPartitions;
+    return i === 0 || records <= MAX_RECORDS;
+  });
+}
 
 /**
  * Creates internal topics with the rights and the quota of a member, without delaying its heartbeat
- * (AutoTopicCreationManager.createStreamsInternalTopics). Later heartbeats report the errors.
+ * (AutoTopicCreationManager.createStreamsInternalTopics). Later heartbeats report the errors, and create the topics that
+ * did not fit into the request.
  */
 export class StreamsTopics {
   readonly #creation: Pick<TopicCreation, 'request'>;
@@ -55,7 +67,7 @@ export class StreamsTopics {
     }
     for (const [name, { untilMs }] of this.#errors) if (untilMs <= this.#clock.elapsed()) this.#errors.delete(name);
     const fresh = topics.filter(({ name }) => !this.#underWay.has(name) && !this.#errors.has(name));
-    if (fresh.length > 0) void this.#request(fresh, client, backoffMs);
+    if (fresh.length > 0) void this.#request(firstRequestOf(fresh), client, backoffMs);
     const errors = names.flatMap((name) => {
       const error = this.#errors.get(name);
       return error === undefined ? [] : `${name} (${error.message})`;

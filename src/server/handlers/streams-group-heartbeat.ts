@@ -30,16 +30,22 @@ export function streamsGroupHeartbeat(services: Services): Route {
     const { missingTopics = [], heartbeatIntervalMs, status } = answer;
     const problem =
       missingTopics.length > 0 ? topics.create(missingTopics, context, 2 * heartbeatIntervalMs) : undefined;
-    if (problem === undefined) return answer;
     return {
       ...answer,
-      status: (status ?? []).map(({ statusCode, statusDetail }) => ({
-        statusCode,
-        statusDetail: statusCode === StreamsStatus.missingInternalTopics ? `${statusDetail}; ${problem}` : statusDetail,
-      })),
+      status: (status ?? []).map(({ statusCode, statusDetail }) => {
+        const hasProblem = problem !== undefined && statusCode === StreamsStatus.missingInternalTopics;
+        return { statusCode, statusDetail: shortened(hasProblem ? `${statusDetail}; ${problem}` : statusDetail) };
+      }),
     };
   });
 }
+
+/** A string in a response has at most 32,767 bytes, and a UTF-16 code unit needs up to three. */
+const MAX_TEXT_LENGTH = 10_000;
+
+/** For texts that list topics of the topology. */
+const shortened = (text: string): string =>
+  text.length > MAX_TEXT_LENGTH ? `${text.slice(0, MAX_TEXT_LENGTH)}...` : text;
 
 function refusalOfTopics(names: readonly string[]): { errorCode: number; errorMessage: string } | undefined {
   const errorCode = ErrorCode.STREAMS_INVALID_TOPOLOGY;
@@ -51,5 +57,5 @@ function refusalOfTopics(names: readonly string[]): { errorCode: number; errorMe
     };
   const invalid = names.filter((name) => !isValidTopicName(name));
   if (invalid.length === 0) return undefined;
-  return { errorCode, errorMessage: `Topic names ${invalid.join(',')} are not valid topic names.` };
+  return { errorCode, errorMessage: `Topic names ${shortened(invalid.join(','))} are not valid topic names.` };
 }
