@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals';
+import { afterAll, describe, expect, test } from '@jest/globals';
 import { RecordingLogger, systemClock } from '../../src/base/index.ts';
 import { AclOperation, AclPattern, AclPermission, AclResource } from '../../src/metadata/index.ts';
 import type { TestBrokerOptions } from '../../src/testing/index.ts';
@@ -19,9 +19,11 @@ import { commandsFor } from '../kit/client-command.ts';
 import { scriptsFor } from '../kit/kafka-script.ts';
 import { figure, getPage, parsePage } from '../kit/metrics-page.ts';
 import { StreamsMember, topologyOf } from '../kit/streams-member.ts';
-import { WireClient } from '../kit/wire-client.ts';
 
 const NO_DELAYS = { 'group.streams.initial.rebalance.delay.ms': '0', 'group.streams.assignment.interval.ms': '0' };
+
+const nodes: { close(): Promise<void> }[] = [];
+afterAll(() => Promise.all(nodes.map((node) => node.close())));
 
 async function started(options: TestBrokerOptions = { config: NO_DELAYS }) {
   const kafka = await broker(options);
@@ -235,6 +237,7 @@ test('a member needs Describe on the topics of its topology, and Create on the i
       'offsets.topic.num.partitions': '1',
     },
   );
+  nodes.push(node);
   const grant = (
     resource: AclResource,
     resourceName: string,
@@ -247,7 +250,7 @@ test('a member needs Describe on the topics of its topology, and Create on the i
   };
   const orders = { name: 'orders', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
   await node.request(CreateTopics, { topics: [orders], timeoutMs: 1000 });
-  const wire = await WireClient.connect(port);
+  const wire = await client({ port });
   await wire.request(SaslHandshake, 1, { mechanism: 'PLAIN' });
   await wire.request(SaslAuthenticate, 2, { authBytes: Buffer.from('\0app\0app') });
   const a = member('a', 'store');
@@ -268,6 +271,4 @@ test('a member needs Describe on the topics of its topology, and Create on the i
     includeAuthorizedOperations: false,
   });
   expect(groups).toMatchObject([{ errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, topology: null, members: [] }]);
-  wire.close();
-  await node.close();
 });
