@@ -34,6 +34,7 @@ export class ConnectionContext {
   mute: (forMs: number) => void = () => {};
   /** Set while a console watches the connection. Gets the responses that do not come from the pipeline. */
   onOtherReply: ((api: AnsweredApi, reply: unknown, connection: ConnectionContext) => void) | undefined;
+  isClosed = false;
   #onClosed = new Set<() => void>();
 
   constructor(facts: {
@@ -57,6 +58,7 @@ export class ConnectionContext {
   }
 
   closed(): void {
+    this.isClosed = true;
     for (const then of this.#onClosed) then();
     this.#onClosed.clear();
   }

@@ -19,6 +19,9 @@ export interface Poll {
 /** By index of the partition: its records or error code; undefined if it is loading or has too many records in flight. */
 export type Polled = readonly (Delivery | number | undefined)[];
 
+/** Smaller reads from disk would cost more than they save. */
+const MIN_READ_AHEAD_BYTES = 64 * 1024;
+
 export function longPoll(poll: Poll): Polled | Promise<Polled> {
   return attempt(poll, poll.maxWaitMs <= 0) ?? wait(poll);
 }
@@ -52,13 +55,15 @@ function attempt(poll: Poll, isLast: boolean): Polled | undefined {
     return undefined;
   let { maxRecords } = demand;
   let { maxBytes } = poll;
+  // All partitions can begin a read from disk at once, so they divide the limit of the request.
+  const maxReadAheadBytes = Math.max(MIN_READ_AHEAD_BYTES, Math.floor(maxBytes / partitions.length));
   let hasResult = false;
   const polled = partitions.map((partition) => {
     if (partition.ended !== undefined) return partition.ended.errorCode;
     if (partition.state?.canAcquire !== true) return undefined;
     if (maxRecords <= 0 || maxBytes <= 0) return NO_DELIVERY;
     const minOneBatch = maxBytes === poll.maxBytes;
-    const delivery = partition.deliver({ ...demand, maxRecords }, { maxBytes, minOneBatch });
+    const delivery = partition.deliver({ ...demand, maxRecords }, { maxBytes, minOneBatch, maxReadAheadBytes });
     if (delivery !== NO_DELIVERY) hasResult = true;
     if (typeof delivery === 'number') return delivery;
     maxRecords -= delivery.count;

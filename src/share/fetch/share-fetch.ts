@@ -12,7 +12,13 @@ import {
   type DeliveryServices,
   type ShareContext,
 } from './share-request.ts';
-import { FINAL_EPOCH, INITIAL_EPOCH, type SessionPartition, type ShareSession } from './share-sessions.ts';
+import {
+  FINAL_EPOCH,
+  INITIAL_EPOCH,
+  MAX_SESSION_PARTITIONS,
+  type SessionPartition,
+  type ShareSession,
+} from './share-sessions.ts';
 
 const RECORD_LIMIT_MODE = 1;
 
@@ -78,6 +84,8 @@ function sessionOf(
   if (request.isRenewAck && [maxBytes, minBytes, maxRecords, maxWaitMs].some((limit) => limit !== 0))
     return ErrorCode.INVALID_REQUEST;
   if (epoch === INITIAL_EPOCH && acknowledges) return ErrorCode.INVALID_REQUEST;
+  // Nothing would end the session, and it would replace the one that the member has opened since.
+  if (epoch === INITIAL_EPOCH && connection.isClosed) return ErrorCode.SHARE_SESSION_NOT_FOUND;
   const session =
     epoch === INITIAL_EPOCH ? sessions.open(groupId, memberId, connection) : sessions.next(groupId, memberId, epoch);
   if (typeof session === 'number' || epoch === FINAL_EPOCH) return session;
@@ -86,7 +94,9 @@ function sessionOf(
   if (epoch !== INITIAL_EPOCH)
     for (const { topicId, partitions } of request.forgottenTopicsData)
       for (const partition of partitions) session.remove(topicId, partition);
-  return session;
+  if (session.partitions.size <= MAX_SESSION_PARTITIONS) return session;
+  sessions.close(session);
+  return ErrorCode.INVALID_REQUEST;
 }
 
 async function acquire(

@@ -5,6 +5,8 @@ import { partitionText } from '../share-key.ts';
 export const INITIAL_EPOCH = 0;
 export const FINAL_EPOCH = -1;
 const MAX_EPOCH = 2 ** 31 - 1;
+/** Each request can add partitions to its session, also such that do not exist. */
+export const MAX_SESSION_PARTITIONS = 100_000;
 
 export interface SessionPartition {
   readonly topicId: string;
@@ -15,6 +17,8 @@ export interface SessionPartition {
 
 /** The connection of a request. */
 export interface Connection {
+  /** A request can be handled after the end of its connection, for example while this module is loaded. */
+  readonly isClosed: boolean;
   /** Returns a function that removes the listener. */
   onClosed(then: () => void): () => void;
 }

@@ -35,7 +35,10 @@ export interface Delivery {
   readonly count: number;
 }
 
-export type SizeLimit = Pick<ReadRange, 'maxBytes' | 'minOneBatch'>;
+export interface SizeLimit extends Pick<ReadRange, 'maxBytes' | 'minOneBatch'> {
+  /** Limits a read from disk, whose result stays in memory until a request takes it. */
+  readonly maxReadAheadBytes: number;
+}
 
 export const NO_DELIVERY: Delivery = { records: Buffer.alloc(0), acquiredRecords: [], count: 0 };
 
@@ -121,7 +124,7 @@ export class LedPartition {
     const { isolation } = this.#settings();
     const from = state.nextOffset;
     const range = { ...limit, from, lastWantedOffset: state.lastWantedOffset(demand), isolation };
-    const records = this.#read(range);
+    const records = this.#read(range, limit.maxReadAheadBytes);
     if (typeof records === 'number') return records;
     const batches = batchesIn(records, range);
     const aborted = isolation === 'read committed' ? abortedBatches(leader.log, batches) : [];
@@ -199,17 +202,18 @@ export class LedPartition {
     }
   }
 
-  #read(range: ReadRange): Buffer | number {
+  #read(range: ReadRange, maxReadAheadBytes: number): Buffer | number {
     const { log } = this.leader;
     const ahead = this.#readAhead;
     this.#readAhead = undefined;
     if (ahead?.from === range.from) return ahead.records;
+    const later = { ...range, maxBytes: Math.min(range.maxBytes, maxReadAheadBytes) };
     const preparation = log.planPreparation(range.from, range.maxBytes);
-    if (preparation !== undefined) return this.#readLater(range, preparation);
+    if (preparation !== undefined) return this.#readLater(later, preparation);
     const plan = planRead(this.leader, range);
     if (plan.kind === 'refused') return plan.errorCode;
     if (plan.sizeInBytes === 0) return NO_DELIVERY.records;
-    if (!isInPageCache(plan)) return this.#readLater(range, undefined);
+    if (!isInPageCache(plan)) return this.#readLater(later, undefined);
     try {
       return log.read(plan, this.#services.buffers.take(plan.sizeInBytes));
     } catch (error) {
