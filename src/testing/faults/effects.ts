@@ -8,7 +8,7 @@ import {
   type RunRequest,
 } from '../../server/index.ts';
 import { encodeRequestFrame, encodeResponseFrame, entryErrors, errorResponse, type Chunk } from '../../wire/index.ts';
-import { Fetch, Metadata } from '../../wire/messages/index.ts';
+import { Fetch, Metadata, ShareAcknowledge, ShareFetch } from '../../wire/messages/index.ts';
 import type { FaultRule } from '../api/index.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import { errorCodeOf } from './fault-checks.ts';
@@ -21,6 +21,7 @@ import {
   type TopicPartition,
 } from './partitions.ts';
 import { isAt } from './selecting.ts';
+import { failShareFetch, failsPartitions } from './share-fetches.ts';
 
 type Struct = Readonly<Record<string, unknown>>;
 
@@ -72,8 +73,12 @@ function fail(
       return withErrors(withTopicsOf(reply, { responses: missing }), names, errorCode, fails);
     }, Buffer.concat(frame).subarray(4));
   }
+  if (api.apiKey === ShareFetch.request.apiKey && failsPartitions(rule) && partitions.some(fails))
+    return failShareFetch({ exchange, run, partitions }, names, errorCode, fails);
   const rest = partitions.filter((at) => !fails(at));
-  if (rest.length === 0 || rest.length === partitions.length)
+  // The epoch of a share session advances with each request that is handled.
+  const isOfSession = api.apiKey === ShareAcknowledge.request.apiKey && failsPartitions(rule);
+  if ((rest.length === 0 && !isOfSession) || rest.length === partitions.length)
     return answered(exchange, throttled(failedRequest(exchange, errorCode)));
   const handled = withPartitions(body, names, (at) => !fails(at));
   const failed = entryErrors(api, version, withPartitions(body, names, fails) as Struct, errorCode);

@@ -12,6 +12,7 @@ import { applyEffect, CLOSED } from './effects.ts';
 import { FetchedPartitions } from './fetched-partitions.ts';
 import { partitionsIn, type TopicNames, type TopicPartition } from './partitions.ts';
 import { isIn, matches } from './selecting.ts';
+import { ShareFetches } from './share-fetches.ts';
 
 export interface FaultsOptions {
   readonly activity: Activity;
@@ -26,6 +27,7 @@ export class Faults {
   readonly #options: FaultsOptions;
   readonly #active = new Set<ActiveFault>();
   readonly #fetched: FetchedPartitions;
+  readonly #shareFetches: ShareFetches;
   /** Each function releases a request that is delayed or gets no answer. */
   readonly #held = new Set<() => void>();
   readonly #failedDisks = new Set<number>();
@@ -33,6 +35,7 @@ export class Faults {
   constructor(options: FaultsOptions) {
     this.#options = options;
     this.#fetched = new FetchedPartitions(options.names);
+    this.#shareFetches = new ShareFetches(options.names);
   }
 
   /** @param nodeId limits the fault to one broker */
@@ -98,17 +101,20 @@ export class Faults {
   }
 
   /** Applies the first fault that matches. */
-  intercept(nodeId: number, exchange: Exchange, run: RunRequest): BegunRequest {
+  intercept(nodeId: number, given: Exchange, runGiven: RunRequest): BegunRequest {
+    const shareFetch = this.#shareFetches.read(given, runGiven);
+    const { exchange, run } = shareFetch ?? { exchange: given, run: runGiven };
     // Fetch requests are read even without faults, because a later one can affect the partitions of an existing fetch session.
     const fetch = exchange.bodyOf(Fetch.request);
     const fetched = fetch && this.#fetched.of(exchange.connection, fetch);
     if (this.#active.size === 0) return run();
-    const partitions = fetched ?? partitionsIn(exchange.body, this.#options.names);
+    const partitions = fetched ?? shareFetch?.partitions ?? partitionsIn(exchange.body, this.#options.names);
     for (const fault of this.#active) {
       if (fault.rule.disk !== undefined || !fault.isOn(nodeId) || !matches(fault.rule, exchange, partitions)) continue;
       const rule = this.#ruleOf(fault, requestOf(nodeId, exchange, partitions));
       if (rule === undefined) continue;
       this.#options.activity.changed();
+      this.#shareFetches.changed(exchange, rule);
       return this.#begin(rule, exchange, run, partitions);
     }
     return run();

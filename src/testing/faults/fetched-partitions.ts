@@ -1,5 +1,11 @@
-import type { FetchRequest } from '../../wire/messages/index.ts';
 import { partitionsIn, type TopicNames, type TopicPartition } from './partitions.ts';
+
+/** The fields of Fetch and ShareFetch that change a session. */
+interface SessionRequest {
+  readonly topics: readonly unknown[];
+  readonly forgottenTopicsData: readonly unknown[];
+  readonly sessionEpoch: number;
+}
 
 /** The partitions that each connection fetches. Later requests of a fetch session contain only changed partitions (KIP-227). */
 export class FetchedPartitions {
@@ -11,7 +17,7 @@ export class FetchedPartitions {
   }
 
   /** The partitions that a request fetches, including those that only earlier requests of its session contain. */
-  of(connection: object, { topics, forgottenTopicsData, sessionEpoch }: FetchRequest): readonly TopicPartition[] {
+  of(connection: object, { topics, forgottenTopicsData, sessionEpoch }: SessionRequest): readonly TopicPartition[] {
     const before = sessionEpoch > 0 ? this.#byConnection.get(connection) : undefined;
     const fetched = before ?? new Map<string, TopicPartition>();
     this.#byConnection.set(connection, fetched);
