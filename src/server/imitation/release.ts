@@ -32,7 +32,7 @@ const ELIGIBLE_REPLICAS = 'eligible.leader.replicas.version';
 
 const UNUSED: Readonly<Record<string, readonly string[]>> = {
   '4.0': [ELIGIBLE_REPLICAS],
-  '4.1': ['share.version', 'streams.version'],
+  '4.1': ['streams.version'],
 };
 
 /** Loads the table of releases only when it is needed, because most brokers do not imitate a release. */

@@ -64,8 +64,12 @@ export function defaultsOf({ release }: ImitationSettings): ReadonlyMap<string, 
   return new Map(isOlder ? [['group.coordinator.rebalance.protocols', 'classic']] : []);
 }
 
-/** A new cluster that imitates an older release starts with the feature levels of 4.3, so that brokers of 4.3 can join it. */
+/**
+ * A new cluster that imitates an older release starts with the feature levels of 4.3, so that brokers of 4.3 can join it. In 4.1,
+ * share groups are a preview that an operator must enable.
+ */
 export function featureLimitsOf(given: ReadonlyMap<string, string>): ReadonlyMap<string, number> {
-  const isLatest = readImitation(given).settings.release === undefined;
-  return new Map(isLatest ? [] : Object.entries({ 'metadata.version': 30, 'share.version': 1 }));
+  const { release } = readImitation(given).settings;
+  if (release === undefined) return new Map();
+  return new Map(Object.entries({ 'metadata.version': 30, 'share.version': release === '4.1' ? 0 : 1 }));
 }
