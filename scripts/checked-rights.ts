@@ -24,6 +24,12 @@ function sample(shape: Shape, version: number): Record<string, unknown> {
 
 const anyTopic = { byId: () => ({ name: 'a' }), byName: () => ({ name: 'a' }), partition: () => undefined };
 
+/** Rights that the handler checks after the guard, because a session keeps its partitions. */
+const OF_HANDLERS: Readonly<Record<string, string>> = {
+  ShareFetch: 'Read on Topic',
+  ShareAcknowledge: 'Read on Topic',
+};
+
 export function checkedRights(route: Route): string {
   const checked = new Set<string>();
   const decide = (_client: unknown, operation: string, resource: string): { isAllowed: boolean } => {
@@ -47,5 +53,5 @@ export function checkedRights(route: Route): string {
     const context = { version, connection: { principal: ANONYMOUS, clientAddress: '' } } as RequestContext;
     guarded?.handle(undefined, context, guarded.preparation(sample(route.request.shape, version), context));
   }
-  return UNGUARDED.get(route.name) ?? ([...checked].join(', ') || 'none');
+  return UNGUARDED.get(route.name) ?? ([...checked].concat(OF_HANDLERS[route.name] ?? []).join(', ') || 'none');
 }
