@@ -3,13 +3,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
-import { RecordingLogger } from '../../src/base/index.ts';
+import { RecordingLogger, ZERO_UUID } from '../../src/base/index.ts';
 import { startBroker, startCluster, type TestBroker, type TestBrokerOptions } from '../../src/testing/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import {
   AlterClientQuotas,
   AlterShareGroupOffsets,
+  ApiVersions,
+  CreateAcls,
+  DeleteAcls,
   DeleteGroups,
+  DeleteRecords,
   FindCoordinator,
   ListOffsets,
   ShareGroupDescribe,
@@ -19,7 +23,7 @@ import {
 import { batchesOf, recordsOf } from '../../src/wire/records/index.ts';
 import { commandsFor } from '../kit/client-command.ts';
 import { figure, getPage, parsePage } from '../kit/metrics-page.ts';
-import { batchOf, createTopic, fetchFrom, produceTo } from '../kit/requests.ts';
+import { batchOf, createTopic, deleteTopic, fetchFrom, produceTo } from '../kit/requests.ts';
 import {
   ACCEPT,
   configureGroup,
@@ -90,6 +94,119 @@ describe('locks', () => {
     await first.acknowledge(ACCEPT, 0);
     first.wire.close();
     expect(await waiting).toEqual(['b 2', 'c 2']);
+  });
+});
+
+describe('sessions', () => {
+  test('are not opened by a request that is handled after the end of its connection', async () => {
+    const { broker, first } = await withAcquired();
+    await first.acknowledge(RELEASE, 0, 2);
+    const gone = await member(broker, 'gone');
+    const fault = broker.addFault({ api: 'ShareFetch', delay: '1 h', times: 1 });
+    const lost = expect(gone.fetch()).rejects.toThrow('closed the connection');
+    await fault.wait(1, { timeout: '1 min' });
+    gone.wire.close();
+    await lost;
+    const second = await member(broker, 'second');
+    // The end of the faults lets the delayed request begin.
+    await broker.clear();
+    await produceTo(second.wire, 'jobs', batchOf(['d']));
+    expect(await values(second)).toEqual(['d 1']);
+  });
+
+  test('end when they have more than 100,000 partitions', async () => {
+    const { first } = await withAcquired();
+    const partitions = Array.from({ length: 100_000 }, (_, i) => ({ partitionIndex: i, acknowledgementBatches: [] }));
+    const { errorCode } = await first.fetchResponse({ topics: [{ topicId: ZERO_UUID, partitions }] });
+    expect(errorCode).toBe(ErrorCode.INVALID_REQUEST);
+    expect((await first.fetchResponse()).errorCode).toBe(ErrorCode.SHARE_SESSION_NOT_FOUND);
+  });
+
+  test('neither deliver nor acknowledge while Read on the topic is denied', async () => {
+    const config = {
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'allow.everyone.if.no.acl.found': true,
+    };
+    const { wire, first } = await withAcquired({ config });
+    await produceTo(wire, 'jobs', batchOf(['d']));
+    const [TOPIC, LITERAL, DESCRIBE, ALLOW] = [2, 3, 8, 3];
+    const right = { operation: DESCRIBE, permissionType: ALLOW };
+    const resource = { resourceType: TOPIC, resourceName: 'jobs', resourcePatternType: LITERAL };
+    await wire.request(CreateAcls, 3, { creations: [{ ...resource, principal: 'User:*', host: '*', ...right }] });
+    expect((await first.fetchResponse({ topics: [] })).responses[0]?.partitions).toMatchObject([
+      { errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, acquiredRecords: [] },
+    ]);
+    expect(await first.acknowledge(ACCEPT, 0)).toBe(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    const filter = { resourceTypeFilter: TOPIC, resourceNameFilter: 'jobs', patternTypeFilter: LITERAL, ...right };
+    await wire.request(DeleteAcls, 3, { filters: [{ ...filter, principalFilter: null, hostFilter: null }] });
+    expect(await first.acknowledge(ACCEPT, 0)).toBe(ErrorCode.NONE);
+    expect(await values(first)).toEqual(['d 1']);
+  });
+});
+
+describe('records in flight', () => {
+  test('that DeleteRecords has removed are not delivered again, and the others are', async () => {
+    const { wire, first } = await withAcquired();
+    const topics = [{ name: 'jobs', partitions: [{ partitionIndex: 0, offset: 2 }] }];
+    await wire.request(DeleteRecords, 2, { topics, timeoutMs: 10_000 });
+    await first.acknowledge(RELEASE, 0, 2);
+    expect(await values(first)).toEqual(['c 2']);
+  });
+
+  test('end with their topic, and a new topic with its name starts afresh', async () => {
+    const { broker, wire, first } = await withAcquired();
+    await deleteTopic(wire, 'jobs');
+    await createTopic(wire, 'jobs');
+    await produceTo(wire, 'jobs', batchOf(['d']));
+    expect(await first.acknowledge(ACCEPT, 0)).toBe(ErrorCode.UNKNOWN_TOPIC_ID);
+    expect(await values(await member(broker, 'second'))).toEqual(['d 1']);
+  });
+});
+
+test('partitions that are read from disk divide the size limit of the request', async () => {
+  const dataDir = mkdtempSync(join(tmpdir(), 'ottla-share-'));
+  cleanups.push(() => rmSync(dataDir, { recursive: true }));
+  const broker = await startBroker({ dataDir, config: CONFIG });
+  cleanups.push(() => broker.stop());
+  const wire = await WireClient.connect(broker.port);
+  const topicId = await createTopic(wire, 'jobs', 4);
+  await configureGroup(wire, 'workers', { 'share.auto.offset.reset': 'earliest' });
+  for (let i = 0; i < 16; i++) await produceTo(wire, 'jobs', batchOf(['x'.repeat(200_000)]), { partition: i % 4 });
+  await broker.stop();
+  const restarted = await startBroker({ dataDir, config: CONFIG });
+  cleanups.push(() => restarted.stop());
+  const partitions = [0, 1, 2, 3].map((partitionIndex) => ({ partitionIndex, acknowledgementBatches: [] }));
+  const session = await member(restarted, 'first');
+  const { responses } = await session.fetchResponse({ topics: [{ topicId, partitions }], maxBytes: 1_000_000 });
+  const acquired = responses.flatMap((topic) => topic.partitions).flatMap(({ acquiredRecords }) => acquiredRecords);
+  expect(new Set(acquired.map(({ lastOffset }) => lastOffset))).toEqual(new Set([0]));
+});
+
+describe('faults with a topic', () => {
+  test('fail its partitions in a session without locking their records, and the other topics deliver', async () => {
+    const { broker, wire, first } = await withAcquired();
+    const topicId = await createTopic(wire, 'mail');
+    await joinShareGroup(wire, 'workers', 'second', 'mail');
+    const topics = [{ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches: [] }] }];
+    await produceTo(wire, 'mail', batchOf(['m']));
+    expect(await values(first, { topics })).toEqual(['m 1']);
+    await produceTo(wire, 'mail', batchOf(['n']));
+    await produceTo(wire, 'jobs', batchOf(['d']));
+    broker.addFault({ api: 'ShareFetch', topic: 'jobs', error: 'NOT_LEADER_OR_FOLLOWER', times: 2 });
+    const failed = { partitions: [{ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, acquiredRecords: [] }] };
+    expect((await first.fetchResponse({ topics: [] })).responses).toMatchObject([
+      { topicId, partitions: [{ acquiredRecords: [{ firstOffset: 1, lastOffset: 1 }] }] },
+      failed,
+    ]);
+    expect((await first.fetchResponse({ topics: [] })).responses).toMatchObject([failed]);
+    expect(await values(first, { topics: [] })).toEqual(['d 1']);
+  });
+
+  test('fail an acknowledgement, and the session continues', async () => {
+    const { broker, first } = await withAcquired();
+    broker.addFault({ api: 'ShareAcknowledge', topic: 'jobs', error: 'KAFKA_STORAGE_ERROR', times: 1 });
+    expect(await first.acknowledge(ACCEPT, 0)).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
+    expect(await first.acknowledge(ACCEPT, 0)).toBe(ErrorCode.NONE);
   });
 });
 
@@ -246,6 +363,20 @@ test('with share.version 0, the error says how to raise it', async () => {
   await expect(member(broker, 'second')).rejects.toThrow('ottla cluster features upgrade share.version=1 --execute');
   await setLevel(1, 1);
   expect(await values(await member(broker, 'second'))).toHaveLength(3);
+});
+
+test('as Apache Kafka 4.1, share groups are off until share.version is raised', async () => {
+  const broker = await startBroker({ as: '4.1', config: CONFIG, topics: ['jobs'] });
+  cleanups.push(() => broker.stop());
+  await expect(member(broker, 'first')).rejects.toThrow('share.version is 0');
+  const wire = await WireClient.connect(broker.port);
+  const featureUpdates = [{ feature: 'share.version', maxVersionLevel: 1, upgradeType: 1 }];
+  await wire.request(UpdateFeatures, 2, { timeoutMs: 10_000, featureUpdates });
+  expect(await joinShareGroup(wire, 'workers', 'first', 'jobs')).toMatchObject({ partitions: [0] });
+  const software = { clientSoftwareName: 'test', clientSoftwareVersion: '1' };
+  expect((await wire.request(ApiVersions, 3, software)).finalizedFeatures).toContainEqual(
+    expect.objectContaining({ name: 'share.version', maxVersionLevel: 1 }),
+  );
 });
 
 test('a member above consumer_byte_rate gets its records with a throttle time', async () => {
