@@ -54,7 +54,7 @@ export const topicBehaviours = [
       assert.deepEqual(configs['cleanup.policy'], { value: 'compact', isDefault: false });
       assert.deepEqual(configs['max.message.bytes'], { value: '1048588', isDefault: true });
       assert.deepEqual(configs['segment.bytes'], { value: '1073741824', isDefault: true });
-      assert.equal(Object.keys(configs).length, 33);
+      assert.equal(Object.keys(configs).length, 37);
     },
   ),
 
@@ -143,7 +143,7 @@ export const topicBehaviours = [
     const versions = await client.apiVersions({});
     assert.deepEqual(versions['Produce'], { min: 0, max: 13 });
     assert.deepEqual(versions['Fetch'], { min: 4, max: 18 });
-    assert.deepEqual(versions['ApiVersions'], { min: 0, max: 4 });
+    assert.deepEqual(versions['ApiVersions'], { min: 0, max: 5 });
     assert.deepEqual(versions['JoinGroup'], { min: 0, max: 9 });
     assert.deepEqual(versions['CreateTopics'], { min: 2, max: 7 });
   }),
