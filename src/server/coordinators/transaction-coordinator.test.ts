@@ -21,7 +21,7 @@ const turns = async (fixture: LeaderFixture): Promise<void> => {
   }
 };
 
-test('without enough in-sync replicas, reads are answered only if no write waits to be committed', async () => {
+test('without enough in-sync replicas, a transaction is described while its write waits to be committed', async () => {
   const fixture = new LeaderFixture(partitionOf({ replicas: [1, 2] }), { minInSyncReplicas: 2 });
   const { leader } = fixture;
   const clock = new SimulatedClock(fixture.clock.now(), (then) => setImmediate(then));
@@ -50,7 +50,8 @@ test('without enough in-sync replicas, reads are answered only if no write waits
   const initialized = transactions.requestForProducer('initProducerId', request);
   await turns(fixture);
   lose(10);
-  expect(await describe()).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+  expect(await describe()).toMatchObject({ errorCode: 0, transactionState: 'Empty' });
+  expect(await Promise.race([initialized, turns(fixture).then(() => 'waiting')])).toBe('waiting');
   leader.update(partitionOf({ replicas: [1, 2], partitionEpoch: 11 }));
   fixture.fetch(2, 1);
   expect(await initialized).toMatchObject({ errorCode: 0, producerId: 7 });
