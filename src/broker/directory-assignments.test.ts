@@ -1,6 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
 import { silentLogger, SimulatedClock } from '../base/index.ts';
-import type { Cluster } from '../metadata/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { AssignReplicasToDirsRequest } from '../wire/messages/index.ts';
 import { DirectoryAssignments } from './directory-assignments.ts';
@@ -31,7 +30,7 @@ class Stage {
           })),
         });
       },
-    } as unknown as Cluster,
+    },
     clock: this.clock,
     logger: silentLogger,
   });

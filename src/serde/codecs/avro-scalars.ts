@@ -33,7 +33,9 @@ function integerOf(value: unknown, { logicalType }: Definition): bigint {
 }
 
 function floatOf(value: unknown, { type }: Definition): number {
-  const isSpecial = /^(NaN|-?Infinity)$/.test(typeof value === 'object' ? '' : String(value as string));
+  const isSpecial = /^(NaN|-?Infinity)$/.test(
+    typeof value === 'string' || typeof value === 'number' ? String(value) : '',
+  );
   if (isSpecial) return Number(value);
   const number = Number(numberText(value));
   if (!Number.isFinite(type === 'float' ? Math.fround(number) : number)) throw misfit(value, `a ${String(type)}`);

@@ -216,9 +216,7 @@ describe('a disk that fails', () => {
       'skipping a log directory that cannot be opened',
     );
     expect(again.previousBrokerEpoch).toBeUndefined();
-    expect(again.openLog({ topic: 'orders', partition: 1, topicId: TOPIC_ID, config, directoryId: b as string })).toBe(
-      undefined,
-    );
+    expect(again.openLog({ topic: 'orders', partition: 1, topicId: TOPIC_ID, config, directoryId: b })).toBe(undefined);
     expect(pathOf(again, open(again, 7))).toBe('/a');
   });
 
