@@ -106,6 +106,8 @@ const unordered: Readonly<Record<string, string>> = {
   'DeleteShareGroupStateResponse.results': 'topicId',
   'ReadShareGroupStateSummaryResponse.results': 'topicId',
   'StreamsGroupHeartbeatResponse.partitionsByUserEndpoint': 'activePartitions',
+  'StreamsGroupHeartbeatResponse.partitionsByUserEndpoint.activePartitions': 'topic',
+  'StreamsGroupHeartbeatResponse.partitionsByUserEndpoint.standbyPartitions': 'topic',
   'StreamsGroupDescribeResponse.groups': 'groupId',
   'StreamsGroupDescribeResponse.groups.members': 'memberId',
   'DeleteGroupsResponse.results': 'groupId',

@@ -340,7 +340,8 @@ export const streamsGroupConversations: readonly Conversation[] = [
     const fetch = (label: string, more: Fields) =>
       talk.ask(label, 'OffsetFetch', { groups: [{ groupId, topics: null, ...more }] }, { version: 9 });
     const protocols = [{ name: 'range', metadata: Buffer.alloc(0) }];
-    const classic = { groupId, sessionTimeoutMs: 600_000, protocolType: 'other', protocols };
+    const timeouts = { sessionTimeoutMs: 600_000, rebalanceTimeoutMs: 600_000 };
+    const classic = { groupId, ...timeouts, protocolType: 'other', protocols };
     const consumer = { groupId, memberId: 'c', rebalanceTimeoutMs: 1, subscribedTopicNames: [], topicPartitions: [] };
     await commit('a commit creates a simple group', {}, { topic: other });
     await a.join('replaces the simple group');

@@ -120,7 +120,10 @@ export function beginShareInitialization(
     ? emptyGroup(step, groupId, newShareGroup())
     : new Refusal(ErrorCode.INVALID_GROUP_ID, 'The group id is invalid.');
   if (group instanceof Refusal) return step.answer(requestId, api, group);
-  step.answer(requestId, api, beginInitialization(step, groupId, group, partitionsOf(topics), group.groupEpoch));
+  const added = partitionsOf(topics);
+  // As in Apache Kafka, the request creates the group even if none of its partitions exists.
+  if (added.size === 0 && shareGroupOf(step, groupId) === undefined) write(step, groupId, group.statePartitions);
+  step.answer(requestId, api, beginInitialization(step, groupId, group, added, group.groupEpoch));
 }
 
 export function endShareInitialization(
