@@ -56,7 +56,8 @@ async function knowsTopic(wire: WireClient): Promise<boolean> {
 
 /** Returns for each broker a group id or transactional id that it coordinates. */
 async function coordinatedKeys(wire: WireClient, keyType: number): Promise<readonly [string, string]> {
-  const coordinatorKeys = Array.from({ length: 40 }, (_, i) => `name${i}`);
+  // No key is part of another, because comparableResponse replaces them in the text.
+  const coordinatorKeys = Array.from({ length: 40 }, (_, i) => `name-${keyType}-${i}-end`);
   const found = new Map<number, string>();
   await until(async () => {
     const { coordinators } = await wire.request(FindCoordinator, 4, { keyType, coordinatorKeys });

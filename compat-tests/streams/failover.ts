@@ -1,6 +1,7 @@
 /** Moves the coordinator of a streams group between Ottla and Apache Kafka in the middle of rebalances. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import {
   AlterPartitionReassignments,
   CreateTopics,
@@ -40,6 +41,19 @@ async function describe(wire: WireClient) {
   assert.ok(group !== undefined);
   const topology = JSON.stringify(group.topology, (name, value: unknown) => (name === 'partitions' ? 0 : value));
   return { ...group, topology, members: group.members.toSorted((a, b) => a.memberId.localeCompare(b.memberId)) };
+}
+
+type Described = Awaited<ReturnType<typeof describe>>;
+
+/**
+ * Apache Kafka describes the state at the high watermark, which a new leader advances only after its followers have fetched. Returns
+ * the first expected description, or the last one after half a minute.
+ */
+async function describeCaughtUp(wire: WireClient, isExpected: (group: Described) => boolean): Promise<Described> {
+  for (const deadline = Date.now() + 30_000; ; await sleep(50)) {
+    const group = await describe(wire);
+    if (isExpected(group) || Date.now() > deadline) return group;
+  }
 }
 
 /** Makes the broker the leader of the group's partition, and returns a connection to it. */
@@ -85,14 +99,16 @@ export async function testFailover(tally: Tally): Promise<void> {
         const before = await describe(wire);
         assert.equal(before.groupState, 'Reconciling');
         wire = await moveCoordinator(cluster, to);
-        assert.deepEqual(await describe(wire), before);
+        assert.deepEqual(await describeCaughtUp(wire, (group) => isDeepStrictEqual(group, before)), before);
         await settle(wire, members);
         assert.equal((await describe(wire)).groupEpoch, before.groupEpoch);
       });
     await tally.check(`${apache.name} reads the deletion of a streams group`, async () => {
       for (const member of members) await member.heartbeat(wire, { memberEpoch: -1 });
       await wire.request(DeleteGroups, 2, { groupsNames: [GROUP] });
-      assert.equal((await describe(await moveCoordinator(cluster, apache))).errorCode, GROUP_ID_NOT_FOUND);
+      wire = await moveCoordinator(cluster, apache);
+      const { errorCode } = await describeCaughtUp(wire, (group) => group.errorCode === GROUP_ID_NOT_FOUND);
+      assert.equal(errorCode, GROUP_ID_NOT_FOUND);
     });
   } finally {
     await cluster.dispose();
