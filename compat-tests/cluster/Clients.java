@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -67,6 +68,8 @@ public final class Clients {
     private final Thread producing = new Thread(this::produce, "producer");
     private volatile boolean isProducing = true;
     private volatile boolean isRunning = true;
+    /** The producer takes it for each round. */
+    private final Semaphore sending = new Semaphore(1, true);
 
     public static void main(String[] args) throws Exception {
         Clients clients = new Clients(args[0]);
@@ -91,6 +94,8 @@ public final class Clients {
         switch (command) {
             case "create" -> create();
             case "settle" -> settle();
+            case "pause" -> pause();
+            case "resume" -> sending.release();
             case "elect" -> elect();
             case "reassign" -> reassign();
             case "ends" -> ends().forEach((partition, end) -> System.out.println("end " + partition.topic() + " " + partition.partition() + " " + end));
@@ -133,6 +138,7 @@ public final class Clients {
         Random random = new Random(1);
         try (KafkaProducer<String, String> producer = new KafkaProducer<>(configs, new StringSerializer(), new StringSerializer())) {
             while (isProducing) {
+                sending.acquireUninterruptibly();
                 for (int i = 0; i < RECORDS_PER_ROUND; i++) {
                     int key = random.nextInt(KEYS);
                     int number = next[key]++;
@@ -146,9 +152,16 @@ public final class Clients {
                         else positionHashes += positionHash(where.partition(), where.offset(), key, number);
                     });
                 }
+                sending.release();
                 sleep(ROUND_MS);
             }
         }
+    }
+
+    /** Stops the producer until "resume", and waits until all its records have an answer. */
+    private void pause() {
+        sending.acquireUninterruptibly();
+        while (acknowledged.get() + failed.get() < IntStream.of(next).sum()) sleep(ROUND_MS);
     }
 
     /** Returns a hash of a record with its partition and offset. */

@@ -87,7 +87,11 @@ async function wipeLastLeader(cluster: Cluster, clients: Clients): Promise<void>
     `all brokers are killed, and ${last.name} returns with an empty disk`,
     async () => {
       await clients.run('settle');
+      // After a restart Apache Kafka knows only the last batch of a producer, so it would write earlier unacknowledged ones again.
+      const hasJavaBroker = others.some(({ kind }) => kind === 'apache');
+      if (hasJavaBroker) await clients.run('pause');
       await Promise.all(others.map((broker) => broker.kill()));
+      if (hasJavaBroker) await clients.run('resume');
       await sleep(SUSPENDED_MS);
       await last.kill();
       rmSync(last.dataFolder, { recursive: true });
