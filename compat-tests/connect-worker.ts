@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from './brokers.ts';
 import { javaCommand, Program } from './program.ts';
-import { kafkaClassPath } from './toolchain.ts';
+import { olderKafkaClassPath } from './toolchain.ts';
 
 export interface WorkerOptions {
   readonly address: string;
@@ -58,7 +58,8 @@ export class ConnectWorker {
         .join(''),
     );
     const main = 'org.apache.kafka.connect.cli.ConnectDistributed';
-    const worker = new ConnectWorker(new Program(name, javaCommand(await kafkaClassPath(), main, [file])), url);
+    // The connectors are built for this release, and need classes that Apache Kafka 4.4 has moved.
+    const worker = new ConnectWorker(new Program(name, javaCommand(await olderKafkaClassPath(), main, [file])), url);
     worker.up();
     return worker;
   }
