@@ -98,19 +98,25 @@ export class GroupState {
     const wanted = joinTopics(given, ({ topicName }) => topicName);
     const offsets = new Map<string, number>();
     const existing = new Map<string, number[]>();
+    let isMalformed = false;
     for (const { topicName, partitions } of wanted) {
       const topic = topics.byName(topicName);
+      if (topic === undefined) continue;
+      existing.set(topic.id, []);
       for (const { partitionIndex, startOffset } of partitions) {
-        if (topic !== undefined && partitionIndex < 0) return { ...MALFORMED, responses: [] };
-        if (topic?.partitions[partitionIndex] === undefined) continue;
+        isMalformed ||= partitionIndex < 0;
+        if (topic.partitions[partitionIndex] === undefined) continue;
         offsets.set(partitionText(topic.id, partitionIndex), startOffset);
-        if (!existing.has(topic.id)) existing.set(topic.id, []);
         existing.get(topic.id)?.push(partitionIndex);
       }
     }
-    const chosen = [...existing].map(([topicId, partitions]) => ({ topicId, partitions }));
+    const chosen = [...existing].map(([topicId, partitions]) => ({
+      topicId,
+      partitions: isMalformed ? [] : partitions,
+    }));
     const work = workOf(await ask('beginShareInitialization', { groupId, topics: chosen }));
     if ('errorCode' in work) return { ...work, responses: [] };
+    if (isMalformed) return { ...MALFORMED, responses: [] };
     const failures = await this.#initialize(ask, groupId, work, (id) => offsets.get(id) ?? UNSET);
     this.#options.onReplaced(groupId);
     const responses = wanted.map(({ topicName, partitions }) => {

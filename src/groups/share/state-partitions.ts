@@ -121,8 +121,9 @@ export function beginShareInitialization(
     : new Refusal(ErrorCode.INVALID_GROUP_ID, 'The group id is invalid.');
   if (group instanceof Refusal) return step.answer(requestId, api, group);
   const added = partitionsOf(topics);
-  // As in Apache Kafka, the request creates the group even if none of its partitions exists.
-  if (added.size === 0 && shareGroupOf(step, groupId) === undefined) write(step, groupId, group.statePartitions);
+  // As in Apache Kafka, a request with an existing topic creates the group even if none of its partitions exists.
+  const isNew = topics.length > 0 && shareGroupOf(step, groupId) === undefined;
+  if (isNew && added.size === 0) write(step, groupId, group.statePartitions);
   step.answer(requestId, api, beginInitialization(step, groupId, group, added, group.groupEpoch));
 }
 
