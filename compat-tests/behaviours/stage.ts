@@ -34,11 +34,11 @@ export function stageFor(client: Client, connection: AdminConnection, waits: boo
 }
 
 /**
- * Makes the verbs that change topics wait until the broker has applied the change. Apache Kafka's controller responds before that. Ottla
+ * Makes the verbs that change topics and users wait until the broker has applied the change. Apache Kafka's controller responds before that. Ottla
  * needs no such wait.
  */
 export function withWaits(verbs: Partial<Verbs>, connection: AdminConnection): Partial<Verbs> {
-  const { createTopic, deleteTopic, createPartitions, setConfig, unsetConfig } = verbs;
+  const { createTopic, deleteTopic, createPartitions, setConfig, unsetConfig, setScram, scram } = verbs;
   return {
     ...verbs,
     ...(createTopic && {
@@ -71,6 +71,18 @@ export function withWaits(verbs: Partial<Verbs>, connection: AdminConnection): P
         await until(async () => (await configOf(connection.admin, args)) === undefined);
       },
     }),
+    ...(setScram &&
+      scram && {
+        async setScram(args) {
+          await setScram(args);
+          const isKnown = (): Promise<boolean> =>
+            scram({ user: args.user }).then(
+              () => true,
+              () => false,
+            );
+          if (args.iterations !== null) await until(isKnown);
+        },
+      }),
   };
 }
 
