@@ -15,6 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -31,6 +33,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -96,6 +99,8 @@ public final class Clients {
             case "settle" -> settle();
             case "pause" -> pause();
             case "resume" -> sending.release();
+            case "require-both-copies" -> setMinIsrOfCopies(2);
+            case "require-one-copy" -> setMinIsrOfCopies(1);
             case "elect" -> elect();
             case "reassign" -> reassign();
             case "ends" -> ends().forEach((partition, end) -> System.out.println("end " + partition.topic() + " " + partition.partition() + " " + end));
@@ -118,6 +123,11 @@ public final class Clients {
             start(new Thread(() -> untilEnd(this::read), "reader-" + member));
         }
         start(new Thread(this::report, "report"));
+    }
+
+    private void setMinIsrOfCopies(int replicas) throws Exception {
+        AlterConfigOp change = new AlterConfigOp(new ConfigEntry("min.insync.replicas", "" + replicas), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "copies"), List.of(change))).all().get();
     }
 
     private void start(Thread thread) {

@@ -5,7 +5,18 @@ import { killAtExit } from '../children.ts';
 import { javaCommand } from '../program.ts';
 import { compiledJava } from '../toolchain.ts';
 
-type Command = 'create' | 'settle' | 'pause' | 'resume' | 'elect' | 'reassign' | 'ends' | 'finish' | 'verify';
+type Command =
+  | 'create'
+  | 'settle'
+  | 'pause'
+  | 'resume'
+  | 'require-both-copies'
+  | 'require-one-copy'
+  | 'elect'
+  | 'reassign'
+  | 'ends'
+  | 'finish'
+  | 'verify';
 
 interface PendingCommand {
   readonly lines: string[];

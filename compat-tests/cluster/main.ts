@@ -86,6 +86,8 @@ async function wipeLastLeader(cluster: Cluster, clients: Clients): Promise<void>
   await tally.check(
     `all brokers are killed, and ${last.name} returns with an empty disk`,
     async () => {
+      // With min.insync.replicas=1, the last leader would acknowledge copies that are only on the disk that is then replaced.
+      await clients.run('require-both-copies');
       await clients.run('settle');
       // After a restart Apache Kafka knows only the last batch of a producer, so it would write earlier unacknowledged ones again.
       const hasJavaBroker = others.some(({ kind }) => kind === 'apache');
@@ -98,6 +100,7 @@ async function wipeLastLeader(cluster: Cluster, clients: Clients): Promise<void>
       await Promise.all(cluster.brokers.map((broker) => broker.start()));
       await untilProgress(clients, 'after the outage', FIRST_MS);
       await clients.run('settle');
+      await clients.run('require-one-copy');
     },
     300_000,
   );
