@@ -240,14 +240,20 @@ export async function kafkajsClient(address: string): Promise<Client> {
       consumer.on('consumer.group_join', ({ payload }) => {
         joined.assignment = [...(payload.memberAssignment[topic] ?? [])].sort((a, b) => a - b);
       });
+      const run = (): Promise<void> =>
+        consumer.run({
+          autoCommit: commitOnLeave,
+          eachMessage: async ({ partition, message }) => {
+            joined.received.push(consumed(partition, message));
+          },
+        });
+      // kafkajs stops for good if a restarted broker has no coordinator within its retries. Applications must run it again.
+      consumer.on('consumer.crash', ({ payload: { restart, error } }) => {
+        if (!restart && members.has(name) && error.message === 'Failed to find group coordinator') void run();
+      });
       await consumer.connect();
       await consumer.subscribe({ topic, fromBeginning: from === 'earliest' });
-      await consumer.run({
-        autoCommit: commitOnLeave,
-        eachMessage: async ({ partition, message }) => {
-          joined.received.push(consumed(partition, message));
-        },
-      });
+      await run();
       members.set(name, joined);
     },
     assignment: async ({ member: name }) => member(name).assignment,
