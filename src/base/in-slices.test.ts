@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { SimulatedClock } from './simulated-clock.ts';
-import { inSlices } from './in-slices.ts';
+import { awaitInSlices, inSlices } from './in-slices.ts';
 
 describe('inSlices', () => {
   const seen: string[] = [];
@@ -42,5 +42,27 @@ describe('inSlices', () => {
     const later = inSlices(clock, failing(10));
     turns.shift()?.();
     await expect(later).rejects.toThrow('no');
+  });
+});
+
+describe('awaitInSlices', () => {
+  const numbers = (length: number): number[] => Array.from({ length }, (_, i) => i);
+
+  test('starts all calls of a short list at once', async () => {
+    const started: number[] = [];
+    const result = awaitInSlices(new SimulatedClock(), numbers(3), async (i) => started.push(i));
+    expect(started).toEqual([0, 1, 2]);
+    expect(await result).toEqual([1, 2, 3]);
+  });
+
+  test('lets other work run during a long list, and keeps the order', async () => {
+    let started = 0;
+    const startedAtTurns: number[] = [];
+    const clock = new SimulatedClock(undefined, (then) => {
+      startedAtTurns.push(started);
+      setImmediate(then);
+    });
+    expect(await awaitInSlices(clock, numbers(1200), async () => started++)).toEqual(numbers(1200));
+    expect(startedAtTurns).toEqual([500, 1000]);
   });
 });

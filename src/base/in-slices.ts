@@ -33,3 +33,23 @@ export function mapInSlices<T, R>(clock: Clock, items: Iterable<T>, map: (item: 
   }
   return inSlices(clock, steps())?.then(() => mapped) ?? mapped;
 }
+
+/** Number of asynchronous calls that `awaitInSlices` starts together. A request to a coordinator takes about 10 µs. */
+const CALLS_PER_SLICE = 500;
+
+/**
+ * Like `Promise.all(items.map(call))`, for a long list in slices. The work of a call continues in microtasks, which block the event loop
+ * too, so a slice starts in a later turn than the end of the previous one.
+ */
+export async function awaitInSlices<T, R>(
+  clock: Clock,
+  items: readonly T[],
+  call: (item: T) => Promise<R>,
+): Promise<R[]> {
+  const results: R[] = [];
+  for (let from = 0; from < items.length; from += CALLS_PER_SLICE) {
+    if (from > 0) await new Promise<void>((goOn) => clock.endOfTurn(goOn));
+    results.push(...(await Promise.all(items.slice(from, from + CALLS_PER_SLICE).map((item) => call(item)))));
+  }
+  return results;
+}

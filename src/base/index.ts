@@ -8,7 +8,7 @@ export { every } from './every.ts';
 export { diskFileSystem } from './disk-file-system.ts';
 export { streamOfFile } from './file-stream.ts';
 export { FileError, type DirectoryLock, type File, type FileInfo, type FileSystem } from './file-system.ts';
-export { inSlices, mapInSlices } from './in-slices.ts';
+export { awaitInSlices, inSlices, mapInSlices } from './in-slices.ts';
 export { holdProcess } from './hold-process.ts';
 export { Histogram } from './histogram.ts';
 export { listen, probePort, type Listening } from './listen.ts';

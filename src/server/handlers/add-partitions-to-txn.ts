@@ -6,6 +6,7 @@
  *   whose epoch increases with each transaction.
  * - If a partition does not exist, none of the transaction's partitions is added.
  */
+import { awaitInSlices, type Clock } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import type { Partitions } from '../../transactions/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
@@ -29,16 +30,17 @@ type Topics = NonNullable<Input<typeof AddPartitionsToTxnResponse>['resultsByTop
 interface Services {
   readonly transactions: TransactionCoordinator;
   readonly image: () => MetadataImage;
+  readonly clock: Clock;
 }
 
 export function addPartitionsToTxn(services: Services): Route {
   return route(AddPartitionsToTxn, {}, async (request, { version }) => {
     if (version >= FIRST_BATCHED) {
-      const answered = request.transactions.map(async (transaction) => ({
+      const answered = awaitInSlices(services.clock, request.transactions, async (transaction) => ({
         transactionalId: transaction.transactionalId,
         topicResults: await addOrVerify(services, transaction, version),
       }));
-      return { resultsByTransaction: await Promise.all(answered) };
+      return { resultsByTransaction: await answered };
     }
     const transaction: RequestedTransaction = {
       transactionalId: request.v3AndBelowTransactionalId,

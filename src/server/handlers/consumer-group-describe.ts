@@ -1,4 +1,5 @@
 /** ConsumerGroupDescribe v0-1: epochs, members and assignments of consumer groups (KIP-848); v1 has each member's protocol. */
+import { awaitInSlices, type Clock } from '../../base/index.ts';
 import { entryErrors, ErrorCode, errorResponse } from '../../wire/index.ts';
 import { ConsumerGroupDescribe } from '../../wire/messages/index.ts';
 import { ALL_OPERATIONS, OPERATIONS_NOT_REQUESTED } from '../authorized-operations.ts';
@@ -9,9 +10,10 @@ interface Services {
   readonly groups: GroupCoordinator;
   /** Whether the consumer protocol is enabled (`group.coordinator.rebalance.protocols`, `group.version`). */
   readonly isEnabled: () => boolean;
+  readonly clock: Clock;
 }
 
-export function consumerGroupDescribe({ groups, isEnabled }: Services): Route {
+export function consumerGroupDescribe({ groups, isEnabled, clock }: Services): Route {
   const describe = async (groupId: string, context: RequestContext, includeOperations: boolean) => {
     const answer =
       groupId === ''
@@ -29,7 +31,7 @@ export function consumerGroupDescribe({ groups, isEnabled }: Services): Route {
     isEnabled()
       ? {
           groups: (
-            await Promise.all(groupIds.map((groupId) => describe(groupId, context, includeAuthorizedOperations)))
+            await awaitInSlices(clock, groupIds, (groupId) => describe(groupId, context, includeAuthorizedOperations))
           ).flat(),
         }
       : errorResponse(ConsumerGroupDescribe, context.version, { groupIds }, ErrorCode.UNSUPPORTED_VERSION),

@@ -1,4 +1,5 @@
 /** DeleteGroups v0-3: removes empty groups with their offsets (KIP-229). v3 adds an error message for each group. */
+import { awaitInSlices, type Clock } from '../../base/index.ts';
 import type { GroupApis } from '../../groups/index.ts';
 import { DeleteGroups } from '../../wire/messages/index.ts';
 import type { GroupCoordinator } from '../coordinators/group-coordinator.ts';
@@ -8,6 +9,7 @@ type Result = GroupApis['deleteGroup']['response'];
 
 interface Services {
   readonly groups: GroupCoordinator;
+  readonly clock: Clock;
   /** Deletes what another coordinator stores for an empty group. Resolves to the error, or to undefined. */
   readonly deleteExternalState?: (
     groupId: string,
@@ -15,7 +17,7 @@ interface Services {
   ) => Promise<Omit<Result, 'groupId'> | undefined>;
 }
 
-export function deleteGroups({ groups, deleteExternalState }: Services): Route {
+export function deleteGroups({ groups, clock, deleteExternalState }: Services): Route {
   const request = async (groupId: string, context: RequestContext): Promise<Result> => {
     const answer = await groups.request('deleteGroup', groupId, { groupId }, context);
     return typeof answer === 'number' ? { groupId, errorCode: answer } : answer;
@@ -27,6 +29,6 @@ export function deleteGroups({ groups, deleteExternalState }: Services): Route {
     return error === undefined ? request(groupId, context) : { groupId, ...error };
   };
   return route(DeleteGroups, {}, async ({ groupsNames }, context) => ({
-    results: await Promise.all([...new Set(groupsNames)].map((groupId) => remove(groupId, context))),
+    results: await awaitInSlices(clock, [...new Set(groupsNames)], (groupId) => remove(groupId, context)),
   }));
 }

@@ -4,7 +4,7 @@
  * v2 accepts null for all topics and has a group-level error, v5 adds leader epochs, v7 `requireStable` (KIP-447), v8
  * several groups per request (KIP-709), v9 member id and epoch (KIP-848), and v10 topic ids.
  */
-import { ZERO_UUID } from '../../base/index.ts';
+import { awaitInSlices, ZERO_UUID, type Clock } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
 import { OffsetFetch, OffsetFetchRequest, OffsetFetchResponse } from '../../wire/messages/index.ts';
@@ -30,12 +30,13 @@ const nothing = (partitionIndex: number, errorCode: number) => ({
 export function offsetFetch(services: {
   readonly groups: GroupCoordinator;
   readonly image: () => MetadataImage;
+  readonly clock: Clock;
 }): Route {
   return route(OffsetFetch, {}, async (request, context) => {
     if (context.version >= FIRST_WITH_GROUPS) {
       return {
-        groups: await Promise.all(
-          request.groups.map((group) => fetchGroup(services, group, request.requireStable, context)),
+        groups: await awaitInSlices(services.clock, request.groups, (group) =>
+          fetchGroup(services, group, request.requireStable, context),
         ),
       };
     }

@@ -1,13 +1,14 @@
 /** ShareGroupDescribe v1: epochs, members and assignments of share groups. */
+import { awaitInSlices, type Clock } from '../../base/index.ts';
 import { entryErrors, ErrorCode } from '../../wire/index.ts';
 import { ShareGroupDescribe } from '../../wire/messages/index.ts';
 import { ALL_OPERATIONS, OPERATIONS_NOT_REQUESTED } from '../authorized-operations.ts';
 import { shareRoute, type ShareServices } from '../coordinators/share-access.ts';
 import type { Route } from '../route.ts';
 
-export function shareGroupDescribe({ share, groups }: ShareServices): Route {
+export function shareGroupDescribe({ share, groups, clock }: ShareServices & { readonly clock: Clock }): Route {
   return shareRoute(ShareGroupDescribe, share, async ({ groupIds, includeAuthorizedOperations }, context) => {
-    const described = groupIds.map(async (groupId) => {
+    const described = awaitInSlices(clock, groupIds, async (groupId) => {
       const answer =
         groupId === ''
           ? ErrorCode.INVALID_GROUP_ID
@@ -17,6 +18,6 @@ export function shareGroupDescribe({ share, groups }: ShareServices): Route {
       const hasOperations = includeAuthorizedOperations && answer.errorCode === ErrorCode.NONE;
       return { ...answer, authorizedOperations: hasOperations ? ALL_OPERATIONS.group : OPERATIONS_NOT_REQUESTED };
     });
-    return { groups: (await Promise.all(described)).flat() };
+    return { groups: (await described).flat() };
   });
 }

@@ -2,6 +2,7 @@
  * StreamsGroupDescribe v0-1: topology, epochs, members and tasks of streams groups (KIP-1071). v1 has the assignor, and
  * can ask for the topology description, which only a Java plug-in stores.
  */
+import { awaitInSlices, type Clock } from '../../base/index.ts';
 import { entryErrors, ErrorCode, errorResponse } from '../../wire/index.ts';
 import { StreamsGroupDescribe } from '../../wire/messages/index.ts';
 import { ALL_OPERATIONS, OPERATIONS_NOT_REQUESTED } from '../authorized-operations.ts';
@@ -11,12 +12,17 @@ import { route, type Route } from '../route.ts';
 
 const DESCRIPTION_STATUS = { notRequested: 0, notStored: 1 } as const;
 
-export function streamsGroupDescribe(services: StreamsProtocol & { readonly groups: GroupCoordinator }): Route {
+interface Services extends StreamsProtocol {
+  readonly groups: GroupCoordinator;
+  readonly clock: Clock;
+}
+
+export function streamsGroupDescribe(services: Services): Route {
   return route(StreamsGroupDescribe, {}, async (request, context) => {
     const { groupIds, includeAuthorizedOperations, includeTopologyDescription } = request;
     const disabled = streamsDisabled(services);
     if (disabled !== undefined) return errorResponse(StreamsGroupDescribe, context.version, { groupIds }, disabled);
-    const described = groupIds.map(async (groupId) => {
+    const described = awaitInSlices(services.clock, groupIds, async (groupId) => {
       const answer =
         groupId === ''
           ? ErrorCode.INVALID_GROUP_ID
@@ -30,6 +36,6 @@ export function streamsGroupDescribe(services: StreamsProtocol & { readonly grou
         topologyDescriptionStatus: DESCRIPTION_STATUS[includeTopologyDescription ? 'notStored' : 'notRequested'],
       };
     });
-    return { groups: (await Promise.all(described)).flat() };
+    return { groups: (await described).flat() };
   });
 }
