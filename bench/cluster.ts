@@ -2,15 +2,16 @@
  * Compares three Ottla brokers with three Apache Kafka brokers, each with a controller of the same kind. The clusters run one after the
  * other. Prints medians.
  *
- *   node --import tsx bench/cluster.ts [produce] [fail-over] [catch-up] [partitions] [--rounds 3] [--records 1000000] [--topics 1000]
+ *   node --import tsx bench/cluster.ts [produce] [latency] [fail-over] [catch-up] [partitions] [--rounds 3] [--records 1000000] [--topics 1000]
  *
  * Runs all parts by default. Needs Java 17 and Maven, and `npm run build` before.
  */
 import { parseArgs } from 'node:util';
 import type { BrokerKind } from '../compat-tests/brokers.ts';
 import { MeasuredCluster } from './cluster/measured-cluster.ts';
-import { catchUp, failOver, manyPartitions, produce, type Results } from './cluster/workloads.ts';
+import { catchUp, failOver, latency, manyPartitions, produce } from './cluster/workloads.ts';
 import { median } from './slope.ts';
+import type { Results } from './stock-clients.ts';
 
 const { values: options, positionals: chosen } = parseArgs({
   allowPositionals: true,
@@ -22,6 +23,7 @@ const { values: options, positionals: chosen } = parseArgs({
 });
 const WORKLOADS: Readonly<Record<string, (cluster: MeasuredCluster) => Promise<Results>>> = {
   produce: (cluster) => produce(cluster, Number(options.records)),
+  latency,
   'fail-over': failOver,
   'catch-up': (cluster) => catchUp(cluster, Number(options.records)),
   partitions: (cluster) => manyPartitions(cluster, Number(options.topics)),

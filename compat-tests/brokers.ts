@@ -27,9 +27,12 @@ export class Broker {
   kind: BrokerKind;
   readonly port: number;
   readonly address: string;
+  /** Time from the last start of the process to its first response. */
+  startMs = NaN;
   private readonly folder = mkdtempSync(join(tmpdir(), 'ottla-compat-'));
   private readonly configs: readonly string[];
   private readonly isStandalone: boolean;
+  private otherCommand: readonly string[] | undefined;
   private child: ChildProcess | undefined;
   private output = '';
 
@@ -43,9 +46,7 @@ export class Broker {
     this.port = port;
     this.address = `127.0.0.1:${port}`;
     this.isStandalone = isStandalone;
-    this.configs = Object.entries(configs).map(
-      ([name, value]) => `${name}=${value.replaceAll(FOLDER, this.folder).replaceAll(PORT, String(port))}`,
-    );
+    this.configs = Object.entries(configs).map(([name, value]) => `${name}=${this.filledIn(value)}`);
   }
 
   /**
@@ -64,6 +65,13 @@ export class Broker {
     await prepare?.(broker);
     await broker.up();
     return broker;
+  }
+
+  /** Starts another build of Ottla, or any other broker. `PORT` and `FOLDER` in the command are replaced. */
+  static startOther(command: readonly string[]): Promise<Broker> {
+    return Broker.start('ottla', {}, false, async (broker) => {
+      broker.otherCommand = command.map((word) => broker.filledIn(word));
+    });
   }
 
   get pid(): number {
@@ -143,6 +151,7 @@ export class Broker {
   /** Starts the process. Returns whether it responded within 90 s. */
   private async tryUp(): Promise<boolean> {
     const [command, ...args] = this.command();
+    const startedMs = performance.now();
     const child = spawn(command, args, { detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
     this.child = child;
     const keep = (chunk: Buffer): void => {
@@ -154,8 +163,10 @@ export class Broker {
     const deadline = Date.now() + 90_000;
     while (!(await answersApiVersions(this.port))) {
       if (!this.isRunning || Date.now() > deadline) return false;
-      await sleep(25);
+      // The error of `startMs` stays within 2 %.
+      await sleep(Math.min(25, (performance.now() - startedMs) / 50));
     }
+    this.startMs = performance.now() - startedMs;
     return true;
   }
 
@@ -170,7 +181,12 @@ export class Broker {
     return code;
   }
 
+  private filledIn(text: string): string {
+    return text.replaceAll(FOLDER, this.folder).replaceAll(PORT, String(this.port));
+  }
+
   private command(): [string, ...string[]] {
+    if (this.otherCommand !== undefined) return [...this.otherCommand] as [string, ...string[]];
     const standalone = this.isStandalone ? ['--standalone'] : [];
     if (this.kind === 'apache')
       return [reference, 'start', ...standalone, String(this.port), this.folder, ...this.configs];

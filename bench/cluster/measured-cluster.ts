@@ -30,6 +30,10 @@ export class MeasuredCluster {
     return new MeasuredCluster(await Cluster.start({ brokers: [kind, kind, kind], controller: kind, jvm: JVM }));
   }
 
+  get addresses(): string {
+    return this.processes.addresses;
+  }
+
   /** CPU time of all running nodes, in seconds. */
   get cpuSeconds(): number {
     const running = this.processes.nodes.filter((node) => node.isRunning);

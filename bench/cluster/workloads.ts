@@ -5,23 +5,52 @@ import { buildBatch } from '../../src/wire/records/index.ts';
 import { Connection, prepare } from '../load/connection.ts';
 import { decode } from '../load/topic.ts';
 import { durationMs } from '../scale/curve.ts';
-import { produceWithStockClient, RECORD_BYTES } from './stock-producer.ts';
+import * as stock from '../stock-clients.ts';
+import type { Results } from '../stock-clients.ts';
 import { resultInTime, type PartitionState, type MeasuredCluster } from './measured-cluster.ts';
-
-export type Results = Readonly<Record<string, number>>;
 
 const FACTOR = 3;
 const PARTITIONS = 12;
 const PRODUCE_VERSION = 11;
 const RETRY_MS = 10;
+const RECORD_BYTES = 1024;
+/** Records per second. */
+const MODERATE_RATE = 200;
+const LATENCY_SECONDS = 15;
+/** The warm-up has levelled off when a pass costs at least this part of the one before. */
+const LEVEL = 0.95;
 
-/** Produces with acks=all to three replicas, after a warm-up of the same size. */
-export async function produce(cluster: MeasuredCluster, records: number): Promise<Results> {
-  for (const name of ['warm-up', 'produce'])
-    await cluster.create({ name, partitions: PARTITIONS, replicationFactor: FACTOR });
-  await produceWithStockClient(cluster, 'warm-up', records);
-  return { ...(await produceWithStockClient(cluster, 'produce', records)) };
+/** Produces with acks=all to three replicas, as fast as possible. */
+export function produce(cluster: MeasuredCluster, count: number): Promise<Results> {
+  return untilLevel(cluster, 'produce', 'broker cpu s/GB', (topic) => produceLargeBatches(cluster, topic, count));
 }
+
+/** Measures the time to the acknowledgement of three replicas, at a rate that leaves most of the machine idle. */
+export function latency(cluster: MeasuredCluster): Promise<Results> {
+  const count = MODERATE_RATE * LATENCY_SECONDS;
+  return untilLevel(cluster, 'latency', 'broker cpu us/record', (topic) =>
+    stock.produceAtRate(cluster, { topic, count, bytes: RECORD_BYTES }, MODERATE_RATE),
+  );
+}
+
+/** Repeats a workload until its cost has stopped falling, which it does while code is compiled. Returns the last results. */
+async function untilLevel(
+  cluster: MeasuredCluster,
+  name: string,
+  cost: string,
+  run: (topic: string) => Promise<Results>,
+): Promise<Results> {
+  await cluster.create({ name, partitions: PARTITIONS, replicationFactor: FACTOR });
+  let before = await run(name);
+  for (let passes = 2; ; passes++) {
+    const results = await run(name);
+    if (Number(results[cost]) >= Number(before[cost]) * LEVEL) return { ...results, 'passes until level': passes };
+    before = results;
+  }
+}
+
+const produceLargeBatches = (cluster: MeasuredCluster, topic: string, count: number): Promise<Results> =>
+  stock.produce(cluster, { topic, count, bytes: RECORD_BYTES }, ['acks=all', 'batch.size=131072', 'linger.ms=5']);
 
 /** Kills the leader of a partition, and measures the time until a client gets the next acknowledgement. */
 export async function failOver(cluster: MeasuredCluster): Promise<Results> {
@@ -65,7 +94,7 @@ export async function catchUp(cluster: MeasuredCluster, records: number): Promis
   await cluster.create({ name, partitions: PARTITIONS, replicationFactor: FACTOR });
   const follower = cluster.broker(FACTOR);
   await follower.stop();
-  await produceWithStockClient(cluster, name, records);
+  await produceLargeBatches(cluster, name, records);
   const cpuBefore = cluster.cpuSeconds;
   const startMs = performance.now();
   await follower.start();

@@ -5,7 +5,7 @@ import { Connection, prepare } from '../load/connection.ts';
 import { recordSince } from '../load/measure.ts';
 import { createTopic } from '../load/topic.ts';
 import { pointwise, durationMs, type Curve } from './curve.ts';
-import { MeasuredBroker } from './measured-broker.ts';
+import { MeasuredBroker } from '../measured-broker.ts';
 import { pace, BatchProducer } from './batch-producer.ts';
 
 const TOPIC = 'scale';

@@ -4,7 +4,7 @@ import { recordSince } from '../load/measure.ts';
 import { Session } from '../load/session.ts';
 import { createTopic, topicId } from '../load/topic.ts';
 import { pointwise, type Curve } from './curve.ts';
-import { MeasuredBroker } from './measured-broker.ts';
+import { MeasuredBroker } from '../measured-broker.ts';
 import { pace, BatchProducer } from './batch-producer.ts';
 
 const TOPIC = 'scale';

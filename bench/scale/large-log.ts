@@ -14,7 +14,7 @@ import { Connection, prepare, type Target } from '../load/connection.ts';
 import { createTopic, decode } from '../load/topic.ts';
 import type { Curve, Figures } from './curve.ts';
 import { durationMs } from './curve.ts';
-import { MeasuredBroker } from './measured-broker.ts';
+import { MeasuredBroker } from '../measured-broker.ts';
 import { batchOf } from './batch-producer.ts';
 
 const TOPIC = 'scale';

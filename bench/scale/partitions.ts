@@ -12,7 +12,7 @@ import { buildBatch } from '../../src/wire/records/index.ts';
 import { Connection, prepare, type Target } from '../load/connection.ts';
 import { createTopics, decode } from '../load/topic.ts';
 import { pointwise, durationMs, type Curve } from './curve.ts';
-import { MeasuredBroker } from './measured-broker.ts';
+import { MeasuredBroker } from '../measured-broker.ts';
 
 const METADATA_VERSION = 12;
 const PARTITIONS_PER_TOPIC = 10;

@@ -2,7 +2,7 @@ import { consume } from '../load/consume.ts';
 import { produce } from '../load/produce.ts';
 import type { Figures as LoadFigures } from '../load/measure.ts';
 import { pointwise, type Curve } from './curve.ts';
-import { MeasuredBroker } from './measured-broker.ts';
+import { MeasuredBroker } from '../measured-broker.ts';
 
 const MAX_MESSAGE_BYTES = 16 * 1024 * 1024;
 const BATCH_KIB = 64;

@@ -1,6 +1,6 @@
 /** The statistics of the benchmarks: growth, and regressions. */
 import { describe, expect, test } from '@jest/globals';
-import { worse, type Measured } from '../../bench/noise.ts';
+import { worse, type Measured } from '../../bench/compare/noise.ts';
 import { median, quantile, trend } from '../../bench/slope.ts';
 
 const names = { ours: 'a', reference: 'b' };

@@ -1,4 +1,4 @@
-import { median } from './slope.ts';
+import { median } from '../slope.ts';
 
 /** One metric of one workload: by system, one value per round. */
 export interface Measured {

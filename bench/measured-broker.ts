@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
-import { Broker, freePort } from '../../compat-tests/brokers.ts';
-import { getPage, figure, parsePage, type PageFamily } from '../../test/kit/metrics-page.ts';
-import { cpuSeconds, residentMiB } from '../load/measure.ts';
-import { loopDelay, type LoopDelay } from '../loop-delay.ts';
-import type { Target } from '../load/connection.ts';
-import { onSeparateCores } from './separate-cores.ts';
+import { Broker, freePort } from '../compat-tests/brokers.ts';
+import { getPage, figure, parsePage, type PageFamily } from '../test/kit/metrics-page.ts';
+import { cpuSeconds, residentMiB } from './load/measure.ts';
+import { loopDelay, type LoopDelay } from './loop-delay.ts';
+import type { Target } from './load/connection.ts';
+import { onSeparateCores } from './scale/separate-cores.ts';
 
 /** Resources that a broker used during some work. */
 export interface Usage {
