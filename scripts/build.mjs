@@ -1,8 +1,19 @@
 // Builds dist/ from src/: the command and the test harness, bundled so that a start reads only a few files, with type
 // declarations and licences. Runs on `npm ci` (script `prepare`). Does nothing if the compiler is not installed.
 import { spawn, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -73,13 +84,18 @@ function publicDeclarations(folder) {
   return names;
 }
 
-/** Starts a broker until it has written V8's code cache. */
+/** Starts a broker until it has written V8's code cache. The cache contains the functions that this start has called. */
 async function makeCodeCache(folder) {
-  const args = ['start', '--memory', '--host', 'localhost', '--port', '0', '--no-metrics', '--no-schema-registry'];
+  const data = mkdtempSync(`${tmpdir()}/ottla-build-`);
+  const ports = ['--port', '--metrics-port', '--schema-registry-port', '--console-port'].flatMap((flag) => [flag, '0']);
+  const args = ['start', '--data-dir', data, '--host', 'localhost', ...ports];
   const broker = spawn(process.execPath, [`${folder}/main.js`, ...args], { stdio: 'ignore' });
+  const ended = once(broker, 'exit');
   for (let tries = 0; tries < 100 && broker.exitCode === null; tries++) {
     await new Promise((done) => setTimeout(done, 100));
     if (readdirSync(folder).some((name) => name.endsWith('.cache'))) break;
   }
-  broker.kill();
+  broker.kill('SIGKILL');
+  await ended;
+  rmSync(data, { recursive: true });
 }

@@ -44,6 +44,7 @@ const apart = {
 
 /** The same for modules that the test broker does not need. */
 const apartForCommand = {
+  'other-commands': { entry: 'src/cli/other-commands.ts', imported: /\/other-commands\.ts$/ },
   rebuild: { entry: 'src/cli/controller/rebuild.ts', imported: /\/rebuild\.ts$/ },
   'image-contents': { entry: 'src/cli/image/create-contents.ts', imported: /\/create-contents\.ts$/ },
   commands: { entry: 'src/commands/index.ts', imported: /\/commands\/index\.ts$/ },
@@ -72,7 +73,7 @@ async function buildApart(modules, folder, options) {
   const built = await Promise.all(
     Object.entries(modules).map(async ([name, { entry }]) => ({
       name,
-      ...(await build({ ...options, entryPoints: [entry], plugins: [loadedApart] })),
+      ...(await build({ ...options, entryPoints: [entry], plugins: [testingApart, loadedApart] })),
     })),
   );
   return {

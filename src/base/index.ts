@@ -11,6 +11,7 @@ export { FileError, type DirectoryLock, type File, type FileInfo, type FileSyste
 export { awaitInSlices, inSlices, mapInSlices } from './in-slices.ts';
 export { holdProcess } from './hold-process.ts';
 export { Histogram } from './histogram.ts';
+export { nodeCrypto, nodeZlib } from './lazy-modules.ts';
 export { listen, probePort, type Listening } from './listen.ts';
 export { LOG_LEVELS, LogLevels, ROOT_LOGGER, type LoggerLevel } from './log-levels.ts';
 export { RecordingLogger, silentLogger, type LogFields, type Logger, type LogLevel } from './logger.ts';

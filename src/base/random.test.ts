@@ -18,6 +18,11 @@ test('uuids have 22 characters and never start with a dash', () => {
   expect(new Set(made).size).toBe(made.length);
 });
 
+test("the system's random bytes never repeat", () => {
+  const drawn = Array.from({ length: 100 }, () => systemRandom.bytes(16).toString('hex'));
+  expect(new Set(drawn).size).toBe(drawn.length);
+});
+
 test("the system's random numbers are below the bound", () => {
   for (let i = 0; i < 100; i++) expect(systemRandom.below(3)).toBeLessThan(3);
   expect(systemRandom.bytes(5)).toHaveLength(5);

@@ -1,4 +1,5 @@
-import { randomBytes } from 'node:crypto';
+import { closeSync, openSync, readSync } from 'node:fs';
+import { nodeCrypto } from './lazy-modules.ts';
 
 /** The only access to random numbers. */
 export interface Random {
@@ -6,6 +7,32 @@ export interface Random {
   bytes(size: number): Buffer;
   /** A random integer from 0 to `bound - 1`; `bound` is 1 to 2^32. */
   below(bound: number): number;
+}
+
+/** Enough for the ids of a start, which then does not load node:crypto. */
+const FIRST_BYTES = 256;
+let firstBytes: Buffer | undefined;
+
+/** Returns no bytes if the system has no such device. */
+function readFirstBytes(): Buffer {
+  const bytes = Buffer.alloc(FIRST_BYTES);
+  let device: number | undefined;
+  try {
+    if (process.platform === 'linux') device = openSync('/dev/urandom', 'r');
+    return bytes.subarray(0, device === undefined ? 0 : readSync(device, bytes));
+  } catch {
+    return bytes.subarray(0, 0);
+  } finally {
+    if (device !== undefined) closeSync(device);
+  }
+}
+
+function randomBytes(size: number): Buffer {
+  firstBytes ??= readFirstBytes();
+  if (size > firstBytes.length) return nodeCrypto().randomBytes(size);
+  const bytes = Buffer.from(firstBytes.subarray(0, size));
+  firstBytes = firstBytes.subarray(size);
+  return bytes;
 }
 
 export const systemRandom: Random = {

@@ -1,5 +1,4 @@
-import { createHmac, timingSafeEqual } from 'node:crypto';
-import { randomUuid } from '../../base/index.ts';
+import { nodeCrypto, randomUuid } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type {
   CreateDelegationTokenRequest,
@@ -15,7 +14,7 @@ import type { ControllerContext, Decision } from './context.ts';
 
 /** The HMAC of a token, which is its secret. As base64 text, it is also the token's password for SCRAM. */
 export const tokenHmac = (tokenId: string, secretKey: string): Buffer =>
-  createHmac('sha512', secretKey).update(tokenId).digest();
+  nodeCrypto().createHmac('sha512', secretKey).update(tokenId).digest();
 
 const USER = 'User';
 /** The level of metadata.version that added the records of tokens: 3.6-IV2. */
@@ -137,7 +136,7 @@ function tokenOf({ image, config }: ControllerContext, { hmac }: { readonly hmac
   if (secretKey === null) return ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED;
   const token = [...image.delegationTokens.values()].find(({ tokenId }) => {
     const expected = tokenHmac(tokenId, secretKey);
-    return hmac.length === expected.length && timingSafeEqual(hmac, expected);
+    return hmac.length === expected.length && nodeCrypto().timingSafeEqual(hmac, expected);
   });
   return token ?? ErrorCode.DELEGATION_TOKEN_NOT_FOUND;
 }

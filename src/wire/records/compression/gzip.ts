@@ -1,26 +1,30 @@
-import zlib from 'node:zlib';
+import type { ZlibOptions } from 'node:zlib';
+import { nodeZlib } from '../../../base/index.ts';
 import { RecordsTooLargeError } from '../errors.ts';
 import { decodingError, type Codec } from './codec.ts';
+
+/** Z_DEFAULT_COMPRESSION */
+const DEFAULT_LEVEL = -1;
 
 export function gzipCodec(): Codec {
   const failure = (error: unknown, maxBytes: number): Error =>
     isTooLarge(error) ? new RecordsTooLargeError(maxBytes, 'gzip') : decodingError('gzip', error);
-  const options = (data: Buffer, maxBytes: number): zlib.ZlibOptions => ({
+  const options = (data: Buffer, maxBytes: number): ZlibOptions => ({
     maxOutputLength: Math.max(1, maxBytes),
     chunkSize: chunkBytes(Math.min(estimatedBytes(data), maxBytes)),
   });
   return {
     isReady: () => true,
     prepare: async () => {},
-    compress: (data, level = zlib.constants.Z_DEFAULT_COMPRESSION) => zlib.gzipSync(data, { level }),
-    compressInThread: (data, level = zlib.constants.Z_DEFAULT_COMPRESSION) =>
+    compress: (data, level = DEFAULT_LEVEL) => nodeZlib().gzipSync(data, { level }),
+    compressInThread: (data, level = DEFAULT_LEVEL) =>
       new Promise((resolve, reject) => {
-        zlib.gzip(data, { level }, (error, packed) => (error === null ? resolve(packed) : reject(error)));
+        nodeZlib().gzip(data, { level }, (error, packed) => (error === null ? resolve(packed) : reject(error)));
       }),
     reusesMemory: false,
     decompress: (data, maxBytes) => {
       try {
-        return zlib.gunzipSync(data, options(data, maxBytes));
+        return nodeZlib().gunzipSync(data, options(data, maxBytes));
       } catch (error) {
         throw failure(error, maxBytes);
       }
@@ -28,7 +32,7 @@ export function gzipCodec(): Codec {
     estimatedBytes,
     decompressLarge: (data, maxBytes) =>
       new Promise((resolve, reject) => {
-        zlib.gunzip(data, options(data, maxBytes), (error, records) => {
+        nodeZlib().gunzip(data, options(data, maxBytes), (error, records) => {
           if (error === null) resolve(records);
           else reject(failure(error, maxBytes));
         });

@@ -1,5 +1,4 @@
-import zlib from 'node:zlib';
-import { assert } from '../../../base/index.ts';
+import { assert, nodeZlib } from '../../../base/index.ts';
 import { CorruptRecordError, RecordsTooLargeError, UnsupportedCompressionError } from '../errors.ts';
 import { decodingError, type Codec } from './codec.ts';
 import { chunkBytes, isTooLarge } from './gzip.ts';
@@ -53,19 +52,20 @@ interface Implementation {
 }
 
 /** Zstandard by node:zlib if it supports it, otherwise by WebAssembly, which needs `prepare`. */
-export function zstdCodec(
-  modules: ModuleLoader = nodeModules,
-  node: Partial<NodeZstd> = zlib as Partial<NodeZstd>,
-): Codec {
-  let loaded = node.zstdDecompressSync === undefined ? undefined : nodeZstd(node as NodeZstd);
+export function zstdCodec(modules: ModuleLoader = nodeModules, node?: Partial<NodeZstd>): Codec {
+  let loaded: Implementation | undefined;
+  const ofNode = (zlib = node ?? (nodeZlib() as Partial<NodeZstd>)): Implementation | undefined =>
+    zlib.zstdDecompressSync === undefined ? undefined : nodeZstd(zlib as NodeZstd);
+  const isReady = (): boolean => (loaded ??= ofNode()) !== undefined;
   const ready = (): Implementation => {
+    loaded ??= ofNode();
     assert(loaded !== undefined, "await prepare('zstd') before using zstd");
     return loaded;
   };
   return {
-    isReady: () => loaded !== undefined,
+    isReady,
     prepare: async () => {
-      if (loaded !== undefined) return;
+      if (isReady()) return;
       const wasm = modules.require('@bokuweb/zstd-wasm') as ZstdWasm | null;
       if (wasm === null) throw new UnsupportedCompressionError('zstd', '@bokuweb/zstd-wasm is not installed');
       await initialised(wasm);

@@ -1,0 +1,18 @@
+import type { Command } from 'commander';
+import { consoleCommand } from './console-command.ts';
+import { controllerCommand } from './controller/controller-command.ts';
+import { explainCommand } from './explain.ts';
+import { logCommand } from './log.ts';
+import { traceCommand } from './trace.ts';
+
+/** Adds all commands but `start`. */
+export async function addOtherCommands(program: Command): Promise<void> {
+  const commands = await import('../commands/index.ts');
+  program
+    .addCommand(logCommand())
+    .addCommand(controllerCommand())
+    .addCommand(explainCommand())
+    .addCommand(traceCommand())
+    .addCommand(consoleCommand(commands));
+  commands.addClientCommands(program, process);
+}
