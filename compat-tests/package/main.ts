@@ -1,13 +1,24 @@
 /** Installs the packed package into sample projects and runs their tests, with several Node versions. */
-import { execFile } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { execFile, execFileSync } from 'node:child_process';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
-import { repository } from '../brokers.ts';
+import { Broker, PORT, repository } from '../brokers.ts';
 import { killAtExit } from '../children.ts';
 import { Tally } from '../tally.ts';
 import { nodeBinary } from '../toolchain.ts';
+import { until } from '../topics.ts';
 import { samples, type Sample } from './samples.ts';
 
 const { values: options } = parseArgs({ options: { only: { type: 'string', default: '' } } });
@@ -69,6 +80,22 @@ function checkLinks(): void {
   if (dead.length > 0) throw new Error(dead.map(({ page, target }) => `${target} in ${page}`).join(', '));
 }
 
+/** A start replaces a code cache that V8 rejects, about a second later. */
+async function checkCodeCache(node: string): Promise<void> {
+  const folder = join(projects, 'node_modules/ottla/dist/cli');
+  const version = execFileSync(node, ['--version'], { encoding: 'utf8' }).trim();
+  const cache = join(folder, `program-${version}-${process.arch}.cache`);
+  const start = (): Promise<Broker> =>
+    Broker.startOther([node, join(folder, 'main.js'), 'start', '--memory', '--host', 'localhost', '--port', PORT]);
+  const first = await start();
+  await until(async () => existsSync(cache), LIMIT_MS).finally(() => first.dispose());
+  const written = statSync(cache).mtimeMs;
+  const second = await start();
+  await sleep(1500);
+  await second.dispose();
+  if (statSync(cache).mtimeMs !== written) throw new Error('the second start has replaced the cache');
+}
+
 /** Runs a sample. It fails after the time limit if something prevents the test runner from exiting. */
 async function check({ sample, version, node }: Job): Promise<void> {
   const folder = join(projects, `${sample.name}-${version}`.replaceAll(/\W+/g, '-'));
@@ -96,6 +123,12 @@ try {
   await tally.check('the package contains the licences of all bundled packages', checkLicences);
   await tally.check('the manual in the package has no dead links', checkLinks);
   const nodes = await Promise.all(NODE_VERSIONS.map(async (version) => ({ version, node: await nodeBinary(version) })));
+  for (const { version, node } of nodes)
+    await tally.check(
+      `Node ${version} accepts the code cache of its first start`,
+      () => checkCodeCache(node),
+      LIMIT_MS,
+    );
   const jobs = samples
     .filter(({ name }) => name.includes(options.only))
     .flatMap((sample) => nodes.slice(sample.isForNewestNode === true ? -1 : 0).map((node) => ({ sample, ...node })));

@@ -23,7 +23,12 @@ const START_MS = 500;
  */
 const flags = {
   start: ['--semi-space-growth-factor=1', '--no-opt'],
-  afterwards: ['--semi-space-growth-factor=2', '--opt'],
+  // In Node 22, `--no-opt` also clears the last flag. V8 would reject a code cache that is written without it.
+  afterwards: [
+    '--semi-space-growth-factor=2',
+    '--opt',
+    ...(process.version.startsWith('v22.') ? ['--osr-from-maglev'] : []),
+  ],
 } as const;
 
 /**
