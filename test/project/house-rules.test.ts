@@ -14,6 +14,8 @@ const LAYERS: Readonly<Record<string, number>> = {
   wire: 1,
   http: 1,
   regex: 1,
+  'object-store': 1,
+  'remote-segments': 2,
   config: 2,
   storage: 2,
   network: 2,

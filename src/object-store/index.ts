@@ -1,0 +1,18 @@
+export { FolderStore, type StoreEnvironment } from './folder-store.ts';
+export { MemoryStore, type StoreFault, type StoreOperation } from './memory-store.ts';
+export {
+  DONE,
+  failure,
+  listAll,
+  sourceOf,
+  success,
+  type ByteSource,
+  type FailureKind,
+  type ObjectInfo,
+  type ObjectStore,
+  type Outcome,
+  type PutCondition,
+  type StoredObject,
+  type StoreFailure,
+} from './object-store.ts';
+export { openStore, type StoreLocation } from './open-store.ts';

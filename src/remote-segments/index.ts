@@ -1,0 +1,4 @@
+export { keyOf, partitionPrefix, topicPrefix } from './object-keys.ts';
+export { openRemoteStorage, type RemoteStorageSettings } from './open-remote-storage.ts';
+export type { IndexKind, RemoteSegment, SegmentData, SegmentName } from './remote-segment.ts';
+export { RemoteSegments, type ListedSegment } from './remote-segments.ts';

@@ -1,0 +1,18 @@
+import { openStore, type ObjectStore, type StoreEnvironment, type StoreLocation } from '../object-store/index.ts';
+import { RemoteSegments, type SegmentOptions } from './remote-segments.ts';
+
+export interface RemoteStorageSettings extends SegmentOptions {
+  readonly location: StoreLocation;
+}
+
+/**
+ * Sends no request, so it succeeds also while the store is away.
+ * @param environment its `store` replaces the one of the settings
+ */
+export async function openRemoteStorage(
+  settings: RemoteStorageSettings,
+  environment: StoreEnvironment & { readonly store?: ObjectStore | undefined },
+): Promise<RemoteSegments> {
+  const store = environment.store ?? (await openStore(settings.location, environment));
+  return new RemoteSegments(store, environment.clock, settings);
+}

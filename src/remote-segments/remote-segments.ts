@@ -1,0 +1,213 @@
+import { assert, type Clock } from '../base/index.ts';
+import { DONE, failure, success, type ObjectStore, type Outcome, type StoreFailure } from '../object-store/index.ts';
+import { BlockCache } from './block-cache.ts';
+import { ChecksummedSource } from './checksummed-source.ts';
+import { LoadingCache, type CacheLimits } from './loading-cache.ts';
+import { BLOCK_BYTES, checksumOf, decodeManifest, encodeManifest, type Manifest } from './manifest.ts';
+import { keyOf, parseKey } from './object-keys.ts';
+import {
+  INDEX_KINDS,
+  type IndexKind,
+  type RemoteSegment,
+  type SegmentData,
+  type SegmentName,
+} from './remote-segment.ts';
+
+export interface SegmentOptions {
+  /** The unit in which Aiven's plug-in reads the segments. */
+  readonly chunkBytes?: number | undefined;
+  readonly readAheadBytes?: number | undefined;
+  /** Sizes in bytes. */
+  readonly blockCache?: Partial<CacheLimits>;
+  readonly indexCache?: Partial<CacheLimits>;
+  /** Size in manifests. */
+  readonly manifestCache?: Partial<CacheLimits>;
+}
+
+export interface ListedSegment {
+  readonly name: SegmentName;
+  /** Whether it has all three objects. Otherwise a copy or a deletion has not finished. */
+  readonly isComplete: boolean;
+  /** Of `.log`; 0 without it. */
+  readonly sizeInBytes: number;
+  /** Of its newest object. */
+  readonly modifiedMs: number;
+}
+
+const MIB = 2 ** 20;
+const MINUTE_MS = 60_000;
+
+/** Kafka's RemoteStorageManager: segments in an object store, in the layout of Aiven's plug-in. */
+export class RemoteSegments {
+  readonly store: ObjectStore;
+  /** Asked before each copy and each deletion, which fail with its failure. */
+  mayWrite: (() => Promise<StoreFailure | undefined>) | undefined;
+  readonly #chunkBytes: number;
+  readonly #blocks: BlockCache;
+  readonly #indexes: LoadingCache<Buffer>;
+  readonly #manifests: LoadingCache<Manifest>;
+
+  constructor(store: ObjectStore, clock: Clock, options: SegmentOptions = {}) {
+    this.store = store;
+    this.#chunkBytes = options.chunkBytes ?? 4 * MIB;
+    this.#blocks = new BlockCache(
+      { size: 48 * MIB, retentionMs: MINUTE_MS, ...options.blockCache },
+      options.readAheadBytes ?? 32 * MIB,
+      clock,
+      (segment, first, targets) => this.#download(segment, first, targets),
+    );
+    this.#indexes = new LoadingCache(
+      { size: 32 * MIB, retentionMs: 10 * MINUTE_MS, ...options.indexCache },
+      clock,
+      ({ length }) => length + 512,
+    );
+    this.#manifests = new LoadingCache(
+      { size: 1000, retentionMs: 60 * MINUTE_MS, ...options.manifestCache },
+      clock,
+      () => 1,
+    );
+  }
+
+  /**
+   * Succeeds when the store has confirmed all three objects. The manifest is written last. After a failure, `delete` removes
+   * what was written. Rejects if `data.log` does.
+   */
+  async copy(segment: RemoteSegment, data: SegmentData): Promise<Outcome> {
+    assert(data.log.size === segment.sizeInBytes, 'the metadata has the size of the segment');
+    const refusal = await this.mayWrite?.();
+    if (refusal !== undefined) return refusal;
+    const log = new ChecksummedSource(data.log);
+    const uploaded = await this.store.upload(keyOf(segment, 'log'), log);
+    if (!uploaded.ok) return uploaded;
+    const joined = Buffer.concat(INDEX_KINDS.map((kind) => data.indexes[kind]));
+    const indexes = await this.store.put(keyOf(segment, 'indexes'), joined);
+    if (!indexes.ok) return indexes;
+    const text = encodeManifest(segment, data.indexes, log.checksums, this.#chunkBytes);
+    const manifest = await this.store.put(keyOf(segment, 'rsm-manifest'), text);
+    return manifest.ok ? DONE : manifest;
+  }
+
+  /**
+   * Returns a new buffer with `length` bytes from `position`, or fewer at the end of the segment. What Ottla wrote is verified;
+   * a segment of Aiven's plug-in has only the checksums of its batches, which the caller checks.
+   * @param following the next segments of the partition, for reading ahead; only the first few are taken
+   */
+  async read(
+    segment: RemoteSegment,
+    position: number,
+    length: number,
+    following: Iterable<RemoteSegment> = [],
+  ): Promise<Outcome<Buffer>> {
+    const available = Math.min(length, segment.sizeInBytes - position);
+    return available <= 0 ? success(Buffer.alloc(0)) : this.#blocks.read(segment, position, available, following);
+  }
+
+  /** Callers share the buffer and must not change it. An absent transaction index is empty. */
+  index(segment: SegmentName, kind: IndexKind): Promise<Outcome<Buffer>> {
+    return this.#indexes.get(`${segment.id}/${kind}`, async () => {
+      const manifest = await this.#manifest(segment);
+      if (!manifest.ok) return manifest;
+      const { indexes, checksums } = manifest.value;
+      const { position, size } = indexes[kind];
+      const bytes = Buffer.allocUnsafeSlow(size);
+      if (size === 0) return success(bytes);
+      const key = keyOf(segment, 'indexes');
+      const read = await this.store.read(key, position, [bytes]);
+      if (!read.ok) return read;
+      if (checksums === undefined || checksums.indexes[INDEX_KINDS.indexOf(kind)] === checksumOf(bytes))
+        return success(bytes);
+      return this.#damaged(key, `is damaged: the checksum of its ${kind} index is wrong`);
+    });
+  }
+
+  /** The metadata in a segment's manifest. */
+  async describe(name: SegmentName): Promise<Outcome<RemoteSegment>> {
+    const manifest = await this.#manifest(name);
+    return manifest.ok ? success(manifest.value.segment) : manifest;
+  }
+
+  /** The segments whose keys start with `prefix`, by partition and start offset. Other objects are left out. */
+  async list(prefix: string): Promise<Outcome<ListedSegment[]>> {
+    const found = new Map<string, Omit<ListedSegment, 'isComplete'> & { objects: number }>();
+    for await (const page of this.store.list(prefix)) {
+      if (!page.ok) return page;
+      for (const { key, size, modifiedMs } of page.value) {
+        const { name, kind } = parseKey(key) ?? {};
+        if (name === undefined) continue;
+        const logKey = keyOf(name, 'log');
+        const known = found.get(logKey);
+        found.set(logKey, {
+          name,
+          objects: (known?.objects ?? 0) + 1,
+          sizeInBytes: kind === 'log' ? size : (known?.sizeInBytes ?? 0),
+          modifiedMs: Math.max(modifiedMs, known?.modifiedMs ?? 0),
+        });
+      }
+    }
+    return success([...found.values()].map(({ objects, ...rest }) => ({ ...rest, isComplete: objects === 3 })));
+  }
+
+  /** Removes the objects, the manifest first, and what an unfinished copy has left. Can be repeated. */
+  async delete(segment: SegmentName | RemoteSegment): Promise<Outcome> {
+    const refusal = await this.mayWrite?.();
+    if (refusal !== undefined) return refusal;
+    for (const kind of ['rsm-manifest', 'indexes', 'log'] as const) {
+      const deleted = await this.store.delete(keyOf(segment, kind));
+      if (!deleted.ok) return deleted;
+    }
+    if ('sizeInBytes' in segment) this.forget(segment);
+    else this.#manifests.delete(segment.id);
+    return this.store.abortUploads(keyOf(segment, 'log'));
+  }
+
+  /** Drops a segment from the caches. For a caller that has found damage, so that a repaired object is read again. */
+  forget(segment: RemoteSegment): void {
+    this.#blocks.forget(segment);
+    for (const kind of INDEX_KINDS) this.#indexes.delete(`${segment.id}/${kind}`);
+    this.#manifests.delete(segment.id);
+  }
+
+  /** Also closes the store. */
+  close(): void {
+    this.#blocks.clear();
+    this.#indexes.clear();
+    this.#manifests.clear();
+    this.store.close();
+  }
+
+  #manifest(name: SegmentName): Promise<Outcome<Manifest>> {
+    return this.#manifests.get(name.id, async () => {
+      const key = keyOf(name, 'rsm-manifest');
+      const object = await this.store.get(key);
+      if (!object.ok) return object;
+      const manifest = decodeManifest(object.value.bytes, name);
+      return typeof manifest === 'string' ? this.#damaged(key, manifest) : success(manifest);
+    });
+  }
+
+  async #download(
+    segment: RemoteSegment,
+    first: number,
+    targets: readonly Buffer[],
+  ): Promise<(StoreFailure | undefined)[]> {
+    const key = keyOf(segment, 'log');
+    // A reader that enters a segment needs its offset index first.
+    if (first === 0) void this.index(segment, 'offset');
+    const [manifest, read] = await Promise.all([
+      this.#manifest(segment),
+      this.store.read(key, first * BLOCK_BYTES, targets),
+    ]);
+    return targets.map((bytes, i) => {
+      if (!manifest.ok) return manifest;
+      if (!read.ok) return read;
+      const { checksums } = manifest.value;
+      if (checksums === undefined || checksums.blocks[first + i] === checksumOf(bytes)) return undefined;
+      const start = (first + i) * BLOCK_BYTES;
+      return this.#damaged(key, `is damaged: the checksum of bytes ${start} to ${start + bytes.length - 1} is wrong`);
+    });
+  }
+
+  #damaged(key: string, problem: string): StoreFailure {
+    return failure('damaged', `${key} in ${this.store.name} ${problem}`);
+  }
+}
