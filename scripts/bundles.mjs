@@ -38,6 +38,8 @@ const apart = {
   share: { entry: 'src/share/index.ts', imported: /\/share\/index\.ts$/ },
   'share-groups': { entry: 'src/groups/share/share-kind.ts', imported: /\/share-kind\.ts$/ },
   'streams-groups': { entry: 'src/groups/streams/streams-kind.ts', imported: /\/streams-kind\.ts$/ },
+  // Only the ES modules of the AWS SDK let esbuild drop the commands that are not used.
+  s3: { entry: 'src/object-store/s3-store.ts', imported: /\/s3-store\.ts$/, mainFields: ['module', 'main'] },
   codecs: { entry: 'src/serde/codecs/codec-of.ts', imported: /\/codec-of\.ts$/ },
   console: { entry: 'src/console/server/console-app.ts', imported: /\/console-app\.ts$/ },
 };
@@ -70,9 +72,9 @@ const testingApart = {
 /** Bundles each module into its own file. Returns the texts by path in `folder`, and the metafiles. */
 async function buildApart(modules, folder, options) {
   const built = await Promise.all(
-    Object.entries(modules).map(async ([name, { entry }]) => ({
+    Object.entries(modules).map(async ([name, { entry, mainFields }]) => ({
       name,
-      ...(await build({ ...options, entryPoints: [entry], plugins: [loadedApart] })),
+      ...(await build({ ...options, mainFields, entryPoints: [entry], plugins: [loadedApart] })),
     })),
   );
   return {

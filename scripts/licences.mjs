@@ -27,13 +27,19 @@ export function bundledPackages(metafiles) {
   return [...folders].sort();
 }
 
+const licenceFiles = (folder) => readdirSync(folder).filter((file) => LICENCE_FILE.test(file));
+
 /** Returns the text of dist/LICENSES.txt. Throws if a package has no licence file. */
 export function licencesText(root, folders) {
   const sections = folders.map((folder) => {
     const { name, version, license } = JSON.parse(readFileSync(`${root}${folder}/package.json`, 'utf8'));
-    const files = readdirSync(`${root}${folder}`).filter((file) => LICENCE_FILE.test(file));
+    // Some packages of the AWS SDK have no licence file. They have the licence of the client, which the same repository publishes.
+    const isLikeClient =
+      name.startsWith('@aws-sdk/') && license === 'Apache-2.0' && licenceFiles(root + folder).length === 0;
+    const home = isLikeClient ? `${root}node_modules/@aws-sdk/client-s3` : root + folder;
+    const files = licenceFiles(home);
     if (files.length === 0) throw new Error(`${name} is bundled, but has no licence file`);
-    const texts = files.map((file) => readFileSync(`${root}${folder}/${file}`, 'utf8').trim());
+    const texts = files.map((file) => readFileSync(`${home}/${file}`, 'utf8').trim());
     return `${name} ${version} (${license})\n\n${texts.join('\n\n')}\n`;
   });
   return ['The files in this folder contain code of these packages:\n', KAFKA, ...sections].join(

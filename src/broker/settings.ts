@@ -1,11 +1,14 @@
 import { diskFileSystem } from '../base/index.ts';
 import {
   BrokerConfig,
+  isRemoteStorageConfig,
   listenerProtocol,
   memberProperties,
   mergeProperties,
   NODE_LISTENER,
   readListeners,
+  readRemoteStorage,
+  remoteStorageDefaults,
   resolveVariables,
   standaloneProperties,
   unknownConfigMessage,
@@ -14,6 +17,7 @@ import {
   type ConfigProblem,
   type Listener,
   type Properties,
+  type RemoteStorageSettings,
 } from '../config/index.ts';
 import type { HttpEndpoint } from '../http/index.ts';
 import { hasRemoteController } from './cluster.ts';
@@ -56,6 +60,8 @@ export interface NodeSettings {
   readonly metrics: MetricsSettings;
   /** Undefined disables the schema registry. */
   readonly schemaRegistry: HttpEndpoint | undefined;
+  /** Undefined without tiered storage. */
+  readonly remoteStorage: RemoteStorageSettings | undefined;
   /** Warnings about unknown configs, and about configs without effect. */
   readonly notes: readonly string[];
 }
@@ -76,12 +82,15 @@ export function readNodeSettings(texts: Properties, { wildcardHost }: { readonly
   const { settings: registry, problems: ofRegistry } = readRegistrySettings(given);
   const { problems: ofAuthorizer } = readAuthorizerSettings(given);
   const { settings: imitation, problems: ofImitation } = readImitation(given);
-  const unreadable = [...ofMetrics, ...ofRegistry, ...ofAuthorizer, ...ofImitation];
+  const remote = readRemoteStorage(given);
+  const unreadable = [...ofMetrics, ...ofRegistry, ...ofAuthorizer, ...ofImitation, ...remote.problems];
   if (unreadable.length > 0) throw new UnusableConfigError(unreadable);
   const ofKafka = new Map([...given].filter(([name]) => !isMetricsConfig(name) && !isRegistryConfig(name)));
   const isMember = given.get('process.roles')?.trim() === 'broker';
   const defaults = isMember ? memberProperties : standaloneProperties;
-  const { config, problems, unknown } = BrokerConfig.from(mergeProperties(defaults, defaultsOf(imitation), ofKafka));
+  const { config, problems, unknown } = BrokerConfig.from(
+    mergeProperties(defaults, defaultsOf(imitation), remoteStorageDefaults(given), ofKafka),
+  );
   if (problems.length > 0) throw new UnusableConfigError(problems);
   const { listeners } = readListeners(config);
   const unserved = unsupportedRoles(config);
@@ -90,10 +99,13 @@ export function readNodeSettings(texts: Properties, { wildcardHost }: { readonly
   const notes = [
     ...variables.notes,
     ...ofJaasFile,
+    ...remote.notes,
     ...[...given.keys()]
       .filter((name) => /^listener\.name\.[^.]*[A-Z]/.test(name))
       .map((name) => `${name} has no effect, as in Apache Kafka: write the name of the listener in lower case`),
-    ...unknown.filter((name) => !isAuthorizerConfig(name) && !isImitationConfig(name)).map(unknownConfigMessage),
+    ...unknown
+      .filter((name) => !isAuthorizerConfig(name) && !isImitationConfig(name) && !isRemoteStorageConfig(name, given))
+      .map(unknownConfigMessage),
   ];
   if (ignored.length > 0) notes.push(`these configs have no effect yet: ${ignored.join(', ')}`);
   return {
@@ -102,6 +114,7 @@ export function readNodeSettings(texts: Properties, { wildcardHost }: { readonly
     controllerListeners: plan(listeners.controllerListeners, listeners.advertisedControllers, wildcardHost),
     metrics,
     schemaRegistry: registry && { ...likeBroker(config), ...registry },
+    remoteStorage: remote.settings,
     notes,
   };
 }

@@ -2,6 +2,7 @@ import type { Broker, Controller, NodeSettings } from '../broker/index.ts';
 import { NODE_LISTENER } from '../config/index.ts';
 import { formatAddress, formatUrl } from '../http/index.ts';
 import { openAccess } from './open-access.ts';
+import { remoteStorageLine } from './remote-storage.ts';
 
 /** The lines that `ottla start` prints when clients can connect. The first one contains the open ports. */
 export function readyMessage(
@@ -69,6 +70,7 @@ function interfaceLines(
       ? { ...settings.schemaRegistry, port: registryPort }
       : undefined;
   const lines = openAccess({ ...settings, metrics: { ...settings.metrics, listener }, schemaRegistry });
+  if (settings.remoteStorage !== undefined) lines.push(remoteStorageLine(settings.remoteStorage));
   if (listener !== undefined)
     lines.push(`Metrics and health are on ${metricsPorts.map((port) => formatUrl({ ...listener, port })).join(', ')}`);
   if (schemaRegistry !== undefined) lines.push(`The schema registry is on ${formatUrl(schemaRegistry)}`);

@@ -29,6 +29,10 @@ export function startCommand(): Command {
       ).argParser(parseBrokerCount),
     )
     .option('--memory', 'keep all data in memory; it is lost when the broker stops')
+    .option(
+      '--remote-storage <location>',
+      's3://bucket/prefix or a folder, for old records of topics with remote.storage.enable=true (docs/tiered-storage.md)',
+    )
     .option('--properties <file>', 'a server.properties file of Apache Kafka')
     .addOption(
       new Option(

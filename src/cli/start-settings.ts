@@ -4,8 +4,10 @@ import {
   listenersForAdvertised,
   mergeProperties,
   moveListener,
+  ottlaEnvironment,
   readEnvironment,
   readPropertiesFile,
+  REMOTE_STORAGE,
   withCurrentNames,
   withVoterRoles,
   type ConfigProblem,
@@ -23,6 +25,7 @@ import {
   type VoterSettings,
 } from '../broker/index.ts';
 import { adviceOn } from './print-error.ts';
+import { refuseRemoteStorage } from './remote-storage.ts';
 import type { ControlEndpoint } from './control-address.ts';
 import type { ConsoleFlags } from './start-console.ts';
 
@@ -40,6 +43,7 @@ export interface StartOptions extends ConsoleFlags {
   readonly port?: number;
   readonly dataDir?: string;
   readonly memory?: true;
+  readonly remoteStorage?: string;
   readonly properties?: string;
   readonly metricsPort?: number;
   /** False with `--no-metrics`. */
@@ -105,6 +109,7 @@ export function readStartSettings(
     throw new UnusableConfigError([{ name: 'controller.quorum.voters', message }]);
   }
   const { config } = nodeSettings;
+  refuseRemoteStorage(nodeSettings.remoteStorage, options.memory === true ? undefined : config.get('log.dirs'));
   if (options.control !== undefined && config.isSet('process.roles') && config.get('process.roles').length === 1) {
     const message = '--control is for a single node: process.roles must be broker,controller';
     throw new UnusableConfigError([{ name: 'process.roles', message }]);
@@ -134,7 +139,7 @@ function zooKeeperNotes(given: Properties, environment: Readonly<Record<string, 
 
 /** Merges the configs from files, environment variables and flags. Throws UnusableConfigError for an unreadable file. */
 export function gatherConfigs(
-  { properties: path, config: flags = new Map(), secrets, as, strict }: StartOptions,
+  { properties: path, config: flags = new Map(), secrets, as, strict, remoteStorage }: StartOptions,
   environment: Readonly<Record<string, string | undefined>>,
   defaults: Properties = new Map(),
 ): { readonly given: Map<string, string>; readonly clusterId: string | undefined; readonly notes: readonly string[] } {
@@ -144,11 +149,13 @@ export function gatherConfigs(
     metricsEnvironment(environment),
     registryEnvironment(environment),
     imitationEnvironment(environment),
+    ottlaEnvironment([REMOTE_STORAGE], environment),
   );
   const ofSecrets = secrets === undefined ? [] : [readConfigFile(secrets, '--secrets').properties];
   const merged = mergeProperties(defaults, file.properties, variables.properties, ofOttla, ...ofSecrets, flags);
   const given = withCurrentNames(merged);
   if (as !== undefined) given.set(imitationConfigs.release, as);
+  if (remoteStorage !== undefined) given.set(REMOTE_STORAGE, remoteStorage);
   if (strict === true) given.set(imitationConfigs.strict, 'true');
   return {
     given,
@@ -215,6 +222,10 @@ export function refuseContradictions(options: StartOptions): void {
     ...(schemaRegistry || schemaRegistryPort === undefined
       ? []
       : contradiction('--no-schema-registry', '--schema-registry-port')),
+    ...(options.remoteStorage === undefined ? [] : twice('--remote-storage', REMOTE_STORAGE, 'the remote storage')),
+    ...(options.remoteStorage?.trim() === ''
+      ? [{ name: REMOTE_STORAGE, message: '--remote-storage is empty: give it s3://bucket/prefix or a folder' }]
+      : []),
     ...(folder === undefined ? [] : ['log.dirs', 'log.dir'].flatMap((name) => twice(folder, name, 'the data folder'))),
   ];
   if (problems.length > 0) throw new UnusableConfigError(problems);

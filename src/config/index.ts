@@ -63,6 +63,14 @@ export {
   type SecurityProtocol,
 } from './effective/listeners.ts';
 export { topicConfig, type TopicConfig } from './effective/topic-config.ts';
+export type { SegmentOptions } from './remote-storage/plugin-options.ts';
+export {
+  isRemoteStorageConfig,
+  readRemoteStorage,
+  REMOTE_STORAGE,
+  remoteStorageDefaults,
+  type RemoteStorageSettings,
+} from './remote-storage/read-remote-storage.ts';
 export { resolveVariables } from './sources/config-providers.ts';
 export { ottlaEnvironment, readEnvironment, type EnvironmentConfig } from './sources/environment.ts';
 export { clientJaasOfFile, withJaasFile } from './sources/jaas-file.ts';

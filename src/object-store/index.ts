@@ -15,4 +15,5 @@ export {
   type StoredObject,
   type StoreFailure,
 } from './object-store.ts';
-export { openStore, type StoreLocation } from './open-store.ts';
+export { openStore } from './open-store.ts';
+export type { S3Location, StoreLocation } from './store-location.ts';

@@ -1,9 +1,6 @@
-import { openStore, type ObjectStore, type StoreEnvironment, type StoreLocation } from '../object-store/index.ts';
-import { RemoteSegments, type SegmentOptions } from './remote-segments.ts';
-
-export interface RemoteStorageSettings extends SegmentOptions {
-  readonly location: StoreLocation;
-}
+import type { RemoteStorageSettings } from '../config/index.ts';
+import { openStore, type ObjectStore, type StoreEnvironment } from '../object-store/index.ts';
+import { RemoteSegments } from './remote-segments.ts';
 
 /**
  * Sends no request, so it succeeds also while the store is away.

@@ -1,10 +1,12 @@
 import { assert, type Clock } from '../base/index.ts';
+import type { SegmentOptions } from '../config/index.ts';
 import { DONE, failure, success, type ObjectStore, type Outcome, type StoreFailure } from '../object-store/index.ts';
 import { BlockCache } from './block-cache.ts';
 import { ChecksummedSource } from './checksummed-source.ts';
-import { LoadingCache, type CacheLimits } from './loading-cache.ts';
+import { LoadingCache } from './loading-cache.ts';
 import { BLOCK_BYTES, checksumOf, decodeManifest, encodeManifest, type Manifest } from './manifest.ts';
 import { keyOf, parseKey } from './object-keys.ts';
+import { pacer } from './pacer.ts';
 import {
   INDEX_KINDS,
   type IndexKind,
@@ -12,17 +14,6 @@ import {
   type SegmentData,
   type SegmentName,
 } from './remote-segment.ts';
-
-export interface SegmentOptions {
-  /** The unit in which Aiven's plug-in reads the segments. */
-  readonly chunkBytes?: number | undefined;
-  readonly readAheadBytes?: number | undefined;
-  /** Sizes in bytes. */
-  readonly blockCache?: Partial<CacheLimits>;
-  readonly indexCache?: Partial<CacheLimits>;
-  /** Size in manifests. */
-  readonly manifestCache?: Partial<CacheLimits>;
-}
 
 export interface ListedSegment {
   readonly name: SegmentName;
@@ -40,9 +31,8 @@ const MINUTE_MS = 60_000;
 /** Kafka's RemoteStorageManager: segments in an object store, in the layout of Aiven's plug-in. */
 export class RemoteSegments {
   readonly store: ObjectStore;
-  /** Asked before each copy and each deletion, which fail with its failure. */
-  mayWrite: (() => Promise<StoreFailure | undefined>) | undefined;
   readonly #chunkBytes: number;
+  readonly #pace: (bytes: number) => Promise<void>;
   readonly #blocks: BlockCache;
   readonly #indexes: LoadingCache<Buffer>;
   readonly #manifests: LoadingCache<Manifest>;
@@ -50,6 +40,7 @@ export class RemoteSegments {
   constructor(store: ObjectStore, clock: Clock, options: SegmentOptions = {}) {
     this.store = store;
     this.#chunkBytes = options.chunkBytes ?? 4 * MIB;
+    this.#pace = pacer(clock, options.uploadBytesPerSecond ?? Infinity);
     this.#blocks = new BlockCache(
       { size: 48 * MIB, retentionMs: MINUTE_MS, ...options.blockCache },
       options.readAheadBytes ?? 32 * MIB,
@@ -74,9 +65,10 @@ export class RemoteSegments {
    */
   async copy(segment: RemoteSegment, data: SegmentData): Promise<Outcome> {
     assert(data.log.size === segment.sizeInBytes, 'the metadata has the size of the segment');
-    const refusal = await this.mayWrite?.();
-    if (refusal !== undefined) return refusal;
-    const log = new ChecksummedSource(data.log);
+    const log = new ChecksummedSource({
+      size: data.log.size,
+      read: (target, position) => this.#pace(target.length).then(() => data.log.read(target, position)),
+    });
     const uploaded = await this.store.upload(keyOf(segment, 'log'), log);
     if (!uploaded.ok) return uploaded;
     const joined = Buffer.concat(INDEX_KINDS.map((kind) => data.indexes[kind]));
@@ -149,8 +141,6 @@ export class RemoteSegments {
 
   /** Removes the objects, the manifest first, and what an unfinished copy has left. Can be repeated. */
   async delete(segment: SegmentName | RemoteSegment): Promise<Outcome> {
-    const refusal = await this.mayWrite?.();
-    if (refusal !== undefined) return refusal;
     for (const kind of ['rsm-manifest', 'indexes', 'log'] as const) {
       const deleted = await this.store.delete(keyOf(segment, kind));
       if (!deleted.ok) return deleted;

@@ -1,9 +1,17 @@
 import { readNodeSettings, type NodeSettings } from '../../broker/index.ts';
-import { clusterProperties, endpointText, mergeProperties, type Properties } from '../../config/index.ts';
+import {
+  clusterProperties,
+  endpointText,
+  mergeProperties,
+  REMOTE_STORAGE,
+  type Properties,
+} from '../../config/index.ts';
 import { registryConfigs } from '../../registry/index.ts';
+import { refuseRemoteStorage } from '../remote-storage.ts';
 import type { SecureFolder } from '../secure-folder.ts';
 import { refusePlainListeners, secureFolder } from '../secure-start.ts';
 import {
+  DEFAULT_DATA_DIR,
   gatherConfigs,
   readStartSettings,
   refuseContradictions,
@@ -38,7 +46,18 @@ export async function readClusterSettings(
   refuseForCluster(options, given, layout.listeners, options.brokers);
   const unset = [...defaults].filter(([name]) => !ofUser.has(name) && !BY_NODE.includes(name));
   const shared = new Map([...unset, ...outsideOfArguments(options), ...(options.config ?? []), ...layout.configs]);
+  if (options.remoteStorage !== undefined) shared.set(REMOTE_STORAGE, options.remoteStorage);
   const firstBroker = firstBrokerSettings(options, { given, shared, layout });
+  const { remoteStorage } = firstBroker;
+  refuseRemoteStorage(
+    remoteStorage,
+    options.memory === true
+      ? []
+      : [options.dataDir ?? given.get('log.dirs') ?? given.get('log.dir') ?? DEFAULT_DATA_DIR],
+  );
+  // The command that restarts a broker may run in another folder.
+  if (remoteStorage?.location.kind === 'folder' && given.get(REMOTE_STORAGE)?.trim())
+    shared.set(REMOTE_STORAGE, remoteStorage.location.path);
   if (secure !== undefined) refusePlainListeners(firstBroker);
   return { given, shared, layout, clusterId, secure, firstBroker, notes: [...notes, ...layout.notes] };
 }
@@ -62,6 +81,7 @@ function firstBrokerSettings(
   const config = brokerConfigs(options, broker, undefined);
   const flags = {
     config,
+    memory: true as const,
     metrics: true,
     schemaRegistry,
     ...(schemaRegistryPort !== undefined && { schemaRegistryPort }),

@@ -33,9 +33,9 @@ const IMAGE_VARIABLES = new RegExp(
     ')$',
 );
 
-/** Configs that are not in the table of broker configs: those of Apache Kafka's authorizer, of config providers, and ZooKeeper's address. */
+/** Configs that are not in the table of broker configs: those of Apache Kafka's authorizer, of plug-ins, and ZooKeeper's address. */
 const WITHOUT_DEFINITION =
-  /^(super\.users|allow\.everyone\.if\.no\.acl\.found|config\.providers\..+|zookeeper\.connect)$/;
+  /^(super\.users|allow\.everyone\.if\.no\.acl\.found|(config\.providers|rsm\.config|rlmm\.config)\..+|zookeeper\.connect)$/;
 
 const isBitnami = (variable: string): boolean => variable.startsWith(BITNAMI_PREFIX);
 

@@ -2,19 +2,22 @@ import { boolean, double, int, long, string } from '../definition.ts';
 
 /** Tiered storage (KIP-405), which moves old segments to remote storage. */
 export const remoteStorageConfigs = {
-  'remote.log.storage.system.enable': boolean({ default: false, doc: 'Enable tiered storage.' }),
+  'remote.log.storage.system.enable': boolean({ default: false, supported: true, doc: 'Enable tiered storage.' }),
   'remote.log.storage.manager.class.name': string({
     default: null,
     nonEmpty: true,
-    doc: 'The Java class that stores segments remotely.',
+    supported: true,
+    doc: 'The Java class that stores segments remotely. Ottla knows that of Aiven and LocalTieredStorage.',
   }),
   'remote.log.storage.manager.class.path': string({
     default: null,
-    doc: 'Class path of the Java class that stores segments remotely.',
+    supported: true,
+    doc: 'Class path of the Java class that stores segments remotely. Ottla needs none.',
   }),
   'remote.log.storage.manager.impl.prefix': string({
     default: 'rsm.config.',
     nonEmpty: true,
+    supported: true,
     doc: 'Prefix of the configs passed to the Java class that stores segments remotely.',
   }),
   'remote.log.metadata.manager.class.name': string({
