@@ -28,8 +28,10 @@ export class CheckpointError extends Error {
  * @throws CheckpointError
  */
 function readLines(fs: FileSystem, path: string): string[] {
-  if (fs.info(path) === undefined) return [];
-  const content = fs.readFile(path).toString('utf8');
+  return fs.info(path) === undefined ? [] : parseLines(path, fs.readFile(path).toString('utf8'));
+}
+
+function parseLines(path: string, content: string): string[] {
   if (content === '') return [];
   const text = withoutChecksum(content);
   if (text === undefined)
@@ -106,11 +108,29 @@ async function replaceLater(fs: FileSystem, path: string, content: string, isWan
 
 /** @throws CheckpointError */
 export function readEpochCheckpoint(fs: FileSystem, path: string): EpochStart[] {
-  return readLines(fs, path).map((line, index) => {
+  return parseEpochs(path, readLines(fs, path));
+}
+
+function parseEpochs(path: string, lines: readonly string[]): EpochStart[] {
+  return lines.map((line, index) => {
     const match = /^(\d{1,10}) (\d{1,16})$/.exec(line);
     if (match === null) throw new CheckpointError(path, index + 3, 'not the start of a leader epoch');
     return { epoch: Number(match[1]), startOffset: Number(match[2]) };
   });
+}
+
+/** The epochs in Kafka's format without a checksum, for remote storage. */
+export const encodeEpochs = (epochs: readonly EpochStart[]): Buffer =>
+  Buffer.from([VERSION, epochs.length, ...epochs.map(({ epoch, startOffset }) => `${epoch} ${startOffset}`), ''].join('\n'));
+
+/** The reverse of `encodeEpochs`; undefined if the bytes are invalid. */
+export function decodeEpochs(bytes: Buffer): EpochStart[] | undefined {
+  try {
+    return parseEpochs('', parseLines('', bytes.toString('utf8')));
+  } catch (error) {
+    if (error instanceof CheckpointError) return undefined;
+    throw error;
+  }
 }
 
 const formatEpochs = (epochs: readonly EpochStart[]): string =>

@@ -50,6 +50,14 @@ export class EpochCheckpoint {
     epochs.written();
   }
 
+  /** Writes and syncs the file, even if the epochs have not changed. @throws FileError */
+  sync(): void {
+    const { fs, epochs } = this.#options;
+    this.#writes++;
+    writeEpochCheckpoint(fs, this.#path, epochs.entries);
+    epochs.written();
+  }
+
   get #isFirst(): boolean {
     return this.#options.fs.info(this.#path) === undefined;
   }

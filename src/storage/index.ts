@@ -1,5 +1,5 @@
 export { withChecksum, withoutChecksum } from './segments/blank-checksum.ts';
-export { defaultLogConfig, type LogCompressionType, type LogConfig } from './segments/log-config.ts';
+export { defaultLogConfig, defaultTiering, type LogCompressionType, type LogConfig, type TieringConfig } from './segments/log-config.ts';
 export { canMove, parsePartitionDirectoryName, strayDirectoryName } from './segments/file-names.ts';
 export { DuplicateLogError, LogDirectories, type DescribedDirectory } from './directories/log-directories.ts';
 export {
@@ -31,3 +31,10 @@ export { isSameTopicId } from './segments/partition-metadata.ts';
 export { isInPageCache, isSameRead, type ReadPlan } from './read-plan.ts';
 export { TopicIdMismatchError } from './loading.ts';
 export { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
+export { decodeEpochs, encodeEpochs } from './checkpoint-file.ts';
+export type { EpochStart } from './leader-epochs.ts';
+export type { ClosedSegment, LogPrefix, SegmentIndexFiles } from './log-tiers.ts';
+export { OffsetIndex } from './segments/offset-index.ts';
+export { TimeIndex } from './segments/time-index.ts';
+export { TransactionIndex } from './segments/transaction-index.ts';
+export { firstRecord } from './timestamp-search.ts';

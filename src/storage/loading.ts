@@ -56,8 +56,11 @@ export function loadLog(options: PartitionLogOptions, context: SegmentContext): 
   const found = segments.length;
   const snapshots = new ProducerSnapshots(fs, logger, directory, names);
   const epochs = loadEpochs(fs, directory, logger, names);
-  const epochStart = options.isLogStartLost === true ? epochs.entries[0]?.startOffset : undefined;
-  const startOffset = options.logStartOffset ?? epochStart ?? 0;
+  const isTiered = options.config.tiering !== undefined;
+  const epochStart = options.isLogStartLost === true ? (epochs.entries[0]?.startOffset ?? 0) : 0;
+  // Epochs that were rebuilt from the local batches do not show where the remote records start.
+  const mayBeLocalStart = isTiered && epochStart <= (segments[0]?.baseOffset ?? 0);
+  const startOffset = options.logStartOffset ?? (mayBeLocalStart ? 0 : epochStart);
   if (segments.length === 0) segments.push(Segment.create(context, startOffset, jitterMs()));
 
   const recoveryPoint = options.recoveryPoint ?? 0;
@@ -88,7 +91,7 @@ export function loadLog(options: PartitionLogOptions, context: SegmentContext): 
       recoveryPoint: startOffset,
     };
   }
-  const logStartOffset = Math.max(startOffset, first.baseOffset);
+  const logStartOffset = isTiered ? startOffset : Math.max(startOffset, first.baseOffset);
   epochs.truncateFromStart(logStartOffset);
   epochs.truncateFromEnd(logEndOffset);
   producers.expire(clock.now(), options.producerIdExpirationMs);

@@ -84,6 +84,11 @@ export class LogFlusher {
     await this.#syncing;
   }
 
+  /** Makes the leader epochs durable, before the batches from which they could be rebuilt are deleted. @throws FileError */
+  syncEpochs(): void {
+    this.#options.epochs.sync();
+  }
+
   /** Like `syncRolled`, but synchronous. @throws FileError */
   syncRolledNow(): void {
     for (const segment of this.#rolled.splice(0)) segment.sync();

@@ -48,6 +48,8 @@ export class LogState {
   logStartOffset: number;
   logEndOffset: number;
   highWatermark = 0;
+  /** See `LogTiers.copiedEndOffset`. */
+  copiedEndOffset = 0;
   isClosed = false;
 
   /** @throws FileError, TopicIdMismatchError, CorruptSegmentError */
@@ -137,11 +139,17 @@ export class LogState {
     return this.isClosed || this.disk.hasFailed;
   }
 
+  get localStartOffset(): number {
+    const { logStartOffset } = this;
+    return this.config.tiering === undefined ? logStartOffset : Math.max(logStartOffset, this.segments.first.baseOffset);
+  }
+
   /** The state that read plans are based on. */
   view(segments: readonly Segment[] = this.segments.all): ReadView {
     return {
       segments,
       logStartOffset: this.logStartOffset,
+      localStartOffset: this.localStartOffset,
       logEndOffset: this.logEndOffset,
       writtenEndOffset: this.writer.writtenEndOffset,
       writtenEnd: this.writer.writtenEnd,

@@ -4,6 +4,7 @@ import type { RecordBatch } from '../wire/records/index.ts';
 import { append, roll, rulesFor } from './appending.ts';
 import type { LogCompaction } from './compaction/log-compaction.ts';
 import { LogState } from './log-state.ts';
+import { LogTiers } from './log-tiers.ts';
 import type { LogConfig } from './segments/log-config.ts';
 import type {
   AbortedTransaction,
@@ -71,7 +72,19 @@ export class PartitionLog {
   }
 
   set config(config: LogConfig) {
-    this.#state.config = config;
+    const state = this.#state;
+    const { localStartOffset } = state;
+    state.config = config;
+    if (config.tiering !== undefined) return;
+    state.copiedEndOffset = 0;
+    // Tiered storage was disabled, which deletes the remote records.
+    if (state.logStartOffset < localStartOffset && !state.isUnavailable)
+      state.disk.attempt(() => raiseLogStart(state, localStartOffset));
+  }
+
+  /** Used by tiered storage. */
+  get tiers(): LogTiers {
+    return new LogTiers(this.#state);
   }
 
   /** Used by the log cleaner. */
@@ -83,6 +96,11 @@ export class PartitionLog {
 
   get logStartOffset(): number {
     return this.#state.logStartOffset;
+  }
+
+  /** The first offset on the local disk. Records from the log start offset up to it are in remote storage. */
+  get localStartOffset(): number {
+    return this.#state.localStartOffset;
   }
 
   /** The offset that the next record will get. */
@@ -114,7 +132,7 @@ export class PartitionLog {
     return this.#state.segments.sizeInBytes;
   }
 
-  /** Base offset of the first segment: the log start offset or lower. */
+  /** Base offset of the first segment: the log start offset or lower, unless the log is tiered. */
   get firstBaseOffset(): number {
     return this.#state.segments.first.baseOffset;
   }

@@ -25,6 +25,7 @@ export interface ReadView {
   /** In offset order. */
   readonly segments: readonly Segment[];
   readonly logStartOffset: number;
+  readonly localStartOffset: number;
   readonly logEndOffset: number;
   /** End of the readable batches, as offset and as position in the last segment. */
   readonly writtenEndOffset: number;
@@ -34,6 +35,7 @@ export interface ReadView {
 }
 
 const OUT_OF_RANGE: ReadRefused = { kind: 'refused', errorCode: ErrorCode.OFFSET_OUT_OF_RANGE };
+const MOVED: ReadRefused = { kind: 'refused', errorCode: ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE };
 const NO_PARTS: readonly ReadPart[] = [];
 
 /** Index of the segment that contains `offset`, or of the first one. */
@@ -63,6 +65,7 @@ export function endOfReadable(view: ReadView, index: number, limit: number): num
 export function planRead(view: ReadView, request: ReadRequest): ReadPlan | ReadRefused {
   const { from, maxBytes, upTo, minOneBatch } = request;
   if (from < view.logStartOffset || from > view.logEndOffset) return OUT_OF_RANGE;
+  if (from < view.localStartOffset) return MOVED;
   const limit = Math.min(upTo, view.writtenEndOffset);
   const { segments, truncations } = view;
   let parts: ReadPart[] | undefined;

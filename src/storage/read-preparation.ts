@@ -8,14 +8,14 @@ import type { Segment } from './segments/segment.ts';
  * loads the offset indexes and batch headers that `planRead` needs.
  */
 export function prepareToPlan(
-  { segments, logStartOffset, writtenEndOffset }: ReadView,
+  { segments, localStartOffset, writtenEndOffset }: ReadView,
   from: number,
   maxBytes: number,
 ): Promise<void> | undefined {
   // Most reads are at the end of the log, so the active segment is checked first.
   const active = segments.at(-1);
   if (active !== undefined && from >= active.baseOffset && isPlannable(active)) return undefined;
-  if (from < logStartOffset || from >= writtenEndOffset || maxBytes <= 0) return undefined;
+  if (from < localStartOffset || from >= writtenEndOffset || maxBytes <= 0) return undefined;
   const missing = firstSegmentToLoad(segments, from, maxBytes);
   return missing && load(segments, missing);
 }

@@ -21,8 +21,15 @@ export function segmentsPastRetention(log: RetainedLog, segments: readonly Segme
     segments,
     (_, nextBaseOffset) => nextBaseOffset !== undefined && nextBaseOffset <= logStartOffset,
   );
-  if (!config.cleanupPolicy.delete) return below;
-  return Math.max(below, countTooOld(log, segments, now), countTooMany(log, segments));
+  if (!config.cleanupPolicy.delete || config.tiering?.isCopying === true) return below;
+  return Math.max(below, countTooOld(log, segments, now, config.retentionMs), countTooMany(log, segments, config.retentionBytes));
+}
+
+/** Number of the oldest segments beyond `local.retention.ms` or `local.retention.bytes`, whether they are copied or not. */
+export function segmentsPastLocalRetention(log: RetainedLog, segments: readonly Segment[], now: number): number {
+  const { tiering } = log.config;
+  if (tiering?.isCopying !== true) return 0;
+  return Math.max(countTooOld(log, segments, now, tiering.localRetentionMs), countTooMany(log, segments, tiering.localRetentionBytes));
 }
 
 /** The new log start offset if retention deletes several segments; undefined if it deletes one or none. */
@@ -41,14 +48,12 @@ export function retentionTimestamp(segment: Segment): number {
   return timestampMs >= 0 ? timestampMs : segment.modifiedMs;
 }
 
-function countTooOld(log: RetainedLog, segments: readonly Segment[], now: number): number {
-  const { retentionMs } = log.config;
+function countTooOld(log: RetainedLog, segments: readonly Segment[], now: number, retentionMs: number): number {
   if (retentionMs < 0) return 0;
   return countWhile(log, segments, (segment) => now - retentionTimestamp(segment) > retentionMs);
 }
 
-function countTooMany(log: RetainedLog, segments: readonly Segment[]): number {
-  const { retentionBytes } = log.config;
+function countTooMany(log: RetainedLog, segments: readonly Segment[], retentionBytes: number): number {
   if (retentionBytes < 0) return 0;
   let excess = -retentionBytes;
   for (const segment of segments) excess += segment.size;

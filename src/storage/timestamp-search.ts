@@ -38,7 +38,7 @@ export async function findTimestamp(
 function positionOfTimestamp(segment: Segment, timestampMs: number, view: ReadView, end: number): number {
   const times = segment.indexes.times();
   const below = times.countBelow(timestampMs, view.writtenEndOffset);
-  let offset = view.logStartOffset;
+  let offset = view.localStartOffset;
   if (below > 0) {
     if (!times.matchesLog(below - 1, segment)) {
       segment.rebuildIndexes(segment.path(SUFFIX.timeIndex), `entry ${below - 1} does not match the log`);
@@ -78,7 +78,8 @@ function yieldToEventLoop(clock: Clock): Promise<void> {
   return new Promise((done) => clock.endOfTurn(done));
 }
 
-async function firstRecord(
+/** The first record of the batch from offset `from` on with a timestamp of at least `timestampMs`. */
+export async function firstRecord(
   batch: RecordBatch,
   from: number,
   timestampMs: number,

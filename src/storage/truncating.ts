@@ -1,10 +1,11 @@
 import { assert } from '../base/index.ts';
 import { roll } from './appending.ts';
+import type { EpochStart } from './leader-epochs.ts';
 import type { LogState } from './log-state.ts';
 import { ProducerStates } from './producers/producer-state.ts';
 import { floorSegment } from './read-plan.ts';
 import { producerStateAt } from './replay.ts';
-import { segmentsPastRetention } from './retention.ts';
+import { segmentsPastLocalRetention, segmentsPastRetention } from './retention.ts';
 import type { EpochEnd } from './segments/log-types.ts';
 
 /** Moves the log start offset up. */
@@ -19,12 +20,34 @@ export function raiseLogStart(log: LogState, offset: number): void {
 
 /** Implements `PartitionLog.deleteOldSegments`. @throws FileError */
 export function deleteOldSegments(log: LogState, now: number): number {
+  return deleteExpired(log, now) + deleteCopied(log, now);
+}
+
+function deleteExpired(log: LogState, now: number): number {
   const { segments } = log;
   const count = segmentsPastRetention(log, segments.all, now);
   if (count === segments.all.length) roll(log);
   if (count === 0 || log.disk.hasFailed) return 0;
   log.deleteSegments(segments.all.splice(0, count));
   if (segments.first.baseOffset > log.logStartOffset) raiseLogStart(log, segments.first.baseOffset);
+  return count;
+}
+
+/** Applies the local retention of a tiered log to the segments that are in remote storage. The log start offset stays. */
+function deleteCopied(log: LogState, now: number): number {
+  const { segments, snapshots } = log;
+  const past = segmentsPastLocalRetention(log, segments.all, now);
+  const copied = (): number => floorSegment(segments.all, log.copiedEndOffset);
+  // The active segment can be copied only after a roll.
+  if (past === segments.all.length && copied() === past - 1) roll(log);
+  const count = Math.min(past, copied());
+  const localStart = segments.all[count]?.baseOffset;
+  if (count === 0 || localStart === undefined || log.disk.hasFailed) return 0;
+  log.flusher.syncEpochs();
+  snapshots.store(producerStateAt(segments.all, snapshots, localStart));
+  // Each deletion is synced, so that no power failure leaves a gap between local segments.
+  for (let i = 0; i < count; i++) log.deleteSegments(segments.all.splice(0, 1));
+  snapshots.deleteBefore(localStart);
   return count;
 }
 
@@ -43,7 +66,9 @@ export function truncateTo(log: LogState, offset: number): void {
       offset,
       highWatermark: log.highWatermark,
     });
-  if (offset < segments.first.baseOffset) return truncateFullyAndStartAt(log, offset);
+  // A tiered log starts again from the beginning: only the leader can tell which remote records belong to it.
+  const emptyStart = log.config.tiering === undefined ? offset : Math.min(offset, log.logStartOffset);
+  if (offset < segments.first.baseOffset) return truncateFullyAndStartAt(log, emptyStart);
   log.writer.writeAll(false);
   const last = floorSegment(segments.all, offset);
   if (segments.all[last]?.baseOffset === offset) {
@@ -74,7 +99,33 @@ export function truncateFullyAndStartAt(log: LogState, offset: number): void {
   log.producers = new ProducerStates(offset);
 }
 
+/** Implements `LogTiers.startAfter`. @throws FileError */
+export function startAfter(
+  log: LogState,
+  { logStartOffset, epochs }: { readonly logStartOffset: number; readonly epochs: readonly EpochStart[] },
+  producers: ProducerStates,
+): void {
+  const offset = producers.endOffset;
+  log.writer.writeAll(false);
+  log.deleteSegments(log.segments.all.splice(0));
+  log.logStartOffset = Math.min(logStartOffset, offset);
+  log.epochs.clear();
+  for (const { epoch, startOffset } of epochs) if (startOffset < offset) log.epochs.assign(epoch, startOffset);
+  log.epochs.truncateFromStart(log.logStartOffset);
+  log.snapshots.deleteAfter(-1);
+  // The segment is created last: after a crash before that, the log is empty and starts again.
+  log.context.entries.make();
+  log.flusher.syncEpochs();
+  log.snapshots.store(producers);
+  log.segments.add(offset);
+  log.context.entries.sync();
+  truncated(log, offset);
+  log.highWatermark = offset;
+  log.producers = producers;
+}
+
 function truncated(log: LogState, offset: number): void {
+  log.copiedEndOffset = Math.min(log.copiedEndOffset, offset);
   log.compaction.truncated(offset);
   log.logEndOffset = offset;
   log.flusher.truncated(offset);

@@ -176,7 +176,9 @@ function offsetFor(name: CheckpointName, log: PartitionLog): number | undefined 
     case CHECKPOINT.cleaner:
       return log.compaction.firstDirtyOffset;
     case CHECKPOINT.logStart:
-      // Like Kafka, omits logs that still start at the base offset of their first segment.
-      return log.logStartOffset > log.firstBaseOffset ? log.logStartOffset : undefined;
+      // Like Kafka, omits logs that still start at the base offset of their first segment, unless they are tiered.
+      return log.logStartOffset > log.firstBaseOffset || log.config.tiering !== undefined
+        ? log.logStartOffset
+        : undefined;
   }
 }

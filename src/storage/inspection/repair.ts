@@ -2,7 +2,7 @@ import { basename, dirname, join } from 'node:path';
 import { silentLogger, type Clock, type FileSystem, type Logger, type Random } from '../../base/index.ts';
 import { IncompleteLogs } from '../directories/incomplete-logs.ts';
 import { parsePartitionDirectoryName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
-import { defaultLogConfig } from '../segments/log-config.ts';
+import { defaultLogConfig, defaultTiering } from '../segments/log-config.ts';
 import { PartitionLog } from '../partition-log.ts';
 import { EPOCH_CHECKPOINT } from '../epoch-checkpoint.ts';
 import type { Finding } from './finding.ts';
@@ -125,8 +125,9 @@ function recoverPartition(directory: string, damaged: ReadonlySet<string>, optio
     random,
     logger,
     directory,
-    // As in a compacted log, a gap between two segments is no reason to delete the later ones.
-    config: { ...defaultLogConfig, cleanupPolicy: { ...defaultLogConfig.cleanupPolicy, compact: true } },
+    // As in a compacted log, a gap between two segments is no reason to delete the later ones. As in a tiered log, the
+    // leader epochs before the first segment are kept.
+    config: { ...defaultLogConfig, cleanupPolicy: { ...defaultLogConfig.cleanupPolicy, compact: true }, tiering: defaultTiering },
     producerIdExpirationMs: Number.MAX_SAFE_INTEGER,
     cleanShutdown: false,
     recoveryPoint: 0,

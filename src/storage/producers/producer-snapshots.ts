@@ -47,6 +47,13 @@ export class ProducerSnapshots {
     this.#offsets.push(offset);
   }
 
+  /** Writes and syncs a snapshot that cannot be rebuilt, because the batches before it are not in the log. */
+  store(producers: ProducerStates): void {
+    const offset = producers.endOffset;
+    this.#fs.replaceFile(this.#path(offset), encodeProducerSnapshot(producers.entries()));
+    this.#offsets = [...new Set([...this.#offsets, offset])].sort((a, b) => a - b);
+  }
+
   /** The latest valid snapshot at or below `offset`; invalid files are removed. */
   latestAtMost(offset: number): ProducerStates | undefined {
     for (const at of this.#offsets.filter((candidate) => candidate <= offset).reverse()) {

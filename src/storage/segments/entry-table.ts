@@ -44,6 +44,11 @@ export class EntryTable {
     return this.#bytes;
   }
 
+  /** A copy of the entries, as in the file. */
+  toBytes(): Buffer {
+    return Buffer.from(this.#bytes.subarray(0, this.#count * this.#entryBytes));
+  }
+
   /** Adds an entry, to be filled by the caller. Returns its position in `bytes`. */
   add(): number {
     const at = this.#count * this.#entryBytes;

@@ -33,6 +33,19 @@ export interface LogConfig {
   readonly messageTimestampAfterMaxMs: number;
   /** The smallest number of in-sync replicas with which records are committed. */
   readonly minInSyncReplicas: number;
+  /** Set if old segments move to remote storage (KIP-405). */
+  readonly tiering?: TieringConfig | undefined;
+}
+
+/** The configs of a tiered log. `retentionMs` and `retentionBytes` of the log then cover both tiers. */
+export interface TieringConfig {
+  readonly localRetentionMs: number;
+  readonly localRetentionBytes: number;
+  /** Without copying, the local retention does not apply, and remote segments stay readable. */
+  readonly isCopying: boolean;
+  /** A segment is copied when it is this old, or when this many bytes follow it; -1 if that limit does not apply. */
+  readonly copyLagMs: number;
+  readonly copyLagBytes: number;
 }
 
 const UNLIMITED = Number.MAX_SAFE_INTEGER;
@@ -62,4 +75,13 @@ export const defaultLogConfig: LogConfig = {
   messageTimestampBeforeMaxMs: UNLIMITED,
   messageTimestampAfterMaxMs: 3_600_000,
   minInSyncReplicas: 1,
+};
+
+/** Apache Kafka's defaults. */
+export const defaultTiering: TieringConfig = {
+  localRetentionMs: defaultLogConfig.retentionMs,
+  localRetentionBytes: defaultLogConfig.retentionBytes,
+  isCopying: true,
+  copyLagMs: 0,
+  copyLagBytes: -1,
 };

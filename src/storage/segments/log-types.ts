@@ -139,7 +139,7 @@ export interface ReadRequest {
   readonly minOneBatch: boolean;
 }
 
-/** OFFSET_OUT_OF_RANGE or KAFKA_STORAGE_ERROR. */
+/** OFFSET_OUT_OF_RANGE, OFFSET_MOVED_TO_TIERED_STORAGE or KAFKA_STORAGE_ERROR. */
 export interface ReadRefused {
   readonly kind: 'refused';
   readonly errorCode: number;

@@ -111,6 +111,10 @@ export class OffsetIndex {
     this.#hasSkippedBatch = true;
   }
 
+  toBytes(): Buffer {
+    return this.#entries.toBytes();
+  }
+
   writeTo(file: File): void {
     this.#entries.writeTo(file);
   }

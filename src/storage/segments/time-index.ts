@@ -107,6 +107,10 @@ export class TimeIndex {
     this.#entries.truncate(this.#entries.partition((at) => this.#entries.bytes.readInt32BE(at + 8) < relative));
   }
 
+  toBytes(): Buffer {
+    return this.#entries.toBytes();
+  }
+
   writeTo(file: File): void {
     this.#entries.writeTo(file);
   }

@@ -90,6 +90,10 @@ export class TransactionIndex {
     return checksum;
   }
 
+  toBytes(): Buffer {
+    return this.#entries.toBytes();
+  }
+
   writeTo(file: File): void {
     this.#entries.writeTo(file);
   }

@@ -1,0 +1,50 @@
+import type { AbortedTransaction, LogPrefix, PartitionLog, TimestampOffset } from '../storage/index.ts';
+
+export interface RemoteRead {
+  readonly from: number;
+  readonly maxBytes: number;
+  /** Exclusive. */
+  readonly upTo: number;
+  /** Include the first batch even if it alone is larger than `maxBytes`. */
+  readonly minOneBatch: boolean;
+  readonly needsAborted: boolean;
+}
+
+export interface RemoteRecords {
+  /** Whole, verified batches. Several readers may share the buffer. */
+  readonly records: Buffer;
+  /** The offset after the last batch. */
+  readonly endOffset: number;
+  /** By first offset; `lastOffset` is the offset of the marker. */
+  readonly aborted: readonly (AbortedTransaction & { readonly lastOffset: number })[];
+}
+
+/** The end of a remote segment, after which a follower can start. */
+export interface RemoteStart {
+  readonly offset: number;
+  /** The leader epoch of the record before `offset`. */
+  readonly leaderEpoch: number;
+  /** Resolves to undefined if remote storage fails. */
+  load(): Promise<Omit<LogPrefix, 'logStartOffset'> | undefined>;
+}
+
+/** The records of tiered logs below their local start offset (KIP-405). Numbers among the results are Kafka error codes. */
+export interface RemoteTier {
+  /** False while the fetch quota is exceeded, or too many reads are pending. */
+  readonly acceptsReads: boolean;
+  /** Returns no records if they do not arrive within `remote.fetch.max.wait.ms`; their download continues. */
+  read(log: PartitionLog, request: RemoteRead): Promise<RemoteRecords | number>;
+  /**
+   * The first record of both tiers with a timestamp of at least `timestampMs`.
+   * @param timeoutMs by default `remote.list.offsets.request.timeout.ms`
+   */
+  offsetForTimestamp(
+    log: PartitionLog,
+    timestampMs: number,
+    timeoutMs?: number,
+  ): Promise<TimestampOffset | undefined | number>;
+  /** The highest offset in remote storage; -1 if none is known. */
+  lastCopiedOffset(log: PartitionLog): number;
+  /** The ends of copied segments from `offset` on, lowest first. They may belong to other histories than the leader's. */
+  startsFrom(log: PartitionLog, offset: number): RemoteStart[];
+}

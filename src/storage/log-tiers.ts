@@ -1,0 +1,138 @@
+import { FileError } from '../base/index.ts';
+import type { EpochStart } from './leader-epochs.ts';
+import type { LogState } from './log-state.ts';
+import { decodeProducerSnapshot, encodeProducerSnapshot } from './producers/producer-snapshot.ts';
+import { ProducerStates } from './producers/producer-state.ts';
+import { producerStateAt } from './replay.ts';
+import { retentionTimestamp } from './retention.ts';
+import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
+import { SUFFIX } from './segments/file-names.ts';
+import type { Segment } from './segments/segment.ts';
+import { startAfter } from './truncating.ts';
+
+/** A segment that no longer grows. */
+export interface ClosedSegment {
+  readonly baseOffset: number;
+  /** The base offset of the next segment. */
+  readonly nextOffset: number;
+  readonly sizeInBytes: number;
+  /** The time that retention compares with: the maximum timestamp, or the file's modification time if there is none. */
+  timestampMs(): number;
+  /** Reads bytes of the log file. @throws FileError, also if the segment was deleted */
+  readLater(target: Buffer, position: number): Promise<number>;
+  /** @throws FileError, CorruptSegmentError */
+  indexes(): SegmentIndexFiles;
+}
+
+/** The indexes of a segment, and the producer state at its end, in the formats of Apache Kafka's files. */
+export interface SegmentIndexFiles {
+  readonly offsets: Buffer;
+  readonly times: Buffer;
+  /** Empty if the segment has no abort marker. */
+  readonly transactions: Buffer;
+  readonly producerSnapshot: Buffer;
+}
+
+/** What a log must know about the records before `offset` if it does not store them. */
+export interface LogPrefix {
+  readonly offset: number;
+  readonly logStartOffset: number;
+  readonly epochs: readonly EpochStart[];
+  /** The producer state at `offset`, in the format of `.snapshot` files. */
+  readonly producerSnapshot: Buffer;
+}
+
+/** The part of a log's interface for tiered storage (KIP-405). The log itself knows only its local segments. */
+export class LogTiers {
+  readonly #log: LogState;
+
+  constructor(log: LogState) {
+    this.#log = log;
+  }
+
+  /** Local retention may delete segments that end at or before this offset. A truncation lowers it. */
+  get copiedEndOffset(): number {
+    return this.#log.copiedEndOffset;
+  }
+
+  set copiedEndOffset(offset: number) {
+    this.#log.copiedEndOffset = Math.min(offset, this.#log.logEndOffset);
+  }
+
+  /** The leader epochs from the log start offset on, also those of remote records. */
+  get epochs(): readonly EpochStart[] {
+    return this.#log.epochs.entries;
+  }
+
+  /** The closed segments that have offsets from `from` on. */
+  closedSegments(from: number): ClosedSegment[] {
+    const { all } = this.#log.segments;
+    return all.flatMap((segment, index) => {
+      const nextOffset = all[index + 1]?.baseOffset;
+      return nextOffset === undefined || nextOffset <= from ? [] : [this.#closed(segment, nextOffset)];
+    });
+  }
+
+  /** Resolves when the closed segments and the leader epochs are durable, or the disk has failed. */
+  syncClosed(): Promise<void> {
+    return this.#log.flusher.syncRolled();
+  }
+
+  #closed(segment: Segment, nextOffset: number): ClosedSegment {
+    const log = this.#log;
+    const sizeInBytes = segment.size;
+    const { truncations } = log.compaction;
+    const checkUnchanged = (): void => {
+      if (log.isUnavailable || segment.isMarkedDeleted || truncations !== log.compaction.truncations)
+        throw new FileError('ENOENT', 'read', segment.path(SUFFIX.log));
+    };
+    return {
+      baseOffset: segment.baseOffset,
+      nextOffset,
+      sizeInBytes,
+      timestampMs: () => retentionTimestamp(segment),
+      async readLater(target, position) {
+        checkUnchanged();
+        const read = await segment.readLater(target, position);
+        checkUnchanged();
+        return read;
+      },
+      indexes() {
+        checkUnchanged();
+        log.checkTransactions(log.segments.all.indexOf(segment));
+        // Loading one index may rebuild both.
+        segment.indexes.offsets();
+        const times = segment.indexes.times().toBytes();
+        return {
+          offsets: segment.indexes.offsets().toBytes(),
+          times,
+          transactions: segment.indexes.transactions().toBytes(),
+          producerSnapshot: snapshotAt(log, nextOffset),
+        };
+      },
+    };
+  }
+
+  /** The prefix for a copy of this log's segments. @throws FileError, CorruptSegmentError */
+  localPrefix(): LogPrefix {
+    const { segments, logStartOffset, epochs } = this.#log;
+    const offset = segments.first.baseOffset;
+    return { offset, logStartOffset, epochs: epochs.entries, producerSnapshot: snapshotAt(this.#log, offset) };
+  }
+
+  /**
+   * Deletes all local records and continues after the prefix (Kafka's TierStateMachine).
+   * @throws CorruptSegmentError if the producer snapshot is damaged; the log is then unchanged
+   */
+  startAfter(prefix: LogPrefix): void {
+    const log = this.#log;
+    const entries = decodeProducerSnapshot(prefix.producerSnapshot);
+    if (typeof entries === 'string')
+      throw new CorruptSegmentError(`the producer snapshot of ${log.directory}`, 0, entries);
+    const producers = new ProducerStates(prefix.offset, entries);
+    if (!log.isUnavailable) log.disk.attempt(() => startAfter(log, prefix, producers));
+  }
+}
+
+const snapshotAt = ({ segments, snapshots }: LogState, offset: number): Buffer =>
+  encodeProducerSnapshot(producerStateAt(segments.all, snapshots, offset).entries());

@@ -1,0 +1,42 @@
+import type { Clock, Logger, Random } from '../base/index.ts';
+import type { BrokerConfig } from '../config/index.ts';
+import type { RemoteSegments } from '../remote-segments/index.ts';
+import { Rate } from '../security/index.ts';
+import type { Coverages } from './coverage.ts';
+import type { MetadataLog } from './metadata/metadata-log.ts';
+import type { StoreStatus } from './store-status.ts';
+
+/** What reading, copying and deleting share. */
+export interface TieredContext {
+  readonly nodeId: number;
+  readonly remote: RemoteSegments;
+  readonly metadata: MetadataLog;
+  readonly coverages: Coverages;
+  readonly status: StoreStatus;
+  /** The current config, with dynamic changes. */
+  readonly config: () => BrokerConfig;
+  /** The clock for timestamps, retention and periodic work. */
+  readonly clock: Clock;
+  /** The clock for timeouts and rates. Only test brokers have a separate one. */
+  readonly networkClock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/** Limits the bytes per second that a broker copies or fetches (KIP-956, Kafka's RLMQuotaManager). */
+export interface Quota {
+  /** The time until the rate is within its limit again, ms. */
+  excessMs(): number;
+  add(bytes: number): void;
+}
+
+export function quotaOf(work: 'copy' | 'fetch', { config, networkClock }: TieredContext): Quota {
+  const rate = new Rate({
+    samples: config().get(`remote.log.manager.${work}.quota.window.num`),
+    sampleMs: config().get(`remote.log.manager.${work}.quota.window.size.seconds`) * 1000,
+  });
+  return {
+    excessMs: () => rate.excessMs(config().get(`remote.log.manager.${work}.max.bytes.per.second`), networkClock.elapsed()),
+    add: (bytes) => rate.add(bytes, networkClock.elapsed()),
+  };
+}

@@ -1,0 +1,187 @@
+import type { RemoteSegment } from '../remote-segments/index.ts';
+import type { RemoteRead, RemoteRecords, RemoteStart, RemoteTier } from '../replication/index.ts';
+import type { PartitionLog, TimestampOffset } from '../storage/index.ts';
+import { ErrorCode } from '../wire/index.ts';
+import type { RecordBatch } from '../wire/records/index.ts';
+import { quotaOf, type Quota, type TieredContext } from './context.ts';
+import { epochAt, readableSegments, type Span } from './coverage.ts';
+import { isLocalFailure, SegmentFailure } from './failures.ts';
+import { keyOf } from './metadata/segment-catalog.ts';
+import { SegmentReader } from './segment-reader.ts';
+import { pause, Slots, within } from './waiting.ts';
+
+type Aborted = RemoteRecords['aborted'][number];
+
+/** Clients repeat a failed Fetch at once. Without this delay, each repetition would be a request to the store. */
+const FAILURE_DELAY_MS = 200;
+
+const noRecords = (from: number): RemoteRecords => ({ records: Buffer.alloc(0), endOffset: from, aborted: [] });
+
+/** Serves the records that only remote storage has (the reading part of Kafka's RemoteLogManager). */
+export class RemoteReads implements RemoteTier {
+  readonly #context: TieredContext;
+  readonly #reader: SegmentReader;
+  readonly #quota: Quota;
+  readonly #slots: Slots;
+  /** Reads in progress. A request that is repeated after its timeout waits for the same read. */
+  readonly #pending = new Map<string, Promise<RemoteRecords | number>>();
+
+  constructor(context: TieredContext) {
+    this.#context = context;
+    this.#reader = new SegmentReader(context.remote);
+    this.#quota = quotaOf('fetch', context);
+    this.#slots = new Slots(() => context.config().get('remote.log.reader.threads'));
+  }
+
+  get acceptsReads(): boolean {
+    return this.#quota.excessMs() === 0 && this.#slots.waiting < this.#context.config().get('remote.log.reader.max.pending.tasks');
+  }
+
+  async read(log: PartitionLog, request: RemoteRead): Promise<RemoteRecords | number> {
+    const { metadata, networkClock, config } = this.#context;
+    if (!metadata.isLoaded(log)) return pause(networkClock, FAILURE_DELAY_MS).then(() => ErrorCode.REPLICA_NOT_AVAILABLE);
+    const { from, maxBytes, minOneBatch, needsAborted } = request;
+    const upTo = Math.min(request.upTo, log.localStartOffset);
+    const key = [keyOf(log), from, upTo, maxBytes, minOneBatch, needsAborted].join();
+    let reading = this.#pending.get(key);
+    if (reading === undefined) {
+      reading = this.#orErrorCode(() => this.#read(log, request)).finally(() => this.#pending.delete(key));
+      this.#pending.set(key, reading);
+    }
+    const read = await within(networkClock, config().get('remote.fetch.max.wait.ms'), reading, noRecords(from));
+    if (typeof read !== 'number') this.#quota.add(read.records.length);
+    return read;
+  }
+
+  async offsetForTimestamp(
+    log: PartitionLog,
+    timestampMs: number,
+    timeoutMs = this.#context.config().get('remote.list.offsets.request.timeout.ms'),
+  ): Promise<TimestampOffset | undefined | number> {
+    const { metadata, networkClock } = this.#context;
+    if (log.logStartOffset === log.localStartOffset) return log.offsetForTimestamp(timestampMs);
+    if (!metadata.isLoaded(log)) return ErrorCode.REPLICA_NOT_AVAILABLE;
+    const search = this.#orErrorCode(() => this.#search(log, timestampMs));
+    return within(networkClock, timeoutMs, search, ErrorCode.REQUEST_TIMED_OUT);
+  }
+
+  lastCopiedOffset(log: PartitionLog): number {
+    const { metadata, coverages } = this.#context;
+    const last = metadata.isLoaded(log) ? coverages.of(log).spans.at(-1) : undefined;
+    return Math.min(last?.to ?? 0, log.logEndOffset) - 1;
+  }
+
+  startsFrom(log: PartitionLog, offset: number): RemoteStart[] {
+    const { metadata } = this.#context;
+    if (!metadata.isLoaded(log)) return [];
+    return readableSegments(metadata.catalog.of(log))
+      .filter(({ endOffset }) => endOffset + 1 >= offset)
+      .sort((a, b) => a.endOffset - b.endOffset)
+      .map((segment) => ({
+        offset: segment.endOffset + 1,
+        leaderEpoch: epochAt(segment.leaderEpochs, segment.endOffset) ?? -1,
+        load: async () => {
+          const prefix = await this.#orErrorCode(() => this.#from(log, segment, () => this.#reader.prefix(segment)));
+          return typeof prefix === 'number' ? undefined : prefix;
+        },
+      }));
+  }
+
+  async #orErrorCode<T>(work: () => Promise<T>): Promise<T | number> {
+    try {
+      return await this.#slots.run(work);
+    } catch (error) {
+      if (isLocalFailure(error)) return ErrorCode.KAFKA_STORAGE_ERROR;
+      if (!(error instanceof SegmentFailure)) throw error;
+      await pause(this.#context.networkClock, FAILURE_DELAY_MS);
+      return ErrorCode.UNKNOWN_SERVER_ERROR;
+    }
+  }
+
+  /** Reports a failure of `work` on the segment, unless retention has deleted the segment in the meantime. */
+  async #from<T>(log: PartitionLog, segment: RemoteSegment, work: () => Promise<T>): Promise<T> {
+    try {
+      return await work();
+    } catch (error) {
+      if (!(error instanceof SegmentFailure)) throw error;
+      const { status, remote, metadata } = this.#context;
+      if (metadata.catalog.of(log)?.entries.get(segment.id)?.state === 'copy finished') status.failed('fetch', segment, error.failure);
+      if (error.failure.kind === 'damaged') remote.forget(segment);
+      throw error;
+    }
+  }
+
+  /** The remote records from `offset` on, up to the end of their segment; undefined if the next records are local. */
+  #spanFrom(log: PartitionLog, offset: number): Span | undefined {
+    const span = this.#context.coverages.of(log).at(offset);
+    const from = Math.max(span?.from ?? Infinity, offset);
+    return span !== undefined && from < log.localStartOffset ? { ...span, from } : undefined;
+  }
+
+  async #read(log: PartitionLog, request: RemoteRead): Promise<RemoteRecords | number> {
+    const { coverages, status, logger } = this.#context;
+    const { from, maxBytes, minOneBatch, needsAborted } = request;
+    // Segments at the start are missing if another leader has deleted them. The log start offset follows soon.
+    if (from < log.logStartOffset || from < (coverages.of(log).spans[0]?.from ?? log.localStartOffset))
+      return ErrorCode.OFFSET_OUT_OF_RANGE;
+    // Compaction, before the topic was tiered, may have removed the rest of a segment.
+    for (let offset = from; ; ) {
+      const span = this.#spanFrom(log, offset);
+      const next = span?.from ?? log.localStartOffset;
+      if (next > offset) logger.warn('skipping offsets that neither tier has', { topic: log.topic, partition: log.partition, from: offset, to: next });
+      if (span === undefined) return this.#readLocal(log, { ...request, from: Math.max(next, offset) });
+      const { segment, to } = span;
+      const following = (): Iterable<RemoteSegment> => coverages.of(log).segmentsFrom(to);
+      const found = await this.#from(log, segment, () => this.#reader.read(segment, span.from, maxBytes, following));
+      offset = to;
+      if (found === undefined || (found.batches[0] as RecordBatch).baseOffset >= to) continue;
+      const batches = found.batches.filter(({ lastOffset }) => lastOffset < Math.min(to, request.upTo));
+      const last = batches.at(-1);
+      const bytes = last === undefined ? 0 : last.at + last.sizeInBytes;
+      if (last === undefined || (bytes > maxBytes && !minOneBatch)) return noRecords(from);
+      const hasTransactions = needsAborted && batches.some(({ isTransactional }) => isTransactional);
+      const aborted = hasTransactions ? await this.#aborted(log, span.from, last.nextOffset) : [];
+      status.succeeded('fetch', log.topic, bytes);
+      return { records: found.bytes.subarray(0, bytes), endOffset: last.nextOffset, aborted };
+    }
+  }
+
+  async #readLocal(log: PartitionLog, request: RemoteRead): Promise<RemoteRecords | number> {
+    const plan = log.plan(request);
+    if (plan.kind === 'refused') return plan.errorCode;
+    const aborted = request.needsAborted ? log.abortedTransactions(request.from, plan.endOffset) : [];
+    return { records: await log.readLater(plan), endOffset: plan.endOffset, aborted };
+  }
+
+  /** A segment's index lists the transactions whose markers it has, so the search continues until none of the range is open. */
+  async #aborted(log: PartitionLog, from: number, to: number): Promise<Aborted[]> {
+    const found: Aborted[] = [];
+    const sorted = (): Aborted[] => found.sort((a, b) => a.firstOffset - b.firstOffset);
+    let offset = from;
+    // The spans are looked up one by one, because local segments may be deleted during the search.
+    for (let span = this.#spanFrom(log, offset); span !== undefined; span = this.#spanFrom(log, offset)) {
+      const { segment } = span;
+      offset = span.to;
+      if (segment.isTransactionIndexEmpty) continue;
+      const index = await this.#from(log, segment, () => this.#reader.transactions(segment));
+      for (let i = 0; i < index.count; i++) {
+        const { producerId, firstOffset, lastOffset, lastStableOffset } = index.at(i);
+        if (lastOffset < span.from || lastOffset >= span.to) continue;
+        if (firstOffset < to) found.push({ producerId, firstOffset, lastOffset });
+        if (lastStableOffset >= to) return sorted();
+      }
+    }
+    for (const local of log.abortedTransactions(from, to)) if (local.lastOffset >= offset) found.push(local);
+    return sorted();
+  }
+
+  async #search(log: PartitionLog, timestampMs: number): Promise<TimestampOffset | undefined> {
+    for (let span = this.#spanFrom(log, 0); span !== undefined; span = this.#spanFrom(log, span.to)) {
+      const searched = span;
+      if (span.segment.maxTimestampMs < timestampMs) continue;
+      const found = await this.#from(log, span.segment, () => this.#reader.findTimestamp(searched, timestampMs));
+      if (found !== undefined) return found;
+    }
+    return log.offsetForTimestamp(timestampMs);
+  }
+}

@@ -1,0 +1,48 @@
+/** Decides which remote segments of a partition are deleted (Kafka's RLMExpirationTask). */
+import type { PartitionLog } from '../storage/index.ts';
+import type { Coverage } from './coverage.ts';
+import type { CatalogEntry } from './metadata/segment-catalog.ts';
+
+/** The log start offset after `retention.ms` and `retention.bytes`, which cover both tiers. Only copied records expire. */
+export function startAfterRetention(log: PartitionLog, { spans }: Coverage, now: number): number {
+  const { retentionMs, retentionBytes, cleanupPolicy } = log.config;
+  let start = log.logStartOffset;
+  if (!cleanupPolicy.delete) return start;
+  const remoteEnd = spans.at(-1)?.to ?? start;
+  let bytes = spans.reduce((sum, { segment }) => sum + segment.sizeInBytes, 0);
+  for (const [baseOffset, size] of log.segmentSizes) if (baseOffset >= remoteEnd) bytes += size;
+  for (const { segment, from, to } of spans) {
+    bytes -= segment.sizeInBytes;
+    const isTooOld = retentionMs >= 0 && now - segment.maxTimestampMs > retentionMs;
+    const isTooMuch = retentionBytes >= 0 && bytes >= retentionBytes;
+    const skipsLocalRecords = from > Math.max(start, log.localStartOffset);
+    if (!(isTooOld || isTooMuch) || to > log.highWatermark || skipsLocalRecords) break;
+    start = to;
+  }
+  return start;
+}
+
+/**
+ * The lowest offset from the log start offset on that either tier may have. It is higher than the log start offset if an earlier
+ * leader has deleted segments without this replica learning of it.
+ */
+export function firstStoredOffset(log: PartitionLog, entries: Iterable<CatalogEntry>): number {
+  let first = log.localStartOffset;
+  for (const { segment, state } of entries)
+    if (state === 'copy finished' && segment.endOffset >= log.logStartOffset) first = Math.min(first, segment.startOffset);
+  return Math.max(first, log.logStartOffset);
+}
+
+/** Whether the leader of the log deletes the segment. */
+export function isObsolete(log: PartitionLog, coverage: Coverage, entry: CatalogEntry, now: number): boolean {
+  const { tiering, retentionMs, cleanupPolicy } = log.config;
+  const { segment, state, isCondemned } = entry;
+  const { startOffset, endOffset } = segment;
+  if (tiering === undefined || state === 'delete started' || isCondemned || endOffset < log.logStartOffset) return true;
+  // An unfinished copy is deleted only when others have its records. Its event `copy finished` may be on its way, after which
+  // replicas delete their segments.
+  if (state === 'copy started' && coverage.endFrom(Math.max(startOffset, log.logStartOffset)) > endOffset) return true;
+  // Records that an unclean election took from the log stay until they expire, because this is their only copy.
+  const isExpired = cleanupPolicy.delete && retentionMs >= 0 && now - segment.maxTimestampMs > retentionMs;
+  return isExpired && startOffset >= log.logEndOffset;
+}

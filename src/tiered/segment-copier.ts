@@ -1,0 +1,189 @@
+import { FileError, randomUuid } from '../base/index.ts';
+import type { ByteSource } from '../object-store/index.ts';
+import type { RemoteSegment } from '../remote-segments/index.ts';
+import type { PartitionLeader } from '../replication/index.ts';
+import { encodeEpochs, type ClosedSegment, type PartitionLog, type SegmentIndexFiles } from '../storage/index.ts';
+import { BatchScan, nameOf } from './batch-scan.ts';
+import { quotaOf, type Quota, type TieredContext } from './context.ts';
+import { isLocalFailure, SegmentFailure } from './failures.ts';
+import { pause, Slots } from './waiting.ts';
+
+/** A copy that has not finished. The next try reuses its segment id, so a failing store causes no further events or objects. */
+interface Attempt {
+  readonly segment: RemoteSegment;
+  isUploaded: boolean;
+}
+
+/** Ends an upload whose partition is no longer led or tiered. */
+class Cancelled extends Error {}
+
+/** Bytes verified in one turn of the event loop. */
+const SCAN_BYTES = 256 * 1024;
+/** The quota may be raised during a wait. */
+const MAX_QUOTA_WAIT_MS = 1000;
+
+/**
+ * Copies the closed segments of leaders to remote storage (Kafka's RLMCopyTask). Each copy has three steps: the event `copy
+ * started`, so that a crash leaves no unknown object; the upload of verified batches; and the event `copy finished`, after which
+ * all replicas may delete the segment.
+ */
+export class SegmentCopier {
+  readonly #context: TieredContext;
+  readonly #quota: Quota;
+  readonly #slots: Slots;
+  readonly #attempts = new WeakMap<PartitionLeader, Attempt>();
+  readonly #inProgress = new Set<string>();
+
+  constructor(context: TieredContext) {
+    this.#context = context;
+    this.#quota = quotaOf('copy', context);
+    this.#slots = new Slots(() => context.config().get('remote.log.manager.copier.thread.pool.size'));
+  }
+
+  isCopying({ id }: RemoteSegment): boolean {
+    return this.#inProgress.has(id);
+  }
+
+  /** Copies segments in order until one is not due or fails. */
+  async copy(leader: PartitionLeader, isLeading: () => boolean): Promise<void> {
+    const { coverages, clock } = this.#context;
+    const { log } = leader;
+    const isWanted = (): boolean => isLeading() && leader.log === log && log.config.tiering?.isCopying === true;
+    if (!isWanted()) return;
+    const segments = log.tiers.closedSegments(coverages.copiedEndOf(log));
+    // Otherwise a power failure could take records from the log that remote storage keeps.
+    if (segments.length > 0) await log.tiers.syncClosed();
+    let bytesAfter = log.segmentSizes.reduce((sum, [base, bytes]) => (base >= (segments[0]?.baseOffset ?? 0) ? sum + bytes : sum), 0);
+    for (const local of segments) {
+      bytesAfter -= local.sizeInBytes;
+      if (!isWanted() || local.nextOffset > log.lastStableOffset) return;
+      if (local.nextOffset <= coverages.copiedEndOf(log)) continue;
+      if (!isDue(log, clock.now() - local.timestampMs(), bytesAfter)) return;
+      if (!(await this.#slots.run(async () => isWanted() && (await this.#copyOne(leader, local, isWanted))))) return;
+    }
+  }
+
+  async #copyOne(leader: PartitionLeader, local: ClosedSegment, isWanted: () => boolean): Promise<boolean> {
+    const { metadata, nodeId: brokerId, clock, remote } = this.#context;
+    const indexes = local.indexes();
+    const attempt = this.#attemptFor(leader, local, indexes);
+    const { segment } = attempt;
+    const entry = () => metadata.catalog.entryOf(segment);
+    const metadataPartition = entry()?.metadataPartition ?? metadata.partitionOf(segment);
+    this.#inProgress.add(segment.id);
+    try {
+      if (entry() === undefined) {
+        attempt.isUploaded = false;
+        const started = { kind: 'added', segment, state: 'copy started', customMetadata: null } as const;
+        if (!(await metadata.append(metadataPartition, [started]))) return this.#notRecorded(segment);
+      }
+      const goesOn = (): boolean => isWanted() && entry()?.state === 'copy started';
+      attempt.isUploaded ||= await this.#upload(leader.log, local, segment, indexes, goesOn);
+      if (attempt.isUploaded) {
+        const finished = { kind: 'update', segment, state: 'copy finished', customMetadata: null } as const;
+        const isRecorded = await metadata.append(metadataPartition, [{ ...finished, brokerId, eventTimestampMs: clock.now() }]);
+        if (!isRecorded) return this.#notRecorded(segment);
+      }
+      const state = entry()?.state;
+      // Another broker has deleted the segment during the upload, possibly before its objects existed.
+      if (state === 'delete started' || (state === undefined && metadata.isComplete)) await remote.delete(segment);
+      return state === 'copy finished';
+    } finally {
+      this.#inProgress.delete(segment.id);
+    }
+  }
+
+  #notRecorded({ topic, partition }: RemoteSegment): false {
+    const message = 'a copy to remote storage waits, because __remote_log_metadata cannot be written';
+    this.#context.logger.warn(message, { topic, partition });
+    return false;
+  }
+
+  #attemptFor(leader: PartitionLeader, local: ClosedSegment, indexes: SegmentIndexFiles): Attempt {
+    const { metadata, nodeId, clock, random } = this.#context;
+    const { baseOffset: startOffset, nextOffset, sizeInBytes } = local;
+    const earlier = this.#attempts.get(leader);
+    if (earlier?.segment.startOffset === startOffset && earlier.segment.endOffset === nextOffset - 1) {
+      const entry = metadata.catalog.entryOf(earlier.segment);
+      const isOpen = entry === undefined ? !earlier.isUploaded : entry.state === 'copy started' && !entry.isCondemned;
+      if (isOpen && earlier.segment.sizeInBytes === sizeInBytes) return earlier;
+    }
+    const { topic, topicId, partition, tiers } = leader.log;
+    const { epochs } = tiers;
+    const segment = {
+      ...{ topic, topicId, partition, startOffset, sizeInBytes },
+      id: randomUuid(random),
+      endOffset: nextOffset - 1,
+      maxTimestampMs: local.timestampMs(),
+      brokerId: nodeId,
+      eventTimestampMs: clock.now(),
+      leaderEpochs: epochs
+        .filter((each, i) => each.startOffset < nextOffset && (epochs[i + 1]?.startOffset ?? Infinity) > startOffset)
+        .map((each) => ({ epoch: each.epoch, startOffset: Math.max(each.startOffset, startOffset) })),
+      isTransactionIndexEmpty: indexes.transactions.length === 0,
+    };
+    const attempt = { segment, isUploaded: false };
+    this.#attempts.set(leader, attempt);
+    return attempt;
+  }
+
+  async #upload(
+    log: PartitionLog,
+    local: ClosedSegment,
+    segment: RemoteSegment,
+    { offsets, times, transactions, producerSnapshot }: SegmentIndexFiles,
+    goesOn: () => boolean,
+  ): Promise<boolean> {
+    const { remote, status } = this.#context;
+    const leaderEpoch = encodeEpochs(log.tiers.epochs.filter(({ startOffset }) => startOffset < local.nextOffset));
+    const indexes = { offset: offsets, timestamp: times, producerSnapshot, leaderEpoch, transaction: transactions };
+    try {
+      const outcome = await remote.copy(segment, { log: this.#sourceOf(local, segment, goesOn), indexes });
+      if (outcome.ok) status.succeeded('copy', segment.topic, segment.sizeInBytes);
+      else if (goesOn()) status.failed('copy', segment, outcome);
+      return outcome.ok;
+    } catch (error) {
+      if (error instanceof Cancelled) return false;
+      if (!(error instanceof SegmentFailure) && !isLocalFailure(error)) throw error;
+      // DeleteRecords may have removed the segment.
+      if (goesOn() && local.nextOffset > log.logStartOffset)
+        status.unusable('copy', segment, `a local segment cannot be copied to remote storage: ${error.message}`);
+      return false;
+    }
+  }
+
+  /** The bytes of the segment, each verified before it leaves: replicas delete their intact segments when the copy is recorded. */
+  #sourceOf(local: ClosedSegment, segment: RemoteSegment, goesOn: () => boolean): ByteSource {
+    let buffer = Buffer.alloc(0);
+    // One buffer serves all reads, because the batches of a read are sent before the next one.
+    const scan = new BatchScan(segment, async (position, length) => {
+      if (buffer.length < length) buffer = Buffer.allocUnsafe(length);
+      const bytes = buffer.subarray(0, length);
+      if ((await local.readLater(bytes, position)) < length) throw new FileError('EIO', 'read', nameOf(segment));
+      return bytes;
+    });
+    let verified: Buffer = buffer;
+    return {
+      size: segment.sizeInBytes,
+      read: async (target) => {
+        for (let waitMs = this.#quota.excessMs(); waitMs > 0 && goesOn(); waitMs = this.#quota.excessMs())
+          await pause(this.#context.networkClock, Math.min(waitMs, MAX_QUOTA_WAIT_MS));
+        this.#quota.add(target.length);
+        for (let filled = 0; filled < target.length; ) {
+          const next = verified.length > 0 ? verified : (await scan.next(SCAN_BYTES))?.bytes;
+          if (next === undefined || !goesOn()) throw new Cancelled();
+          const copied = next.copy(target, filled);
+          verified = next.subarray(copied);
+          filled += copied;
+        }
+      },
+    };
+  }
+}
+
+/** Whether `remote.copy.lag.ms` or `remote.copy.lag.bytes` is reached. A segment with future timestamps does not wait. */
+function isDue({ config: { tiering } }: PartitionLog, ageMs: number, bytesAfter: number): boolean {
+  const { copyLagMs = -1, copyLagBytes = -1 } = tiering ?? {};
+  if (copyLagMs < 0 && copyLagBytes < 0) return true;
+  return (copyLagMs >= 0 && (ageMs >= copyLagMs || ageMs < 0)) || (copyLagBytes >= 0 && bytesAfter >= copyLagBytes);
+}

@@ -1,0 +1,76 @@
+import type { Clock, Logger } from '../base/index.ts';
+import type { StoreFailure } from '../object-store/index.ts';
+import type { RemoteSegment } from '../remote-segments/index.ts';
+
+export type StoreWork = 'copy' | 'fetch' | 'delete';
+
+export interface WorkCounts {
+  requests: number;
+  errors: number;
+  bytes: number;
+}
+
+export type TopicCounts = Readonly<Record<StoreWork, WorkCounts>>;
+
+/** A read can succeed from the cache while the store is away, so it ends a failure only after this time without another. */
+const QUIET_MS = 10_000;
+
+export const noCounts = (): TopicCounts => ({
+  copy: { requests: 0, errors: 0, bytes: 0 },
+  fetch: { requests: 0, errors: 0, bytes: 0 },
+  delete: { requests: 0, errors: 0, bytes: 0 },
+});
+
+/** Counts the work on remote storage, and logs one line when the store starts to fail and one when it works again. */
+export class StoreStatus {
+  /** By topic, since the start of this broker. */
+  readonly counts = new Map<string, TopicCounts>();
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+  readonly #failing = new Map<StoreWork, { readonly failure: StoreFailure; readonly atMs: number }>();
+  /** The segments whose damage or absence was logged. */
+  readonly #reported = new WeakSet<RemoteSegment>();
+
+  constructor(clock: Clock, logger: Logger) {
+    this.#clock = clock;
+    this.#logger = logger;
+  }
+
+  /** Undefined while the store works. */
+  get failure(): StoreFailure | undefined {
+    return [...this.#failing.values()][0]?.failure;
+  }
+
+  succeeded(work: StoreWork, topic: string, bytes: number): void {
+    this.#count(work, topic).bytes += bytes;
+    if (this.#failing.size === 0) return;
+    if (work !== 'fetch') this.#failing.delete(work);
+    if (this.#clock.elapsed() - (this.#failing.get('fetch')?.atMs ?? 0) >= QUIET_MS) this.#failing.delete('fetch');
+    if (this.#failing.size === 0) this.#logger.info('remote storage works again');
+  }
+
+  failed(work: StoreWork, segment: RemoteSegment, failure: StoreFailure): void {
+    if (work === 'fetch' && (failure.kind === 'damaged' || failure.kind === 'absent'))
+      return this.unusable(work, segment, `remote records cannot be served: ${failure.message}`);
+    this.#count(work, segment.topic).errors++;
+    const isKnown = [...this.#failing.values()].some((each) => each.failure.kind === failure.kind);
+    this.#failing.set(work, { failure, atMs: this.#clock.elapsed() });
+    if (!isKnown)
+      this.#logger.warn(`remote storage fails: ${failure.message}; records stay on the local disk until they are copied`);
+  }
+
+  /** A failure of one segment, not of the store. */
+  unusable(work: StoreWork, segment: RemoteSegment, message: string): void {
+    const { topic, partition, startOffset } = segment;
+    this.#count(work, topic).errors++;
+    if (!this.#reported.has(segment)) this.#logger.error(message, { topic, partition, startOffset });
+    this.#reported.add(segment);
+  }
+
+  #count(work: StoreWork, topic: string): WorkCounts {
+    const counts = this.counts.get(topic) ?? noCounts();
+    this.counts.set(topic, counts);
+    counts[work].requests++;
+    return counts[work];
+  }
+}

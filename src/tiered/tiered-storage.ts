@@ -1,0 +1,278 @@
+import { every } from '../base/index.ts';
+import type { Cluster, MetadataDelta } from '../metadata/index.ts';
+import type { Peers } from '../network/index.ts';
+import type { StoreFailure } from '../object-store/index.ts';
+import { REMOTE_METADATA_TOPIC, type PartitionLeader, type RemoteTier, type Replicas } from '../replication/index.ts';
+import type { PartitionLog } from '../storage/index.ts';
+import { ErrorCode, errorName } from '../wire/index.ts';
+import type { TieredContext } from './context.ts';
+import { Coverages } from './coverage.ts';
+import { isLocalFailure, unlessUnavailable } from './failures.ts';
+import { MetadataLog } from './metadata/metadata-log.ts';
+import type { MetadataTopic } from './metadata/metadata-topic.ts';
+import { keyOf, type CatalogEntry, type CatalogPartition, type PartitionId } from './metadata/segment-catalog.ts';
+import { RemoteReads } from './remote-reads.ts';
+import { firstStoredOffset, isObsolete, startAfterRetention } from './remote-retention.ts';
+import { SegmentCopier } from './segment-copier.ts';
+import { SegmentRemover } from './segment-remover.ts';
+import { noCounts, StoreStatus, type TopicCounts } from './store-status.ts';
+import { Slots } from './waiting.ts';
+
+export interface TieredStorageOptions extends Omit<TieredContext, 'metadata' | 'coverages' | 'status'> {
+  readonly cluster: Pick<Cluster, 'image' | 'request' | 'brokerEpoch'>;
+  readonly replicas: Pick<Replicas, 'leader' | 'leaders' | 'replica' | 'logs' | 'onLeadership' | 'checkpointLogStarts'>;
+  readonly peersFor: (clientId: string) => Peers;
+  readonly metadataTopic: MetadataTopic;
+}
+
+/** Sizes are those of the partitions that this broker leads. */
+export interface TopicFigures extends TopicCounts {
+  readonly remoteBytes: number;
+  readonly remoteSegments: number;
+  /** Closed segments that are not copied yet. */
+  readonly lagBytes: number;
+  readonly lagSegments: number;
+}
+
+export interface TieredFigures {
+  readonly topics: ReadonlyMap<string, TopicFigures>;
+  /** Undefined while the store works. */
+  readonly failure: StoreFailure | undefined;
+}
+
+const CREATE_TIMEOUT_MS = 30_000;
+/** No partition has this epoch, so the controller refuses an AlterPartition request with it. */
+const NO_PARTITION_EPOCH = -1;
+
+/** Tiered storage on one broker (KIP-405, Kafka's RemoteLogManager): schedules copies and deletions, and serves remote reads. */
+export class TieredStorage {
+  readonly reads: RemoteTier;
+  readonly #options: TieredStorageOptions;
+  readonly #context: TieredContext;
+  readonly #copier: SegmentCopier;
+  readonly #remover: SegmentRemover;
+  readonly #expirySlots: Slots;
+  /** Tasks in progress, by kind and partition. */
+  readonly #tasks = new Map<string, Promise<void>>();
+  /** The leaders that know all segments of their predecessors. */
+  readonly #informed = new WeakSet<PartitionLeader>();
+  #stopTimer = (): void => undefined;
+  #creationProblem: string | undefined;
+  #isClosed = false;
+
+  constructor(options: TieredStorageOptions) {
+    this.#options = options;
+    const metadata = new MetadataLog({
+      ...options,
+      image: () => options.cluster.image(),
+      onChanged: (partitions) => {
+        for (const each of partitions) {
+          const replica = options.replicas.replica(each.topic, each.partition);
+          if (typeof replica !== 'number') this.#markCopied(replica.log);
+        }
+      },
+    });
+    const status = new StoreStatus(options.networkClock, options.logger);
+    const context = (this.#context = { ...options, metadata, coverages: new Coverages(metadata.catalog), status });
+    this.reads = new RemoteReads(context);
+    this.#copier = new SegmentCopier(context);
+    this.#remover = new SegmentRemover(context);
+    this.#expirySlots = new Slots(() => options.config().get('remote.log.manager.expiration.thread.pool.size'));
+  }
+
+  /** Resolves after the first try to create `__remote_log_metadata`, which fails while a cluster has too few brokers. */
+  async start(): Promise<void> {
+    const { clock, config } = this.#options;
+    this.#context.metadata.follow();
+    this.#stopTimer = every(clock, config().get('remote.log.manager.task.interval.ms'), () => void this.#round());
+    await this.#task('create', () => this.#createTopic());
+  }
+
+  /** Must be called after the replicas have applied the change. */
+  follow({ topics }: MetadataDelta): void {
+    const { metadata, status } = this.#context;
+    metadata.follow();
+    if (!metadata.exists) void this.#task('create', () => this.#createTopic());
+    for (const { name } of topics.deleted) status.counts.delete(name);
+    if (topics.deleted.length > 0) void this.#sweepDeletedTopics();
+  }
+
+  /** Copies and deletes what is due now, after the tasks in progress. */
+  async runOnce(): Promise<void> {
+    await Promise.all(this.#tasks.values());
+    await this.#round();
+    // Retention applies to the segments that the round has copied.
+    await Promise.all(this.#leaders().map((leader) => this.#expireTask(leader)));
+  }
+
+  get figures(): TieredFigures {
+    const { coverages, status, metadata } = this.#context;
+    const topics = new Map<string, { -readonly [K in keyof TopicFigures]: TopicFigures[K] }>();
+    const of = (topic: string) => {
+      const sizes = { remoteBytes: 0, remoteSegments: 0, lagBytes: 0, lagSegments: 0 };
+      const figures = topics.get(topic) ?? { ...(status.counts.get(topic) ?? noCounts()), ...sizes };
+      topics.set(topic, figures);
+      return figures;
+    };
+    for (const topic of status.counts.keys()) of(topic);
+    for (const { log } of this.#leaders()) {
+      const figures = of(log.topic);
+      for (const { segment, wasCopied } of metadata.catalog.of(log)?.entries.values() ?? []) {
+        if (!wasCopied) continue;
+        figures.remoteBytes += segment.sizeInBytes;
+        figures.remoteSegments++;
+      }
+      if (log.config.tiering?.isCopying !== true || !metadata.isLoaded(log)) continue;
+      for (const { sizeInBytes } of log.tiers.closedSegments(coverages.copiedEndOf(log))) {
+        figures.lagBytes += sizeInBytes;
+        figures.lagSegments++;
+      }
+    }
+    return { topics, failure: status.failure };
+  }
+
+  /** Does not wait for the store: the next leader completes or removes what an interrupted task leaves. */
+  close(): void {
+    this.#isClosed = true;
+    this.#stopTimer();
+    this.#context.metadata.close();
+    this.#context.remote.close();
+  }
+
+  /** Starts the task unless it is in progress. */
+  #task(key: string, work: () => Promise<void>): Promise<void> {
+    if (this.#isClosed) return Promise.resolve();
+    const task =
+      this.#tasks.get(key) ??
+      work()
+        .catch((error: unknown) => {
+          if (!isLocalFailure(error)) throw error;
+          if (!this.#isClosed) this.#options.logger.warn(`tiered storage cannot use a local segment: ${error.message}`);
+        })
+        .finally(() => this.#tasks.delete(key));
+    this.#tasks.set(key, task);
+    return task;
+  }
+
+  async #createTopic(): Promise<void> {
+    const { cluster, metadataTopic, logger } = this.#options;
+    if (cluster.image().topics.byName(REMOTE_METADATA_TOPIC) !== undefined) return;
+    const request = { topics: [metadataTopic], timeoutMs: CREATE_TIMEOUT_MS, validateOnly: false };
+    const [answer] = (await cluster.request('createTopics', request).catch(unlessUnavailable))?.topics ?? [];
+    const { errorCode = ErrorCode.NONE, errorMessage } = answer ?? {};
+    if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) return;
+    const problem = errorMessage ?? errorName(errorCode);
+    // A new cluster has too few brokers until the last has started.
+    if (this.#leaders().length === 0 || problem === this.#creationProblem) return;
+    this.#creationProblem = problem;
+    logger.warn(`nothing is copied to remote storage, because ${REMOTE_METADATA_TOPIC} cannot be created: ${problem}`);
+  }
+
+  /** The leaders of tiered partitions, and of those that still have remote segments. */
+  #leaders(): PartitionLeader[] {
+    const { catalog } = this.#context.metadata;
+    return [...this.#options.replicas.leaders()].filter(({ log }) => log.config.tiering !== undefined || catalog.of(log) !== undefined);
+  }
+
+  #isLeading(leader: PartitionLeader): boolean {
+    return !this.#isClosed && leader.checkEpoch(-1) === ErrorCode.NONE;
+  }
+
+  /** Tells a log which segments its local retention may delete. */
+  #markCopied(log: PartitionLog): void {
+    if (log.config.tiering === undefined) return;
+    const { metadata, coverages } = this.#context;
+    log.tiers.copiedEndOffset = metadata.isLoaded(log) ? coverages.copiedEndOf(log) : 0;
+  }
+
+  async #round(): Promise<void> {
+    await this.#task('create', () => this.#createTopic());
+    if (this.#isClosed) return;
+    for (const log of this.#options.replicas.logs()) this.#markCopied(log);
+    const tasks = this.#leaders().flatMap((leader) => [
+      this.#task(`copy ${keyOf(leader.log)}`, async () => {
+        if (await this.#isInformed(leader)) await this.#copier.copy(leader, () => this.#isLeading(leader));
+      }),
+      this.#expireTask(leader),
+    ]);
+    await Promise.all([...tasks, this.#sweepDeletedTopics()]);
+  }
+
+  async #isInformed(leader: PartitionLeader): Promise<boolean> {
+    const { metadata } = this.#context;
+    if (this.#informed.has(leader) && metadata.isLoaded(leader.log)) return true;
+    if (!(await metadata.catchUp(leader.log))) return false;
+    this.#informed.add(leader);
+    return true;
+  }
+
+  #expireTask(leader: PartitionLeader): Promise<void> {
+    return this.#task(`expire ${keyOf(leader.log)}`, async () => {
+      if (await this.#isInformed(leader)) await this.#expirySlots.run(() => this.#expire(leader));
+    });
+  }
+
+  async #expire(leader: PartitionLeader): Promise<void> {
+    const { metadata, coverages, clock, logger } = this.#context;
+    const mayAct = (): boolean => this.#isLeading(leader) && metadata.isLoaded(leader.log);
+    const entries = (): CatalogEntry[] => [...(metadata.catalog.of(leader.log)?.entries.values() ?? [])];
+    const wantedStart = ({ log } = leader): number => {
+      if (log.config.tiering === undefined) return log.logStartOffset;
+      const stored = metadata.isComplete ? firstStoredOffset(log, entries()) : 0;
+      return Math.max(stored, startAfterRetention(log, coverages.of(log), clock.now()));
+    };
+    const obsolete = (known: readonly CatalogEntry[], { log } = leader): CatalogEntry[] =>
+      this.#removable(known).filter((entry) => isObsolete(log, coverages.of(log), entry, clock.now()));
+    const known = entries();
+    if (!mayAct() || (wantedStart() <= leader.logStartOffset && obsolete(known).length === 0)) return;
+    // A broker that has lost the partition without knowing it would decide with outdated configs and epochs.
+    if ((await this.#askController(leader.log, leader.leaderEpoch)) !== ErrorCode.INVALID_UPDATE_VERSION || !mayAct()) return;
+    const { log } = leader;
+    const logStartOffset = wantedStart();
+    if (logStartOffset > log.logStartOffset) {
+      log.deleteRecordsBefore(logStartOffset);
+      logger.info('moved the start of a tiered log', { topic: log.topic, partition: log.partition, logStartOffset });
+    }
+    this.#options.replicas.checkpointLogStarts();
+    const removing = this.#remover.remove(obsolete(known));
+    this.#markCopied(log);
+    await removing;
+  }
+
+  #removable(entries: Iterable<CatalogEntry>): CatalogEntry[] {
+    return [...entries].filter(
+      (entry) => entry.state !== 'delete finished' && !this.#copier.isCopying(entry.segment) && this.#remover.isDue(entry),
+    );
+  }
+
+  /** The leader of a metadata partition deletes the segments of deleted topics, also if their replicas were offline. */
+  async #sweepDeletedTopics(): Promise<void> {
+    const { cluster, replicas } = this.#options;
+    const { metadata } = this.#context;
+    const isOwn = (partition: CatalogPartition): boolean =>
+      cluster.image().topics.byId(partition.topicId) === undefined &&
+      metadata.isLoaded(partition) &&
+      typeof replicas.leader(REMOTE_METADATA_TOPIC, metadata.partitionOf(partition)) !== 'number';
+    const sweep = async (partition: CatalogPartition): Promise<void> => {
+      const entries = this.#removable(partition.entries.values());
+      // This broker's metadata may be older than the topic.
+      if (entries.length > 0 && (await this.#askController(partition, 0)) === ErrorCode.UNKNOWN_TOPIC_ID)
+        await this.#remover.remove(entries);
+    };
+    const own = metadata.catalog.partitions().filter(isOwn);
+    await Promise.all(own.map((each) => this.#task(`sweep ${keyOf(each)}`, () => this.#expirySlots.run(() => sweep(each)))));
+  }
+
+  /**
+   * Sends an AlterPartition request that changes nothing. Its error code is UNKNOWN_TOPIC_ID if the topic is deleted, and
+   * INVALID_UPDATE_VERSION if this broker leads the partition in this epoch.
+   */
+  async #askController({ topicId, partition }: PartitionId, leaderEpoch: number): Promise<number | undefined> {
+    const { cluster, nodeId: brokerId } = this.#options;
+    if (this.#isClosed) return undefined;
+    const unchanged = { newIsr: [], newIsrWithEpochs: [], leaderRecoveryState: 0, partitionEpoch: NO_PARTITION_EPOCH };
+    const topics = [{ topicId, partitions: [{ partitionIndex: partition, leaderEpoch, ...unchanged }] }];
+    const response = await cluster.request('alterPartition', { brokerId, brokerEpoch: cluster.brokerEpoch, topics }).catch(unlessUnavailable);
+    return response?.topics?.[0]?.partitions[0]?.errorCode;
+  }
+}
