@@ -36,6 +36,7 @@ const apart = {
   lag: { entry: 'src/metrics/remote-lag.ts', imported: /\/remote-lag\.ts$/ },
   releases: { entry: 'src/server/imitation/releases.ts', imported: /\/releases\.ts$/ },
   share: { entry: 'src/share/index.ts', imported: /\/share\/index\.ts$/ },
+  tiered: { entry: 'src/tiered/index.ts', imported: /\/tiered\/index\.ts$/ },
   'share-groups': { entry: 'src/groups/share/share-kind.ts', imported: /\/share-kind\.ts$/ },
   'streams-groups': { entry: 'src/groups/streams/streams-kind.ts', imported: /\/streams-kind\.ts$/ },
   // Only the ES modules of the AWS SDK let esbuild drop the commands that are not used.

@@ -3,8 +3,11 @@ import type { BrokerAccess } from '../client/index.ts';
 import type { GroupEvent } from '../groups/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
 import type { Connect } from '../network/index.ts';
+import type { ObjectStore } from '../object-store/index.ts';
+import type { RemoteStorageSettings } from '../remote-segments/index.ts';
 import type { Replicas } from '../replication/index.ts';
 import type { ConnectionContext, Interceptor, KeptPorts, OwnRequests } from '../server/index.ts';
+import type { TieredStorage } from '../tiered/index.ts';
 import type { ConsoleAccess } from './console-access.ts';
 import type { RegistryListener } from './schema-registry.ts';
 import type { ListenerPlan } from './settings.ts';
@@ -45,9 +48,11 @@ export interface Broker {
   readonly forConsole: ConsoleAccess;
   /** The partitions on this broker. */
   readonly replicas: Pick<Replicas, 'replica' | 'leader' | 'checkpointLogStarts'>;
+  /** Undefined without remote storage. */
+  readonly tiered: Pick<TieredStorage, 'figures' | 'runOnce'> | undefined;
   /** Gives these group members more time to send heartbeats and to rejoin. */
   postponeTimeouts(memberIds: ReadonlySet<string>, byMs: number): void;
-  /** Runs retention and compaction now. Resolves when they are done. */
+  /** Runs retention, compaction and the tasks of tiered storage now. Resolves when they are done. */
   cleanLogs(): Promise<void>;
   /** Returns the response that a client with this connection context would get. Both frames are without their size. */
   answerFrame(frame: Buffer, client: ConnectionContext): Promise<Buffer>;
@@ -87,4 +92,8 @@ export interface BrokerExtras {
   readonly newClusterId?: string | undefined;
   /** Address of the schema registry. By default there is none. */
   readonly schemaRegistry?: RegistryListener | undefined;
+  /** By default there is no tiered storage. */
+  readonly remoteStorage?: RemoteStorageSettings | undefined;
+  /** Replaces the store of `remoteStorage`. */
+  readonly objectStore?: ObjectStore | undefined;
 }

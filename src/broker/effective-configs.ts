@@ -4,8 +4,9 @@ import type { BrokerConfig, GroupConfig, Properties, TopicConfig } from '../conf
 import { consumerAssignors, groupConfig, readListeners, topicConfig } from '../config/index.ts';
 import type { GroupsConfig } from '../groups/index.ts';
 import type { QuotaWindows } from '../security/index.ts';
-import type { AcceptLimits, ConnectionLimits, MembershipConfig } from '../server/index.ts';
-import type { LogCleanerConfig, LogConfig } from '../storage/index.ts';
+import { isInternalTopic, type AcceptLimits, type ConnectionLimits, type MembershipConfig } from '../server/index.ts';
+import { REMOTE_METADATA_TOPIC } from '../replication/index.ts';
+import type { LogCleanerConfig, LogConfig, TieringConfig } from '../storage/index.ts';
 import { ConfigResourceType, type MetadataImage } from '../metadata/index.ts';
 import type { TransactionsConfig } from '../transactions/index.ts';
 import { COMPRESSION_TYPES, type CompressionType } from '../wire/records/index.ts';
@@ -60,6 +61,33 @@ export function logConfig(broker: BrokerConfig, overrides: Properties): LogConfi
     messageTimestampBeforeMaxMs: topic.get('message.timestamp.before.max.ms'),
     messageTimestampAfterMaxMs: topic.get('message.timestamp.after.max.ms'),
     minInSyncReplicas: topic.get('min.insync.replicas'),
+  };
+}
+
+/** Like `logConfig`, with the settings for tiered storage. */
+export function replicaLogConfig(name: string, broker: BrokerConfig, overrides: Properties): LogConfig {
+  const config = logConfig(broker, overrides);
+  if (!broker.get('remote.log.storage.system.enable') || isInternalTopic(name)) return config;
+  // A segment is deleted when its copy is recorded, so that record must survive a power failure.
+  if (name === REMOTE_METADATA_TOPIC) return { ...config, flushMessages: 1 };
+  const topic = topicConfig(broker, overrides);
+  return topic.get('remote.storage.enable') ? { ...config, tiering: tieringConfig(topic, config) } : config;
+}
+
+const AS_TOTAL_RETENTION = -2;
+const AS_LOCAL_RETENTION = -1;
+
+function tieringConfig(topic: TopicConfig, { retentionMs, retentionBytes, cleanupPolicy }: LogConfig): TieringConfig {
+  const unless = (value: number, special: number, instead: number): number => (value === special ? instead : value);
+  const localRetentionMs = unless(topic.get('local.retention.ms'), AS_TOTAL_RETENTION, retentionMs);
+  const localRetentionBytes = unless(topic.get('local.retention.bytes'), AS_TOTAL_RETENTION, retentionBytes);
+  return {
+    localRetentionMs,
+    localRetentionBytes,
+    // A tiered topic becomes compacted only by a change of the broker's default.
+    isCopying: !topic.get('remote.log.copy.disable') && !cleanupPolicy.compact,
+    copyLagMs: unless(topic.get('remote.copy.lag.ms'), AS_LOCAL_RETENTION, localRetentionMs),
+    copyLagBytes: unless(topic.get('remote.copy.lag.bytes'), AS_LOCAL_RETENTION, localRetentionBytes),
   };
 }
 

@@ -9,7 +9,7 @@ import type { BrokerControls } from './broker.ts';
 import type { BrokerContext } from './context.ts';
 import { Coordinators } from './coordinators.ts';
 import { DirectoryAssignments } from './directory-assignments.ts';
-import { logConfig } from './effective-configs.ts';
+import { replicaLogConfig } from './effective-configs.ts';
 import { LOGGERS } from './loggers.ts';
 import { peersOf } from './peers.ts';
 import { followingSettings, replicationThrottles } from './replication-settings.ts';
@@ -68,7 +68,7 @@ export function openPartitions(
     assign: (assignments) => directoryAssignments.report(assignments),
     moveBytesPerSecond: () => config().get('replica.alter.log.dirs.io.max.bytes.per.second') ?? undefined,
     maxMoves: config().get('num.replica.alter.log.dirs.threads'),
-    logConfig: (topic, image) => logConfig(config(), image.configs.of(ConfigResourceType.topic, topic)),
+    logConfig: (topic, image) => replicaLogConfig(topic, config(), image.configs.of(ConfigResourceType.topic, topic)),
     allowsUncleanElection: (topic, { configs }) =>
       topicConfig(config(), configs.of(ConfigResourceType.topic, topic)).get('unclean.leader.election.enable'),
     following: followingSettings(config, connect, cluster),

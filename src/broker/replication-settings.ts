@@ -24,6 +24,7 @@ export function followingSettings(
       maxBytes: started.get('replica.fetch.response.max.bytes'),
       backoffMs: started.get('replica.fetch.backoff.ms'),
       timeoutMs: started.get('replica.socket.timeout.ms'),
+      skipsCopied: () => config().get('follower.fetch.last.tiered.offset.enable'),
     },
   };
 }

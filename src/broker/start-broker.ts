@@ -24,6 +24,7 @@ import { openPartitions } from './open-partitions.ts';
 import { startSchemaRegistry } from './schema-registry.ts';
 import { openSecurity } from './security.ts';
 import type { ListenerPlan } from './settings.ts';
+import { checkTieredTopics, openTieredStorage } from './tiered.ts';
 
 /**
  * Starts a broker with its controller. Resolves when clients can connect.
@@ -51,7 +52,7 @@ async function start(
   plans: readonly ListenerPlan[],
   environment: Environment,
   shown: MetricsSettings,
-  { newClusterId, schemaRegistry: registryListener, controls, controllerListeners = [] }: BrokerExtras,
+  { newClusterId, schemaRegistry: registryListener, controls, controllerListeners = [], ...ofRemote }: BrokerExtras,
   cleanups: Cleanups,
 ): Promise<Broker> {
   const { clock, random } = environment;
@@ -118,6 +119,7 @@ async function start(
   storage.registeredWith(cluster);
   failWhenReplaced(context, cluster, storage.metadataFailed);
   current.update(cluster.image());
+  checkTieredTopics(context, cluster.image());
 
   const rebalances = new Rebalances(clock, controls?.onGroupEvent);
   const ofPartitions = { ...controls, onGroupEvent: rebalances.add };
@@ -130,6 +132,7 @@ async function start(
     controls: ofPartitions,
   });
   const { replicas, coordinators, producerIds, throttles } = partitions;
+  const tiered = await openTieredStorage(context, { ...ofRemote, fs, cluster, replicas, connect });
   reportFailures(cluster, directories, environment);
   const dynamicListeners = new DynamicListeners(context, {
     listening,
@@ -179,6 +182,7 @@ async function start(
     { staticConfig, clock, random, metrics: metrics.requests, interceptor: controls?.interceptor },
   );
   if (controller === undefined) await storage.unlessFailed(serve());
+  await storage.unlessFailed(tiered?.start());
   await openFixedPorts();
   await dynamicListeners.start();
   const rates = new ConnectionRates(
@@ -266,8 +270,15 @@ async function start(
     access,
     forConsole: consoleAccess(context, { pipeline, listening, security, rebalances }),
     replicas,
+    tiered,
     postponeTimeouts: (memberIds, byMs) => groups.postponeTimeouts(memberIds, byMs),
     async cleanLogs() {
+      if (tiered !== undefined) {
+        // Local retention may roll a segment, which can then be copied and deleted.
+        await tiered.runOnce();
+        directories.enforceRetention(clock.now());
+        await tiered.runOnce();
+      }
       directories.enforceRetention(clock.now());
       cleaner?.start();
       await cleaner?.idle();

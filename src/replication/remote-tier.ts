@@ -1,5 +1,8 @@
 import type { AbortedTransaction, LogPrefix, PartitionLog, TimestampOffset } from '../storage/index.ts';
 
+/** The topic with the metadata of remote segments. */
+export const REMOTE_METADATA_TOPIC = '__remote_log_metadata';
+
 export interface RemoteRead {
   readonly from: number;
   readonly maxBytes: number;

@@ -126,7 +126,10 @@ export class ReplicaMove {
   #plan(): ReadPlan {
     const { future } = this;
     const { log } = this.#replica;
-    if (future.logEndOffset < log.logStartOffset) future.truncateFullyAndStartAt(log.logStartOffset);
+    future.config = log.config;
+    if (log.logStartOffset < log.localStartOffset && future.logEndOffset < log.localStartOffset)
+      future.tiers.startAfter(log.tiers.localPrefix());
+    else if (future.logEndOffset < log.logStartOffset) future.truncateFullyAndStartAt(log.logStartOffset);
     else if (future.logEndOffset > log.logEndOffset) future.truncateTo(log.logEndOffset);
     const plan = log.plan({ from: future.logEndOffset, maxBytes: CHUNK_BYTES, upTo: Infinity, minOneBatch: true });
     if (plan.kind === 'refused')

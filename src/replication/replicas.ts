@@ -14,6 +14,7 @@ import type { PartitionFollower } from './following/follower.ts';
 import type { Following, FollowingOptions } from './following/following.ts';
 import type { LeaderContext } from './in-sync-replicas.ts';
 import { PartitionLeader, type LeaderTraffic } from './leader.ts';
+import type { RemoteTier } from './remote-tier.ts';
 import type { ReplicationThrottles } from './replication-throttle.ts';
 import { BrokerTraffic, TopicTraffic } from './topic-traffic.ts';
 import { ReplicaLogs, type ReplicaLogsOptions } from './replica-logs.ts';
@@ -24,7 +25,7 @@ type HostedReplica = PartitionLeader | PartitionFollower;
 /** Settings for fetching from other brokers. */
 export type FollowingSettings = Omit<
   FollowingOptions,
-  'nodeId' | 'clock' | 'logger' | 'throttle' | 'brokerEpoch' | 'addressOf' | 'checkpointRecovery'
+  'nodeId' | 'clock' | 'logger' | 'throttle' | 'brokerEpoch' | 'addressOf' | 'checkpointRecovery' | 'remoteTier'
 > & {
   /** The address of a broker on the listener between brokers; undefined if it has none. */
   readonly addressOf: (brokerId: number, image: MetadataImage) => Address | undefined;
@@ -46,6 +47,8 @@ export interface ReplicasOptions extends ReplicaLogsOptions, ReplicaMovesOptions
 export class Replicas {
   /** Traffic of all topics. */
   readonly traffic = new BrokerTraffic();
+  /** Set if the broker has remote storage. */
+  remoteTier: RemoteTier | undefined;
   readonly #nodeId: number;
   readonly #directories: LogDirectories;
   readonly #clock: Clock;
@@ -113,6 +116,11 @@ export class Replicas {
     for (const replica of this.#replicas()) if (replica instanceof PartitionLeader) yield replica;
   }
 
+  /** The logs of all leaders and followers. */
+  *logs(): Generator<PartitionLog, void, undefined> {
+    for (const { log } of this.#replicas()) yield log;
+  }
+
   *#replicas(): Generator<HostedReplica, void, undefined> {
     for (const topic of this.#partitions.keys()) yield* this.#replicasOf(topic);
   }
@@ -164,6 +172,7 @@ export class Replicas {
       brokerEpoch: this.#leaderContext.brokerEpoch,
       addressOf: (id) => (this.#image === undefined ? undefined : this.#followingSettings.addressOf(id, this.#image)),
       throttle: this.#throttles.follower,
+      remoteTier: () => this.remoteTier,
       checkpointRecovery: () => this.#directories.checkpointRecoveryPointsLater(),
       clock: this.#clock,
       logger: this.#logger,

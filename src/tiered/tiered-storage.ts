@@ -1,5 +1,5 @@
 import { every } from '../base/index.ts';
-import type { Cluster, MetadataDelta } from '../metadata/index.ts';
+import type { Cluster, MetadataDelta, MetadataImage } from '../metadata/index.ts';
 import type { Peers } from '../network/index.ts';
 import type { StoreFailure } from '../object-store/index.ts';
 import { REMOTE_METADATA_TOPIC, type PartitionLeader, type RemoteTier, type Replicas } from '../replication/index.ts';
@@ -19,7 +19,7 @@ import { noCounts, StoreStatus, type TopicCounts } from './store-status.ts';
 import { Slots } from './waiting.ts';
 
 export interface TieredStorageOptions extends Omit<TieredContext, 'metadata' | 'coverages' | 'status'> {
-  readonly cluster: Pick<Cluster, 'image' | 'request' | 'brokerEpoch'>;
+  readonly cluster: Pick<Cluster, 'image' | 'subscribe' | 'request' | 'brokerEpoch'>;
   readonly replicas: Pick<Replicas, 'leader' | 'leaders' | 'replica' | 'logs' | 'onLeadership' | 'checkpointLogStarts'>;
   readonly peersFor: (clientId: string) => Peers;
   readonly metadataTopic: MetadataTopic;
@@ -56,15 +56,17 @@ export class TieredStorage {
   readonly #tasks = new Map<string, Promise<void>>();
   /** The leaders that know all segments of their predecessors. */
   readonly #informed = new WeakSet<PartitionLeader>();
-  #stopTimer = (): void => undefined;
+  #image: MetadataImage;
+  #stops: (() => void)[] = [];
   #creationProblem: string | undefined;
   #isClosed = false;
 
   constructor(options: TieredStorageOptions) {
     this.#options = options;
+    this.#image = options.cluster.image();
     const metadata = new MetadataLog({
       ...options,
-      image: () => options.cluster.image(),
+      image: () => this.#image,
       onChanged: (partitions) => {
         for (const each of partitions) {
           const replica = options.replicas.replica(each.topic, each.partition);
@@ -82,19 +84,22 @@ export class TieredStorage {
 
   /** Resolves after the first try to create `__remote_log_metadata`, which fails while a cluster has too few brokers. */
   async start(): Promise<void> {
-    const { clock, config } = this.#options;
-    this.#context.metadata.follow();
-    this.#stopTimer = every(clock, config().get('remote.log.manager.task.interval.ms'), () => void this.#round());
+    const { cluster, clock, config } = this.#options;
+    this.#stops = [
+      cluster.subscribe((delta, image) => void this.#follow(delta, image)),
+      every(clock, config().get('remote.log.manager.task.interval.ms'), () => void this.#round()),
+    ];
     await this.#task('create', () => this.#createTopic());
   }
 
-  /** Must be called after the replicas have applied the change. */
-  follow({ topics }: MetadataDelta): void {
+  #follow({ topics }: MetadataDelta, image: MetadataImage): void {
+    this.#image = image;
     const { metadata, status } = this.#context;
     metadata.follow();
-    if (!metadata.exists) void this.#task('create', () => this.#createTopic());
+    // Not during the call of a listener, which the controller of a single node waits for.
+    if (!metadata.exists) this.#options.networkClock.endOfTurn(() => void this.#task('create', () => this.#createTopic()));
     for (const { name } of topics.deleted) status.counts.delete(name);
-    if (topics.deleted.length > 0) void this.#sweepDeletedTopics();
+    if (topics.deleted.length > 0) this.#options.networkClock.endOfTurn(() => void this.#sweepDeletedTopics());
   }
 
   /** Copies and deletes what is due now, after the tasks in progress. */
@@ -134,7 +139,7 @@ export class TieredStorage {
   /** Does not wait for the store: the next leader completes or removes what an interrupted task leaves. */
   close(): void {
     this.#isClosed = true;
-    this.#stopTimer();
+    for (const stop of this.#stops) stop();
     this.#context.metadata.close();
     this.#context.remote.close();
   }
@@ -156,7 +161,7 @@ export class TieredStorage {
 
   async #createTopic(): Promise<void> {
     const { cluster, metadataTopic, logger } = this.#options;
-    if (cluster.image().topics.byName(REMOTE_METADATA_TOPIC) !== undefined) return;
+    if (this.#image.topics.byName(REMOTE_METADATA_TOPIC) !== undefined) return;
     const request = { topics: [metadataTopic], timeoutMs: CREATE_TIMEOUT_MS, validateOnly: false };
     const [answer] = (await cluster.request('createTopics', request).catch(unlessUnavailable))?.topics ?? [];
     const { errorCode = ErrorCode.NONE, errorMessage } = answer ?? {};
@@ -247,10 +252,10 @@ export class TieredStorage {
 
   /** The leader of a metadata partition deletes the segments of deleted topics, also if their replicas were offline. */
   async #sweepDeletedTopics(): Promise<void> {
-    const { cluster, replicas } = this.#options;
+    const { replicas } = this.#options;
     const { metadata } = this.#context;
     const isOwn = (partition: CatalogPartition): boolean =>
-      cluster.image().topics.byId(partition.topicId) === undefined &&
+      this.#image.topics.byId(partition.topicId) === undefined &&
       metadata.isLoaded(partition) &&
       typeof replicas.leader(REMOTE_METADATA_TOPIC, metadata.partitionOf(partition)) !== 'number';
     const sweep = async (partition: CatalogPartition): Promise<void> => {

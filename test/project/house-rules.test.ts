@@ -29,6 +29,7 @@ const LAYERS: Readonly<Record<string, number>> = {
   client: 5,
   registry: 6,
   share: 6,
+  tiered: 6,
   serde: 7,
   server: 7,
   metrics: 7,

@@ -1,6 +1,6 @@
 import { assert, type Clock } from '../../base/index.ts';
 import { NO_LEADER, type Partition } from '../../metadata/index.ts';
-import type { EpochEnd, PartitionLog, ReadPlan, ReadRefused } from '../../storage/index.ts';
+import type { EpochEnd, LogPrefix, PartitionLog, ReadPlan, ReadRefused } from '../../storage/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { batchAt } from '../../wire/records/index.ts';
 import type { LeaderTraffic } from '../leader.ts';
@@ -241,6 +241,11 @@ export class PartitionFollower implements Replica {
   /** Deletes all records and continues at `offset`, the start of the leader's log. */
   restartAt(offset: number): void {
     this.#truncate(() => this.log.truncateFullyAndStartAt(offset));
+  }
+
+  /** Deletes all records and continues after those that the leader has only in remote storage. */
+  startAfter(prefix: LogPrefix): void {
+    this.#truncate(() => this.log.tiers.startAfter(prefix));
   }
 
   #truncate(truncate: () => void): void {

@@ -6,8 +6,8 @@ import type { PartitionFollower } from './follower.ts';
 
 type ListedPartition = Input<typeof ListOffsetsRequest>['topics'][number]['partitions'][number];
 
-const LATEST = -1;
-const EARLIEST = -2;
+/** The special timestamps of ListOffsets. */
+export const TIMESTAMPS = { latest: -1, earliest: -2, earliestLocal: -4, earliestPendingUpload: -6 } as const;
 
 export interface LeaderOffsetsOptions {
   readonly client: NodeClient;
@@ -29,7 +29,7 @@ export async function followFromLeaderOffsets(
   const { logger } = options;
   const failed = new Map<PartitionFollower, number>();
   const shorter: PartitionFollower[] = [];
-  await forEachOffset(followers, LATEST, options, failed, (follower, leaderEndOffset) => {
+  await forEachOffset(followers, TIMESTAMPS.latest, options, failed, (follower, leaderEndOffset) => {
     const { topic, partition, logEndOffset } = follower.log;
     if (leaderEndOffset >= logEndOffset) return void shorter.push(follower);
     logger.warn("truncating a log that is longer than its leader's", {
@@ -40,7 +40,7 @@ export async function followFromLeaderOffsets(
     });
     follower.truncateTo(leaderEndOffset);
   });
-  await forEachOffset(shorter, EARLIEST, options, failed, (follower, leaderStartOffset) => {
+  await forEachOffset(shorter, TIMESTAMPS.earliest, options, failed, (follower, leaderStartOffset) => {
     const { topic, partition, logEndOffset } = follower.log;
     if (leaderStartOffset <= logEndOffset) return;
     const fields = { topic, partition, logEndOffset, leaderStartOffset };
@@ -50,10 +50,10 @@ export async function followFromLeaderOffsets(
   return failed;
 }
 
-/** Requests the leader's latest or earliest offsets, and calls `use` for each follower that has not changed since the request. */
-async function forEachOffset(
+/** Requests the leader's offsets for a special timestamp, and calls `use` for each follower that has not changed since the request. */
+export async function forEachOffset(
   followers: readonly PartitionFollower[],
-  timestamp: typeof LATEST | typeof EARLIEST,
+  timestamp: number,
   { client, nodeId, timeoutMs }: LeaderOffsetsOptions,
   failed: Map<PartitionFollower, number>,
   use: (follower: PartitionFollower, offset: number) => void,

@@ -3,10 +3,12 @@ import { NodeUnavailableError, type NodeClient } from '../../network/index.ts';
 import { ErrorCode, errorName, type Input } from '../../wire/index.ts';
 import { Fetch, type FetchRequest, type FetchResponse } from '../../wire/messages/index.ts';
 import type { ResponseBuffer } from './response-buffer.ts';
+import type { RemoteTier } from '../remote-tier.ts';
 import type { ReplicationThrottle } from '../replication-throttle.ts';
 import type { PartitionFollower } from './follower.ts';
 import { LeaderSession, sessionKey, type SessionRequest } from './leader-session.ts';
 import { followFromLeaderOffsets } from './leader-offsets.ts';
+import { findRemoteStarts, type FoundStart } from './remote-start.ts';
 
 /** The `replica.fetch.*` configs. */
 export interface FetcherConfig {
@@ -17,6 +19,8 @@ export interface FetcherConfig {
   readonly backoffMs: number;
   /** `replica.socket.timeout.ms` */
   readonly timeoutMs: number;
+  /** `follower.fetch.last.tiered.offset.enable` */
+  readonly skipsCopied?: () => boolean;
 }
 
 export interface ReplicaFetcherOptions {
@@ -29,6 +33,7 @@ export interface ReplicaFetcherOptions {
   readonly buffer: ResponseBuffer;
   readonly config: FetcherConfig;
   readonly throttle: ReplicationThrottle;
+  readonly remoteTier?: () => RemoteTier | undefined;
   /**
    * Writes the recovery points after truncations. Otherwise, new records below an old recovery point would count as synced after
    * a crash.
@@ -63,6 +68,8 @@ const SESSION_ERRORS: ReadonlySet<number> = new Set([
 interface Handled {
   readonly appended: PartitionFollower[];
   readonly outOfRange: PartitionFollower[];
+  /** Followers whose next records the leader has only in remote storage. */
+  readonly behindLocal: PartitionFollower[];
   /** Followers that must wait for `replica.fetch.backoff.ms`, by error code. */
   readonly failed: Map<number, PartitionFollower[]>;
   hasTruncated: boolean;
@@ -192,6 +199,7 @@ export class ReplicaFetcher {
     const handled: Handled = {
       appended: [],
       outOfRange: [],
+      behindLocal: [],
       failed: new Map(),
       hasTruncated: false,
       isPartlyUnused: false,
@@ -207,6 +215,7 @@ export class ReplicaFetcher {
         for (const [follower, errorCode] of failed) this.#failed(follower, errorCode, handled);
         this.#delayFailed(handled);
       }
+      if (handled.behindLocal.length > 0) await this.#startFromRemote(handled.behindLocal);
     } finally {
       // Only in a new session does the leader send the high watermark of an unused response again.
       if (handled.hasTruncated || handled.isPartlyUnused) this.#session.restart();
@@ -214,6 +223,37 @@ export class ReplicaFetcher {
       if (handled.hasTruncated) await checkpointRecovery();
     }
     this.#options.buffer.release({ isIdle: handled.appended.length === 0 });
+  }
+
+  /** The other partitions do not wait for remote storage: these followers pause until it has answered. */
+  async #startFromRemote(followers: readonly PartitionFollower[]): Promise<void> {
+    const { client, nodeId, logger, config, remoteTier } = this.#options;
+    const tier = remoteTier?.();
+    const options = { client, nodeId, logger, timeoutMs: config.timeoutMs, skipsCopied: config.skipsCopied?.() === true };
+    const found = tier === undefined ? [] : await findRemoteStarts(followers, tier, options);
+    const starts = new Map(found.map((each) => [each.follower, each]));
+    for (const follower of followers) {
+      if (!this.#session.has(follower)) continue;
+      this.#session.remove(follower);
+      this.#delayed.add(follower);
+      const start = starts.get(follower);
+      if (start === undefined) this.#delay([follower], ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE);
+      else void this.#startAfter(start);
+    }
+  }
+
+  async #startAfter({ follower, position, start, logStartOffset }: FoundStart): Promise<void> {
+    const { logger, checkpointRecovery } = this.#options;
+    const prefix = await start.load();
+    if (this.#isClosed || !this.#delayed.has(follower)) return;
+    if (prefix === undefined || !follower.isAt(position) || follower.log.config.tiering === undefined)
+      return this.#delay([follower], ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE);
+    const { topic, partition } = follower.log;
+    logger.info('starting a follower after the records in remote storage', { topic, partition, offset: prefix.offset });
+    follower.startAfter({ ...prefix, logStartOffset });
+    await checkpointRecovery();
+    if (this.#delayed.delete(follower)) this.#session.add(follower);
+    this.#wake();
   }
 
   *#handlePartitions(responses: FetchResponse['responses'], handled: Handled): Generator<void, void, undefined> {
@@ -266,12 +306,14 @@ export class ReplicaFetcher {
     else this.#failed(follower, appended.errorCode, handled);
   }
 
-  #failed(follower: PartitionFollower, errorCode: number, { outOfRange, failed }: Handled): void {
+  #failed(follower: PartitionFollower, errorCode: number, { outOfRange, behindLocal, failed }: Handled): void {
     // The follower was removed before the leader answered ListOffsets.
     if (!this.#session.has(follower)) return;
     switch (errorCode) {
       case ErrorCode.OFFSET_OUT_OF_RANGE:
         return void outOfRange.push(follower);
+      case ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE:
+        return void behindLocal.push(follower);
       case ErrorCode.FENCED_LEADER_EPOCH:
         // The leader has newer metadata. The follower is added again when they arrive here.
         return this.#session.remove(follower);

@@ -106,6 +106,15 @@ function partitionAnswer(
     lastStableOffset,
     logStartOffset,
   };
+  if (outcome.kind === 'moved')
+    return { ...offsets, errorCode: ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE, abortedTransactions: null, records: NO_RECORDS };
+  if (outcome.kind === 'remote')
+    return outcome.tier.read(replica.log, outcome.read).then((read) => {
+      if (typeof read === 'number') return errorAnswer({ kind: 'error', target, errorCode: read }, context.version);
+      const { records, endOffset, aborted } = read;
+      if (records.length > 0) replica.wasRead(records.length, endOffset - target.fetchOffset);
+      return { ...offsets, abortedTransactions: outcome.read.needsAborted ? aborted : null, records };
+    });
   if (outcome.kind !== 'records')
     return {
       ...offsets,

@@ -3,6 +3,8 @@ import type { MetadataImage } from '../../metadata/index.ts';
 import {
   PartitionLeader,
   type PlanRequest,
+  type RemoteRead,
+  type RemoteTier,
   type Replica,
   type Replicas,
   type ReplicationThrottle,
@@ -51,7 +53,16 @@ export type Outcome =
       readonly target: FetchTarget;
       readonly replica: Replica;
       readonly plan: ReadPlan;
-    };
+    }
+  | {
+      /** The records are only in remote storage. */
+      readonly kind: 'remote';
+      readonly target: FetchTarget;
+      readonly replica: Replica;
+      readonly tier: RemoteTier;
+      readonly read: RemoteRead;
+    }
+  | { readonly kind: 'moved'; readonly target: FetchTarget; readonly replica: Replica };
 
 /** A Fetch request with its session and limits. */
 export interface Query {
@@ -72,7 +83,7 @@ export interface Query {
 }
 
 export interface FetchServices {
-  readonly replicas: Pick<Replicas, 'replica' | 'topicName'>;
+  readonly replicas: Pick<Replicas, 'replica' | 'topicName'> & Partial<Pick<Replicas, 'remoteTier'>>;
   readonly sessions: FetchSessions;
   readonly clock: Clock;
   readonly nodeId: number;
@@ -142,6 +153,9 @@ export function planAll(query: Query, isFirst = false): Outcome[] {
         left = Math.max(0, left - sizeInBytes);
         minOneBatch = false;
       } else if (markIdle(target, outcome.replica, query)) continue;
+    } else if (outcome.kind === 'remote') {
+      left -= outcome.read.maxBytes;
+      minOneBatch = false;
     }
     outcomes.push(outcome);
   }
@@ -176,13 +190,33 @@ function planOne(query: Query, target: FetchTarget, left: number, minOneBatch: b
   const maxBytes = isHeld ? 0 : Math.min(target.maxBytes, left);
   const from = follower === undefined ? replica.log.skipCleared(target.fetchOffset) : target.fetchOffset;
   const plan = replica.plan({ from, maxBytes, isolation, minOneBatch: minOneBatch && !isHeld });
-  if (plan.kind === 'refused') return error(plan.errorCode);
+  if (plan.kind === 'refused')
+    return plan.errorCode === ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE
+      ? planRemote(query, target, replica, { from, maxBytes, minOneBatch })
+      : error(plan.errorCode);
   if (maxBytes < 0 && target.fetchOffset < replica.endFor(isolation)) return error(ErrorCode.UNKNOWN_SERVER_ERROR);
   if (isFirst && follower !== undefined && leader !== undefined) {
     const refusal = updatePosition(follower, leader, target);
     if (refusal !== ErrorCode.NONE) return error(refusal);
   }
   return { kind: 'records', target, replica, plan };
+}
+
+/** Consumers get the records from remote storage; followers start after them (KIP-405). */
+function planRemote(
+  { follower, services, isolation }: Query,
+  target: FetchTarget,
+  replica: Replica,
+  range: Pick<RemoteRead, 'from' | 'maxBytes' | 'minOneBatch'>,
+): Outcome {
+  const tier = services.replicas.remoteTier;
+  if (follower !== undefined || tier === undefined) return { kind: 'moved', target, replica };
+  const upTo = replica.endFor(isolation);
+  if (range.maxBytes <= 0 || range.from >= upTo || !tier.acceptsReads) {
+    const plan = { kind: 'plan', sizeInBytes: 0, endOffset: range.from, truncations: 0, parts: [] } as const;
+    return { kind: 'records', target, replica, plan };
+  }
+  return { kind: 'remote', target, replica, tier, read: { ...range, upTo, needsAborted: isolation === 'read committed' } };
 }
 
 /** Followers need ClusterAction, consumers Read on the topic. An unknown id has no topic. */

@@ -8,6 +8,7 @@
  *   v16 node endpoints (KIP-951); v17 directory ids (KIP-853); v18 the follower's high watermark.
  * - Followers fetch like consumers, up to the log end; each request updates their position at the leader (`follower-fetch.ts`).
  * - v11 has the client's rack: the leader can name a closer replica to read from, and followers serve consumers (KIP-392).
+ * - Records below the local start offset come from remote storage; a follower gets OFFSET_MOVED_TO_TIERED_STORAGE (KIP-405).
  * - The first partition with data returns at least one batch, even above the size limits (KIP-74).
  */
 import { PartitionLeader, type Replica } from '../../replication/index.ts';

@@ -5,13 +5,15 @@
  *   KIP-734), -4 earliest on local disk (v8, KIP-405), -5 latest in tiered storage (v9, KIP-1005), -6 earliest pending upload
  *   (v11, KIP-1023); the last two return -1 without tiered storage. A value newer than the version is UNSUPPORTED_VERSION.
  * - A timestamp returns the first record at or after it; offset and timestamp are -1 if there is none.
+ *   The search includes remote storage, within the request's timeout (v10, KIP-1075); -3 does not, as in Apache Kafka.
  * - Followers (by replica id) get the log end instead of the high watermark. Consumers get OFFSET_NOT_AVAILABLE, before v5
  *   LEADER_NOT_AVAILABLE, until a new leader knows the high watermark of its predecessor (KIP-207).
  * - v4 carries leader epochs (KIP-320). Unlike in Apache Kafka, the latest offset of a partition without a leader comes with the
  *   epoch of its last record, by which brokers find the most complete replica. Only replica id -2 gets an answer there.
  */
-import { PartitionLeader, type PlanRequest, type Replica, type Replicas } from '../../replication/index.ts';
+import { PartitionLeader, type PlanRequest, type RemoteTier, type Replicas } from '../../replication/index.ts';
 import { FileError } from '../../base/index.ts';
+import type { PartitionLog } from '../../storage/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { ListOffsets } from '../../wire/messages/index.ts';
 import { isolationOf } from '../isolation.ts';
@@ -58,7 +60,7 @@ const found = (offset: number, leaderEpoch: number, timestamp = -1): Answer => (
 const nothing = failed(ErrorCode.NONE);
 
 export function listOffsets(services: { readonly replicas: Replicas }): Route {
-  return route(ListOffsets, {}, async ({ isolationLevel, topics, replicaId }, { version }) => {
+  return route(ListOffsets, {}, async ({ isolationLevel, topics, replicaId, timeoutMs }, { version }) => {
     const given = isolationOf(isolationLevel);
     const isolation = replicaId === CONSUMER ? given : given && 'log end';
     const seen = new Set<string>();
@@ -86,6 +88,7 @@ export function listOffsets(services: { readonly replicas: Replicas }): Route {
               isolation,
               version,
               needsLeader: replicaId !== DEBUGGING_CONSUMER,
+              timeoutMs: timeoutMs > 0 ? timeoutMs : undefined,
             });
         of.set(partitionIndex, version < FIRST_WITH_LEADER_EPOCH ? { ...answer, leaderEpoch: NO_EPOCH } : answer);
       }
@@ -108,6 +111,8 @@ interface Wanted {
   readonly isolation: PlanRequest['isolation'] | undefined;
   readonly version: number;
   readonly needsLeader: boolean;
+  /** For a search in remote storage; undefined for the broker's default. */
+  readonly timeoutMs: number | undefined;
 }
 
 async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
@@ -127,7 +132,12 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
           version < FIRST_WITH_OFFSET_NOT_AVAILABLE ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.OFFSET_NOT_AVAILABLE,
         );
   const { log } = replica;
-  if (timestamp === EARLIEST || timestamp === EARLIEST_LOCAL) return found(log.logStartOffset, epochAtStart(replica));
+  const at = (offset: number): Answer => (offset < 0 ? nothing : found(offset, log.epochOf(offset)));
+  if (timestamp === EARLIEST) return at(log.logStartOffset);
+  if (timestamp === EARLIEST_LOCAL) return at(log.localStartOffset);
+  const tier = log.config.tiering && replicas.remoteTier;
+  if (tier !== undefined && timestamp === LATEST_TIERED) return at(tier.lastCopiedOffset(log));
+  if (tier !== undefined && timestamp === EARLIEST_PENDING_UPLOAD) return at(firstUncopiedOffset(log, tier));
   if (timestamp === LATEST) {
     const end = replica.endFor(isolation);
     const epoch =
@@ -136,7 +146,10 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
   }
   if (timestamp < 0 && timestamp !== MAX_TIMESTAMP) return nothing;
   try {
-    const record = await (timestamp === MAX_TIMESTAMP ? log.maxTimestampOffset() : log.offsetForTimestamp(timestamp));
+    const record = await (timestamp === MAX_TIMESTAMP
+      ? log.maxTimestampOffset()
+      : (tier?.offsetForTimestamp(log, timestamp, wanted.timeoutMs) ?? log.offsetForTimestamp(timestamp)));
+    if (typeof record === 'number') return failed(record);
     if (record === undefined || record.offset >= replica.endFor(isolation)) return notVisible;
     return found(record.offset, record.leaderEpoch, record.timestampMs);
   } catch (error) {
@@ -146,7 +159,8 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
   }
 }
 
-/** The leader epoch of the first record; unknown for an empty log. */
-function epochAtStart({ log }: Replica): number {
-  return log.epochOf(log.logStartOffset);
+/** -1 if the log has remote records that are not known yet (UnifiedLog.fetchEarliestPendingUploadOffset). */
+function firstUncopiedOffset(log: PartitionLog, tier: RemoteTier): number {
+  const last = tier.lastCopiedOffset(log);
+  return last === -1 && log.logStartOffset < log.localStartOffset ? -1 : Math.max(last + 1, log.logStartOffset);
 }

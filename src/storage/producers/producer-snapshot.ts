@@ -62,3 +62,5 @@ export function decodeProducerSnapshot(bytes: Buffer): ProducerEntry[] | string 
   }
   return entries;
 }
+
+export const isProducerSnapshot = (bytes: Buffer): boolean => typeof decodeProducerSnapshot(bytes) !== 'string';

@@ -1,5 +1,5 @@
 import { partitionOfKey } from '../../client/index.ts';
-import type { BrokerConfig } from '../../config/index.ts';
+import type { BrokerConfig, ConfigProblem } from '../../config/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../../replication/index.ts';
 import type { CreateTopicsRequest } from '../../wire/messages/index.ts';
 
@@ -9,15 +9,15 @@ export type MetadataTopic = CreateTopicsRequest['topics'][number];
  * The settings of `__remote_log_metadata` (Kafka's TopicBasedRemoteLogMetadataManagerConfig), or what is wrong with them. Its
  * default replication factor is that of `__consumer_offsets`, so that a single node can create it.
  */
-export function metadataTopicOf(config: BrokerConfig): MetadataTopic | { readonly name: string; readonly problem: string } {
+export function metadataTopicOf(config: BrokerConfig): MetadataTopic | ConfigProblem {
   const prefix = `${config.get('remote.log.metadata.manager.impl.prefix') ?? ''}remote.log.metadata.topic.`;
-  let invalid: { name: string; problem: string } | undefined;
+  let invalid: ConfigProblem | undefined;
   const setting = (suffix: string, lowest: number, byDefault: number): number => {
     const name = prefix + suffix;
     const text = config.layers.find(({ properties }) => properties.has(name))?.properties.get(name);
     if (text === undefined) return byDefault;
     if (!/^-?\d+$/.test(text.trim()) || Number(text) < lowest)
-      invalid ??= { name, problem: `${name} must be a whole number of at least ${lowest}, not "${text}"` };
+      invalid ??= { name, message: `${name} must be a whole number of at least ${lowest}, not "${text}"` };
     return Number(text);
   };
   const numPartitions = setting('num.partitions', 1, 50);
