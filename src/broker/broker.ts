@@ -1,10 +1,10 @@
 import type { Clock, FileSystem, Logger, LoggerLevel, Random } from '../base/index.ts';
 import type { BrokerAccess } from '../client/index.ts';
+import type { RemoteStorageSettings } from '../config/index.ts';
 import type { GroupEvent } from '../groups/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
 import type { Connect } from '../network/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
-import type { RemoteStorageSettings } from '../remote-segments/index.ts';
 import type { Replicas } from '../replication/index.ts';
 import type { ConnectionContext, Interceptor, KeptPorts, OwnRequests } from '../server/index.ts';
 import type { TieredStorage } from '../tiered/index.ts';

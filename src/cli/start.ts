@@ -162,6 +162,7 @@ async function startWithContents(
     newClusterId: settings.clusterId,
     schemaRegistry: settings.schemaRegistry,
     controllerListeners: settings.controllerListeners,
+    remoteStorage: settings.remoteStorage,
   });
   if (contents !== undefined) await fillBroker(broker, contents);
   const cluster = { settings, brokers: [broker], registryPort: broker.schemaRegistryPort, local: () => [broker] };

@@ -8,4 +8,10 @@ export type { IsolationLevel, PlanRequest, Replica } from './replica.ts';
 export { Replicas, type FollowingSettings, type LeadershipListener } from './replicas.ts';
 export { ReplicationThrottle, ReplicationThrottles } from './replication-throttle.ts';
 export type { BrokerTraffic, TopicTraffic } from './topic-traffic.ts';
-export { REMOTE_METADATA_TOPIC, type RemoteRead, type RemoteRecords, type RemoteStart, type RemoteTier } from './remote-tier.ts';
+export {
+  REMOTE_METADATA_TOPIC,
+  type RemoteRead,
+  type RemoteRecords,
+  type RemoteStart,
+  type RemoteTier,
+} from './remote-tier.ts';

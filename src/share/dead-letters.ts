@@ -1,6 +1,7 @@
 /** Writes rejected and undeliverable records to the dead-letter topic of their group (KIP-1191, ShareGroupDLQStateManager). */
 import type { Clock, Logger } from '../base/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
+import type { RemoteTier } from '../replication/index.ts';
 import type { PartitionLog } from '../storage/index.ts';
 import { ErrorCode, errorName, isRetriable } from '../wire/index.ts';
 import {
@@ -27,6 +28,7 @@ export interface DeadLetterRules {
 }
 
 export interface DeadLettersOptions {
+  readonly remoteTier: () => RemoteTier | undefined;
   readonly image: () => MetadataImage;
   readonly settingsOf: (groupId: string) => GroupSettings;
   readonly rulesOf: (topic: string) => DeadLetterRules;
@@ -106,7 +108,7 @@ async function topicProblem({ image, rulesOf, createTopic }: DeadLettersOptions,
 
 /** One record for each offset. It has no key and value if the original is gone or cannot be read. */
 async function* lettersOf(
-  { clock, logger }: DeadLettersOptions,
+  { clock, logger, remoteTier }: DeadLettersOptions,
   { key, leader: { log } }: LedPartition,
   ranges: readonly DeadRange[],
   copiesRecords: boolean,
@@ -117,7 +119,7 @@ async function* lettersOf(
     for (let offset = firstOffset; offset <= lastOffset; offset++) {
       if (copiesRecords && (offset < readFrom || offset >= readUpTo) && offset >= log.logStartOffset) {
         readFrom = offset;
-        [originals, readUpTo] = await readRecords(log, offset).catch((error: unknown) => {
+        [originals, readUpTo] = await readRecords(log, offset, remoteTier()).catch((error: unknown) => {
           logger.warn('records could not be copied to the dead-letter topic', { topic: log.topic, offset, error });
           return [new Map<number, Record>(), lastOffset + 1] as const;
         });
@@ -136,14 +138,29 @@ async function* lettersOf(
   }
 }
 
-/** Some records from `from` on by offset, and the offset after them. */
-async function readRecords(log: PartitionLog, from: number): Promise<readonly [Map<number, Record>, number]> {
-  const plan = log.plan({ from, maxBytes: READ_BYTES, upTo: log.highWatermark, minOneBatch: true });
+async function readBatches(log: PartitionLog, from: number, tier: RemoteTier | undefined): Promise<Buffer> {
+  const request = { from, maxBytes: READ_BYTES, upTo: log.highWatermark, minOneBatch: true };
+  if (tier !== undefined && from < log.localStartOffset) {
+    const read = await tier.read(log, { ...request, needsAborted: false });
+    if (typeof read === 'number') throw new Error(errorName(read));
+    if (read.records.length === 0) throw new Error('remote storage did not answer in time');
+    return read.records;
+  }
+  const plan = log.plan(request);
   if (plan.kind === 'refused') throw new Error(errorName(plan.errorCode));
+  return log.readLater(plan);
+}
+
+/** Some records from `from` on by offset, and the offset after them. */
+async function readRecords(
+  log: PartitionLog,
+  from: number,
+  tier: RemoteTier | undefined,
+): Promise<readonly [Map<number, Record>, number]> {
   const records = new Map<number, Record>();
   let next = from + 1;
   let bytes = 0;
-  for (const batch of scanBatches(await log.readLater(plan)).batches) {
+  for (const batch of scanBatches(await readBatches(log, from, tier)).batches) {
     await prepareCompression(batch.compressionType);
     for (const record of batch.isControl ? [] : recordsOf(batch, { maxBytes: MAX_DECOMPRESSED_BYTES })) {
       records.set(record.offset, record);

@@ -35,7 +35,7 @@ export interface ShareOptions {
   readonly nodeId: number;
   readonly settings: ShareSettings;
   readonly image: () => MetadataImage;
-  readonly replicas: Pick<Replicas, 'leader'>;
+  readonly replicas: Pick<Replicas, 'leader' | 'remoteTier'>;
   readonly stateTopic: StateTopic;
   /** Resolves when this broker knows the topic, or its creation has failed. */
   readonly createTopic: (name: string, configs?: Readonly<Record<string, string>>) => Promise<unknown>;
@@ -101,12 +101,14 @@ export class Share {
       rulesOf: settings.deadLetterRulesOf,
       createTopic: (name: string) => createTopic(name, DEAD_LETTER_CONFIGS),
       counts: this.#deadLetterCounts,
+      remoteTier: () => replicas.remoteTier,
     };
     const partitions = new LedPartitions(replicas, {
       persister: states,
       settingsOf,
       writeDeadLetters: (source, ranges) => writeDeadLetters(deadLetters, source, ranges),
       buffers: options.buffers,
+      remoteTier: () => replicas.remoteTier,
       counts: this.#counts,
       clock,
     });

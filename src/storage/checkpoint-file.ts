@@ -121,7 +121,9 @@ function parseEpochs(path: string, lines: readonly string[]): EpochStart[] {
 
 /** The epochs in Kafka's format without a checksum, for remote storage. */
 export const encodeEpochs = (epochs: readonly EpochStart[]): Buffer =>
-  Buffer.from([VERSION, epochs.length, ...epochs.map(({ epoch, startOffset }) => `${epoch} ${startOffset}`), ''].join('\n'));
+  Buffer.from(
+    [VERSION, epochs.length, ...epochs.map(({ epoch, startOffset }) => `${epoch} ${startOffset}`), ''].join('\n'),
+  );
 
 /** The reverse of `encodeEpochs`; undefined if the bytes are invalid. */
 export function decodeEpochs(bytes: Buffer): EpochStart[] | undefined {

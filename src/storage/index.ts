@@ -1,5 +1,11 @@
 export { withChecksum, withoutChecksum } from './segments/blank-checksum.ts';
-export { defaultLogConfig, defaultTiering, type LogCompressionType, type LogConfig, type TieringConfig } from './segments/log-config.ts';
+export {
+  defaultLogConfig,
+  defaultTiering,
+  type LogCompressionType,
+  type LogConfig,
+  type TieringConfig,
+} from './segments/log-config.ts';
 export { canMove, parsePartitionDirectoryName, strayDirectoryName } from './segments/file-names.ts';
 export { DuplicateLogError, LogDirectories, type DescribedDirectory } from './directories/log-directories.ts';
 export {

@@ -141,7 +141,9 @@ export class LogState {
 
   get localStartOffset(): number {
     const { logStartOffset } = this;
-    return this.config.tiering === undefined ? logStartOffset : Math.max(logStartOffset, this.segments.first.baseOffset);
+    return this.config.tiering === undefined
+      ? logStartOffset
+      : Math.max(logStartOffset, this.segments.first.baseOffset);
   }
 
   /** The state that read plans are based on. */

@@ -22,14 +22,21 @@ export function segmentsPastRetention(log: RetainedLog, segments: readonly Segme
     (_, nextBaseOffset) => nextBaseOffset !== undefined && nextBaseOffset <= logStartOffset,
   );
   if (!config.cleanupPolicy.delete || config.tiering?.isCopying === true) return below;
-  return Math.max(below, countTooOld(log, segments, now, config.retentionMs), countTooMany(log, segments, config.retentionBytes));
+  return Math.max(
+    below,
+    countTooOld(log, segments, now, config.retentionMs),
+    countTooMany(log, segments, config.retentionBytes),
+  );
 }
 
 /** Number of the oldest segments beyond `local.retention.ms` or `local.retention.bytes`, whether they are copied or not. */
 export function segmentsPastLocalRetention(log: RetainedLog, segments: readonly Segment[], now: number): number {
   const { tiering } = log.config;
   if (tiering?.isCopying !== true) return 0;
-  return Math.max(countTooOld(log, segments, now, tiering.localRetentionMs), countTooMany(log, segments, tiering.localRetentionBytes));
+  return Math.max(
+    countTooOld(log, segments, now, tiering.localRetentionMs),
+    countTooMany(log, segments, tiering.localRetentionBytes),
+  );
 }
 
 /** The new log start offset if retention deletes several segments; undefined if it deletes one or none. */

@@ -36,7 +36,8 @@ export function quotaOf(work: 'copy' | 'fetch', { config, networkClock }: Tiered
     sampleMs: config().get(`remote.log.manager.${work}.quota.window.size.seconds`) * 1000,
   });
   return {
-    excessMs: () => rate.excessMs(config().get(`remote.log.manager.${work}.max.bytes.per.second`), networkClock.elapsed()),
+    excessMs: () =>
+      rate.excessMs(config().get(`remote.log.manager.${work}.max.bytes.per.second`), networkClock.elapsed()),
     add: (bytes) => rate.add(bytes, networkClock.elapsed()),
   };
 }

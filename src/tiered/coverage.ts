@@ -57,7 +57,8 @@ export class Coverage {
   }
 
   *segmentsFrom(offset: number): Generator<RemoteSegment, void, undefined> {
-    for (let index = this.indexAt(offset); index < this.spans.length; index++) yield (this.spans[index] as Span).segment;
+    for (let index = this.indexAt(offset); index < this.spans.length; index++)
+      yield (this.spans[index] as Span).segment;
   }
 }
 

@@ -34,12 +34,16 @@ export class RemoteReads implements RemoteTier {
   }
 
   get acceptsReads(): boolean {
-    return this.#quota.excessMs() === 0 && this.#slots.waiting < this.#context.config().get('remote.log.reader.max.pending.tasks');
+    return (
+      this.#quota.excessMs() === 0 &&
+      this.#slots.waiting < this.#context.config().get('remote.log.reader.max.pending.tasks')
+    );
   }
 
   async read(log: PartitionLog, request: RemoteRead): Promise<RemoteRecords | number> {
     const { metadata, networkClock, config } = this.#context;
-    if (!metadata.isLoaded(log)) return pause(networkClock, FAILURE_DELAY_MS).then(() => ErrorCode.REPLICA_NOT_AVAILABLE);
+    if (!metadata.isLoaded(log))
+      return pause(networkClock, FAILURE_DELAY_MS).then(() => ErrorCode.REPLICA_NOT_AVAILABLE);
     const { from, maxBytes, minOneBatch, needsAborted } = request;
     const upTo = Math.min(request.upTo, log.localStartOffset);
     const key = [keyOf(log), from, upTo, maxBytes, minOneBatch, needsAborted].join();
@@ -105,7 +109,8 @@ export class RemoteReads implements RemoteTier {
     } catch (error) {
       if (!(error instanceof SegmentFailure)) throw error;
       const { status, remote, metadata } = this.#context;
-      if (metadata.catalog.of(log)?.entries.get(segment.id)?.state === 'copy finished') status.failed('fetch', segment, error.failure);
+      if (metadata.catalog.of(log)?.entries.get(segment.id)?.state === 'copy finished')
+        status.failed('fetch', segment, error.failure);
       if (error.failure.kind === 'damaged') remote.forget(segment);
       throw error;
     }
@@ -125,10 +130,16 @@ export class RemoteReads implements RemoteTier {
     if (from < log.logStartOffset || from < (coverages.of(log).spans[0]?.from ?? log.localStartOffset))
       return ErrorCode.OFFSET_OUT_OF_RANGE;
     // Compaction, before the topic was tiered, may have removed the rest of a segment.
-    for (let offset = from; ; ) {
+    for (let offset = from; ;) {
       const span = this.#spanFrom(log, offset);
       const next = span?.from ?? log.localStartOffset;
-      if (next > offset) logger.warn('skipping offsets that neither tier has', { topic: log.topic, partition: log.partition, from: offset, to: next });
+      if (next > offset)
+        logger.warn('skipping offsets that neither tier has', {
+          topic: log.topic,
+          partition: log.partition,
+          from: offset,
+          to: next,
+        });
       if (span === undefined) return this.#readLocal(log, { ...request, from: Math.max(next, offset) });
       const { segment, to } = span;
       const following = (): Iterable<RemoteSegment> => coverages.of(log).segmentsFrom(to);

@@ -29,7 +29,8 @@ export function startAfterRetention(log: PartitionLog, { spans }: Coverage, now:
 export function firstStoredOffset(log: PartitionLog, entries: Iterable<CatalogEntry>): number {
   let first = log.localStartOffset;
   for (const { segment, state } of entries)
-    if (state === 'copy finished' && segment.endOffset >= log.logStartOffset) first = Math.min(first, segment.startOffset);
+    if (state === 'copy finished' && segment.endOffset >= log.logStartOffset)
+      first = Math.min(first, segment.startOffset);
   return Math.max(first, log.logStartOffset);
 }
 

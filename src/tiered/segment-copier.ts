@@ -53,7 +53,10 @@ export class SegmentCopier {
     const segments = log.tiers.closedSegments(coverages.copiedEndOf(log));
     // Otherwise a power failure could take records from the log that remote storage keeps.
     if (segments.length > 0) await log.tiers.syncClosed();
-    let bytesAfter = log.segmentSizes.reduce((sum, [base, bytes]) => (base >= (segments[0]?.baseOffset ?? 0) ? sum + bytes : sum), 0);
+    let bytesAfter = log.segmentSizes.reduce(
+      (sum, [base, bytes]) => (base >= (segments[0]?.baseOffset ?? 0) ? sum + bytes : sum),
+      0,
+    );
     for (const local of segments) {
       bytesAfter -= local.sizeInBytes;
       if (!isWanted() || local.nextOffset > log.lastStableOffset) return;
@@ -81,7 +84,9 @@ export class SegmentCopier {
       attempt.isUploaded ||= await this.#upload(leader.log, local, segment, indexes, goesOn);
       if (attempt.isUploaded) {
         const finished = { kind: 'update', segment, state: 'copy finished', customMetadata: null } as const;
-        const isRecorded = await metadata.append(metadataPartition, [{ ...finished, brokerId, eventTimestampMs: clock.now() }]);
+        const isRecorded = await metadata.append(metadataPartition, [
+          { ...finished, brokerId, eventTimestampMs: clock.now() },
+        ]);
         if (!isRecorded) return this.#notRecorded(segment);
       }
       const state = entry()?.state;
@@ -169,7 +174,7 @@ export class SegmentCopier {
         for (let waitMs = this.#quota.excessMs(); waitMs > 0 && goesOn(); waitMs = this.#quota.excessMs())
           await pause(this.#context.networkClock, Math.min(waitMs, MAX_QUOTA_WAIT_MS));
         this.#quota.add(target.length);
-        for (let filled = 0; filled < target.length; ) {
+        for (let filled = 0; filled < target.length;) {
           const next = verified.length > 0 ? verified : (await scan.next(SCAN_BYTES))?.bytes;
           if (next === undefined || !goesOn()) throw new Cancelled();
           const copied = next.copy(target, filled);

@@ -45,10 +45,14 @@ export class SegmentReader {
   ): Promise<ScannedBatches | undefined> {
     const read = this.#bytesOf(segment, following);
     const cursor = this.#cursors.get(`${segment.id}/${from}`);
-    const scan = cursor === undefined ? await this.#seek(segment, read, from) : new BatchScan(segment, read, cursor, from);
+    const scan =
+      cursor === undefined ? await this.#seek(segment, read, from) : new BatchScan(segment, read, cursor, from);
     const found = await scan?.next(maxBytes);
     if (found === undefined) return undefined;
-    this.#cursors.set(`${segment.id}/${(found.batches.at(-1) as RecordBatch).nextOffset}`, found.position + found.bytes.length);
+    this.#cursors.set(
+      `${segment.id}/${(found.batches.at(-1) as RecordBatch).nextOffset}`,
+      found.position + found.bytes.length,
+    );
     const [oldest = ''] = this.#cursors.keys();
     if (this.#cursors.size > MAX_CURSORS) this.#cursors.delete(oldest);
     return found;
@@ -59,7 +63,11 @@ export class SegmentReader {
     const times = TimeIndex.from(segment.startOffset, valueOf(await this.#remote.index(segment, 'timestamp')));
     const earlier = times?.countBelow(timestampMs, to) ?? 0;
     const start = Math.max(from, times !== undefined && earlier > 0 ? times.offsetAt(earlier - 1) : from);
-    const scan = await this.#seek(segment, this.#bytesOf(segment, () => []), start);
+    const scan = await this.#seek(
+      segment,
+      this.#bytesOf(segment, () => []),
+      start,
+    );
     for (let found = await scan?.next(SEARCH_BYTES); found !== undefined; found = await scan?.next(SEARCH_BYTES)) {
       for (const batch of found.batches) {
         if (batch.baseOffset >= to) return undefined;

@@ -66,9 +66,14 @@ export class SegmentRemover {
 
   async #record(metadataPartition: number, entries: readonly CatalogEntry[], state: SegmentState): Promise<boolean> {
     const { metadata, nodeId: brokerId, clock } = this.#context;
-    const events = entries.map(
-      ({ segment, customMetadata }): SegmentUpdate => ({ kind: 'update', segment, state, brokerId, eventTimestampMs: clock.now(), customMetadata }),
-    );
+    const events = entries.map(({ segment, customMetadata }): SegmentUpdate => ({
+      kind: 'update',
+      segment,
+      state,
+      brokerId,
+      eventTimestampMs: clock.now(),
+      customMetadata,
+    }));
     return events.length === 0 || (await metadata.append(metadataPartition, events));
   }
 }

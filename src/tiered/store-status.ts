@@ -56,7 +56,9 @@ export class StoreStatus {
     const isKnown = [...this.#failing.values()].some((each) => each.failure.kind === failure.kind);
     this.#failing.set(work, { failure, atMs: this.#clock.elapsed() });
     if (!isKnown)
-      this.#logger.warn(`remote storage fails: ${failure.message}; records stay on the local disk until they are copied`);
+      this.#logger.warn(
+        `remote storage fails: ${failure.message}; records stay on the local disk until they are copied`,
+      );
   }
 
   /** A failure of one segment, not of the store. */

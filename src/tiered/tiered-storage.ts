@@ -97,7 +97,8 @@ export class TieredStorage {
     const { metadata, status } = this.#context;
     metadata.follow();
     // Not during the call of a listener, which the controller of a single node waits for.
-    if (!metadata.exists) this.#options.networkClock.endOfTurn(() => void this.#task('create', () => this.#createTopic()));
+    if (!metadata.exists)
+      this.#options.networkClock.endOfTurn(() => void this.#task('create', () => this.#createTopic()));
     for (const { name } of topics.deleted) status.counts.delete(name);
     if (topics.deleted.length > 0) this.#options.networkClock.endOfTurn(() => void this.#sweepDeletedTopics());
   }
@@ -176,7 +177,9 @@ export class TieredStorage {
   /** The leaders of tiered partitions, and of those that still have remote segments. */
   #leaders(): PartitionLeader[] {
     const { catalog } = this.#context.metadata;
-    return [...this.#options.replicas.leaders()].filter(({ log }) => log.config.tiering !== undefined || catalog.of(log) !== undefined);
+    return [...this.#options.replicas.leaders()].filter(
+      ({ log }) => log.config.tiering !== undefined || catalog.of(log) !== undefined,
+    );
   }
 
   #isLeading(leader: PartitionLeader): boolean {
@@ -231,7 +234,8 @@ export class TieredStorage {
     const known = entries();
     if (!mayAct() || (wantedStart() <= leader.logStartOffset && obsolete(known).length === 0)) return;
     // A broker that has lost the partition without knowing it would decide with outdated configs and epochs.
-    if ((await this.#askController(leader.log, leader.leaderEpoch)) !== ErrorCode.INVALID_UPDATE_VERSION || !mayAct()) return;
+    if ((await this.#askController(leader.log, leader.leaderEpoch)) !== ErrorCode.INVALID_UPDATE_VERSION || !mayAct())
+      return;
     const { log } = leader;
     const logStartOffset = wantedStart();
     if (logStartOffset > log.logStartOffset) {
@@ -246,7 +250,8 @@ export class TieredStorage {
 
   #removable(entries: Iterable<CatalogEntry>): CatalogEntry[] {
     return [...entries].filter(
-      (entry) => entry.state !== 'delete finished' && !this.#copier.isCopying(entry.segment) && this.#remover.isDue(entry),
+      (entry) =>
+        entry.state !== 'delete finished' && !this.#copier.isCopying(entry.segment) && this.#remover.isDue(entry),
     );
   }
 
@@ -265,7 +270,9 @@ export class TieredStorage {
         await this.#remover.remove(entries);
     };
     const own = metadata.catalog.partitions().filter(isOwn);
-    await Promise.all(own.map((each) => this.#task(`sweep ${keyOf(each)}`, () => this.#expirySlots.run(() => sweep(each)))));
+    await Promise.all(
+      own.map((each) => this.#task(`sweep ${keyOf(each)}`, () => this.#expirySlots.run(() => sweep(each)))),
+    );
   }
 
   /**
@@ -277,7 +284,9 @@ export class TieredStorage {
     if (this.#isClosed) return undefined;
     const unchanged = { newIsr: [], newIsrWithEpochs: [], leaderRecoveryState: 0, partitionEpoch: NO_PARTITION_EPOCH };
     const topics = [{ topicId, partitions: [{ partitionIndex: partition, leaderEpoch, ...unchanged }] }];
-    const response = await cluster.request('alterPartition', { brokerId, brokerEpoch: cluster.brokerEpoch, topics }).catch(unlessUnavailable);
+    const response = await cluster
+      .request('alterPartition', { brokerId, brokerEpoch: cluster.brokerEpoch, topics })
+      .catch(unlessUnavailable);
     return response?.topics?.[0]?.partitions[0]?.errorCode;
   }
 }

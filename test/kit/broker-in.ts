@@ -1,5 +1,6 @@
 import { MemoryFileSystem, silentLogger, systemRandom } from '../../src/base/index.ts';
 import { readNodeSettings, startBroker, type Broker, type Environment } from '../../src/broker/index.ts';
+import type { ObjectStore } from '../../src/object-store/index.ts';
 
 export interface RunningBroker {
   readonly broker: Broker;
@@ -10,9 +11,10 @@ export interface RunningBroker {
 export async function startBrokerIn(
   environment: Partial<Environment> & Pick<Environment, 'clock'>,
   configs: Readonly<Record<string, string>> = {},
+  objectStore?: ObjectStore,
 ): Promise<RunningBroker> {
   const given = { listeners: 'PLAINTEXT://127.0.0.1:0', 'log.dirs': '/data', ...configs };
-  const { config, listeners, controllerListeners, metrics, schemaRegistry } = readNodeSettings(
+  const { config, listeners, controllerListeners, metrics, schemaRegistry, remoteStorage } = readNodeSettings(
     new Map(Object.entries(given)),
     {
       wildcardHost: 'localhost',
@@ -22,6 +24,8 @@ export async function startBrokerIn(
   const broker = await startBroker(config, listeners, { ...rest, fs, random, logger }, metrics, {
     controllerListeners,
     schemaRegistry,
+    remoteStorage,
+    objectStore,
   });
   return { broker, port: broker.addresses[0]?.port ?? 0 };
 }

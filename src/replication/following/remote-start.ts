@@ -25,7 +25,10 @@ export async function findRemoteStarts(
   options: LeaderOffsetsOptions & { readonly skipsCopied: boolean },
 ): Promise<FoundStart[]> {
   const positions = new Map(followers.map((follower) => [follower, follower.position]));
-  const offsetsAt = async (timestamp: number, of: readonly PartitionFollower[]): Promise<Map<PartitionFollower, number>> => {
+  const offsetsAt = async (
+    timestamp: number,
+    of: readonly PartitionFollower[],
+  ): Promise<Map<PartitionFollower, number>> => {
     const offsets = new Map<PartitionFollower, number>();
     await forEachOffset(of, timestamp, options, new Map(), (follower, offset) => offsets.set(follower, offset));
     return offsets;

@@ -229,7 +229,13 @@ export class ReplicaFetcher {
   async #startFromRemote(followers: readonly PartitionFollower[]): Promise<void> {
     const { client, nodeId, logger, config, remoteTier } = this.#options;
     const tier = remoteTier?.();
-    const options = { client, nodeId, logger, timeoutMs: config.timeoutMs, skipsCopied: config.skipsCopied?.() === true };
+    const options = {
+      client,
+      nodeId,
+      logger,
+      timeoutMs: config.timeoutMs,
+      skipsCopied: config.skipsCopied?.() === true,
+    };
     const found = tier === undefined ? [] : await findRemoteStarts(followers, tier, options);
     const starts = new Map(found.map((each) => [each.follower, each]));
     for (const follower of followers) {

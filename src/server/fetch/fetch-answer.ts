@@ -107,7 +107,12 @@ function partitionAnswer(
     logStartOffset,
   };
   if (outcome.kind === 'moved')
-    return { ...offsets, errorCode: ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE, abortedTransactions: null, records: NO_RECORDS };
+    return {
+      ...offsets,
+      errorCode: ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE,
+      abortedTransactions: null,
+      records: NO_RECORDS,
+    };
   if (outcome.kind === 'remote')
     return outcome.tier.read(replica.log, outcome.read).then((read) => {
       if (typeof read === 'number') return errorAnswer({ kind: 'error', target, errorCode: read }, context.version);

@@ -216,7 +216,13 @@ function planRemote(
     const plan = { kind: 'plan', sizeInBytes: 0, endOffset: range.from, truncations: 0, parts: [] } as const;
     return { kind: 'records', target, replica, plan };
   }
-  return { kind: 'remote', target, replica, tier, read: { ...range, upTo, needsAborted: isolation === 'read committed' } };
+  return {
+    kind: 'remote',
+    target,
+    replica,
+    tier,
+    read: { ...range, upTo, needsAborted: isolation === 'read committed' },
+  };
 }
 
 /** Followers need ClusterAction, consumers Read on the topic. An unknown id has no topic. */

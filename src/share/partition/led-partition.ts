@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/index.ts';
-import type { PartitionLeader } from '../../replication/index.ts';
+import type { PartitionLeader, RemoteRecords, RemoteTier } from '../../replication/index.ts';
 import { isInPageCache } from '../../storage/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { storageErrorCode } from '../expected-errors.ts';
@@ -24,6 +24,7 @@ export interface LedPartitionServices {
   readonly settingsOf: (groupId: string) => GroupSettings;
   readonly writeDeadLetters: (source: LedPartition, ranges: readonly DeadRange[]) => Promise<boolean>;
   readonly buffers: Buffers;
+  readonly remoteTier: () => RemoteTier | undefined;
   readonly counts: RecordCounts;
   readonly clock: Clock;
 }
@@ -63,8 +64,10 @@ export class LedPartition {
   readonly #waiters = new Set<() => void>();
   #isWakeScheduled = false;
   #isReading = false;
-  /** The result of a read from disk, for the next request. */
-  #readAhead: { readonly from: number; readonly records: Buffer | number } | undefined;
+  /** The result of a read from disk or remote storage, for the next request. */
+  #readAhead:
+    | { readonly from: number; readonly records: Buffer | number; readonly aborted?: RemoteRecords['aborted'] }
+    | undefined;
 
   /**
    * @param earlierWrites the writes of an earlier instance, which must be in the state that this one loads
@@ -124,10 +127,12 @@ export class LedPartition {
     const { isolation } = this.#settings();
     const from = state.nextOffset;
     const range = { ...limit, from, lastWantedOffset: state.lastWantedOffset(demand), isolation };
+    const remote = this.#readAhead?.from === from ? this.#readAhead.aborted : undefined;
     const records = this.#read(range, limit.maxReadAheadBytes);
     if (typeof records === 'number') return records;
     const batches = batchesIn(records, range);
-    const aborted = isolation === 'read committed' ? abortedBatches(leader.log, batches) : [];
+    const source = remote === undefined ? leader.log : { abortedTransactions: () => [...remote] };
+    const aborted = isolation === 'read committed' ? abortedBatches(source, batches) : [];
     const acquiredRecords = batches.length === 0 ? [] : state.acquire(demand, { from, batches, aborted });
     if (acquiredRecords.length === 0) {
       this.#services.buffers.recycle(records);
@@ -195,7 +200,10 @@ export class LedPartition {
       return leader.isHighWatermarkStale ? failure(ErrorCode.OFFSET_NOT_AVAILABLE) : leader.highWatermark;
     const { highWatermark } = leader;
     try {
-      const found = await leader.log.offsetForTimestamp(this.#services.clock.now() - reset.beforeNowMs);
+      const timestampMs = this.#services.clock.now() - reset.beforeNowMs;
+      const found = await (this.#services.remoteTier()?.offsetForTimestamp(leader.log, timestampMs) ??
+        leader.log.offsetForTimestamp(timestampMs));
+      if (typeof found === 'number') return failure(found);
       return Math.min(found?.offset ?? highWatermark, highWatermark);
     } catch (error) {
       return failure(storageErrorCode(error));
@@ -206,8 +214,11 @@ export class LedPartition {
     const { log } = this.leader;
     const ahead = this.#readAhead;
     this.#readAhead = undefined;
-    if (ahead?.from === range.from) return ahead.records;
+    // Only remote storage knows the aborted transactions of records that have left the local disk since their read.
+    const isUsable = range.from >= log.localStartOffset || ahead?.aborted !== undefined;
+    if (ahead?.from === range.from && isUsable) return ahead.records;
     const later = { ...range, maxBytes: Math.min(range.maxBytes, maxReadAheadBytes) };
+    if (range.from < log.localStartOffset) return this.#readRemote(later);
     const preparation = log.planPreparation(range.from, range.maxBytes);
     if (preparation !== undefined) return this.#readLater(later, preparation);
     const plan = planRead(this.leader, range);
@@ -242,6 +253,20 @@ export class LedPartition {
         this.#readAhead = { from: range.from, records };
         this.#wakeLater();
       });
+    return NO_DELIVERY.records;
+  }
+
+  #readRemote({ from, maxBytes, isolation }: ReadRange): Buffer {
+    const { leader } = this;
+    const tier = this.#services.remoteTier();
+    if (tier?.acceptsReads !== true) return NO_DELIVERY.records;
+    this.#isReading = true;
+    const request = { from, maxBytes, upTo: leader.endFor(isolation), minOneBatch: true, needsAborted: true };
+    void tier.read(leader.log, request).then((read) => {
+      this.#isReading = false;
+      this.#readAhead = typeof read === 'number' ? { from, records: read, aborted: [] } : { from, ...read };
+      this.#wakeLater();
+    });
     return NO_DELIVERY.records;
   }
 

@@ -49,7 +49,10 @@ export function batchesIn(records: Buffer, { from, maxBytes, minOneBatch }: Read
 }
 
 /** The batches that belong to aborted transactions. */
-export function abortedBatches(log: PartitionLog, batches: readonly ReadBatch[]): ReadBatch[] {
+export function abortedBatches(
+  log: Pick<PartitionLog, 'abortedTransactions'>,
+  batches: readonly ReadBatch[],
+): ReadBatch[] {
   const transactional = batches.filter(({ transactionProducerId }) => transactionProducerId >= 0);
   const [first, last] = [transactional[0], transactional.at(-1)];
   if (first === undefined || last === undefined) return [];

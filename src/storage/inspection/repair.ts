@@ -127,7 +127,11 @@ function recoverPartition(directory: string, damaged: ReadonlySet<string>, optio
     directory,
     // As in a compacted log, a gap between two segments is no reason to delete the later ones. As in a tiered log, the
     // leader epochs before the first segment are kept.
-    config: { ...defaultLogConfig, cleanupPolicy: { ...defaultLogConfig.cleanupPolicy, compact: true }, tiering: defaultTiering },
+    config: {
+      ...defaultLogConfig,
+      cleanupPolicy: { ...defaultLogConfig.cleanupPolicy, compact: true },
+      tiering: defaultTiering,
+    },
     producerIdExpirationMs: Number.MAX_SAFE_INTEGER,
     cleanShutdown: false,
     recoveryPoint: 0,

@@ -157,7 +157,7 @@ export class BrokerNode {
 
   #open(process: NodeProcess): Promise<Broker> {
     const { kit, hooks, network } = this.#options;
-    const { config, listeners, metrics, schemaRegistry } = this.#settings;
+    const { config, listeners, metrics, schemaRegistry, remoteStorage } = this.#settings;
     if (this.disk.memory !== undefined) this.disk.memory.fault = hooks.diskFaultOf(this.nodeId);
     const environment = {
       fs: this.disk.files,
@@ -171,6 +171,7 @@ export class BrokerNode {
       // The brokers of a cluster get the id from the controller.
       newClusterId: network === undefined ? kit.newClusterId : undefined,
       schemaRegistry,
+      remoteStorage,
       controls: {
         interceptor: process.gate(hooks.interceptorOf(this.nodeId)),
         onGroupEvent: hooks.onGroupEvent,

@@ -67,16 +67,33 @@ export class MetadataLeaders {
     if (topicId === undefined) return undefined;
     const topicData = [{ name: TOPIC, topicId, partitionData: [{ index, records }] }];
     const response = await this.#otherLeader(index)
-      ?.send(Produce, { transactionalId: null, acks: ALL_REPLICAS, timeoutMs: REQUEST_TIMEOUT_MS / 2, topicData }, OPTIONS)
+      ?.send(
+        Produce,
+        { transactionalId: null, acks: ALL_REPLICAS, timeoutMs: REQUEST_TIMEOUT_MS / 2, topicData },
+        OPTIONS,
+      )
       .catch(unlessUnavailable);
     const answer = response?.responses[0]?.partitionResponses[0];
     return answer?.errorCode === ErrorCode.NONE ? answer.baseOffset : undefined;
   }
 
   /** Waits for events of the partitions that another broker leads. @param offsets by partition */
-  async fetch(leaderId: number, topicId: string, offsets: ReadonlyMap<number, number>): Promise<FetchedMetadata[] | undefined> {
-    const partitions = [...offsets].map(([partition, fetchOffset]) => ({ partition, fetchOffset, partitionMaxBytes: FETCH_BYTES }));
-    const request = { maxWaitMs: FETCH_WAIT_MS, minBytes: 1, maxBytes: 4 * FETCH_BYTES, topics: [{ topic: TOPIC, topicId, partitions }] };
+  async fetch(
+    leaderId: number,
+    topicId: string,
+    offsets: ReadonlyMap<number, number>,
+  ): Promise<FetchedMetadata[] | undefined> {
+    const partitions = [...offsets].map(([partition, fetchOffset]) => ({
+      partition,
+      fetchOffset,
+      partitionMaxBytes: FETCH_BYTES,
+    }));
+    const request = {
+      maxWaitMs: FETCH_WAIT_MS,
+      minBytes: 1,
+      maxBytes: 4 * FETCH_BYTES,
+      topics: [{ topic: TOPIC, topicId, partitions }],
+    };
     const response = await this.#fetches.to(leaderId)?.send(Fetch, request, OPTIONS).catch(unlessUnavailable);
     return response?.responses[0]?.partitions.map(({ partitionIndex, errorCode, records }) => ({
       partition: partitionIndex,

@@ -2,7 +2,14 @@ import type { Clock, Logger } from '../../base/index.ts';
 import { NO_LEADER } from '../../metadata/index.ts';
 import { REMOTE_METADATA_TOPIC as TOPIC, type PartitionLeader, type Replicas } from '../../replication/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
-import { batchesOf, buildBatch, MAX_DECOMPRESSED_BYTES, prepareCompression, recordsOf, type RecordBatch } from '../../wire/records/index.ts';
+import {
+  batchesOf,
+  buildBatch,
+  MAX_DECOMPRESSED_BYTES,
+  prepareCompression,
+  recordsOf,
+  type RecordBatch,
+} from '../../wire/records/index.ts';
 import { isLocalFailure } from '../failures.ts';
 import { pause, within } from '../waiting.ts';
 import { FETCH_BYTES, MetadataLeaders, REQUEST_TIMEOUT_MS, type MetadataLeadersOptions } from './metadata-leaders.ts';
@@ -132,7 +139,8 @@ export class MetadataLog {
   }
 
   async #load(position: Position): Promise<void> {
-    while (this.#isCurrent(position) && !(await this.#catchUp(position))) await pause(this.#options.networkClock, RETRY_MS);
+    while (this.#isCurrent(position) && !(await this.#catchUp(position)))
+      await pause(this.#options.networkClock, RETRY_MS);
   }
 
   async #catchUp(position: Position): Promise<boolean> {
@@ -213,8 +221,10 @@ export class MetadataLog {
     const { index, offset } = position;
     const [start, end] = await Promise.all([this.#leaders.offset(index, 'start'), this.#leaders.offset(index, 'end')]);
     // The error may have come from a former leader.
-    if (start === undefined || end === undefined || !this.#isCurrent(position) || (offset >= start && offset <= end)) return false;
-    if (offset > 0) this.#options.logger.warn(`reading ${TOPIC} again, because it has lost records`, { partition: index, offset });
+    if (start === undefined || end === undefined || !this.#isCurrent(position) || (offset >= start && offset <= end))
+      return false;
+    if (offset > 0)
+      this.#options.logger.warn(`reading ${TOPIC} again, because it has lost records`, { partition: index, offset });
     this.#startAt(index, start);
     this.#forget(index);
     for (const waiter of position.waiters) waiter();
@@ -241,7 +251,8 @@ export class MetadataLog {
     if (batch.isControl) return [];
     return [...recordsOf(batch, { maxBytes: MAX_DECOMPRESSED_BYTES })].flatMap(({ value, offset }) => {
       const event = value === null ? undefined : decodeEvent(value);
-      if (event === undefined) this.#options.logger.warn(`ignoring an unknown record in ${TOPIC}`, { partition, offset });
+      if (event === undefined)
+        this.#options.logger.warn(`ignoring an unknown record in ${TOPIC}`, { partition, offset });
       return event ?? [];
     });
   }

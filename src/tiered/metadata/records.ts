@@ -48,27 +48,35 @@ const FRAME_BYTES = 3;
 const segmentId = () =>
   struct({ topicIdPartition: struct({ name: string(), id: uuid(), partition: int32() }), id: uuid() });
 
-const AddedRecord = message('RemoteLogSegmentMetadataRecord', { apiKey: ADDED, versions: [0, 0], flexibleSince: 0 }, () => ({
-  remoteLogSegmentId: segmentId(),
-  startOffset: int64(),
-  endOffset: int64(),
-  brokerId: int32(),
-  maxTimestampMs: int64(),
-  eventTimestampMs: int64(),
-  segmentLeaderEpochs: array({ leaderEpoch: int32(), offset: int64() }),
-  segmentSizeInBytes: int32(),
-  customMetadata: bytes().nullable(),
-  remoteLogSegmentState: int8(),
-  txnIndexEmpty: bool().tagged(0),
-}));
+const AddedRecord = message(
+  'RemoteLogSegmentMetadataRecord',
+  { apiKey: ADDED, versions: [0, 0], flexibleSince: 0 },
+  () => ({
+    remoteLogSegmentId: segmentId(),
+    startOffset: int64(),
+    endOffset: int64(),
+    brokerId: int32(),
+    maxTimestampMs: int64(),
+    eventTimestampMs: int64(),
+    segmentLeaderEpochs: array({ leaderEpoch: int32(), offset: int64() }),
+    segmentSizeInBytes: int32(),
+    customMetadata: bytes().nullable(),
+    remoteLogSegmentState: int8(),
+    txnIndexEmpty: bool().tagged(0),
+  }),
+);
 
-const UpdateRecord = message('RemoteLogSegmentMetadataUpdateRecord', { apiKey: UPDATE, versions: [0, 0], flexibleSince: 0 }, () => ({
-  remoteLogSegmentId: segmentId(),
-  brokerId: int32(),
-  eventTimestampMs: int64(),
-  customMetadata: bytes().nullable(),
-  remoteLogSegmentState: int8(),
-}));
+const UpdateRecord = message(
+  'RemoteLogSegmentMetadataUpdateRecord',
+  { apiKey: UPDATE, versions: [0, 0], flexibleSince: 0 },
+  () => ({
+    remoteLogSegmentId: segmentId(),
+    brokerId: int32(),
+    eventTimestampMs: int64(),
+    customMetadata: bytes().nullable(),
+    remoteLogSegmentState: int8(),
+  }),
+);
 
 /** The value of the event's record. Its key is null. */
 export function encodeEvent(event: SegmentEvent): Buffer {
@@ -84,7 +92,10 @@ export function encodeEvent(event: SegmentEvent): Buffer {
   const body = encodeMessage(AddedRecord, 0, {
     ...segment,
     ...common,
-    segmentLeaderEpochs: segment.leaderEpochs.map(({ epoch, startOffset }) => ({ leaderEpoch: epoch, offset: startOffset })),
+    segmentLeaderEpochs: segment.leaderEpochs.map(({ epoch, startOffset }) => ({
+      leaderEpoch: epoch,
+      offset: startOffset,
+    })),
     segmentSizeInBytes: segment.sizeInBytes,
     txnIndexEmpty: segment.isTransactionIndexEmpty,
   });

@@ -58,7 +58,13 @@ export class SegmentCatalog {
     if (event.kind === 'added') {
       if (known !== undefined || state === 'delete finished') return;
       const { topic, topicId, partition, id, eventTimestampMs: changedMs } = event.segment;
-      const of = this.of(segment) ?? { topic, topicId, partition, entries: new Map<string, CatalogEntry>(), version: 0 };
+      const of = this.of(segment) ?? {
+        topic,
+        topicId,
+        partition,
+        entries: new Map<string, CatalogEntry>(),
+        version: 0,
+      };
       this.#partitions.set(keyOf(of), of);
       const flags = { wasCopied: state === 'copy finished', isCondemned: false };
       of.entries.set(id, { segment: event.segment, metadataPartition, state, changedMs, customMetadata, ...flags });
@@ -80,7 +86,8 @@ export class SegmentCatalog {
   /** Forgets the events of one metadata partition, which are then read again. */
   forget(metadataPartition: number): void {
     for (const { entries } of this.#partitions.values())
-      for (const entry of entries.values()) if (entry.metadataPartition === metadataPartition) this.#changed(entry, true);
+      for (const entry of entries.values())
+        if (entry.metadataPartition === metadataPartition) this.#changed(entry, true);
   }
 
   #changed({ segment }: CatalogEntry, isGone: boolean): void {

@@ -8,8 +8,10 @@ import {
   type Controller,
 } from '../../../src/broker/index.ts';
 import { directoryOf, isOnline, type MetadataImage, type Partition } from '../../../src/metadata/index.ts';
+import { MemoryStore } from '../../../src/object-store/index.ts';
 import { SimulatedNetwork } from './network.ts';
 import { Process } from './process.ts';
+import { storeFor } from './remote-store.ts';
 import { serve } from './serve.ts';
 import { SimulatedTime } from './time.ts';
 
@@ -64,6 +66,8 @@ export async function simulate(
 /** Three brokers and their controller in one process, with simulated time, network and disks. The seed determines all events. */
 export class SimulatedCluster {
   readonly time = new SimulatedTime();
+  /** Used if the configs set `ottla.remote.storage`. */
+  readonly store = new MemoryStore(this.time.clock);
   readonly random: SeededRandom;
   readonly network: SimulatedNetwork;
   readonly controller: Machine;
@@ -138,14 +142,17 @@ export class SimulatedCluster {
       'log.dirs': isBroker ? DISKS.join() : DISKS[0],
       ...this.#options.configs,
     };
-    const { config, listeners, controllerListeners } = readNodeSettings(new Map(Object.entries(given)), {
+    const { config, listeners, controllerListeners, remoteStorage } = readNodeSettings(new Map(Object.entries(given)), {
       wildcardHost: host,
     });
     const process = new Process(host, this.time.clock);
     const connect = this.network.connectFrom(process);
     const environment = { fs, clock: process.clock, connect, random: this.random, logger: this.#loggerOf(process) };
     const node = await (isBroker
-      ? startBroker(config, listeners, environment)
+      ? startBroker(config, listeners, environment, undefined, {
+          remoteStorage,
+          objectStore: storeFor(process, this.store),
+        })
       : startController(config, controllerListeners, environment));
     machine.running = { process, node };
     machine.failure = undefined;

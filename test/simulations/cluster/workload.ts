@@ -21,13 +21,13 @@ export class Workload {
     this.#producers = (['idempotent', 'v1', 'v2'] as const).map((kind) => new SimulatedProducer(cluster, kind));
   }
 
-  async start(): Promise<void> {
+  async start(configs: Readonly<Record<string, string>> = {}): Promise<void> {
     await this.#client.createTopic(
       [
         [1, 2, 3],
         [2, 3, 1],
       ],
-      { 'segment.ms': '3000' },
+      { 'segment.ms': '3000', ...configs },
     );
     this.resume();
     await this.untilProgress();
