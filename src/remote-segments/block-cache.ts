@@ -44,7 +44,7 @@ const weightOf = (bytes: number): number => Math.max(bytes, MIN_WEIGHT);
 export class BlockCache {
   /** In the order of their last use. */
   readonly #blocks = new Map<string, Block>();
-  /** Blocks that were read to their end, oldest first. They are evicted before the others. */
+  /** Blocks that a reader has left behind, oldest first. They are evicted before the others. */
   readonly #passed = new Set<Block>();
   /** When each partition was read last, oldest first. */
   readonly #readers = new Map<string, number>();
@@ -77,6 +77,7 @@ export class BlockCache {
     try {
       let run = first === 0 ? 0 : (this.#blocks.get(keyOf(segment, first - 1))?.run ?? 0);
       for (const block of blocks) run = block.run = Math.max(block.run, run + 1);
+      this.#pass(segment, first);
       this.#readAhead(segment, first + blocks.length, run, following);
       for (const block of blocks) {
         const failed = await block.loaded;
@@ -86,8 +87,8 @@ export class BlockCache {
       for (const [i, block] of blocks.entries()) {
         const start = (first + i) * BLOCK_BYTES;
         block.bytes.copy(bytes, Math.max(start - position, 0), Math.max(position - start, 0));
-        if (start + block.bytes.length <= end && this.#isCached(block)) this.#passed.add(block);
       }
+      if (end === segment.sizeInBytes) this.#pass(segment, first + blocks.length);
       return success(bytes);
     } finally {
       for (const block of blocks) block.users--;
@@ -130,9 +131,19 @@ export class BlockCache {
     return blocks;
   }
 
+  /** Marks the blocks that were read before block `end`. The end of a read does not count, because the next read may overlap it. */
+  #pass(segment: RemoteSegment, end: number): void {
+    for (let index = end - 1; index >= 0; index--) {
+      const block = this.#blocks.get(keyOf(segment, index));
+      if (block === undefined || block.run === 0 || this.#passed.has(block)) return;
+      this.#passed.add(block);
+    }
+  }
+
   /** The distance grows with `run`, so that a search for one offset or timestamp downloads little. */
   #readAhead(current: RemoteSegment, next: number, run: number, following: Iterable<RemoteSegment>): void {
-    const share = (this.#limits.size * 0.75) / this.#countReaders(current);
+    // Each reader also holds the blocks of its last read.
+    const share = this.#limits.size / this.#countReaders(current) - 3 * BLOCK_BYTES;
     const distance = Math.min(this.#readAheadBytes, share, (run - 1) * 2 * BLOCK_BYTES);
     let left = Math.floor(distance / BLOCK_BYTES);
     const perRequest = Math.max(1, Math.min(REQUEST_BLOCKS, Math.floor(left / 4)));
