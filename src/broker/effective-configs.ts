@@ -68,8 +68,9 @@ export function logConfig(broker: BrokerConfig, overrides: Properties): LogConfi
 export function replicaLogConfig(name: string, broker: BrokerConfig, overrides: Properties): LogConfig {
   const config = logConfig(broker, overrides);
   if (!broker.get('remote.log.storage.system.enable') || isInternalTopic(name)) return config;
-  // A segment is deleted when its copy is recorded, so that record must survive a power failure.
-  if (name === REMOTE_METADATA_TOPIC) return { ...config, flushMessages: 1 };
+  // A segment is deleted when its copy is recorded, so that record must survive a power failure and `log.retention.bytes`.
+  if (name === REMOTE_METADATA_TOPIC)
+    return { ...config, flushMessages: 1, ...(!overrides.has('retention.bytes') && { retentionBytes: -1 }) };
   const topic = topicConfig(broker, overrides);
   return topic.get('remote.storage.enable') ? { ...config, tiering: tieringConfig(topic, config) } : config;
 }

@@ -27,6 +27,7 @@ export class EpochCheckpoint {
   readonly #path: string;
   /** Number of synchronous writes; an asynchronous write that started before the last of them is outdated. */
   #writes = 0;
+  #wasSynced = false;
   /** Asynchronous writes run sequentially. */
   #last: Promise<void> = Promise.resolve();
 
@@ -50,9 +51,11 @@ export class EpochCheckpoint {
     epochs.written();
   }
 
-  /** Writes and syncs the file, even if the epochs have not changed. @throws FileError */
+  /** Writes and syncs the file, unless this process has done so and the epochs have not changed since. @throws FileError */
   sync(): void {
-    const { fs, epochs } = this.#options;
+    const { fs, epochs, entries } = this.#options;
+    if (this.#wasSynced && !epochs.isDirtyBelow(Infinity)) return entries.sync();
+    this.#wasSynced = true;
     this.#writes++;
     writeEpochCheckpoint(fs, this.#path, epochs.entries);
     epochs.written();

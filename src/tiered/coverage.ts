@@ -18,6 +18,7 @@ export interface Span {
 export class Coverage {
   /** In offset order, from the log start offset on, without overlaps. */
   readonly spans: readonly Span[];
+  readonly #withAborts: readonly Span[];
 
   constructor(segments: readonly RemoteSegment[], epochs: readonly EpochStart[], logStartOffset: number) {
     const spans: Span[] = [];
@@ -30,51 +31,67 @@ export class Coverage {
       covered = to;
     }
     this.spans = spans;
-  }
-
-  /** Index of the first span that ends after `offset`; the number of spans if there is none. */
-  indexAt(offset: number): number {
-    let [low, high] = [0, this.spans.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.spans[middle] as Span).to <= offset) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    this.#withAborts = spans.filter(({ segment }) => !segment.isTransactionIndexEmpty);
   }
 
   /** The span with `offset`, or the next one. */
   at(offset: number): Span | undefined {
-    return this.spans[this.indexAt(offset)];
+    return this.spans[indexAt(this.spans, offset)];
+  }
+
+  /** Like `at`, among the spans whose segments have abort markers. */
+  withAbortsAt(offset: number): Span | undefined {
+    return this.#withAborts[indexAt(this.#withAborts, offset)];
   }
 
   /** The first offset from `offset` on that no span has. */
   endFrom(offset: number): number {
     let end = offset;
-    for (let index = this.indexAt(offset); (this.spans[index]?.from ?? Infinity) <= end; index++)
+    for (let index = indexAt(this.spans, offset); (this.spans[index]?.from ?? Infinity) <= end; index++)
       end = (this.spans[index] as Span).to;
     return end;
   }
 
   *segmentsFrom(offset: number): Generator<RemoteSegment, void, undefined> {
-    for (let index = this.indexAt(offset); index < this.spans.length; index++)
+    for (let index = indexAt(this.spans, offset); index < this.spans.length; index++)
       yield (this.spans[index] as Span).segment;
   }
 }
 
+/** Binary search: the number of items for which `isBefore` is true. They must precede all others. */
+function countBefore<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
+  let [low, high] = [0, items.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (isBefore(items[middle] as T)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** Index of the first span that ends after `offset`. */
+const indexAt = (spans: readonly Span[], offset: number): number => countBefore(spans, ({ to }) => to <= offset);
+
+const startedAt = (epochs: readonly EpochStart[], offset: number): number =>
+  countBefore(epochs, ({ startOffset }) => startOffset <= offset);
+
 /** The leader epoch of the record at `offset`; undefined if it is before the first epoch. */
 export const epochAt = (epochs: readonly EpochStart[], offset: number): number | undefined =>
-  epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch;
+  epochs[startedAt(epochs, offset) - 1]?.epoch;
 
 /** The first offset from `from` on that the segment lacks, or has in another epoch than the log. An unknown epoch matches any. */
 function commonEnd({ leaderEpochs, endOffset }: RemoteSegment, epochs: readonly EpochStart[], from: number): number {
-  const changes = [...leaderEpochs, ...epochs].map(({ startOffset }) => startOffset);
-  const differing = [from, ...changes].filter((offset) => {
-    if (offset < from || offset > endOffset) return false;
+  const nextChange = (of: readonly EpochStart[], offset: number): number =>
+    of[startedAt(of, offset)]?.startOffset ?? Infinity;
+  for (
+    let offset = from;
+    offset <= endOffset;
+    offset = Math.min(nextChange(leaderEpochs, offset), nextChange(epochs, offset))
+  ) {
     const [remote, local] = [epochAt(leaderEpochs, offset), epochAt(epochs, offset)];
-    return remote !== undefined && local !== undefined && remote !== local;
-  });
-  return Math.min(endOffset + 1, ...differing);
+    if (remote !== undefined && local !== undefined && remote !== local) return offset;
+  }
+  return endOffset + 1;
 }
 
 /** Computes the coverage of a log again only if its segments, its epochs or its start have changed. */

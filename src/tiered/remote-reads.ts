@@ -117,8 +117,8 @@ export class RemoteReads implements RemoteTier {
   }
 
   /** The remote records from `offset` on, up to the end of their segment; undefined if the next records are local. */
-  #spanFrom(log: PartitionLog, offset: number): Span | undefined {
-    const span = this.#context.coverages.of(log).at(offset);
+  #spanFrom(log: PartitionLog, offset: number, among: 'at' | 'withAbortsAt' = 'at'): Span | undefined {
+    const span = this.#context.coverages.of(log)[among](offset);
     const from = Math.max(span?.from ?? Infinity, offset);
     return span !== undefined && from < log.localStartOffset ? { ...span, from } : undefined;
   }
@@ -170,10 +170,10 @@ export class RemoteReads implements RemoteTier {
     const sorted = (): Aborted[] => found.sort((a, b) => a.firstOffset - b.firstOffset);
     let offset = from;
     // The spans are looked up one by one, because local segments may be deleted during the search.
-    for (let span = this.#spanFrom(log, offset); span !== undefined; span = this.#spanFrom(log, offset)) {
+    const next = (): Span | undefined => this.#spanFrom(log, offset, 'withAbortsAt');
+    for (let span = next(); span !== undefined; span = next()) {
       const { segment } = span;
       offset = span.to;
-      if (segment.isTransactionIndexEmpty) continue;
       const index = await this.#from(log, segment, () => this.#reader.transactions(segment));
       for (let i = 0; i < index.count; i++) {
         const { producerId, firstOffset, lastOffset, lastStableOffset } = index.at(i);

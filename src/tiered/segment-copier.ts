@@ -78,7 +78,7 @@ export class SegmentCopier {
       if (entry() === undefined) {
         attempt.isUploaded = false;
         const started = { kind: 'added', segment, state: 'copy started', customMetadata: null } as const;
-        if (!(await metadata.append(metadataPartition, [started]))) return this.#notRecorded(segment);
+        if (!(await metadata.append(metadataPartition, [started]))) return false;
       }
       const goesOn = (): boolean => isWanted() && entry()?.state === 'copy started';
       attempt.isUploaded ||= await this.#upload(leader.log, local, segment, indexes, goesOn);
@@ -87,7 +87,7 @@ export class SegmentCopier {
         const isRecorded = await metadata.append(metadataPartition, [
           { ...finished, brokerId, eventTimestampMs: clock.now() },
         ]);
-        if (!isRecorded) return this.#notRecorded(segment);
+        if (!isRecorded) return false;
       }
       const state = entry()?.state;
       // Another broker has deleted the segment during the upload, possibly before its objects existed.
@@ -96,12 +96,6 @@ export class SegmentCopier {
     } finally {
       this.#inProgress.delete(segment.id);
     }
-  }
-
-  #notRecorded({ topic, partition }: RemoteSegment): false {
-    const message = 'a copy to remote storage waits, because __remote_log_metadata cannot be written';
-    this.#context.logger.warn(message, { topic, partition });
-    return false;
   }
 
   #attemptFor(leader: PartitionLeader, local: ClosedSegment, indexes: SegmentIndexFiles): Attempt {

@@ -82,14 +82,21 @@ export class TieredStorage {
     this.#expirySlots = new Slots(() => options.config().get('remote.log.manager.expiration.thread.pool.size'));
   }
 
-  /** Resolves after the first try to create `__remote_log_metadata`, which fails while a cluster has too few brokers. */
+  /** Resolves after `__remote_log_metadata` was created, unless the cluster has too few brokers so far. */
   async start(): Promise<void> {
     const { cluster, clock, config } = this.#options;
     this.#stops = [
       cluster.subscribe((delta, image) => void this.#follow(delta, image)),
       every(clock, config().get('remote.log.manager.task.interval.ms'), () => void this.#round()),
     ];
-    await this.#task('create', () => this.#createTopic());
+    await this.#createEarly();
+  }
+
+  /** Waits for enough running brokers: those that are still starting would not be in the topic's in-sync replicas. */
+  async #createEarly(): Promise<void> {
+    const running = [...this.#image.brokers.values()].filter(({ fenced }) => !fenced);
+    if (running.length >= this.#options.metadataTopic.replicationFactor)
+      await this.#task('create', () => this.#createTopic());
   }
 
   #follow({ topics }: MetadataDelta, image: MetadataImage): void {
@@ -97,8 +104,7 @@ export class TieredStorage {
     const { metadata, status } = this.#context;
     metadata.follow();
     // Not during the call of a listener, which the controller of a single node waits for.
-    if (!metadata.exists)
-      this.#options.networkClock.endOfTurn(() => void this.#task('create', () => this.#createTopic()));
+    if (!metadata.exists) this.#options.networkClock.endOfTurn(() => void this.#createEarly());
     for (const { name } of topics.deleted) status.counts.delete(name);
     if (topics.deleted.length > 0) this.#options.networkClock.endOfTurn(() => void this.#sweepDeletedTopics());
   }

@@ -13,6 +13,7 @@ import {
 } from '../../src/wire/messages/index.ts';
 import { batchesOf, recordsOf } from '../../src/wire/records/index.ts';
 import { batchOf, deleteTopic, findCoordinator } from '../kit/requests.ts';
+import { configureGroup, ShareSession } from '../kit/share-member.ts';
 import { TieredStage, TOPIC, valuesOf } from './stage.ts';
 
 const [LATEST, EARLIEST, EARLIEST_LOCAL, LAST_TIERED, PENDING_UPLOAD] = [-1, -2, -4, -5, -6];
@@ -112,6 +113,16 @@ describe('a tiered partition', () => {
       expect((await stage.fetch(firstOffset, { isolationLevel: 1 })).abortedTransactions).toEqual([
         { producerId, firstOffset },
       ]);
+  });
+
+  test('delivers remote records to a share group', async () => {
+    const stage = await tiered({}, { 'group.share.assignment.interval.ms': '0' });
+    await configureGroup(stage.wire, 'workers', { 'share.auto.offset.reset': 'by_duration:PT1H' });
+    const member = await ShareSession.join(stage.broker.addresses[0]?.port ?? 0, 'workers', 'first', TOPIC);
+    const values: string[] = [];
+    while (values.length < VALUES.length) values.push(...(await member.fetch()).map(({ value }) => value));
+    member.wire.close();
+    expect(values).toEqual(VALUES);
   });
 
   test('records each copy in __remote_log_metadata', async () => {

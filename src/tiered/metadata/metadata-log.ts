@@ -52,6 +52,8 @@ export class MetadataLog {
   readonly #fetching = new Set<number>();
   /** The leaders on this broker that are being read. */
   readonly #reading = new Set<PartitionLeader>();
+  /** The partitions whose last use has failed. */
+  readonly #unavailable = new Set<number>();
   #isClosed = false;
 
   constructor(options: MetadataLogOptions) {
@@ -102,7 +104,7 @@ export class MetadataLog {
   /** Resolves to whether the catalog has all events of the partition that were committed before the call. */
   async catchUp(partition: PartitionId): Promise<boolean> {
     const position = this.#positions[this.partitionOf(partition)];
-    return position !== undefined && (await this.#catchUp(position));
+    return position !== undefined && this.#report(position, await this.#catchUp(position));
   }
 
   /** Resolves to whether the events are committed and applied. If not, they may still be stored. */
@@ -113,13 +115,29 @@ export class MetadataLog {
     const records = events.map((event) => ({ timestampMs: clock.now(), key: null, value: encodeEvent(event) }));
     const appending = this.#leaders.append(metadataPartition, buildBatch({ baseOffset: 0, records }));
     const baseOffset = await within(networkClock, REQUEST_TIMEOUT_MS, appending, undefined);
-    return baseOffset !== undefined && (await this.#reaches(position, baseOffset + events.length));
+    return this.#report(
+      position,
+      baseOffset !== undefined && (await this.#reaches(position, baseOffset + events.length)),
+    );
   }
 
   close(): void {
     this.#isClosed = true;
     this.#leaders.close();
     for (const { waiters } of this.#positions) for (const waiter of waiters) waiter();
+  }
+
+  /** Logs one line when a partition becomes unavailable. Returns `hasWorked`. */
+  #report(position: Position, hasWorked: boolean): boolean {
+    const { index: partition } = position;
+    if (hasWorked) this.#unavailable.delete(partition);
+    else if (this.#isCurrent(position) && !this.#unavailable.has(partition)) {
+      this.#unavailable.add(partition);
+      this.#options.logger.warn(`copies and deletions in remote storage wait for a partition of ${TOPIC}`, {
+        partition,
+      });
+    }
+    return hasWorked;
   }
 
   #isCurrent(position: Position): boolean {

@@ -1,4 +1,5 @@
 /** The records of `__remote_log_metadata` (Kafka's RemoteLogMetadataSerde). */
+import { isValidTopicName } from '../../metadata/index.ts';
 import type { RemoteSegment, SegmentName } from '../../remote-segments/index.ts';
 import {
   array,
@@ -121,6 +122,8 @@ function eventOf(type: typeof ADDED | typeof UPDATE, value: Buffer): SegmentEven
   if (state === undefined) return undefined;
   const { brokerId, eventTimestampMs } = record;
   const { topicIdPartition: of, id } = record.remoteLogSegmentId;
+  // The name becomes part of object keys, and of paths in a folder.
+  if (!isValidTopicName(of.name) || of.partition < 0) return undefined;
   const name = { topic: of.name, topicId: of.id, partition: of.partition, id };
   // A copy, so that the event does not keep the fetched batches in memory.
   const customMetadata = record.customMetadata && Buffer.from(record.customMetadata);

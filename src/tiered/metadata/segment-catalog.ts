@@ -26,7 +26,7 @@ export interface CatalogPartition extends PartitionId {
   readonly topic: string;
   /** By segment id. */
   readonly entries: Map<string, CatalogEntry>;
-  /** Increases with each change. */
+  /** Increases when the readable segments may have changed. */
   version: number;
 }
 
@@ -68,7 +68,7 @@ export class SegmentCatalog {
       this.#partitions.set(keyOf(of), of);
       const flags = { wasCopied: state === 'copy finished', isCondemned: false };
       of.entries.set(id, { segment: event.segment, metadataPartition, state, changedMs, customMetadata, ...flags });
-      of.version++;
+      if (flags.wasCopied) of.version++;
     } else if (known !== undefined && SEGMENT_STATES.indexOf(state) > SEGMENT_STATES.indexOf(known.state)) {
       known.state = state;
       known.changedMs = event.eventTimestampMs;
