@@ -48,6 +48,7 @@ export {
 } from './admin/log-offsets.ts';
 export { planOffsetReset, type PlannedOffset, type ResetStrategy } from './admin/offset-reset.ts';
 export { alterQuotas, describeQuotas, type Quota, type QuotaEntity } from './admin/quotas.ts';
+export { describeTiers, hasTiers } from './admin/tiers.ts';
 export {
   createPartitions,
   createTopics,

@@ -92,9 +92,14 @@ export interface PartitionRow extends Replicas {
   readonly bytes: number | null;
 }
 
+export interface TieredPartitionRow extends PartitionRow {
+  /** Only in a topic with tiered storage. Remote storage has the offsets from `start` to before `remoteEnd`. */
+  readonly tiers?: { readonly localStart: number; readonly remoteEnd: number | null };
+}
+
 export interface Topic {
   readonly id: string;
-  readonly partitions: readonly PartitionRow[];
+  readonly partitions: readonly TieredPartitionRow[];
 }
 
 export interface ConfigRow {

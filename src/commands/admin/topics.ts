@@ -6,7 +6,9 @@ import {
   deleteRecords,
   deleteTopics,
   describeConfigs,
+  describeTiers,
   describeTopics,
+  hasTiers,
   listOffsets,
   partitionName,
   partitionsOf,
@@ -81,6 +83,9 @@ async function describe(session: Session, name: string): Promise<void> {
   if (described?.error !== undefined) session.output.note(`The configs are not shown: ${described.error.message}`);
   const changed = described?.configs.filter((config) => config.configSource === configSource.topic) ?? [];
   const configs = Object.fromEntries(changed.map((config) => [config.name, config.value]));
+  const tiers = hasTiers(described)
+    ? new Map(session.output.succeeded(await describeTiers(client, online)).map((each) => [each.partition, each]))
+    : undefined;
   const partitions = topic.partitions.map(({ partition, leader, replicas, isr }) => ({
     partition,
     leader: leader < 0 ? null : leader,
@@ -88,13 +93,23 @@ async function describe(session: Session, name: string): Promise<void> {
     isr,
     start: starts.get(partition) ?? null,
     end: ends.get(partition) ?? null,
+    ...(tiers && {
+      remoteEnd: tiers.get(partition)?.remoteEnd ?? null,
+      localStart: tiers.get(partition)?.localStart ?? null,
+    }),
   }));
   await session.output.result(
     { name, id: topic.id, configs, partitions },
     { Topic: name, Id: topic.id, ...configs },
-    partitions,
+    partitions.map(({ remoteEnd, localStart, ...row }) => ({
+      ...row,
+      ...(tiers && { remote: offsetRange(row.start, remoteEnd), local: offsetRange(localStart, row.end) }),
+    })),
   );
 }
+
+const offsetRange = (from: number | null | undefined, end: number | null | undefined): string | null =>
+  typeof from === 'number' && typeof end === 'number' && from < end ? `${from}-${end - 1}` : null;
 
 interface CreateOptions {
   readonly partitions?: number;

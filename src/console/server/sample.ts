@@ -16,7 +16,7 @@ import { readGroups } from './group-kinds.ts';
 import { leftOut } from './refusal.ts';
 
 /** A broker that has just failed delays a figure by about this time, ms. */
-const FIGURE_MS = 1_000;
+export const FIGURE_MS = 1_000;
 
 export interface MeasuredTopic extends Omit<TopicDescription, 'partitions'> {
   readonly partitions: readonly PartitionRow[];
@@ -73,4 +73,4 @@ export const groupsIn = ({ groups }: Sample): readonly Group[] => (groups instan
 
 /** Topics of the broker and of the schema registry. */
 export const isInternal = ({ name, isInternal }: Pick<TopicDescription, 'name' | 'isInternal'>): boolean =>
-  isInternal || name === '_schemas';
+  isInternal || name === '_schemas' || name === '__remote_log_metadata';

@@ -12,6 +12,7 @@ import { Configs } from './configs.tsx';
 import { openProduce } from './produce.tsx';
 import { recordsChanged } from './record-events.ts';
 import { Records } from './records.tsx';
+import { Tiers } from './tiers.tsx';
 
 const TABS = { records: 'Records', partitions: 'Partitions', consumers: 'Consumers', configs: 'Configs' };
 
@@ -75,6 +76,7 @@ export function TopicPage({ topic, tab }: { readonly topic: string; readonly tab
       {partitions.some((each) => each.bytes !== null) && <span>{bytes(sum((each) => each.bytes))}</span>}
       <span>{counted(partitions.length, 'partition')}</span>
       <span>{counted(partitions[0]?.replicas.length ?? 0, 'replica')}</span>
+      {partitions.some(({ tiers }) => tiers !== undefined) && <Badge tone="info">Tiered</Badge>}
       {partitions.some(({ isr, replicas }) => isr.length < replicas.length) && (
         <Badge tone="warn">Under-replicated</Badge>
       )}
@@ -96,6 +98,7 @@ export function TopicPage({ topic, tab }: { readonly topic: string; readonly tab
       {tab === 'partitions' && (
         <Loaded from={loading}>{({ partitions }) => <Partitions topic={topic} rows={partitions} />}</Loaded>
       )}
+      {tab === 'partitions' && <Tiers rows={partitions ?? []} />}
       {tab === 'consumers' && <Consumers topic={topic} />}
       {tab === 'configs' && <Configs type="topic" name={topic} />}
     </Page>

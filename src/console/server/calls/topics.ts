@@ -20,6 +20,7 @@ import { groupsIn, isInternal, measureTopics, type Sample } from '../sample.ts';
 import type { Sampler } from '../sampler.ts';
 import type { Session } from '../session.ts';
 import { sumOf } from '../sums.ts';
+import { withTiers } from '../tiers.ts';
 
 const INT16_MAX = 2 ** 15 - 1;
 /** As the offset of DeleteRecords. */
@@ -66,7 +67,7 @@ export const topicCalls: Handlers<
     const described = allSucceeded(await describeTopics(client, [input.text('topic')]));
     const directories = await describeLogDirs(client, described[0]?.partitions).catch(leftOut);
     const [topic] = await measureTopics(client, described, directories);
-    return { id: topic?.id ?? '', partitions: topic?.partitions ?? [] };
+    return { id: topic?.id ?? '', partitions: await withTiers(client, topic) };
   },
 
   async topicActivity({ sampler }, input) {

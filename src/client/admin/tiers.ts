@@ -1,0 +1,32 @@
+import type { CallOptions, Client } from '../client.ts';
+import type { Outcome } from '../kafka-error.ts';
+import type { TopicPartition } from '../partitions.ts';
+import type { ResourceConfigs } from './configs.ts';
+import { listOffsets } from './log-offsets.ts';
+
+/** Where the records of a partition with tiered storage are (KIP-405). The two ranges may overlap. */
+export interface PartitionTiers extends TopicPartition, Outcome {
+  /** The first offset on the leader's disk. */
+  readonly localStart: number;
+  /** The offset after the last one in remote storage; null if there is none, or the broker is older than Kafka 3.9. */
+  readonly remoteEnd: number | null;
+}
+
+export const hasTiers = (topic: ResourceConfigs | undefined): boolean =>
+  topic?.configs.some(({ name, value }) => name === 'remote.storage.enable' && value === 'true') === true;
+
+/** Returns the tiers in the order of `partitions`. */
+export async function describeTiers(
+  client: Client,
+  partitions: readonly TopicPartition[],
+  options: CallOptions = {},
+): Promise<PartitionTiers[]> {
+  const [local, remote] = await Promise.all([
+    listOffsets(client, partitions, 'earliest-local', options),
+    listOffsets(client, partitions, 'latest-tiered', options),
+  ]);
+  return local.map(({ topic, partition, offset, error }, index) => {
+    const last = remote[index]?.offset ?? -1;
+    return { topic, partition, localStart: offset, remoteEnd: last < 0 ? null : last + 1, error };
+  });
+}
