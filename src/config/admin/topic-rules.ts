@@ -24,7 +24,8 @@ export function brokenTopicRules(overrides: Properties, broker: BrokerConfig, ex
 function tieredProblems(topic: TopicConfig, broker: BrokerConfig): ConfigProblem[] {
   const problems: ConfigProblem[] = [];
   if (!broker.get('remote.log.storage.system.enable')) {
-    const message = 'remote.storage.enable needs tiered storage, which remote.log.storage.system.enable=true enables';
+    const message =
+      'remote.storage.enable needs a broker with tiered storage: --remote-storage, or remote.log.storage.system.enable=true';
     problems.push({ name: 'remote.storage.enable', message });
   }
   const policy = topic.get('cleanup.policy');

@@ -79,11 +79,13 @@ const topicTable = {
   'local.retention.bytes': long({
     default: -2,
     min: -2,
+    supported: true,
     doc: 'With tiered storage, size on the local disk above which old segments are deleted; -2 means retention.bytes.',
   }),
   'local.retention.ms': long({
     default: -2,
     min: -2,
+    supported: true,
     doc: 'With tiered storage, how long records stay on the local disk; -2 means retention.ms.',
   }),
   'max.compaction.lag.ms': long({
@@ -138,13 +140,15 @@ const topicTable = {
   preallocate: boolean({ default: false, doc: 'Reserve the full size of a new segment on disk when it is created.' }),
   'remote.log.copy.disable': boolean({
     default: false,
+    supported: true,
     doc: 'Stop copying to tiered storage; remote segments stay readable.',
   }),
   'remote.log.delete.on.disable': boolean({
     default: false,
+    supported: true,
     doc: 'Delete the remote segments of the topic when tiered storage is disabled for it.',
   }),
-  'remote.storage.enable': boolean({ default: false, doc: 'Enable tiered storage for the topic.' }),
+  'remote.storage.enable': boolean({ default: false, supported: true, doc: 'Enable tiered storage for the topic.' }),
   'retention.bytes': long({
     default: -1,
     supported: true,
@@ -185,9 +189,15 @@ const topicTable = {
   'remote.copy.lag.bytes': long({
     default: -1,
     min: -1,
+    supported: true,
     doc: 'Bytes of newer records after which a segment is copied to tiered storage.',
   }),
-  'remote.copy.lag.ms': long({ default: 0, min: -1, doc: 'Age at which a segment is copied to tiered storage.' }),
+  'remote.copy.lag.ms': long({
+    default: 0,
+    min: -1,
+    supported: true,
+    doc: 'Age at which a segment is copied to tiered storage.',
+  }),
   'errors.deadletterqueue.group.enable': boolean({
     default: false,
     supported: true,

@@ -218,12 +218,14 @@ export const logConfigs = {
     default: -2,
     min: -2,
     scope: 'cluster-wide',
+    supported: true,
     doc: 'With tiered storage, how long records stay on the local disk; -2 means as long as log.retention.ms.',
   }),
   'log.local.retention.bytes': long({
     default: -2,
     min: -2,
     scope: 'cluster-wide',
+    supported: true,
     doc: 'With tiered storage, size on the local disk above which old segments are deleted; -2 means log.retention.bytes.',
   }),
   'log.cleanup.policy': list({

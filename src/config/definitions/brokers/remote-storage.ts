@@ -32,6 +32,7 @@ export const remoteStorageConfigs = {
   'remote.log.metadata.manager.impl.prefix': string({
     default: 'rlmm.config.',
     nonEmpty: true,
+    supported: true,
     doc: 'Prefix of the configs passed to the Java class that stores the metadata of remote segments.',
   }),
   'remote.log.metadata.manager.listener.name': string({
@@ -61,12 +62,14 @@ export const remoteStorageConfigs = {
     default: 10,
     min: 1,
     scope: 'cluster-wide',
+    supported: true,
     doc: 'Threads that copy segments to remote storage.',
   }),
   'remote.log.manager.expiration.thread.pool.size': int({
     default: 10,
     min: 1,
     scope: 'cluster-wide',
+    supported: true,
     doc: 'Threads that delete expired remote segments.',
   }),
   'remote.log.manager.follower.thread.pool.size': int({
@@ -78,6 +81,7 @@ export const remoteStorageConfigs = {
   'remote.log.manager.task.interval.ms': long({
     default: 30000,
     min: 1,
+    supported: true,
     doc: 'How often the broker checks for segments to copy or delete.',
   }),
   'remote.log.manager.task.retry.backoff.ms': long({
@@ -103,67 +107,79 @@ export const remoteStorageConfigs = {
     default: 10,
     min: 1,
     scope: 'cluster-wide',
+    supported: true,
     doc: 'Threads that read from remote storage.',
   }),
   'remote.log.reader.max.pending.tasks': int({
     default: 100,
     min: 1,
+    supported: true,
     doc: 'Maximum number of queued remote reads; further fetches fail.',
   }),
   'remote.log.manager.copy.max.bytes.per.second': long({
     default: 9223372036854775807n,
     min: 1,
     scope: 'cluster-wide',
+    supported: true,
     doc: 'Maximum number of bytes copied to remote storage per second.',
   }),
   'remote.log.manager.copy.quota.window.num': int({
     default: 11,
     min: 1,
+    supported: true,
     doc: 'Number of samples kept for the quota on copying to remote storage.',
   }),
   'remote.log.manager.copy.quota.window.size.seconds': int({
     default: 1,
     min: 1,
+    supported: true,
     doc: 'Length of a sample for the quota on copying to remote storage.',
   }),
   'remote.log.manager.fetch.max.bytes.per.second': long({
     default: 9223372036854775807n,
     min: 1,
     scope: 'cluster-wide',
+    supported: true,
     doc: 'Maximum number of bytes fetched from remote storage per second.',
   }),
   'remote.log.manager.fetch.quota.window.num': int({
     default: 11,
     min: 1,
+    supported: true,
     doc: 'Number of samples kept for the quota on fetching from remote storage.',
   }),
   'remote.log.manager.fetch.quota.window.size.seconds': int({
     default: 1,
     min: 1,
+    supported: true,
     doc: 'Length of a sample for the quota on fetching from remote storage.',
   }),
   'remote.fetch.max.wait.ms': int({
     default: 500,
     min: 1,
     scope: 'cluster-wide',
+    supported: true,
     doc: 'Maximum time that a fetch waits for remote storage.',
   }),
   'remote.list.offsets.request.timeout.ms': long({
     default: 30000,
     min: 1,
     scope: 'cluster-wide',
+    supported: true,
     doc: 'Maximum time that a ListOffsets request waits for remote storage.',
   }),
   'log.remote.copy.lag.bytes': long({
     default: -1,
     min: -1,
     scope: 'cluster-wide',
+    supported: true,
     doc: 'Bytes of newer records after which a segment is copied to tiered storage.',
   }),
   'log.remote.copy.lag.ms': long({
     default: 0,
     min: -1,
     scope: 'cluster-wide',
+    supported: true,
     doc: 'Age at which a segment is copied to tiered storage.',
   }),
 };

@@ -61,6 +61,7 @@ export const replicationConfigs = {
   'follower.fetch.last.tiered.offset.enable': boolean({
     default: false,
     scope: 'cluster-wide',
+    supported: true,
     doc: 'Let an empty follower skip the records that are in tiered storage.',
   }),
   'auto.leader.rebalance.enable': boolean({
