@@ -37,6 +37,7 @@ const apart = {
   releases: { entry: 'src/server/imitation/releases.ts', imported: /\/releases\.ts$/ },
   share: { entry: 'src/share/index.ts', imported: /\/share\/index\.ts$/ },
   tiered: { entry: 'src/tiered/index.ts', imported: /\/tiered\/index\.ts$/ },
+  saving: { entry: 'src/restore/saving/index.ts', imported: /\/saving\/index\.ts$/ },
   'share-groups': { entry: 'src/groups/share/share-kind.ts', imported: /\/share-kind\.ts$/ },
   'streams-groups': { entry: 'src/groups/streams/streams-kind.ts', imported: /\/streams-kind\.ts$/ },
   // Only the ES modules of the AWS SDK let esbuild drop the commands that are not used.
@@ -48,6 +49,7 @@ const apart = {
 /** The same for modules that the test broker does not need. */
 const apartForCommand = {
   rebuild: { entry: 'src/cli/controller/rebuild.ts', imported: /\/rebuild\.ts$/ },
+  restore: { entry: 'src/cli/restore/run-restore.ts', imported: /\/run-restore\.ts$/ },
   'image-contents': { entry: 'src/cli/image/create-contents.ts', imported: /\/create-contents\.ts$/ },
   commands: { entry: 'src/commands/index.ts', imported: /\/commands\/index\.ts$/ },
   'kafka-scripts': { entry: 'src/kafka-scripts/index.ts', imported: /\/kafka-scripts\/index\.ts$/ },

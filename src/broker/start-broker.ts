@@ -24,7 +24,7 @@ import { openPartitions } from './open-partitions.ts';
 import { startSchemaRegistry } from './schema-registry.ts';
 import { openSecurity } from './security.ts';
 import type { ListenerPlan } from './settings.ts';
-import { checkTieredTopics, openTieredStorage } from './tiered.ts';
+import { checkTieredTopics, openTieredStorage, startSnapshots } from './tiered.ts';
 
 /**
  * Starts a broker with its controller. Resolves when clients can connect.
@@ -132,7 +132,7 @@ async function start(
     controls: ofPartitions,
   });
   const { replicas, coordinators, producerIds, throttles } = partitions;
-  const tiered = await openTieredStorage(context, { ...ofRemote, fs, cluster, replicas, connect });
+  const { tiered, claimed } = (await openTieredStorage(context, { ...ofRemote, cluster, replicas, connect })) ?? {};
   reportFailures(cluster, directories, environment);
   const dynamicListeners = new DynamicListeners(context, {
     listening,
@@ -230,6 +230,7 @@ async function start(
 
   let handsOver = true;
   cleanups.add(() => (handsOver && movesLeaders ? leave() : undefined));
+  const snapshots = claimed && (await startSnapshots(context, { store: claimed, image: ofSecurity.image, access }));
 
   let closing: Promise<void> | undefined;
   const metricsPort = await metrics.show(
@@ -248,6 +249,7 @@ async function start(
       unsentBytes: () => pipeline.outstandingBytes,
       fetchSessions: () => sessions.size,
       share: () => coordinators.share.figures,
+      remote: () => tiered && { ...tiered.figures, snapshot: snapshots?.figures },
     },
     {
       offlineDirectories: () =>

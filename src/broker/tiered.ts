@@ -1,9 +1,10 @@
 /** Connects tiered storage (KIP-405). A broker without remote storage loads none of its modules. */
-import type { FileSystem } from '../base/index.ts';
+import { diskFileSystem } from '../base/index.ts';
 import { readListeners, topicConfig } from '../config/index.ts';
 import { ConfigResourceType, type Cluster, type MetadataImage } from '../metadata/index.ts';
 import type { Connect } from '../network/index.ts';
 import { REMOTE_METADATA_TOPIC, type Replicas } from '../replication/index.ts';
+import type { ClaimedStore, SnapshotWriter, SnapshotWriterOptions } from '../restore/saving/index.ts';
 import type { TieredStorage } from '../tiered/index.ts';
 import type { BrokerExtras } from './broker.ts';
 import type { BrokerContext } from './context.ts';
@@ -29,30 +30,59 @@ export function checkTieredTopics({ staticConfig }: BrokerContext, { topics, con
 }
 
 export interface TieredOptions extends Pick<BrokerExtras, 'remoteStorage' | 'objectStore'> {
-  readonly fs: FileSystem;
   readonly cluster: Cluster;
   readonly replicas: Replicas;
   readonly connect: Connect;
 }
 
+export interface OpenedTiers {
+  readonly tiered: TieredStorage;
+  /** Undefined for a store in memory, which no other cluster can use. */
+  readonly claimed: ClaimedStore | undefined;
+}
+
 /** Undefined without remote storage. Rejects with UnusableConfigError. */
 export async function openTieredStorage(
   { nodeId, staticConfig, current, clock, networkClock, random, levels, cleanups }: BrokerContext,
-  { remoteStorage, objectStore, fs, cluster, replicas, connect }: TieredOptions,
-): Promise<TieredStorage | undefined> {
+  { remoteStorage, objectStore, cluster, replicas, connect }: TieredOptions,
+): Promise<OpenedTiers | undefined> {
   if (remoteStorage === undefined) return undefined;
-  const { metadataTopicOf, openRemoteStorage, TieredStorage } = await import('../tiered/index.ts');
+  const { metadataTopicOf, openRemoteStorage, openStore, TieredStorage } = await import('../tiered/index.ts');
   const metadataTopic = metadataTopicOf(staticConfig);
   if ('message' in metadataTopic) throw new UnusableConfigError([metadataTopic]);
   const interBrokerListener = readListeners(staticConfig).listeners.interBrokerName;
+  // A folder is on the disk also if the broker's own data is in memory.
+  const environment = { fs: diskFileSystem, clock: networkClock, random };
+  const store = objectStore ?? (await openStore(remoteStorage.location, environment));
+  const claimed =
+    remoteStorage.location.kind === 'memory'
+      ? undefined
+      : (await import('../restore/saving/index.ts')).claimedStore(store, networkClock, () => cluster.image());
   const tiered = new TieredStorage({
     ...{ nodeId, cluster, replicas, metadataTopic, clock, networkClock, random },
-    remote: await openRemoteStorage(remoteStorage, { fs, clock: networkClock, random, store: objectStore }),
+    remote: await openRemoteStorage(remoteStorage, { ...environment, store: claimed ?? store }),
     peersFor: peersOf({ cluster, interBrokerListener, connect, clock: networkClock }),
     config: () => current.value,
     logger: levels.logger(LOGGERS.storage),
   });
   replicas.remoteTier = tiered.reads;
   cleanups.add(() => tiered.close());
-  return tiered;
+  return { tiered, claimed };
+}
+
+/** Saves snapshots for `ottla restore` until the broker stops. Call it when the broker answers requests. */
+export async function startSnapshots(
+  { nodeId, staticConfig, networkClock: clock, levels, cleanups }: BrokerContext,
+  options: Pick<SnapshotWriterOptions, 'store' | 'image' | 'access'>,
+): Promise<SnapshotWriter> {
+  const { SnapshotWriter } = await import('../restore/saving/index.ts');
+  const writer = new SnapshotWriter({
+    ...options,
+    nodeId,
+    staticConfig,
+    clock,
+    logger: levels.logger(LOGGERS.storage),
+  });
+  cleanups.add(() => writer.close());
+  return writer;
 }

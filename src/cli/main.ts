@@ -5,6 +5,7 @@ import { controllerCommand } from './controller/controller-command.ts';
 import { logCommand } from './log.ts';
 import { configureUsageErrors } from './misuse.ts';
 import { explainCommand } from './explain.ts';
+import { restoreCommand } from './restore/restore-command.ts';
 import { startCommand } from './start-command.ts';
 import { traceCommand } from './trace.ts';
 
@@ -16,6 +17,7 @@ const program = new Command('ottla')
   .addCommand(startCommand())
   .addCommand(logCommand())
   .addCommand(controllerCommand())
+  .addCommand(restoreCommand())
   .addCommand(explainCommand())
   .addCommand(traceCommand())
   .addHelpText(

@@ -110,14 +110,17 @@ function refusalOf(argument: string): string {
   return `error: '${argument}' needs an option before it, such as ${option}; with npm: npm start -- ${option}`;
 }
 
-function parseBrokerCount(text: string): number {
+export function parseBrokerCount(text: string): number {
   const value = Number(text);
   if (!/^\d+$/.test(text) || value < 1 || value > MAX_BROKERS)
     throw new InvalidArgumentError(`a cluster on one machine has 1 to ${MAX_BROKERS} brokers.`);
   return value;
 }
 
-function parseConfigs(text: string, before: ReadonlyMap<string, string> = new Map()): ReadonlyMap<string, string> {
+export function parseConfigs(
+  text: string,
+  before: ReadonlyMap<string, string> = new Map(),
+): ReadonlyMap<string, string> {
   const equals = text.indexOf('=');
   if (equals < 1) throw new InvalidArgumentError('write it as name=value.');
   return new Map([...before, [text.slice(0, equals).trim(), text.slice(equals + 1).trim()]]);

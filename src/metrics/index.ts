@@ -6,6 +6,7 @@ import { metricsPage, type MetricsPage } from './page.ts';
 import { partitionCountFamilies, partitionCounts, type PartitionCounts } from './partition-counts.ts';
 import { requestFamilies } from './request-families.ts';
 import { shareFamilies } from './share-families.ts';
+import { storeFamilies, tieredTopicFamilies, type RemoteFigures } from './tiered-families.ts';
 import type { MetricsSettings } from './settings.ts';
 import type { MetricsSources } from './sources.ts';
 import { transactionCounts, transactionFamily } from './transaction-counts.ts';
@@ -29,12 +30,18 @@ export function brokerPage(sources: MetricsSources, settings: MetricsSettings): 
   let partitions: PartitionCounts | undefined;
   let groups: readonly GroupFigures[] = [];
   let transactions: ReadonlyMap<string, number> = new Map();
-  const ofEach: Family[] = [...topicFamilies(sources, settings), ...groupFamilies(() => groups)];
+  let remote: RemoteFigures | undefined;
+  const ofEach: Family[] = [
+    ...topicFamilies(sources, settings),
+    ...groupFamilies(() => groups),
+    ...tieredTopicFamilies(() => remote),
+  ];
   const families = [
     ...brokerFamilies(sources),
     ...partitionCountFamilies(() => partitions),
     ...requestFamilies(sources),
     ...shareFamilies(sources),
+    ...storeFamilies(() => remote),
     transactionFamily(() => transactions),
     ...ofEach.map((family) => ({
       ...family,
@@ -45,6 +52,7 @@ export function brokerPage(sources: MetricsSources, settings: MetricsSettings): 
   return metricsPage(families, {
     clock,
     prepare: async () => {
+      remote = sources.remote();
       partitions = await partitionCounts(sources);
       transactions = await transactionCounts(sources.transactions);
       groups = await groupLags(sources, settings.maxSeries);

@@ -5,6 +5,7 @@ import type { Replicas } from '../replication/index.ts';
 import type { ShareFigures } from '../share/index.ts';
 import type { LogCleanerFigures, LogDirectories } from '../storage/index.ts';
 import type { GroupShards } from './group-lags.ts';
+import type { RemoteFigures } from './tiered-families.ts';
 import type { TransactionShards } from './transaction-counts.ts';
 
 /** The counters of one API. */
@@ -55,6 +56,8 @@ export interface MetricsSources {
   readonly fetchSessions: () => number;
   /** Undefined if share groups have not been used. */
   readonly share: () => ShareFigures | undefined;
+  /** Undefined without remote storage. */
+  readonly remote: () => RemoteFigures | undefined;
   readonly fileSystem: FileSystemFigures;
   readonly eventLoopDelay: EventLoopDelay;
   readonly clock: Clock;

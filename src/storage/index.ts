@@ -44,4 +44,5 @@ export { OffsetIndex } from './segments/offset-index.ts';
 export { TimeIndex } from './segments/time-index.ts';
 export { TransactionIndex } from './segments/transaction-index.ts';
 export { firstRecord } from './timestamp-search.ts';
-export { isProducerSnapshot } from './producers/producer-snapshot.ts';
+export type { ProducerEntry } from './producers/producer-entry.ts';
+export { decodeProducerSnapshot, isProducerSnapshot } from './producers/producer-snapshot.ts';

@@ -9,7 +9,7 @@ import { contains, readCopy, type DataFolder, type MetadataCopy } from './copy.t
  * What a rebuild skips, because the lost controller may have given out more than any copy has. A broker epoch is an
  * offset of the metadata log.
  */
-const SKIPPED = { offsets: 10_000_000, epochs: 10_000, producerIds: 10_000 * PRODUCER_ID_BLOCK_SIZE } as const;
+export const SKIPPED = { offsets: 10_000_000, epochs: 10_000, producerIds: 10_000 * PRODUCER_ID_BLOCK_SIZE } as const;
 
 export interface RebuildOptions {
   /** The controller's folder, which may be missing. */

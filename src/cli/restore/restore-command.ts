@@ -1,0 +1,21 @@
+import { Command } from 'commander';
+import { parseBrokerCount, parseConfigs } from '../start-command.ts';
+import { DEFAULT_DATA_DIR } from '../start-settings.ts';
+import type { RestoreOptions } from './run-restore.ts';
+
+/** `ottla restore`: makes the data folder of a new cluster from remote storage. */
+export function restoreCommand(): Command {
+  return new Command('restore')
+    .description('make a new cluster from the remote storage of a lost one (docs/restore.md)')
+    .option('--remote-storage <location>', 's3://bucket/prefix or a folder, as for `ottla start`')
+    .option('-d, --data-dir <folder>', `an empty folder for the new cluster (default ${DEFAULT_DATA_DIR})`)
+    .option('--brokers <count>', 'make the folder for `ottla start --brokers`', parseBrokerCount)
+    .option('--properties <file>', 'a server.properties file with the configs of the remote storage')
+    .option('-c, --config <name=value...>', 'a config of the remote storage; may be repeated', parseConfigs)
+    .option('--read-only', 'leave the storage to its cluster: the new one reads it, and never changes it')
+    .option('--execute', 'write the folder; otherwise only show what it would contain')
+    .action(async (options: RestoreOptions) => {
+      const { runRestore } = await import('./run-restore.ts');
+      await runRestore(options);
+    });
+}

@@ -1,0 +1,127 @@
+import { diskFileSystem as fs, holdProcess, systemClock as clock, systemRandom as random } from '../../base/index.ts';
+import { UnusableConfigError } from '../../broker/index.ts';
+import { readRemoteStorage, resolveVariables, type Properties } from '../../config/index.ts';
+import { openRemoteStorage, type RemoteSegments } from '../../remote-segments/index.ts';
+import {
+  executeRestore,
+  planRestore,
+  preview,
+  readStoreContents,
+  refuseRunningCluster,
+  RestoreError,
+  type RestoreTarget,
+} from '../../restore/index.ts';
+import { clusterFolders, CONTROLLER_ID, refuseFile } from '../cluster/folders.ts';
+import { printError } from '../print-error.ts';
+import { refuseRemoteStorage } from '../remote-storage.ts';
+import { DEFAULT_DATA_DIR, gatherConfigs, type StartOptions } from '../start-settings.ts';
+
+const EXIT = { failed: 1, misused: 2 } as const;
+/** Checked by name, because the S3 client is a separate bundle. */
+const USER_ERRORS = ['UnusableConfigError', 'RestoreError', 'LogDirectoryError', 'FileError'];
+
+export interface RestoreOptions extends Pick<StartOptions, 'remoteStorage' | 'dataDir' | 'properties' | 'config'> {
+  readonly brokers?: number;
+  readonly readOnly?: true;
+  readonly execute?: true;
+}
+
+/** `ottla restore` */
+export async function runRestore(options: RestoreOptions): Promise<void> {
+  try {
+    const { given } = gatherConfigs({ ...options, metrics: true, schemaRegistry: true }, process.env);
+    const variables = resolveVariables(given, { fs, environment: process.env });
+    const { settings, problems, notes } = readRemoteStorage(variables.properties);
+    if (variables.problems.length + problems.length > 0)
+      throw new UnusableConfigError([...variables.problems, ...problems]);
+    if (settings === undefined)
+      misused(notes[0] ?? 'name the storage: --remote-storage s3://bucket/prefix, or a folder');
+    if (settings.location.kind === 'memory') misused('remote storage in memory ends with its broker');
+    const target = chooseTarget(options, variables.properties);
+    refuseRemoteStorage(settings, [target.folder]);
+    const remote = await openRemoteStorage(settings, { fs, clock, random });
+    await holdProcess(restore(remote, options, target)).finally(() => remote.close());
+  } catch (error) {
+    if (!(error instanceof Error && USER_ERRORS.includes(error.name))) throw error;
+    printError(error);
+    process.exitCode = error instanceof UnusableConfigError ? EXIT.misused : EXIT.failed;
+  }
+}
+
+function misused(message: string): never {
+  throw new UnusableConfigError([{ name: 'restore', message }]);
+}
+
+interface Target {
+  readonly folder: string;
+  /** Of a single node. */
+  readonly nodeId: number;
+}
+
+/** The folder and the node id that `ottla start` uses with the same options. */
+function chooseTarget({ dataDir }: RestoreOptions, given: Properties): Target {
+  const configured = (given.get('log.dirs') ?? given.get('log.dir') ?? DEFAULT_DATA_DIR).split(',');
+  const folder = dataDir ?? configured[0]?.trim() ?? '';
+  if (folder === '') misused('--data-dir is empty: name a folder');
+  if (given.has('metadata.log.dir'))
+    misused('a restore writes the metadata to the data folder: remove metadata.log.dir');
+  const nodeId = (given.get('node.id') ?? given.get('broker.id') ?? '1').trim();
+  if (!/^\d{1,9}$/.test(nodeId)) misused(`node.id must be a whole number, not ${nodeId}`);
+  return { folder, nodeId: Number(nodeId) };
+}
+
+async function restore(remote: RemoteSegments, options: RestoreOptions, target: Target): Promise<void> {
+  const { store } = remote;
+  const { brokers, readOnly, execute } = options;
+  if (execute === true) refuseUsedFolder(target.folder);
+  if (execute === true && readOnly !== true)
+    await refuseRunningCluster(store, clock, (ms) =>
+      print([`The cluster ran a moment ago. Checking for up to ${Math.ceil(ms / 1000)} s that it has stopped.`]),
+    );
+  const plan = planRestore(await readStoreContents(remote));
+  print([...preview(plan, brokers ?? 1), '']);
+  if (execute !== true) return print([`Nothing was changed. Add --execute to write ${target.folder}.`]);
+  refuseUsedFolder(target.folder);
+  const claimed = readOnly === true ? undefined : store;
+  const clusterId = await executeRestore(plan, { fs, clock, random, claimed, ...nodesOf(target, brokers) }).catch(
+    async (error: unknown) => {
+      // The folder was empty, so all of its content is from this attempt.
+      for (const name of contentOf(target.folder)) await fs.removeLater(`${target.folder}/${name}`);
+      throw error;
+    },
+  );
+  print([
+    `Restored cluster ${clusterId} in ${target.folder}. It ${readOnly === true ? 'only reads' : 'now owns'} ${store.name}. Start it with`,
+    `  ${startCommandLine(options, target)}${options.config === undefined ? '' : ', and the same --config'}`,
+  ]);
+}
+
+/** The root of a new volume has a folder `lost+found`. */
+const contentOf = (folder: string): string[] =>
+  fs.info(folder) === undefined ? [] : fs.list(folder).filter((name) => name !== 'lost+found');
+
+function refuseUsedFolder(folder: string): void {
+  refuseFile(fs, folder);
+  if (contentOf(folder).length > 0) throw new RestoreError(`${folder} is not empty: choose another --data-dir`);
+}
+
+function nodesOf(target: Target, brokers: number | undefined): Pick<RestoreTarget, 'brokers' | 'controller'> {
+  if (brokers === undefined) return { brokers: [target], controller: target };
+  const folders = clusterFolders(fs, target.folder, brokers);
+  return { brokers: folders.brokers, controller: { nodeId: CONTROLLER_ID, folder: folders.controller } };
+}
+
+/** Without the values of `--config`, which may be secret. */
+function startCommandLine({ brokers, remoteStorage, properties, dataDir }: RestoreOptions, { folder }: Target): string {
+  const flags = {
+    '--data-dir': dataDir ?? (properties === undefined ? folder : undefined),
+    '--brokers': brokers?.toString(),
+    '--remote-storage': remoteStorage,
+    '--properties': properties,
+  };
+  const quoted = (text: string): string => (/^[\w./:@+=-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`);
+  const words = Object.entries(flags).flatMap(([flag, value]) => (value === undefined ? [] : [flag, quoted(value)]));
+  return ['ottla start', ...words].join(' ');
+}
+
+const print = (lines: readonly string[]): void => void process.stdout.write(`${lines.join('\n')}\n`);

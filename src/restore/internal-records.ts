@@ -1,0 +1,55 @@
+import { partitionFor } from '../coordinator/index.ts';
+import { groupRecordSerializer } from '../groups/index.ts';
+import { SCHEMAS_TOPIC } from '../registry/index.ts';
+import { encodeEvent, metadataPartitionOf } from '../tiered/index.ts';
+import type { RecordInput } from '../wire/records/index.ts';
+import type { NewTopic } from './new-cluster.ts';
+import type { RestorePlan } from './plan.ts';
+import { GROUPS_TOPIC } from './topic-names.ts';
+
+type Placed = readonly [partition: number, record: RecordInput];
+
+/** The records of `__remote_log_metadata`, `__consumer_offsets` or `_schemas`, for each partition. */
+export function internalRecords(plan: RestorePlan, { name, partitions }: NewTopic, now: number): RecordInput[][] {
+  const recordsOf = name === SCHEMAS_TOPIC ? schemas : name === GROUPS_TOPIC ? offsets : segments;
+  const byPartition = partitions.map((): RecordInput[] => []);
+  for (const [partition, record] of recordsOf(plan, partitions.length, now)) byPartition[partition]?.push(record);
+  return byPartition;
+}
+
+function* schemas({ snapshot }: RestorePlan): Generator<Placed> {
+  const bytes = (text: string | null): Buffer | null => (text === null ? null : Buffer.from(text, 'base64'));
+  for (const { timestampMs, key, value } of snapshot?.schemas ?? [])
+    yield [0, { timestampMs, key: bytes(key), value: bytes(value) }];
+}
+
+function* offsets({ groups, topics }: RestorePlan, count: number, now: number): Generator<Placed> {
+  const ids = new Map(topics.map(({ name, id }) => [name, id]));
+  for (const { id: groupId, offsets: committed } of groups)
+    for (const { topic, partition, offset, leaderEpoch, metadata } of committed) {
+      const topicId = ids.get(topic) ?? '';
+      const value = { offset, leaderEpoch, metadata, commitTimestamp: now, expireTimestamp: -1, topicId };
+      const written = groupRecordSerializer.toRecord({ type: 'offsetCommit', groupId, topic, partition, value });
+      yield [partitionFor(groupId, count), { timestampMs: now, key: written.key, value: written.value }];
+    }
+}
+
+function* segments({ topics }: RestorePlan, count: number, now: number): Generator<Placed> {
+  const all = topics.flatMap(({ partitions }) => partitions).flatMap(({ stored }) => stored?.segments ?? []);
+  // Of two segments with the same start, the later upload counts, as it did in the old cluster.
+  for (const segment of all.sort((one, other) => one.eventTimestampMs - other.eventTimestampMs)) {
+    const { brokerId, eventTimestampMs } = segment;
+    for (const value of [
+      encodeEvent({ kind: 'added', segment, state: 'copy started', customMetadata: null }),
+      encodeEvent({
+        kind: 'update',
+        segment,
+        state: 'copy finished',
+        brokerId,
+        eventTimestampMs,
+        customMetadata: null,
+      }),
+    ])
+      yield [metadataPartitionOf(segment, count), { timestampMs: now, key: null, value }];
+  }
+}

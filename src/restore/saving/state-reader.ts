@@ -1,0 +1,128 @@
+import {
+  asValue,
+  byPartition,
+  committedOffsets,
+  compareNames,
+  isKafkaError,
+  listGroups,
+  listOffsets,
+  readRanges,
+  type Client,
+  type TopicPartition,
+} from '../../client/index.ts';
+import { isSecretConfig, topicConfig, topicConfigs, type BrokerConfig } from '../../config/index.ts';
+import { ConfigResourceType, NO_LEADER, type MetadataImage, type MetadataRecord } from '../../metadata/index.ts';
+import { recordsOfImage } from '../../metadata/rebuild/index.ts';
+import { SCHEMAS_TOPIC } from '../../registry/index.ts';
+import type { ClusterState, SavedRecord, SavedTopic } from '../cluster-snapshot.ts';
+import { GROUPS_TOPIC, REWRITTEN_TOPICS, UNSAVED_TOPICS } from '../topic-names.ts';
+
+/**
+ * Reads the state of a running cluster. A part that is unavailable keeps its value of `before`, so that a snapshot during an
+ * outage loses nothing.
+ */
+export async function readClusterState(
+  client: Client,
+  { image, staticConfig }: { readonly image: MetadataImage; readonly staticConfig: BrokerConfig },
+  before: ClusterState | undefined,
+): Promise<ClusterState> {
+  // In this order, no committed offset is beyond the end of its log, and no record is newer than the schemas.
+  const groups = await readGroups(client, image, before);
+  const topics = await readTopics(client, image, before);
+  const schemas = await readSchemas(client, topics, before);
+  return {
+    topics,
+    staticRetention: staticRetention(staticConfig),
+    metadata: [...recordsOfImage(image)].filter(isSaved),
+    nextProducerId: image.producerIds.next,
+    schemas,
+    ...groups,
+    users: [...image.scramCredentials.users()].sort(),
+  };
+}
+
+function isSaved({ type, value }: MetadataRecord): boolean {
+  if (type !== 'ConfigRecord')
+    return type === 'FeatureLevelRecord' || type === 'AccessControlEntryRecord' || type === 'ClientQuotaRecord';
+  if (value.resourceType !== ConfigResourceType.broker) return value.resourceType !== ConfigResourceType.topic;
+  return value.resourceName === '' && !isSecretConfig(value.name);
+}
+
+function staticRetention(config: BrokerConfig): Record<string, string> {
+  const inherited = topicConfig(config, new Map());
+  return Object.fromEntries(
+    (['retention.ms', 'retention.bytes'] as const)
+      // The largest long has no exact number, and means the same as -1.
+      .map((name) => [name, Number.isSafeInteger(inherited.get(name)) ? String(inherited.get(name)) : '-1'] as const)
+      .filter(([name, value]) => value !== topicConfigs.get(name)?.defaultValue),
+  );
+}
+
+async function readTopics(
+  client: Client,
+  image: MetadataImage,
+  before: ClusterState | undefined,
+): Promise<SavedTopic[]> {
+  const topics = [...image.topics]
+    .filter(({ name }) => !UNSAVED_TOPICS.has(name))
+    .sort((one, other) => compareNames(one.name, other.name));
+  const led = topics
+    .filter(({ name }) => name === SCHEMAS_TOPIC || !REWRITTEN_TOPICS.has(name))
+    .flatMap(({ name: topic, partitions }) =>
+      partitions.filter(({ leader }) => leader !== NO_LEADER).map(({ index }) => ({ topic, partition: index })),
+    );
+  const list = async (at: 'earliest' | 'latest'): Promise<(partition: TopicPartition) => number | undefined> => {
+    const found = byPartition((await listOffsets(client, led, at)).filter(({ error }) => error === undefined));
+    return (partition) => found(partition)?.offset;
+  };
+  const [startOf, endOf] = [await list('earliest'), await list('latest')];
+  const known = new Map(before?.topics.map(({ id, partitions }) => [id, partitions]));
+  return topics.map(({ name, id, partitions }) => ({
+    name,
+    id,
+    replicationFactor: Math.max(1, (partitions[0]?.replicas.length ?? 1) - (partitions[0]?.addingReplicas.length ?? 0)),
+    configs: Object.fromEntries(image.configs.of(ConfigResourceType.topic, name)),
+    partitions: partitions.map(({ index: partition, leaderEpoch }) => ({
+      leaderEpoch,
+      start: startOf({ topic: name, partition }) ?? known.get(id)?.[partition]?.start ?? 0,
+      end: endOf({ topic: name, partition }) ?? known.get(id)?.[partition]?.end ?? 0,
+    })),
+  }));
+}
+
+async function readGroups(
+  client: Client,
+  image: MetadataImage,
+  before: ClusterState | undefined,
+): Promise<Pick<ClusterState, 'groups' | 'shareGroups'>> {
+  const topic = image.topics.byName(GROUPS_TOPIC);
+  if (topic === undefined) return { groups: [], shareGroups: [] };
+  const listed = await listGroups(client).catch(asValue);
+  const known = new Map(before?.groups.map(({ id, offsets }) => [id, offsets]));
+  const isComplete = !isKafkaError(listed) && topic.partitions.every(({ leader }) => leader !== NO_LEADER);
+  const ids = new Set(isComplete ? [] : known.keys());
+  const shareGroups = new Set(isComplete ? [] : before?.shareGroups);
+  for (const { groupId, type } of isKafkaError(listed) ? [] : listed)
+    (type === 'share' ? shareGroups : ids).add(groupId);
+  const groups = (await committedOffsets(client, [...ids].sort()))
+    .map(({ groupId: id, offsets, error }) => ({ id, offsets: error === undefined ? offsets : (known.get(id) ?? []) }))
+    .filter(({ offsets }) => offsets.length > 0);
+  return { groups, shareGroups: [...shareGroups].sort() };
+}
+
+/** Rejects if there are new schemas that cannot be read: a snapshot must not claim to have them. */
+async function readSchemas(
+  client: Client,
+  topics: readonly SavedTopic[],
+  before: ClusterState | undefined,
+): Promise<readonly SavedRecord[]> {
+  const [topic, known] = [topics, before?.topics].map((all) => all?.find(({ name }) => name === SCHEMAS_TOPIC));
+  const { start, end } = topic?.partitions[0] ?? { start: 0, end: 0 };
+  if (before !== undefined && known?.id === topic?.id && known?.partitions[0]?.end === end) return before.schemas;
+  const saved: SavedRecord[] = [];
+  const ranges = start < end ? [{ topic: SCHEMAS_TOPIC, partition: 0, offset: start, end }] : [];
+  for await (const records of readRanges(client, ranges))
+    for (const { timestampMs, key, value } of records)
+      saved.push({ timestampMs, key: key && key.toString('base64'), value: value && value.toString('base64') });
+  return saved;
+}
