@@ -38,6 +38,8 @@ type FaultRule struct {
 	Throttle time.Duration
 	// Disk makes "read", "write" or "sync" fail.
 	Disk string
+	// RemoteStorage makes the remote storage in memory "unreachable", "denied", "full", "slow", "absent" or "damaged".
+	RemoteStorage string
 }
 
 // Fault is an active [FaultRule].
@@ -54,7 +56,8 @@ func (b *Broker) AddFault(ctx context.Context, rule FaultRule) (*Fault, error) {
 		set("transactionalId", rule.TransactionalID).set("nodeId", rule.NodeID).
 		set("call", rule.Call).set("times", rule.Times).set("probability", rule.Probability).set("seed", rule.Seed).
 		set("error", rule.Error).set("delay", rule.Delay).set("close", rule.Close).set("truncate", rule.Truncate).
-		set("answer", rule.Answer).set("throttle", rule.Throttle).set("disk", rule.Disk)
+		set("answer", rule.Answer).set("throttle", rule.Throttle).set("disk", rule.Disk).
+		set("remoteStorage", rule.RemoteStorage)
 	if rule.NoAnswer {
 		parameters["answer"] = false
 	}

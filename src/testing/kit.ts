@@ -7,7 +7,7 @@ import { fill } from './contents/fill.ts';
 import { clearCommitted, isApplicationTopic } from './nodes/logs.ts';
 import { Nodes, type SavedNodes } from './nodes/nodes.ts';
 import { balance, letReplicasCatchUp, logEnds, outageOf, uncommitted } from './nodes/replication.ts';
-import { forkSettings, staticProperties, type KitSettings } from './nodes/settings.ts';
+import { forkSettings, hasMemoryStore, staticProperties, type KitSettings } from './nodes/settings.ts';
 import { Traffic } from './traffic/traffic.ts';
 import { Activity } from './waits/waiting.ts';
 
@@ -73,8 +73,11 @@ export class Kit {
   }
 
   async fork(saved: SavedNodes | undefined): Promise<Kit> {
+    const { settings } = this.nodes;
+    if (settings.brokers[0]?.remoteStorage !== undefined && !hasMemoryStore(settings))
+      throw new Error('a fork would delete remote segments of this broker: use remote storage in memory');
     const state = saved ?? (await this.save());
-    return new Kit(forkSettings(this.nodes.settings), this.traffic.usedProducerIds).#start([], state);
+    return new Kit(forkSettings(settings), this.traffic.usedProducerIds).#start([], state);
   }
 
   async reset(): Promise<void> {

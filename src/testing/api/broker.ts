@@ -48,6 +48,11 @@ export interface TestBrokerOptions extends Contents {
   readonly port?: number;
   /** Directory for all data, for tests that restart the broker. By default, data is in memory. */
   readonly dataDir?: string;
+  /**
+   * Tiered storage for topics with `remote.storage.enable`: true for a storage in memory, which `addFault` can make fail, or a
+   * location as for `--remote-storage`. `clock.advance` copies and deletes the segments that are due.
+   */
+  readonly remoteStorage?: boolean | string;
   /** Starts a schema registry (Confluent's REST API) on a free port, with the broker's TLS and users. The default is false. */
   readonly schemaRegistry?: boolean;
   /**

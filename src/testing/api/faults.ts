@@ -54,6 +54,11 @@ export interface FaultEffect {
   readonly throttle?: string | number;
   /** Makes this disk operation fail with EIO; `topic` and `partition` select the files. Data must be in memory. */
   readonly disk?: 'read' | 'write' | 'sync';
+  /**
+   * Makes the storage of `remoteStorage: true` fail; `topic` and `partition` select the objects. `full` fails only writes,
+   * `absent` and `damaged` only reads. With `delay`, a `slow` storage answers late instead of failing.
+   */
+  readonly remoteStorage?: 'unreachable' | 'denied' | 'full' | 'slow' | 'absent' | 'damaged';
 }
 
 export type FaultRule = FaultFilter & FaultEffect;
@@ -61,7 +66,7 @@ export type FaultRule = FaultFilter & FaultEffect;
 /** Returns the effect on a request, or nothing. `topic` and `partition` limit an error to a part of it. Must not be async. */
 export type FaultDecision = (
   request: FaultRequest,
-) => (Omit<FaultEffect, 'disk'> & Pick<FaultFilter, 'topic' | 'partition'>) | false | undefined;
+) => (Omit<FaultEffect, 'disk' | 'remoteStorage'> & Pick<FaultFilter, 'topic' | 'partition'>) | false | undefined;
 
 /** An active fault rule. */
 export interface Fault {

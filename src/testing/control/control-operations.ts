@@ -1,5 +1,6 @@
 /** The operations of the HTTP control API: methods of a test broker with their names, parameters and results. */
 import type { FaultRule } from '../api/index.ts';
+import { REMOTE_STORAGE_FAULTS } from '../faults/fault-checks.ts';
 import { clusterOperations } from './cluster-operations.ts';
 import { MAIN_BROKER, operation, type Operations, type Subject } from './operation.ts';
 import { recordOperations } from './record-operations.ts';
@@ -161,6 +162,7 @@ const faultRule = {
   answer: either(only(false), mapOf(anyJson('A field of the response'))),
   throttle: duration,
   disk: oneOf('read', 'write', 'sync'),
+  remoteStorage: oneOf(...REMOTE_STORAGE_FAULTS),
 } satisfies Record<Exclude<keyof FaultRule, 'when'>, Schema>;
 
 const faults: Operations = {

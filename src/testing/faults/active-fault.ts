@@ -21,6 +21,8 @@ export class ActiveFault {
   constructor(given: FaultRule | FaultDecision, nodeId: number | undefined) {
     const isFunction = typeof given === 'function';
     if (!isFunction) checkRule(given);
+    if (!isFunction && given.remoteStorage !== undefined && nodeId !== undefined)
+      throw new Error('all brokers share the remote storage: add its fault to the cluster');
     const rule = isFunction ? {} : given;
     if ((isFunction ? given : rule.when)?.constructor.name === 'AsyncFunction')
       throw new Error('the function of a fault must not be async');

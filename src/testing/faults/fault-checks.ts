@@ -25,6 +25,7 @@ export const faultProperties: PropertyTypes<Exclude<keyof FaultRule, 'when'>> = 
   answer: ['boolean', 'object'],
   throttle: ['string', 'number'],
   disk: ['string'],
+  remoteStorage: ['string'],
 };
 
 /** The properties that a fault rule with `disk` can have. */
@@ -39,14 +40,25 @@ const OF_DISK: ReadonlySet<string> = new Set([
   'seed',
 ]);
 
+/** The same for `remoteStorage`. All brokers share one storage. */
+const OF_REMOTE_STORAGE: ReadonlySet<string> = new Set(
+  [...OF_DISK, 'remoteStorage', 'delay'].filter((name) => name !== 'nodeId'),
+);
+
 /** Minimum values of integers. */
 const MINIMUMS = { call: 1, times: 1, truncate: 0 } as const;
 
 /** A rule can have only one of these effects. */
-const EXCLUSIVE: readonly (keyof FaultEffect)[] = ['error', 'close', 'truncate', 'answer', 'disk'];
+const EXCLUSIVE: readonly (keyof FaultEffect)[] = ['error', 'close', 'truncate', 'answer', 'disk', 'remoteStorage'];
 const EFFECTS: readonly (keyof FaultEffect)[] = [...EXCLUSIVE, 'delay', 'throttle'];
 
-const VALUES = { close: ['before', 'after'], disk: ['read', 'write', 'sync'] } as const;
+export const REMOTE_STORAGE_FAULTS = ['unreachable', 'denied', 'full', 'slow', 'absent', 'damaged'] as const;
+
+const VALUES = {
+  close: ['before', 'after'],
+  disk: ['read', 'write', 'sync'],
+  remoteStorage: REMOTE_STORAGE_FAULTS,
+} as const;
 
 /** Throws an error with the reason if a rule is invalid. */
 export function checkRule(rule: FaultRule): void {
@@ -62,7 +74,7 @@ export function checkRule(rule: FaultRule): void {
   if (error !== undefined) errorCodeOf(error);
   for (const duration of [delay, throttle]) if (duration !== undefined) milliseconds(duration);
   if (!(probability >= 0 && probability <= 1)) throw new Error(`probability is ${probability}: it must be from 0 to 1`);
-  for (const name of ['close', 'disk'] as const) {
+  for (const name of ['close', 'disk', 'remoteStorage'] as const) {
     const values: readonly string[] = VALUES[name];
     if (rule[name] !== undefined && !values.includes(rule[name]))
       throw new Error(`${name} must be ${values.join(' or ')}`);
@@ -72,13 +84,15 @@ export function checkRule(rule: FaultRule): void {
     if (!Number.isInteger(value) || value < least)
       throw new Error(`${name} is ${value}: it must be a whole number of at least ${least}`);
   }
-  const misplaced = Object.entries(rule).flatMap(([name, value]) =>
-    value === undefined || OF_DISK.has(name) ? [] : [name],
-  );
-  if (disk !== undefined && misplaced.length > 0)
-    throw new Error(`a disk fault does not support ${misplaced.join(', ')}`);
+  if (disk !== undefined) refuseOthers('a disk fault', rule, OF_DISK);
+  if (rule.remoteStorage !== undefined) refuseOthers('a fault of remote storage', rule, OF_REMOTE_STORAGE);
   if (typeof answer === 'object') checkAnswer(answer, chosen);
   else if (Boolean(answer)) throw new Error('answer must be false or an object');
+}
+
+function refuseOthers(what: string, rule: FaultRule, supported: ReadonlySet<string>): void {
+  const others = Object.entries(rule).filter(([name, value]) => value !== undefined && !supported.has(name));
+  if (others.length > 0) throw new Error(`${what} does not support ${others.map(([name]) => name).join(', ')}`);
 }
 
 /** Checks what the function of a fault has returned for a request. */

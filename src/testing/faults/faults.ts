@@ -1,4 +1,5 @@
 import { milliseconds, FileError, systemClock, type FaultHook, type Logger } from '../../base/index.ts';
+import type { StoreFault, StoreOperation } from '../../object-store/index.ts';
 import type { BegunRequest, RunRequest } from '../../server/index.ts';
 import { Fetch } from '../../wire/messages/index.ts';
 import type { Fault, FaultDecision, FaultRequest, FaultRule } from '../api/index.ts';
@@ -13,12 +14,14 @@ import { FetchedPartitions } from './fetched-partitions.ts';
 import { partitionsIn, type TopicNames, type TopicPartition } from './partitions.ts';
 import { isIn, matches } from './selecting.ts';
 import { ShareFetches } from './share-fetches.ts';
+import { selectsOperation, storeFaultOf } from './store-faults.ts';
 
 export interface FaultsOptions {
   readonly activity: Activity;
   readonly names: TopicNames;
   readonly nodeIds: readonly number[];
   readonly isInMemory: boolean;
+  readonly hasMemoryStore: boolean;
   readonly logger: Logger;
 }
 
@@ -40,12 +43,14 @@ export class Faults {
 
   /** @param nodeId limits the fault to one broker */
   add(given: FaultRule | FaultDecision, nodeId?: number): Fault {
-    const { activity, nodeIds, isInMemory } = this.#options;
+    const { activity, nodeIds, isInMemory, hasMemoryStore } = this.#options;
     const fault = new ActiveFault(given, nodeId);
     if (!nodeIds.some((id) => fault.isOn(id)))
       throw new Error(`there is no broker ${fault.rule.nodeId}, only ${nodeIds.join(', ')}`);
     if (fault.rule.disk !== undefined && !isInMemory)
       throw new Error('only a disk in memory can fail: start the broker without dataDir');
+    if (fault.rule.remoteStorage !== undefined && !hasMemoryStore)
+      throw new Error('only remote storage in memory can fail: start the broker with remoteStorage: true');
     this.#active.add(fault);
     const changed = (): number => {
       if (fault.failure !== undefined) throw fault.failure;
@@ -95,6 +100,13 @@ export class Faults {
     };
   }
 
+  /** The hook for remote storage. */
+  ofStore(operation: StoreOperation): StoreFault | undefined {
+    const fault = [...this.#active].find((each) => selectsOperation(each.rule, operation) && each.takes());
+    if (fault !== undefined) this.#options.activity.changed();
+    return fault && storeFaultOf(fault.rule);
+  }
+
   /** Whether an operation has failed since the last start of the broker. */
   hasFailedDisk(nodeId: number): boolean {
     return this.#failedDisks.has(nodeId);
@@ -110,7 +122,8 @@ export class Faults {
     if (this.#active.size === 0) return run();
     const partitions = fetched ?? shareFetch?.partitions ?? partitionsIn(exchange.body, this.#options.names);
     for (const fault of this.#active) {
-      if (fault.rule.disk !== undefined || !fault.isOn(nodeId) || !matches(fault.rule, exchange, partitions)) continue;
+      const isOfRequests = (fault.rule.disk ?? fault.rule.remoteStorage) === undefined;
+      if (!isOfRequests || !fault.isOn(nodeId) || !matches(fault.rule, exchange, partitions)) continue;
       const rule = this.#ruleOf(fault, requestOf(nodeId, exchange, partitions));
       if (rule === undefined) continue;
       this.#options.activity.changed();

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { silentLogger } from '../../base/index.ts';
 import { readNodeSettings } from '../../broker/index.ts';
-import { mergeProperties, testProperties, type Properties } from '../../config/index.ts';
+import { mergeProperties, REMOTE_STORAGE, testProperties, type Properties } from '../../config/index.ts';
 import { registryConfigs } from '../../registry/index.ts';
 import { imitationConfigs } from '../../server/index.ts';
 import type { Contents, TestBrokerOptions, TestClusterOptions } from '../api/index.ts';
@@ -10,13 +10,15 @@ import { checkContents, contentsProperties, readContents } from '../contents/con
 import { usersOf } from '../contents/fill.ts';
 import { addImpliedConfigs } from '../contents/implied-configs.ts';
 import { secure } from '../nodes/security.ts';
-import { clusterTopology, type KitSettings, type Topology } from '../nodes/settings.ts';
+import { clusterTopology, hasMemoryStore, type KitSettings, type Topology } from '../nodes/settings.ts';
 import { checkSpelling, checkValues, type PropertyTypes } from './checks.ts';
 import { propertiesOf } from './properties.ts';
 import { warn } from './warnings.ts';
 
 const MAX_BROKERS = 99;
 const IN_MEMORY = '/memory';
+/** Apache Kafka's 50 would make a reset slower. */
+const METADATA_PARTITIONS = 'rlmm.config.remote.log.metadata.topic.num.partitions';
 
 const OPTIONS: PropertyTypes<keyof TestBrokerOptions> = {
   ...contentsProperties,
@@ -25,6 +27,7 @@ const OPTIONS: PropertyTypes<keyof TestBrokerOptions> = {
   config: ['object'],
   port: ['number', 'string'],
   dataDir: ['string'],
+  remoteStorage: ['boolean', 'string'],
   schemaRegistry: ['boolean'],
   security: ['boolean'],
   files: ['array'],
@@ -106,7 +109,13 @@ async function settingsOf(
   if (options.schemaRegistry === true) given.set(registryConfigs.listener, '127.0.0.1:0');
   if (options.as !== undefined) given.set(imitationConfigs.release, options.as);
   if (options.strict === true) given.set(imitationConfigs.strict, 'true');
+  if (options.remoteStorage !== undefined && options.remoteStorage !== false)
+    given.set(REMOTE_STORAGE, options.remoteStorage === true ? 'memory' : options.remoteStorage);
+  if (given.has(REMOTE_STORAGE) && options.strict !== true && !given.has(METADATA_PARTITIONS))
+    given.set(METADATA_PARTITIONS, '1');
   const topology = topologyOf(given);
+  if (hasMemoryStore(topology) && dataDir !== undefined)
+    throw new Error('remote storage in memory would lose records of dataDir: give remoteStorage a folder');
   for (const note of topology.brokers[0]?.notes ?? []) warn(logger, note);
   return { settings: { ...topology, isInMemory: dataDir === undefined, logger, security }, contents };
 }

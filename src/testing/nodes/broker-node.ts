@@ -1,5 +1,6 @@
 import { assert, systemClock, systemRandom, type Clock, type FaultHook } from '../../base/index.ts';
 import { startBroker, type Broker, type BrokerControls, type NodeSettings } from '../../broker/index.ts';
+import type { ObjectStore, StoreFault, StoreOperation } from '../../object-store/index.ts';
 import { KeptPorts, ListenError, type Interceptor } from '../../server/index.ts';
 import type { ClusterBroker } from '../api/index.ts';
 import { NodeDisk } from './node-disk.ts';
@@ -12,6 +13,7 @@ import { withPortsOf, type KitSettings } from './settings.ts';
 export interface BrokerHooks extends Pick<BrokerControls, 'onGroupEvent' | 'usedProducerIds'> {
   interceptorOf(nodeId: number): Interceptor;
   diskFaultOf(nodeId: number): FaultHook;
+  storeFaultOf(operation: StoreOperation): StoreFault | undefined;
 }
 
 export interface BrokerNodeOptions {
@@ -20,6 +22,8 @@ export interface BrokerNodeOptions {
   readonly time: Pick<Clock, 'now'> & { readonly aheadMs: number };
   /** Undefined for a single node. */
   readonly network: NodeNetwork | undefined;
+  /** Remote storage in memory, which all brokers share. */
+  readonly objectStore: ObjectStore | undefined;
   readonly onStarted: (broker: Broker) => void;
   readonly onKilled: (nodeId: number) => Promise<void>;
   /** Called when the state of the broker has changed. */
@@ -172,6 +176,7 @@ export class BrokerNode {
       newClusterId: network === undefined ? kit.newClusterId : undefined,
       schemaRegistry,
       remoteStorage,
+      objectStore: this.#options.objectStore,
       controls: {
         interceptor: process.gate(hooks.interceptorOf(this.nodeId)),
         onGroupEvent: hooks.onGroupEvent,

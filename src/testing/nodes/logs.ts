@@ -3,6 +3,7 @@ import type { Broker } from '../../broker/index.ts';
 import type { TopicPartition } from '../../client/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import { SCHEMAS_TOPIC } from '../../registry/index.ts';
+import { REMOTE_METADATA_TOPIC } from '../../replication/index.ts';
 import { isInternalTopic } from '../../server/index.ts';
 import type { PartitionLog } from '../../storage/index.ts';
 
@@ -16,7 +17,7 @@ export interface LogEnd extends TopicPartition {
 
 /** Whether a topic has the records of applications, instead of groups, transactions or schemas. */
 export const isApplicationTopic = ({ topic }: Pick<TopicPartition, 'topic'>): boolean =>
-  !isInternalTopic(topic) && topic !== SCHEMAS_TOPIC;
+  !isInternalTopic(topic) && topic !== SCHEMAS_TOPIC && topic !== REMOTE_METADATA_TOPIC;
 
 export const allPartitions = ({ topics }: MetadataImage) =>
   [...topics].flatMap(({ name, partitions }) =>

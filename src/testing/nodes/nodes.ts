@@ -3,6 +3,7 @@ import type { Broker } from '../../broker/index.ts';
 import { inProcessTransport, type Client } from '../../client/index.ts';
 import { formatUrl } from '../../http/index.ts';
 import { THIS_BROKER, type MetadataImage } from '../../metadata/index.ts';
+import { MemoryStore } from '../../object-store/index.ts';
 import { PortForwarder, type Address } from '../../network/index.ts';
 import { ListenError } from '../../server/index.ts';
 import { helperClient, type TestTarget } from '../access/target.ts';
@@ -12,7 +13,13 @@ import { clearLogs, type LogEnd } from './logs.ts';
 import type { SavedDisk } from './node-disk.ts';
 import { NodeNetwork, type NodeListener } from './node-network.ts';
 import { Sequence } from './sequence.ts';
-import { CONTROLLER_ADDRESS, CONTROLLER_ID, CONTROLLER_LISTENER, type KitSettings } from './settings.ts';
+import {
+  CONTROLLER_ADDRESS,
+  CONTROLLER_ID,
+  CONTROLLER_LISTENER,
+  hasMemoryStore,
+  type KitSettings,
+} from './settings.ts';
 
 /** The files and the time of all nodes. */
 export interface SavedNodes {
@@ -20,6 +27,8 @@ export interface SavedNodes {
   readonly disks: ReadonlyMap<number, SavedDisk>;
   readonly aheadMs: number;
   readonly cleared: readonly LogEnd[];
+  /** Of remote storage in memory. */
+  readonly objects: Readonly<MemoryStore['objects']>;
 }
 
 /** The nodes of a test: one that is broker and controller, or any number of brokers with a separate controller. */
@@ -33,6 +42,7 @@ export class Nodes implements TestTarget {
   readonly #controller: ControllerNode | undefined;
   readonly #network = new NodeNetwork((address) => this.#listenerAt(address));
   readonly #registry = new PortForwarder(() => this.brokers()[0]?.schemaRegistryPort);
+  readonly #store: MemoryStore | undefined;
   readonly #steps = new Sequence();
   #registryPort: number | undefined;
   /** The broker that serves the schema registry, for as long as it is available. */
@@ -45,6 +55,8 @@ export class Nodes implements TestTarget {
   constructor(settings: KitSettings, hooks: BrokerHooks) {
     this.settings = settings;
     this.#controller = settings.controller && new ControllerNode(settings.controller, settings, this.clock);
+    this.#store = hasMemoryStore(settings) ? new MemoryStore(systemClock) : undefined;
+    if (this.#store !== undefined) this.#store.fault = (operation) => hooks.storeFaultOf(operation);
     this.brokerNodes = settings.brokers.map(
       (own) =>
         new BrokerNode(own, {
@@ -52,6 +64,7 @@ export class Nodes implements TestTarget {
           hooks,
           time: this.clock,
           network: this.#controller && this.#network,
+          objectStore: this.#store,
           onStarted: (broker) => clearLogs(broker, this.#cleared),
           onKilled: async (nodeId) => this.#controller?.controller?.brokerEnded(nodeId),
           onChanged: () => this.#changed(),
@@ -134,7 +147,7 @@ export class Nodes implements TestTarget {
   /** Copies all disks at the same instant. */
   save(): SavedNodes {
     const disks = new Map(this.#all().map(({ nodeId, disk }) => [nodeId, disk.save()]));
-    return { disks, aheadMs: this.clock.aheadMs, cleared: this.#cleared };
+    return { disks, aheadMs: this.clock.aheadMs, cleared: this.#cleared, objects: new Map(this.#store?.objects) };
   }
 
   /** Throws if the state is that of other nodes. */
@@ -207,6 +220,8 @@ export class Nodes implements TestTarget {
   async #startNodes(saved: SavedNodes | undefined): Promise<void> {
     this.clock.aheadMs = saved?.aheadMs ?? 0;
     this.#cleared = saved?.cleared ?? [];
+    this.#store?.objects.clear();
+    for (const [key, object] of saved?.objects ?? []) this.#store?.objects.set(key, object);
     for (const { nodeId, disk } of this.#all()) {
       const files = saved?.disks.get(nodeId);
       if (files !== undefined) disk.restore(files);

@@ -24,6 +24,8 @@ export interface KitSettings extends Topology {
   readonly prepare?: (broker: Broker) => Promise<void>;
 }
 
+export const hasMemoryStore = ({ brokers }: Topology): boolean => brokers[0]?.remoteStorage?.location.kind === 'memory';
+
 export interface NodeFolders {
   readonly controller: string;
   readonly brokers: readonly { readonly nodeId: number; readonly folder: string }[];

@@ -2,10 +2,11 @@ import type { Clock, FaultHook } from '../../base/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
 import type { GroupEvent } from '../../groups/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
+import type { StoreFault, StoreOperation } from '../../object-store/index.ts';
 import type { Interceptor } from '../../server/index.ts';
 import { Faults } from '../faults/faults.ts';
 import type { BrokerHooks } from '../nodes/broker-node.ts';
-import type { KitSettings } from '../nodes/settings.ts';
+import { hasMemoryStore, type KitSettings } from '../nodes/settings.ts';
 import { Recorder } from '../recording/recorder.ts';
 import type { Activity } from '../waits/waiting.ts';
 import { ConnectedMembers } from './connected-members.ts';
@@ -53,7 +54,14 @@ export class Traffic implements BrokerHooks {
     this.consumers = new Consumers(names);
     this.history = new GroupHistory(clock, config.get('group.initial.rebalance.delay.ms'));
     this.returning = new ReturningClients(logger);
-    this.faults = new Faults({ activity, names, nodeIds, isInMemory, logger });
+    this.faults = new Faults({
+      activity,
+      names,
+      nodeIds,
+      isInMemory,
+      hasMemoryStore: hasMemoryStore(settings),
+      logger,
+    });
     this.usedProducerIds = usedProducerIds;
     this.#activity = activity;
     this.#isCluster = settings.controller !== undefined;
@@ -68,6 +76,10 @@ export class Traffic implements BrokerHooks {
 
   diskFaultOf(nodeId: number): FaultHook {
     return this.faults.ofDisk(nodeId);
+  }
+
+  storeFaultOf(operation: StoreOperation): StoreFault | undefined {
+    return this.faults.ofStore(operation);
   }
 
   interceptorOf(nodeId: number): Interceptor {

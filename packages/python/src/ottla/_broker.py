@@ -263,6 +263,7 @@ class Broker:
         answer: Literal[False] | Mapping[str, Any] | None = None,
         throttle: Duration | None = None,
         disk: Literal["read", "write", "sync"] | None = None,
+        remote_storage: Literal["unreachable", "denied", "full", "slow", "absent", "damaged"] | None = None,
     ) -> Fault:
         """Makes requests fail. The parameters up to `seed` select the requests, and the others are the effect."""
         rule = {
@@ -285,6 +286,7 @@ class Broker:
             "answer": answer,
             "throttle": throttle,
             "disk": disk,
+            "remoteStorage": remote_storage,
         }
         return Fault(self._control, self._control.call("addFault", rule)["fault"])
 

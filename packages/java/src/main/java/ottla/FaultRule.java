@@ -113,6 +113,11 @@ public final class FaultRule {
         return with("disk", operation);
     }
 
+    /** Makes the remote storage in memory "unreachable", "denied", "full", "slow", "absent" or "damaged". */
+    public FaultRule remoteStorage(String failure) {
+        return with("remoteStorage", failure);
+    }
+
     Json json() {
         return json;
     }
