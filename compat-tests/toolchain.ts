@@ -66,8 +66,8 @@ export async function kafkaClients(version: string): Promise<string> {
 }
 
 /**
- * Returns a folder with the jars of an artifact of Maven Central (`group:artifact:version`) and of its dependencies, except those of
- * `withoutGroups`.
+ * Returns a folder with the jars of an artifact of Maven Central (`group:artifact:version[:classifier]`) and of its dependencies,
+ * except those of `withoutGroups`.
  */
 export async function mavenJars(artifact: string, withoutGroups: readonly string[] = []): Promise<string> {
   return orMissing(`${artifact} from Maven Central, and Maven`, async () => {
@@ -102,13 +102,13 @@ export function jarsOfPom(pom: string, release: string): Promise<string> {
 }
 
 function pomOf(dependency: string): string {
-  const [group, artifact, version] = dependency.split(':');
+  const [group, artifact, version, classifier = ''] = dependency.split(':');
   const named = (group = '', artifact = '', version = ''): string =>
     `<groupId>${group}</groupId><artifactId>${artifact}</artifactId><version>${version}</version>`;
   return (
     '<project xmlns="http://maven.apache.org/POM/4.0.0"><modelVersion>4.0.0</modelVersion>' +
-    `${named('compat', 'compat', '1')}<dependencies><dependency>${named(group, artifact, version)}</dependency>` +
-    '</dependencies></project>'
+    `${named('compat', 'compat', '1')}<dependencies><dependency>${named(group, artifact, version)}` +
+    `<classifier>${classifier}</classifier></dependency></dependencies></project>`
   );
 }
 
