@@ -149,15 +149,29 @@ describe('a tiered partition', () => {
     );
   });
 
-  test.each([1, 2, 3, 4])('keeps its remote records after a power failure (seed %i)', async (seed) => {
-    const stage = await tiered();
-    const disk = stage.fs.afterPowerLoss(new SeededRandom(seed));
-    await stage.stop();
-    stage.fs = disk;
-    await stage.up();
+  test('loses no record and leaves no object after a power failure at any step of a copy or a local deletion', async () => {
+    const stage = await TieredStage.start({ 'flush.messages': '1' });
+    await stage.produce('a', 'b', 'c');
+    const { fs, store } = stage;
+    const random = new SeededRandom(1);
+    const moments: { disk: typeof fs; objects: typeof store.objects }[] = [];
+    const capture = (): undefined => void moments.push({ disk: fs.afterPowerLoss(random), objects: new Map(store.objects) });
+    fs.fault = (operation) => (operation === 'open' || operation === 'read' ? undefined : capture());
+    store.fault = capture;
     await stage.broker.cleanLogs();
-    expect((await stage.values()).slice(0, 3)).toEqual(['a', 'b', 'c']);
-    expect(stage.copiedOffsets).toEqual([0, 1, 2]);
+    capture();
+    fs.fault = store.fault = undefined;
+    expect(moments.length).toBeGreaterThan(20);
+    for (const { disk, objects } of moments) {
+      await stage.stop();
+      stage.fs = disk;
+      store.objects.clear();
+      for (const [key, object] of objects) store.objects.set(key, object);
+      await stage.up();
+      await stage.broker.cleanLogs();
+      expect([await stage.values(), await stage.offset(EARLIEST_LOCAL)]).toEqual([['a', 'b', 'c'], 2]);
+      expect([stage.copiedOffsets, stage.keys().length]).toEqual([[0, 1], 6]);
+    }
   });
 
   test('keeps its remote records when it moves to another log directory', async () => {
