@@ -64,10 +64,10 @@ export function logConfig(broker: BrokerConfig, overrides: Properties): LogConfi
   };
 }
 
-/** Like `logConfig`, with the settings for tiered storage. */
-export function replicaLogConfig(name: string, broker: BrokerConfig, overrides: Properties): LogConfig {
+/** Like `logConfig`, for a broker with remote storage. */
+export function tieredLogConfig(name: string, broker: BrokerConfig, overrides: Properties): LogConfig {
   const config = logConfig(broker, overrides);
-  if (!broker.get('remote.log.storage.system.enable') || isInternalTopic(name)) return config;
+  if (isInternalTopic(name)) return config;
   // A segment is deleted when its copy is recorded, so that record must survive a power failure and `log.retention.bytes`.
   if (name === REMOTE_METADATA_TOPIC)
     return { ...config, flushMessages: 1, ...(!overrides.has('retention.bytes') && { retentionBytes: -1 }) };

@@ -9,7 +9,7 @@ import type { BrokerControls } from './broker.ts';
 import type { BrokerContext } from './context.ts';
 import { Coordinators } from './coordinators.ts';
 import { DirectoryAssignments } from './directory-assignments.ts';
-import { replicaLogConfig } from './effective-configs.ts';
+import { logConfig, tieredLogConfig } from './effective-configs.ts';
 import { LOGGERS } from './loggers.ts';
 import { peersOf } from './peers.ts';
 import { followingSettings, replicationThrottles } from './replication-settings.ts';
@@ -30,13 +30,14 @@ export interface PartitionsOptions {
   /** The clock for replication. */
   readonly clusterClock: Clock;
   readonly pool: BufferPool;
+  readonly hasRemoteStorage: boolean;
   readonly controls: Pick<BrokerControls, 'onGroupEvent' | 'usedProducerIds'> | undefined;
 }
 
 /** Creates the replicas and coordinators. They open and close logs when they get the metadata (`follow-metadata.ts`). */
 export function openPartitions(
   context: BrokerContext,
-  { directories, cluster, connect, clusterClock, pool, controls }: PartitionsOptions,
+  { directories, cluster, connect, clusterClock, pool, hasRemoteStorage, controls }: PartitionsOptions,
 ): OpenedPartitions {
   const { nodeId, staticConfig, current, clock, networkClock, random, levels, cleanups } = context;
   const config = () => current.value;
@@ -68,7 +69,10 @@ export function openPartitions(
     assign: (assignments) => directoryAssignments.report(assignments),
     moveBytesPerSecond: () => config().get('replica.alter.log.dirs.io.max.bytes.per.second') ?? undefined,
     maxMoves: config().get('num.replica.alter.log.dirs.threads'),
-    logConfig: (topic, image) => replicaLogConfig(topic, config(), image.configs.of(ConfigResourceType.topic, topic)),
+    logConfig: (topic, image) => {
+      const overrides = image.configs.of(ConfigResourceType.topic, topic);
+      return hasRemoteStorage ? tieredLogConfig(topic, config(), overrides) : logConfig(config(), overrides);
+    },
     allowsUncleanElection: (topic, { configs }) =>
       topicConfig(config(), configs.of(ConfigResourceType.topic, topic)).get('unclean.leader.election.enable'),
     following: followingSettings(config, connect, cluster),

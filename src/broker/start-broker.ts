@@ -119,7 +119,8 @@ async function start(
   storage.registeredWith(cluster);
   failWhenReplaced(context, cluster, storage.metadataFailed);
   current.update(cluster.image());
-  checkTieredTopics(context, cluster.image());
+  const hasRemoteStorage = ofRemote.remoteStorage !== undefined;
+  if (!hasRemoteStorage) checkTieredTopics(context, cluster.image());
 
   const rebalances = new Rebalances(clock, controls?.onGroupEvent);
   const ofPartitions = { ...controls, onGroupEvent: rebalances.add };
@@ -129,10 +130,12 @@ async function start(
     connect,
     clusterClock,
     pool,
+    hasRemoteStorage,
     controls: ofPartitions,
   });
   const { replicas, coordinators, producerIds, throttles } = partitions;
-  const { tiered, claimed } = (await openTieredStorage(context, { ...ofRemote, cluster, replicas, connect })) ?? {};
+  const { tiered, claimed } =
+    (await openTieredStorage(context, { ...ofRemote, cluster, replicas, connect, pool })) ?? {};
   reportFailures(cluster, directories, environment);
   const dynamicListeners = new DynamicListeners(context, {
     listening,

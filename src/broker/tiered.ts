@@ -5,6 +5,7 @@ import { ConfigResourceType, type Cluster, type MetadataImage } from '../metadat
 import type { Connect } from '../network/index.ts';
 import { REMOTE_METADATA_TOPIC, type Replicas } from '../replication/index.ts';
 import type { ClaimedStore, SnapshotWriter, SnapshotWriterOptions } from '../restore/saving/index.ts';
+import type { BufferPool } from '../server/index.ts';
 import type { TieredStorage } from '../tiered/index.ts';
 import type { BrokerExtras } from './broker.ts';
 import type { BrokerContext } from './context.ts';
@@ -12,27 +13,26 @@ import { LOGGERS } from './loggers.ts';
 import { peersOf } from './peers.ts';
 import { UnusableConfigError } from './settings.ts';
 
-const ENABLE = 'remote.log.storage.system.enable';
-
 /**
- * Must be called before logs are opened. Without remote storage, a tiered log would start at its first local record, and its
+ * Must be called before a broker without remote storage opens its logs. A tiered log would start at its first local record, and its
  * remote segments would be deleted later.
  * @throws UnusableConfigError
  */
 export function checkTieredTopics({ staticConfig }: BrokerContext, { topics, configs }: MetadataImage): void {
-  if (staticConfig.get(ENABLE) || topics.byName(REMOTE_METADATA_TOPIC) === undefined) return;
+  if (topics.byName(REMOTE_METADATA_TOPIC) === undefined) return;
   const tiered = [...topics].find(({ name }) =>
     topicConfig(staticConfig, configs.of(ConfigResourceType.topic, name)).get('remote.storage.enable'),
   );
   if (tiered === undefined) return;
   const message = `the topic ${tiered.name} has remote.storage.enable=true, but this broker has no remote storage: start it with --remote-storage, as before`;
-  throw new UnusableConfigError([{ name: ENABLE, message }]);
+  throw new UnusableConfigError([{ name: 'remote.log.storage.system.enable', message }]);
 }
 
 export interface TieredOptions extends Pick<BrokerExtras, 'remoteStorage' | 'objectStore'> {
   readonly cluster: Cluster;
   readonly replicas: Replicas;
   readonly connect: Connect;
+  readonly pool: BufferPool;
 }
 
 export interface OpenedTiers {
@@ -44,7 +44,7 @@ export interface OpenedTiers {
 /** Undefined without remote storage. Rejects with UnusableConfigError. */
 export async function openTieredStorage(
   { nodeId, staticConfig, current, clock, networkClock, random, levels, cleanups }: BrokerContext,
-  { remoteStorage, objectStore, cluster, replicas, connect }: TieredOptions,
+  { remoteStorage, objectStore, cluster, replicas, connect, pool }: TieredOptions,
 ): Promise<OpenedTiers | undefined> {
   if (remoteStorage === undefined) return undefined;
   const { metadataTopicOf, openRemoteStorage, openStore, TieredStorage } = await import('../tiered/index.ts');
@@ -62,6 +62,7 @@ export async function openTieredStorage(
     ...{ nodeId, cluster, replicas, metadataTopic, clock, networkClock, random },
     remote: await openRemoteStorage(remoteStorage, { ...environment, store: claimed ?? store }),
     peersFor: peersOf({ cluster, interBrokerListener, connect, clock: networkClock }),
+    buffers: pool,
     config: () => current.value,
     logger: levels.logger(LOGGERS.storage),
   });

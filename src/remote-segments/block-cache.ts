@@ -70,6 +70,7 @@ export class BlockCache {
     position: number,
     length: number,
     following: Iterable<RemoteSegment>,
+    allocate: (bytes: number) => Buffer,
   ): Promise<Outcome<Buffer>> {
     const end = position + length;
     const first = Math.floor(position / BLOCK_BYTES);
@@ -83,7 +84,7 @@ export class BlockCache {
         const failed = await block.loaded;
         if (failed !== undefined) return failed;
       }
-      const bytes = Buffer.allocUnsafe(length);
+      const bytes = allocate(length);
       for (const [i, block] of blocks.entries()) {
         const start = (first + i) * BLOCK_BYTES;
         block.bytes.copy(bytes, Math.max(start - position, 0), Math.max(position - start, 0));

@@ -89,9 +89,12 @@ export class RemoteSegments {
     position: number,
     length: number,
     following: Iterable<RemoteSegment> = [],
+    allocate = (bytes: number): Buffer => Buffer.allocUnsafe(bytes),
   ): Promise<Outcome<Buffer>> {
     const available = Math.min(length, segment.sizeInBytes - position);
-    return available <= 0 ? success(Buffer.alloc(0)) : this.#blocks.read(segment, position, available, following);
+    return available <= 0
+      ? success(Buffer.alloc(0))
+      : this.#blocks.read(segment, position, available, following, allocate);
   }
 
   /** Callers share the buffer and must not change it. An absent transaction index is empty. */

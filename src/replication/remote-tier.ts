@@ -14,7 +14,7 @@ export interface RemoteRead {
 }
 
 export interface RemoteRecords {
-  /** Whole, verified batches. Several readers may share the buffer. */
+  /** Whole, verified batches, possibly in a buffer of the broker's pool. */
   readonly records: Buffer;
   /** The offset after the last batch. */
   readonly endOffset: number;

@@ -13,6 +13,8 @@ export interface TieredContext {
   readonly metadata: MetadataLog;
   readonly coverages: Coverages;
   readonly status: StoreStatus;
+  /** Provides the buffers that hold records until they are sent. */
+  readonly buffers: { take(bytes: number): Buffer };
   /** The current config, with dynamic changes. */
   readonly config: () => BrokerConfig;
   /** The clock for timestamps, retention and periodic work. */

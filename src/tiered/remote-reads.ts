@@ -24,11 +24,11 @@ export class RemoteReads implements RemoteTier {
   readonly #quota: Quota;
   readonly #slots: Slots;
   /** Reads in progress. A request that is repeated after its timeout waits for the same read. */
-  readonly #pending = new Map<string, Promise<RemoteRecords | number>>();
+  readonly #pending = new Map<string, { readonly result: Promise<RemoteRecords | number>; waiters: number }>();
 
   constructor(context: TieredContext) {
     this.#context = context;
-    this.#reader = new SegmentReader(context.remote);
+    this.#reader = new SegmentReader(context.remote, context.buffers);
     this.#quota = quotaOf('fetch', context);
     this.#slots = new Slots(() => context.config().get('remote.log.reader.threads'));
   }
@@ -49,12 +49,17 @@ export class RemoteReads implements RemoteTier {
     const key = [keyOf(log), from, upTo, maxBytes, minOneBatch, needsAborted].join();
     let reading = this.#pending.get(key);
     if (reading === undefined) {
-      reading = this.#orErrorCode(() => this.#read(log, request)).finally(() => this.#pending.delete(key));
+      const result = this.#orErrorCode(() => this.#read(log, request)).finally(() => this.#pending.delete(key));
+      reading = { result, waiters: 0 };
       this.#pending.set(key, reading);
     }
-    const read = await within(networkClock, config().get('remote.fetch.max.wait.ms'), reading, noRecords(from));
-    if (typeof read !== 'number') this.#quota.add(read.records.length);
-    return read;
+    reading.waiters++;
+    const read = await within(networkClock, config().get('remote.fetch.max.wait.ms'), reading.result, noRecords(from));
+    reading.waiters--;
+    if (typeof read === 'number') return read;
+    this.#quota.add(read.records.length);
+    // The buffer is reused after it was sent, so only the last request gets the original.
+    return reading.waiters === 0 ? read : { ...read, records: Buffer.from(read.records) };
   }
 
   async offsetForTimestamp(

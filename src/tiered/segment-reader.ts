@@ -12,6 +12,7 @@ import {
 } from '../storage/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import { BatchScan, nameOf, type ReadBytes, type ScannedBatches } from './batch-scan.ts';
+import type { TieredContext } from './context.ts';
 import type { Span } from './coverage.ts';
 import { SegmentFailure, valueOf } from './failures.ts';
 
@@ -23,13 +24,15 @@ const SEARCH_BYTES = 256 * 1024;
 /** Finds and reads batches in one remote segment. Its methods reject with SegmentFailure. */
 export class SegmentReader {
   readonly #remote: RemoteSegments;
+  readonly #buffers: TieredContext['buffers'];
   /** Positions by segment id and offset, oldest first. */
   readonly #cursors = new Map<string, number>();
   /** Parsed indexes, for as long as their bytes are cached. */
   readonly #offsetIndexes = new WeakMap<Buffer, OffsetIndex | undefined>();
   readonly #transactionIndexes = new WeakMap<Buffer, TransactionIndex>();
 
-  constructor(remote: RemoteSegments) {
+  constructor(remote: RemoteSegments, buffers: TieredContext['buffers']) {
+    this.#buffers = buffers;
     this.#remote = remote;
   }
 
@@ -43,7 +46,10 @@ export class SegmentReader {
     maxBytes: number,
     following: () => Iterable<RemoteSegment>,
   ): Promise<ScannedBatches | undefined> {
-    const read = this.#bytesOf(segment, following);
+    // Only the bytes for the response come from the pool, because only they return to it.
+    const read = this.#bytesOf(segment, following, (bytes) =>
+      bytes >= maxBytes ? this.#buffers.take(bytes) : Buffer.allocUnsafe(bytes),
+    );
     const cursor = this.#cursors.get(`${segment.id}/${from}`);
     const scan =
       cursor === undefined ? await this.#seek(segment, read, from) : new BatchScan(segment, read, cursor, from);
@@ -98,8 +104,13 @@ export class SegmentReader {
     return { offset: segment.endOffset + 1, epochs, producerSnapshot };
   }
 
-  #bytesOf(segment: RemoteSegment, following: () => Iterable<RemoteSegment>): ReadBytes {
-    return async (position, length) => valueOf(await this.#remote.read(segment, position, length, following()));
+  #bytesOf(
+    segment: RemoteSegment,
+    following: () => Iterable<RemoteSegment>,
+    allocate?: (bytes: number) => Buffer,
+  ): ReadBytes {
+    return async (position, length) =>
+      valueOf(await this.#remote.read(segment, position, length, following(), allocate));
   }
 
   /** A scan from the first batch whose last offset is at least `offset`; undefined if there is none. */

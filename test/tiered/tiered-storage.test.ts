@@ -12,8 +12,9 @@ import {
   Produce,
 } from '../../src/wire/messages/index.ts';
 import { batchesOf, recordsOf } from '../../src/wire/records/index.ts';
-import { batchOf, deleteTopic, findCoordinator } from '../kit/requests.ts';
+import { batchOf, deleteTopic, fetchFrom, findCoordinator } from '../kit/requests.ts';
 import { configureGroup, ShareSession } from '../kit/share-member.ts';
+import { WireClient } from '../kit/wire-client.ts';
 import { TieredStage, TOPIC, valuesOf } from './stage.ts';
 
 const [LATEST, EARLIEST, EARLIEST_LOCAL, LAST_TIERED, PENDING_UPLOAD] = [-1, -2, -4, -5, -6];
@@ -155,7 +156,8 @@ describe('a tiered partition', () => {
     const { fs, store } = stage;
     const random = new SeededRandom(1);
     const moments: { disk: typeof fs; objects: typeof store.objects }[] = [];
-    const capture = (): undefined => void moments.push({ disk: fs.afterPowerLoss(random), objects: new Map(store.objects) });
+    const capture = (): undefined =>
+      void moments.push({ disk: fs.afterPowerLoss(random), objects: new Map(store.objects) });
     fs.fault = (operation) => (operation === 'open' || operation === 'read' ? undefined : capture());
     store.fault = capture;
     await stage.broker.cleanLogs();
@@ -324,6 +326,21 @@ describe('a failing store', () => {
       return valuesOf(answer).length > 0;
     });
     expect(downloads).toBe(1);
+  });
+
+  test('that is slow serves several consumers of the same records from one read', async () => {
+    const stage = await TieredStage.start();
+    const large = ['a', 'b', 'c'].map((letter) => letter.repeat(100_000));
+    await stage.produce(...large);
+    await stage.broker.cleanLogs();
+    stage.store.fault = () => ({ delayMs: 50 });
+    const wires = await Promise.all([1, 2, 3].map(() => WireClient.connect(stage.broker.addresses[0]?.port ?? 0)));
+    const read = async (wire: WireClient) => [
+      ...valuesOf(await fetchFrom(wire, TOPIC, 0)),
+      ...valuesOf(await fetchFrom(wire, TOPIC, 1)),
+    ];
+    for (const values of await Promise.all(wires.map(read))) expect(values).toEqual(large.slice(0, 2));
+    for (const wire of wires) wire.close();
   });
 
   test('with a damaged object serves none of it, until it is repaired', async () => {
