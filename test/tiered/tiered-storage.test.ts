@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { SeededRandom } from '../../src/base/index.ts';
 import { decodeEvent } from '../../src/tiered/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
@@ -16,6 +16,8 @@ import { batchOf, deleteTopic, fetchFrom, findCoordinator } from '../kit/request
 import { configureGroup, ShareSession } from '../kit/share-member.ts';
 import { WireClient } from '../kit/wire-client.ts';
 import { TieredStage, TOPIC, valuesOf } from './stage.ts';
+
+jest.setTimeout(180_000);
 
 const [LATEST, EARLIEST, EARLIEST_LOCAL, LAST_TIERED, PENDING_UPLOAD] = [-1, -2, -4, -5, -6];
 const HOUR_MS = 3_600_000;

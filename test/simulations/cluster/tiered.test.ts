@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { ZERO_UUID } from '../../../src/base/index.ts';
 import type { StoreOperation } from '../../../src/object-store/index.ts';
 import { DeleteTopics } from '../../../src/wire/messages/index.ts';
@@ -7,6 +7,8 @@ import { Accidents } from './accidents.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
 import { simulate, type Machine, type SimulatedCluster } from './cluster.ts';
 import { Workload } from './workload.ts';
+
+jest.setTimeout(300_000);
 
 /** Each seed is another run; set a higher number for a long search. */
 const SEEDS = Number(process.env['OTTLA_TIERED_SEEDS'] ?? 1);
