@@ -322,6 +322,24 @@ export const postgresPrograms = once(() =>
   }),
 );
 
+const MINIO_VERSION = '2025.01.20.14.49.07';
+
+/** Path of MinIO's server: `MINIO`, or that of conda-forge, which is installed with micromamba. */
+export const minioProgram = once(() =>
+  orMissing('MinIO (micromamba with conda-forge, or set MINIO)', async () => {
+    const given = process.env['MINIO'];
+    if (given !== undefined) return given;
+    const home = join(cache, `minio-${MINIO_VERSION}`);
+    if (!existsSync(home)) {
+      const fresh = `${home}.${process.pid}`;
+      const from = ['--override-channels', '-c', 'conda-forge'];
+      await run('micromamba', ['create', '-y', '-q', '-p', fresh, ...from, `minio-server=${MINIO_VERSION}`]);
+      moveInPlace(fresh, home);
+    }
+    return join(home, 'bin/minio');
+  }),
+);
+
 /** Builds a program of a Go module and caches it by the module's content. Returns its path. */
 export async function compiledGo(module: string, program: string): Promise<string> {
   return orMissing('Go 1.26, and the Go module proxy', () =>

@@ -72,7 +72,11 @@ describe('a folder', () => {
     fs.fault = (operation, path) => {
       if (operation === 'write') throw new FileError(code, operation, path);
     };
-    expect(await store.put('a', Buffer.from('new'))).toEqual({ ok: false, kind, message: expect.stringContaining(message) });
+    expect(await store.put('a', Buffer.from('new'))).toEqual({
+      ok: false,
+      kind,
+      message: expect.stringContaining(message),
+    });
     expect(String(valueOf(await store.get('a')).bytes)).toBe('old');
     expect(fs.list('/remote/.uploads')).toEqual([]);
   });

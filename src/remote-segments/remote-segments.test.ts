@@ -122,7 +122,9 @@ describe("the layout of Aiven's plug-in", () => {
 
   const asByPlugin = (bucket: Bucket, segment: RemoteSegment, change: object = {}): void => {
     const object = bucket.object(segment, 'rsm-manifest');
-    const json = JSON.parse(String(object.bytes), (key, value: unknown) => (key === 'crc32c' ? undefined : value)) as object;
+    const json = JSON.parse(String(object.bytes), (key, value: unknown) =>
+      key === 'crc32c' ? undefined : value,
+    ) as object;
     object.bytes = Buffer.from(JSON.stringify({ ...json, ...change }));
   };
 
@@ -153,7 +155,9 @@ describe("the layout of Aiven's plug-in", () => {
     const names = [...text.matchAll(/"(\w+)":/g)].map(([, name]) => name);
     await fc.assert(
       fc.asyncProperty(fc.constantFrom(...names), fc.jsonValue(), async (name, other) => {
-        object.bytes = Buffer.from(JSON.stringify(JSON.parse(text), (key, value: unknown) => (key === name ? other : value)));
+        object.bytes = Buffer.from(
+          JSON.stringify(JSON.parse(text), (key, value: unknown) => (key === name ? other : value)),
+        );
         bucket.segments.forget(segment);
         expect(['ok', 'damaged']).toContain(kindOf(await bucket.segments.index(segment, 'timestamp')));
       }),
@@ -195,7 +199,10 @@ describe('failures', () => {
     const segment = await bucket.add(100);
     const object = bucket.object(segment, kind);
     const results = (): Promise<Outcome<unknown>[]> =>
-      Promise.all([bucket.segments.describe(segment), ...INDEX_KINDS.map((each) => bucket.segments.index(segment, each))]);
+      Promise.all([
+        bucket.segments.describe(segment),
+        ...INDEX_KINDS.map((each) => bucket.segments.index(segment, each)),
+      ]);
     const expected = JSON.stringify(await results());
     for (let at = 0; at < object.bytes.length; at++) {
       flip(object, at, 1 << (at % 8));

@@ -1,0 +1,152 @@
+/**
+ * Measures tiered storage: a replay from MinIO beside the AWS SDK's plain download of the same objects, also with a delay for each
+ * request; a replay from a folder beside Apache Kafka with Aiven's plug-in; the broker's memory; and the latency of a producer with
+ * and without uploads. Needs the disk space of both tiers in the folder for temporary files. Prints a table.
+ *
+ *   node --import tsx bench/tiered.ts [--remote-gb 20] [--local-gb 1] [--segment-mb 256] [--delay-ms 50] [--seconds 60]
+ *     [--produce-mb 20] [--only s3|folder|latency]
+ */
+import { join } from 'node:path';
+import type { Readable } from 'node:stream';
+import { finished } from 'node:stream/promises';
+import { parseArgs } from 'node:util';
+import { Broker, type BrokerKind } from '../compat-tests/brokers.ts';
+import { Program } from '../compat-tests/program.ts';
+import { pluginOnFolder, prepareFolder } from '../compat-tests/tiered/aiven-plugin.ts';
+import { BUCKET, Minio } from '../compat-tests/tiered/minio.ts';
+import { QUICK, TieredTopic, TOPIC } from '../compat-tests/tiered/tiered-topic.ts';
+import { createTopic } from '../test/kit/requests.ts';
+import { residentMiB, type Figures } from './load/measure.ts';
+import { fill, produceSteadily, replay, untilCopied } from './tiered/workloads.ts';
+
+const { values } = parseArgs({
+  options: {
+    'remote-gb': { type: 'string', default: '20' },
+    'local-gb': { type: 'string', default: '1' },
+    'segment-mb': { type: 'string', default: '256' },
+    'delay-ms': { type: 'string', default: '50' },
+    seconds: { type: 'string', default: '60' },
+    'produce-mb': { type: 'string', default: '20' },
+    only: { type: 'string', default: 's3,folder,latency' },
+  },
+});
+const sizes = {
+  remoteBytes: Number(values['remote-gb']) * 1e9,
+  localBytes: Math.round(Number(values['local-gb']) * 1e9),
+  segmentBytes: Math.round(Number(values['segment-mb']) * 1e6),
+};
+
+const row = (...cells: readonly string[]): void => console.log(`| ${cells.join(' | ')} |`);
+
+function compare(what: string, unit: string, own: number, other: number, otherName: string): void {
+  const text = (value: number): string => `${value.toFixed(value < 100 ? 2 : 0)} ${unit}`;
+  row(what, text(own), `${text(other)} (${otherName})`, (own / other).toFixed(2));
+}
+
+const memory = (what: string, { pid }: Broker): void =>
+  row(`peak memory, ${what}`, `${residentMiB(pid).peak.toFixed(0)} MiB`, '', '');
+
+const cpu = (what: string, figures: Figures): void =>
+  row(`processor time of the broker, ${what}`, `${figures['broker cpu s/GB']?.toFixed(2)} s/GB`, '', '');
+
+/** Downloads the segments one after another, each with one request. Returns MB/s. */
+async function plainDownload(minio: Minio, keys: readonly string[]): Promise<number> {
+  const client = new minio.sdk.S3Client({ forcePathStyle: true, responseChecksumValidation: 'WHEN_REQUIRED' });
+  const startMs = performance.now();
+  let bytes = 0;
+  for (const Key of keys) {
+    const { Body } = await client.send(new minio.sdk.GetObjectCommand({ Bucket: BUCKET, Key }));
+    await finished((Body as Readable).on('data', (piece: Buffer) => (bytes += piece.length)));
+  }
+  client.destroy();
+  return bytes / 1000 / (performance.now() - startMs);
+}
+
+async function fromS3(minio: Minio): Promise<void> {
+  const broker = await Broker.start('ottla', { ...QUICK, 'ottla.remote.storage': `s3://${BUCKET}/replay` });
+  const topic = await new TieredTopic(broker.port).create(sizes.segmentBytes, sizes.localBytes);
+  const end = await fill(broker, topic, sizes);
+  memory('producing at full speed with uploads', broker);
+  const keys = (await minio.keys(`replay/${TOPIC}`)).filter(
+    (key) => Number(/\/(\d{20})-.*\.log$/.exec(key)?.[1]) < end,
+  );
+  const measure = async (what: string): Promise<void> => {
+    const plain = await plainDownload(minio, keys);
+    const figures = await replay(broker, end);
+    compare(what, 'MB/s', figures['MB/s'], plain, 'plain download');
+    cpu(what, figures);
+    memory(`after the ${what}`, broker);
+  };
+  await measure('replay from MinIO');
+
+  const direct = process.env['AWS_ENDPOINT_URL'];
+  const args = [
+    '--import',
+    'tsx',
+    join(import.meta.dirname, 'tiered/delay.ts'),
+    String(minio.port),
+    values['delay-ms'],
+  ];
+  let delay: Program | undefined;
+  process.env['AWS_ENDPOINT_URL'] = await new Promise<string>((printed) => {
+    delay = new Program('delay', { command: process.execPath, args }, printed);
+    delay.start();
+  });
+  await broker.restart();
+  await topic.untilReady();
+  await measure(`replay with ${values['delay-ms']} ms for each request`);
+  await broker.dispose();
+  await delay?.kill();
+  process.env['AWS_ENDPOINT_URL'] = direct;
+}
+
+/** The same broker gets the same load for a local topic and for a tiered one, twice in turn. */
+async function latency(minio: Minio): Promise<void> {
+  const broker = await Broker.start('ottla', { ...QUICK, 'ottla.remote.storage': `s3://${BUCKET}/latency` });
+  const topic = await new TieredTopic(broker.port).create(sizes.segmentBytes);
+  const alike = { 'segment.bytes': String(sizes.segmentBytes), 'retention.bytes': '1' };
+  await topic.withWire((wire) => createTopic(wire, 'local', 1, alike));
+  const p99 = async (name: string, seconds = Number(values.seconds)): Promise<number> =>
+    (await produceSteadily(broker, name, Number(values['produce-mb']) * 1e6, seconds))['p99 ms'];
+  await p99('local', 5);
+  for (const round of [1, 2]) {
+    const without = await p99('local');
+    const what = `p99 of a producer at ${values['produce-mb']} MB/s with uploads, round ${round}`;
+    compare(what, 'ms', await p99(TOPIC), without, 'without uploads');
+    await untilCopied(topic, sizes.segmentBytes);
+  }
+  if ((await minio.keys(`latency/${TOPIC}`)).length === 0) throw new Error('no segment was closed: raise --seconds');
+  await broker.dispose();
+}
+
+async function fromFolder(kind: BrokerKind): Promise<Figures> {
+  // Without a cache, the plug-in reads a whole chunk for each fetch.
+  const cache = {
+    'rsm.config.fetch.chunk.cache.class': 'io.aiven.kafka.tieredstorage.fetch.cache.MemoryChunkCache',
+    'rsm.config.fetch.chunk.cache.size': String(128 * 2 ** 20),
+    'rsm.config.fetch.chunk.cache.prefetch.max.size': String(16 * 2 ** 20),
+  };
+  const configs = { ...QUICK, ...(await pluginOnFolder()), ...(kind === 'apache' && cache) };
+  const broker = await Broker.start(kind, configs, false, prepareFolder);
+  const topic = await new TieredTopic(broker.port).create(sizes.segmentBytes, sizes.localBytes);
+  const end = await fill(broker, topic, sizes);
+  await replay(broker, end / 10);
+  const figures = await replay(broker, end);
+  if (kind === 'ottla') memory('with a folder', broker);
+  await broker.dispose();
+  return figures;
+}
+
+row('', 'Ottla', 'compared with', 'ratio');
+row('---', '--:', '--:', '--:');
+for (const [name, measure] of Object.entries({ s3: fromS3, latency })) {
+  if (!values.only.includes(name)) continue;
+  const minio = await Minio.start();
+  await measure(minio);
+  await minio.stop();
+}
+if (values.only.includes('folder')) {
+  const [own, other] = [await fromFolder('ottla'), await fromFolder('apache')];
+  compare('replay from a folder', 'MB/s', own['MB/s'], other['MB/s'], 'Apache Kafka 4.3');
+  cpu('replay from a folder', own);
+}
