@@ -14,7 +14,7 @@ import { Broker, type BrokerKind } from '../compat-tests/brokers.ts';
 import { Program } from '../compat-tests/program.ts';
 import { pluginOnFolder, prepareFolder } from '../compat-tests/tiered/aiven-plugin.ts';
 import { BUCKET, Minio } from '../compat-tests/tiered/minio.ts';
-import { QUICK, TieredTopic, TOPIC } from '../compat-tests/tiered/tiered-topic.ts';
+import { QUICK, TieredTopic, TOPIC } from '../test/kit/tiered-topic.ts';
 import { createTopic } from '../test/kit/requests.ts';
 import { residentMiB, type Figures } from './load/measure.ts';
 import { fill, produceSteadily, replay, untilCopied } from './tiered/workloads.ts';

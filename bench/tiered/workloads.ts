@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Broker } from '../../compat-tests/brokers.ts';
-import { TOPIC, type TieredTopic } from '../../compat-tests/tiered/tiered-topic.ts';
+import { TOPIC, type TieredTopic } from '../../test/kit/tiered-topic.ts';
 import { until } from '../../compat-tests/topics.ts';
 import { ErrorCode, errorName } from '../../src/wire/index.ts';
 import { FetchRequest, FetchResponse, ProduceRequest, ProduceResponse } from '../../src/wire/messages/index.ts';

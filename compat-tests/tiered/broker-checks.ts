@@ -10,7 +10,7 @@ import { until } from '../topics.ts';
 import { BUCKET, KEYS } from './minio.ts';
 import type { RelayFault } from './relay.ts';
 import type { Check, Stage } from './stage.ts';
-import { FIRST_TIMESTAMP, QUICK, TieredTopic, TOPIC, valueAt, WAIT_MS } from './tiered-topic.ts';
+import { FIRST_TIMESTAMP, QUICK, TieredTopic, TOPIC, valueAt, WAIT_MS } from '../../test/kit/tiered-topic.ts';
 
 const run = promisify(execFile);
 

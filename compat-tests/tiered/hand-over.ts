@@ -7,7 +7,7 @@ import { Broker, type BrokerKind } from '../brokers.ts';
 import { OLDER_RELEASE } from '../toolchain.ts';
 import { until } from '../topics.ts';
 import { pluginOnFolder, prepareFolder } from './aiven-plugin.ts';
-import { FIRST_TIMESTAMP, QUICK, TieredTopic, TOPIC, WAIT_MS } from './tiered-topic.ts';
+import { FIRST_TIMESTAMP, QUICK, TieredTopic, TOPIC, WAIT_MS } from '../../test/kit/tiered-topic.ts';
 import { MIB } from '../../test/kit/store-checks.ts';
 
 async function handOver(first: BrokerKind, ...others: readonly BrokerKind[]): Promise<void> {

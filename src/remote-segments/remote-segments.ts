@@ -42,8 +42,8 @@ export class RemoteSegments {
     this.#chunkBytes = options.chunkBytes ?? 4 * MIB;
     this.#pace = pacer(clock, options.uploadBytesPerSecond ?? Infinity);
     this.#blocks = new BlockCache(
-      { size: 48 * MIB, retentionMs: MINUTE_MS, ...options.blockCache },
-      options.readAheadBytes ?? 32 * MIB,
+      { size: 64 * MIB, retentionMs: MINUTE_MS, ...options.blockCache },
+      options.readAheadBytes ?? 56 * MIB,
       clock,
       (segment, first, targets) => this.#download(segment, first, targets),
     );

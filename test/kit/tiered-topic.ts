@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { ErrorCode, errorName } from '../../src/wire/index.ts';
 import { ListOffsets } from '../../src/wire/messages/index.ts';
 import { batchesOf, buildBatch, recordsOf } from '../../src/wire/records/index.ts';
-import { createTopic, fetchFrom, produceTo } from '../../test/kit/requests.ts';
-import { MIB, noise } from '../../test/kit/store-checks.ts';
-import { WireClient } from '../../test/kit/wire-client.ts';
-import { until } from '../topics.ts';
+import { createTopic, fetchFrom, produceTo } from './requests.ts';
+import { MIB, noise } from './store-checks.ts';
+import { WireClient } from './wire-client.ts';
+import { until } from '../../compat-tests/topics.ts';
 
 export const TOPIC = 'events';
 export const WAIT_MS = 150_000;
