@@ -1,10 +1,12 @@
 /** The built broker with its remote storage in MinIO. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { deleteTopic } from '../../test/kit/requests.ts';
 import { MIB } from '../../test/kit/store-checks.ts';
-import { Broker } from '../brokers.ts';
+import { Broker, repository } from '../brokers.ts';
 import { kcat } from '../toolchain.ts';
 import { until } from '../topics.ts';
 import { BUCKET, KEYS } from './minio.ts';
@@ -120,6 +122,31 @@ export const brokerChecks: Readonly<Record<string, Check>> = {
       await untilLogged(broker, /\.log in s3:\/\/records.* is damaged/);
       await stage.minio.put(key, whole);
       await until(async () => (await topic.read()).offset === topic.end, WAIT_MS);
+    }),
+
+  'a second cluster cannot write to the prefix, and a restore after the loss of all folders serves the records': (
+    stage,
+  ) =>
+    withBroker(byAddress(stage), async (broker, topic) => {
+      await topic.create();
+      await topic.produce(31);
+      await topic.untilRemote(30);
+      await withBroker(byAddress(stage), async (second, other) => {
+        await other.create();
+        await other.produce(11);
+        await untilLogged(second, /belongs to another cluster/);
+      });
+      assert.equal((await stage.minio.keys(stage.prefix + TOPIC)).length, 9);
+      await broker.down();
+      rmSync(broker.dataFolder, { recursive: true });
+      const from = ['--remote-storage', `s3://${BUCKET}/${stage.prefix}`, '--data-dir', broker.dataFolder];
+      await run(process.execPath, [join(repository, 'dist/cli/main.js'), 'restore', ...from, '--execute']);
+      await broker.up();
+      await topic.untilReady();
+      topic.end = 30;
+      await topic.produce(11);
+      await topic.untilRemote(40);
+      await topic.assertReadable();
     }),
 
   'after kill -9 in a multipart upload, no record is lost and no part is left': (stage) =>
