@@ -10,6 +10,8 @@ const VALID_MS = 1_000;
 export interface ClaimedStore extends ObjectStore {
   /** Claims the store if no cluster has. Fails if this cluster may not write to it. */
   checkClaim(): Promise<Outcome>;
+  /** Each upload of a segment waits for it. */
+  beforeUpload: (() => Promise<void>) | undefined;
 }
 
 /** Lets only one cluster change a store: writes and deletions fail while another cluster has the claim. Reads always work. */
@@ -32,11 +34,15 @@ export function claimedStore(store: ObjectStore, clock: Clock, image: () => Meta
     const claimed = await checkClaim();
     return claimed.ok ? write() : claimed;
   };
-  return {
+  const guarded: ClaimedStore = {
     name: store.name,
     checkClaim,
+    beforeUpload: undefined,
     put: (key, bytes, condition) => ifClaimed(() => store.put(key, bytes, condition)),
-    upload: (key, source) => ifClaimed(() => store.upload(key, source)),
+    async upload(key, source) {
+      await guarded.beforeUpload?.();
+      return ifClaimed(() => store.upload(key, source));
+    },
     delete: (key) => ifClaimed(() => store.delete(key)),
     abortUploads: (key) => ifClaimed(() => store.abortUploads(key)),
     get: (key) => store.get(key),
@@ -45,6 +51,7 @@ export function claimedStore(store: ObjectStore, clock: Clock, image: () => Meta
     list: (prefix) => store.list(prefix),
     close: () => store.close(),
   };
+  return guarded;
 }
 
 async function claimFor(store: ObjectStore, own: Claim): Promise<Outcome> {

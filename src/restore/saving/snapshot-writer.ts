@@ -17,6 +17,11 @@ const CLOSE_MS = 3_000;
 /** Until this broker knows whether it may write, it checks at this interval, ms. */
 const FIRST_MS = 200;
 
+/** A restore after a crash waits for longer than this, ms. */
+const MAX_INTERVAL_MS = 30_000;
+/** After a snapshot, uploads start no other for this multiple of its duration. */
+const PAUSE_FACTOR = 9;
+
 export interface SnapshotWriterOptions {
   readonly nodeId: number;
   readonly store: ClaimedStore;
@@ -41,6 +46,8 @@ export class SnapshotWriter {
   readonly #intervalMs: number;
   #timer: Timer;
   #running: Promise<void> = Promise.resolve();
+  /** Infinity while a snapshot is in progress. */
+  #pausedUntil = 0;
   #phase: 'open' | 'closing' | 'closed' = 'open';
   /** The content of the store, as long as no other broker can have written it. */
   #stored: { readonly leaderEpoch: number; readonly state: ClusterState; readonly hash: string } | undefined;
@@ -52,7 +59,9 @@ export class SnapshotWriter {
     this.#options = options;
     const transport = brokerTransport(access);
     this.#client = new Client({ transport, clock, clientId: 'ottla-snapshot', timeoutMs: CALL_MS });
-    this.#intervalMs = staticConfig.get('remote.log.manager.task.interval.ms');
+    this.#intervalMs = Math.min(MAX_INTERVAL_MS, staticConfig.get('remote.log.manager.task.interval.ms'));
+    // So a restore has the schemas of the uploaded records, and the offsets that were committed before.
+    options.store.beforeUpload = () => (clock.elapsed() < this.#pausedUntil ? this.#running : this.#refresh());
     this.#timer = this.#schedule(FIRST_MS);
   }
 
@@ -85,10 +94,21 @@ export class SnapshotWriter {
     const { clock, image } = this.#options;
     return clock.after(delayMs, () => {
       const leader = image().topics.partition(REMOTE_METADATA_TOPIC, 0)?.leader ?? -1;
-      this.#running = this.#run(this.#intervalMs).then(() => {
+      void this.#refresh().then(() => {
         if (this.#phase === 'open') this.#timer = this.#schedule(leader < 0 ? FIRST_MS : this.#intervalMs);
       });
     });
+  }
+
+  /** Joins the snapshot in progress, if there is one. */
+  #refresh(): Promise<void> {
+    const { clock } = this.#options;
+    if (this.#pausedUntil === Infinity || this.#phase !== 'open') return this.#running;
+    const startedAt = clock.elapsed();
+    this.#pausedUntil = Infinity;
+    return (this.#running = this.#run(this.#intervalMs).then(() => {
+      this.#pausedUntil = clock.elapsed() + PAUSE_FACTOR * (clock.elapsed() - startedAt);
+    }));
   }
 
   async #run(nextInMs: number): Promise<void> {

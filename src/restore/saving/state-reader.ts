@@ -95,13 +95,12 @@ async function readGroups(
   image: MetadataImage,
   before: ClusterState | undefined,
 ): Promise<Pick<ClusterState, 'groups' | 'shareGroups'>> {
-  const topic = image.topics.byName(GROUPS_TOPIC);
-  if (topic === undefined) return { groups: [], shareGroups: [] };
+  if (image.topics.byName(GROUPS_TOPIC) === undefined) return { groups: [], shareGroups: [] };
   const listed = await listGroups(client).catch(asValue);
   const known = new Map(before?.groups.map(({ id, offsets }) => [id, offsets]));
-  const isComplete = !isKafkaError(listed) && topic.partitions.every(({ leader }) => leader !== NO_LEADER);
-  const ids = new Set(isComplete ? [] : known.keys());
-  const shareGroups = new Set(isComplete ? [] : before?.shareGroups);
+  // The list lacks groups whose coordinator is moving. A deleted group is recognised by having no offsets.
+  const ids = new Set(known.keys());
+  const shareGroups = new Set(isKafkaError(listed) ? before?.shareGroups : []);
   for (const { groupId, type } of isKafkaError(listed) ? [] : listed)
     (type === 'share' ? shareGroups : ids).add(groupId);
   const groups = (await committedOffsets(client, [...ids].sort()))
