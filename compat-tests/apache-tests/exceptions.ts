@@ -12,7 +12,6 @@ export const leftOut: readonly { readonly why: string; readonly tests: readonly 
     why: 'they need a Java plug-in',
     tests: ['DynamicBrokerReconfigurationTest#test(MetricsReporterUpdate|UpdatesUsingConfigProvider)'],
   },
-  { why: 'they need tiered storage', tests: ['GetOffsetShellTest#testGetOffsetsBy(EarliestLocal|.*Tiered)Spec'] },
   {
     why: 'they read metrics or write metadata inside the JVM of the test',
     tests: [

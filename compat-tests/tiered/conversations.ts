@@ -126,8 +126,8 @@ export const conversations: Readonly<Record<string, (talk: Talk) => Promise<void
     const topic = await talk.topic('aborted', { configs: TIERED });
     const transaction = await Transaction.begin(talk);
     await transaction.add(topic.name);
-    await append(talk, topic, Date.now(), 0, transaction);
-    for (let count = 0; count < 2; count++) await append(talk, topic, Date.now());
+    for (const sequence of [0, 1]) await append(talk, topic, Date.now(), 0, transaction, sequence);
+    await append(talk, topic, Date.now());
     await listAll(talk, 'an open transaction', topic);
     await transaction.end(false);
     for (let count = 0; count < 2; count++) await append(talk, topic, Date.now());

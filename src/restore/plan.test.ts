@@ -36,7 +36,14 @@ function stored(topicId: string, eventTimestampMs: number, partition = 0): Store
 }
 
 const plan = (topics: readonly SavedTopic[], ...partitions: StoredPartition[]): RestorePlan =>
-  planRestore({ name: 'store', snapshot: snapshotOf(topics), heartbeat: undefined, partitions, damage: [], unfinished: 0 });
+  planRestore({
+    name: 'store',
+    snapshot: snapshotOf(topics),
+    heartbeat: undefined,
+    partitions,
+    damage: [],
+    unfinished: 0,
+  });
 
 describe('changes around the last snapshot', () => {
   test('a topic that was deleted before it stays deleted', () => {

@@ -59,7 +59,8 @@ export function readRemoteStorage(given: Properties): {
   } else if (enable !== 'true') {
     return manager === undefined ? none : { ...none, notes: [`${MANAGER} has no effect without ${ENABLE}=true`] };
   } else if (manager === AIVEN_MANAGER) location = locationOfPlugin(configs);
-  else if (manager === LOCAL_MANAGER) location = { kind: 'folder', path: resolve(configs.required('dir')), prefix: '' };
+  else if (manager === LOCAL_MANAGER)
+    location = { kind: 'folder', path: resolve(configs.text('dir') ?? besideData(given)), prefix: '' };
   else {
     const cause = manager === undefined ? `${ENABLE} needs a location` : `Ottla cannot run ${manager} (${MANAGER})`;
     return { ...none, notes: [`${cause}, so all records stay on the local disk: use --remote-storage`] };
@@ -69,6 +70,12 @@ export function readRemoteStorage(given: Properties): {
   const place = { s3: 'S3', folder: 'a folder', memory: 'memory' }[location.kind];
   configs.refuseUnread(`is not supported for remote storage in ${place}: remove it (docs/remote-storage.md)`);
   return configs.problems.length > 0 ? { ...none, problems: configs.problems } : { ...none, settings };
+}
+
+/** Without `dir`, LocalTieredStorage uses a temporary folder. This one outlasts a restart. */
+function besideData(given: Properties): string {
+  const [first = ''] = (given.get('log.dirs') ?? given.get('log.dir') ?? 'data').split(',');
+  return `${resolve(first.trim())}-remote`;
 }
 
 /** Returns the location, or the problem. An address with a problem may contain a secret, and is not repeated. */

@@ -137,7 +137,10 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
   if (timestamp === EARLIEST_LOCAL) return at(log.localStartOffset);
   const tier = log.config.tiering && replicas.remoteTier;
   if (tier !== undefined && timestamp === LATEST_TIERED) return at(tier.lastCopiedOffset(log));
-  if (tier !== undefined && timestamp === EARLIEST_PENDING_UPLOAD) return at(firstUncopiedOffset(log, tier));
+  if (tier !== undefined && timestamp === EARLIEST_PENDING_UPLOAD) {
+    const offset = firstUncopiedOffset(log, tier);
+    return offset < replica.endFor(isolation) ? at(offset) : notVisible;
+  }
   if (timestamp === LATEST) {
     const end = replica.endFor(isolation);
     const epoch =
