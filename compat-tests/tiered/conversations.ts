@@ -112,6 +112,14 @@ export const conversations: Readonly<Record<string, (talk: Talk) => Promise<void
     await listAll(talk, 'filled', await filled(talk), [0, 1_000, 1_001, 4_000, 5_500, 9_000, 9_001]);
   },
 
+  async 'all records are remote'(talk) {
+    const topic = await talk.topic('remote', { configs: { ...TIERED, 'local.retention.ms': '1000' } });
+    await append(talk, topic, 1_000);
+    await untilOffset(talk, topic, EARLIEST_LOCAL, 1);
+    await listAll(talk, 'an empty local log', topic, [0, 1_001]);
+    await fetch(talk, 'from 0', topic, [{ fetchOffset: 0 }]);
+  },
+
   async 'Fetch in both tiers'(talk) {
     const topic = await filled(talk, 2);
     for (const fetchOffset of [0, 3, 4, 5, 7]) await fetch(talk, `from ${fetchOffset}`, topic, [{ fetchOffset }]);
