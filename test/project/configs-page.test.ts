@@ -33,6 +33,16 @@ const used = new Set(
 );
 // Only clients read it under this name. On a broker, it needs the prefix of a listener and a mechanism.
 used.delete('sasl.jaas.config');
+// The rules of `config` read these, or the code builds their names.
+for (const name of [
+  'remote.log.delete.on.disable',
+  'remote.log.storage.system.enable',
+  ...['class.name', 'class.path', 'impl.prefix'].map((end) => `remote.log.storage.manager.${end}`),
+  ...['max.bytes.per.second', 'quota.window.num', 'quota.window.size.seconds'].flatMap((end) =>
+    ['copy', 'fetch'].map((work) => `remote.log.manager.${work}.${end}`),
+  ),
+])
+  used.add(name);
 /** Configs that are only read through another config, as its default or limit. */
 const fallbacks: Readonly<Record<string, string>> = {
   'broker.id': 'node.id',
