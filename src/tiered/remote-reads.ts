@@ -155,8 +155,7 @@ export class RemoteReads implements RemoteTier {
       const last = batches.at(-1);
       const bytes = last === undefined ? 0 : last.at + last.sizeInBytes;
       if (last === undefined || (bytes > maxBytes && !minOneBatch)) return noRecords(from);
-      const hasTransactions = needsAborted && batches.some(({ isTransactional }) => isTransactional);
-      const aborted = hasTransactions ? await this.#aborted(log, span.from, last.nextOffset) : [];
+      const aborted = needsAborted ? await this.#aborted(log, span.from, last.nextOffset) : [];
       status.succeeded('fetch', log.topic, bytes);
       return { records: found.bytes.subarray(0, bytes), endOffset: last.nextOffset, aborted };
     }

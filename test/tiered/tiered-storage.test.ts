@@ -112,8 +112,12 @@ describe('a tiered partition', () => {
     await abort(1);
     await stage.broker.cleanLogs();
     expect(await stage.offset(EARLIEST_LOCAL)).toBe(7);
-    for (const firstOffset of [0, 4])
-      expect((await stage.fetch(firstOffset, { isolationLevel: 1 })).abortedTransactions).toEqual([
+    for (const [offset = 0, firstOffset] of [
+      [0, 0],
+      [1, 0],
+      [4, 4],
+    ])
+      expect((await stage.fetch(offset, { isolationLevel: 1 })).abortedTransactions).toEqual([
         { producerId, firstOffset },
       ]);
   });
