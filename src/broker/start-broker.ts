@@ -233,7 +233,10 @@ async function start(
 
   let handsOver = true;
   cleanups.add(() => (handsOver && movesLeaders ? leave() : undefined));
-  const snapshots = claimed && (await startSnapshots(context, { store: claimed, image: ofSecurity.image, access }));
+  const snapshots =
+    tiered &&
+    claimed &&
+    (await startSnapshots(context, { store: claimed, image: ofSecurity.image, access, onSnapshot: tiered.onSnapshot }));
 
   let closing: Promise<void> | undefined;
   const metricsPort = await metrics.show(
@@ -252,7 +255,7 @@ async function start(
       unsentBytes: () => pipeline.outstandingBytes,
       fetchSessions: () => sessions.size,
       share: () => coordinators.share.figures,
-      remote: () => tiered && { ...tiered.figures, snapshot: snapshots?.figures },
+      remote: () => tiered && { ...tiered.figures, snapshotSavedAt: snapshots?.savedAt },
     },
     {
       offlineDirectories: () =>

@@ -74,7 +74,7 @@ export async function openTieredStorage(
 /** Saves snapshots for `ottla restore` until the broker stops. Call it when the broker answers requests. */
 export async function startSnapshots(
   { nodeId, staticConfig, networkClock: clock, levels, cleanups }: BrokerContext,
-  options: Pick<SnapshotWriterOptions, 'store' | 'image' | 'access'>,
+  options: Pick<SnapshotWriterOptions, 'store' | 'image' | 'access' | 'onSnapshot'>,
 ): Promise<SnapshotWriter> {
   const { SnapshotWriter } = await import('../restore/saving/index.ts');
   const writer = new SnapshotWriter({

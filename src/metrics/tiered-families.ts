@@ -1,4 +1,4 @@
-import type { FailureKind, StoreFailure } from '../object-store/index.ts';
+import type { FailureKind } from '../object-store/index.ts';
 import type { TieredFigures, TopicFigures } from '../tiered/index.ts';
 import { counter, gauge, type Family } from './family.ts';
 
@@ -7,8 +7,8 @@ const OPERATIONS = ['copy', 'fetch', 'delete'] as const;
 
 /** The figures of a broker with remote storage. */
 export interface RemoteFigures extends TieredFigures {
-  /** The snapshot for a restore; undefined for a store in memory. */
-  readonly snapshot: { readonly savedAt: number | undefined; readonly failure: StoreFailure | undefined } | undefined;
+  /** ms since the epoch; only on the broker that saves the snapshot for a restore. */
+  readonly snapshotSavedAt: number | undefined;
 }
 
 /** Metrics of the whole store. Like those of its topics, they have no series without remote storage. */
@@ -16,11 +16,11 @@ export function storeFamilies(figures: () => RemoteFigures | undefined): Family[
   return [
     gauge('ottla_remote_storage_failing', '1 while remote storage fails for this cause.', () => {
       const current = figures();
-      const kind = (current?.failure ?? current?.snapshot?.failure)?.kind;
+      const kind = current?.failure?.kind;
       return current && CAUSES.map((cause) => [{ cause }, Number(cause === kind)] as const);
     }),
     gauge('ottla_remote_snapshot_timestamp_seconds', 'When the snapshot for a restore was last current.', () => {
-      const savedAt = figures()?.snapshot?.savedAt;
+      const savedAt = figures()?.snapshotSavedAt;
       return savedAt === undefined ? undefined : savedAt / 1_000;
     }),
   ];

@@ -27,7 +27,7 @@ export class StoreStatus {
   readonly counts = new Map<string, TopicCounts>();
   readonly #clock: Clock;
   readonly #logger: Logger;
-  readonly #failing = new Map<StoreWork, { readonly failure: StoreFailure; readonly atMs: number }>();
+  readonly #failing = new Map<StoreWork | 'snapshot', { readonly failure: StoreFailure; readonly atMs: number }>();
   /** The segments whose damage or absence was logged. */
   readonly #reported = new WeakSet<RemoteSegment>();
 
@@ -43,6 +43,16 @@ export class StoreStatus {
 
   succeeded(work: StoreWork, topic: string, bytes: number): void {
     this.#count(work, topic).bytes += bytes;
+    this.#works(work);
+  }
+
+  /** @param failure undefined if the snapshot for a restore was saved, or is the job of another broker */
+  ofSnapshot(failure: StoreFailure | undefined): void {
+    if (failure === undefined) this.#works('snapshot');
+    else this.#fails('snapshot', failure);
+  }
+
+  #works(work: StoreWork | 'snapshot'): void {
     if (this.#failing.size === 0) return;
     if (work !== 'fetch') this.#failing.delete(work);
     if (this.#clock.elapsed() - (this.#failing.get('fetch')?.atMs ?? 0) >= QUIET_MS) this.#failing.delete('fetch');
@@ -53,6 +63,10 @@ export class StoreStatus {
     if (work === 'fetch' && (failure.kind === 'damaged' || failure.kind === 'absent'))
       return this.unusable(work, segment, `remote records cannot be served: ${failure.message}`);
     this.#count(work, segment.topic).errors++;
+    this.#fails(work, failure);
+  }
+
+  #fails(work: StoreWork | 'snapshot', failure: StoreFailure): void {
     const isKnown = [...this.#failing.values()].some((each) => each.failure.kind === failure.kind);
     this.#failing.set(work, { failure, atMs: this.#clock.elapsed() });
     if (!isKnown)

@@ -117,6 +117,9 @@ export class TieredStorage {
     await Promise.all(this.#leaders().map((leader) => this.#expireTask(leader)));
   }
 
+  /** Takes the outcome of the snapshot for a restore, so that an outage of the store gets one log line. */
+  readonly onSnapshot = (failure: StoreFailure | undefined): void => this.#context.status.ofSnapshot(failure);
+
   get figures(): TieredFigures {
     const { coverages, status, metadata } = this.#context;
     const topics = new Map<string, { -readonly [K in keyof TopicFigures]: TopicFigures[K] }>();

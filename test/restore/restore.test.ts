@@ -270,6 +270,7 @@ describe('two clusters and one storage', () => {
     await until(() => warnings(logger).includes('belongs to another cluster'));
     expect(await valuesOf(broker, 'other')).toEqual(valuesAt(0, 1, 2));
     await broker.stop();
+    expect(warnings(logger).match(/belongs to another cluster/g)).toHaveLength(1);
     expect(filesIn(store)).toEqual(filesIn(original));
     expect(savedAt(store)).toBe(savedAt(original));
   });

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import type { Clock, Logger, Timer } from '../../base/index.ts';
-import { brokerTransport, Client, isKafkaError, type BrokerAccess } from '../../client/index.ts';
+import { brokerTransport, Client, type BrokerAccess } from '../../client/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
-import { DONE, failure, type Outcome, type StoreFailure } from '../../object-store/index.ts';
+import { DONE, type Outcome, type StoreFailure } from '../../object-store/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../../replication/index.ts';
 import type { ClaimedStore } from './claimed-store.ts';
 import { HEARTBEAT_KEY, jsonBytes, SNAPSHOT_KEY } from '../cluster-objects.ts';
@@ -30,13 +30,8 @@ export interface SnapshotWriterOptions {
   readonly access: BrokerAccess;
   readonly clock: Clock;
   readonly logger: Logger;
-}
-
-export interface SnapshotFigures {
-  /** When the snapshot in the store was last known to be current, ms since the epoch. Only on the broker that writes it. */
-  readonly savedAt: number | undefined;
-  /** Why the last snapshot was not saved. */
-  readonly failure: StoreFailure | undefined;
+  /** Called with the failure of the store, and with undefined when there is none. */
+  readonly onSnapshot: (failure: StoreFailure | undefined) => void;
 }
 
 /** Keeps the snapshot of the cluster in the store current while this broker leads partition 0 of `__remote_log_metadata`. */
@@ -52,7 +47,8 @@ export class SnapshotWriter {
   /** The content of the store, as long as no other broker can have written it. */
   #stored: { readonly leaderEpoch: number; readonly state: ClusterState; readonly hash: string } | undefined;
   #savedAt: number | undefined;
-  #failure: StoreFailure | undefined;
+  /** Whether the last attempt could not read the state of the cluster. */
+  #isUnreadable = false;
 
   constructor(options: SnapshotWriterOptions) {
     const { access, clock, staticConfig } = options;
@@ -65,9 +61,9 @@ export class SnapshotWriter {
     this.#timer = this.#schedule(FIRST_MS);
   }
 
-  get figures(): SnapshotFigures {
-    if (this.#leaderEpoch === undefined) return { savedAt: undefined, failure: undefined };
-    return { savedAt: this.#savedAt, failure: this.#failure };
+  /** When the snapshot was last known to be current, ms since the epoch. Only on the broker that writes it. */
+  get savedAt(): number | undefined {
+    return this.#leaderEpoch === undefined ? undefined : this.#savedAt;
   }
 
   /** Writes a last snapshot, so that a restore after a shutdown has the last offsets. */
@@ -112,18 +108,14 @@ export class SnapshotWriter {
   }
 
   async #run(nextInMs: number): Promise<void> {
-    const { logger, store } = this.#options;
+    const { logger, onSnapshot } = this.#options;
     const leaderEpoch = this.#leaderEpoch;
-    if (leaderEpoch === undefined) return;
-    const outcome = await this.#save(leaderEpoch, nextInMs).catch((error: Error) =>
-      failure('unreachable', isKafkaError(error) ? `the cluster cannot be read: ${error.message}` : String(error)),
-    );
+    if (leaderEpoch === undefined) return this.#phase === 'open' ? onSnapshot(undefined) : undefined;
+    const outcome = await this.#save(leaderEpoch, nextInMs).catch((error: Error) => error.message);
     if (this.#phase === 'closed') return;
-    if (!outcome.ok && outcome.kind !== this.#failure?.kind)
-      logger.warn(`the snapshot for \`ottla restore\` is not saved: ${outcome.message}`);
-    if (outcome.ok && this.#failure !== undefined)
-      logger.info(`the snapshot for \`ottla restore\` is saved in ${store.name} again`);
-    this.#failure = outcome.ok ? undefined : outcome;
+    if (typeof outcome !== 'string') onSnapshot(outcome.ok ? undefined : outcome);
+    else if (!this.#isUnreadable) logger.warn(`the snapshot for \`ottla restore\` is not saved: ${outcome}`);
+    this.#isUnreadable = typeof outcome === 'string';
   }
 
   async #save(leaderEpoch: number, nextInMs: number): Promise<Outcome> {
