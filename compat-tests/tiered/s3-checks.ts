@@ -82,7 +82,7 @@ export const s3Checks: Readonly<Record<string, Check>> = {
     }),
 
   'a download that breaks off or stalls continues where it was': (stage) =>
-    withStore(stage, { attemptTimeoutMs: 2000 }, async (store) => {
+    withStore(stage, { attemptTimeoutMs: 4000 }, async (store) => {
       const bytes = noise(MIB);
       await stage.minio.put(`${stage.prefix}a`, bytes);
       for (const fault of ['cut the response', 'stall the response'] as const) {

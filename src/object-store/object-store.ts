@@ -25,7 +25,7 @@ export interface ByteSource {
   read(target: Buffer, position: number): Promise<void>;
 }
 
-/** Stores read a source in pieces of this size, so that the work on one piece delays other requests very little. */
+/** The most that a store reads from a source at once, so that the work on one piece delays other requests very little. */
 export const PIECE_BYTES = 256 * 1024;
 
 export interface ObjectInfo {

@@ -22,7 +22,6 @@ import {
   conflict,
   DONE,
   failure,
-  PIECE_BYTES,
   success,
   tooShort,
   totalBytes,
@@ -41,6 +40,9 @@ import type { S3Location } from './store-location.ts';
 
 const DEFAULT_PART_BYTES = 8 * 2 ** 20;
 const PARTS_IN_MEMORY = 4;
+/** MD5 takes about 0.1 ms for this. */
+const HASH_BYTES = 64 * 1024;
+const MAX_HASH_MS = 2;
 /** The SDK repeats a request only until the headers of the response have arrived. */
 const DOWNLOAD_TRIES = 3;
 
@@ -283,12 +285,21 @@ class S3Store implements ObjectStore {
     return aborted.ok || aborted.kind === 'absent' ? DONE : aborted;
   }
 
-  /** Hashes one piece in each turn of the event loop, after `fill` has filled it. */
+  /**
+   * Hashes in pieces, each after `fill` has filled it. Takes a quarter of the time of the other work in each turn of the event loop:
+   * so it hardly delays the requests of a quiet broker, and still advances on a busy one.
+   */
   async #md5(bytes: Uint8Array, fill?: (piece: Buffer, at: number) => Promise<void>): Promise<string> {
     const hash = createHash('md5');
-    for (let at = 0; at < bytes.length; at += PIECE_BYTES) {
-      if (at > 0) await new Promise<void>((done) => this.#clock.endOfTurn(done));
-      const piece = Buffer.from(bytes.buffer, bytes.byteOffset + at, Math.min(PIECE_BYTES, bytes.length - at));
+    let yieldAt = 0;
+    for (let at = 0; at < bytes.length; at += HASH_BYTES) {
+      const before = this.#clock.elapsed();
+      if (at > 0 && before >= yieldAt) {
+        await new Promise<void>((done) => this.#clock.endOfTurn(done));
+        const now = this.#clock.elapsed();
+        yieldAt = now + Math.min(MAX_HASH_MS, (now - before) / 4);
+      }
+      const piece = Buffer.from(bytes.buffer, bytes.byteOffset + at, Math.min(HASH_BYTES, bytes.length - at));
       await fill?.(piece, at);
       hash.update(piece);
     }
