@@ -36,8 +36,12 @@ const apart = {
   lag: { entry: 'src/metrics/remote-lag.ts', imported: /\/remote-lag\.ts$/ },
   releases: { entry: 'src/server/imitation/releases.ts', imported: /\/releases\.ts$/ },
   share: { entry: 'src/share/index.ts', imported: /\/share\/index\.ts$/ },
+  tiered: { entry: 'src/tiered/index.ts', imported: /\/tiered\/index\.ts$/ },
+  saving: { entry: 'src/restore/saving/index.ts', imported: /\/saving\/index\.ts$/ },
   'share-groups': { entry: 'src/groups/share/share-kind.ts', imported: /\/share-kind\.ts$/ },
   'streams-groups': { entry: 'src/groups/streams/streams-kind.ts', imported: /\/streams-kind\.ts$/ },
+  // Only the ES modules of the AWS SDK let esbuild drop the commands that are not used.
+  s3: { entry: 'src/object-store/s3-store.ts', imported: /\/s3-store\.ts$/, mainFields: ['module', 'main'] },
   codecs: { entry: 'src/serde/codecs/codec-of.ts', imported: /\/codec-of\.ts$/ },
   console: { entry: 'src/console/server/console-app.ts', imported: /\/console-app\.ts$/ },
 };
@@ -46,6 +50,7 @@ const apart = {
 const apartForCommand = {
   'other-commands': { entry: 'src/cli/other-commands.ts', imported: /\/other-commands\.ts$/ },
   rebuild: { entry: 'src/cli/controller/rebuild.ts', imported: /\/rebuild\.ts$/ },
+  restore: { entry: 'src/cli/restore/run-restore.ts', imported: /\/run-restore\.ts$/ },
   'image-contents': { entry: 'src/cli/image/create-contents.ts', imported: /\/create-contents\.ts$/ },
   commands: { entry: 'src/commands/index.ts', imported: /\/commands\/index\.ts$/ },
   'kafka-scripts': { entry: 'src/kafka-scripts/index.ts', imported: /\/kafka-scripts\/index\.ts$/ },
@@ -71,9 +76,9 @@ const testingApart = {
 /** Bundles each module into its own file. Returns the texts by path in `folder`, and the metafiles. */
 async function buildApart(modules, folder, options) {
   const built = await Promise.all(
-    Object.entries(modules).map(async ([name, { entry }]) => ({
+    Object.entries(modules).map(async ([name, { entry, mainFields }]) => ({
       name,
-      ...(await build({ ...options, entryPoints: [entry], plugins: [testingApart, loadedApart] })),
+      ...(await build({ ...options, mainFields, entryPoints: [entry], plugins: [testingApart, loadedApart] })),
     })),
   );
   return {

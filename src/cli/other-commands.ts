@@ -3,6 +3,7 @@ import { consoleCommand } from './console-command.ts';
 import { controllerCommand } from './controller/controller-command.ts';
 import { explainCommand } from './explain.ts';
 import { logCommand } from './log.ts';
+import { restoreCommand } from './restore/restore-command.ts';
 import { traceCommand } from './trace.ts';
 
 /** Adds all commands but `start`. */
@@ -11,6 +12,7 @@ export async function addOtherCommands(program: Command): Promise<void> {
   program
     .addCommand(logCommand())
     .addCommand(controllerCommand())
+    .addCommand(restoreCommand())
     .addCommand(explainCommand())
     .addCommand(traceCommand())
     .addCommand(consoleCommand(commands));

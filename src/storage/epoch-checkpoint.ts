@@ -27,6 +27,7 @@ export class EpochCheckpoint {
   readonly #path: string;
   /** Number of synchronous writes; an asynchronous write that started before the last of them is outdated. */
   #writes = 0;
+  #wasSynced = false;
   /** Asynchronous writes run sequentially. */
   #last: Promise<void> = Promise.resolve();
 
@@ -47,6 +48,16 @@ export class EpochCheckpoint {
     this.#writes++;
     if (this.#isFirst) createEpochCheckpoint(fs, this.#path, epochs.entries);
     else writeEpochCheckpoint(fs, this.#path, epochs.entries);
+    epochs.written();
+  }
+
+  /** Writes and syncs the file, unless this process has done so and the epochs have not changed since. @throws FileError */
+  sync(): void {
+    const { fs, epochs, entries } = this.#options;
+    if (this.#wasSynced && !epochs.isDirtyBelow(Infinity)) return entries.sync();
+    this.#wasSynced = true;
+    this.#writes++;
+    writeEpochCheckpoint(fs, this.#path, epochs.entries);
     epochs.written();
   }
 

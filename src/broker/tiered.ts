@@ -1,0 +1,89 @@
+/** Connects tiered storage (KIP-405). A broker without remote storage loads none of its modules. */
+import { diskFileSystem } from '../base/index.ts';
+import { readListeners, topicConfig } from '../config/index.ts';
+import { ConfigResourceType, type Cluster, type MetadataImage } from '../metadata/index.ts';
+import type { Connect } from '../network/index.ts';
+import { REMOTE_METADATA_TOPIC, type Replicas } from '../replication/index.ts';
+import type { ClaimedStore, SnapshotWriter, SnapshotWriterOptions } from '../restore/saving/index.ts';
+import type { BufferPool } from '../server/index.ts';
+import type { TieredStorage } from '../tiered/index.ts';
+import type { BrokerExtras } from './broker.ts';
+import type { BrokerContext } from './context.ts';
+import { LOGGERS } from './loggers.ts';
+import { peersOf } from './peers.ts';
+import { UnusableConfigError } from './settings.ts';
+
+/**
+ * Must be called before a broker without remote storage opens its logs. A tiered log would start at its first local record, and its
+ * remote segments would be deleted later.
+ * @throws UnusableConfigError
+ */
+export function checkTieredTopics({ staticConfig }: BrokerContext, { topics, configs }: MetadataImage): void {
+  if (topics.byName(REMOTE_METADATA_TOPIC) === undefined) return;
+  const tiered = [...topics].find(({ name }) =>
+    topicConfig(staticConfig, configs.of(ConfigResourceType.topic, name)).get('remote.storage.enable'),
+  );
+  if (tiered === undefined) return;
+  const message = `the topic ${tiered.name} has remote.storage.enable=true, but this broker has no remote storage: start it with --remote-storage, as before`;
+  throw new UnusableConfigError([{ name: 'remote.log.storage.system.enable', message }]);
+}
+
+export interface TieredOptions extends Pick<BrokerExtras, 'remoteStorage' | 'objectStore'> {
+  readonly cluster: Cluster;
+  readonly replicas: Replicas;
+  readonly connect: Connect;
+  readonly pool: BufferPool;
+}
+
+export interface OpenedTiers {
+  readonly tiered: TieredStorage;
+  /** Undefined for a store in memory, which no other cluster can use. */
+  readonly claimed: ClaimedStore | undefined;
+}
+
+/** Undefined without remote storage. Rejects with UnusableConfigError. */
+export async function openTieredStorage(
+  { nodeId, staticConfig, current, clock, networkClock, random, levels, cleanups }: BrokerContext,
+  { remoteStorage, objectStore, cluster, replicas, connect, pool }: TieredOptions,
+): Promise<OpenedTiers | undefined> {
+  if (remoteStorage === undefined) return undefined;
+  const { metadataTopicOf, openRemoteStorage, openStore, TieredStorage } = await import('../tiered/index.ts');
+  const metadataTopic = metadataTopicOf(staticConfig);
+  if ('message' in metadataTopic) throw new UnusableConfigError([metadataTopic]);
+  const interBrokerListener = readListeners(staticConfig).listeners.interBrokerName;
+  // A folder is on the disk also if the broker's own data is in memory.
+  const environment = { fs: diskFileSystem, clock: networkClock, random };
+  const store = objectStore ?? (await openStore(remoteStorage.location, environment));
+  const claimed =
+    remoteStorage.location.kind === 'memory'
+      ? undefined
+      : (await import('../restore/saving/index.ts')).claimedStore(store, networkClock, () => cluster.image());
+  const tiered = new TieredStorage({
+    ...{ nodeId, cluster, replicas, metadataTopic, clock, networkClock, random },
+    remote: await openRemoteStorage(remoteStorage, { ...environment, store: claimed ?? store }),
+    peersFor: peersOf({ cluster, interBrokerListener, connect, clock: networkClock }),
+    buffers: pool,
+    config: () => current.value,
+    logger: levels.logger(LOGGERS.storage),
+  });
+  replicas.remoteTier = tiered.reads;
+  cleanups.add(() => tiered.close());
+  return { tiered, claimed };
+}
+
+/** Saves snapshots for `ottla restore` until the broker stops. Call it when the broker answers requests. */
+export async function startSnapshots(
+  { nodeId, staticConfig, networkClock: clock, levels, cleanups }: BrokerContext,
+  options: Pick<SnapshotWriterOptions, 'store' | 'image' | 'access' | 'onSnapshot'>,
+): Promise<SnapshotWriter> {
+  const { SnapshotWriter } = await import('../restore/saving/index.ts');
+  const writer = new SnapshotWriter({
+    ...options,
+    nodeId,
+    staticConfig,
+    clock,
+    logger: levels.logger(LOGGERS.storage),
+  });
+  cleanups.add(() => writer.close());
+  return writer;
+}
