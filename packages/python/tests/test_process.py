@@ -3,10 +3,13 @@ import subprocess
 import sys
 import sysconfig
 import time
+from datetime import timedelta
 from importlib.metadata import version
 from pathlib import Path
 
-from ottla import start
+import pytest
+
+from ottla import ConditionError, OttlaError, _control, start
 
 
 def is_open(address: str) -> bool:
@@ -28,6 +31,16 @@ def test_stop_waits_for_the_end_of_the_process() -> None:
         assert is_open(broker.bootstrap_servers)
     assert not is_open(broker.bootstrap_servers)
     broker.stop()
+
+
+def test_a_call_fails_if_the_process_does_not_answer(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(_control, "_ANSWER_SECONDS", 0.01)
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        control = _control.Control(silent.getsockname()[1])
+        for timeout, limit in [(None, "0.01"), ("0.001m 20 ms", "0.09"), (timedelta(milliseconds=30), "0.04")]:
+            with pytest.raises(OttlaError, match=f"has not answered /waitForTopic in {limit} s") as failure:
+                control.call("waitForTopic", {"timeout": timeout})
+            assert not isinstance(failure.value, ConditionError)
 
 
 def test_the_broker_ends_when_the_tests_are_killed() -> None:

@@ -9,13 +9,24 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
-/** Requests to the control API, for the broker of the process or, with an id, for a fork. */
-record Control(String url, String fork) {
+/**
+ * Requests to the control API, for the broker of the process or, with an id, for a fork.
+ *
+ * @param answerMs how long the process may take for an answer, in addition to the timeout of a wait
+ */
+record Control(String url, String fork, int answerMs) {
+    private static final int ANSWER_MS = 120_000;
+
+    Control(String url) {
+        this(url, null, ANSWER_MS);
+    }
+
     JsonObject overview() {
-        return send("", null);
+        return send("", null, answerMs);
     }
 
     JsonObject call(String operation) {
@@ -23,18 +34,23 @@ record Control(String url, String fork) {
     }
 
     JsonObject call(String operation, Json parameters) {
-        return send(operation, JsonWriter.string(parameters.properties()).getBytes(StandardCharsets.UTF_8));
+        double waitMs = parameters.properties().get("timeout") instanceof Number timeout ? timeout.doubleValue() : 0;
+        byte[] body = JsonWriter.string(parameters.properties()).getBytes(StandardCharsets.UTF_8);
+        // The cast ends at the largest int.
+        return send(operation, body, (int) (answerMs + Math.max(waitMs, 0)));
     }
 
     Control of(JsonObject forked) {
-        return new Control(url, forked.getString("broker"));
+        return new Control(url, forked.getString("broker"), answerMs);
     }
 
     /** Not with java.net.http, which takes longer to load than the broker to start. */
-    private JsonObject send(String operation, byte[] body) {
+    private JsonObject send(String operation, byte[] body, int limitMs) {
         try {
             URI address = URI.create(url + "/" + operation + (fork == null ? "" : "?broker=" + fork));
             HttpURLConnection connection = (HttpURLConnection) address.toURL().openConnection(Proxy.NO_PROXY);
+            connection.setConnectTimeout(answerMs);
+            connection.setReadTimeout(limitMs);
             connection.setRequestProperty("Connection", "close");
             if (body != null) {
                 connection.setRequestProperty("Content-Type", "application/json");
@@ -58,6 +74,9 @@ record Control(String url, String fork) {
                 throw new AssertionError(answer.getString("error"));
             }
             throw new OttlaException(answer.getString("error"), code);
+        } catch (SocketTimeoutException error) {
+            throw new OttlaException(
+                    "the broker has not answered /" + operation + " in " + limitMs + " ms; it may be paused", error);
         } catch (IOException | JsonParserException error) {
             throw new OttlaException("the broker does not answer; it may have stopped", error);
         }

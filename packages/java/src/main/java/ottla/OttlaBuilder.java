@@ -80,7 +80,7 @@ public final class OttlaBuilder {
         words.addAll(flags);
         BrokerProcess process = BrokerProcess.start(words);
         try {
-            return new Ottla(process, new Control(process.controlUrl(), null));
+            return new Ottla(process, new Control(process.controlUrl()));
         } catch (RuntimeException error) {
             process.stop();
             throw error;
