@@ -59,7 +59,29 @@ export async function readClusterSettings(
   if (remoteStorage?.location.kind === 'folder' && given.get(REMOTE_STORAGE)?.trim())
     shared.set(REMOTE_STORAGE, remoteStorage.location.path);
   if (secure !== undefined) refusePlainListeners(firstBroker);
-  return { given, shared, layout, clusterId, secure, firstBroker, notes: [...notes, ...layout.notes] };
+  return {
+    given,
+    shared,
+    layout,
+    clusterId,
+    secure,
+    firstBroker,
+    notes: [...notes, ...quorumNotes(ofUser), ...layout.notes],
+  };
+}
+
+/** The configs of a single node name itself as the only voter, and are not worth a warning unless a variable has them. */
+function quorumNotes(ofUser: Properties): string[] {
+  return ['voters', 'bootstrap.servers'].flatMap((end) => {
+    const name = `controller.quorum.${end}`;
+    const suffix = name.toUpperCase().replaceAll('.', '_');
+    const variable = [`KAFKA_CFG_${suffix}`, `KAFKA_${suffix}`].find((each) => process.env[each]?.trim());
+    if (variable === undefined && ofUser.get(name)?.includes(',') !== true) return [];
+    return [
+      `${variable ?? name} has no effect with --brokers, which starts a cluster with a controller of its own: ` +
+        'leave out --brokers to join other nodes',
+    ];
+  });
 }
 
 /**
