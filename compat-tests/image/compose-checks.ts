@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
+import { zooKeeper } from '../../test/kit/zookeeper.ts';
 import { assertServes, withAdmin, writeSecrets } from './clients.ts';
 import { up, type Project, type Service } from './compose.ts';
 import type { Container, Network } from './containers.ts';
@@ -50,6 +51,17 @@ export const composeChecks: Checks = {
     assert.match((await project.service('kafka')).log, /data in \/bitnami\/kafka\/data /);
   },
 
+  async 'a mounted server.properties that keeps the data out of the volume causes a warning'(network) {
+    const file = join(network.folder, 'server.properties');
+    writeFileSync(file, 'log.dirs=/tmp/kraft-combined-logs\n');
+    const mounts = [
+      [file, '/mnt/shared/config/server.properties'],
+      [join(network.folder, 'volume'), '/data'],
+    ] as const;
+    const kafka = await network.run({ names: [], mounts });
+    await kafka.printed(/the volume \/data is not used, and the data is deleted with the container/);
+  },
+
   async 'three voters are one cluster, and each warns of its only controller'(network) {
     const project = upFile(network, 'voters');
     for (const name of ['kafka1', 'kafka2', 'kafka3'])
@@ -69,9 +81,12 @@ export const composeChecks: Checks = {
     );
   },
 
-  async 'brokers that were written for ZooKeeper are one cluster with one more variable'(network) {
+  async 'brokers that were written for ZooKeeper are one cluster with one more variable, which --zookeeper finds'(
+    network,
+  ) {
+    network.serve('zookeeper', 2181, zooKeeper());
     const project = upFile(network, 'zookeeper');
-    await project.healthy('kafka1');
+    assert.match((await project.completed('setup')).log, /Created topic orders/);
     const endpoints = await sh(
       await project.healthy('kafka2'),
       'kafka-cluster list-endpoints --bootstrap-server kafka1:29092',

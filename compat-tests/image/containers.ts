@@ -60,6 +60,13 @@ export class Network {
     return container;
   }
 
+  /** Lets containers reach a server of this process under a name. It ends with the process. */
+  serve(name: string, port: number, server: Server): void {
+    const address = `10.0.${this.#number}.1`;
+    appendFileSync(join(this.folder, 'hosts'), `${address} ${name}\n`);
+    server.listen(port, address);
+  }
+
   logs(): string {
     return this.#containers.map(({ name, log }) => `[${name}] ${log}`).join('\n');
   }
@@ -98,7 +105,8 @@ export class Container {
       bind(source, join(root, target));
     const setUp = `hostname ${spec.hostname}; mount -t proc proc ${root}/proc; mount -t tmpfs dev ${root}/dev
       mkdir -m 1777 ${root}/dev/shm; cp -a /dev/null /dev/urandom ${root}/dev; ln -s /proc/self/fd ${root}/dev/fd
-      echo; read link; ip link set lo up; ip link set $link up; ip address add ${address}/24 dev $link; exec "$@"`;
+      echo; read link; ip link set lo up; ip link set $link up; ip address add ${address}/24 dev $link
+      ip route add default via ${address.replace(/\d+$/, '1')}; exec "$@"`;
     const command = spec.command ?? (spec.entrypoint === undefined ? image.command : []);
     const program = this.#inRoot([...(spec.entrypoint ?? image.entrypoint), ...command]);
     const namespaces = ['--net', '--mount', '--uts', '--pid', '--fork'];

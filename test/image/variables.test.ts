@@ -7,7 +7,7 @@ import { resolveVariables, variableNotes, type Container, type Variables } from 
 import type { StartOptions, StartSettings } from '../../src/cli/start-settings.ts';
 import { readPropertiesFile } from '../../src/config/index.ts';
 import { diskFileSystem, MemoryFileSystem } from '../../src/base/index.ts';
-import { endAll, ottla, ready } from '../kit/command.ts';
+import { endAll, ottla, printed, ready } from '../kit/command.ts';
 import { fc } from '../kit/fast-check.ts';
 import { fileWith, SAVED_FORMS, script } from '../kit/kafka-script.ts';
 
@@ -17,6 +17,7 @@ afterEach(endAll);
 const containerWith = (files: Readonly<Record<string, string>> = {}): Container => ({
   hasFile: (path) => path in files,
   readText: (path) => files[path] ?? '',
+  mounts: () => ['/', ...(files['mounts']?.split(' ') ?? [])],
   run: (variable) => ({ HOSTNAME_COMMAND: 'my-host', PORT_COMMAND: '32768' })[variable] ?? '7',
 });
 
@@ -227,6 +228,62 @@ test('a variable without effect is named in a warning, unless it is harmless', (
 test.each(SAVED_FORMS)('a mounted server.properties in %s applies below the variables', (_, saved) => {
   const { config } = settings({ KAFKA_NODE_ID: '5' }, {}, fileWith(saved('node.id=4\nnum.partitions=6\n')));
   expect([config.get('node.id'), config.get('num.partitions')]).toEqual([5, 6]);
+});
+
+describe('a warning names', () => {
+  const notes = (...args: Parameters<typeof image>): string => settings(...args).notes.join('\n');
+
+  test('a data folder that is on no volume', () => {
+    const file = fileWith('log.dirs=/database/kafka\n');
+    expect(notes({}, { mounts: '/data' }, file)).toMatch(
+      /\/database\/kafka, so the volume \/data is not used, and .* deleted/,
+    );
+    expect(notes({}, { mounts: '/data /database' }, file)).toBe('');
+    expect(notes({}, { mounts: '/data' }, file, { memory: true })).toBe('');
+    expect(notes({ KAFKA_LOG_DIRS: '/data/kafka' }, { mounts: '/data' }, file)).toBe('');
+  });
+
+  test('data in /data that another folder hides', () => {
+    const files = { mounts: '/data /other', '/data/meta.properties': '' };
+    expect(notes({ KAFKA_LOG_DIRS: '/other' }, files)).toMatch(/although it has the data of a broker/);
+  });
+
+  test('a listener for clients on localhost', () => {
+    const variables = (KAFKA_INTER_BROKER_LISTENER_NAME: string): Variables => ({
+      KAFKA_LISTENERS: 'IN://:29092,OUT://localhost:9092',
+      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'IN:PLAINTEXT,OUT:PLAINTEXT',
+      KAFKA_INTER_BROKER_LISTENER_NAME,
+    });
+    expect(notes(variables('IN'))).toMatch(/listener OUT listens on localhost, .* write OUT:\/\/:9092/);
+    expect(notes(variables('OUT'))).toBe('');
+  });
+
+  test('a controller listener on another port than the voters name', () => {
+    const variables = (port: number): Variables => ({
+      KAFKA_PROCESS_ROLES: 'broker,controller',
+      KAFKA_CONTROLLER_QUORUM_VOTERS: '1@a:9093,2@b:9093',
+      KAFKA_LISTENERS: `PLAINTEXT://:9092,CONTROLLER://:${port}`,
+    });
+    expect(notes(variables(19093))).toMatch(/on port 9093, but listener CONTROLLER has port 19093/);
+    expect(notes(variables(9093))).not.toMatch(/has port/);
+  });
+
+  test('the voters and the mounted file that --brokers does not use', async () => {
+    const args = ['start', '--brokers', '1', '--memory', '-p', '0', '--no-metrics', '--no-schema-registry'];
+    const run = ottla([...args, `--image=${fileWith('')}`], {
+      env: { KAFKA_CONTROLLER_QUORUM_VOTERS: '1@localhost:9093' },
+    });
+    await printed(run, /Ottla is ready/);
+    expect(run.output()).toMatch(/KAFKA_CONTROLLER_QUORUM_VOTERS has no effect with --brokers/);
+    expect(run.output()).toMatch(/has no effect with --brokers, unless --properties names it/);
+  });
+});
+
+test('a broker for ZooKeeper whose offsets need other brokers is refused with the variable for voters', async () => {
+  const start = image({ ...ZOOKEEPER, KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '3' });
+  await expect(start.check(new MemoryFileSystem(), start.readSettings(new Map()))).rejects.toThrow(
+    /factor is 3, but .* the same KAFKA_CONTROLLER_QUORUM_VOTERS/,
+  );
 });
 
 test('the written properties have any value unchanged', () => {

@@ -1,12 +1,13 @@
 /** Brokers that share a ZooKeeper find each other there, instead of running as separate clusters. */
 import { once } from 'node:events';
-import { createServer, type AddressInfo, type Server } from 'node:net';
+import type { AddressInfo, Server } from 'node:net';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { SimulatedClock } from '../../src/base/index.ts';
 import { findNeighbours, type Neighbour } from '../../src/cli/image/zookeeper-neighbours.ts';
 import type { Connect } from '../../src/network/index.ts';
 import { endAll, ottla } from '../kit/command.ts';
 import { fc } from '../kit/fast-check.ts';
+import { session, sized, zooKeeper } from '../kit/zookeeper.ts';
 
 jest.setTimeout(120_000);
 
@@ -15,30 +16,6 @@ afterEach(async () => {
   await endAll();
   server?.close();
 });
-
-const int = (value: number): Buffer => Buffer.from(new Int32Array([value]).buffer).reverse();
-const sized = (...parts: Buffer[]): Buffer => Buffer.concat([int(Buffer.concat(parts).length), ...parts]);
-
-/** One session of a ZooKeeper with these nodes in its root. Returns the responses to the frames in the bytes. */
-function session(names: Set<string>): (bytes: Buffer) => Buffer {
-  let isOpen = false;
-  const answer = (request: Buffer): Buffer => {
-    const header = [request.subarray(0, 4), Buffer.alloc(12)];
-    if (!isOpen) {
-      isOpen = true;
-      return sized(int(0), int(4000), Buffer.alloc(8), sized(Buffer.alloc(16)));
-    }
-    if (request.readInt32BE(4) !== 1)
-      return sized(...header, int(names.size), ...[...names].map((name) => sized(Buffer.from(name))));
-    names.add(request.toString('utf8', 13, 12 + request.readInt32BE(8)));
-    return sized(...header);
-  };
-  return function answerAll(bytes: Buffer): Buffer {
-    if (bytes.length === 0) return bytes;
-    const end = 4 + bytes.readInt32BE(0);
-    return Buffer.concat([answer(bytes.subarray(4, end)), answerAll(bytes.subarray(end))]);
-  };
-}
 
 /** What broker 1 finds in some seconds. */
 async function found(
@@ -50,7 +27,9 @@ async function found(
   const connect: Connect = (_, events) =>
     Promise.resolve({ write: (bytes) => events.data(respond(bytes)), close: () => events.closed() });
   let others: Neighbour[] = [];
-  void findNeighbours('zookeeper/kafka', { id: 1, host: 'new' }, { connect, clock }).then((all) => (others = all));
+  void findNeighbours('zookeeper/kafka', { id: 1, host: 'new', address: '' }, { connect, clock }).then(
+    (all) => (others = all),
+  );
   for (let second = 0; second < seconds; second++) {
     each(second);
     await new Promise(setImmediate);
@@ -60,11 +39,7 @@ async function found(
 }
 
 test('two brokers both stop, and name the variable that makes them a cluster', async () => {
-  const names = new Set(['zookeeper']);
-  server = createServer((socket) => {
-    const respond = session(names);
-    socket.on('error', () => {}).on('data', (bytes) => socket.write(respond(bytes)));
-  }).listen(0, '127.0.0.1');
+  server = zooKeeper().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const KAFKA_ZOOKEEPER_CONNECT = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const args = ['start', '--image', '--memory', '-p', '0', '--no-metrics', '--no-schema-registry'];

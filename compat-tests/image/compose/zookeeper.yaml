@@ -10,3 +10,14 @@ services:
   kafka2:
     image: ottla
     environment: { <<: *common, KAFKA_BROKER_ID: 2, KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka2:39092' }
+  setup:
+    image: ottla
+    depends_on:
+      kafka1: { condition: service_healthy }
+      kafka2: { condition: service_healthy }
+    command:
+      - sh
+      - -ec
+      - |
+        cub zk-ready zookeeper:2181 60
+        kafka-topics --zookeeper zookeeper:2181 --create --topic orders --replication-factor 2

@@ -4,6 +4,7 @@ import { decodeTextFile } from '../../config/index.ts';
 import { refuse, type Container, type Variables } from './variables.ts';
 
 const COMMAND_TIMEOUT_MS = 60_000;
+const MOUNTS = '/proc/self/mounts';
 
 /** The files and commands of the container in which this process runs. */
 export const thisContainer = (variables: Variables): Container => ({
@@ -22,6 +23,10 @@ export const thisContainer = (variables: Variables): Container => ({
       if (!(error instanceof FileError)) throw error;
       return refuse(variable, `needs the file ${path}, which cannot be read: ${error.code}`);
     }
+  },
+  mounts() {
+    const table = diskFileSystem.info(MOUNTS) === undefined ? '' : diskFileSystem.readFile(MOUNTS).toString();
+    return table.split('\n').flatMap((line) => line.split(' ')[1]?.replaceAll('\\040', ' ') ?? []);
   },
   run(variable) {
     const { status, stdout } = spawnSync('bash', ['-c', variables[variable] ?? ''], {

@@ -19,7 +19,9 @@ import {
   type StartOptions,
   type StartSettings,
 } from '../start-settings.ts';
+import { hasOwnCluster } from '../dynamic-quorum.ts';
 import { thisContainer } from './container.ts';
+import { containerNotes, isLoopback } from './container-notes.ts';
 import type { Contents } from './create-contents.ts';
 import { advertisesHostName, listenerConfigs } from './listener-configs.ts';
 import { refuseOtherQuorum } from './other-quorum.ts';
@@ -55,12 +57,26 @@ export function openImage(
   const isOneNode = options.brokers === undefined;
   if (options.writeProperties === undefined)
     for (const note of variableNotes(variables, container, isOneNode)) logger.warn(note);
+  if (!isOneNode && typeof options.image === 'string' && options.properties === undefined)
+    logger.warn(`${options.image} has no effect with --brokers, unless --properties names it`);
   return isOneNode ? new ImageStart(options, variables, container, logger) : undefined;
+}
+
+/** An advertised PLAINTEXT address that other containers can use, preferably that for brokers. Empty if there is none. */
+function addressForContainers({ config, listeners }: NodeSettings): string {
+  const usable = listeners.flatMap(({ name, securityProtocol, advertised }) =>
+    securityProtocol === PLAINTEXT && advertised !== undefined && !isLoopback(advertised.host)
+      ? [{ name, ...advertised }]
+      : [],
+  );
+  const chosen = usable.find(({ name }) => name === config.get('inter.broker.listener.name')) ?? usable[0];
+  return chosen === undefined ? '' : formatAddress(chosen);
 }
 
 export class ImageStart {
   readonly #options: StartOptions;
   readonly #variables: Variables;
+  readonly #container: Container;
   readonly #logger: Logger;
   /** The configs that variables stand for, and those of the mounted file. */
   readonly #defaults: Properties;
@@ -81,6 +97,7 @@ export class ImageStart {
     const security = securityConfigs(variables, given, container);
     this.#options = options;
     this.#variables = variables;
+    this.#container = container;
     this.#logger = logger;
     this.#defaults = mergeProperties(listeners.configs, security.configs, file?.properties ?? new Map());
     this.#given = mergeProperties(this.#defaults, given);
@@ -103,13 +120,22 @@ export class ImageStart {
   /** Rejects with UnusableConfigError. */
   async check(fs: FileSystem, { config }: NodeSettings): Promise<void> {
     await refuseOtherQuorum(fs, config, this.#logger);
+    const name = 'offsets.topic.replication.factor';
+    const isAlone = this.#given.has('zookeeper.connect') && !this.#contents.isOfCluster;
+    if (!isAlone || config.get(name) === 1 || hasOwnCluster(fs, config)) return;
+    const message =
+      `${name} is ${config.get(name)}, but this broker is a cluster of its own. Give all brokers the same ` +
+      `${this.#votersVariable()}, which lists each with its id, the name of its service and an unused port: ` +
+      `1@kafka1:${ADVISED_PORT},2@kafka2:${ADVISED_PORT}. If there is no other broker, set the factor to 1`;
+    throw new UnusableConfigError([{ name, message }]);
   }
 
   /** Throws UnusableConfigError. */
   readSettings(defaults: Properties): StartSettings {
     const host = this.#advertisesHostName ? hostname() : undefined;
     const settings = readStartSettings(this.#options, this.#variables, mergeProperties(defaults, this.#defaults), host);
-    return { ...settings, notes: [...this.#notes, ...settings.notes] };
+    const ofContainer = containerNotes(settings, this.#container, this.#options.memory === true);
+    return { ...settings, notes: [...this.#notes, ...settings.notes, ...ofContainer] };
   }
 
   async fill(broker: Broker, { config }: NodeSettings): Promise<void> {
@@ -135,15 +161,19 @@ export class ImageStart {
         'Transitioning from RECOVERY to RUNNING; Kafka Server started\n',
     );
     const zooKeepers = this.#given.get('zookeeper.connect');
-    if (zooKeepers === undefined || this.#contents.isOfCluster) return;
-    const self = { id, host: hostname() };
-    void findNeighbours(zooKeepers, self, { connect: connectTcp, clock: systemClock }).then((others) =>
-      stop(this.#separateClusters([self, ...others])),
+    if (zooKeepers === undefined || broker === undefined) return;
+    const self = { id, host: hostname(), address: addressForContainers(settings) };
+    void findNeighbours(zooKeepers, self, { connect: connectTcp, clock: systemClock }, this.#contents.isOfCluster).then(
+      (others) => stop(this.#separateClusters([self, ...others])),
     );
   }
 
+  #votersVariable(): string {
+    return `KAFKA_${isForBitnami(this.#variables) ? 'CFG_' : ''}CONTROLLER_QUORUM_VOTERS`;
+  }
+
   #separateClusters(brokers: Neighbour[]): Error {
-    const name = `KAFKA_${isForBitnami(this.#variables) ? 'CFG_' : ''}CONTROLLER_QUORUM_VOTERS`;
+    const name = this.#votersVariable();
     const voters = brokers.sort((a, b) => a.id - b.id).map(({ id, host }) => `${id}@${host}:${ADVISED_PORT}`);
     const hasSameIds = new Set(brokers.map(({ id }) => id)).size < brokers.length;
     const message =

@@ -1,6 +1,7 @@
 /**
  * Finds other brokers with the same `zookeeper.connect`, each of which would look healthy as a cluster of its own. A broker
- * creates one ephemeral node in the root of that ZooKeeper, which ends with its session, and lists the root.
+ * creates one ephemeral node in the root of that ZooKeeper, which ends with its session, and lists the root. The name of the node
+ * ends with an address of the broker, which docker/bin/zookeeper-broker reads.
  */
 import type { Clock } from '../../base/index.ts';
 import { splitList } from '../../config/index.ts';
@@ -22,19 +23,32 @@ export interface Neighbour {
   readonly host: string;
 }
 
+interface Self extends Neighbour {
+  /** `host:port` for scripts in other containers, or empty. */
+  readonly address: string;
+}
+
 interface Services {
   readonly connect: Connect;
   readonly clock: Clock;
 }
 
-/** Resolves to the other brokers when there are any. Stays pending while there are none, or no ZooKeeper answers. */
-export async function findNeighbours(zooKeepers: string, self: Neighbour, services: Services): Promise<Neighbour[]> {
+/**
+ * Resolves to the other brokers when there are any. Stays pending while there are none, or no ZooKeeper answers.
+ * @param hasVoters whether the others are expected; the broker then only keeps its node
+ */
+export async function findNeighbours(
+  zooKeepers: string,
+  self: Self,
+  services: Services,
+  hasVoters = false,
+): Promise<Neighbour[]> {
   const [, servers = '', chroot = ''] = /^([^/]*)(.*?)\/?$/.exec(zooKeepers.trim()) ?? [];
   const prefix = `ottla-broker:${encodeURIComponent(chroot)}:`;
   for (let pauseMs = POLL_MS; ; pauseMs = Math.min(pauseMs * 1.5, MAX_PAUSE_MS)) {
     for (const server of splitList(servers)) {
       const [, host = '', port = '2181'] = /^\[?(.*?)\]?(?::(\d{1,5}))?$/.exec(server) ?? [];
-      const found = await watch({ host, port: Number(port) }, prefix, self, services);
+      const found = await watch({ host, port: Number(port) }, prefix, self, services, hasVoters);
       if (found.length > 0) return found;
     }
     await new Promise<void>((waited) => services.clock.after(pauseMs, waited));
@@ -42,9 +56,15 @@ export async function findNeighbours(zooKeepers: string, self: Neighbour, servic
 }
 
 /** Runs one session. Resolves to no brokers if it ends. */
-function watch(to: Address, prefix: string, self: Neighbour, { connect, clock }: Services): Promise<Neighbour[]> {
+function watch(
+  to: Address,
+  prefix: string,
+  self: Self,
+  { connect, clock }: Services,
+  hasVoters: boolean,
+): Promise<Neighbour[]> {
   return new Promise((resolve) => {
-    const own = `${prefix}${self.id}:${self.host}`;
+    const own = `${prefix}${self.id}:${self.host}:${self.address}`;
     let received = Buffer.alloc(0);
     let requestId = 0;
     let frames = 0;
@@ -83,7 +103,7 @@ function watch(to: Address, prefix: string, self: Neighbour, { connect, clock }:
         .map(([id, host = '']) => ({ id: Number(id), host }))
         .filter(({ id }) => id !== self.id || clock.elapsed() >= formerEndsAt);
       // The session is left to expire, so that the others see this broker too.
-      if (others.length > 0) resolve(others);
+      if (others.length > 0 && !hasVoters) resolve(others);
       else clock.after(POLL_MS, () => poll(names));
     };
     const data = (bytes: Buffer): void => {
