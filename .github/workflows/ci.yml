@@ -50,4 +50,5 @@ jobs:
           go-version: '1.26'
           cache: false
       - run: sudo apt-get update && sudo apt-get install -y kcat postgresql libssl-dev zlib1g-dev libzstd-dev
-      - run: .ci/run
+      # As root, because the image's checks make namespaces and mounts.
+      - run: sudo --preserve-env env "PATH=$PATH" .ci/run
