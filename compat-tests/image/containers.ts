@@ -47,7 +47,9 @@ export class Network {
     writeFileSync(join(this.folder, 'hosts'), '127.0.0.1 localhost\n');
     const bridge = `bridge${this.#number}`;
     const address = `10.0.${this.#number}.1/24`;
-    output('sh', '-ec', `ip link add name ${bridge} up type bridge; ip address add ${address} dev ${bridge}`);
+    // Without its own hardware address, a bridge takes that of a container, and is unreachable for a while after that one ends.
+    const add = `ip link add name ${bridge} address 02:00:00:00:00:01 up type bridge`;
+    output('sh', '-ec', `${add}; ip address add ${address} dev ${bridge}`);
   }
 
   async run(spec: ContainerSpec): Promise<Container> {
