@@ -22,13 +22,16 @@ export function listenerConfigs(
   const host = valueOf(variables, 'KAFKA_HOST_NAME');
   const advertised = splitList(given.get('advertised.listeners') ?? '').map((text) => parseEndpoint(text));
   const [only] = advertised.length === 1 ? advertised : [];
-  // Confluent's image, which needs ZooKeeper or roles, listens on the advertised port. The others listen on 9092.
-  const isForConfluent = !isForBitnami(variables) && (given.has('zookeeper.connect') || given.has('process.roles'));
+  const advertisedPort = portIn(variables, 'KAFKA_ADVERTISED_PORT');
+  // Confluent's image needs ZooKeeper or roles, and refuses KAFKA_ADVERTISED_PORT. It listens on the advertised port, the others on 9092.
+  const isForConfluent =
+    !isForBitnami(variables) &&
+    advertisedPort === undefined &&
+    (given.has('zookeeper.connect') || given.has('process.roles'));
   if (only?.name === name && isForConfluent) configs.set('listeners', listener('', port ?? only.port));
   else if ((port ?? host) !== undefined && advertised.every((each) => each?.name === name))
     configs.set('listeners', listener(host ?? '', port ?? 9092));
   const advertisedHost = valueOf(variables, 'KAFKA_ADVERTISED_HOST_NAME');
-  const advertisedPort = portIn(variables, 'KAFKA_ADVERTISED_PORT');
   if ((advertisedHost ?? advertisedPort) !== undefined && advertised.length === 0) {
     const address = listener(advertisedHost ?? host ?? '', advertisedPort ?? port ?? 9092);
     configs.set('advertised.listeners', address);
