@@ -101,7 +101,7 @@ export async function start(options: StartCommandOptions): Promise<void> {
         close: () => broker.close(),
       });
       await printReady(broker, options, settings, { where, secure, ofConsole });
-    } else cluster.ready({ ...broker, port: broker.addresses[0]?.port ?? 0 }, () => broker.forConsole.activity());
+    } else cluster.ready({ ...broker, port: broker.addresses[0]?.port ?? 0 }, broker.forConsole);
     image?.started(settings, broker, exitWith);
     const { clusterId } = settings;
     if (clusterId !== undefined && clusterId !== broker.clusterId)

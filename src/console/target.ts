@@ -29,6 +29,8 @@ export interface ConsoleTarget {
     readonly brokers: () => readonly LocalBroker[];
     readonly signIn: () => HttpSecurity['signIn'];
   };
+  /** The running brokers in child processes. Users with a certificate reach them through this process, which has checked it. */
+  readonly children?: () => readonly LocalBroker[];
   /** `isOwn` if this process listens on the URL. */
   readonly registry: { readonly url: string; readonly isOwn: boolean } | undefined;
   readonly activity?: () => Promise<readonly BrokerActivity[]>;

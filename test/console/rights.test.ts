@@ -1,13 +1,17 @@
 /** Who the user of the console is: client certificates, changed passwords, and the host of the control page. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { request as plainRequest } from 'node:http';
 import { request, type RequestOptions } from 'node:https';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { systemClock } from '../../src/base/index.ts';
-import { Sessions } from '../../src/console/server/sessions.ts';
 import { broker } from '../kit/broker.ts';
+import { endAll, ottla, printed } from '../kit/command.ts';
 
 afterEach(() => void jest.restoreAllMocks());
+afterEach(endAll);
 
 const post = (url: string, body: object = {}, options: RequestOptions = {}): Promise<unknown> =>
   new Promise((answered, failed) =>
@@ -46,9 +50,36 @@ test('a password does not replace a certificate that the listener also requires'
   expect(await post(url, { user, password }, { ca, key, cert })).toHaveProperty('token');
 });
 
-test('the user of a certificate does not become anonymous at brokers in other processes', async () => {
-  const sessions = new Sessions({ properties: new Map(), mechanisms: undefined, registry: undefined });
-  await expect(sessions.find('', 'CN=dave')).rejects.toThrow(/--brokers: use `ottla console/);
+test('with --brokers, the user of a certificate has its own rights at the processes of the brokers', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'ottla-console-'));
+  const configs = [
+    'listeners=SSL://127.0.0.1:0',
+    'security.inter.broker.protocol=SSL',
+    'ssl.client.auth=required',
+    'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found=true',
+  ];
+  const flags = ['--memory', '--no-metrics', '--no-schema-registry', '--brokers', '2', '--secure', folder];
+  const run = ottla(['start', ...flags, '--console-port', '0', ...configs.flatMap((each) => ['-c', each])]);
+  const [, url] = await printed(run, /The console is on (\S+)\n/);
+  const [ca, pem] = ['ca.pem', 'broker.pem'].map((name) => readFileSync(join(folder, name)));
+  const call = (name: string, input = {}) => post(`${url}/api/${name}`, input, { ca, key: pem, cert: pem });
+  const { user } = (await call('status')) as { user: string };
+  const allowAll = (principal: string, resourceName: string) => ({
+    ...{ principal, resourceName, resourceType: 'Topic', pattern: 'literal' },
+    ...{ permission: 'allow', operation: 'All', host: '*' },
+  });
+  await call('createAcls', { acls: [allowAll(`User:${user}`, 'own'), allowAll('User:ANONYMOUS', 'other')] });
+  for (const topic of ['other', 'own']) await call('createTopic', { topic, partitions: 2, configs: {} });
+  expect(await call('topic', { topic: 'other' })).toMatchObject({ kind: 'denied' });
+  for (const partition of [0, 1])
+    await call('produce', { topic: 'own', partition, key: null, value: { text: `in ${partition}` }, headers: [] });
+  expect(await call('records', { topic: 'own', order: 'oldest', limit: 5 })).toMatchObject({
+    rows: [{ value: { text: 'in 0' } }, { value: { text: 'in 1' } }],
+  });
+  run.process.kill();
+  await run.ended;
+  rmSync(folder, { recursive: true });
 });
 
 test('a minute after a change of the password, no call of the session passes', async () => {

@@ -1,5 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import type { Clock, Logger, Timer } from '../../base/index.ts';
+import type { LocalBroker } from '../../client/index.ts';
+import { requestsTo, type ResponseMessage } from './console-requests.ts';
 import { BROKER_OF_CLUSTER, type ActivityMessage, type BrokerStartedMessage } from './messages.ts';
 
 export interface BrokerProcessOptions {
@@ -30,6 +32,8 @@ export class BrokerProcess {
   readonly #options: BrokerProcessOptions;
   #child: ChildProcess | undefined;
   #ready: BrokerStartedMessage | undefined;
+  /** Undefined while the broker is not ready. */
+  forConsole: LocalBroker | undefined;
   readonly #awaitingActivity = new Set<(activity?: ActivityMessage['activity']) => void>();
   #startedAtMs = 0;
   #pauseMs = 0;
@@ -95,15 +99,19 @@ export class BrokerProcess {
     const child = spawn(process.execPath, [...process.execArgv, program, ...args(this.#ready)], {
       env: { ...process.env, CLUSTER_ID: clusterId, [BROKER_OF_CLUSTER]: String(nodeId) },
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+      // The requests of the console have buffers.
+      serialization: 'advanced',
       // Starts a process group, so that Ctrl-C reaches only the parent, which stops the brokers before the controller.
       detached: true,
     });
     this.#child = child;
     let isReady = false;
-    child.on('message', (message: ActivityMessage | BrokerStartedMessage) => {
+    child.on('message', (message: ActivityMessage | BrokerStartedMessage | ResponseMessage) => {
+      if ('id' in message) return;
       if ('activity' in message) return this.#awaitingActivity.forEach((answered) => answered(message.activity));
       isReady = true;
       this.#ready = message;
+      this.forConsole = { nodeId, request: requestsTo(child) };
       logger.info(`broker ${nodeId} is ready on port ${this.#ready.port} in process ${child.pid}`);
       first?.(this.#ready);
     });
@@ -111,7 +119,7 @@ export class BrokerProcess {
     const over = (reason: string, isClean: boolean): void => {
       if (isOver) return;
       isOver = true;
-      this.#child = undefined;
+      this.#child = this.forConsole = undefined;
       if (this.#isStopping) return first?.(undefined);
       if (first !== undefined && !isReady) return first(undefined);
       this.#ended(reason, isClean);

@@ -141,10 +141,11 @@ export async function startCluster(
   const registryPort = registry?.port;
   const activity = async () =>
     (await Promise.all(brokers.map((each) => each.activity()))).flatMap((each) => each ?? []);
+  const children = () => brokers.flatMap(({ forConsole }) => forConsole ?? []);
   const services = { ...environment, image: () => controller.image() };
   const ofConsole = await startConsole(options, {
     settings: firstBroker,
-    target: () => ownTarget({ settings: firstBroker, brokers: started, registryPort, activity }),
+    target: () => ownTarget({ settings: firstBroker, brokers: started, registryPort, activity, children }),
     security: async (endpoint) =>
       (await openSecurity(firstBroker.config, firstBroker.listeners, services)).http(endpoint),
     logger,

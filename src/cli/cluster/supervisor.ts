@@ -1,11 +1,12 @@
-import type { BrokerActivity } from '../../broker/index.ts';
+import type { Broker } from '../../broker/index.ts';
+import { responseTo, type RequestMessage } from './console-requests.ts';
 import { BROKER_OF_CLUSTER, type ActivityMessage, type BrokerStartedMessage } from './messages.ts';
 
 /** The process of `ottla start --brokers`, as its brokers can reach it. */
 export interface Supervisor {
   readonly nodeId: number;
-  /** @param activity answers each later message of the process */
-  ready(message: BrokerStartedMessage, activity: () => BrokerActivity): void;
+  /** @param forConsole answers each later message of the process */
+  ready(message: BrokerStartedMessage, forConsole: Broker['forConsole']): void;
   /** Calls `then` when the process has ended for any reason. */
   onEnded(then: () => void): void;
 }
@@ -16,9 +17,13 @@ export function supervisor(): Supervisor | undefined {
   if (nodeId === undefined || process.send === undefined) return undefined;
   return {
     nodeId: Number(nodeId),
-    ready({ port, addresses, metricsPort }, activity) {
+    ready({ port, addresses, metricsPort }, forConsole) {
       // The callback takes the error of a closed channel.
-      process.on('message', () => process.send?.({ activity: activity() } satisfies ActivityMessage, () => {}));
+      const send = (answer: object): void => void process.send?.(answer, () => {});
+      process.on('message', (message: RequestMessage | 'activity') => {
+        if (message === 'activity') send({ activity: forConsole.activity() } satisfies ActivityMessage);
+        else void responseTo(message, forConsole.request).then(send);
+      });
       process.send?.({ port, addresses, metricsPort });
     },
     onEnded: (then) => {

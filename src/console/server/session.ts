@@ -21,9 +21,10 @@ import type { ConsoleTarget } from '../target.ts';
 import { Refusal } from './refusal.ts';
 import { Sampler } from './sampler.ts';
 
-/** Limit of a call with its retries, ms. A person waits for it. */
-const TIMEOUT_MS = 8_000;
-const CLIENT = { clock: systemClock, clientId: 'ottla-console', timeoutMs: TIMEOUT_MS, failsFast: true };
+/** Limits of a call with its retries, ms. A view calls again; after a timeout of an action, its result is unknown. */
+export const VIEW_MS = 8_000;
+const ACTION_MS = 40_000;
+const CLIENT = { clock: systemClock, clientId: 'ottla-console', failsFast: true };
 const ENVIRONMENT: ClientEnvironment = {
   fs: diskFileSystem,
   clock: systemClock,
@@ -54,15 +55,17 @@ export class Session {
   readonly target: ConsoleTarget;
   readonly identity: Identity;
   readonly client: Client;
+  /** For what a button does once. It waits longer for a busy cluster. */
+  readonly actionClient: Client;
   readonly sampler: Sampler;
   #registry: Promise<RegistryClient> | undefined;
 
-  /** Throws a Refusal if no broker can be reached as this user. */
   constructor(target: ConsoleTarget, identity: Identity) {
-    if (hasCertificate(identity) && target.local === undefined) throw certificateRefusal('the brokers of --brokers');
     this.target = target;
     this.identity = identity;
-    this.client = new Client({ ...CLIENT, transport: transportOf(target, identity) });
+    const transport = transportOf(target, identity);
+    this.client = new Client({ ...CLIENT, transport, timeoutMs: VIEW_MS });
+    this.actionClient = new Client({ ...CLIENT, transport, timeoutMs: ACTION_MS });
     this.sampler = new Sampler(this.client);
   }
 
@@ -81,6 +84,7 @@ export class Session {
   close(): void {
     this.sampler.stop();
     this.client.close();
+    this.actionClient.close();
   }
 
   async #openRegistry(): Promise<RegistryClient> {
@@ -105,7 +109,12 @@ export class Session {
 }
 
 /** Rejects with a Refusal if the cluster does not accept the password. */
-export async function checkPassword(target: ConsoleTarget, user: string, password: string): Promise<void> {
+export async function checkPassword(
+  target: ConsoleTarget,
+  user: string,
+  password: string,
+  timeoutMs = ACTION_MS,
+): Promise<void> {
   const wrong = new Refusal('signIn', 'The user is unknown or the password is wrong.');
   if (target.mechanisms?.length === 0)
     throw new Refusal('off', 'the listener takes no passwords: use `ottla console --command-config FILE`');
@@ -116,7 +125,7 @@ export async function checkPassword(target: ConsoleTarget, user: string, passwor
     if (!('user' in result) || result.user !== user) throw wrong;
     return;
   }
-  const client = new Client({ ...CLIENT, transport: transportOf(target, { user, password }) });
+  const client = new Client({ ...CLIENT, transport: transportOf(target, { user, password }), timeoutMs });
   const answer = await client
     .metadata([])
     .catch(asValue)
@@ -125,14 +134,15 @@ export async function checkPassword(target: ConsoleTarget, user: string, passwor
 }
 
 function transportOf(target: ConsoleTarget, identity: Identity): Transport {
-  const { properties, local } = target;
+  const { properties, local, children } = target;
+  const principal = identity.user === undefined ? ANONYMOUS : { type: 'User', name: identity.user };
+  if (hasCertificate(identity) && children !== undefined) return inProcessTransport(children, principal);
   const connect: Connect = hasCertificate(identity)
     ? () => Promise.reject(certificateRefusal('other brokers'))
     : connectAs(target, identity);
   if (local === undefined)
     return networkTransport(parseBootstrapServers(properties.get('bootstrap.servers') ?? ''), connect);
-  const { user } = identity;
-  const own = inProcessTransport(local.brokers, user === undefined ? ANONYMOUS : { type: 'User', name: user });
+  const own = inProcessTransport(local.brokers, principal);
   const others = networkTransport([], connect);
   const ownIds = new Set<number>();
   return {

@@ -1,7 +1,7 @@
 import { systemClock, systemRandom } from '../../base/index.ts';
 import type { ConsoleTarget } from '../target.ts';
 import { Refusal } from './refusal.ts';
-import { checkPassword, Session } from './session.ts';
+import { checkPassword, Session, VIEW_MS } from './session.ts';
 
 /** A further session ends the one that was unused for longest. */
 const MAX_SESSIONS = 100;
@@ -56,7 +56,7 @@ export class Sessions {
     if (user !== undefined && password !== undefined && now - entry.checkedMs > RECHECK_MS) {
       entry.checkedMs = now;
       // A broker that does not answer is no reason to end the session.
-      entry.checking = checkPassword(this.#target, user, password).catch((error: unknown) => {
+      entry.checking = checkPassword(this.#target, user, password, VIEW_MS).catch((error: unknown) => {
         if (error instanceof Refusal && error.kind === 'signIn') this.#end(key);
       });
     }
