@@ -45,9 +45,12 @@ export function runCached(folder: string, { withTestBroker = false, onLoaded }: 
   ) => void;
   let imported: Promise<unknown> | undefined;
   // In Node 20, a script that was loaded from a cache cannot call `import()` itself.
-  program(createRequire(command.path), pathToFileURL(command.path).href, (name) =>
-    name === TEST_BROKER && testBroker ? (imported ??= Promise.resolve(testBroker).then(exportsOf)) : import(name),
-  );
+  const load = createRequire(command.path);
+  program(load, pathToFileURL(command.path).href, async (name) => {
+    if (name === TEST_BROKER && testBroker) return (imported ??= Promise.resolve(testBroker).then(exportsOf));
+    // `import()` would first scan the bundle for its exports, which takes longer than running it.
+    return name === './console.cjs' ? (load(name) as unknown) : import(name);
+  });
 }
 
 interface Compiled {

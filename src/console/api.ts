@@ -363,7 +363,11 @@ export interface Calls {
   setConfig: Call<ConfigOwner & { readonly config: string; readonly value: string | null }>;
   records: Call<
     RecordQuery & { readonly order: 'newest' | 'oldest'; readonly limit: number },
-    RecordStep & { readonly rows: readonly RecordRow[] }
+    RecordStep & {
+      readonly rows: readonly RecordRow[];
+      /** The last stable offsets by partition. */
+      readonly stableEnds: Readonly<Record<number, number>>;
+    }
   >;
   record: Call<RecordPlace, RecordDetail>;
   exportRecords: Call<RecordQuery, RecordStep & { readonly text: string; readonly count: number }>;

@@ -1,7 +1,9 @@
 /** The server of the web console, through HTTP as its page uses it. compat-tests/console has the tests in a browser. */
 import { request } from 'node:http';
 import { afterEach, describe, expect, test } from '@jest/globals';
+import { silentLogger } from '../../src/base/index.ts';
 import type { AllCalls, Range, RecordRow } from '../../src/console/api.ts';
+import { openConsole } from '../../src/console/index.ts';
 import { startBroker, type TestBroker, type TestBrokerOptions } from '../../src/testing/index.ts';
 import { fc } from '../kit/fast-check.ts';
 
@@ -143,6 +145,19 @@ test('a live tail can tell that its topic was created again or reset', async () 
   expect(await incarnation()).not.toBe(before);
   await broker.reset();
   expect(await incarnation()).not.toBe(before);
+});
+
+test('a coordinator that is loading does not look like a group without offsets', async () => {
+  broker = await startBroker({ records: { orders: ['a'] }, groups: { billing: { orders: 0 } } });
+  const properties = new Map([['bootstrap.servers', broker.bootstrapServers]]);
+  const target = () => ({ properties, mechanisms: undefined, registry: undefined });
+  const overSockets = await openConsole({ host: '127.0.0.1', port: 0, target, logger: silentLogger });
+  url = overSockets.url;
+  broker.addFault({ api: 'OffsetFetch', error: 'COORDINATOR_LOAD_IN_PROGRESS' });
+  await Promise.all([
+    expect(call('group', { group: 'billing' })).rejects.toThrow(/^gone: /),
+    expect(call('groups', {})).resolves.toMatchObject([{ id: 'billing', state: 'Unavailable', lag: null }]),
+  ]).finally(() => overSockets.close());
 });
 
 test('only its own page may call the console', async () => {

@@ -1,9 +1,9 @@
 import type { JSX } from 'preact';
-import { useEffect, useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { Status } from '../api.ts';
 import { call, LIVE_MS, refresh, SESSION, useCall } from './calls.ts';
 import { openPalette, SECTIONS } from './palette.tsx';
-import { Field, Form } from './parts/dialog.tsx';
+import { Field, Form, hasDialog } from './parts/dialog.tsx';
 import { Icon } from './parts/icon.tsx';
 import { Button, Page } from './parts/layout.tsx';
 import { Empty, Notice, Problem, sentence } from './parts/states.tsx';
@@ -42,7 +42,7 @@ export function App(): JSX.Element {
 }
 
 function SignIn({ status }: { readonly status: Status }): JSX.Element {
-  useEffect(() => document.querySelector('input')?.focus(), []);
+  useLayoutEffect(() => document.querySelector('input')?.focus(), []);
   return (
     <main class="alone">
       <div class="card sign-in">
@@ -81,9 +81,9 @@ function signOut(): void {
 }
 
 function useShortcuts(status: Status): void {
-  useEffect(() => {
+  useLayoutEffect(() => {
     const pressed = (event: KeyboardEvent): void => {
-      if (document.querySelector('dialog') !== null) return;
+      if (hasDialog()) return;
       const isTyping = (event.target as Element).matches('input, textarea, select');
       if (event.key === 'k' && (event.ctrlKey || event.metaKey)) openPalette(status);
       else if (event.key === '/' && !isTyping) document.querySelector<HTMLElement>('main [type=search]')?.focus();
@@ -106,7 +106,7 @@ function Shell({ status }: { readonly status: Status }): JSX.Element {
   const page = JSON.stringify([first, name]);
   useShortcuts(status);
   const shown = useRef(page);
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (shown.current !== page) main.current?.focus();
     shown.current = page;
   }, [page]);
@@ -134,7 +134,7 @@ function Shell({ status }: { readonly status: Status }): JSX.Element {
         </nav>
         <div class="account">
           <span class={`dot ${failure ? 'bad' : 'good'}`} />
-          <span title={status.bootstrapServers}>{status.user ?? status.bootstrapServers}</span>
+          <span title={status.bootstrapServers}>{status.user ?? status.bootstrapServers.split(',')[0]}</span>
           <Button kind="icon" icon="theme" label="Switch between light and dark" onClick={switchTheme} />
           {status.user !== null && localStorage.getItem(SESSION) !== null && (
             <Button kind="icon" icon="out" label="Sign out" onClick={signOut} />

@@ -1,4 +1,4 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import type { AllCalls, Failure, ImportOptions } from '../api.ts';
 
 export type Output<Name extends keyof AllCalls> = AllCalls[Name]['output'];
@@ -62,9 +62,13 @@ export interface Loading<T> {
 }
 
 export const LIVE_MS = 2_000;
+/** For what people change, such as configs and ACLs. */
+export const SLOW_MS = 5_000;
 /** On a slow cluster, the pause after a call is this multiple of its duration. */
 const PAUSE_FACTOR = 3;
 const MAX_PAUSE_MS = 10_000;
+/** Brokers learn of a change a moment after the controller has confirmed it, so a view calls again after this time, ms. */
+const SETTLE_MS = 400;
 
 /** Calls at once, after each `refresh`, and at an interval while the page is visible. */
 export function useCall<Name extends keyof AllCalls>(
@@ -74,14 +78,14 @@ export function useCall<Name extends keyof AllCalls>(
 ): Loading<Output<Name>> {
   const key = name + JSON.stringify(input);
   const [state, setState] = useState<Loading<Output<Name>> & { readonly key?: string }>({});
-  useEffect(() => {
+  useLayoutEffect(() => {
     let current = new AbortController();
     let timer: number | undefined;
     const stop = (): void => {
       current.abort();
       clearTimeout(timer);
     };
-    const load = async (): Promise<void> => {
+    const load = async (isAfterChange = false): Promise<void> => {
       stop();
       const { signal } = (current = new AbortController());
       const beganMs = performance.now();
@@ -93,18 +97,20 @@ export function useCall<Name extends keyof AllCalls>(
       const isGone = result.failure?.kind === 'gone';
       setState((old) => ({ key, ...(isGone && old.key === key && { data: old.data }), ...result }));
       const slowMs = Math.min(PAUSE_FACTOR * (performance.now() - beganMs), MAX_PAUSE_MS);
-      if (isGone || everyMs !== undefined) timer = setTimeout(again, isGone ? LIVE_MS : Math.max(everyMs ?? 0, slowMs));
+      const pauseMs = isAfterChange ? SETTLE_MS : everyMs;
+      if (isGone) timer = setTimeout(again, LIVE_MS);
+      else if (pauseMs !== undefined) timer = setTimeout(again, Math.max(pauseMs, slowMs));
     };
     const again = (): void => {
       if (document.hidden) timer = setTimeout(again, LIVE_MS);
       else void load();
     };
-    const now = (): void => void load();
-    now();
-    events.addEventListener('refresh', now);
+    const changed = (): void => void load(true);
+    void load();
+    events.addEventListener('refresh', changed);
     return () => {
       stop();
-      events.removeEventListener('refresh', now);
+      events.removeEventListener('refresh', changed);
     };
   }, [key, everyMs]);
   return state.key === key ? state : {};

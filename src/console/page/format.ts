@@ -1,15 +1,21 @@
 export const NONE = '–';
 
-const WHOLE = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
-const SHORT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
-
 type Figure = number | null | undefined;
 
-export const count = (value: Figure): string => (typeof value === 'number' ? WHOLE.format(value) : NONE);
+/** Without Intl, whose first use delays the first page. */
+export const count = (value: Figure): string =>
+  typeof value === 'number' ? String(Math.round(value)).replace(/\B(?=(\d{3})+$)/g, ',') : NONE;
 /** For offsets, which people copy. */
 export const digits = (value: Figure): string => String(value ?? NONE);
-export const short = (value: Figure): string =>
-  typeof value === 'number' ? SHORT.format(Math.round(value * 10) / 10) : NONE;
+
+/** Such as `0.5`, `98.3` and `1.25K`. */
+export function short(value: Figure): string {
+  if (typeof value !== 'number') return NONE;
+  const rounded = Number((Math.round(value * 10) / 10).toPrecision(3));
+  const power = [1, 1e3, 1e6, 1e9, 1e12].findLastIndex((size, at) => at === 0 || rounded >= size);
+  return `${Number((rounded / 1000 ** power).toPrecision(3))}${['', 'K', 'M', 'B', 'T'][power]}`;
+}
+
 export const rate = (value: Figure): string => (typeof value === 'number' ? `${short(value)}/s` : NONE);
 export const counted = (value: number, noun: string): string => `${count(value)} ${noun}${value === 1 ? '' : 's'}`;
 
@@ -59,18 +65,16 @@ export function numberRuns(numbers: readonly number[]): string {
 export const words = (name: string): string => name.replace(/(?<=[a-z])[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 
 const MAX_INDENT = 40;
+const NEW_LINES = Array.from({ length: MAX_INDENT + 1 }, (_, depth) => `\n${'  '.repeat(depth)}`);
 
 /** Indents valid JSON. It does not parse the tokens, so numbers keep their digits and repeated names stay. */
 export function indented(json: string): string {
-  const parts: string[] = [];
   let depth = 0;
-  const newLine = (): string => `\n${'  '.repeat(Math.max(0, Math.min(depth, MAX_INDENT)))}`;
-  for (const [token] of json.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g)) {
-    if (token === '{' || token === '[') depth++;
-    if (token === '}' || token === ']') depth--;
-    if (token === '{' || token === '[' || token === ',') parts.push(token, newLine());
-    else if (token === '}' || token === ']') parts.push(newLine(), token);
-    else parts.push(token === ':' ? ': ' : token);
-  }
-  return parts.join('');
+  const newLine = (change: number): string => NEW_LINES[Math.min((depth += change), MAX_INDENT)] ?? '\n';
+  return json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|\s+/g, (token) => {
+    if (token === ':') return ': ';
+    if (token === ',') return `,${newLine(0)}`;
+    if (token === '{' || token === '[') return token + newLine(1);
+    return token === '}' || token === ']' ? newLine(-1) + token : token.trim();
+  });
 }

@@ -1,5 +1,5 @@
 /** The whole state of a view is in the fragment of its URL, such as `#/topics/orders?q=timeout`. */
-import { useEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 
 export type Query = Readonly<Record<string, string | undefined>>;
 
@@ -43,7 +43,7 @@ export function replaceQuery(changes: Query): void {
 
 export function useRoute(): Route {
   const [, setHash] = useState(location.hash);
-  useEffect(() => {
+  useLayoutEffect(() => {
     const changed = (): void => setHash(location.hash);
     changed();
     addEventListener('hashchange', changed);

@@ -1,21 +1,21 @@
 /** One view of the four kinds of group. */
 import {
+  allSucceeded,
   alterShareOffsets,
   byTopic,
   commitOffsets,
   groupBy,
   groupLags,
-  isKafkaError,
+  listGroups,
   partitionName,
   type Client,
   type GroupLag,
-  type KafkaError,
-  type ListedGroup,
   type MemberDescription,
   type Outcome,
   type PartitionOffset,
 } from '../../client/index.ts';
 import type { Group, GroupRow, Member } from '../api.ts';
+import { failureOf } from './refusal.ts';
 import { sumOf } from './sums.ts';
 
 /** Tasks have names such as `0_1`: the subtopology and the partition. */
@@ -50,20 +50,21 @@ function groupOf({ groupId: id, type: kind, state, assignor, members, partitions
   };
 }
 
-/** In the given order, with errors for the groups that cannot be read. */
-export async function readGroups(
-  client: Client,
-  listed: readonly Pick<ListedGroup, 'groupId'>[],
-): Promise<(Group | KafkaError)[]> {
-  const groupIds = listed.map(({ groupId }) => groupId);
-  return (await groupLags(client, groupIds)).map((group) => group.error ?? groupOf(group));
+/** Leaves out the groups that the user may not describe. A group whose coordinator does not answer has only its name and kind. */
+export async function readAllGroups(client: Client): Promise<Group[]> {
+  const kinds = new Map((await listGroups(client)).map(({ groupId, type }) => [groupId, type]));
+  return (await groupLags(client, [...kinds.keys()])).flatMap((group) => {
+    if (group.error === undefined) return [groupOf(group)];
+    if (failureOf(group.error).kind !== 'gone') return [];
+    const { groupId: id } = group;
+    return [{ id, kind: kinds.get(id) ?? '', state: 'Unavailable', assignor: '', members: [], partitions: [] }];
+  });
 }
 
-/** Rejects if the group is missing, or the user may not describe it. */
+/** Rejects if the group is missing, the user may not describe it, or its coordinator does not answer. */
 export async function readGroup(client: Client, groupId: string): Promise<Group> {
-  const [group] = await readGroups(client, [{ groupId }]);
-  if (isKafkaError(group)) throw group;
-  return group as Group;
+  const [group] = allSucceeded(await groupLags(client, [groupId]));
+  return groupOf(group as GroupLag);
 }
 
 export const setOffsets = (client: Client, group: Group, offsets: readonly PartitionOffset[]): Promise<Outcome[]> =>

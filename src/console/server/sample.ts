@@ -3,7 +3,6 @@ import {
   byPartition,
   describeLogDirs,
   describeTopics,
-  listGroups,
   listOffsets,
   partitionName,
   type Client,
@@ -12,7 +11,7 @@ import {
   type TopicPartition,
 } from '../../client/index.ts';
 import type { Group, PartitionRow } from '../api.ts';
-import { readGroups } from './group-kinds.ts';
+import { readAllGroups } from './group-kinds.ts';
 import { leftOut } from './refusal.ts';
 
 /** A broker that has just failed delays a figure by about this time, ms. */
@@ -35,9 +34,7 @@ export async function takeSample(client: Client): Promise<Sample> {
   const described = await describeTopics(client);
   const [directories, groups] = await Promise.all([
     describeLogDirs(client).catch(leftOut),
-    listGroups(client)
-      .then(async (listed) => (await readGroups(client, listed)).flatMap((each) => ('id' in each ? [each] : [])))
-      .catch((error: Error) => leftOut(error) ?? error),
+    readAllGroups(client).catch((error: Error) => leftOut(error) ?? error),
   ]);
   const topics = await measureTopics(client, described, directories);
   return { atMs: client.clock.now(), topics, directories, groups };

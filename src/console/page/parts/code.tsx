@@ -5,7 +5,7 @@ import { Button } from './layout.tsx';
 import { toast } from './toast.tsx';
 
 /** Longer text appears in parts of this length, because its layout would freeze the page. */
-const PART_LENGTH = 20_000;
+const PART_LENGTH = 8_000;
 const TOKEN = /("(?:[^"\\\n]|\\.)*"?)(\s*:)?|-?\b\d[\d.eE+-]*|\b(?:true|false|null)\b/g;
 
 /** Colours the tokens of JSON. It also takes a beginning of it. */
@@ -20,6 +20,16 @@ export function highlighted(json: string): ComponentChildren[] {
   return [...parts, json.slice(end)];
 }
 
+/** Ends with a line if it can, because no token of JSON spans two. */
+function partAt(text: string, start: number): string {
+  const most = text.slice(start, start + PART_LENGTH);
+  return start + PART_LENGTH >= text.length ? most : most.slice(0, most.lastIndexOf('\n') + 1 || undefined);
+}
+
+/** A further part leaves the elements and the layout of those before it alone. */
+const Part = ({ text, isJson }: { readonly text: string; readonly isJson: boolean }): JSX.Element =>
+  useMemo(() => <div>{isJson ? highlighted(text) : text}</div>, [text, isJson]);
+
 export function Code({
   text,
   isJson = false,
@@ -29,20 +39,25 @@ export function Code({
   readonly isJson?: boolean;
   readonly label: string;
 }): JSX.Element {
-  const [length, setLength] = useState(PART_LENGTH);
-  const shown = useMemo(
-    () => (isJson ? highlighted(text.slice(0, length)) : text.slice(0, length)),
-    [text, length, isJson],
-  );
+  const [wanted, setWanted] = useState(1);
+  const parts: string[] = [];
+  let length = 0;
+  while (parts.length < wanted && length < text.length) {
+    const part = partAt(text, length);
+    parts.push(part);
+    length += part.length;
+  }
   return (
     <>
       <pre class="code" tabIndex={0} role="group" aria-label={label}>
-        {shown}
+        {parts.map((part, at) => (
+          <Part key={at} text={part} isJson={isJson} />
+        ))}
       </pre>
       {text.length > length && (
         <div class="more">
           {count(length)} of {count(text.length)} characters
-          <Button label="Show more" onClick={() => setLength(length + PART_LENGTH)} />
+          <Button label="Show more" onClick={() => setWanted(wanted + 1)} />
         </div>
       )}
     </>

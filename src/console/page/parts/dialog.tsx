@@ -27,7 +27,11 @@ export function openDialog(label: string, content: JSX.Element, style = ''): voi
   dialog.showModal();
 }
 
-export const closeDialog = (): void => document.querySelector('dialog')?.close();
+/** A closed dialog stays in the document until its event `close`. */
+const shownDialog = (): HTMLDialogElement | null => document.querySelector('dialog[open]');
+
+export const hasDialog = (): boolean => shownDialog() !== null;
+export const closeDialog = (): void => shownDialog()?.close();
 
 export interface Values {
   readonly text: (name: string) => string;

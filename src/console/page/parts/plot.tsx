@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
-import { useEffect, useRef } from 'preact/hooks';
-import uPlot from 'uplot';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import type uPlot from 'uplot';
 import type { History } from '../../api.ts';
 import { short, timeOfDay } from '../format.ts';
 import { systemIsDark } from '../theme.ts';
@@ -26,7 +26,11 @@ export function Plot({
 }): JSX.Element {
   const frame = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | undefined>(undefined);
+  // The library runs only when a page needs it, because its start takes a noticeable time.
+  const [library, setLibrary] = useState<{ readonly default: typeof uPlot }>();
+  useEffect(() => void import('uplot').then(setLibrary), []);
   useEffect(() => {
+    if (library === undefined) return undefined;
     const figure = frame.current as HTMLElement;
     const part = (selector: string): HTMLElement => figure.querySelector(selector) as HTMLElement;
     // A canvas does not know the variables of the style sheet. They are read at each drawing, for a change of the theme.
@@ -39,7 +43,7 @@ export function Plot({
       for (const [index, { color }] of series.entries())
         part(`.${color} + b`).textContent = format(data[index + 1]?.[at]);
     };
-    const made = new uPlot(
+    const made = new library.default(
       {
         width: area.clientWidth,
         height: HEIGHT_PX,
@@ -90,7 +94,7 @@ export function Plot({
       observer.disconnect();
       made.destroy();
     };
-  }, []);
+  }, [library]);
   useEffect(() => {
     const times = series[0]?.history.times.map((ms) => ms / 1000) ?? [];
     plot.current?.setData([times, ...series.map(({ history }) => [...history.values])]);

@@ -41,13 +41,16 @@ interface TableProps<T> {
   /** Makes the first cell a link, which a click on the row follows. */
   readonly href?: (row: T) => string;
   readonly classOf?: (row: T) => string;
+  /** For rows with many elements: only the visible ones are in the document, however few there are. */
+  readonly isHeavy?: boolean;
   readonly empty: ComponentChildren;
 }
 
-const collator = new Intl.Collator('en', { numeric: true });
+let collator: Intl.Collator | undefined;
 
 function compare(one: string | number | null, other: string | number | null): number {
-  if (typeof one === 'string' && typeof other === 'string') return collator.compare(one, other);
+  if (typeof one === 'string' && typeof other === 'string')
+    return (collator ??= new Intl.Collator('en', { numeric: true })).compare(one, other);
   return Number(one ?? -1) - Number(other ?? -1);
 }
 
@@ -55,21 +58,22 @@ export function Table<T>(props: TableProps<T>): JSX.Element {
   return props.rows.length === 0 ? <>{props.empty}</> : <Rows {...props} />;
 }
 
-function Rows<T>({ label, rows, columns: given, keyOf, href, classOf }: TableProps<T>): JSX.Element {
+function Rows<T>({ label, rows, columns: given, keyOf, href, classOf, isHeavy }: TableProps<T>): JSX.Element {
   const columns = given.map((each) => ('figure' in each ? asColumn(each) : each));
   const [order, setOrder] = useState<{ readonly title: string; readonly sign: number }>();
   const sorted = useMemo(() => {
     const sort = columns.find(({ title }) => title === order?.title)?.sort;
     return sort && order ? rows.toSorted((one, other) => order.sign * compare(sort(one), sort(other))) : rows;
   }, [rows, order]);
-  const { scroller, first, end } = useVisible(rows.length);
+  const isVirtual = isHeavy === true || rows.length > MAX_PLAIN_ROWS;
+  const { scroller, first, end } = useVisible(rows.length, isVirtual);
   const gap = (count: number): ComponentChildren =>
     count > 0 && <tr aria-hidden="true" style={{ height: `${count * ROW_PX}px` }} />;
   const sortBy = ({ title, style }: Column<T>): void =>
     setOrder({ title, sign: order?.title === title ? -order.sign : style?.startsWith('number') ? -1 : 1 });
   return (
     <div class="table" ref={scroller} tabIndex={0} role="group" aria-label={label} onKeyDown={moveFocus}>
-      <table class={rows.length > MAX_PLAIN_ROWS ? '' : 'may-wrap'} aria-label={label} aria-rowcount={rows.length + 1}>
+      <table class={isVirtual ? '' : 'may-wrap'} aria-label={label} aria-rowcount={rows.length + 1}>
         <thead>
           <tr aria-rowindex={1}>
             {columns.map((column) => (
@@ -114,25 +118,25 @@ function Rows<T>({ label, rows, columns: given, keyOf, href, classOf }: TablePro
   );
 }
 
-function useVisible(count: number) {
+function useVisible(count: number, isVirtual: boolean) {
   const scroller = useRef<HTMLDivElement>(null);
   const [, setVersion] = useState(0);
   const options = {
     count,
     getScrollElement: () => scroller.current,
     estimateSize: () => ROW_PX,
-    overscan: 12,
+    overscan: 6,
     initialRect: { width: innerWidth, height: innerHeight },
     observeElementRect,
     observeElementOffset,
     scrollToFn: elementScroll,
-    onChange: () => void (count > MAX_PLAIN_ROWS && setVersion((version) => version + 1)),
+    onChange: () => void (isVirtual && setVersion((version) => version + 1)),
   };
   const [virtualizer] = useState(() => new Virtualizer<HTMLDivElement, Element>(options));
   virtualizer.setOptions(options);
   useLayoutEffect(() => virtualizer._didMount(), []);
   useLayoutEffect(() => virtualizer._willUpdate());
-  if (count <= MAX_PLAIN_ROWS) return { scroller, first: 0, end: count };
+  if (!isVirtual) return { scroller, first: 0, end: count };
   const items = virtualizer.getVirtualItems();
   return { scroller, first: items[0]?.index ?? 0, end: (items.at(-1)?.index ?? -1) + 1 };
 }

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { AclRow, QuotaRow } from '../../api.ts';
-import { call, useCall } from '../calls.ts';
+import { call, SLOW_MS, useCall } from '../calls.ts';
 import { bytes, NONE } from '../format.ts';
 import { confirm, Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
 import { Badge, Button, Card, Filter, Page, Tabs, useFilter } from '../parts/layout.tsx';
@@ -9,7 +9,6 @@ import { Table } from '../parts/table.tsx';
 import { link } from '../route.ts';
 
 const TABS = { users: 'Users', acls: 'ACLs', quotas: 'Quotas' };
-const ACCESS_MS = 5_000;
 
 export function AccessPage({ tab }: { readonly tab: string }): JSX.Element {
   const [label, open, List] =
@@ -64,7 +63,7 @@ function Users(): JSX.Element {
       () => call('deleteUser', { name }).then(() => `Deleted ${name}.`),
     );
   return (
-    <Loaded from={useCall('users', {}, ACCESS_MS)}>
+    <Loaded from={useCall('users', {}, SLOW_MS)}>
       {(users) => (
         <Table
           label="Users"
@@ -177,7 +176,7 @@ function Acls(): JSX.Element {
   const remove = (acl: AclRow): void =>
     confirm('Delete ACL', <code>{textOf(acl)}</code>, () => call('deleteAcl', acl).then(() => 'Deleted the ACL.'));
   return (
-    <Loaded from={useCall('acls', {}, ACCESS_MS)}>
+    <Loaded from={useCall('acls', {}, SLOW_MS)}>
       {(acls) => (
         <Table
           label="ACLs"
@@ -283,7 +282,7 @@ function Quotas(): JSX.Element {
       () => call('setQuota', { ...quota, value: null }).then(() => 'Deleted the quota.'),
     );
   return (
-    <Loaded from={useCall('quotas', {}, ACCESS_MS)}>
+    <Loaded from={useCall('quotas', {}, SLOW_MS)}>
       {(quotas) => (
         <Table
           label="Quotas"

@@ -1,10 +1,61 @@
 import type { JSX } from 'preact';
+import type { ClientRow } from '../../api.ts';
 import { LIVE_MS, useCall } from '../calls.ts';
 import { ago, counted, NONE } from '../format.ts';
-import { Badge, Card, Filter, Page, Toggle, useFilter } from '../parts/layout.tsx';
+import { Card, Filter, Page, Toggle, useFilter, type Parent } from '../parts/layout.tsx';
 import { Empty, Loaded } from '../parts/states.tsx';
-import { Table } from '../parts/table.tsx';
+import { Table, type Column } from '../parts/table.tsx';
 import { useRoute } from '../route.ts';
+
+const TwoLines = ({ children, below }: Parent & { readonly below: string }): JSX.Element => (
+  <>
+    {children}
+    <small>{below}</small>
+  </>
+);
+
+const COLUMNS: readonly Column<ClientRow>[] = [
+  {
+    title: 'Client',
+    sort: ({ clientId }) => clientId,
+    cell: ({ clientId, connections }) => (
+      <TwoLines below={connections === 0 ? 'gone' : counted(connections, 'connection')}>
+        <span class={`dot ${connections > 0 ? 'good' : ''}`} /> {clientId || <span class="muted">no id</span>}
+      </TwoLines>
+    ),
+  },
+  {
+    title: 'Software',
+    style: 'extra',
+    sort: ({ software }) => software,
+    cell: ({ software }) => software || <span class="muted">not sent</span>,
+  },
+  {
+    title: 'User',
+    style: 'extra',
+    sort: ({ principal }) => principal,
+    cell: ({ principal, address }) => <TwoLines below={address}>{principal.replace(/^User:/, '')}</TwoLines>,
+  },
+  {
+    title: 'Last request',
+    style: 'extra',
+    sort: ({ lastMs }) => lastMs,
+    cell: ({ lastApi, lastMs }) => (lastMs === null ? NONE : <TwoLines below={ago(lastMs)}>{lastApi}</TwoLines>),
+  },
+  {
+    title: 'Last error',
+    width: 16,
+    sort: ({ lastError }) => -(lastError?.atMs ?? 0),
+    cell: ({ lastError: error }) =>
+      error === null ? (
+        <span class="muted">none</span>
+      ) : (
+        <TwoLines below={`${error.api}, ${ago(error.atMs)}`}>
+          <span class="error-name">{error.name}</span>
+        </TwoLines>
+      ),
+  },
+];
 
 export function ClientsPage(): JSX.Element {
   const clients = useCall('clients', {}, LIVE_MS);
@@ -45,65 +96,7 @@ export function ClientsPage(): JSX.Element {
               keyOf={({ clientId, software, principal, address }) =>
                 JSON.stringify([clientId, software, principal, address])
               }
-              columns={[
-                {
-                  title: 'Client',
-                  sort: ({ clientId }) => clientId,
-                  cell: ({ clientId, connections }) => (
-                    <>
-                      <span class={`dot ${connections > 0 ? 'good' : ''}`} />{' '}
-                      {clientId || <span class="muted">no id</span>}{' '}
-                      {connections === 0 && <span class="muted">gone</span>}
-                    </>
-                  ),
-                },
-                {
-                  title: 'Software',
-                  style: 'extra',
-                  sort: ({ software }) => software,
-                  cell: ({ software }) => software || <span class="muted">not sent</span>,
-                },
-                {
-                  title: 'User',
-                  style: 'extra',
-                  sort: ({ principal }) => principal,
-                  cell: ({ principal, address }) => (
-                    <>
-                      {principal.replace(/^User:/, '')} <span class="muted">{address}</span>
-                    </>
-                  ),
-                },
-                { title: 'Sockets', figure: ({ connections }) => connections, style: 'number extra', width: 5 },
-                {
-                  title: 'Last request',
-                  style: 'extra',
-                  sort: ({ lastMs }) => lastMs,
-                  cell: ({ lastApi, lastMs }) =>
-                    lastMs === null ? (
-                      NONE
-                    ) : (
-                      <>
-                        {lastApi} <span class="muted">{ago(lastMs)}</span>
-                      </>
-                    ),
-                },
-                {
-                  title: 'Last error',
-                  width: 22,
-                  sort: ({ lastError }) => -(lastError?.atMs ?? 0),
-                  cell: ({ lastError: error }) =>
-                    error === null ? (
-                      <span class="muted">none</span>
-                    ) : (
-                      <>
-                        <Badge tone="bad">{error.name}</Badge>{' '}
-                        <span class="muted">
-                          {ago(error.atMs)}, {error.api}
-                        </span>
-                      </>
-                    ),
-                },
-              ]}
+              columns={COLUMNS}
               empty={<Empty title={all.length > 0 ? 'No client matches' : 'No clients are connected'} icon="clients" />}
             />
           )}

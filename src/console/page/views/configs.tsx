@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { ConfigOwner, ConfigRow } from '../../api.ts';
-import { call, useCall } from '../calls.ts';
+import { call, SLOW_MS, useCall } from '../calls.ts';
 import { bytes, duration, NONE } from '../format.ts';
 import { confirm, Field, Form, openDialog } from '../parts/dialog.tsx';
 import { Badge, Button, Card, Filter, Toggle, useFilter } from '../parts/layout.tsx';
@@ -45,7 +45,7 @@ const openRevert = (owner: ConfigOwner, { name: config }: ConfigRow): void =>
 
 export function Configs({ type, name }: ConfigOwner): JSX.Element {
   const owner = { type, name };
-  const configs = useCall('configs', owner);
+  const configs = useCall('configs', owner, SLOW_MS);
   const [matches, isChangedOnly] = [useFilter(), useRoute().query['changed'] !== undefined];
   return (
     <>
@@ -65,7 +65,11 @@ export function Configs({ type, name }: ConfigOwner): JSX.Element {
               columns={[
                 {
                   title: 'Config',
-                  cell: (each) => <code title={each.documentation}>{each.name}</code>,
+                  cell: (each) => (
+                    <code title={each.documentation}>
+                      {each.name.split(/(?<=\.)/).flatMap((part) => [part, <wbr />])}
+                    </code>
+                  ),
                   sort: (each) => each.name,
                 },
                 {

@@ -144,7 +144,7 @@ const Faults = ({ faults }: ControlState): JSX.Element => (
       rows={faults}
       keyOf={({ id }) => id}
       columns={[
-        { title: 'Rule', cell: ({ rule }) => <code>{highlighted(rule)}</code> },
+        { title: 'Rule', cell: ({ rule }) => <code>{highlighted(indented(rule).replace(/\n */g, ' '))}</code> },
         { title: 'Hits', figure: (each) => each.count, width: 4.5 },
         {
           title: 'Actions',

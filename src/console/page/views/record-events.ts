@@ -1,4 +1,4 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 
 const CHANGED = 'records-changed';
 
@@ -8,7 +8,7 @@ export const recordsChanged = (): void => void dispatchEvent(new Event(CHANGED))
 /** The number of calls of `recordsChanged`. */
 export function useRecordChanges(): number {
   const [changes, setChanges] = useState(0);
-  useEffect(() => {
+  useLayoutEffect(() => {
     const changed = (): void => setChanges((before) => before + 1);
     addEventListener(CHANGED, changed);
     return () => removeEventListener(CHANGED, changed);

@@ -1,12 +1,18 @@
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { Failure, Range, RecordQuery, RecordRow, RecordStep } from '../../api.ts';
-import { call, failureOf } from '../calls.ts';
+import { call, failureOf, LIVE_MS, type Output } from '../calls.ts';
 
 const PAGE = 50;
 const TAIL_MS = 500;
 /** Limits of the live tail: the records of one poll, and those in the list. */
 const TAIL_PAGE = 200;
 const MAX_TAIL_ROWS = 2_000;
+/** The most that the server returns. It is above TAIL_PAGE, so that the states keep up with the tail. */
+const SETTLE_PAGE = 500;
+
+const sleep = (ms: number): Promise<void> => new Promise((done) => setTimeout(done, ms));
+
+export const placeOf = ({ partition, offset }: RecordRow): string => `${partition}-${offset}`;
 
 export type Order = 'newest' | 'oldest';
 
@@ -54,13 +60,13 @@ export class RecordList {
     this.#changed();
     try {
       for (let limit = PAGE; limit > 0 && this.rest?.length !== 0;) {
-        const step = await call('records', { ...this.#query, order: this.#order, limit, rest: this.rest }, signal);
+        const step = await this.#nextStep(limit, signal);
         if (this.#forgetsOtherTopic(step)) {
           limit = PAGE;
           continue;
         }
         if (this.#seen === undefined) [this.#seen, this.total] = [step.ranges, offsetsIn(step.ranges)];
-        [this.rest, this.notes] = [step.rest, step.notes];
+        [this.rest, this.notes, this.failure] = [step.rest, step.notes, undefined];
         this.rows = this.#inOrder([...this.rows, ...step.rows]);
         limit -= step.rows.length;
         this.#changed();
@@ -72,17 +78,30 @@ export class RecordList {
     this.cancel();
   }
 
+  /** Tries again while no broker answers. */
+  async #nextStep(limit: number, signal: AbortSignal): Promise<Output<'records'>> {
+    for (; ; await sleep(LIVE_MS)) {
+      try {
+        return await call('records', { ...this.#query, order: this.#order, limit, rest: this.rest }, signal);
+      } catch (error) {
+        if (signal.aborted || failureOf(error).kind !== 'gone') throw error;
+        this.failure = failureOf(error);
+        this.#changed();
+      }
+    }
+  }
+
   /** Adds new records at the top until the signal aborts. */
   async follow(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {
         if (this.#seen !== undefined) await this.#addNew(this.#seen, signal);
-        else if (this.failure !== undefined) await this.more();
+        else if (this.failure !== undefined && !this.isLoading) await this.more();
       } catch (error) {
         if (!signal.aborted) this.failure = failureOf(error);
       }
       this.#changed();
-      await new Promise((done) => setTimeout(done, TAIL_MS));
+      await sleep(TAIL_MS);
     }
   }
 
@@ -106,6 +125,26 @@ export class RecordList {
     this.hasGaps ||= rest.length > 0 || added.length + this.rows.length > MAX_TAIL_ROWS;
     if (added.length > 0) this.rows = [...this.#inOrder(added), ...this.rows].slice(0, MAX_TAIL_ROWS);
     [this.failure, this.notes] = [undefined, first.notes];
+    await this.#settle(first.stableEnds, signal);
+  }
+
+  /** Reads the pending records again whose transactions have ended. */
+  async #settle(stableEnds: Output<'records'>['stableEnds'], signal: AbortSignal): Promise<void> {
+    const ranges = new Map<number, Range>();
+    for (const { partition, offset, state } of this.rows) {
+      if (state !== 'pending' || offset >= (stableEnds[partition] ?? 0)) continue;
+      const known = ranges.get(partition) ?? { offset, end: 0 };
+      ranges.set(partition, {
+        partition,
+        offset: Math.min(known.offset, offset),
+        end: Math.max(known.end, offset + 1),
+      });
+    }
+    if (ranges.size === 0) return;
+    const rest = [...ranges.values()];
+    const { rows } = await call('records', { ...this.#query, order: 'newest', limit: SETTLE_PAGE, rest }, signal);
+    const settled = new Map(rows.map((row) => [placeOf(row), row]));
+    this.rows = this.rows.map((row) => settled.get(placeOf(row)) ?? row);
   }
 
   /** Empties the list if its topic was replaced by one of the same name, or was reset. */
@@ -130,11 +169,11 @@ export function useRecordList(query: RecordQuery, order: Order, isLive: boolean,
     () => new RecordList(query, order, () => setChanges((changes) => changes + 1)),
     [JSON.stringify(query), order, version],
   );
-  useEffect(() => {
+  useLayoutEffect(() => {
     void list.more();
     return list.cancel;
   }, [list]);
-  useEffect(() => {
+  useLayoutEffect(() => {
     const following = new AbortController();
     if (isLive) void list.follow(following.signal);
     return () => following.abort();

@@ -1,9 +1,10 @@
 import type { JSX } from 'preact';
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { Content, Format, RecordPlace, RecordRow } from '../../api.ts';
 import { useCall } from '../calls.ts';
 import { bytes, indented, time } from '../format.ts';
 import { Choice, Code, Copy, saveFile } from '../parts/code.tsx';
+import { hasDialog } from '../parts/dialog.tsx';
 import { Badge, Button } from '../parts/layout.tsx';
 import { Loaded, Notice } from '../parts/states.tsx';
 import { link, replaceQuery } from '../route.ts';
@@ -30,9 +31,12 @@ const STATES = {
 export const RecordState = ({ state }: Pick<RecordRow, 'state'>): JSX.Element | null =>
   state === 'committed' ? null : <Badge tone={STATES[state][0]}>{STATES[state][1]}</Badge>;
 
-function bytesOf({ base64 }: Content): Uint8Array<ArrayBuffer> {
-  const binary = atob(base64);
-  return new Uint8Array(binary.length).map((_, at) => binary.charCodeAt(at));
+/** @param least the number of bytes after which it may end */
+function bytesOf({ base64 }: Content, least = Infinity): Uint8Array<ArrayBuffer> {
+  const binary = atob(base64.slice(0, Math.ceil(least / 3) * 4));
+  const all = new Uint8Array(binary.length);
+  for (let at = 0; at < all.length; at++) all[at] = binary.charCodeAt(at);
+  return all;
 }
 
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
@@ -54,9 +58,8 @@ function hexDump(all: Uint8Array): string {
 export function RecordPanel({ topic, partition, offset }: RecordPlace): JSX.Element {
   const record = useCall('record', { topic, partition, offset });
   const close = (): void => replaceQuery({ record: undefined });
-  useEffect(() => {
-    const pressed = ({ key }: KeyboardEvent): void =>
-      void (key === 'Escape' && document.querySelector('dialog') === null && close());
+  useLayoutEffect(() => {
+    const pressed = ({ key }: KeyboardEvent): void => void (key === 'Escape' && !hasDialog() && close());
     addEventListener('keydown', pressed);
     return () => removeEventListener('keydown', pressed);
   }, []);
@@ -100,7 +103,7 @@ export function RecordPanel({ topic, partition, offset }: RecordPlace): JSX.Elem
                     {value === null ? (
                       <span class="muted">null</span>
                     ) : (
-                      cut(value.text ?? hexOf(bytesOf(value).subarray(0, MAX_HEADER_LENGTH)))
+                      cut(value.text ?? hexOf(bytesOf(value, MAX_HEADER_LENGTH)))
                     )}
                   </dd>
                 </div>
@@ -130,7 +133,11 @@ function Part({
   const isJson = view !== 'Hex' && view !== 'Text';
   const text = useMemo(() => {
     if (content === null) return '';
-    return view === 'Hex' ? hexDump(bytesOf(content)) : isJson ? indented(content.text ?? '') : (content.text ?? '');
+    return view === 'Hex'
+      ? hexDump(bytesOf(content, MAX_DUMP_BYTES + 1))
+      : isJson
+        ? indented(content.text ?? '')
+        : (content.text ?? '');
   }, [content, view]);
   if (content === null)
     return (

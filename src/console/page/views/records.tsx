@@ -12,12 +12,10 @@ import { go, linkWith, replaceQuery, useRoute, type Query } from '../route.ts';
 import { FORMATS, RecordPanel, RecordState } from './record.tsx';
 import { recordsChanged, useRecordChanges } from './record-events.ts';
 import { openExport, openImport } from './record-files.tsx';
-import { offsetsIn, useRecordList, type RecordList } from './record-list.ts';
+import { offsetsIn, placeOf, useRecordList, type RecordList } from './record-list.ts';
 
 const STARTS = { newest: 'Newest first', oldest: 'Oldest first', offset: 'From offset', time: 'From time' };
 const MAX_LISTED_PARTITIONS = 2_000;
-
-const placeOf = ({ partition, offset }: RecordRow): string => `${partition}-${offset}`;
 
 function shown(preview: Preview): ComponentChildren {
   const { format, text } = preview;
@@ -97,6 +95,7 @@ export function Records({ topic, partitions }: { readonly topic: string; readonl
         <Card>
           <Table
             label="Records"
+            isHeavy
             rows={list.rows}
             keyOf={placeOf}
             href={(row) => linkWith({ record: placeOf(row) })}

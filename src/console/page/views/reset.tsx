@@ -72,6 +72,7 @@ function ResetForm({ group }: { readonly group: Group }): JSX.Element {
                 { title: 'New offset', figure: ({ offset }) => offset, format: digits },
                 {
                   title: 'Effect',
+                  style: 'extra',
                   cell: ({ current, offset }) =>
                     current === null || current === offset ? (
                       <span class="muted">{current === null ? 'new' : 'none'}</span>

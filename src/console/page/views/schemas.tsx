@@ -2,7 +2,7 @@ import { diffLines } from 'diff';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import type { SchemaVersion } from '../../api.ts';
-import { call, useCall } from '../calls.ts';
+import { call, SLOW_MS, useCall } from '../calls.ts';
 import { counted, indented } from '../format.ts';
 import { Code, Copy } from '../parts/code.tsx';
 import { confirm, Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
@@ -13,7 +13,6 @@ import { go, link, linkWith, useRoute } from '../route.ts';
 
 const TYPES: Readonly<Record<string, string>> = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
 const LEVELS = ['BACKWARD', 'BACKWARD_TRANSITIVE', 'FORWARD', 'FORWARD_TRANSITIVE', 'FULL', 'FULL_TRANSITIVE', 'NONE'];
-const SUBJECTS_MS = 5_000;
 const MAX_DIFF_MS = 1_000;
 
 const textOf = ({ type, text }: SchemaVersion): string => (type === 'PROTOBUF' ? text.trimEnd() : indented(text));
@@ -44,7 +43,7 @@ function openRegister(latest?: SchemaVersion): void {
 }
 
 export function SubjectsPage(): JSX.Element {
-  const subjects = useCall('subjects', {}, SUBJECTS_MS);
+  const subjects = useCall('subjects', {}, SLOW_MS);
   const matches = useFilter();
   return (
     <Page
@@ -126,7 +125,7 @@ const openDelete = (subject: string): void =>
   );
 
 export const SubjectPage = ({ subject }: { readonly subject: string }): JSX.Element => {
-  const loading = useCall('subject', { subject });
+  const loading = useCall('subject', { subject }, SLOW_MS);
   if (loading.data !== undefined) return <Subject subject={subject} {...loading.data} />;
   return (
     <Page title={subject} parent={['Schemas', link(['schemas'])]}>

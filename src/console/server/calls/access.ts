@@ -8,8 +8,10 @@ import {
   describeAcls,
   describeQuotas,
   describeUsers,
+  isKafkaError,
 } from '../../../client/index.ts';
 import { AclOperation, AclPattern, AclPermission, AclResource, type Acl } from '../../../metadata/index.ts';
+import { ErrorCode } from '../../../wire/index.ts';
 import type { Handlers } from '../call.ts';
 import type { Fields } from '../fields.ts';
 import { Refusal } from '../refusal.ts';
@@ -35,6 +37,12 @@ function aclIn(input: Fields): Acl {
   };
 }
 
+function withAdvice(error: Error): never {
+  if (!isKafkaError(error) || error.code !== ErrorCode.SECURITY_DISABLED) throw error;
+  const config = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer';
+  throw new Refusal('off', `the brokers have no authorizer, so all users may do everything. ACLs need ${config}`);
+}
+
 export const accessCalls: Handlers<
   'users' | 'setUser' | 'deleteUser' | 'acls' | 'createAcls' | 'deleteAcl' | 'quotas' | 'setQuota'
 > = {
@@ -44,7 +52,7 @@ export const accessCalls: Handlers<
       mechanisms: credentials.map(({ mechanism }) => mechanism),
     })),
 
-  async setUser({ client }, input) {
+  async setUser({ actionClient: client }, input) {
     const mechanism = input.oneOf('mechanism', ['SCRAM-SHA-256', 'SCRAM-SHA-512']);
     const [user, password] = [input.text('name'), input.text('password')];
     if (password === '') throw new Refusal('invalid', 'the password is empty');
@@ -52,15 +60,15 @@ export const accessCalls: Handlers<
     return null;
   },
 
-  async deleteUser({ client }, input) {
+  async deleteUser({ client, actionClient }, input) {
     for (const { user, credentials } of allSucceeded(await describeUsers(client, [input.text('name')])))
       for (const { mechanism } of credentials)
-        allSucceeded(await alterUsers(client, [{ user, mechanism, password: null }], systemRandom));
+        allSucceeded(await alterUsers(actionClient, [{ user, mechanism, password: null }], systemRandom));
     return null;
   },
 
   acls: async ({ client }) =>
-    (await describeAcls(client)).map(({ principal, host, resourceName, ...acl }) => ({
+    (await describeAcls(client).catch(withAdvice)).map(({ principal, host, resourceName, ...acl }) => ({
       ...{ principal, host, resourceName },
       resourceType: nameOf(AclResource, acl.resourceType),
       pattern: nameOf(PATTERNS, acl.patternType),
@@ -68,12 +76,12 @@ export const accessCalls: Handlers<
       permission: nameOf(AclPermission, acl.permissionType),
     })),
 
-  async createAcls({ client }, input) {
+  async createAcls({ actionClient: client }, input) {
     allSucceeded(await createAcls(client, input.list('acls').map(aclIn)));
     return null;
   },
 
-  async deleteAcl({ client }, input) {
+  async deleteAcl({ actionClient: client }, input) {
     allSucceeded(await deleteAcls(client, [aclIn(input)]));
     return null;
   },
@@ -83,7 +91,7 @@ export const accessCalls: Handlers<
       Object.entries(values).map(([name, value]) => ({ entity, name, value })),
     ),
 
-  async setQuota({ client }, input) {
+  async setQuota({ actionClient: client }, input) {
     const entity = input.map('entity', (names, type) => (names.has(type) ? names.text(type) : null));
     const values = { [input.text('name')]: input.has('value') ? input.number('value') : null };
     allSucceeded(await alterQuotas(client, [{ entity, values }]));

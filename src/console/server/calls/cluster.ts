@@ -98,7 +98,7 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
       }));
   },
 
-  async setConfig({ client }, input) {
+  async setConfig({ actionClient: client }, input) {
     const name = input.text('config');
     const change = input.has('value')
       ? ({ operation: 'set', name, value: input.text('value') } as const)

@@ -52,11 +52,12 @@ export const groupCalls: Handlers<'groups' | 'group' | 'planReset' | 'reset' | '
       partition: each.whole('partition', 0, INT32_MAX),
       offset: each.whole('offset'),
     }));
-    const group = await readGroup(session.client, input.text('group'));
+    const group = await readGroup(session.actionClient, input.text('group'));
     if (group.members.length > 0)
       throw new Refusal('invalid', 'the group has members: stop its consumers before you reset its offsets');
-    return changed(session, await setOffsets(session.client, group, offsets));
+    return changed(session, await setOffsets(session.actionClient, group, offsets));
   },
 
-  deleteGroup: async (session, input) => changed(session, await deleteGroups(session.client, [input.text('group')])),
+  deleteGroup: async (session, input) =>
+    changed(session, await deleteGroups(session.actionClient, [input.text('group')])),
 };

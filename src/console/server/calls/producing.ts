@@ -38,7 +38,7 @@ async function bytesOf(record: Fields, name: string, schemas: Schemas): Promise<
 
 export const producingCalls: Handlers<'produce'> = {
   async produce(session, input) {
-    const { client } = session;
+    const client = session.actionClient;
     const [topic, schemas] = [input.text('topic'), session.schemas(new Set())];
     const headers = [];
     for (const header of input.list('headers'))
@@ -62,7 +62,7 @@ export async function importRecords(session: Session, options: Fields, file: Buf
   const encoding = options.all['encoding'] ? options.oneOf('encoding', ENCODINGS) : undefined;
   const keeps = (name: string): boolean => options.oneOf(name, ['keep', 'new']) === 'keep';
   const [keepsPartitions, keepsTimes] = [keeps('partitions'), keeps('timestamps')];
-  const partitions = (await partitionsOf(session.client, [topic])).length;
+  const partitions = (await partitionsOf(session.actionClient, [topic])).length;
   const [schemas, pace] = [session.schemas(new Set()), pacing()];
   let line = 1;
   async function* items(): AsyncGenerator<Item> {
@@ -86,7 +86,7 @@ export async function importRecords(session: Session, options: Fields, file: Buf
     () => `Nothing was sent. Line ${line}: `,
   );
   if (count === 0) throw new Refusal('invalid', 'the file has no records');
-  const producer = new Producer(session.client);
+  const producer = new Producer(session.actionClient);
   await checking(
     async () => {
       await producer.open(topic);

@@ -46,8 +46,7 @@ const forPage = (ranges: readonly OffsetRange[]): Range[] =>
   ranges.map(({ partition, offset, end }) => ({ partition, offset, end }));
 
 /** Prepares the reading of the records that a RecordQuery selects. */
-async function scanOf(session: Session, input: Fields): Promise<Scan> {
-  const { client } = session;
+async function scanOf(session: Session, input: Fields, client = session.client): Promise<Scan> {
   const [topic, only] = [input.text('topic'), input.optionalWhole('partition', 0, INT32_MAX)];
   const passes = searchFor(input.has('search') ? input.text('search') : '');
   const resets = session.target.control?.resets() ?? 0;
@@ -123,7 +122,8 @@ export const recordCalls: Handlers<'records' | 'record' | 'exportRecords'> = {
     const find = order === 'newest' ? findLast : findFirst;
     const found = await find(source, scan.ranges, limit, (record) => rowOf(record, scan.stableEnd(record.partition)));
     const places = 'newest' in found ? found.newest.toReversed() : found.oldest;
-    return { ...scan.step(found.rest), rows: places.map(({ kept }) => kept) };
+    const stableEnds = Object.fromEntries(scan.ranges.map(({ partition }) => [partition, scan.stableEnd(partition)]));
+    return { ...scan.step(found.rest), rows: places.map(({ kept }) => kept), stableEnds };
   },
 
   async record(session, input) {
@@ -140,11 +140,12 @@ export const recordCalls: Handlers<'records' | 'record' | 'exportRecords'> = {
 
   /** Like `consume --json`, it leaves out aborted and pending records. */
   async exportRecords(session, input) {
-    const scan = await scanOf(session, input);
+    const client = session.actionClient;
+    const scan = await scanOf(session, input, client);
     const ranges = scan.ranges.map((each) => ({ ...each, end: Math.min(each.end, scan.stableEnd(each.partition)) }));
-    const [stop, next] = [stopOf(session.client), new Map<number, number>()];
+    const [stop, next] = [stopOf(client), new Map<number, number>()];
     let [text, count] = ['', 0];
-    for await (const records of readRanges(session.client, ranges, { isolation: 'read_committed' })) {
+    for await (const records of readRanges(client, ranges, { isolation: 'read_committed' })) {
       for (const record of await scan.select(records)) {
         text += `${jsonOf(record)}\n`;
         count++;

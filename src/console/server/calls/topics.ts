@@ -85,23 +85,24 @@ export const topicCalls: Handlers<
       replicationFactor: input.optionalWhole('replicas', 1, INT16_MAX),
       configs: input.map('configs', (configs, name) => configs.text(name)),
     };
-    return changed(session, await createTopics(session.client, [topic]));
+    return changed(session, await createTopics(session.actionClient, [topic]));
   },
 
   async growTopic(session, input) {
     const topic = { name: input.text('topic'), count: input.whole('partitions', 1, INT32_MAX) };
-    return changed(session, await createPartitions(session.client, [topic]));
+    return changed(session, await createPartitions(session.actionClient, [topic]));
   },
 
   async emptyTopic(session, input) {
-    const partitions = await partitionsOf(session.client, [input.text('topic')]);
+    const partitions = await partitionsOf(session.actionClient, [input.text('topic')]);
     const ends = partitions.map((each) => ({ ...each, offset: HIGH_WATERMARK }));
-    const outcomes = await deleteRecords(session.client, ends);
+    const outcomes = await deleteRecords(session.actionClient, ends);
     // Kafka's error does not name the policy.
     if (outcomes.some(({ error }) => error?.code === ErrorCode.POLICY_VIOLATION))
       throw new Refusal('invalid', 'a topic can be emptied only if its cleanup.policy includes delete');
     return changed(session, outcomes);
   },
 
-  deleteTopic: async (session, input) => changed(session, await deleteTopics(session.client, [input.text('topic')])),
+  deleteTopic: async (session, input) =>
+    changed(session, await deleteTopics(session.actionClient, [input.text('topic')])),
 };

@@ -10,7 +10,7 @@ import {
   type TransactionDescription,
 } from '../../../client/index.ts';
 import type { Handlers } from '../call.ts';
-import { Refusal } from '../refusal.ts';
+import { failureOf, Refusal } from '../refusal.ts';
 import { groupsIn } from '../sample.ts';
 
 const OPEN_STATES = ['Ongoing', 'PrepareCommit', 'PrepareAbort'];
@@ -20,6 +20,8 @@ const OFFSETS_MS = 1_000;
 export const transactionCalls: Handlers<'transactions' | 'abortTransaction'> = {
   async transactions({ client, sampler }) {
     const described = await describeTransactions(client, await listTransactions(client, OPEN_STATES));
+    // Otherwise a coordinator that does not answer would look like one without open transactions.
+    for (const each of described) if (isKafkaError(each) && failureOf(each).kind === 'gone') throw each;
     const open = described.filter(
       (each): each is TransactionDescription => !isKafkaError(each) && OPEN_STATES.includes(each.state),
     );
@@ -50,7 +52,7 @@ export const transactionCalls: Handlers<'transactions' | 'abortTransaction'> = {
     }));
   },
 
-  async abortTransaction({ client }, input) {
+  async abortTransaction({ actionClient: client }, input) {
     for (const transaction of await describeTransactions(client, [input.text('id')])) {
       if (isKafkaError(transaction)) throw transaction;
       if (transaction.state !== 'Ongoing')
