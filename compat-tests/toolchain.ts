@@ -303,11 +303,11 @@ export const busybox = once(() =>
   }),
 );
 
-/** Path of Chromium: `CHROMIUM`, or Debian's. Installs that with apt-get if it is missing, which needs root. */
+/** Path of Chromium: `CHROMIUM`, or Debian's build without windows, which needs less CPU. Installs that with apt-get (as root) if it is missing. */
 export const chromium = once(() =>
-  orMissing('Chromium (apt-get install chromium, or set CHROMIUM)', async () => {
-    const path = process.env['CHROMIUM'] ?? '/usr/bin/chromium';
-    await debianPackages(['chromium', 'fonts-dejavu-core'], path);
+  orMissing('Chromium (apt-get install chromium-headless-shell, or set CHROMIUM)', async () => {
+    const path = process.env['CHROMIUM'] ?? '/usr/bin/chromium-headless-shell';
+    await debianPackages(['chromium-headless-shell', 'fonts-dejavu-core'], path);
     return path;
   }),
 );

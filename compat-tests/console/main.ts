@@ -1,17 +1,18 @@
-import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Broker } from '../brokers.ts';
 import { Tally } from '../tally.ts';
-import { groupKindsTask } from './group-kinds.ts';
-import { OTTLA_TASKS } from './ottla-tasks.ts';
-import { asFlags, BROKERS, CONTROL, kafkaAt, post, REGISTRY, serve, startOttla } from './served.ts';
+import { GROUP_KINDS } from './group-kinds.ts';
+import { accessibilityTask, accidentsTask, OTTLA_TASKS } from './ottla-tasks.ts';
+import { asFlags, BROKERS, clientAt, CONTROL, kafkaAt, post, REGISTRY, serve, startOttla } from './served.ts';
 import { MARKUP, TASKS, type Task } from './tasks.ts';
 import { launchBrowser, Visitor } from './visitor.ts';
 
-const { values: options } = parseArgs({ options: { only: { type: 'string', default: '' } } });
+const { values: options } = parseArgs({
+  options: { only: { type: 'string', default: '' }, long: { type: 'boolean', default: false } },
+});
 const tally = new Tally('console');
 const browser = await launchBrowser();
 
@@ -28,17 +29,19 @@ const CONTROLLED = ['--memory', '--control', '127.0.0.1:0', ...asFlags(CONFIGS)]
 
 async function perform(setup: string, url: string, brokers: string, tasks: readonly Task[]): Promise<void> {
   const visitor = await Visitor.at(browser, url);
+  const client = clientAt(brokers);
   for (const [what, run] of tasks) {
     await tally.check(
       `${setup}: ${what}`,
       async () => {
-        await run({ visitor, kafka: kafkaAt(brokers, MARKUP) });
+        await run({ visitor, kafka: kafkaAt(brokers, MARKUP), client });
         await visitor.checkPage();
       },
       600_000,
     );
     if ((await visitor.dialog.count()) > 0) await visitor.page.keyboard.press('Escape');
   }
+  client.close();
   await visitor.page.context().close();
 }
 
@@ -56,6 +59,7 @@ async function oneBroker(setup: string): Promise<void> {
     ],
     ...TASKS,
     ...OTTLA_TASKS,
+    accessibilityTask(options.long),
     [
       'says when the broker is gone',
       async ({ visitor }) => {
@@ -89,7 +93,7 @@ async function threeBrokers(setup: string): Promise<void> {
       await post(`${served.url}/api/deleteTopic`, { topic: 'replicated' });
     },
   ];
-  await perform(setup, served.url, brokers, [kill, ...TASKS]);
+  await perform(setup, served.url, brokers, [kill, ...TASKS, accidentsTask(ottla.printed(CONTROL), [2, 3])]);
   await Promise.all([served.stop(), ottla.stop()]);
 }
 
@@ -111,7 +115,7 @@ async function apacheKafka(setup: string): Promise<void> {
     '--schema-registry',
     registry.printed(REGISTRY),
   );
-  await perform(setup, served.url, apache.address, [...TASKS, groupKindsTask(apache.port)]);
+  await perform(setup, served.url, apache.address, [...TASKS, GROUP_KINDS]);
   await Promise.all([served.stop(), registry.stop(), apache.dispose()]);
 }
 
@@ -144,14 +148,13 @@ async function fewRights(setup: string): Promise<void> {
       await visitor.checkAccessibility();
       await visitor.fill({ Password: contents.users.reader }, main);
       await visitor.click('Sign in');
-      await visitor.seesRow('Topics', 'orders');
-      assert.equal(await visitor.rows('Topics').count(), 1);
+      await visitor.seesOnly('Topics', 'orders');
       await visitor.open('topics/orders');
       await visitor.sees('for everybody');
       for (const button of ['Produce', 'Delete']) {
         await visitor.click(button);
         await visitor.submit('AUTHORIZATION_FAILED');
-        await visitor.click('Cancel');
+        await visitor.click('Cancel', visitor.dialog);
       }
       for (const path of ['topics/salaries', 'access/users', 'topics/orders/configs']) {
         await visitor.open(path);

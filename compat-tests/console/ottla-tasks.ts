@@ -1,5 +1,7 @@
 /** What only the console of Ottla shows, and the checks of the page itself. They follow the tasks of every cluster. */
 import assert from 'node:assert/strict';
+import { allSucceeded, createTopics, deleteTopics, Producer } from '../../src/client/index.ts';
+import { post } from './served.ts';
 import { groupPath, MARKUP, type Task } from './tasks.ts';
 import { NARROW, WIDE } from './visitor.ts';
 
@@ -61,7 +63,7 @@ export const OTTLA_TASKS: readonly Task[] = [
       await keyboard.type('orders');
       await visitor.sees('orders', visitor.dialog);
       await keyboard.press('Enter');
-      await visitor.seesRow('Records', 'order 89.');
+      await visitor.seesFirst('Records', 'Protobuf', 'Avro');
       await keyboard.press('/');
       await keyboard.press('ArrowDown');
       await keyboard.press('Enter');
@@ -72,28 +74,57 @@ export const OTTLA_TASKS: readonly Task[] = [
       await visitor.page.getByLabel('Record', { exact: true }).waitFor({ state: 'detached' });
     },
   ],
-  [
-    'axe finds nothing serious, wide and light or narrow and dark, and a narrow page does not scroll sideways',
-    async ({ visitor }) => {
-      const { page } = visitor;
-      for (const [path, button] of [...PAGES.map((path) => [path] as const), ...DIALOGS]) {
-        await visitor.open(path);
-        if (button !== undefined) await visitor.click(button);
-        await page.locator('main .card').first().waitFor();
-        await page.locator('.skeleton').first().waitFor({ state: 'detached' });
-        for (const [size, colorScheme] of [
-          [NARROW, 'dark'],
-          [WIDE, 'light'],
-        ] as const) {
-          await page.setViewportSize(size);
-          await page.emulateMedia({ colorScheme });
-          await visitor.checkAccessibility();
-          const overflow =
-            '[...document.querySelectorAll("html, main")].some((each) => each.scrollWidth > each.clientWidth)';
-          assert.equal(await page.evaluate(overflow), false, path);
-        }
-        await visitor.checkPage();
+];
+
+/**
+ * @param control the URL of the control API
+ * @param running the ids of the brokers that run
+ */
+export const accidentsTask = (control: string, running: readonly number[]): Task => [
+  'a live tail outlasts the loss of all brokers and the deletion of its topic',
+  async ({ visitor, client }) => {
+    const topic = 'fleeting';
+    const send = (text: string) => new Producer(client).send([{ topic, key: null, value: Buffer.from(text) }]);
+    allSucceeded(await createTopics(client, [{ name: topic, replicationFactor: 1 }]));
+    await send('before');
+    await visitor.open(`topics/${topic}?live=1`);
+    await visitor.seesOnly('Records', 'before');
+    for (const nodeId of running) await post(`${control}/broker/kill`, { nodeId });
+    await visitor.sees('No broker answers.');
+    for (const nodeId of running) await post(`${control}/broker/restart`, { nodeId });
+    await send('after');
+    await visitor.seesFirst('Records', 'after', 'before');
+    allSucceeded(await deleteTopics(client, [topic]));
+    await visitor.sees('UNKNOWN_TOPIC_OR_PARTITION');
+    allSucceeded(await createTopics(client, [{ name: topic, replicationFactor: 1 }]));
+    await send('anew');
+    await visitor.seesOnly('Records', 'anew');
+  },
+];
+
+const OVERFLOWS = '[...document.querySelectorAll("html, main")].some((each) => each.scrollWidth > each.clientWidth)';
+const LOOKS = [
+  [WIDE, 'light'],
+  [NARROW, 'dark'],
+] as const;
+
+/** @param isLong whether axe checks each page in both looks; otherwise the looks take turns */
+export const accessibilityTask = (isLong: boolean): Task => [
+  'axe finds nothing serious, wide and light or narrow and dark, and no page scrolls sideways',
+  async ({ visitor }) => {
+    const { page } = visitor;
+    for (const [at, [path, button]] of [...PAGES.map((path) => [path] as const), ...DIALOGS].entries()) {
+      await visitor.open(path);
+      if (button !== undefined) await visitor.click(button);
+      await page.locator('main .card').first().waitFor();
+      await page.locator('.skeleton').first().waitFor({ state: 'detached' });
+      for (const look of at % 2 === 0 ? LOOKS : LOOKS.toReversed()) {
+        await page.setViewportSize(look[0]);
+        await page.emulateMedia({ colorScheme: look[1] });
+        if (isLong || look === LOOKS[at % 2]) await visitor.checkAccessibility();
+        assert.equal(await page.evaluate(OVERFLOWS), false, path);
       }
-    },
-  ],
+      await visitor.checkPage();
+    }
+  },
 ];

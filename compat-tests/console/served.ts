@@ -3,10 +3,16 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { Kafka, logLevel, type KafkaConfig } from 'kafkajs';
+import { systemClock } from '../../src/base/index.ts';
+import { Client, networkTransport, parseBootstrapServers } from '../../src/client/index.ts';
+import { connectTcp } from '../../src/network/index.ts';
 import { repository } from '../brokers.ts';
 import { killAtExit } from '../children.ts';
 
 process.env['KAFKAJS_NO_PARTITIONER_WARNING'] = '1';
+
+/** For what hangs; a slow machine is no failure. */
+export const PATIENCE_MS = 120_000;
 
 export interface Served {
   readonly url: string;
@@ -49,8 +55,19 @@ export const kafkaAt = (brokers: string, clientId: string, config: Partial<Kafka
     brokers: brokers.split(','),
     clientId,
     logLevel: logLevel.NOTHING,
-    retry: { initialRetryTime: 50, retries: 12 },
+    // The defaults, such as a second for a connection, are too short for a busy machine.
+    connectionTimeout: PATIENCE_MS,
+    requestTimeout: PATIENCE_MS,
+    retry: { initialRetryTime: 50, maxRetryTime: 300, retries: 400 },
     ...config,
+  });
+
+export const clientAt = (brokers: string): Client =>
+  new Client({
+    transport: networkTransport(parseBootstrapServers(brokers), connectTcp),
+    clock: systemClock,
+    clientId: 'member',
+    timeoutMs: PATIENCE_MS,
   });
 
 /** Sends JSON to the console, the control API or the registry. Rejects for an error response. */

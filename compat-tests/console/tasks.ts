@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import type { Kafka } from 'kafkajs';
+import { allSucceeded, commitOffsets, type Client } from '../../src/client/index.ts';
 import type { Visitor } from './visitor.ts';
 
 export const MARKUP = '<img class="injected" src=x onerror=alert(1)>';
@@ -12,6 +13,7 @@ export interface Scene {
   readonly visitor: Visitor;
   /** Its client id has markup. */
   readonly kafka: Kafka;
+  readonly client: Client;
 }
 
 export type Task = readonly [what: string, run: (scene: Scene) => Promise<void>];
@@ -76,7 +78,9 @@ export const TASKS: readonly Task[] = [
       await visitor.open('topics/orders');
       await visitor.seesFirst('Records', 'order 89.', 'order 88.', 'order 87.');
       await visitor.click('Load more');
-      await visitor.sees('order 0.', visitor.rows('Records').nth(89));
+      await visitor.sees('90 records', visitor.page.locator('.more'));
+      await visitor.page.getByRole('group', { name: 'Records' }).press('End');
+      await visitor.sees('order 0.', visitor.page.locator('tr[aria-rowindex="91"]'));
       await visitor.open('topics/orders?from=offset&at=10&partition=1');
       await visitor.seesFirst('Records', 'order 31.', 'order 34.');
       await visitor.open('topics/orders?from=time&at=0');
@@ -120,8 +124,13 @@ export const TASKS: readonly Task[] = [
     async ({ visitor, kafka }) => {
       await visitor.open('topics/orders?live=1');
       await visitor.seesFirst('Records', 'order 89.');
-      const producer = kafka.producer({ transactionalId: MARKUP });
+      const producer = kafka.producer({ transactionalId: MARKUP, transactionTimeout: 900_000 });
       await producer.connect();
+      const undone = await producer.transaction();
+      await undone.send({ topic: 'orders', messages: [{ partition: 0, value: 'undone' }] });
+      await visitor.seesRow('Records', 'undone', 'Pending');
+      await undone.abort();
+      await visitor.seesRow('Records', 'undone', 'Aborted');
       const messages = [
         { partition: 0, key: 'gone', value: null },
         { partition: 0, value: Buffer.from([0, 255, 16]) },
@@ -185,8 +194,7 @@ export const TASKS: readonly Task[] = [
       await visitor.submit('No records');
       await visitor.click('Delete');
       await visitor.submit('Deleted copy.');
-      await visitor.seesRow('Topics', 'orders');
-      assert.equal(await visitor.rows('Topics').count(), 1);
+      await visitor.seesOnly('Topics', 'orders');
     },
   ],
   [
@@ -224,19 +232,18 @@ export const TASKS: readonly Task[] = [
   ],
   [
     'shows the members and lag of a group, and resets its offsets after a preview',
-    async ({ visitor, kafka }) => {
-      const consumer = kafka.consumer({ groupId: GROUP, maxWaitTimeInMs: 100 });
-      // While a new coordinator loads, `run` can return without a member. kafkajs then tries again.
-      const joined = new Promise((done) => consumer.on(consumer.events.GROUP_JOIN, done));
+    async ({ visitor, kafka, client }) => {
+      // Not with kafkajs: while it restarts a consumer because the coordinator was loading, it drops commits without an error.
+      allSucceeded(await commitOffsets(client, GROUP, [{ topic: 'orders', partition: 2, offset: 20 }]));
+      const consumer = kafka.consumer({ groupId: GROUP, maxWaitTimeInMs: 300, sessionTimeout: 60_000 });
       await consumer.connect();
       await consumer.subscribe({ topic: 'orders', fromBeginning: true });
       await consumer.run({ autoCommit: false, eachMessage: async () => {} });
-      await joined;
-      await consumer.commitOffsets([{ topic: 'orders', partition: 2, offset: '20' }]);
       await visitor.open(`${groupPath}/members`);
       await visitor.seesRow('Members', MARKUP, 'orders: 0–2');
       await consumer.disconnect();
       await visitor.open(groupPath);
+      await visitor.sees('0 members');
       await visitor.sees(/^11$/, visitor.rows('Partitions').filter({ hasText: 'orders-2' }));
       await visitor.click('Reset offsets');
       await visitor.fill({ 'Reset to': { choose: 'An offset' }, Offset: '5' });

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { chromium as launcher, type Browser, type Locator, type Page } from 'playwright-core';
 import { chromium } from '../toolchain.ts';
+import { PATIENCE_MS } from './served.ts';
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 const SERIOUS = `axe.run({ resultTypes: ['violations'] }).then(({ violations }) => violations
@@ -16,8 +17,6 @@ const FLAGS = [
   '--disable-component-update',
   '--disable-sync',
 ];
-/** For what hangs; a slow machine is no failure. */
-const TIMEOUT_MS = 60_000;
 
 export const WIDE = { width: 1360, height: 820 };
 export const NARROW = { width: 390, height: 800 };
@@ -35,7 +34,7 @@ export class Visitor {
   private constructor(page: Page, url: string) {
     this.page = page;
     this.#url = url;
-    page.setDefaultTimeout(TIMEOUT_MS);
+    page.setDefaultTimeout(PATIENCE_MS);
     page.on('pageerror', ({ message }) => this.#problems.push(message));
     page.on('console', (line) => /Content.Security|Trusted/i.test(line.text()) && this.#problems.push(line.text()));
     page.on(
@@ -49,26 +48,35 @@ export class Visitor {
     return new Visitor(await context.newPage(), url);
   }
 
-  /** @param path the part of the URL after `#/` */
+  /**
+   * Resolves when the view before is gone.
+   * @param path the part of the URL after `#/`
+   */
   async open(path: string): Promise<void> {
-    await this.page.goto(`${this.#url}/#/${path}`);
+    if (!this.page.url().startsWith(this.#url)) return void (await this.page.goto(`${this.#url}/#/${path}`));
+    await this.page.evaluate(`new Promise((shown) => {
+      const before = location.href;
+      location.hash = ${JSON.stringify(`#/${path}`)};
+      if (location.href === before) shown();
+      else addEventListener('hashchange', () => shown(), { once: true });
+    })`);
   }
 
   get dialog(): Locator {
-    return this.page.locator('dialog');
+    return this.page.locator('dialog[open]');
   }
 
   async sees(text: string | RegExp, within = this.page.locator('body')): Promise<void> {
     try {
       await within.getByText(text).filter({ visible: true }).first().waitFor();
     } catch (cause) {
-      const shown = await this.page.locator('dialog, main').last().innerText();
+      const shown = await this.page.locator('dialog[open], main').last().innerText();
       throw new Error(`${String(text)} is not in: ${this.#problems.join()} ${shown}`, { cause });
     }
   }
 
-  async click(name: string): Promise<void> {
-    await this.page.locator('body').getByRole('button', { name, exact: true }).click();
+  async click(name: string, within = this.page.locator('body')): Promise<void> {
+    await within.getByRole('button', { name, exact: true }).click();
   }
 
   /** Fills the fields of the dialog by their labels. */
@@ -98,6 +106,11 @@ export class Visitor {
       /./,
       texts.reduce((rows, hasText) => rows.filter({ hasText }), this.rows(table)),
     );
+  }
+
+  /** Waits until the table has just one row, with this text. */
+  async seesOnly(table: string, text: string): Promise<void> {
+    await this.sees(text, this.page.locator(`table[aria-label="${table}"][aria-rowcount="2"]`));
   }
 
   /** Waits until the table starts with rows that have these texts. */
