@@ -3,22 +3,13 @@
  *   node --import tsx bench/console.ts [--scale 0.01]
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { BROKERS, startOttla, type Served } from '../compat-tests/console/served.ts';
+import { BROKERS, clientAt, startOttla, type Served } from '../compat-tests/console/served.ts';
 import { launchBrowser, Visitor } from '../compat-tests/console/visitor.ts';
-import { systemClock } from '../src/base/index.ts';
-import {
-  allSucceeded,
-  Client,
-  createTopics,
-  networkTransport,
-  parseBootstrapServers,
-  Producer,
-} from '../src/client/index.ts';
-import { connectTcp } from '../src/network/index.ts';
+import { allSucceeded, createTopics, Producer, type Client } from '../src/client/index.ts';
 
 const scale = Number(parseArgs({ options: { scale: { type: 'string', default: '1' } } }).values.scale);
 const [TOPICS, RECORDS, LARGE_RECORDS] = [10_000, 10_000_000, 100].map((full) => Math.ceil(full * scale)) as [
@@ -27,6 +18,8 @@ const [TOPICS, RECORDS, LARGE_RECORDS] = [10_000, 10_000_000, 100].map((full) =>
   number,
 ];
 const PARTITIONS = 6;
+/** The number of brokers that are started for the time of a first visit. */
+const ROUNDS = 3;
 
 const folder = mkdtempSync(join(tmpdir(), 'ottla-bench-console-'));
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
@@ -35,7 +28,7 @@ const browser = await launchBrowser();
 function report(what: string, value: number, unit: string, goal = Infinity): void {
   if (value > goal) process.exitCode = 1;
   console.log(
-    `${what}: ${Math.round(value)} ${unit}${goal === Infinity ? '' : ` (goal ${goal}${value > goal ? ', MISSED' : ''})`}`,
+    `${what}: ${Math.round(value)} ${unit}${goal === Infinity ? '' : ` (goal ${goal}${value > goal ? ', MISSED' : ''})`}, load ${loadavg()[0]?.toFixed(1)}`,
   );
 }
 
@@ -45,25 +38,43 @@ async function timed(work: () => Promise<unknown>): Promise<number> {
   return performance.now() - began;
 }
 
-const clientOf = (ottla: Served): Client =>
-  new Client({
-    transport: networkTransport(parseBootstrapServers(ottla.printed(BROKERS)), connectTcp),
-    clock: systemClock,
-  });
+const quantile = (values: readonly number[], share: number): number =>
+  values.toSorted((one, other) => one - other)[Math.floor((values.length - 1) * share)] ?? NaN;
 
 const residentMiB = ({ pid }: Served): number =>
   Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 
-/** Opens a link in a browser with an empty cache. Resolves when the table has a row. */
-async function firstVisit(what: string, ottla: Served, path: string, table: string): Promise<Visitor> {
+/** Opens a link in a running browser with an empty cache. Resolves to the time until the table has a row, and the bytes of the page. */
+async function visit(ottla: Served, path: string, table: string): Promise<{ ms: number; bytes: number }> {
   const visitor = await Visitor.at(browser, ottla.url);
-  const untilRow = `new Promise(function check(done) {
+  const { page } = visitor;
+  await page.setContent('<p>A tab that is open.</p>');
+  await page.screenshot();
+  await visitor.open(path);
+  const ms = await page.evaluate<number>(`new Promise(function check(done) {
     if (document.querySelector('table[aria-label="${table}"] td')) done(performance.now());
     else requestAnimationFrame(() => check(done));
-  })`;
-  await visitor.open(path);
-  report(what, Number(await visitor.page.evaluate(untilRow)), 'ms', 1_000);
-  return visitor;
+  })`);
+  const bytes = await page.evaluate<number>(
+    'performance.getEntries().filter(({ name }) => !name.includes("/api/")).reduce((sum, each) => sum + (each.transferSize ?? 0), 0)',
+  );
+  await page.context().close();
+  return { ms, bytes };
+}
+
+/** Each visit is the first of its broker, so it includes the loading of the console's server. */
+async function firstVisits(what: string, start: () => Promise<Served>, path: string, table: string): Promise<void> {
+  const visits = [];
+  for (let round = 0; round < ROUNDS; round++) {
+    const ottla = await start();
+    // A broker writes its code cache a second after its start.
+    await sleep(2_000);
+    visits.push(await visit(ottla, path, table));
+    await ottla.stop();
+  }
+  const times = visits.map(({ ms }) => Math.round(ms));
+  report(`${what} appear, median of ${times.join(', ')}`, quantile(times, 0.5), 'ms', 1_000);
+  report('  the page, compressed', (visits[0]?.bytes ?? NaN) / 1_000, 'KB', 150);
 }
 
 async function fill(client: Client, topic: string, count: number, valueOf: (n: number) => string): Promise<void> {
@@ -76,9 +87,9 @@ async function fill(client: Client, topic: string, count: number, valueOf: (n: n
   await producer.flush();
 }
 
-async function manyTopics(): Promise<void> {
+async function withManyTopics(): Promise<Served> {
   const ottla = await startOttla('--memory');
-  const client = clientOf(ottla);
+  const client = clientAt(ottla.printed(BROKERS));
   for (let first = 0; first < TOPICS; first += 1_000)
     allSucceeded(
       await createTopics(
@@ -86,29 +97,34 @@ async function manyTopics(): Promise<void> {
         Array.from({ length: Math.min(1_000, TOPICS - first) }, (_, n) => ({ name: `topic-${first + n}` })),
       ),
     );
-  const { page } = await firstVisit(`${TOPICS} topics appear after`, ottla, 'topics', 'Topics');
-  const sizes =
-    'performance.getEntries().filter(({ name }) => !name.includes("/api/")).reduce((sum, each) => sum + (each.transferSize ?? 0), 0)';
-  report('first page, compressed', Number(await page.evaluate(sizes)) / 1_000, 'KB', 150);
-  await page.context().close();
+  client.close();
+  return ottla;
+}
+
+async function fillFolder(): Promise<void> {
+  const ottla = await startOttla('--data-dir', folder);
+  const client = clientAt(ottla.printed(BROKERS));
+  const padding = 'x'.repeat(76);
+  await fill(client, 'events', RECORDS, (n) => `{"id":"${String(n).padStart(8, '0')}","text":"${padding}"}`);
+  const value = JSON.stringify(Array.from({ length: 25_000 }, (_, n) => ({ id: 100_000 + n, name: 'a small object' })));
+  await fill(client, 'large', LARGE_RECORDS, () => value);
   client.close();
   await ottla.stop();
 }
 
-async function manyRecords(ottla: Served, client: Client): Promise<void> {
-  const padding = 'x'.repeat(76);
-  await fill(client, 'events', RECORDS, (n) => `{"id":"${String(n).padStart(8, '0')}","text":"${padding}"}`);
-  const visitor = await firstVisit(
-    `the newest 50 of ${RECORDS} records appear after`,
-    ottla,
-    'topics/events',
-    'Records',
-  );
+/** The only match is the oldest record. Meanwhile a client sends a Metadata request every 5 ms. */
+async function search(ottla: Served): Promise<void> {
+  const client = clientAt(ottla.printed(BROKERS));
+  const visitor = await Visitor.at(browser, ottla.url);
+  await visitor.open('topics/events');
+  await visitor.seesRow('Records');
+  await client.metadata(['events']);
   const before = residentMiB(ottla);
-  let [isSearching, slowestMs, mostMiB] = [true, 0, before];
+  const delays: number[] = [];
+  let [isSearching, mostMiB] = [true, before];
   const watching = (async () => {
     for (; isSearching; await sleep(5)) {
-      slowestMs = Math.max(slowestMs, await timed(() => client.metadata(['events'])));
+      delays.push(await timed(() => client.metadata(['events'])));
       mostMiB = Math.max(mostMiB, residentMiB(ottla));
     }
   })();
@@ -120,14 +136,14 @@ async function manyRecords(ottla: Served, client: Client): Promise<void> {
   isSearching = false;
   await watching;
   report(`a search through ${Math.round(RECORDS / 10_000)} MB`, searchMs, 'ms');
-  report('  slowest Kafka request meanwhile', slowestMs, 'ms', 50);
+  report(`  99 % of ${delays.length} Kafka requests meanwhile`, quantile(delays, 0.99), 'ms');
+  report('  the slowest', quantile(delays, 1), 'ms', 50);
   report("  growth of the broker's memory", mostMiB - before, 'MiB', 150);
+  client.close();
   await visitor.page.context().close();
 }
 
-async function largeRecords(ottla: Served, client: Client): Promise<void> {
-  const value = JSON.stringify(Array.from({ length: 25_000 }, (_, n) => ({ id: 100_000 + n, name: 'a small object' })));
-  await fill(client, 'large', LARGE_RECORDS, () => value);
+async function largeRecords(ottla: Served): Promise<void> {
   const visitor = await Visitor.at(browser, ottla.url);
   await visitor.open('topics');
   await visitor.seesRow('Topics', 'large');
@@ -148,10 +164,11 @@ async function largeRecords(ottla: Served, client: Client): Promise<void> {
   );
 }
 
-await manyTopics();
-const ottla = await startOttla('--data-dir', folder);
-const client = clientOf(ottla);
-await manyRecords(ottla, client);
-await largeRecords(ottla, client);
-client.close();
+const withRecords = (): Promise<Served> => startOttla('--data-dir', folder);
+await firstVisits(`${TOPICS} topics`, withManyTopics, 'topics', 'Topics');
+await fillFolder();
+await firstVisits(`the newest 50 of ${RECORDS} records`, withRecords, 'topics/events', 'Records');
+const ottla = await withRecords();
+await search(ottla);
+await largeRecords(ottla);
 await Promise.all([browser.close(), ottla.stop()]);
