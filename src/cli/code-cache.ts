@@ -48,8 +48,8 @@ export function runCached(folder: string, { withTestBroker = false, onLoaded }: 
   const load = createRequire(command.path);
   program(load, pathToFileURL(command.path).href, async (name) => {
     if (name === TEST_BROKER && testBroker) return (imported ??= Promise.resolve(testBroker).then(exportsOf));
-    // `import()` would first scan the bundle for its exports, which takes longer than running it.
-    return name === './console.cjs' ? (load(name) as unknown) : import(name);
+    // `import()` would first scan a bundle for its exports, which takes longer than running it.
+    return name.endsWith('.cjs') ? (load(name) as unknown) : import(name);
   });
 }
 
