@@ -31,6 +31,10 @@ export const leftOut: readonly { readonly why: string; readonly tests: readonly 
     tests: ['PlaintextAdminIntegrationTest#testIncrementalAlterAndDescribeGroupConfigs'],
   },
   {
+    why: 'it expects a heartbeat response without TaskOffsetIntervalMs, which Apache Kafka 4.4 sets',
+    tests: ['StreamsGroupHeartbeatRequestTest#testFencedMemberCanRejoinWithEpochZero'],
+  },
+  {
     why: 'it expects a TLS alert for an untrusted client certificate, which Node cannot send (docs/security.md)',
     tests: ['DynamicBrokerReconfigurationTest#testTrustStoreAlter'],
   },
@@ -59,7 +63,7 @@ export const flagsOfTests: readonly {
   {
     flags: '--strict',
     why: 'they expect no advice in the error for a disabled group protocol',
-    tests: ['.*GroupHeartbeatRequestTest#.*InaccessibleWhen.*(Disabled|NotEnabled).*'],
+    tests: ['.*Group(Heartbeat|Describe)RequestTest#.*When.*(Disabled|NotEnabled).*'],
   },
   {
     flags: '--strict',

@@ -9,7 +9,7 @@ import { parseArgs, promisify } from 'node:util';
 import { repository } from '../brokers.ts';
 import { killAtExit } from '../children.ts';
 import { Tally } from '../tally.ts';
-import { compiledJava, jarsOfPom } from '../toolchain.ts';
+import { compiledJava, jarsOfPom, kafkaClassPath } from '../toolchain.ts';
 import { flagsOfTests, leftOut } from './exceptions.ts';
 import { RELEASE, selection, subjects, testsNamed, type Tests } from './lists.ts';
 
@@ -44,12 +44,12 @@ const librariesOf = async (release: string): Promise<string> =>
 
 /** The variables from which the adapter starts a node. */
 async function brokerEnvironment(): Promise<NodeJS.ProcessEnv> {
-  if (options.broker === 'apache')
+  if (options.broker === 'apache' || options.broker === 'reference')
     return {
       BROKER_COMMAND: `java ${JVM_FLAGS.join(' ')} -Xmx512m $KAFKA_OPTS -cp "$BROKER_CODE" kafka.Kafka "$0"`,
-      BROKER_CODE: await librariesOf(RELEASE),
+      BROKER_CODE: await (options.broker === 'apache' ? librariesOf(RELEASE) : kafkaClassPath()),
     };
-  if (options.broker !== 'ottla') throw new Error('--broker must be ottla or apache');
+  if (options.broker !== 'ottla') throw new Error('--broker must be ottla, apache or reference');
   const flags = '--no-console --no-metrics --no-schema-registry --stop-with-stdin --log-format text';
   return {
     BROKER_COMMAND: `"$BROKER_NODE" "$BROKER_CODE" start $OTTLA_FLAGS ${flags} --properties "$0"`,

@@ -14,11 +14,13 @@ import { StreamsMember, topologyOf } from '../../test/kit/streams-member.ts';
 import { WireClient } from '../../test/kit/wire-client.ts';
 import { Cluster, type ClusterNode } from '../cluster/cluster.ts';
 import type { Tally } from '../tally.ts';
+import { until } from '../topics.ts';
 
 const GROUP = 'shop';
 const OFFSETS = '__consumer_offsets';
 const GROUP_ID_NOT_FOUND = 69;
 const PARTITIONS = 6;
+const LIMIT_MS = 60_000;
 
 const CONFIGS = [
   'offsets.topic.num.partitions=1',
@@ -28,11 +30,6 @@ const CONFIGS = [
   'group.streams.max.session.timeout.ms=600000',
   'group.streams.session.timeout.ms=600000',
 ];
-
-async function until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
-  for (const deadline = Date.now() + 60_000; !(await isTrue()); await sleep(50))
-    if (Date.now() > deadline) throw new Error(`waited a minute for ${what}`);
-}
 
 /** The group without what a coordinator keeps only in memory: the partition counts of internal topics. */
 async function describe(wire: WireClient) {
@@ -60,22 +57,22 @@ async function describeCaughtUp(wire: WireClient, isExpected: (group: Described)
 async function moveCoordinator(cluster: Cluster, to: ClusterNode): Promise<WireClient> {
   const wire = await WireClient.connect(to.port);
   const replicas = [to, ...cluster.brokers.filter((each) => each !== to)].map(({ id }) => id);
-  await until(`${to.name} to coordinate the group`, async () => {
+  await until(async () => {
     await wire.request(FindCoordinator, 4, { coordinatorKeys: [GROUP] });
     await wire.request(AlterPartitionReassignments, 0, {
       topics: [{ name: OFFSETS, partitions: [{ partitionIndex: 0, replicas }] }],
     });
     await wire.request(ElectLeaders, 2, { electionType: 0, topicPartitions: [{ topic: OFFSETS, partitions: [0] }] });
     return [0, GROUP_ID_NOT_FOUND].includes((await describe(wire)).errorCode);
-  });
+  }, LIMIT_MS);
   return wire;
 }
 
 async function settle(wire: WireClient, members: readonly StreamsMember[]): Promise<void> {
-  await until('a stable group', async () => {
+  await until(async () => {
     for (const member of members) assert.equal((await member.heartbeat(wire)).errorCode, 0);
     return (await describe(wire)).groupState === 'Stable';
-  });
+  }, LIMIT_MS);
   const running = members.flatMap(({ partitions }) => partitions).sort();
   assert.deepEqual(running, [...Array(PARTITIONS).keys()]);
 }

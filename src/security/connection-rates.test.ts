@@ -61,6 +61,12 @@ test('an address has its own quota, or else the default quota', () => {
   expect(rates({}).refusalOf('CLIENTS', '10.0.0.1', 0)).toBe(0);
 });
 
+test('a connection slightly above the quota of its address stays open for half a second', () => {
+  const all = rates({}, { '': 10 });
+  const delays = Array.from({ length: 101 }, () => all.refusalOf('CLIENTS', '10.0.0.1', 0));
+  expect(delays.slice(-2)).toEqual([0, 500]);
+});
+
 test('connections that are refused because of their address do not count towards the limit of the broker', () => {
   const all = rates({ broker: 10 }, { '10.0.0.1': 1 });
   for (let count = 0; count < 60; count++) {

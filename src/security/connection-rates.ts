@@ -12,6 +12,8 @@ export interface ConnectionRateLimits {
 
 /** Maximum number of addresses with a rate in memory. When it is reached, the rates of all addresses restart. */
 const MAX_ADDRESSES = 100_000;
+/** Kafka's Acceptor looks for refused connections this often. Closing them earlier would make clients retry faster. */
+const CLOSE_INTERVAL_MS = 500;
 
 /** Measures how many connections the broker, each listener and each address open (KIP-612, Kafka's ConnectionQuotas). */
 export class ConnectionRates {
@@ -57,7 +59,7 @@ export class ConnectionRates {
     if (excessMs === 0) return 0;
     rate.add(-1, now);
     this.#count(listener, -1, now);
-    return Math.min(excessMs, this.#windows.sampleMs);
+    return Math.ceil(Math.min(excessMs, this.#windows.sampleMs) / CLOSE_INTERVAL_MS) * CLOSE_INTERVAL_MS;
   }
 
   #count(listener: string, change: 1 | -1, now: number): void {

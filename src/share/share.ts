@@ -15,11 +15,13 @@ import { LedPartitions } from './partition/led-partitions.ts';
 import type { RecordCounts } from './partition/share-partition.ts';
 import { Retries } from './retries.ts';
 import type { GroupSettings } from './settings.ts';
-import { persister } from './state/persister.ts';
+import { noOpPersister, persister } from './state/persister.ts';
 import { ShareCoordinator, type CoordinatorSettings, type StateTopic } from './state/share-coordinator.ts';
 
 export interface ShareSettings {
   readonly coordinator: CoordinatorSettings;
+  /** False if `group.share.persister.class.name` turns the share coordinator off. */
+  readonly storesState: boolean;
   readonly maxSessions: number;
   readonly requestTimeoutMs: number;
   /** `fetch.max.bytes` */
@@ -89,12 +91,13 @@ export class Share {
       clock,
       logger,
     });
-    const states = persister({
+    const stored = persister({
       ...{ nodeId, image, stateTopic, retries, requestTimeoutMs },
       createStateTopic: () => createTopic(stateTopic.topic),
       local: this.coordinator,
       peers: statePeers,
     });
+    const states = settings.storesState ? stored : noOpPersister;
     const leaders = new Leaders({ nodeId, image, replicas, peers: leaderPeers, requestTimeoutMs, clock: networkClock });
     const deadLetters = {
       ...{ image, settingsOf, leaders, retries, clock, logger },

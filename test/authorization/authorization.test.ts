@@ -10,7 +10,6 @@ import { ErrorCode } from '../../src/wire/index.ts';
 import { apis } from '../../src/wire/messages/apis.ts';
 import {
   AlterShareGroupOffsets,
-  ApiVersions,
   ConsumerGroupHeartbeat,
   CreateAcls,
   CreateDelegationToken,
@@ -87,7 +86,6 @@ const itemOf = (line: string): string => line.slice(0, line.indexOf(']') + 1);
 let running: RunningBroker;
 let wire: WireClient;
 let walkId: string;
-let served: ReadonlySet<number>;
 let made = 0;
 /** A delegation token of another user. */
 let token: CreateDelegationTokenResponse;
@@ -176,8 +174,6 @@ beforeAll(async () => {
     renewers: [],
     maxLifetimeMs: -1,
   });
-  const { apiKeys } = await wire.request(ApiVersions, 4, { clientSoftwareName: 'walk', clientSoftwareVersion: '1' });
-  served = new Set(apiKeys.map(({ apiKey }) => apiKey));
   walkId = await createTopic(wire, 'walk');
   await findCoordinator(wire, 'group', 'walk-group');
   await findCoordinator(wire, 'transaction', 'walk-tx');
@@ -212,7 +208,6 @@ describe('each API returns the errors of Apache Kafka with', () => {
     await grant(grants);
     const wrong: Record<string, unknown> = {};
     for (const each of recordedCases) {
-      if (!served.has(each.api)) continue;
       const expected = recorded(each).flatMap((line) => DIFFERENCES.get(line) ?? line);
       const answer = await replay(each);
       if (JSON.stringify(answer) !== JSON.stringify([...expected].sort())) wrong[each.name] = { expected, answer };

@@ -298,6 +298,14 @@ describe('the stored state', () => {
     expect(await values(await member(broker, 'third'))).toEqual(['a 1', 'b 1', 'c 1']);
   });
 
+  test('is not written with an empty group.share.persister.class.name', async () => {
+    const { broker, wire, first } = await withAcquired({ config: { 'group.share.persister.class.name': '' } });
+    expect(await first.acknowledge(ACCEPT, 0)).toBe(ErrorCode.NONE);
+    expect(await shareOffsets(wire, 'workers')).toMatchObject([{ startOffset: -1 }]);
+    await broker.restart();
+    expect(await values(await member(broker, 'second'))).toEqual(['a 1', 'b 1', 'c 1']);
+  });
+
   test('clear removes records that are in flight, and reset removes the group', async () => {
     const { broker, wire, first } = await withAcquired();
     await broker.clear();

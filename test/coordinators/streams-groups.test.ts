@@ -206,6 +206,7 @@ describe('streams groups are disabled', () => {
 
 test.each([
   ['4.0', [], ErrorCode.UNKNOWN_SERVER_ERROR],
+  ['4.1', [], ErrorCode.UNKNOWN_SERVER_ERROR],
   ['4.2', ['88:0', '89:0'], ErrorCode.NONE],
   ['4.3', ['88:0', '89:0'], ErrorCode.NONE],
   ['4.4', ['88:1', '89:1', '93:0'], ErrorCode.NONE],

@@ -10,6 +10,7 @@ import {
   JoinGroup,
   ListGroups,
   Produce,
+  StreamsGroupDescribe,
   WriteTxnMarkers,
 } from '../../wire/messages/index.ts';
 import { ConnectionContext } from '../connections/connection-context.ts';
@@ -118,6 +119,10 @@ test('groups and their members are in the order of Kafka’s hash tables', async
 test('the error for a disabled group protocol has no message', async () => {
   const { change } = await outcome(ConsumerGroupHeartbeat, 1, { groupId: 'a', memberId: 'b', memberEpoch: 0 });
   expect(change?.({ errorCode: 35, errorMessage: 'raise it' })).toEqual({ errorCode: 35, errorMessage: null });
+  const described = await outcome(StreamsGroupDescribe, 0, { groupIds: ['a'], includeAuthorizedOperations: false });
+  expect(described.change?.({ groups: [{ errorCode: 35, errorMessage: 'raise it' }] })).toEqual({
+    groups: [{ errorCode: 35, errorMessage: null }],
+  });
 });
 
 test('aborted transactions are in the order of their markers', async () => {

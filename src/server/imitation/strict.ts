@@ -26,7 +26,9 @@ import {
   ListGroups,
   Metadata,
   Produce,
+  ShareGroupDescribe,
   ShareGroupHeartbeat,
+  StreamsGroupDescribe,
   StreamsGroupHeartbeat,
   WriteTxnMarkers,
   type AddPartitionsToTxnRequest,
@@ -54,6 +56,7 @@ const rules: ReadonlyMap<number, Rule> = new Map([
   ...[ConsumerGroupHeartbeat, ShareGroupHeartbeat, StreamsGroupHeartbeat].map(
     ({ request }) => [request.apiKey, rule(() => heartbeat)] as const,
   ),
+  ...[ShareGroupDescribe, StreamsGroupDescribe].map(({ request }) => [request.apiKey, rule(() => describe)] as const),
   [Fetch.request.apiKey, rule(() => fetch)],
   [ListGroups.request.apiKey, rule(() => listGroups)],
   [ConsumerGroupDescribe.request.apiKey, rule(() => consumerGroupDescribe)],
@@ -186,9 +189,14 @@ const fetch: ChangeReply = (reply) => {
 };
 
 /** Removes the advice on how to enable a group protocol. */
-const heartbeat: ChangeReply = (reply) => {
-  const answer = reply as { readonly errorCode?: number };
-  return answer.errorCode === ErrorCode.UNSUPPORTED_VERSION ? { ...answer, errorMessage: null } : answer;
+const withoutAdvice = (answer: { readonly errorCode?: number }): object =>
+  answer.errorCode === ErrorCode.UNSUPPORTED_VERSION ? { ...answer, errorMessage: null } : answer;
+
+const heartbeat: ChangeReply = (reply) => withoutAdvice(reply as Input<typeof ShareGroupHeartbeat.response>);
+
+const describe: ChangeReply = (reply) => {
+  const answer = reply as Input<typeof StreamsGroupDescribe.response>;
+  return { ...answer, groups: answer.groups.map(withoutAdvice) };
 };
 
 const listGroups: ChangeReply = (reply) => {

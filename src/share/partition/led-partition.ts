@@ -58,6 +58,8 @@ export class LedPartition {
   readonly #services: LedPartitionServices;
   readonly #onEnded: (writing: Promise<void> | undefined) => void;
   readonly #unfollow: () => void;
+  /** Up to this epoch, no other broker was leader. */
+  #leaderEpoch: number;
   #state: SharePartition | undefined;
   #ended: Failure | undefined;
   /** In the order of their arrival. */
@@ -84,10 +86,12 @@ export class LedPartition {
     this.leader = leader;
     this.#services = services;
     this.#onEnded = onEnded;
+    this.#leaderEpoch = leader.leaderEpoch;
     this.#unfollow = leader.onAdvance(() => {
-      const errorCode = leader.checkEpoch(UNSET);
-      if (errorCode !== ErrorCode.NONE) this.end(failure(errorCode));
-      else this.#wakeLater();
+      const errorCode = this.#hasMissedEpoch ? ErrorCode.NOT_LEADER_OR_FOLLOWER : leader.checkEpoch(UNSET);
+      if (errorCode !== ErrorCode.NONE) return this.end(failure(errorCode));
+      this.#leaderEpoch = leader.leaderEpoch;
+      this.#wakeLater();
     });
     void this.#load(earlierWrites);
   }
@@ -105,7 +109,7 @@ export class LedPartition {
   /** Whether `deliver` may find records. */
   get hasRecords(): boolean {
     const state = this.#state;
-    if (state === undefined || this.#isReading || !state.canAcquire) return false;
+    if (state === undefined || this.#isReading || this.#hasMissedEpoch || !state.canAcquire) return false;
     const { nextOffset } = state;
     return nextOffset < this.leader.endFor(this.#settings().isolation) || nextOffset < this.leader.logStartOffset;
   }
@@ -157,6 +161,11 @@ export class LedPartition {
     this.#onEnded(this.#state?.close());
     this.#state = this.#readAhead = undefined;
     for (const waiter of this.#waiters) waiter();
+  }
+
+  /** One change of the metadata can span several epochs. Another leader may have changed the stored state in between. */
+  get #hasMissedEpoch(): boolean {
+    return this.leader.leaderEpoch > this.#leaderEpoch + 1;
   }
 
   #settings(): GroupSettings {

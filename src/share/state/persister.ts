@@ -11,6 +11,7 @@ import {
   EMPTY_RESULT,
   failedResult,
   STATE_MESSAGES,
+  UNSET,
   type StateApi,
   type StateArguments,
   type StateResult,
@@ -81,6 +82,9 @@ export function persister(options: PersisterOptions): Persister {
       ),
   };
 }
+
+/** Stores nothing, so that each share partition is loaded as a new one (Kafka's NoOpStatePersister). */
+export const noOpPersister: Persister = { request: () => Promise.resolve({ ...EMPTY_RESULT, startOffset: UNSET }) };
 
 /** Sends one request for each API and group. The items have different keys. */
 async function sendAll(client: NodeClient, items: readonly Item[], timeoutMs: number): Promise<StateResult[]> {

@@ -1,5 +1,7 @@
 import { boolean, int, list, short, string } from '../definition.ts';
 
+const PERSISTERS = 'org.apache.kafka.server.share.persister';
+
 /** Share groups (KIP-932) and the share coordinator, which stores their state. */
 export const shareGroupsConfigs = {
   'group.share.assignors': list({
@@ -21,9 +23,11 @@ export const shareGroupsConfigs = {
     doc: 'Maximum number of share sessions on this broker.',
   }),
   'group.share.persister.class.name': string({
-    default: 'org.apache.kafka.server.share.persister.DefaultStatePersister',
+    default: `${PERSISTERS}.DefaultStatePersister`,
+    values: [`${PERSISTERS}.DefaultStatePersister`, `${PERSISTERS}.NoOpStatePersister`, ''],
     internal: true,
-    doc: 'A Java class that stores the state of share groups.',
+    supported: true,
+    doc: 'With NoOpStatePersister or an empty value, the state of share partitions is not stored.',
   }),
   'group.share.initialize.retry.interval.ms': int({
     default: 30000,
