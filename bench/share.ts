@@ -2,7 +2,7 @@
  * Measures share groups on Ottla and on Apache Kafka, both warm: the rate and the CPU cost of consumption, and the memory with many
  * members. Each member uses a separate connection without a Kafka client. Prints a table.
  *
- *   node --import tsx bench/share.ts [--seconds 10] [--warm-up 20] [--members 1000] [--records 1200000] [--broker ottla|apache|both]
+ *   node --import tsx bench/share.ts [--seconds 10] [--warm-up 60] [--members 1000] [--records 1200000] [--broker ottla|apache|both]
  */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -24,7 +24,7 @@ import { cpuSeconds, residentMiB } from './load/measure.ts';
 const { values } = parseArgs({
   options: {
     seconds: { type: 'string', default: '10' },
-    'warm-up': { type: 'string', default: '20' },
+    'warm-up': { type: 'string', default: '60' },
     members: { type: 'string', default: '1000' },
     records: { type: 'string', default: '1200000' },
     broker: { type: 'string', default: 'both' },
@@ -40,6 +40,7 @@ const BATCHES_PER_PARTITION = Math.ceil(Number(values.records) / 100 / PARTITION
 const RECORDS = 100 * BATCHES_PER_PARTITION * PARTITIONS.length;
 const HEARTBEAT_MS = 5_000;
 const SETUP_MS = 120_000;
+const WARM_UP_ROUNDS = 6;
 
 interface Workload {
   readonly name: string;
@@ -158,6 +159,20 @@ async function consume(target: Target, workload: Workload, forSeconds: number) {
   return total;
 }
 
+/** Prints the figures of each round to stderr, to show whether they have levelled off. */
+async function warmUp(target: Target, kind: BrokerKind): Promise<void> {
+  const seconds = Number(values['warm-up']) / WORKLOADS.length / WARM_UP_ROUNDS;
+  for (let round = 1; round <= WARM_UP_ROUNDS; round++)
+    for (const workload of WORKLOADS)
+      console.error(`warm-up ${round}, ${row(workload, kind, await consume(target, workload, seconds))}`);
+}
+
+function row({ name }: Workload, kind: BrokerKind, total: Awaited<ReturnType<typeof consume>>): string {
+  const { records, seconds, cpuSeconds: cpu, residentMiB: memory } = total;
+  const figures = [Math.round(records / seconds), ((1e6 * cpu) / records).toFixed(2), Math.round(memory)];
+  return `| ${name} | ${kind === 'ottla' ? 'Ottla' : 'Apache Kafka'} | ${figures.join(' | ')} |`;
+}
+
 async function measure(kind: BrokerKind): Promise<void> {
   const broker = await Broker.start(kind, { 'group.share.max.size': '1000', 'log.retention.ms': '-1' });
   try {
@@ -166,17 +181,9 @@ async function measure(kind: BrokerKind): Promise<void> {
     for (const partition of PARTITIONS)
       for (let i = 0; i < BATCHES_PER_PARTITION; i++)
         await until(async () => (await produceTo(admin, TOPIC, BATCH, { partition })).errorCode === ErrorCode.NONE);
-    for (const workload of WORKLOADS) await consume(target, workload, Number(values['warm-up']) / WORKLOADS.length);
-    for (const workload of [...WORKLOADS, MANY]) {
-      const {
-        records,
-        seconds,
-        cpuSeconds: cpu,
-        residentMiB: memory,
-      } = await consume(target, workload, Number(values.seconds));
-      const figures = [Math.round(records / seconds), ((1e6 * cpu) / records).toFixed(2), Math.round(memory)];
-      console.log(`| ${workload.name} | ${kind === 'ottla' ? 'Ottla' : 'Apache Kafka'} | ${figures.join(' | ')} |`);
-    }
+    await warmUp(target, kind);
+    for (const workload of [...WORKLOADS, MANY])
+      console.log(row(workload, kind, await consume(target, workload, Number(values.seconds))));
   } finally {
     await broker.dispose();
   }

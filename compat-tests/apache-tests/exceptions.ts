@@ -16,6 +16,7 @@ export const leftOut: readonly { readonly why: string; readonly tests: readonly 
     why: 'they read metrics or write metadata inside the JVM of the test',
     tests: [
       'ConfigCommandIntegrationTest#testUpdateBrokerConfigNotAffectedByInvalidConfig',
+      '.*QuotaTest#testThrottledRequest',
       'ProduceRequestTest#testCorruptLz4ProduceRequest',
     ],
   },
@@ -27,8 +28,11 @@ export const leftOut: readonly { readonly why: string; readonly tests: readonly 
     ],
   },
   {
-    why: 'it expects an error message that Apache Kafka 4.4 has changed',
-    tests: ['PlaintextAdminIntegrationTest#testIncrementalAlterAndDescribeGroupConfigs'],
+    why: 'they expect error messages that Apache Kafka 4.4 has changed',
+    tests: [
+      'ConfigCommandIntegrationTest#testAlterStreamsGroup(HeartbeatInterval|NumOfStandbyReplicas|SessionTimeout)',
+      'PlaintextAdminIntegrationTest#testIncrementalAlterAndDescribeGroupConfigs',
+    ],
   },
   {
     why: 'it expects a heartbeat response without TaskOffsetIntervalMs, which Apache Kafka 4.4 sets',

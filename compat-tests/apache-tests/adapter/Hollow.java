@@ -11,7 +11,7 @@ public final class Hollow implements Opcodes {
         "kafka/server/KafkaApis", "kafka/server/ReplicaManager", "kafka/log/LogManager",
         "kafka/cluster/Partition", "kafka/log/UnifiedLog", "org/apache/kafka/storage/internals/log/UnifiedLog",
         "kafka/server/BrokerLifecycleManager", "org/apache/kafka/server/BrokerLifecycleManager",
-        "kafka/raft/KafkaRaftManager", "org/apache/kafka/image/loader/MetadataLoader");
+        "org/apache/kafka/server/quota/ClientQuotaManager", "kafka/raft/KafkaRaftManager", "org/apache/kafka/image/loader/MetadataLoader");
     static final String[] BOXES = {"Void", "Boolean", "Character", "Byte", "Short", "Integer", "Float", "Long", "Double"};
 
     public static void main(String[] args) throws Exception {

@@ -116,13 +116,14 @@ final class Servers {
         Facade replicas = Facade.of("onlinePartition", a -> partition((TopicPartition) a[0])).on("logManager", a -> logs)
             .on("localLog getLog", a -> log((TopicPartition) a[0], false)).on("localLogOrException", a -> log((TopicPartition) a[0], false).get())
             .on("metadataCache", a -> node.metadata.cache());
-        Facade apis = server(shared).on("brokerId", a -> node.id).on("isConsumerGroupProtocolEnabled", a ->
+        Facade apis = server(shared).on("brokerId", a -> node.id).on("quotas", a -> new Quotas(node).managers()).on("isConsumerGroupProtocolEnabled", a ->
             node.settings.getOrDefault("group.coordinator.rebalance.protocols", "consumer").contains("consumer")
                 && image().features().finalizedVersions().containsKey("group.version"));
         var offsetsTopic = new Properties();
         offsetsTopic.putAll(Map.of("cleanup.policy", "compact", "compression.type", "producer",
             "segment.bytes", node.settings.getOrDefault("offsets.topic.segment.bytes", "104857600")));
         return server(shared).on("logManager", a -> logs).on("replicaManager", a -> replicas).on("dataPlaneRequestProcessor", a -> apis)
+            .on("metrics", a -> Quotas.metrics())
             .on("lifecycleManager", a -> Facade.of("initialUnfenceFuture", b -> completedFuture(null)))
             .on("groupCoordinator", a -> Facade.of("groupMetadataTopicConfigs", b -> offsetsTopic))
             .on("isShutdown", a -> !node.running()).on("brokerState", a -> node.running() ? BrokerState.RUNNING : BrokerState.NOT_RUNNING)
