@@ -2,9 +2,10 @@
  * Measures share groups on Ottla and on Apache Kafka, both warm: the rate and the CPU cost of consumption, and the memory with many
  * members. Each member uses a separate connection without a Kafka client. Prints a table.
  *
- *   node --import tsx bench/share.ts [--seconds 10] [--warm-up 60] [--members 1000] [--records 1200000] [--broker ottla|apache|both]
+ *   node --import tsx bench/share.ts [--seconds 10] [--max-rounds 30] [--members 1000] [--records 1200000] [--broker ottla|apache|both]
  */
 import assert from 'node:assert/strict';
+import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Broker, type BrokerKind } from '../compat-tests/brokers.ts';
@@ -24,7 +25,7 @@ import { cpuSeconds, residentMiB } from './load/measure.ts';
 const { values } = parseArgs({
   options: {
     seconds: { type: 'string', default: '10' },
-    'warm-up': { type: 'string', default: '60' },
+    'max-rounds': { type: 'string', default: '30' },
     members: { type: 'string', default: '1000' },
     records: { type: 'string', default: '1200000' },
     broker: { type: 'string', default: 'both' },
@@ -40,7 +41,6 @@ const BATCHES_PER_PARTITION = Math.ceil(Number(values.records) / 100 / PARTITION
 const RECORDS = 100 * BATCHES_PER_PARTITION * PARTITIONS.length;
 const HEARTBEAT_MS = 5_000;
 const SETUP_MS = 120_000;
-const WARM_UP_ROUNDS = 6;
 
 interface Workload {
   readonly name: string;
@@ -159,12 +159,26 @@ async function consume(target: Target, workload: Workload, forSeconds: number) {
   return total;
 }
 
-/** Prints the figures of each round to stderr, to show whether they have levelled off. */
+/** Runs rounds until the CPU time per record has levelled off for all workloads. Prints each round to stderr. */
 async function warmUp(target: Target, kind: BrokerKind): Promise<void> {
-  const seconds = Number(values['warm-up']) / WORKLOADS.length / WARM_UP_ROUNDS;
-  for (let round = 1; round <= WARM_UP_ROUNDS; round++)
-    for (const workload of WORKLOADS)
-      console.error(`warm-up ${round}, ${row(workload, kind, await consume(target, workload, seconds))}`);
+  const costs = new Map(WORKLOADS.map((workload) => [workload, [] as number[]]));
+  for (let round = 1; round <= Number(values['max-rounds']); round++) {
+    for (const [workload, ofRounds] of costs) {
+      const total = await consume(target, workload, Number(values.seconds) / 2);
+      console.error(`warm-up ${round} ${row(workload, kind, total)}`);
+      ofRounds.push(total.cpuSeconds / total.records);
+    }
+    if ([...costs.values()].every(isLevel)) return;
+  }
+  console.error(`${kind} is not warm: raise --max-rounds, or use an idle machine`);
+  process.exitCode = 1;
+}
+
+/** Whether the last three rounds differ by less than 15 %, and the last is not more than 5 % below all earlier ones. */
+function isLevel(costs: readonly number[]): boolean {
+  const last = costs.slice(-3);
+  const isFalling = (costs.at(-1) ?? 0) < 0.95 * Math.min(...costs.slice(0, -1));
+  return last.length === 3 && Math.max(...last) < 1.15 * Math.min(...last) && !isFalling;
 }
 
 function row({ name }: Workload, kind: BrokerKind, total: Awaited<ReturnType<typeof consume>>): string {
@@ -189,7 +203,9 @@ async function measure(kind: BrokerKind): Promise<void> {
   }
 }
 
+const loadBefore = loadavg()[0] ?? 0;
 console.log('| workload | broker | records/s | CPU seconds per million records | resident MiB |');
 console.log('| --- | --- | --: | --: | --: |');
 for (const kind of kinds) await measure(kind);
+console.log(`\nload average: ${loadBefore.toFixed(1)} before, ${(loadavg()[0] ?? 0).toFixed(1)} after`);
 process.exit();
