@@ -302,8 +302,9 @@ describe('the stored state', () => {
     const { broker, wire, first } = await withAcquired({ config: { 'group.share.persister.class.name': '' } });
     expect(await first.acknowledge(ACCEPT, 0)).toBe(ErrorCode.NONE);
     expect(await shareOffsets(wire, 'workers')).toMatchObject([{ startOffset: -1 }]);
-    await broker.restart();
-    expect(await values(await member(broker, 'second'))).toEqual(['a 1', 'b 1', 'c 1']);
+    const copy = await broker.fork();
+    cleanups.push(() => copy.stop());
+    expect(await values(await member(copy, 'second'))).toEqual(['a 1', 'b 1', 'c 1']);
   });
 
   test('clear removes records that are in flight, and reset removes the group', async () => {
