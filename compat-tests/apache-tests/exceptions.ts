@@ -13,6 +13,10 @@ export const leftOut: readonly { readonly why: string; readonly tests: readonly 
     tests: ['DynamicBrokerReconfigurationTest#test(MetricsReporterUpdate|UpdatesUsingConfigProvider)'],
   },
   {
+    why: 'they count the threads or acceptors of a broker in the JVM of the test',
+    tests: ['DynamicBrokerReconfigurationTest#test(LogCleanerConfig|ReconfigureRemovedListener|ThreadPoolResize)'],
+  },
+  {
     why: 'they read metrics or write metadata inside the JVM of the test',
     tests: [
       'ConfigCommandIntegrationTest#testUpdateBrokerConfigNotAffectedByInvalidConfig',
