@@ -10,7 +10,9 @@ export const leftOut: readonly { readonly why: string; readonly tests: readonly 
   },
   {
     why: 'they need a Java plug-in',
-    tests: ['DynamicBrokerReconfigurationTest#test(MetricsReporterUpdate|UpdatesUsingConfigProvider)'],
+    tests: [
+      'DynamicBrokerReconfigurationTest#test(MetricsReporterUpdate|ServersCanStartWith.*|UpdatesUsingConfigProvider)',
+    ],
   },
   {
     why: 'they count the threads or acceptors of a broker in the JVM of the test',

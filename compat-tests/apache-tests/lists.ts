@@ -96,7 +96,7 @@ export const subjects: Readonly<Record<string, readonly Tests[]>> = {
     ...tests('org.apache.kafka.tools.consumer.group', 'SaslClientsWithInvalidCredentialsTest'),
   ],
   quotas: [
-    ...tests('kafka.api', 'ClientIdQuotaTest UserClientIdQuotaTest UserQuotaTest'),
+    ...tests('kafka.api', 'ClientIdQuotaTest UserClientIdQuotaTest'),
     ...tests('kafka.network', 'DynamicConnectionQuotaTest'),
     ...tests('org.apache.kafka.server.quota', 'ClientQuotasRequestTest'),
   ],

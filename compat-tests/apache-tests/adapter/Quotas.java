@@ -67,7 +67,7 @@ final class Quotas {
     private static KafkaMetric throttleTime(MetricName name) {
         if (!name.name().equals("throttle-time") || !name.group().matches("Produce|Fetch")) throw Facade.internals("the metric " + name.group() + " " + name.name());
         boolean isProduce = name.group().equals("Produce");
-        double longestMs = isProduce ? ofClients("kafka.producer:type=producer-metrics,*", "produce-throttle-time-max")
+        double longestMs = isProduce ? ofClients("kafka.producer:type=producer-metrics,client-id=*", "produce-throttle-time-max")
             : ofClients("kafka.consumer:type=consumer-fetch-manager-metrics,client-id=*", "fetch-throttle-time-max");
         var tags = new LinkedHashMap<>(Map.of("request", isProduce ? "Produce" : "FetchConsumer"));
         Histogram ofRequests = KafkaYammerMetrics.defaultRegistry().newHistogram(
