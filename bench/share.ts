@@ -2,9 +2,10 @@
  * Measures share groups on Ottla and on Apache Kafka, both warm: the rate and the CPU cost of consumption, and the memory with many
  * members. Each member uses a separate connection without a Kafka client. Prints a table.
  *
- *   node --import tsx bench/share.ts [--seconds 10] [--warm-up 20] [--members 1000] [--records 1200000] [--broker ottla|apache|both]
+ *   node --import tsx bench/share.ts [--seconds 10] [--max-rounds 30] [--members 1000] [--records 1200000] [--broker ottla|apache|both]
  */
 import assert from 'node:assert/strict';
+import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Broker, type BrokerKind } from '../compat-tests/brokers.ts';
@@ -24,7 +25,7 @@ import { cpuSeconds, residentMiB } from './load/measure.ts';
 const { values } = parseArgs({
   options: {
     seconds: { type: 'string', default: '10' },
-    'warm-up': { type: 'string', default: '20' },
+    'max-rounds': { type: 'string', default: '30' },
     members: { type: 'string', default: '1000' },
     records: { type: 'string', default: '1200000' },
     broker: { type: 'string', default: 'both' },
@@ -158,6 +159,34 @@ async function consume(target: Target, workload: Workload, forSeconds: number) {
   return total;
 }
 
+/** Runs rounds until the CPU time per record has levelled off for all workloads. Prints each round to stderr. */
+async function warmUp(target: Target, kind: BrokerKind): Promise<void> {
+  const costs = new Map(WORKLOADS.map((workload) => [workload, [] as number[]]));
+  for (let round = 1; round <= Number(values['max-rounds']); round++) {
+    for (const [workload, ofRounds] of costs) {
+      const total = await consume(target, workload, Number(values.seconds) / 2);
+      console.error(`warm-up ${round} ${row(workload, kind, total)}`);
+      ofRounds.push(total.cpuSeconds / total.records);
+    }
+    if ([...costs.values()].every(isLevel)) return;
+  }
+  console.error(`${kind} is not warm: raise --max-rounds, or use an idle machine`);
+  process.exitCode = 1;
+}
+
+/** Whether the last three rounds differ by less than 15 %, and the last is not more than 5 % below all earlier ones. */
+function isLevel(costs: readonly number[]): boolean {
+  const last = costs.slice(-3);
+  const isFalling = (costs.at(-1) ?? 0) < 0.95 * Math.min(...costs.slice(0, -1));
+  return last.length === 3 && Math.max(...last) < 1.15 * Math.min(...last) && !isFalling;
+}
+
+function row({ name }: Workload, kind: BrokerKind, total: Awaited<ReturnType<typeof consume>>): string {
+  const { records, seconds, cpuSeconds: cpu, residentMiB: memory } = total;
+  const figures = [Math.round(records / seconds), ((1e6 * cpu) / records).toFixed(2), Math.round(memory)];
+  return `| ${name} | ${kind === 'ottla' ? 'Ottla' : 'Apache Kafka'} | ${figures.join(' | ')} |`;
+}
+
 async function measure(kind: BrokerKind): Promise<void> {
   const broker = await Broker.start(kind, { 'group.share.max.size': '1000', 'log.retention.ms': '-1' });
   try {
@@ -166,23 +195,17 @@ async function measure(kind: BrokerKind): Promise<void> {
     for (const partition of PARTITIONS)
       for (let i = 0; i < BATCHES_PER_PARTITION; i++)
         await until(async () => (await produceTo(admin, TOPIC, BATCH, { partition })).errorCode === ErrorCode.NONE);
-    for (const workload of WORKLOADS) await consume(target, workload, Number(values['warm-up']) / WORKLOADS.length);
-    for (const workload of [...WORKLOADS, MANY]) {
-      const {
-        records,
-        seconds,
-        cpuSeconds: cpu,
-        residentMiB: memory,
-      } = await consume(target, workload, Number(values.seconds));
-      const figures = [Math.round(records / seconds), ((1e6 * cpu) / records).toFixed(2), Math.round(memory)];
-      console.log(`| ${workload.name} | ${kind === 'ottla' ? 'Ottla' : 'Apache Kafka'} | ${figures.join(' | ')} |`);
-    }
+    await warmUp(target, kind);
+    for (const workload of [...WORKLOADS, MANY])
+      console.log(row(workload, kind, await consume(target, workload, Number(values.seconds))));
   } finally {
     await broker.dispose();
   }
 }
 
+const loadBefore = loadavg()[0] ?? 0;
 console.log('| workload | broker | records/s | CPU seconds per million records | resident MiB |');
 console.log('| --- | --- | --: | --: | --: |');
 for (const kind of kinds) await measure(kind);
+console.log(`\nload average: ${loadBefore.toFixed(1)} before, ${(loadavg()[0] ?? 0).toFixed(1)} after`);
 process.exit();

@@ -10,12 +10,19 @@ export const leftOut: readonly { readonly why: string; readonly tests: readonly 
   },
   {
     why: 'they need a Java plug-in',
-    tests: ['DynamicBrokerReconfigurationTest#test(MetricsReporterUpdate|UpdatesUsingConfigProvider)'],
+    tests: [
+      'DynamicBrokerReconfigurationTest#test(MetricsReporterUpdate|ServersCanStartWith.*|UpdatesUsingConfigProvider)',
+    ],
+  },
+  {
+    why: 'they count the threads or acceptors of a broker in the JVM of the test',
+    tests: ['DynamicBrokerReconfigurationTest#test(LogCleanerConfig|ReconfigureRemovedListener|ThreadPoolResize)'],
   },
   {
     why: 'they read metrics or write metadata inside the JVM of the test',
     tests: [
       'ConfigCommandIntegrationTest#testUpdateBrokerConfigNotAffectedByInvalidConfig',
+      '.*QuotaTest#testThrottledRequest',
       'ProduceRequestTest#testCorruptLz4ProduceRequest',
     ],
   },
@@ -27,8 +34,15 @@ export const leftOut: readonly { readonly why: string; readonly tests: readonly 
     ],
   },
   {
-    why: 'it expects an error message that Apache Kafka 4.4 has changed',
-    tests: ['PlaintextAdminIntegrationTest#testIncrementalAlterAndDescribeGroupConfigs'],
+    why: 'they expect error messages that Apache Kafka 4.4 has changed',
+    tests: [
+      'ConfigCommandIntegrationTest#testAlterStreamsGroup(HeartbeatInterval|NumOfStandbyReplicas|SessionTimeout)',
+      'PlaintextAdminIntegrationTest#testIncrementalAlterAndDescribeGroupConfigs',
+    ],
+  },
+  {
+    why: 'it expects a heartbeat response without TaskOffsetIntervalMs, which Apache Kafka 4.4 sets',
+    tests: ['StreamsGroupHeartbeatRequestTest#testFencedMemberCanRejoinWithEpochZero'],
   },
   {
     why: 'it expects a TLS alert for an untrusted client certificate, which Node cannot send (docs/security.md)',
@@ -59,7 +73,7 @@ export const flagsOfTests: readonly {
   {
     flags: '--strict',
     why: 'they expect no advice in the error for a disabled group protocol',
-    tests: ['.*GroupHeartbeatRequestTest#.*InaccessibleWhen.*(Disabled|NotEnabled).*'],
+    tests: ['.*Group(Heartbeat|Describe)RequestTest#.*When.*(Disabled|NotEnabled).*'],
   },
   {
     flags: '--strict',
