@@ -55,13 +55,7 @@ export function metadata(services: Services): Route {
       brokers: brokers.map(({ id, host, port, rack }) => ({ nodeId: id, host, port, rack })),
       clusterId: image.clusterId,
       controllerId: services.nodeId,
-      topics: topics.map((topic) => ({
-        ...topic,
-        topicAuthorizedOperations:
-          request.includeTopicAuthorizedOperations && topic.errorCode === ErrorCode.NONE
-            ? ALL_OPERATIONS.topic
-            : OPERATIONS_NOT_REQUESTED,
-      })),
+      topics: request.includeTopicAuthorizedOperations ? topics.map(withOperations) : topics,
       clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
         ? ALL_OPERATIONS.cluster
         : OPERATIONS_NOT_REQUESTED,
@@ -129,6 +123,9 @@ const known = ({ name, id, partitions }: Topic, describe: Describe): TopicAnswer
   partitions: partitions.map(describe),
 });
 
+const withOperations = (topic: TopicAnswer): TopicAnswer =>
+  topic.errorCode === ErrorCode.NONE ? { ...topic, topicAuthorizedOperations: ALL_OPERATIONS.topic } : topic;
+
 const failed = (errorCode: number, name: string | null, topicId: string): TopicAnswer => ({
   errorCode,
   name,
@@ -141,18 +138,18 @@ function partitionAnswer(image: MetadataImage, partition: Partition, context: Re
   const { index, leader, leaderEpoch, replicas, isr } = partition;
   const { listener } = context.connection;
   const broker = image.brokers.get(leader);
-  const answer = {
+  const isReachable = broker !== undefined && hasListener(broker, listener);
+  const hasListenerError = broker !== undefined && context.version >= FIRST_WITH_LISTENER_ERROR;
+  const errorCode = hasListenerError ? ErrorCode.LISTENER_NOT_FOUND : ErrorCode.LEADER_NOT_AVAILABLE;
+  return {
+    errorCode: isReachable ? ErrorCode.NONE : errorCode,
     partitionIndex: index,
+    leaderId: isReachable ? leader : NO_LEADER,
     leaderEpoch,
     replicaNodes: [...replicas],
     isrNodes: [...isr],
     offlineReplicas: offlineReplicas(image, partition, listener),
   };
-  if (broker !== undefined && hasListener(broker, listener))
-    return { ...answer, errorCode: ErrorCode.NONE, leaderId: leader };
-  const hasListenerError = broker !== undefined && context.version >= FIRST_WITH_LISTENER_ERROR;
-  const errorCode = hasListenerError ? ErrorCode.LISTENER_NOT_FOUND : ErrorCode.LEADER_NOT_AVAILABLE;
-  return { ...answer, errorCode, leaderId: NO_LEADER };
 }
 
 /** In v0, replicas on brokers that the client cannot reach are left out, with an error. */
