@@ -57,8 +57,13 @@ export async function openTieredStorage(
   const claimed =
     remoteStorage.location.kind === 'memory'
       ? undefined
-      : (await import('../restore/saving/index.ts')).claimedStore(store, networkClock, () => cluster.image());
-  const tiered = new TieredStorage({
+      : (await import('../restore/saving/index.ts')).claimedStore(
+          store,
+          networkClock,
+          () => cluster.image(),
+          () => tiered.recordedKeys(),
+        );
+  const tiered: TieredStorage = new TieredStorage({
     ...{ nodeId, cluster, replicas, metadataTopic, clock, networkClock, random },
     remote: await openRemoteStorage(remoteStorage, { ...environment, store: claimed ?? store }),
     peersFor: peersOf({ cluster, interBrokerListener, connect, clock: networkClock }),

@@ -5,6 +5,9 @@ export const CLAIM_KEY = '_cluster/claim.json';
 export const HEARTBEAT_KEY = '_cluster/heartbeat.json';
 export const SNAPSHOT_KEY = '_cluster/snapshot.json.gz';
 
+/** True on `__remote_log_metadata` after a restore with `--read-only`: a store of Apache Kafka has no claim that protects it. */
+export const READ_ONLY_CONFIG = 'remote.log.copy.disable';
+
 /** The cluster that may write to the store. */
 export interface Claim {
   readonly clusterId: string;

@@ -17,7 +17,7 @@ import {
   type BatchInput,
   type RecordInput,
 } from '../wire/records/index.ts';
-import { CLAIM_KEY, jsonBytes } from './cluster-objects.ts';
+import { CLAIM_KEY, jsonBytes, READ_ONLY_CONFIG } from './cluster-objects.ts';
 import { internalRecords } from './internal-records.ts';
 import { BROKER_EPOCH, metadataRecords, newTopics, type NewPartition, type NewTopic } from './new-cluster.ts';
 import type { RestorePlan } from './plan.ts';
@@ -58,6 +58,10 @@ export async function executeRestore(plan: RestorePlan, target: RestoreTarget): 
     plan,
     brokers.map(({ nodeId }) => nodeId),
     random,
+  ).map((topic) =>
+    claimed === undefined && topic.name === REMOTE_METADATA_TOPIC
+      ? { ...topic, configs: { ...topic.configs, [READ_ONLY_CONFIG]: 'true' } }
+      : topic,
   );
   // All replicas get the same bytes.
   const content = { plan, topics, clusterId, now: clock.now() };

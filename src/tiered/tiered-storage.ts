@@ -2,11 +2,12 @@ import { every } from '../base/index.ts';
 import type { Cluster, MetadataDelta, MetadataImage } from '../metadata/index.ts';
 import type { Peers } from '../network/index.ts';
 import type { StoreFailure } from '../object-store/index.ts';
+import { keyOf as objectKeyOf } from '../remote-segments/index.ts';
 import { REMOTE_METADATA_TOPIC, type PartitionLeader, type RemoteTier, type Replicas } from '../replication/index.ts';
 import type { PartitionLog } from '../storage/index.ts';
 import { ErrorCode, errorName } from '../wire/index.ts';
 import type { TieredContext } from './context.ts';
-import { Coverages } from './coverage.ts';
+import { Coverages, readableSegments } from './coverage.ts';
 import { isLocalFailure, unlessUnavailable } from './failures.ts';
 import { MetadataLog } from './metadata/metadata-log.ts';
 import type { MetadataTopic } from './metadata/metadata-topic.ts';
@@ -16,7 +17,7 @@ import { firstStoredOffset, isObsolete, startAfterRetention } from './remote-ret
 import { SegmentCopier } from './segment-copier.ts';
 import { SegmentRemover } from './segment-remover.ts';
 import { noCounts, StoreStatus, type TopicCounts } from './store-status.ts';
-import { Slots } from './waiting.ts';
+import { pause, Slots } from './waiting.ts';
 
 export interface TieredStorageOptions extends Omit<TieredContext, 'metadata' | 'coverages' | 'status'> {
   readonly cluster: Pick<Cluster, 'image' | 'subscribe' | 'request' | 'brokerEpoch'>;
@@ -41,6 +42,9 @@ export interface TieredFigures {
 }
 
 const CREATE_TIMEOUT_MS = 30_000;
+const LOAD_TIMEOUT_MS = 30_000;
+const LOAD_POLL_MS = 20;
+const MAX_RECORDED_KEYS = 10;
 /** No partition has this epoch, so the controller refuses an AlterPartition request with it. */
 const NO_PARTITION_EPOCH = -1;
 
@@ -119,6 +123,21 @@ export class TieredStorage {
 
   /** Takes the outcome of the snapshot for a restore, so that an outage of the store gets one log line. */
   readonly onSnapshot = (failure: StoreFailure | undefined): void => this.#context.status.ofSnapshot(failure);
+
+  /** The keys of the newest segments of a few partitions. Undefined if `__remote_log_metadata` cannot be read. */
+  async recordedKeys(): Promise<string[] | undefined> {
+    const { metadata, networkClock } = this.#context;
+    const deadline = networkClock.elapsed() + LOAD_TIMEOUT_MS;
+    while (!metadata.isComplete) {
+      if (this.#isClosed || networkClock.elapsed() >= deadline) return undefined;
+      await pause(networkClock, LOAD_POLL_MS);
+    }
+    return metadata.catalog
+      .partitions()
+      .flatMap((partition) => readableSegments(partition).slice(-1))
+      .slice(0, MAX_RECORDED_KEYS)
+      .map((segment) => objectKeyOf(segment, 'log'));
+  }
 
   get figures(): TieredFigures {
     const { coverages, status, metadata } = this.#context;

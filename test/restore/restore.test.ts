@@ -311,6 +311,30 @@ describe('two clusters and one storage', () => {
     expect(readFileSync(join(store, '_cluster/claim.json'), 'utf8')).toContain(owner.clusterId);
   });
 
+  test('a copy with --read-only does not change a storage that has no claim', async () => {
+    const [store, logger] = [lostStore(), new RecordingLogger()];
+    rmSync(join(store, '_cluster'), { recursive: true });
+    const before = filesIn(store);
+    const copy = await start(store, { dataDir: (await restored(store, '--read-only')).dataDir, logger });
+    await (await new Clients(copy).admin()).deleteTopics({ topics: ['orders'] });
+    await copy.clock.advance('1 min');
+    expect(filesIn(store)).toEqual(before);
+    await until(() => warnings(logger).includes('restored with --read-only'));
+  });
+
+  test('a cluster writes nothing to a location that lacks its segments, until their offsets are deleted', async () => {
+    const [wrong, logger] = [newFolder(), new RecordingLogger()];
+    const broker = await start(wrong, { dataDir: (await restored(lostStore())).dataDir, logger });
+    await append(broker, 'orders', [5, 6, 7]);
+    await broker.clock.advance('1 min');
+    expect(filesIn(wrong)).toEqual([]);
+    await until(() => warnings(logger).includes('lacks the segments that this cluster has uploaded'));
+    const admin = await new Clients(broker).admin();
+    await admin.deleteTopicRecords({ topic: 'orders', partitions: [{ partition: 0, offset: '5' }] });
+    await until(() => objectsOf(wrong, 'orders').length === 2);
+    expect(await valuesOf(broker, 'orders')).toEqual(valuesAt(5, 6, 7));
+  });
+
   test('a data folder with files is refused before the storage changes', async () => {
     const [store, dataDir] = [lostStore(), lostStore()];
     const refused = await restore(store, dataDir, '--execute');

@@ -6,9 +6,14 @@ import { claimedStore, type ClaimedStore } from './claimed-store.ts';
 
 const BYTES = Buffer.from('bytes');
 
-function ofCluster(store: MemoryStore, id: string): ClaimedStore {
+function ofCluster(store: MemoryStore, id: string, recorded: readonly string[] = []): ClaimedStore {
   const topics = Topics.EMPTY.with([{ name: '__remote_log_metadata', id, partitions: [] }], []);
-  return claimedStore(store, new SimulatedClock(), () => ({ ...emptyImage('same'), topics }));
+  return claimedStore(
+    store,
+    new SimulatedClock(),
+    () => ({ ...emptyImage('same'), topics }),
+    () => Promise.resolve(recorded),
+  );
 }
 
 describe('a claimed store', () => {
@@ -25,6 +30,14 @@ describe('a claimed store', () => {
     store.fault = ({ name }) => (name === 'get' ? { fail: 'denied' } : undefined);
     expect(await ofCluster(store, 'a').upload('a', sourceOf(BYTES))).toMatchObject({ ok: false, kind: 'denied' });
     expect(store.objects.size).toBe(0);
+  });
+
+  test('without a claim is taken by a cluster with segments only if it has one of them', async () => {
+    const store = new MemoryStore(new SimulatedClock());
+    const claimed = ofCluster(store, 'a', ['first', 'second']);
+    expect(await claimed.checkClaim()).toMatchObject({ ok: false, kind: 'conflict' });
+    await store.put('second', BYTES);
+    expect(await claimed.checkClaim()).toMatchObject({ ok: true });
   });
 
   test('uploads a segment after the snapshot', async () => {

@@ -1,8 +1,8 @@
 import type { Clock } from '../../base/index.ts';
-import type { MetadataImage } from '../../metadata/index.ts';
+import { ConfigResourceType, type MetadataImage } from '../../metadata/index.ts';
 import { DONE, failure, type ObjectStore, type Outcome, type StoreFailure } from '../../object-store/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../../replication/index.ts';
-import { CLAIM_KEY, isSameClaim, jsonBytes, readClaim, type Claim } from '../cluster-objects.ts';
+import { CLAIM_KEY, isSameClaim, jsonBytes, readClaim, READ_ONLY_CONFIG, type Claim } from '../cluster-objects.ts';
 
 /** For this long after a check, writes need no other, ms. */
 const VALID_MS = 1_000;
@@ -14,15 +14,25 @@ export interface ClaimedStore extends ObjectStore {
   beforeUpload: (() => Promise<void>) | undefined;
 }
 
+/** Resolves to the keys of some objects that the cluster has stored; undefined if it cannot tell. */
+type RecordedKeys = () => Promise<readonly string[] | undefined>;
+
 /** Lets only one cluster change a store: writes and deletions fail while another cluster has the claim. Reads always work. */
-export function claimedStore(store: ObjectStore, clock: Clock, image: () => MetadataImage): ClaimedStore {
+export function claimedStore(
+  store: ObjectStore,
+  clock: Clock,
+  image: () => MetadataImage,
+  recordedKeys: RecordedKeys,
+): ClaimedStore {
   let checkedAt = -Infinity;
   let checking: Promise<Outcome> | undefined;
   const check = async (): Promise<Outcome> => {
-    const [startedAt, { clusterId, topics }] = [clock.elapsed(), image()];
+    const [startedAt, { clusterId, topics, configs }] = [clock.elapsed(), image()];
     const metadataTopicId = topics.byName(REMOTE_METADATA_TOPIC)?.id;
     if (metadataTopicId === undefined) return failure('unreachable', `${store.name} is not claimed yet`);
-    const outcome = await claimFor(store, { clusterId, metadataTopicId });
+    if (configs.of(ConfigResourceType.topic, REMOTE_METADATA_TOPIC).get(READ_ONLY_CONFIG) === 'true')
+      return failure('denied', `this cluster was restored with --read-only, so it does not change ${store.name}`);
+    const outcome = await claimFor(store, { clusterId, metadataTopicId }, recordedKeys);
     if (outcome.ok) checkedAt = startedAt;
     return outcome;
   };
@@ -54,9 +64,11 @@ export function claimedStore(store: ObjectStore, clock: Clock, image: () => Meta
   return guarded;
 }
 
-async function claimFor(store: ObjectStore, own: Claim): Promise<Outcome> {
+async function claimFor(store: ObjectStore, own: Claim, recordedKeys: RecordedKeys): Promise<Outcome> {
   let found = await readClaim(store);
   if (!found.ok && found.kind === 'absent') {
+    const place = await checkLocation(store, await recordedKeys());
+    if (!place.ok) return place;
     const written = await store.put(CLAIM_KEY, jsonBytes(own), 'absent');
     if (!written.ok && written.kind !== 'conflict') return written;
     // Some S3 servers ignore the condition. The last writer then has the claim, and the other sees it at its next check.
@@ -64,6 +76,22 @@ async function claimFor(store: ObjectStore, own: Claim): Promise<Outcome> {
   }
   if (!found.ok) return found;
   return isSameClaim(found.value, own) ? DONE : ofOtherCluster(store, found.value, own);
+}
+
+/** Uploads to a wrong location would let the brokers delete local segments that the right one lacks. */
+async function checkLocation(store: ObjectStore, keys: readonly string[] | undefined): Promise<Outcome> {
+  if (keys === undefined)
+    return failure('unreachable', `${store.name} is not claimed before all of ${REMOTE_METADATA_TOPIC} can be read`);
+  if (keys.length === 0) return DONE;
+  for (const key of keys) {
+    const found = await store.head(key);
+    if (found.ok) return DONE;
+    if (found.kind !== 'absent') return found;
+  }
+  return failure(
+    'conflict',
+    `${store.name} lacks the segments that this cluster has uploaded, such as ${keys[0]}, so nothing is written there: correct the location or mount it. If they are lost, delete their offsets with \`ottla topics empty --before\``,
+  );
 }
 
 function ofOtherCluster({ name }: ObjectStore, other: Claim, own: Claim): StoreFailure {
