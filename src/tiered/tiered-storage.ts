@@ -15,6 +15,7 @@ import { keyOf, type CatalogEntry, type CatalogPartition, type PartitionId } fro
 import { RemoteReads } from './remote-reads.ts';
 import { firstStoredOffset, isObsolete, startAfterRetention } from './remote-retention.ts';
 import { SegmentCopier } from './segment-copier.ts';
+import { SegmentFinder } from './segment-finder.ts';
 import { SegmentRemover } from './segment-remover.ts';
 import { noCounts, StoreStatus, type TopicCounts } from './store-status.ts';
 import { pause, Slots } from './waiting.ts';
@@ -55,6 +56,7 @@ export class TieredStorage {
   readonly #context: TieredContext;
   readonly #copier: SegmentCopier;
   readonly #remover: SegmentRemover;
+  readonly #finder: SegmentFinder;
   readonly #expirySlots: Slots;
   /** Tasks in progress, by kind and partition. */
   readonly #tasks = new Map<string, Promise<void>>();
@@ -83,6 +85,7 @@ export class TieredStorage {
     this.reads = new RemoteReads(context);
     this.#copier = new SegmentCopier(context);
     this.#remover = new SegmentRemover(context);
+    this.#finder = new SegmentFinder(context);
     this.#expirySlots = new Slots(() => options.config().get('remote.log.manager.expiration.thread.pool.size'));
   }
 
@@ -254,11 +257,13 @@ export class TieredStorage {
     const entries = (): CatalogEntry[] => [...(metadata.catalog.of(leader.log)?.entries.values() ?? [])];
     const wantedStart = ({ log } = leader): number => {
       if (log.config.tiering === undefined) return log.logStartOffset;
-      const stored = metadata.isComplete ? firstStoredOffset(log, entries()) : 0;
+      const stored = metadata.isComplete && this.#finder.isSettled(log) ? firstStoredOffset(log, entries()) : 0;
       return Math.max(stored, startAfterRetention(log, coverages.of(log), clock.now()));
     };
     const obsolete = (known: readonly CatalogEntry[], { log } = leader): CatalogEntry[] =>
       this.#removable(known).filter((entry) => isObsolete(log, coverages.of(log), entry, clock.now()));
+    if (mayAct() && metadata.isComplete && !this.#finder.isSettled(leader.log))
+      await this.#finder.search(leader.log, mayAct);
     const known = entries();
     if (!mayAct() || (wantedStart() <= leader.logStartOffset && obsolete(known).length === 0)) return;
     // A broker that has lost the partition without knowing it would decide with outdated configs and epochs.

@@ -290,6 +290,41 @@ describe('remote segments are deleted', () => {
   });
 });
 
+describe('segments that __remote_log_metadata has lost', () => {
+  const METADATA = '__remote_log_metadata';
+  const untilRecordedAgain = (stage: TieredStage): Promise<void> =>
+    until(async () => {
+      await stage.broker.cleanLogs();
+      expect(await stage.offset(EARLIEST)).toBe(0);
+      return (await stage.offset(LAST_TIERED)) === 2;
+    });
+
+  test('by its deletion are recorded again', async () => {
+    const stage = await tiered();
+    await deleteTopic(stage.wire, METADATA);
+    await until(() => stage.broker.cleanLogs().then(() => stage.complaints.join().includes('has lost them')));
+    await untilRecordedAgain(stage);
+    expect(await stage.values()).toEqual(VALUES);
+  });
+
+  test('by DeleteRecords keep their offsets while the store is away, and are then recorded again', async () => {
+    const stage = await tiered();
+    const partitions = [0, 1].map((partitionIndex) => ({ partitionIndex, offset: -1 }));
+    await stage.wire.request(DeleteRecords, 2, { topics: [{ name: METADATA, partitions }], timeoutMs: 60_000 });
+    await stage.stop();
+    stage.store.fault = () => ({ fail: 'unreachable' });
+    await stage.up();
+    await until(async () => {
+      await stage.broker.cleanLogs();
+      expect(await stage.offset(EARLIEST)).toBe(0);
+      return stage.complaints.join().includes('cannot be searched');
+    });
+    stage.store.fault = undefined;
+    await untilRecordedAgain(stage);
+    expect(await stage.values()).toEqual(VALUES);
+  });
+});
+
 describe('a failing store', () => {
   test.each(['unreachable', 'denied', 'full', 'slow'] as const)(
     'that is %s gets one line, keeps all records local, and is used again',

@@ -95,9 +95,11 @@ async function checkLocation(store: ObjectStore, keys: readonly string[] | undef
 }
 
 function ofOtherCluster({ name }: ObjectStore, other: Claim, own: Claim): StoreFailure {
-  const which = other.clusterId === own.clusterId ? 'with the same id' : `(${other.clusterId})`;
+  const isSameId = other.clusterId === own.clusterId;
+  const which = isSameId ? 'with the same id' : `(${other.clusterId})`;
+  const ifOwn = isSameId ? `. If there is no other, and ${REMOTE_METADATA_TOPIC} was deleted, delete ${CLAIM_KEY}` : '';
   return failure(
     'conflict',
-    `${name} belongs to another cluster ${which}, so this one does not change it: use another prefix, or continue that cluster with \`ottla restore\``,
+    `${name} belongs to another cluster ${which}, so this one does not change it: use another prefix, or continue that cluster with \`ottla restore\`${ifOwn}`,
   );
 }
