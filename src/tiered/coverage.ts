@@ -94,6 +94,11 @@ function commonEnd({ leaderEpochs, endOffset }: RemoteSegment, epochs: readonly 
   return endOffset + 1;
 }
 
+/** Whether the segment ends with records that the log does not have, after an unclean election or the loss of all replicas. */
+export const hasDiverged = (segment: RemoteSegment, { tiers, logStartOffset, logEndOffset }: PartitionLog): boolean =>
+  segment.endOffset >= logEndOffset ||
+  commonEnd(segment, tiers.epochs, Math.max(segment.startOffset, logStartOffset)) <= segment.endOffset;
+
 /** Computes the coverage of a log again only if its segments, its epochs or its start have changed. */
 export class Coverages {
   readonly #catalog: SegmentCatalog;

@@ -7,7 +7,7 @@ import { REMOTE_METADATA_TOPIC, type PartitionLeader, type RemoteTier, type Repl
 import type { PartitionLog } from '../storage/index.ts';
 import { ErrorCode, errorName } from '../wire/index.ts';
 import type { TieredContext } from './context.ts';
-import { Coverages, readableSegments } from './coverage.ts';
+import { Coverages, hasDiverged, readableSegments } from './coverage.ts';
 import { isLocalFailure, unlessUnavailable } from './failures.ts';
 import { MetadataLog } from './metadata/metadata-log.ts';
 import type { MetadataTopic } from './metadata/metadata-topic.ts';
@@ -241,8 +241,19 @@ export class TieredStorage {
     const { metadata } = this.#context;
     if (this.#informed.has(leader) && metadata.isLoaded(leader.log)) return true;
     if (!(await metadata.catchUp(leader.log))) return false;
+    if (!this.#informed.has(leader) && this.#isLeading(leader)) this.#reportDiverged(leader.log);
     this.#informed.add(leader);
     return true;
+  }
+
+  #reportDiverged(log: PartitionLog): void {
+    const { metadata, logger } = this.#context;
+    const diverged = readableSegments(metadata.catalog.of(log)).filter((segment) => hasDiverged(segment, log));
+    if (diverged.length === 0) return;
+    logger.warn(
+      'remote storage has records that this log lost with a disk or in an unclean election; they are not served, and new records take their offsets',
+      { topic: log.topic, partition: log.partition, segments: diverged.length },
+    );
   }
 
   #expireTask(leader: PartitionLeader): Promise<void> {

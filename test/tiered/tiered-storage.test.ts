@@ -197,6 +197,16 @@ describe('a tiered partition', () => {
     expect(await stage.offset(EARLIEST_LOCAL)).toBe(4);
   });
 
+  test('that has lost its only replica is reported', async () => {
+    const stage = await tiered();
+    const { directory } = [...stage.broker.replicas.logs()].find(({ topic }) => topic === TOPIC) ?? { directory: '' };
+    await stage.stop();
+    await stage.fs.removeLater(directory);
+    await stage.up();
+    await until(() => stage.broker.cleanLogs().then(() => stage.complaints.join().includes('they are not served')));
+    expect(stage.copiedOffsets).toEqual([0, 1, 2]);
+  });
+
   test('keeps a broker without remote storage from starting', async () => {
     const stage = await tiered();
     await stage.stop();
