@@ -115,8 +115,15 @@ describe('the configs of plug-ins', () => {
     [enabled, 'needs a location'],
     [{ ...enabled, [MANAGER]: 'com.example.Tape' }, 'cannot run com.example.Tape'],
     [{ ...aiven, 'remote.log.storage.system.enable': 'false' }, 'has no effect without'],
+    [{ 'rsm.config.storage.s3.bucket.name': 'events' }, 'rsm.config.storage.s3.bucket.name has no effect without'],
   ])('%j is a warning, and no remote storage', (configs, note) => {
     expect(read(configs)).toEqual({ settings: undefined, problems: [], notes: [expect.stringContaining(note)] });
+  });
+
+  test('options of the metadata manager without an effect are named', () => {
+    const topic = 'rlmm.config.remote.log.metadata.topic';
+    const { notes } = read({ ...aiven, [`${topic}.min.isr`]: '1', [`${topic}.replicas`]: '3' });
+    expect(notes).toEqual([`these configs have no effect: ${topic}.replicas`]);
   });
 
   test('the variables of an image set them', () => {

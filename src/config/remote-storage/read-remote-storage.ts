@@ -24,10 +24,16 @@ const SUBJECT = `--remote-storage (${REMOTE_STORAGE})`;
 const managerPrefix = (given: Properties): string =>
   given.get('remote.log.storage.manager.impl.prefix')?.trim() || 'rsm.config.';
 
+const metadataPrefix = (given: Properties): string =>
+  given.get('remote.log.metadata.manager.impl.prefix')?.trim() || 'rlmm.config.';
+
+/** The options after `metadataPrefix` that have an effect. */
+const OF_METADATA_TOPIC =
+  /^remote\.log\.metadata\.topic\.(num\.partitions|replication\.factor|retention\.ms|min\.isr)$/;
+
 /** Whether the name belongs to tiered storage although the table of broker configs does not have it. */
 export function isRemoteStorageConfig(name: string, given: Properties): boolean {
-  const ofMetadata = given.get('remote.log.metadata.manager.impl.prefix')?.trim() || 'rlmm.config.';
-  return name === REMOTE_STORAGE || name.startsWith(managerPrefix(given)) || name.startsWith(ofMetadata);
+  return name === REMOTE_STORAGE || name.startsWith(managerPrefix(given)) || name.startsWith(metadataPrefix(given));
 }
 
 /** The configs that `REMOTE_STORAGE` implies. */
@@ -57,7 +63,9 @@ export function readRemoteStorage(given: Properties): {
     for (const name of OF_LOCATION.filter((each) => configs.text(each) !== undefined))
       configs.refuse(name, `and ${SUBJECT} both set the location: use only one of them`);
   } else if (enable !== 'true') {
-    return manager === undefined ? none : { ...none, notes: [`${MANAGER} has no effect without ${ENABLE}=true`] };
+    const unused =
+      manager === undefined ? [...given.keys()].find((name) => name.startsWith(managerPrefix(given))) : MANAGER;
+    return unused === undefined ? none : { ...none, notes: [`${unused} has no effect without ${ENABLE}=true`] };
   } else if (manager === AIVEN_MANAGER) location = locationOfPlugin(configs);
   else if (manager === LOCAL_MANAGER)
     location = { kind: 'folder', path: resolve(configs.text('dir') ?? besideData(given)), prefix: '' };
@@ -69,7 +77,18 @@ export function readRemoteStorage(given: Properties): {
   const settings = { location, ...segmentOptions(configs) };
   const place = { s3: 'S3', folder: 'a folder', memory: 'memory' }[location.kind];
   configs.refuseUnread(`is not supported for remote storage in ${place}: remove it (docs/remote-storage.md)`);
-  return configs.problems.length > 0 ? { ...none, problems: configs.problems } : { ...none, settings };
+  return configs.problems.length > 0
+    ? { ...none, problems: configs.problems }
+    : { ...none, settings, notes: metadataNotes(given) };
+}
+
+/** The brokers reach `__remote_log_metadata` as they reach each other, so options for its clients are harmless. */
+function metadataNotes(given: Properties): string[] {
+  const prefix = metadataPrefix(given);
+  const unused = [...given.keys()].filter(
+    (name) => name.startsWith(prefix) && !OF_METADATA_TOPIC.test(name.slice(prefix.length)),
+  );
+  return unused.length === 0 ? [] : [`these configs have no effect: ${unused.join(', ')}`];
 }
 
 /** Without `dir`, LocalTieredStorage uses a temporary folder. This one outlasts a restart. */
