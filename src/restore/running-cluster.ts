@@ -5,6 +5,8 @@ import { RestoreError, valueOf } from './restore-error.ts';
 
 /** A heartbeat may be this much later than announced, ms: the snapshot before it takes time. */
 const LATE_MS = 3_000;
+/** The clocks of two machines differ by less than this, also with a wrong time zone, ms. */
+const MAX_SKEW_MS = 24 * 3600_000;
 const POLL_MS = 250;
 
 /**
@@ -18,9 +20,9 @@ export async function refuseRunningCluster(
 ): Promise<void> {
   const first = valueOf(await readHeartbeat(store));
   if (first === undefined || first.nextInMs === 0) return;
-  const longestMs = first.nextInMs * 1.5 + LATE_MS;
-  const waitMs = Math.min(longestMs, first.at + longestMs - clock.now());
-  if (waitMs > 0) onWait(waitMs);
+  if (clock.now() - first.at > MAX_SKEW_MS) return;
+  const waitMs = first.nextInMs * 1.5 + LATE_MS;
+  onWait(waitMs);
   for (const deadline = clock.elapsed() + waitMs; clock.elapsed() < deadline;) {
     await holdProcess(new Promise<void>((done) => clock.after(POLL_MS, done)));
     const next = valueOf(await readHeartbeat(store));

@@ -76,7 +76,7 @@ async function restore(remote: RemoteSegments, options: RestoreOptions, target: 
   if (execute === true) refuseUsedFolder(target.folder);
   if (execute === true && readOnly !== true)
     await refuseRunningCluster(store, clock, (ms) =>
-      print([`The cluster ran a moment ago. Checking for up to ${Math.ceil(ms / 1000)} s that it has stopped.`]),
+      print([`The cluster ran recently. Checking for up to ${Math.ceil(ms / 1000)} s that it has stopped.`]),
     );
   const plan = planRestore(await readStoreContents(remote));
   print([...preview(plan, brokers ?? 1), '']);
