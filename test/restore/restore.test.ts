@@ -329,8 +329,7 @@ describe('two clusters and one storage', () => {
     await broker.clock.advance('1 min');
     expect(filesIn(wrong)).toEqual([]);
     await until(() => warnings(logger).includes('lacks the segments that this cluster has uploaded'));
-    const admin = await new Clients(broker).admin();
-    await admin.deleteTopicRecords({ topic: 'orders', partitions: [{ partition: 0, offset: '5' }] });
+    await commandsFor(broker.bootstrapServers).json('topics empty orders --partition 0 --before 5');
     await until(() => objectsOf(wrong, 'orders').length === 2);
     expect(await valuesOf(broker, 'orders')).toEqual(valuesAt(5, 6, 7));
   });

@@ -199,9 +199,10 @@ describe('a tiered partition', () => {
 
   test('that has lost its only replica is reported', async () => {
     const stage = await tiered();
-    const { directory } = [...stage.broker.replicas.logs()].find(({ topic }) => topic === TOPIC) ?? { directory: '' };
+    const replica = stage.broker.replicas.replica(TOPIC, 0);
+    if (typeof replica === 'number') throw new Error('the broker has no replica');
     await stage.stop();
-    await stage.fs.removeLater(directory);
+    await stage.fs.removeLater(replica.log.directory);
     await stage.up();
     await until(() => stage.broker.cleanLogs().then(() => stage.complaints.join().includes('they are not served')));
     expect(stage.copiedOffsets).toEqual([0, 1, 2]);
