@@ -2,11 +2,12 @@ import { every } from '../base/index.ts';
 import type { Cluster, MetadataDelta, MetadataImage } from '../metadata/index.ts';
 import type { Peers } from '../network/index.ts';
 import type { StoreFailure } from '../object-store/index.ts';
+import { keyOf as objectKeyOf } from '../remote-segments/index.ts';
 import { REMOTE_METADATA_TOPIC, type PartitionLeader, type RemoteTier, type Replicas } from '../replication/index.ts';
 import type { PartitionLog } from '../storage/index.ts';
 import { ErrorCode, errorName } from '../wire/index.ts';
 import type { TieredContext } from './context.ts';
-import { Coverages } from './coverage.ts';
+import { Coverages, hasDiverged, readableSegments } from './coverage.ts';
 import { isLocalFailure, unlessUnavailable } from './failures.ts';
 import { MetadataLog } from './metadata/metadata-log.ts';
 import type { MetadataTopic } from './metadata/metadata-topic.ts';
@@ -14,9 +15,10 @@ import { keyOf, type CatalogEntry, type CatalogPartition, type PartitionId } fro
 import { RemoteReads } from './remote-reads.ts';
 import { firstStoredOffset, isObsolete, startAfterRetention } from './remote-retention.ts';
 import { SegmentCopier } from './segment-copier.ts';
+import { SegmentFinder } from './segment-finder.ts';
 import { SegmentRemover } from './segment-remover.ts';
 import { noCounts, StoreStatus, type TopicCounts } from './store-status.ts';
-import { Slots } from './waiting.ts';
+import { pause, Slots } from './waiting.ts';
 
 export interface TieredStorageOptions extends Omit<TieredContext, 'metadata' | 'coverages' | 'status'> {
   readonly cluster: Pick<Cluster, 'image' | 'subscribe' | 'request' | 'brokerEpoch'>;
@@ -41,6 +43,9 @@ export interface TieredFigures {
 }
 
 const CREATE_TIMEOUT_MS = 30_000;
+const LOAD_TIMEOUT_MS = 30_000;
+const LOAD_POLL_MS = 20;
+const MAX_RECORDED_KEYS = 10;
 /** No partition has this epoch, so the controller refuses an AlterPartition request with it. */
 const NO_PARTITION_EPOCH = -1;
 
@@ -51,6 +56,7 @@ export class TieredStorage {
   readonly #context: TieredContext;
   readonly #copier: SegmentCopier;
   readonly #remover: SegmentRemover;
+  readonly #finder: SegmentFinder;
   readonly #expirySlots: Slots;
   /** Tasks in progress, by kind and partition. */
   readonly #tasks = new Map<string, Promise<void>>();
@@ -79,6 +85,7 @@ export class TieredStorage {
     this.reads = new RemoteReads(context);
     this.#copier = new SegmentCopier(context);
     this.#remover = new SegmentRemover(context);
+    this.#finder = new SegmentFinder(context);
     this.#expirySlots = new Slots(() => options.config().get('remote.log.manager.expiration.thread.pool.size'));
   }
 
@@ -119,6 +126,21 @@ export class TieredStorage {
 
   /** Takes the outcome of the snapshot for a restore, so that an outage of the store gets one log line. */
   readonly onSnapshot = (failure: StoreFailure | undefined): void => this.#context.status.ofSnapshot(failure);
+
+  /** The keys of the newest segments of a few partitions. Undefined if `__remote_log_metadata` cannot be read. */
+  async recordedKeys(): Promise<string[] | undefined> {
+    const { metadata, networkClock } = this.#context;
+    const deadline = networkClock.elapsed() + LOAD_TIMEOUT_MS;
+    while (!metadata.isComplete) {
+      if (this.#isClosed || networkClock.elapsed() >= deadline) return undefined;
+      await pause(networkClock, LOAD_POLL_MS);
+    }
+    return metadata.catalog
+      .partitions()
+      .flatMap((partition) => readableSegments(partition).slice(-1))
+      .slice(0, MAX_RECORDED_KEYS)
+      .map((segment) => objectKeyOf(segment, 'log'));
+  }
 
   get figures(): TieredFigures {
     const { coverages, status, metadata } = this.#context;
@@ -219,8 +241,19 @@ export class TieredStorage {
     const { metadata } = this.#context;
     if (this.#informed.has(leader) && metadata.isLoaded(leader.log)) return true;
     if (!(await metadata.catchUp(leader.log))) return false;
+    if (!this.#informed.has(leader) && this.#isLeading(leader)) this.#reportDiverged(leader.log);
     this.#informed.add(leader);
     return true;
+  }
+
+  #reportDiverged(log: PartitionLog): void {
+    const { metadata, logger } = this.#context;
+    const diverged = readableSegments(metadata.catalog.of(log)).filter((segment) => hasDiverged(segment, log));
+    if (diverged.length === 0) return;
+    logger.warn(
+      'remote storage has records that this log lost with a disk or in an unclean election; they are not served, and new records take their offsets',
+      { topic: log.topic, partition: log.partition, segments: diverged.length },
+    );
   }
 
   #expireTask(leader: PartitionLeader): Promise<void> {
@@ -235,11 +268,13 @@ export class TieredStorage {
     const entries = (): CatalogEntry[] => [...(metadata.catalog.of(leader.log)?.entries.values() ?? [])];
     const wantedStart = ({ log } = leader): number => {
       if (log.config.tiering === undefined) return log.logStartOffset;
-      const stored = metadata.isComplete ? firstStoredOffset(log, entries()) : 0;
+      const stored = metadata.isComplete && this.#finder.isSettled(log) ? firstStoredOffset(log, entries()) : 0;
       return Math.max(stored, startAfterRetention(log, coverages.of(log), clock.now()));
     };
     const obsolete = (known: readonly CatalogEntry[], { log } = leader): CatalogEntry[] =>
       this.#removable(known).filter((entry) => isObsolete(log, coverages.of(log), entry, clock.now()));
+    if (mayAct() && metadata.isComplete && !this.#finder.isSettled(leader.log))
+      await this.#finder.search(leader.log, mayAct);
     const known = entries();
     if (!mayAct() || (wantedStart() <= leader.logStartOffset && obsolete(known).length === 0)) return;
     // A broker that has lost the partition without knowing it would decide with outdated configs and epochs.

@@ -197,6 +197,17 @@ describe('a tiered partition', () => {
     expect(await stage.offset(EARLIEST_LOCAL)).toBe(4);
   });
 
+  test('that has lost its only replica is reported', async () => {
+    const stage = await tiered();
+    const replica = stage.broker.replicas.replica(TOPIC, 0);
+    if (typeof replica === 'number') throw new Error('the broker has no replica');
+    await stage.stop();
+    await stage.fs.removeLater(replica.log.directory);
+    await stage.up();
+    await until(() => stage.broker.cleanLogs().then(() => stage.complaints.join().includes('they are not served')));
+    expect(stage.copiedOffsets).toEqual([0, 1, 2]);
+  });
+
   test('keeps a broker without remote storage from starting', async () => {
     const stage = await tiered();
     await stage.stop();
@@ -287,6 +298,41 @@ describe('remote segments are deleted', () => {
     await stage.broker.cleanLogs();
     expect(stage.copiedOffsets).toEqual([0, 1, 2]);
     expect(await stage.values()).toEqual([...VALUES, 'e']);
+  });
+});
+
+describe('segments that __remote_log_metadata has lost', () => {
+  const METADATA = '__remote_log_metadata';
+  const untilRecordedAgain = (stage: TieredStage): Promise<void> =>
+    until(async () => {
+      await stage.broker.cleanLogs();
+      expect(await stage.offset(EARLIEST)).toBe(0);
+      return (await stage.offset(LAST_TIERED)) === 2;
+    });
+
+  test('by its deletion are recorded again', async () => {
+    const stage = await tiered();
+    await deleteTopic(stage.wire, METADATA);
+    await until(() => stage.broker.cleanLogs().then(() => stage.complaints.join().includes('has lost them')));
+    await untilRecordedAgain(stage);
+    expect(await stage.values()).toEqual(VALUES);
+  });
+
+  test('by DeleteRecords keep their offsets while the store is away, and are then recorded again', async () => {
+    const stage = await tiered();
+    const partitions = [0, 1].map((partitionIndex) => ({ partitionIndex, offset: -1 }));
+    await stage.wire.request(DeleteRecords, 2, { topics: [{ name: METADATA, partitions }], timeoutMs: 60_000 });
+    await stage.stop();
+    stage.store.fault = () => ({ fail: 'unreachable' });
+    await stage.up();
+    await until(async () => {
+      await stage.broker.cleanLogs();
+      expect(await stage.offset(EARLIEST)).toBe(0);
+      return stage.complaints.join().includes('cannot be searched');
+    });
+    stage.store.fault = undefined;
+    await untilRecordedAgain(stage);
+    expect(await stage.values()).toEqual(VALUES);
   });
 });
 
