@@ -5,7 +5,7 @@ import type * as Zlib from 'node:zlib';
 
 function onFirstUse(name: string): () => unknown {
   let loaded: unknown;
-  return () => (loaded ??= createRequire(import.meta.url)(name));
+  return () => (loaded ??= createRequire(import.meta.url)(name) as unknown);
 }
 
 export const nodeCrypto = onFirstUse('node:crypto') as () => typeof Crypto;

@@ -1,7 +1,5 @@
 import { boolean, int, list, short, string } from '../definition.ts';
 
-const PERSISTERS = 'org.apache.kafka.server.share.persister';
-
 /** Share groups (KIP-932) and the share coordinator, which stores their state. */
 export const shareGroupsConfigs = {
   'group.share.assignors': list({
@@ -23,11 +21,10 @@ export const shareGroupsConfigs = {
     doc: 'Maximum number of share sessions on this broker.',
   }),
   'group.share.persister.class.name': string({
-    default: `${PERSISTERS}.DefaultStatePersister`,
-    values: [`${PERSISTERS}.DefaultStatePersister`, `${PERSISTERS}.NoOpStatePersister`, ''],
+    default: 'org.apache.kafka.server.share.persister.DefaultStatePersister',
     internal: true,
     supported: true,
-    doc: 'With NoOpStatePersister or an empty value, the state of share partitions is not stored.',
+    doc: 'With NoOpStatePersister or an empty value, the state of share partitions is not stored. Other classes count as the default.',
   }),
   'group.share.initialize.retry.interval.ms': int({
     default: 30000,
