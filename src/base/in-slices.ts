@@ -34,7 +34,7 @@ export function mapInSlices<T, R>(clock: Clock, items: Iterable<T>, map: (item: 
   return inSlices(clock, steps())?.then(() => mapped) ?? mapped;
 }
 
-/** Number of asynchronous calls that `awaitInSlices` starts together. A request to a coordinator takes about 10 µs. */
+/** Number of asynchronous calls that `awaitInSlices` starts together. */
 const CALLS_PER_SLICE = 500;
 
 /**
