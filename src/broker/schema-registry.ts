@@ -93,7 +93,8 @@ function schemaRegistry(
     topicId: () => topic()?.id,
     partition: () => {
       const leader = replicas?.leader(SCHEMAS_TOPIC, 0);
-      return typeof leader === 'number' ? undefined : leader;
+      // A stale high watermark hides committed schemas. ListOffsets is repeated until it is current (KIP-207).
+      return typeof leader === 'number' || leader?.isHighWatermarkStale === true ? undefined : leader;
     },
     hasOtherWriters: () => cluster.image().brokers.size > 1 && listener.isOnlyWriter !== true,
     hasGroups: () => cluster.image().topics.byName(GROUPS_TOPIC) !== undefined,
