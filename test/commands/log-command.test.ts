@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals
 import { diskFileSystem, SeededRandom, silentLogger, systemClock } from '../../src/base/index.ts';
 import { defaultLogConfig, LogDirectory } from '../../src/storage/index.ts';
 import { buildBatch } from '../../src/wire/records/index.ts';
-import { commandFile } from '../kit/command.ts';
+import { COMMAND } from '../kit/command.ts';
 
 jest.setTimeout(120_000);
 
@@ -35,7 +35,7 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 function ottlaLog(...args: string[]): { status: number | null; stdout: string; stderr: string } {
-  return spawnSync(process.execPath, [commandFile(), 'log', ...args], { encoding: 'utf8' });
+  return spawnSync(process.execPath, [COMMAND, 'log', ...args], { encoding: 'utf8' });
 }
 
 describe('ottla log', () => {

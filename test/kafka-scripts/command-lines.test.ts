@@ -3,14 +3,14 @@ import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { broker } from '../kit/broker.ts';
-import { commandFile } from '../kit/command.ts';
+import { COMMAND } from '../kit/command.ts';
 import { fc } from '../kit/fast-check.ts';
 import { fileWith, newFolder, script, scriptsFor } from '../kit/kafka-script.ts';
 
 describe('the program', () => {
   function outputAs(name: string, ...args: string[]): string {
     const link = join(newFolder(), name);
-    symlinkSync(commandFile(), link);
+    symlinkSync(COMMAND, link);
     return execFileSync(process.execPath, [link, ...args], { encoding: 'utf8' });
   }
 
@@ -25,7 +25,7 @@ describe('the program', () => {
   }, 60_000);
 
   test('names a script that it does not have', () => {
-    const { status, stderr } = spawnSync(process.execPath, [commandFile(), 'kafka-dump-log'], { encoding: 'utf8' });
+    const { status, stderr } = spawnSync(process.execPath, [COMMAND, 'kafka-dump-log'], { encoding: 'utf8' });
     expect([status, stderr]).toEqual([1, expect.stringContaining('does not have the script kafka-dump-log')]);
   }, 60_000);
 });

@@ -9,16 +9,15 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 /** Cached builds of the command, each in a folder named after the newest change of the sources. */
 const builds = join(root, '.cache/command');
 
-let command: string | undefined;
+/** Path of the command, built from the current sources on import, so that the build counts for no test's time limit. */
+export const COMMAND = builtCommand();
 
-/** Path of the command, built from the current sources as `npm run build` does. */
-export function commandFile(): string {
-  if (command !== undefined) return command;
+function builtCommand(): string {
   const sources = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' }).map((path) => `src/${path}`);
   const changes = [...sources, 'scripts/bundles.mjs', 'package.json'].map((path) => statSync(join(root, path)).mtimeMs);
   const build = join(builds, String(Math.trunc(Math.max(...changes))));
   if (!existsSync(build)) makeBuild(build);
-  return (command = join(build, 'cli/main.js'));
+  return join(build, 'cli/main.js');
 }
 
 function makeBuild(build: string): void {
@@ -67,7 +66,7 @@ export interface RunOptions {
 /** Runs the command from the sources. */
 export function ottla(args: readonly string[], options: RunOptions = {}): Run {
   const { as: uid, env, through = [], stdin = 'ignore' } = options;
-  const [program = '', ...rest] = [...through, process.execPath, commandFile(), ...args];
+  const [program = '', ...rest] = [...through, process.execPath, COMMAND, ...args];
   const child = spawn(program, rest, {
     cwd: root,
     stdio: [stdin, 'pipe', 'pipe'],

@@ -30,7 +30,7 @@ test('a leader whose high watermark is behind does not deny a registered schema'
     const [first, second, third] = cluster.brokers as [ClusterBroker, ClusterBroker, ClusterBroker];
     const admin = await WireClient.connect(first.port);
     const assignments = [{ partitionIndex: 0, brokerIds: [1, 2, 3] }];
-    const topics = [{ name: '_schemas', numPartitions: -1, replicationFactor: -1, assignments }];
+    const topics = [{ name: '_schemas', numPartitions: -1, replicationFactor: -1, assignments, configs: [] }];
     await admin.request(CreateTopics, 7, { topics, timeoutMs: 30_000 });
     admin.close();
     await cluster.waitForReplicas('_schemas');
