@@ -42,7 +42,7 @@ describe('--remote-storage', () => {
     expect(problems.join()).not.toContain('hunter2');
   });
 
-  test.each(['remote.log.storage.system.enable', 'rsm.config.key.prefix'])('contradicts %s', (name) => {
+  test.each(['remote.log.storage.system.enable', 'rsm.config.key.prefix', MANAGER])('contradicts %s', (name) => {
     expect(problemsOf({ [REMOTE_STORAGE]: 's3://events', [name]: 'false' })).toEqual([expect.stringContaining(name)]);
   });
 

@@ -58,6 +58,9 @@ export function readRemoteStorage(given: Properties): {
   let location: StoreLocation | string | undefined;
   if (address !== '') {
     if (enable === 'false') return refusal(`and ${ENABLE}=false contradict each other: use only one of them`);
+    // Records that another plug-in has stored could not be read.
+    if (manager && manager !== AIVEN_MANAGER && manager !== LOCAL_MANAGER)
+      return refusal(`cannot be used with ${MANAGER}=${manager}, which Ottla cannot run: remove that config`);
     location = parseAddress(address, configs);
     if (typeof location === 'string') return refusal(location);
     for (const name of OF_LOCATION.filter((each) => configs.text(each) !== undefined))
