@@ -2,7 +2,7 @@
  * Measures the web console of the built command in Chromium, and compares the figures with its goals.
  *   node --import tsx bench/console.ts [--scale 0.01]
  */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,6 +10,7 @@ import { parseArgs } from 'node:util';
 import { BROKERS, clientAt, startOttla, type Served } from '../compat-tests/console/served.ts';
 import { launchBrowser, Visitor } from '../compat-tests/console/visitor.ts';
 import { allSucceeded, createTopics, Producer, type Client } from '../src/client/index.ts';
+import { residentMiB } from './load/measure.ts';
 
 const scale = Number(parseArgs({ options: { scale: { type: 'string', default: '1' } } }).values.scale);
 const [TOPICS, RECORDS, LARGE_RECORDS] = [10_000, 10_000_000, 100].map((full) => Math.ceil(full * scale)) as [
@@ -40,9 +41,6 @@ async function timed(work: () => Promise<unknown>): Promise<number> {
 
 const quantile = (values: readonly number[], share: number): number =>
   values.toSorted((one, other) => one - other)[Math.floor((values.length - 1) * share)] ?? NaN;
-
-const residentMiB = ({ pid }: Served): number =>
-  Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 
 /** Opens a link in a running browser with an empty cache. Resolves to the time until the table has a row, and the bytes of the page. */
 async function visit(ottla: Served, path: string, table: string): Promise<{ ms: number; bytes: number }> {
@@ -119,13 +117,13 @@ async function search(ottla: Served): Promise<void> {
   await visitor.open('topics/events');
   await visitor.seesRow('Records');
   await client.metadata(['events']);
-  const before = residentMiB(ottla);
+  const before = residentMiB(ottla.pid).now;
   const delays: number[] = [];
   let [isSearching, mostMiB] = [true, before];
   const watching = (async () => {
     for (; isSearching; await sleep(5)) {
       delays.push(await timed(() => client.metadata(['events'])));
-      mostMiB = Math.max(mostMiB, residentMiB(ottla));
+      mostMiB = Math.max(mostMiB, residentMiB(ottla.pid).now);
     }
   })();
   const searchMs = await timed(async () => {

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
@@ -6,6 +6,7 @@ import { SeededRandom } from '../src/base/index.ts';
 import { buildBatch } from '../src/wire/records/index.ts';
 import { Broker, type BrokerKind } from '../compat-tests/brokers.ts';
 import { connectAdmin, createTopics, untilPartitions } from '../compat-tests/topics.ts';
+import { cpuSeconds } from './load/measure.ts';
 import { append, MB, openDirectory, openLog, untilWritten, type Row, type Scale } from './storage-fixture.ts';
 
 const TOPIC = 'compacted';
@@ -112,19 +113,4 @@ async function fill(folder: string, bytes: number): Promise<{ dirtyEnd: number; 
   log.setHighWatermark(log.logEndOffset);
   directory.close();
   return { dirtyEnd, dirtyBytes };
-}
-
-/** CPU time of all processes in the process group of `pid`. */
-function cpuSeconds(pid: number): number {
-  let ticks = 0;
-  for (const name of readdirSync('/proc').filter((entry) => /^\d+$/.test(entry))) {
-    try {
-      const stat = readFileSync(`/proc/${name}/stat`, 'utf8');
-      const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-      if (Number(fields[2]) === pid) ticks += Number(fields[11]) + Number(fields[12]);
-    } catch {
-      // The process has ended.
-    }
-  }
-  return ticks / 100;
 }
