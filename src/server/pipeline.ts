@@ -148,11 +148,9 @@ export class Pipeline {
     if (quotas !== undefined && returnsRecords(header.apiKey))
       context = { ...context, maxReplyBytes: Math.min(context.maxReplyBytes, quotas.fetchBytes(context)) };
     const timing = this.#metrics?.begin(route, { version: header.apiVersion, bytes: frame.length, arrivedMs });
+    const requestBytes = frame.length;
     const answer = (prepared: unknown): Reply =>
-      this.#answer({
-        ...{ route, request, prepared, context, header, timing, change, quotas },
-        requestBytes: frame.length,
-      });
+      this.#answer({ route, request, prepared, context, header, timing, change, quotas, requestBytes });
     const preparation = route.preparation(request, context);
     if (!(preparation instanceof Promise)) return { ready: undefined, reply: answer(preparation), timing };
     const reply = preparation.then(answer, (error: unknown) => {
