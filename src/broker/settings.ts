@@ -21,6 +21,7 @@ import {
 } from '../config/index.ts';
 import type { HttpEndpoint } from '../http/index.ts';
 import { hasRemoteController } from './cluster.ts';
+import { persisterNotes } from './share-settings.ts';
 import { isMetricsConfig, readMetricsSettings, type MetricsSettings } from '../metrics/index.ts';
 import { isAuthorizerConfig, readAuthorizerSettings } from '../security/index.ts';
 import { isRegistryConfig, readRegistrySettings } from '../registry/index.ts';
@@ -100,6 +101,7 @@ export function readNodeSettings(texts: Properties, { wildcardHost }: { readonly
     ...variables.notes,
     ...ofJaasFile,
     ...remote.notes,
+    ...persisterNotes(config),
     ...[...given.keys()]
       .filter((name) => /^listener\.name\.[^.]*[A-Z]/.test(name))
       .map((name) => `${name} has no effect, as in Apache Kafka: write the name of the listener in lower case`),

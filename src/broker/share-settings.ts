@@ -1,20 +1,30 @@
 /** Translates the configs of share groups into the values that the modules `share` and `groups` take. */
-import { assert } from '../base/index.ts';
+import { assert, type Logger } from '../base/index.ts';
 import { groupConfig, topicConfig, type BrokerConfig, type GroupConfig, type Properties } from '../config/index.ts';
 import type { GroupsConfig } from '../groups/index.ts';
-import { ConfigResourceType, SHARE_VERSION, type MetadataImage } from '../metadata/index.ts';
+import { ConfigResourceType, missingFeature, SHARE_VERSION, type MetadataImage } from '../metadata/index.ts';
 import type { GroupSettings, OffsetReset, ShareSettings } from '../share/index.ts';
 import { COMPRESSION_TYPES } from '../wire/records/index.ts';
 
 /** The first `share.version` with dead-letter topics (KIP-1191). */
 const FIRST_WITH_DEAD_LETTERS = 2;
 const UNITS_MS: Readonly<Record<string, number>> = { D: 86_400_000, H: 3_600_000, M: 60_000, S: 1_000 };
+const PERSISTER = 'group.share.persister.class.name';
+const STORES_NOTHING = /^$|\.NoOpStatePersister$/;
 
-export function shareSettings(config: () => BrokerConfig, image: () => MetadataImage): ShareSettings {
+/** A warning if the persister is a Java class whose work Ottla does not know. */
+export function persisterNotes(broker: BrokerConfig): string[] {
+  const name = broker.get(PERSISTER);
+  return STORES_NOTHING.test(name) || name.endsWith('.DefaultStatePersister')
+    ? []
+    : [`Ottla cannot run ${name} (${PERSISTER}), so the state of share groups is stored in __share_group_state`];
+}
+
+export function shareSettings(config: () => BrokerConfig, image: () => MetadataImage, logger: Logger): ShareSettings {
   const broker = config();
-  const level = (): number => image().features.get(SHARE_VERSION) ?? 0;
   const compressionType = COMPRESSION_TYPES[broker.get('share.coordinator.state.topic.compression.codec')];
   assert(compressionType !== undefined, 'share.coordinator.state.topic.compression.codec is the number of a codec');
+  let hasWarned = false;
   return {
     coordinator: {
       compressionType,
@@ -23,13 +33,19 @@ export function shareSettings(config: () => BrokerConfig, image: () => MetadataI
       pruneIntervalMs: broker.get('share.coordinator.state.topic.prune.interval.ms'),
       coldSnapshotIntervalMs: broker.get('share.coordinator.cold.partition.snapshot.interval.ms'),
     },
-    storesState: !/^$|\.NoOpStatePersister$/.test(broker.get('group.share.persister.class.name')),
+    storesState: !STORES_NOTHING.test(broker.get(PERSISTER)),
     maxSessions: broker.get('group.share.max.share.sessions'),
     requestTimeoutMs: broker.get('request.timeout.ms'),
     maxBytes: () => config().get('fetch.max.bytes'),
-    isEnabled: () => level() > 0,
-    ofGroup: (groupId) =>
-      groupSettings(groupConfig(config(), image().configs.of(ConfigResourceType.group, groupId)), level()),
+    isEnabled: () => (image().features.get(SHARE_VERSION) ?? 0) > 0,
+    ofGroup(groupId) {
+      const settings = groupSettings(groupConfig(config(), image().configs.of(ConfigResourceType.group, groupId)));
+      const reason = settings.deadLetters && missingFeature(image().features, SHARE_VERSION, FIRST_WITH_DEAD_LETTERS);
+      if (reason === undefined) return settings;
+      if (!hasWarned) logger.warn(`share groups write no dead letters: ${reason}`, { groupId });
+      hasWarned = true;
+      return { ...settings, deadLetters: undefined };
+    },
     deadLetterRulesOf(name) {
       const topic = topicConfig(config(), image().configs.of(ConfigResourceType.topic, name));
       return {
@@ -42,7 +58,7 @@ export function shareSettings(config: () => BrokerConfig, image: () => MetadataI
   };
 }
 
-function groupSettings(group: GroupConfig, level: number): GroupSettings {
+function groupSettings(group: GroupConfig): GroupSettings {
   const topic = group.get('errors.deadletterqueue.topic.name');
   const copiesRecords = group.get('errors.deadletterqueue.copy.record.enable');
   return {
@@ -52,7 +68,7 @@ function groupSettings(group: GroupConfig, level: number): GroupSettings {
     offsetReset: offsetReset(group.get('share.auto.offset.reset')),
     isolation: group.get('share.isolation.level') === 'read_committed' ? 'read committed' : 'read uncommitted',
     allowsRenew: group.get('share.renew.acknowledge.enable'),
-    deadLetters: topic === '' || level < FIRST_WITH_DEAD_LETTERS ? undefined : { topic, copiesRecords },
+    deadLetters: topic === '' ? undefined : { topic, copiesRecords },
   };
 }
 

@@ -99,7 +99,7 @@ export class LazyShare implements ShareAccess {
       const topics = autoTopics({ cluster, forward: undefined, config, clock: networkClock, logger });
       const share = new Share({
         ...this.#options,
-        settings: shareSettings(config, image),
+        settings: shareSettings(config, image, logger),
         image,
         stateTopic: this.stateTopic,
         createTopic: (name, configs) => topics.create([name], undefined, configs),

@@ -36,7 +36,7 @@ export {
   type ListedGroup,
   type MemberDescription,
 } from './admin/groups.ts';
-export { alterShareOffsets, deleteShareOffsets, shareOffsets } from './admin/share-groups.ts';
+export { alterShareOffsets, deleteShareOffsets, shareOffsets, type ShareOffset } from './admin/share-groups.ts';
 export { groupLags, measureLag, type GroupLag, type PartitionLag } from './admin/lag.ts';
 export {
   deleteRecords,

@@ -111,7 +111,13 @@ describe('ottla start', () => {
   });
 
   test('warns once about unknown configs and configs that have no effect yet', async () => {
-    writeFileSync(join(folder, 'server.properties'), 'num.partition=3\nnum.io.threads=16\nnum.network.threads=3\n');
+    const configs = [
+      'num.partition=3',
+      'num.io.threads=16',
+      'num.network.threads=3',
+      'group.share.persister.class.name=a.B',
+    ];
+    writeFileSync(join(folder, 'server.properties'), configs.join('\n'));
     const run = ottla([
       'start',
       '--host',
@@ -127,5 +133,6 @@ describe('ottla start', () => {
     await run.ended;
     expect(run.output()).toMatch(/num\.partition; did you mean num\.partitions/);
     expect(run.output()).toMatch(/no effect yet: num\.io\.threads\W/);
+    expect(run.output()).toContain('cannot run a.B (group.share.persister.class.name)');
   });
 });

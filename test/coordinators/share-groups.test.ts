@@ -352,12 +352,14 @@ describe('dead letters', () => {
     expect(JSON.stringify(logger)).toContain('errors.deadletterqueue.auto.create.topics.enable is false');
   });
 
-  test('are not written at the share.version of Apache Kafka 4.3', async () => {
-    const { wire, first } = await withAcquired({ group, as: '4.3' });
+  test('are not written at the share.version of Apache Kafka 4.3, and one warning says how to raise it', async () => {
+    const logger = new RecordingLogger();
+    const { wire, first } = await withAcquired({ group, as: '4.3', logger });
     await createTopic(wire, 'dlq.jobs', 1, { 'errors.deadletterqueue.group.enable': 'true' });
     await first.acknowledge(REJECT, 0, 2);
     expect(await shareOffsets(wire, 'workers')).toMatchObject([{ lag: 0 }]);
     expect((await fetchFrom(wire, 'dlq.jobs', 0)).highWatermark).toBe(0);
+    expect(JSON.stringify(logger).match(/no dead letters.*?upgrade share\.version=2/g)).toHaveLength(1);
   });
 });
 
@@ -419,7 +421,9 @@ test('ottla groups lists, describes, resets and deletes a share group', async ()
     partitions: [{ topic: 'jobs', partition: 0, committed: 0, end: 3, lag: 1, member: 'first' }],
   });
   await wire.request(ShareGroupHeartbeat, 1, { groupId: 'workers', memberId: 'first', memberEpoch: -1 });
-  await json('groups reset workers --to 1 --execute');
+  expect((await run('groups reset workers --shift-by 1 --execute')).err).toContain('could deliver them again');
+  await json('groups reset workers --to 2 --execute');
+  await json('groups reset workers --shift-by -1 --execute');
   expect(await shareOffsets(wire, 'workers')).toMatchObject([{ startOffset: 1, lag: 2 }]);
   expect((await run('groups delete-offsets workers -t jobs:0')).err).toContain('only for whole topics');
   await json('groups delete-offsets workers -t jobs');

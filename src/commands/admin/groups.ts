@@ -2,6 +2,7 @@ import { Command, InvalidArgumentError } from 'commander';
 import {
   allSucceeded,
   alterShareOffsets,
+  byPartition,
   commitOffsets,
   deleteGroups,
   deleteOffsets,
@@ -15,7 +16,9 @@ import {
   shareOffsets,
   type Client,
   type GroupLag,
+  type PlannedOffset,
   type ResetStrategy,
+  type ShareOffset,
   type TopicPartition,
 } from '../../client/index.ts';
 import { counted } from '../output/text.ts';
@@ -27,7 +30,7 @@ const TOPIC_FLAG = '-t, --topic <topic>';
 const TOPIC_HELP = 'a topic, or some of its partitions as orders:0,1; can be repeated';
 
 export function groupsCommand(define: Define): Command {
-  const groups = new Command('groups').description('show consumer groups and their lag, reset their offsets');
+  const groups = new Command('groups').description('show groups of all kinds and their lag, reset their offsets');
   define(defaultCommand(groups, 'list'), list).description('list the groups with their lag');
   define(groups.command('describe <group>'), describe).description('show the members, and the lag of each partition');
   define(groups.command('reset <group>'), reset)
@@ -146,6 +149,17 @@ function strategyOf({ to, toTime, shiftBy }: ResetOptions, nowMs: number): Reset
   return to ?? { to: 'shift', by: shiftBy ?? 0 };
 }
 
+/** The reported start offset of a share group can be behind accepted records, which a shift would deliver again. */
+function checkShift(plan: readonly PlannedOffset[], starts: readonly ShareOffset[]): void {
+  const startOf = byPartition(starts);
+  const unclear = plan.find((each) => startOf(each)?.lag !== each.end - (each.current ?? 0));
+  if (unclear !== undefined)
+    throw new Error(
+      `${partitionName(unclear)} has acknowledged records after the start offset ${unclear.current}, ` +
+        'so a shift could deliver them again; give an offset with --to',
+    );
+}
+
 async function reset(session: Session, groupId: string, options: ResetOptions): Promise<void> {
   const { topic, execute: executed = false } = options;
   const strategy = strategyOf(options, session.environment.clock.now());
@@ -154,6 +168,7 @@ async function reset(session: Session, groupId: string, options: ResetOptions): 
   const starts = group?.type === 'share' ? allSucceeded(await shareOffsets(client, groupId)) : undefined;
   const plan = await planOffsetReset(client, groupId, strategy, topic && (await selected(client, topic)), starts);
   if (plan.length === 0) throw new Error(`group ${groupId} has no committed offsets; name a topic with --topic`);
+  if (starts !== undefined && strategy.to === 'shift') checkShift(plan, starts);
   const members = group?.members.length ?? 0;
   if (members > 0) {
     const problem = `group ${groupId} has ${counted(members, 'member')}; stop its consumers before you reset its offsets`;
