@@ -6,7 +6,7 @@ import {
   ClientTelemetry,
   FetchSessions,
   imitate,
-  loadAuthorization,
+  authorizationOf,
   loggingReceiver,
   Pipeline,
   readImitation,
@@ -66,12 +66,12 @@ export async function clientRequests(
   const { settings: authorizer } = readAuthorizerSettings(staticProperties);
   const authorization =
     authorizer &&
-    (await loadAuthorization(authorizer, {
+    authorizationOf(authorizer, {
       acls: () => cluster.image().acls,
       logger: levels.logger(LOGGERS.authorizer),
       logsAllowed: () => ['TRACE', 'DEBUG'].includes(levels.level(LOGGERS.authorizer)),
       clock,
-    }));
+    });
   const imitation = await imitate(readImitation(staticProperties).settings, () => cluster.image());
   const rates = new ClientRates(() => cluster.image().clientQuotas, quotaWindows(staticConfig));
   const pipeline = new Pipeline(

@@ -5,7 +5,7 @@ import type { BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType } from '../metadata/index.ts';
 import { SCHEMAS_TOPIC } from '../registry/index.ts';
 import { readAuthorizerSettings } from '../security/index.ts';
-import { loadAuthorization, type TopicRights } from '../server/index.ts';
+import { authorizationOf, type TopicRights } from '../server/index.ts';
 import { ErrorCode, errorName } from '../wire/index.ts';
 import type { Environment } from './broker.ts';
 import { Cleanups } from './cleanups.ts';
@@ -58,7 +58,7 @@ export async function startClusterRegistry(
     {
       security: security.http(listener),
       httpRequest: security.httpRequest,
-      topicRights: await rightsOf(config, controller, context),
+      topicRights: rightsOf(config, controller, context),
       advertisedHost: listeners[0]?.advertised?.host ?? 'localhost',
       cluster: controller,
       replicas: undefined,
@@ -77,14 +77,14 @@ export async function startClusterRegistry(
   return { ...registry, close: () => context.cleanups.run() };
 }
 
-async function rightsOf(
+function rightsOf(
   config: BrokerConfig,
   controller: Controller,
   { levels, clock }: RegistryContext,
-): Promise<TopicRights | undefined> {
+): TopicRights | undefined {
   const { settings } = readAuthorizerSettings(new Map(config.layers.flatMap(({ properties }) => [...properties])));
   if (settings === undefined) return undefined;
-  const { ofTopics } = await loadAuthorization(settings, {
+  const { ofTopics } = authorizationOf(settings, {
     acls: () => controller.image().acls,
     logger: levels.logger(LOGGERS.authorizer),
     logsAllowed: () => ['TRACE', 'DEBUG'].includes(levels.level(LOGGERS.authorizer)),

@@ -1,7 +1,7 @@
 import type { BrokerConfig } from '../config/index.ts';
 import {
-  clusterIdOfControllers,
-  joinCluster,
+  findClusterId,
+  RemoteCluster,
   LocalCluster,
   refuseMissingLog,
   type Cluster,
@@ -40,7 +40,7 @@ export async function clusterIdToJoin(
   if (!hasRemoteController(config)) return undefined;
   const paths = [config.get('metadata.log.dir'), ...config.get('log.dirs')];
   if (paths.some((path) => fs.info(`${path}/meta.properties`) !== undefined)) return undefined;
-  return clusterIdOfControllers(options);
+  return findClusterId(options);
 }
 
 /**
@@ -60,7 +60,7 @@ export async function openCluster(options: RemoteClusterOptions): Promise<Opened
     const { controller } = cluster;
     return { cluster, controller, serve: () => cluster.serve(), leave: () => cluster.leave(), forward: undefined };
   }
-  const cluster = await joinCluster(options);
+  const cluster = await RemoteCluster.open(options);
   return {
     cluster,
     controller: undefined,

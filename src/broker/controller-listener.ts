@@ -2,14 +2,7 @@ import { hostname } from 'node:os';
 import type { Clock, Logger, LogLevels, Random } from '../base/index.ts';
 import { readListeners, type BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType, type LocalController } from '../metadata/index.ts';
-import {
-  answerFrame,
-  BufferPool,
-  Listeners,
-  loadAuthorization,
-  loadControllerRoutes,
-  Pipeline,
-} from '../server/index.ts';
+import { answerFrame, BufferPool, Listeners, authorizationOf, controllerRoutes, Pipeline } from '../server/index.ts';
 import { ConnectionRates, readAuthorizerSettings } from '../security/index.ts';
 import { acceptLimits, connectionLimits, effectiveConfig, quotaWindows } from './effective-configs.ts';
 import { openSecurity } from './security.ts';
@@ -67,15 +60,15 @@ export async function openControllerListener(options: ControllerListenerOptions)
   const { settings } = readAuthorizerSettings(new Map(config.layers.flatMap(({ properties }) => [...properties])));
   const authorization =
     settings &&
-    (await loadAuthorization(settings, {
+    authorizationOf(settings, {
       acls: () => controller.publisher.image.acls,
       logger,
       logsAllowed: () => false,
       clock,
-    }));
+    });
   const withoutHost = readListeners(config).listeners.advertisedControllers.filter(({ host }) => host === '');
   const pipeline: Pipeline = new Pipeline(
-    await loadControllerRoutes({
+    controllerRoutes({
       nodeId,
       controller,
       clock,

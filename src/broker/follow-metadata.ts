@@ -15,7 +15,6 @@ export async function followMetadata(
   onConfigs: (change: { readonly isOfThisBroker: boolean }) => Promise<void> | undefined,
 ): Promise<void> {
   await coordinators.prepareCodecs(cluster.image());
-  await replicas.prepare(cluster.image());
   const unsubscribe = cluster.subscribe((delta, image) => {
     // The roles in these metadata are those of the other process.
     if (isReplaced(cluster, image, nodeId)) return void replicas.close();

@@ -25,6 +25,7 @@ import { startSchemaRegistry } from './schema-registry.ts';
 import { openSecurity } from './security.ts';
 import type { ListenerPlan } from './settings.ts';
 import { checkTieredTopics, openTieredStorage, startSnapshots } from './tiered.ts';
+import { openControllerListener } from './controller-listener.ts';
 
 /**
  * Starts a broker with its controller. Resolves when clients can connect.
@@ -197,7 +198,6 @@ async function start(
   // A second time, because cleanups run in reverse order and connections must close before the partitions.
   cleanups.add(() => listening.close());
   if (controller !== undefined && controllerListeners.length > 0) {
-    const { openControllerListener } = await import('./controller-listener.ts');
     const ofController = await openControllerListener({
       nodeId,
       controller,

@@ -8,6 +8,7 @@ import type { Environment } from './broker.ts';
 import { Cleanups } from './cleanups.ts';
 import { removeExpiredTokens } from './expired-tokens.ts';
 import type { ListenerPlan } from './settings.ts';
+import { openControllerListener } from './controller-listener.ts';
 
 /** A running controller without a broker. */
 export interface Controller {
@@ -104,7 +105,6 @@ async function start(
   cleanups.add(() => controller.close());
   cleanups.add(removeExpiredTokens(controller, { image: () => controller.publisher.image, config, clock }));
   const logger = levels.logger(LOGGERS.network);
-  const { openControllerListener } = await import('./controller-listener.ts');
   const listener = await openControllerListener({ nodeId, controller, plans, config, clock, random, logger, levels });
   cleanups.add(() => listener.close());
   let closing: Promise<void> | undefined;

@@ -21,9 +21,10 @@ import { ownTarget, type ConsoleTarget } from '../console/index.ts';
 import { imitationConfigs, missingApis, unreachable } from '../server/index.ts';
 import { refuseBrokerFolder, refuseClusterFolder, refuseFile } from './cluster/folders.ts';
 import { removeSecretsFile } from './cluster/secrets-file.ts';
+import { startCluster } from './cluster/start-cluster.ts';
 import { supervisor } from './cluster/supervisor.ts';
 import { refuseDynamicQuorum } from './dynamic-quorum.ts';
-import type { ImageOptions } from './image/image-start.ts';
+import { openImage, type ImageOptions } from './image/image-start.ts';
 import { warnOfLowerMinIsr } from './min-insync-replicas.ts';
 import { printError } from './print-error.ts';
 import { openLog, type LogOptions } from './log-options.ts';
@@ -52,15 +53,10 @@ export async function start(options: StartCommandOptions): Promise<void> {
   });
   if (options.stopWithStdin === true) stopping.followInput(process.stdin);
   try {
-    const image =
-      options.image === undefined
-        ? undefined
-        : (await import('./image/image-start.ts')).openImage(options, process.env, logger);
+    const image = options.image === undefined ? undefined : openImage(options, process.env, logger);
     if (options.writeProperties !== undefined) return image?.writeProperties(options.writeProperties);
-    if (options.brokers !== undefined) {
-      const { startCluster } = await import('./cluster/start-cluster.ts');
+    if (options.brokers !== undefined)
       return void (await startCluster({ ...options, brokers: options.brokers }, { logger, forBroker }, stopping));
-    }
     const secure = await secureFolder(options);
     const ofTest = options.control === undefined || options.strict === true ? [] : [testProperties];
     const defaults = mergeProperties(...ofTest, secure?.properties ?? new Map<string, string>());

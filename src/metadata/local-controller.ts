@@ -16,7 +16,7 @@ import {
 } from './controller/index.ts';
 import { featuresIn, METADATA_VERSION } from './features.ts';
 import type { ImagePublisher } from './image-publisher.ts';
-import type { LogServer } from './log-server.ts';
+import { LogServer } from './log-server.ts';
 import { MetadataStore } from './metadata-store.ts';
 import { readQuorumState, writeQuorumState } from './quorum-state.ts';
 import { checkOnlyVoter } from './quorum-voters.ts';
@@ -166,8 +166,7 @@ export class LocalController {
   }
 
   /** Serves the metadata log to other nodes. */
-  async serveLog(): Promise<LogServer> {
-    const { LogServer } = await import('./log-server.ts');
+  serveLog(): LogServer {
     if (this.#server !== undefined) return this.#server;
     if (this.#storedUnreadFrom !== this.#unreadFrom) this.#writeQuorumState(this.#unreadFrom);
     return (this.#server = new LogServer({

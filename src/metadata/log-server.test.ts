@@ -51,7 +51,7 @@ async function controller(files: Readonly<Record<string, Buffer>> = {}) {
   await turns();
   const opened = await opening;
   open.push(opened);
-  const log = await opened.serveLog();
+  const log = opened.serveLog();
   const { leaderEpoch } = opened.quorum();
   const fetch = async (fetchOffset: number, lastFetchedEpoch: number, maxWaitMs = 0) => {
     const partition = { partition: 0, fetchOffset, lastFetchedEpoch, currentLeaderEpoch: leaderEpoch };

@@ -11,7 +11,7 @@ import type { LogDirectories, LogDirectory, PartitionLog } from '../storage/inde
 import type { Address } from '../network/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { PartitionFollower } from './following/follower.ts';
-import type { Following, FollowingOptions } from './following/following.ts';
+import { Following, type FollowingOptions } from './following/following.ts';
 import type { LeaderContext } from './in-sync-replicas.ts';
 import { PartitionLeader, type LeaderTraffic } from './leader.ts';
 import type { RemoteTier } from './remote-tier.ts';
@@ -153,20 +153,12 @@ export class Replicas {
     partitions.set(partition, replica);
   }
 
-  /** Must be awaited before the first `apply`, which is then synchronous. Undefined if this broker follows no other. */
-  prepare(image: MetadataImage): Promise<void> | undefined {
-    for (const { partitions } of image.topics) if (this.#mustFollow(partitions)) return this.#prepareToFollow();
-    return undefined;
-  }
-
   #mustFollow(partitions: readonly Partition[]): boolean {
     return partitions.some(({ replicas }) => replicas.length > 1 && replicas.includes(this.#nodeId));
   }
 
-  /** Loads the module for followers, which a single node does not need. */
-  async #prepareToFollow(): Promise<void> {
-    const { Following } = await import('./following/following.ts');
-    this.#following ??= new Following({
+  #newFollowing(): Following {
+    return new Following({
       ...this.#followingSettings,
       nodeId: this.#nodeId,
       brokerEpoch: this.#leaderContext.brokerEpoch,
@@ -184,12 +176,8 @@ export class Replicas {
    * first call does all its work synchronously, because no client is connected yet.
    */
   apply(delta: MetadataDelta, image: MetadataImage): Promise<void> | undefined {
-    if (this.#following !== undefined || !delta.topics.changed.some(({ partitions }) => this.#mustFollow(partitions)))
-      return this.#apply(delta, image);
-    return this.#prepareToFollow().then(() => this.#apply(delta, image));
-  }
-
-  #apply(delta: MetadataDelta, image: MetadataImage): Promise<void> | undefined {
+    if (this.#following === undefined && delta.topics.changed.some(({ partitions }) => this.#mustFollow(partitions)))
+      this.#following = this.#newFollowing();
     this.#image = image;
     const steps = this.#steps(delta, image);
     if (this.#loaded) return inSlices(this.#clock, steps);

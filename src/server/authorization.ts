@@ -1,6 +1,7 @@
 import type { Clock, Logger } from '../base/index.ts';
 import type { Acls, MetadataImage } from '../metadata/index.ts';
 import { Authorizer, type AuthorizerSettings } from '../security/index.ts';
+import { authorized, topicRights } from './rights/index.ts';
 import type { TopicRights } from './rights/rights.ts';
 import type { Route } from './route.ts';
 
@@ -19,8 +20,8 @@ export type Authorization = (
   },
 ) => Route[];
 
-/** Loads the authorization rules of all APIs. A broker without an authorizer does not load them. */
-export async function loadAuthorization(
+/** The authorization rules of all APIs. */
+export function authorizationOf(
   settings: AuthorizerSettings,
   options: {
     readonly acls: () => Acls;
@@ -29,8 +30,7 @@ export async function loadAuthorization(
     readonly logsAllowed: () => boolean;
     readonly clock: Clock;
   },
-): Promise<{ readonly ofRoutes: Authorization; readonly ofTopics: TopicRights }> {
-  const { authorized, topicRights } = await import('./rights/index.ts');
+): { readonly ofRoutes: Authorization; readonly ofTopics: TopicRights } {
   const authorizer = new Authorizer(options.acls, settings);
   return {
     ofRoutes: (routes, services) => authorized(routes, { ...options, ...services, authorizer }),

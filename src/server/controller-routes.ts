@@ -62,7 +62,7 @@ export interface ControllerServices {
 }
 
 /** The routes of a controller's listener, for brokers and for admin tools with `--bootstrap-controller` (KIP-919). */
-export async function controllerRoutes(services: ControllerServices): Promise<Route[]> {
+export function controllerRoutes(services: ControllerServices): Route[] {
   const { nodeId, controller, clock, config, levels, address, answer, authorization } = services;
   const image = () => controller.publisher.image;
   // Closing the connection makes the broker look for the active controller again.
@@ -72,7 +72,7 @@ export async function controllerRoutes(services: ControllerServices): Promise<Ro
         throw error instanceof NotCoordinatorError ? new RefusedRequestError('the controller is stopping') : error;
       }),
   };
-  const log = await controller.serveLog();
+  const log = controller.serveLog();
   /** The APIs that brokers forward to the controller (`forwardable` in Kafka's ApiKeys). */
   const forwarded: Route[] = [
     createTopics({ cluster }),

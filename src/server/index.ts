@@ -1,4 +1,4 @@
-export { AUTHORIZER_LOGGER, loadAuthorization } from './authorization.ts';
+export { AUTHORIZER_LOGGER, authorizationOf } from './authorization.ts';
 export { autoTopics, type TopicCreation } from './auto-topics.ts';
 export { BufferPool } from './connections/buffer-pool.ts';
 export { ClientWatch, type WatchedConnection } from './client-watch.ts';
@@ -26,7 +26,7 @@ export type { AcceptLimits } from './connections/admission.ts';
 export { ListenError, Listeners, type ListenerAddress } from './connections/listener.ts';
 export { ConnectionContext } from './connections/connection-context.ts';
 export { answerFrame, ownRequests, wholeAnswer, type OwnRequests } from './own-requests.ts';
-export { loadControllerRoutes } from './load-controller-routes.ts';
+export { controllerRoutes } from './controller-routes.ts';
 export type { TopicRights } from './rights/rights.ts';
 export type { BegunRequest } from './begun-request.ts';
 export { Pipeline, RefusedRequestError } from './pipeline.ts';

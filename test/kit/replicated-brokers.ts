@@ -227,7 +227,6 @@ export class ReplicatedBroker {
     ];
     const limits = { metrics: undefined, maxReplyBytes: 1 << 26, maxUnsentBytes: 1 << 28 };
     this.pipeline = new Pipeline(list, { logger, clock, ...limits });
-    await this.replicas.prepare(publisher.image);
     publisher.subscribe((delta, image) => this.replicas.apply(delta, image));
     this.#publisher = publisher;
     this.#stops = [

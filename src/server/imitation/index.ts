@@ -6,6 +6,7 @@ import type { OwnRequests } from '../own-requests.ts';
 import { asRelease } from './as-release.ts';
 import { latestRelease, loadRelease } from './release.ts';
 import { LATEST_RELEASE, readImitation, type ImitationSettings } from './settings.ts';
+import { strict } from './strict.ts';
 
 export * from './settings.ts';
 
@@ -19,7 +20,7 @@ export async function imitate(
 ): Promise<(first: Interceptor | undefined) => Interceptor | undefined> {
   const stages: Interceptor[] = [];
   if (release !== undefined) stages.push(asRelease(await loadRelease(release)));
-  if (isStrict) stages.push((await import('./strict.ts')).strict(image));
+  if (isStrict) stages.push(strict(image));
   return (first) => [...(first ? [first] : []), ...stages].reduceRight<Interceptor | undefined>(behind, undefined);
 }
 
