@@ -5,6 +5,7 @@ export { withinCpuTime } from './cpu-time.ts';
 export { milliseconds } from './duration.ts';
 export { EventLoopDelay } from './event-loop-delay.ts';
 export { every } from './every.ts';
+export { extended } from './extended.ts';
 export { diskFileSystem } from './disk-file-system.ts';
 export { streamOfFile } from './file-stream.ts';
 export { FileError, type DirectoryLock, type File, type FileInfo, type FileSystem } from './file-system.ts';

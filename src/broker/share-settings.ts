@@ -33,7 +33,7 @@ export function shareSettings(config: () => BrokerConfig, image: () => MetadataI
       pruneIntervalMs: broker.get('share.coordinator.state.topic.prune.interval.ms'),
       coldSnapshotIntervalMs: broker.get('share.coordinator.cold.partition.snapshot.interval.ms'),
     },
-    storesState: !STORES_NOTHING.test(broker.get(PERSISTER)),
+    storesState: !STORES_NOTHING.test(broker.get('group.share.persister.class.name')),
     maxSessions: broker.get('group.share.max.share.sessions'),
     requestTimeoutMs: broker.get('request.timeout.ms'),
     maxBytes: () => config().get('fetch.max.bytes'),

@@ -1,3 +1,4 @@
+import { extended } from '../../base/index.ts';
 import type { ShardSet } from '../../coordinator/index.ts';
 import type {
   ProducerAnswer,
@@ -61,10 +62,11 @@ export function transactionCoordinator(
     request: (api, transactionalId, request) => requestFromPartition(topic.partitionOf(transactionalId), api, request),
     async requestForProducer(api, request) {
       const requestWith = async (freshProducerId: number | undefined): Promise<ProducerAnswer> => {
-        const answer = await coordinator.request(api, request.transactionalId, {
-          ...request,
-          freshProducerId,
-        } as never);
+        const answer = await coordinator.request(
+          api,
+          request.transactionalId,
+          extended(request, { freshProducerId }) as never,
+        );
         return typeof answer === 'number' ? failed(answer) : answer;
       };
       const answer = await requestWith(undefined);

@@ -1,4 +1,4 @@
-import { FileError } from '../../base/index.ts';
+import { FileError, extended } from '../../base/index.ts';
 import { isInPageCache, type AbortedTransaction } from '../../storage/index.ts';
 import { entryErrors, ErrorCode, type Chunk, type Input } from '../../wire/index.ts';
 import { Fetch, type FetchRequest, type FetchResponse } from '../../wire/messages/index.ts';
@@ -149,7 +149,7 @@ function partitionAnswer(
     }
     if (follower !== undefined) services.throttle.record(replica.log.topic, target.partition, records.length);
     else if (records.length > 0) replica.wasRead(records.length, plan.endOffset - target.fetchOffset);
-    return { ...offsets, abortedTransactions, records };
+    return extended(offsets, { abortedTransactions, records });
   };
   const failed = (error: unknown): PartitionAnswer => {
     if (!(error instanceof FileError)) throw error;

@@ -1,3 +1,4 @@
+import { extended } from '../../base/index.ts';
 import type { FollowerSession, PartitionLeader, ReplicationThrottle } from '../../replication/index.ts';
 import type { FetchTarget, ObservablePartition } from './fetch-session.ts';
 
@@ -13,7 +14,7 @@ export interface FetchingFollower {
 /** Updates the follower's position at the leader. Returns a Kafka error code. */
 export function updatePosition(follower: FetchingFollower, leader: PartitionLeader, target: FetchTarget): number {
   const { fetchOffset: offset, logStartOffset } = target;
-  return leader.followerFetched({ ...follower, offset, logStartOffset });
+  return leader.followerFetched(extended(follower, { offset, logStartOffset }));
 }
 
 /**

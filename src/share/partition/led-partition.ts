@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/index.ts';
+import { extended, type Clock } from '../../base/index.ts';
 import type { PartitionLeader, RemoteRecords, RemoteTier } from '../../replication/index.ts';
 import { isInPageCache } from '../../storage/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
@@ -130,7 +130,7 @@ export class LedPartition {
     if (state.nextOffset < leader.logStartOffset) state.skipDeleted(leader.logStartOffset);
     const { isolation } = this.#settings();
     const from = state.nextOffset;
-    const range = { ...limit, from, lastWantedOffset: state.lastWantedOffset(demand), isolation };
+    const range = extended(limit, { from, lastWantedOffset: state.lastWantedOffset(demand), isolation });
     const remote = this.#readAhead?.from === from ? this.#readAhead.aborted : undefined;
     const records = this.#read(range, limit.maxReadAheadBytes);
     if (typeof records === 'number') return records;
@@ -188,7 +188,9 @@ export class LedPartition {
       stateBatches,
       settings: () => this.#settings(),
       store: async (state) => {
-        const result = clientFailure(await persister.request('write', this.key, { ...state, stateEpoch, leaderEpoch }));
+        const result = clientFailure(
+          await persister.request('write', this.key, extended(state, { stateEpoch, leaderEpoch })),
+        );
         if (FENCING.has(result.errorCode)) this.end(result);
         return result;
       },
