@@ -174,11 +174,9 @@ async function warmUp(target: Target, kind: BrokerKind): Promise<void> {
   process.exitCode = 1;
 }
 
-/** Whether the last three rounds differ by less than 15 %, and the last is not more than 5 % below all earlier ones. */
+/** Whether the best of the last three rounds is at most 10 % below the best earlier one. A noisy machine only makes rounds worse. */
 function isLevel(costs: readonly number[]): boolean {
-  const last = costs.slice(-3);
-  const isFalling = (costs.at(-1) ?? 0) < 0.95 * Math.min(...costs.slice(0, -1));
-  return last.length === 3 && Math.max(...last) < 1.15 * Math.min(...last) && !isFalling;
+  return costs.length > 3 && Math.min(...costs.slice(-3)) >= 0.9 * Math.min(...costs.slice(0, -3));
 }
 
 function row({ name }: Workload, kind: BrokerKind, total: Awaited<ReturnType<typeof consume>>): string {

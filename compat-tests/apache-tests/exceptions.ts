@@ -19,6 +19,14 @@ export const leftOut: readonly { readonly why: string; readonly tests: readonly 
     tests: ['DynamicBrokerReconfigurationTest#test(LogCleanerConfig|ReconfigureRemovedListener|ThreadPoolResize)'],
   },
   {
+    why: 'they read a private field of a broker, or need several controllers',
+    tests: ['BootstrapControllersIntegrationTest#testIncrementalAlterConfigs.*'],
+  },
+  {
+    why: 'it expects the number of configs of Apache Kafka 4.3',
+    tests: ['PlaintextAdminIntegrationTest#testDescribeAndAlterConfigs'],
+  },
+  {
     why: 'they read metrics or write metadata inside the JVM of the test',
     tests: [
       'ConfigCommandIntegrationTest#testUpdateBrokerConfigNotAffectedByInvalidConfig',
