@@ -104,8 +104,8 @@ async function fromS3(minio: Minio): Promise<void> {
 async function latency(minio: Minio): Promise<void> {
   const broker = await Broker.start('ottla', { ...QUICK, 'ottla.remote.storage': `s3://${BUCKET}/latency` });
   const topic = await new TieredTopic(broker.port).create(sizes.segmentBytes);
-  const alike = { 'segment.bytes': String(sizes.segmentBytes), 'retention.bytes': '1' };
-  await topic.withWire((wire) => createTopic(wire, 'local', 1, alike));
+  // This topic keeps its segments: deleting one right after its roll would wait for its sync, and flatter the ratio.
+  await topic.withWire((wire) => createTopic(wire, 'local', 1, { 'segment.bytes': String(sizes.segmentBytes) }));
   const p99 = async (name: string, seconds = Number(values.seconds)): Promise<number> =>
     (await produceSteadily(broker, name, Number(values['produce-mb']) * 1e6, seconds))['p99 ms'];
   await p99('local', 5);
