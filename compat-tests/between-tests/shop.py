@@ -1,5 +1,6 @@
 """Copies `orders` to `receipts` with librdkafka until it is killed. main.ts describes the arguments."""
 import sys
+import traceback
 
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 
@@ -24,17 +25,23 @@ if has_transactions:
     producer.init_transactions()
 consumer.subscribe(["orders"])
 
-while True:
-    order = consumer.poll(0.1)
-    if order is None:
-        continue
-    if order.error():
-        raise KafkaException(order.error())
-    if has_transactions:
-        producer.begin_transaction()
-    producer.produce("receipts", order.value())
-    producer.flush()
-    if has_transactions:
-        position = TopicPartition(order.topic(), order.partition(), order.offset() + 1)
-        producer.send_offsets_to_transaction([position], consumer.consumer_group_metadata())
-        producer.commit_transaction()
+try:
+    while True:
+        order = consumer.poll(0.1)
+        if order is None:
+            continue
+        if order.error():
+            raise KafkaException(order.error())
+        if has_transactions:
+            producer.begin_transaction()
+        producer.produce("receipts", order.value())
+        producer.flush()
+        if has_transactions:
+            position = TopicPartition(order.topic(), order.partition(), order.offset() + 1)
+            producer.send_offsets_to_transaction([position], consumer.consumer_group_metadata())
+            producer.commit_transaction()
+except KafkaException:
+    # Any error ends the copying. The consumer stays, because reset() can fail a call in flight and the check waits for its return.
+    traceback.print_exc()
+    while True:
+        consumer.poll(0.1)
