@@ -1,5 +1,5 @@
 import { ErrorCode } from '../../wire/index.ts';
-import type { RecordBatch, RecordCursor } from '../../wire/records/index.ts';
+import { RecordCursor, surveyRecords, type RecordBatch } from '../../wire/records/index.ts';
 import type { RecordError } from '../segments/log-types.ts';
 import { invalid, type InvalidRecords, type ValidationRules } from './validate-rules.ts';
 
@@ -19,14 +19,49 @@ export interface ValidRecords {
 }
 
 /**
+ * Like `checkRecordsInSteps`, in one step. Looks at single records only if one of them is invalid or unusual.
+ * @throws CorruptRecordError
+ */
+export function checkRecords(
+  batch: RecordBatch,
+  records: Buffer,
+  rules: ValidationRules,
+): ValidRecords | InvalidRecords {
+  const valid = validBySurvey(batch, records, rules);
+  if (valid !== undefined) return valid;
+  const steps = checkRecordsInSteps(batch, records, rules);
+  let step = steps.next();
+  while (step.done !== true) step = steps.next();
+  return step.value;
+}
+
+function validBySurvey(
+  batch: RecordBatch,
+  records: Buffer,
+  { config, now }: ValidationRules,
+): ValidRecords | undefined {
+  if (batch.timestampType === 'LogAppendTime' || records.length > config.maxDecompressedMessageBytes) return undefined;
+  const survey = surveyRecords(records, batch.recordCount);
+  if (survey === undefined || (survey.hasNullKey && config.cleanupPolicy.compact)) return undefined;
+  const { baseTimestamp } = batch;
+  const maxTimestampMs = baseTimestamp + survey.maxTimestampDelta;
+  const isInRange =
+    baseTimestamp + survey.minTimestampDelta >= now - config.messageTimestampBeforeMaxMs &&
+    maxTimestampMs <= now + config.messageTimestampAfterMaxMs;
+  if (!isInRange && config.messageTimestampType === 'CreateTime') return undefined;
+  return { kind: 'valid', maxTimestampMs: Math.max(maxTimestampMs, -1), areOffsetsInOrder: true };
+}
+
+/**
  * Checks the records of a batch against the topic's rules for keys and timestamps (Kafka's LogValidator.validateRecord). Yields
  * regularly, so that large batches can be checked in slices. @throws CorruptRecordError
  */
-export function* checkRecords(
+export function* checkRecordsInSteps(
   batch: RecordBatch,
-  cursor: RecordCursor,
+  records: Buffer,
   { config, now, name }: ValidationRules,
 ): Generator<void, ValidRecords | InvalidRecords, void> {
+  const cursor = new RecordCursor(batch, records, 'any offsets');
   const isCreateTime = config.messageTimestampType === 'CreateTime';
   const claimsAppendTime = batch.timestampType === 'LogAppendTime';
   const earliest = now - config.messageTimestampBeforeMaxMs;

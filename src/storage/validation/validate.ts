@@ -15,7 +15,6 @@ import {
   packLargeBatch,
   prepareCompression,
   RecordBatch,
-  RecordCursor,
   RecordsTooLargeError,
   renumberRecords,
   UnsupportedCompressionError,
@@ -23,7 +22,7 @@ import {
   type Packing,
 } from '../../wire/records/index.ts';
 import type { LogConfig } from '../segments/log-config.ts';
-import { checkRecords, type ValidRecords } from './validate-records.ts';
+import { checkRecords, checkRecordsInSteps, type ValidRecords } from './validate-records.ts';
 import { invalid, type InvalidRecords, type ValidationRules } from './validate-rules.ts';
 
 export type { ValidationRules };
@@ -55,10 +54,7 @@ export function validate(records: Buffer, rules: ValidationRules): ValidBatch | 
   if (problem !== undefined) return problem;
   try {
     const decompressed = decompressToSharedMemory(batch.compressionType, batch.recordBytes, MAX_DECOMPRESSED_BYTES);
-    const steps = checkRecords(batch, new RecordCursor(batch, decompressed, 'any offsets'), rules);
-    let step = steps.next();
-    while (step.done !== true) step = steps.next();
-    const checked = step.value;
+    const checked = checkRecords(batch, decompressed, rules);
     if (checked.kind === 'invalid') return checked;
     const plan = planPacking(batch, decompressed, checked, rules);
     if (plan === undefined) return batchToAppend(batch, checked, rules);
@@ -122,7 +118,7 @@ async function validateLarge(
   if (problem !== undefined) return problem;
   try {
     const records = await decompressLarge(batch.compressionType, batch.recordBytes, MAX_DECOMPRESSED_BYTES, clock);
-    const steps = checkRecords(batch, new RecordCursor(batch, records, 'any offsets'), rules);
+    const steps = checkRecordsInSteps(batch, records, rules);
     let checked: ValidRecords | InvalidRecords | undefined;
     function* untilChecked(): Generator<void, void, undefined> {
       checked = yield* steps;

@@ -44,3 +44,4 @@ export { batchAt } from './legacy-batch.ts';
 export { renumberRecords } from './renumber.ts';
 export { openRecords, RecordCursor, recordsOf, type ReadOptions, type Record } from './record.ts';
 export { batchesOf, frameAt, scanBatches, type BatchFrame, type BatchScan, type ScanProblem } from './scan.ts';
+export { surveyRecords } from './survey.ts';

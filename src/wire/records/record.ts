@@ -3,6 +3,7 @@ import { decompress } from './compression/index.ts';
 import type { RecordHeader } from './build-batch.ts';
 import { CorruptRecordError } from './errors.ts';
 import { inCurrentFormat } from './legacy-records.ts';
+import { shortVarint, signed } from './varint.ts';
 
 /** Key, value and header values are views of the batch or of its decompressed records. Copy them to keep them longer. */
 export interface Record {
@@ -32,19 +33,6 @@ const MIN_RECORD_BYTES = 7;
 const SHORT_VARINT_BYTES = 3;
 /** Maximum size of length, attributes, timestamp delta, offset delta and key length if all of them are short varints. */
 const PLAIN_HEAD_BYTES = 4 * SHORT_VARINT_BYTES + 1;
-
-/** Reads a varint of at most three bytes. Returns its zigzag value times four plus its size; 0 if it is longer. */
-function shortVarint(bytes: Buffer, at: number): number {
-  const first = bytes[at]!;
-  if (first < 0x80) return (first << 2) | 1;
-  const second = bytes[at + 1]!;
-  if (second < 0x80) return (second << 9) | ((first & 0x7f) << 2) | 2;
-  const third = bytes[at + 2]!;
-  return third < 0x80 ? (third << 16) | ((second & 0x7f) << 9) | ((first & 0x7f) << 2) | 3 : 0;
-}
-
-/** Decodes the signed value from the result of `shortVarint`. */
-const signed = (short: number): number => (short >>> 3) ^ -((short >>> 2) & 1);
 
 /**
  * Iterates over the records of a batch without creating an object for each. `next()` checks one record and sets the fields of

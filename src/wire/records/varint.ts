@@ -46,3 +46,16 @@ export function writeVarlong(out: Buffer, value: number, at: number): number {
 function zigzagOf(value: number): number {
   return value < 0 ? -value * 2 - 1 : value * 2;
 }
+
+/** Reads a varint of at most three bytes. Returns its zigzag value times four plus its size; 0 if it is longer. */
+export function shortVarint(bytes: Buffer, at: number): number {
+  const first = bytes[at]!;
+  if (first < 0x80) return (first << 2) | 1;
+  const second = bytes[at + 1]!;
+  if (second < 0x80) return (second << 9) | ((first & 0x7f) << 2) | 2;
+  const third = bytes[at + 2]!;
+  return third < 0x80 ? (third << 16) | ((second & 0x7f) << 9) | ((first & 0x7f) << 2) | 3 : 0;
+}
+
+/** Decodes the signed value from the result of `shortVarint`. */
+export const signed = (short: number): number => (short >>> 3) ^ -((short >>> 2) & 1);
