@@ -149,13 +149,13 @@ export class ReplicaFetcher {
   #request(session: SessionRequest, version: number): Input<typeof FetchRequest> {
     const { nodeId, brokerEpoch, config } = this.#options;
     return {
-      ...(version >= FIRST_WITH_REPLICA_STATE
-        ? { replicaState: { replicaId: nodeId, replicaEpoch: brokerEpoch() } }
-        : { replicaId: nodeId }),
       maxWaitMs: config.maxWaitMs,
       minBytes: config.minBytes,
       maxBytes: config.maxBytes,
       ...session,
+      ...(version >= FIRST_WITH_REPLICA_STATE
+        ? { replicaState: { replicaId: nodeId, replicaEpoch: brokerEpoch() } }
+        : { replicaId: nodeId }),
     };
   }
 
