@@ -149,6 +149,8 @@ class DiskFile implements File {
   }
 
   truncate(size: number): void {
+    // After a truncation to 0, ext4 writes all dirty pages of the file back in its next `close` (auto_da_alloc).
+    if (size === 0 && this.size() === 0) return;
     attempt('truncate', this.path, () => fs.ftruncateSync(this.#fd, size));
   }
 

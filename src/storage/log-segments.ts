@@ -22,6 +22,7 @@ export class LogSegments {
   readonly all: Segment[];
   readonly #options: LogSegmentsOptions;
   readonly #deleted = new Map<Segment, Timer>();
+  #unsyncedDeletions = 0;
 
   constructor(all: Segment[], options: LogSegmentsOptions) {
     this.all = all;
@@ -48,7 +49,25 @@ export class LogSegments {
 
   /** Renames the files of segments that were removed from `all`, and deletes them later. @throws FileError */
   delete(segments: readonly Segment[]): void {
+    this.#markDeleted(segments);
+    this.#options.context.entries.sync();
+  }
+
+  /**
+   * Like `delete`, but the thread pool syncs the folder: that can take as long as the sync of another segment. A power failure
+   * before its end may restore the segments, which is harmless only at the start of a log. @throws FileError
+   */
+  deleteOldest(segments: readonly Segment[]): void {
+    const { context, onFailed } = this.#options;
+    this.#markDeleted(segments);
+    this.#unsyncedDeletions++;
+    context.entries.syncLater().then(() => this.#unsyncedDeletions--, onFailed);
+  }
+
+  #markDeleted(segments: readonly Segment[]): void {
     const { context, config, onFailed } = this.#options;
+    // Otherwise a power failure could restore the earlier segment without this one, and leave a gap.
+    if (this.#unsyncedDeletions > 0) context.entries.sync();
     for (const segment of segments) {
       context.logger.info('deleting a segment', { path: segment.path(SUFFIX.log), bytes: segment.size });
       segment.markDeleted();
@@ -58,7 +77,6 @@ export class LogSegments {
       };
       this.#deleted.set(segment, context.clock.after(config().fileDeleteDelayMs, remove));
     }
-    context.entries.sync();
   }
 
   /** Closes all files. The next start removes the files of deleted segments. */

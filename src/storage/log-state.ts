@@ -192,6 +192,13 @@ export class LogState {
     this.segments.delete(segments);
   }
 
+  /** Removes the first `count` segments and deletes their files, without waiting for the disk. @throws FileError */
+  deleteOldestSegments(count: number): void {
+    const oldest = this.segments.all.splice(0, count);
+    this.flusher.deleted(oldest);
+    this.segments.deleteOldest(oldest);
+  }
+
   closeFiles(): void {
     this.isClosed = true;
     this.disk.close();

@@ -28,7 +28,9 @@ function deleteExpired(log: LogState, now: number): number {
   const count = segmentsPastRetention(log, segments.all, now);
   if (count === segments.all.length) roll(log);
   if (count === 0 || log.disk.hasFailed) return 0;
-  log.deleteSegments(segments.all.splice(0, count));
+  // If only an empty segment remains, its name alone preserves the log end offset, and must be durable at once.
+  if (segments.all[count]?.size === 0) log.deleteSegments(segments.all.splice(0, count));
+  else log.deleteOldestSegments(count);
   if (segments.first.baseOffset > log.logStartOffset) raiseLogStart(log, segments.first.baseOffset);
   return count;
 }

@@ -369,6 +369,10 @@ export class LogDirectories {
     for (const directory of this.online) directory.enforceRetention(now);
   }
 
+  async enforceRetentionLater(now: number): Promise<void> {
+    await Promise.all(this.online.map((directory) => directory.enforceRetentionLater(now)));
+  }
+
   /** Writes and syncs all logs, many concurrently, without blocking the event loop, so that `close` has little left to do. */
   async prepareClose(): Promise<void> {
     const logs = this.logs();

@@ -51,7 +51,7 @@ export interface CloseOptions {
 
 /**
  * One of a broker's `log.dirs`: its lock, meta.properties, checkpoints and logs. A disk failure takes all its logs offline. It
- * has no timers: the broker calls `checkpoint`, `flushDue` and `enforceRetention` periodically.
+ * has no timers: the broker calls `checkpoint`, `flushDue` and `enforceRetentionLater` periodically.
  */
 export class LogDirectory {
   readonly path: string;
@@ -418,12 +418,26 @@ export class LogDirectory {
 
   /** Deletes expired segments and expired producer state. Segments of compacted logs are deleted by the log cleaner. */
   enforceRetention(now: number): void {
-    const logs = [...this.#logs.values()].filter(({ config }) => !config.cleanupPolicy.compact);
     // After a power failure, any of several deleted files may exist again, also an earlier one without a later one. Recovery then
     // starts at the checkpointed log start offset.
-    if (logs.filter((log) => log.advanceLogStart(now)).length > 0) this.checkpointLogStarts();
-    for (const log of logs) this.#retiredSegments += log.deleteOldSegments(now);
+    if (this.#advanceLogStarts(now)) this.checkpointLogStarts();
+    for (const log of this.#uncompactedLogs()) this.#retiredSegments += log.deleteOldSegments(now);
     for (const log of this.#logs.values()) log.expireProducers(now);
+  }
+
+  /** Like `enforceRetention`. It blocks the event loop for the checkpoint only if a log start offset changes during the wait. */
+  async enforceRetentionLater(now: number): Promise<void> {
+    if (this.#advanceLogStarts(now)) await this.checkpointLogStartsLater();
+    this.enforceRetention(now);
+  }
+
+  /** Returns whether a log has several expired segments. */
+  #advanceLogStarts(now: number): boolean {
+    return this.#uncompactedLogs().filter((log) => log.advanceLogStart(now)).length > 0;
+  }
+
+  #uncompactedLogs(): PartitionLog[] {
+    return [...this.#logs.values()].filter(({ config }) => !config.cleanupPolicy.compact);
   }
 
   /** Number of segments deleted by retention. */

@@ -1,0 +1,108 @@
+import { setImmediate as turn } from 'node:timers/promises';
+import { describe, expect, test } from '@jest/globals';
+import { MemoryFileSystem, SeededRandom, silentLogger, SimulatedClock } from '../../base/index.ts';
+import { append, LogFixture } from '../log-fixture.ts';
+import type { PartitionLog } from '../partition-log.ts';
+import { defaultLogConfig } from '../segments/log-config.ts';
+import { LogDirectory } from './log-directory.ts';
+
+const SEGMENTS = 6;
+const RETENTION_MS = 1000;
+const config = { ...defaultLogConfig, segmentBytes: 150, retentionMs: RETENTION_MS };
+
+function open(fs: MemoryFileSystem): { directory: LogDirectory; log: PartitionLog } {
+  const directory = LogDirectory.open({
+    fs,
+    clock: new SimulatedClock(),
+    random: new SeededRandom(7),
+    logger: silentLogger,
+    path: '/data',
+    nodeId: 1,
+    producerIdExpirationMs: 86_400_000,
+  });
+  return { directory, log: directory.openLog({ topic: 't', partition: 0, config }) };
+}
+
+/** A synced log whose segment n has one record with timestamp n, on a disk that then completes no asynchronous sync. */
+class BusyDisk {
+  readonly fs = new MemoryFileSystem({ simulateCrashes: true });
+  readonly directory: LogDirectory;
+  readonly log: PartitionLog;
+  readonly #waiting: (() => void)[] = [];
+
+  constructor() {
+    ({ directory: this.directory, log: this.log } = open(this.fs));
+    for (let timestampMs = 0; timestampMs < SEGMENTS; timestampMs++)
+      append(this.log, new LogFixture().batch([], { records: [{ timestampMs, key: null, value: Buffer.alloc(40) }] }));
+    this.log.flush();
+    this.log.setHighWatermark(SEGMENTS);
+    this.directory.checkpoint();
+    this.fs.busy = () => new Promise((done) => this.#waiting.push(done));
+  }
+
+  expire(segments: number): Promise<void> {
+    return this.directory.enforceRetentionLater(RETENTION_MS + segments);
+  }
+
+  async becomeIdle(): Promise<void> {
+    this.fs.busy = undefined;
+    for (const done of this.#waiting.splice(0)) done();
+    await turn();
+  }
+
+  /** The distinct offset ranges of the log after many different power failures, which must all keep the last record. */
+  rangesAfterPowerLoss(): string[] {
+    const ranges = Array.from({ length: 50 }, (_, seed) => {
+      const { log } = open(this.fs.afterPowerLoss(new SeededRandom(seed)));
+      return `${log.logStartOffset}-${log.logEndOffset}`;
+    });
+    return [...new Set(ranges)].sort();
+  }
+}
+
+describe('retention on a busy disk', () => {
+  test('deletes one segment without waiting for the disk', async () => {
+    const disk = new BusyDisk();
+    await disk.expire(1);
+    expect(disk.log.logStartOffset).toBe(1);
+    expect(disk.rangesAfterPowerLoss()).toEqual(['0-6', '1-6']);
+    await disk.becomeIdle();
+    expect(disk.rangesAfterPowerLoss()).toEqual(['1-6']);
+  });
+
+  test('makes a deletion durable before the next one, so that a power failure leaves no gap', async () => {
+    const disk = new BusyDisk();
+    await disk.expire(1);
+    await disk.expire(2);
+    expect(disk.rangesAfterPowerLoss()).toEqual(['1-6', '2-6']);
+  });
+
+  test('hides several expired segments at once, and deletes them when the checkpoint is durable', async () => {
+    const disk = new BusyDisk();
+    const deleted = disk.expire(3);
+    await turn();
+    expect([disk.log.logStartOffset, disk.directory.retiredSegments]).toEqual([3, 0]);
+    await disk.becomeIdle();
+    await deleted;
+    expect(disk.directory.retiredSegments).toBe(3);
+    expect(disk.rangesAfterPowerLoss()).toEqual(['3-6']);
+  });
+
+  test('keeps the log end offset durable when all segments expire', async () => {
+    const disk = new BusyDisk();
+    disk.directory.enforceRetention(RETENTION_MS + SEGMENTS - 1);
+    await disk.expire(SEGMENTS);
+    expect(disk.rangesAfterPowerLoss()).toEqual(['6-6']);
+  });
+
+  test('deletes nothing if the directory is closed during the wait', async () => {
+    const disk = new BusyDisk();
+    const deleted = disk.expire(3);
+    await turn();
+    disk.directory.close();
+    await disk.becomeIdle();
+    await deleted;
+    expect(disk.directory.retiredSegments).toBe(0);
+    expect(disk.rangesAfterPowerLoss()).toEqual(['3-6']);
+  });
+});
