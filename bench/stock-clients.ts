@@ -24,16 +24,11 @@ const LIMIT_MS = 400_000;
 
 /** @param properties configs of the producer, each as NAME=VALUE */
 export async function produce(brokers: Brokers, records: Records, properties: readonly string[]): Promise<Results> {
-  const { output, cpu } = await runProducer(brokers, records, -1, properties);
+  const load = ['--topic', records.topic, '--num-records', records.count, '--record-size', records.bytes];
+  const args = [...load, '--throughput', -1, '--command-property', ...properties];
+  const { output, cpu } = await runTool(brokers, 'ProducerPerformance', args);
   const [rate, p99] = numbers(output, /\(([\d.]+) MB\/sec\), .* (\d+) ms 99th/g);
   return { 'MB/s': Number(rate), 'p99 ms': Number(p99), 'broker cpu s/GB': cpu / gigabytes(records) };
-}
-
-/** Sends each record at once, with acks=all, at a fixed rate. */
-export async function produceAtRate(brokers: Brokers, records: Records, perSecond: number): Promise<Results> {
-  const { output, cpu } = await runProducer(brokers, records, perSecond, ['acks=all', 'linger.ms=0']);
-  const [p50, p99] = numbers(output, /(\d+) ms 50th, .* (\d+) ms 99th/g);
-  return { 'p50 ms': Number(p50), 'p99 ms': Number(p99), 'broker cpu us/record': (cpu * 1e6) / records.count };
 }
 
 export async function consume(brokers: Brokers, records: Records): Promise<Results> {
@@ -57,12 +52,20 @@ export async function endToEnd(brokers: Brokers, { topic, count, bytes }: Record
 /** Makes calls one after another: see SmallCalls.java. */
 export async function smallCalls(
   brokers: Brokers,
-  call: 'transaction' | 'commit',
+  call: 'transaction' | 'commit' | 'send',
   topic: string,
   count: number,
+  intervalMs = 0,
 ): Promise<Results> {
   const classPath = await compiledJava([join(import.meta.dirname, 'SmallCalls.java')]);
-  const { output, cpu } = await runJava(brokers, classPath, ['SmallCalls', brokers.addresses, call, topic, count]);
+  const { output, cpu } = await runJava(brokers, classPath, [
+    'SmallCalls',
+    brokers.addresses,
+    call,
+    topic,
+    count,
+    intervalMs,
+  ]);
   const [p50, p99] = numbers(output, /p50 ([\d.]+) p99 ([\d.]+)/g);
   return { 'p50 ms': Number(p50), 'p99 ms': Number(p99), 'broker cpu us/call': (cpu * 1e6) / count };
 }
@@ -74,11 +77,6 @@ interface Ran {
 }
 
 type Arguments = readonly (string | number)[];
-
-function runProducer(brokers: Brokers, records: Records, rate: number, properties: readonly string[]): Promise<Ran> {
-  const load = ['--topic', records.topic, '--num-records', records.count, '--record-size', records.bytes];
-  return runTool(brokers, 'ProducerPerformance', [...load, '--throughput', rate, '--command-property', ...properties]);
-}
 
 async function runTool(brokers: Brokers, name: string, args: Arguments): Promise<Ran> {
   const tool = [`org.apache.kafka.tools.${name}`, '--bootstrap-server', brokers.addresses];

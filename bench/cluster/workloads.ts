@@ -14,9 +14,9 @@ const PARTITIONS = 12;
 const PRODUCE_VERSION = 11;
 const RETRY_MS = 10;
 const RECORD_BYTES = 1024;
-/** Records per second. */
-const MODERATE_RATE = 200;
-const LATENCY_SECONDS = 15;
+/** Time between two records, which makes 200 a second. */
+const MODERATE_INTERVAL_MS = 5;
+const LATENCY_RECORDS = 3000;
 /** The warm-up has levelled off when a pass costs at least this part of the one before. */
 const LEVEL = 0.95;
 
@@ -26,11 +26,13 @@ export function produce(cluster: MeasuredCluster, count: number): Promise<Result
 }
 
 /** Measures the time to the acknowledgement of three replicas, at a rate that leaves most of the machine idle. */
-export function latency(cluster: MeasuredCluster): Promise<Results> {
-  const count = MODERATE_RATE * LATENCY_SECONDS;
-  return untilLevel(cluster, 'latency', 'broker cpu us/record', (topic) =>
-    stock.produceAtRate(cluster, { topic, count, bytes: RECORD_BYTES }, MODERATE_RATE),
+export async function latency(cluster: MeasuredCluster): Promise<Results> {
+  const name = 'latency';
+  // At the moderate rate, the compilers would take minutes to see enough calls.
+  const warmUp = await untilLevel(cluster, name, 'broker cpu us/call', () =>
+    stock.smallCalls(cluster, 'send', name, 2 * LATENCY_RECORDS),
   );
+  return { ...warmUp, ...(await stock.smallCalls(cluster, 'send', name, LATENCY_RECORDS, MODERATE_INTERVAL_MS)) };
 }
 
 /** Repeats a workload until its cost has stopped falling, which it does while code is compiled. Returns the last results. */

@@ -52,7 +52,8 @@ for (const system of options.system) {
   const at = system.indexOf('=');
   compared.push(byCommand(system.slice(0, at), ...system.slice(at + 1).split(/ +/)));
 }
-if (options.floor || options.smoke) compared.push(byCommand('floor', process.execPath, ...floor));
+if (options.floor || options.smoke)
+  compared.push({ ...byCommand('floor', process.execPath, ...floor), without: /transaction/ });
 const watched =
   options['loop-delay'] || options.smoke ? [{ name: WATCHED, start: () => MeasuredBroker.start({}) }] : [];
 

@@ -127,6 +127,7 @@ export function apisOf({ port, folder, pool }: FloorOptions): ReadonlyMap<number
 
   const createTopics = api(CreateTopicsRequest, CreateTopicsResponse, 7, ({ topics: wanted }) => ({
     topics: wanted.map(({ name, numPartitions }) => {
+      if (topics.has(name)) return { name, errorCode: ErrorCode.TOPIC_ALREADY_EXISTS, errorMessage: null, configs: [] };
       const count = Math.max(numPartitions, 1);
       topics.set(
         name,
