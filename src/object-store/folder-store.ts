@@ -169,8 +169,8 @@ export class FolderStore implements ObjectStore {
         await this.#fs.syncDirectoryLater(dirname(path));
         return DONE;
       } finally {
-        // If this fails too, `abortUploads` removes the file.
-        await this.#fs.removeLater(temporary).catch(() => undefined);
+        // If this fails too, `abortUploads` removes the file. Removals wait behind those of segments, so only a leftover starts one.
+        if (this.#fs.info(temporary) !== undefined) await this.#fs.removeLater(temporary).catch(() => undefined);
       }
     });
   }
