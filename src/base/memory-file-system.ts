@@ -37,7 +37,7 @@ export class MemoryFileSystem implements FileSystem {
   readonly #simulateCrashes: boolean;
   /** Set this to make operations fail. */
   fault: FaultHook | undefined;
-  /** Set this to simulate a busy disk: asynchronous writes and syncs of folders wait for the promise. */
+  /** Set this to simulate a busy disk: asynchronous writes wait for the promise. */
   busy: (() => Promise<void>) | undefined;
 
   constructor(options: MemoryFileSystemOptions = {}) {
@@ -235,7 +235,6 @@ export class MemoryFileSystem implements FileSystem {
   }
 
   async syncDirectoryLater(path: string): Promise<void> {
-    if (this.busy !== undefined) await this.busy();
     this.syncDirectory(path);
   }
 

@@ -317,10 +317,15 @@ export class PartitionLog {
 
   // Deleting and truncating
 
-  /** Moves the log start offset past expired segments if there are several of them. Returns whether it did. */
+  /** The offset after the expired segments if there are several of them. */
+  startAfterRetention(now: number): number | undefined {
+    if (this.#state.isUnavailable) return undefined;
+    return this.#state.disk.attempt(() => logStartAfterRetention(this, this.#state.segments.all, now));
+  }
+
+  /** Moves the log start offset to `startAfterRetention`, if there is one. Returns whether it did. */
   advanceLogStart(now: number): boolean {
-    if (this.#state.isUnavailable) return false;
-    const start = this.#state.disk.attempt(() => logStartAfterRetention(this, this.#state.segments.all, now));
+    const start = this.startAfterRetention(now);
     if (start !== undefined) raiseLogStart(this.#state, start);
     return start !== undefined;
   }

@@ -23,12 +23,13 @@ function open(fs: MemoryFileSystem): { directory: LogDirectory; log: PartitionLo
   return { directory, log: directory.openLog({ topic: 't', partition: 0, config }) };
 }
 
-/** A synced log whose segment n has one record with timestamp n, on a disk that then completes no asynchronous sync. */
+/** A synced log whose segment n has one record with timestamp n, on a disk that then completes no asynchronous sync of a folder. */
 class BusyDisk {
   readonly fs = new MemoryFileSystem({ simulateCrashes: true });
   readonly directory: LogDirectory;
   readonly log: PartitionLog;
   readonly #waiting: (() => void)[] = [];
+  #isBusy = true;
 
   constructor() {
     ({ directory: this.directory, log: this.log } = open(this.fs));
@@ -37,7 +38,10 @@ class BusyDisk {
     this.log.flush();
     this.log.setHighWatermark(SEGMENTS);
     this.directory.checkpoint();
-    this.fs.busy = () => new Promise((done) => this.#waiting.push(done));
+    this.fs.syncDirectoryLater = async (path) => {
+      if (this.#isBusy) await new Promise<void>((done) => this.#waiting.push(done));
+      this.fs.syncDirectory(path);
+    };
   }
 
   expire(segments: number): Promise<void> {
@@ -45,7 +49,7 @@ class BusyDisk {
   }
 
   async becomeIdle(): Promise<void> {
-    this.fs.busy = undefined;
+    this.#isBusy = false;
     for (const done of this.#waiting.splice(0)) done();
     await turn();
   }
@@ -77,14 +81,14 @@ describe('retention on a busy disk', () => {
     expect(disk.rangesAfterPowerLoss()).toEqual(['1-6', '2-6']);
   });
 
-  test('hides several expired segments at once, and deletes them when the checkpoint is durable', async () => {
+  test('deletes several segments at once, when their end is durable as the log start offset', async () => {
     const disk = new BusyDisk();
     const deleted = disk.expire(3);
     await turn();
-    expect([disk.log.logStartOffset, disk.directory.retiredSegments]).toEqual([3, 0]);
+    expect([disk.log.logStartOffset, disk.directory.retiredSegments]).toEqual([0, 0]);
     await disk.becomeIdle();
     await deleted;
-    expect(disk.directory.retiredSegments).toBe(3);
+    expect([disk.log.logStartOffset, disk.directory.retiredSegments]).toEqual([3, 3]);
     expect(disk.rangesAfterPowerLoss()).toEqual(['3-6']);
   });
 
@@ -93,6 +97,29 @@ describe('retention on a busy disk', () => {
     disk.directory.enforceRetention(RETENTION_MS + SEGMENTS - 1);
     await disk.expire(SEGMENTS);
     expect(disk.rangesAfterPowerLoss()).toEqual(['6-6']);
+  });
+
+  test('keeps the segments if retention.ms is raised during the wait', async () => {
+    const disk = new BusyDisk();
+    const deleted = disk.expire(3);
+    await turn();
+    disk.log.config = { ...config, retentionMs: -1 };
+    await disk.becomeIdle();
+    await deleted;
+    expect(disk.rangesAfterPowerLoss()).toEqual(['0-6']);
+  });
+
+  test('does not apply the log start offset to a new topic that gets the name during the wait', async () => {
+    const disk = new BusyDisk();
+    const deleted = disk.expire(3);
+    await turn();
+    disk.directory.deleteLog(disk.log);
+    const log = disk.directory.openLog({ topic: 't', partition: 0, config });
+    append(log, new LogFixture().batch(['new']));
+    await disk.becomeIdle();
+    await deleted;
+    disk.directory.close();
+    expect(disk.rangesAfterPowerLoss()).toEqual(['0-1']);
   });
 
   test('deletes nothing if the directory is closed during the wait', async () => {

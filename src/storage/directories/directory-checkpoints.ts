@@ -42,6 +42,8 @@ export interface DirectoryCheckpointsOptions {
  * Writes the offsets of a directory's logs to checkpoint files. At startup it provides the offsets of logs that are not open yet.
  */
 export class DirectoryCheckpoints {
+  /** Log start offsets that are written before clients see them, so that no crash restores records that clients saw as deleted. */
+  readonly plannedStarts = new Map<PartitionLog, number>();
   readonly #options: DirectoryCheckpointsOptions;
   /** Offsets of logs that are not open yet, by partition. */
   readonly #unopened: Readonly<Record<CheckpointName, Map<string, number>>>;
@@ -142,6 +144,8 @@ export class DirectoryCheckpoints {
     if (changed === undefined) return;
     const blockingWrites = this.#blockingWrites;
     const isCurrent = (): boolean => blockingWrites === this.#blockingWrites && !isUnavailable();
+    // Until the write is complete, the file may have either content.
+    this.#written.delete(name);
     await writeOffsetCheckpointLater(fs, join(path, name), changed.offsets, isCurrent);
     if (isCurrent()) this.#written.set(name, changed.content);
   }
@@ -156,7 +160,7 @@ export class DirectoryCheckpoints {
       if (parsed !== undefined) offsets.push({ ...parsed, offset });
     }
     const add = (log: PartitionLog): void => {
-      const offset = offsetFor(name, log);
+      const offset = offsetFor(name, log, this.plannedStarts.get(log));
       if (offset !== undefined) offsets.push({ topic: log.topic, partition: log.partition, offset });
     };
     for (const log of this.#options.logs()) add(log);
@@ -167,7 +171,7 @@ export class DirectoryCheckpoints {
   }
 }
 
-function offsetFor(name: CheckpointName, log: PartitionLog): number | undefined {
+function offsetFor(name: CheckpointName, log: PartitionLog, plannedStart = 0): number | undefined {
   switch (name) {
     case CHECKPOINT.recoveryPoint:
       return log.recoveryPoint;
@@ -175,10 +179,10 @@ function offsetFor(name: CheckpointName, log: PartitionLog): number | undefined 
       return log.highWatermark;
     case CHECKPOINT.cleaner:
       return log.compaction.firstDirtyOffset;
-    case CHECKPOINT.logStart:
+    case CHECKPOINT.logStart: {
+      const start = Math.max(log.logStartOffset, plannedStart);
       // Like Kafka, omits logs that still start at the base offset of their first segment, unless they are tiered.
-      return log.logStartOffset > log.firstBaseOffset || log.config.tiering !== undefined
-        ? log.logStartOffset
-        : undefined;
+      return start > log.firstBaseOffset || log.config.tiering !== undefined ? start : undefined;
+    }
   }
 }

@@ -418,22 +418,28 @@ export class LogDirectory {
 
   /** Deletes expired segments and expired producer state. Segments of compacted logs are deleted by the log cleaner. */
   enforceRetention(now: number): void {
+    const logs = this.#uncompactedLogs();
+    const wasPlanned = this.#checkpoints.plannedStarts.size > 0;
+    this.#checkpoints.plannedStarts.clear();
     // After a power failure, any of several deleted files may exist again, also an earlier one without a later one. Recovery then
     // starts at the checkpointed log start offset.
-    if (this.#advanceLogStarts(now)) this.checkpointLogStarts();
-    for (const log of this.#uncompactedLogs()) this.#retiredSegments += log.deleteOldSegments(now);
+    if (logs.filter((log) => log.advanceLogStart(now)).length > 0 || wasPlanned) this.checkpointLogStarts();
+    for (const log of logs) this.#retiredSegments += log.deleteOldSegments(now);
     for (const log of this.#logs.values()) log.expireProducers(now);
   }
 
-  /** Like `enforceRetention`. It blocks the event loop for the checkpoint only if a log start offset changes during the wait. */
+  /**
+   * Like `enforceRetention`, but writes the new log start offsets in advance. The event loop waits for the checkpoint only if
+   * they change in the meantime.
+   */
   async enforceRetentionLater(now: number): Promise<void> {
-    if (this.#advanceLogStarts(now)) await this.checkpointLogStartsLater();
+    const { plannedStarts } = this.#checkpoints;
+    for (const log of this.#uncompactedLogs()) {
+      const start = log.startAfterRetention(now);
+      if (start !== undefined) plannedStarts.set(log, start);
+    }
+    if (plannedStarts.size > 0) await this.checkpointLogStartsLater();
     this.enforceRetention(now);
-  }
-
-  /** Returns whether a log has several expired segments. */
-  #advanceLogStarts(now: number): boolean {
-    return this.#uncompactedLogs().filter((log) => log.advanceLogStart(now)).length > 0;
   }
 
   #uncompactedLogs(): PartitionLog[] {
