@@ -4,7 +4,7 @@ import { networkTransport } from '../client/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType } from '../metadata/index.ts';
 import { SCHEMAS_TOPIC } from '../registry/index.ts';
-import { readAuthorizerSettings } from '../security/index.ts';
+import { readAuthorizerSettings } from '../authorization/index.ts';
 import { authorizationOf, type TopicRights } from '../server/index.ts';
 import { ErrorCode, errorName } from '../wire/index.ts';
 import type { Environment } from './broker.ts';

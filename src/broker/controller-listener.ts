@@ -3,7 +3,7 @@ import type { Clock, Logger, LogLevels, Random } from '../base/index.ts';
 import { readListeners, type BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType, type LocalController } from '../metadata/index.ts';
 import { answerFrame, BufferPool, Listeners, authorizationOf, controllerRoutes, Pipeline } from '../server/index.ts';
-import { ConnectionRates, readAuthorizerSettings } from '../security/index.ts';
+import { ConnectionRates, readAuthorizerSettings } from '../authorization/index.ts';
 import { acceptLimits, connectionLimits, effectiveConfig, quotaWindows } from './effective-configs.ts';
 import { openSecurity } from './security.ts';
 import type { ListenerPlan } from './settings.ts';

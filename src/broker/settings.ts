@@ -23,7 +23,7 @@ import type { HttpEndpoint } from '../http/index.ts';
 import { hasRemoteController } from './cluster.ts';
 import { persisterNotes } from './share-settings.ts';
 import { isMetricsConfig, readMetricsSettings, type MetricsSettings } from '../metrics/index.ts';
-import { isAuthorizerConfig, readAuthorizerSettings } from '../security/index.ts';
+import { isAuthorizerConfig, readAuthorizerSettings } from '../authorization/index.ts';
 import { isRegistryConfig, readRegistrySettings } from '../registry/index.ts';
 import { defaultsOf, isImitationConfig, readImitation } from '../server/index.ts';
 

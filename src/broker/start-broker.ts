@@ -2,7 +2,7 @@ import { assert, holdProcess, LogLevels } from '../base/index.ts';
 import { readListeners, type BrokerConfig } from '../config/index.ts';
 import { THIS_BROKER, type MetadataImage } from '../metadata/index.ts';
 import { noMetrics, type MetricsSettings } from '../metrics/index.ts';
-import { ConnectionRates } from '../security/index.ts';
+import { ConnectionRates } from '../authorization/index.ts';
 import { answerFrame, ownRequests } from '../server/index.ts';
 import type { Broker, BrokerExtras, Environment } from './broker.ts';
 import { Cleanups } from './cleanups.ts';

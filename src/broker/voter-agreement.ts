@@ -22,7 +22,7 @@ import {
   storeAgreedVoters,
 } from '../metadata/index.ts';
 import { NodeClient, NodeUnavailableError, type Connect } from '../network/index.ts';
-import { ConnectionRates } from '../security/index.ts';
+import { ConnectionRates } from '../authorization/index.ts';
 import { BufferPool, Listeners, Pipeline, voterRoutes } from '../server/index.ts';
 import { DescribeVoter, type Infer } from '../wire/index.ts';
 import { ApiVersions, BrokerRegistration, Vote } from '../wire/messages/index.ts';

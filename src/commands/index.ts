@@ -17,7 +17,7 @@ import { defineOn } from './session/action.ts';
 
 export type { Terminal } from './output/terminal.ts';
 export { printableLines } from './output/text.ts';
-export { readLines } from '../records/index.ts';
+export { readLines } from '../readable-records/index.ts';
 export { defineOn } from './session/action.ts';
 export { UsageError } from './session/arguments.ts';
 export { registryUrlOf } from './session/registry.ts';

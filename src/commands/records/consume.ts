@@ -1,5 +1,5 @@
 import { InvalidArgumentError, Command, Option } from 'commander';
-import { MAX_LAST } from '../../records/index.ts';
+import { MAX_LAST } from '../../readable-records/index.ts';
 import type { Define } from '../session/action.ts';
 import { duration, listOf, repeated, wholeNumber } from '../session/arguments.ts';
 import { Consuming, type ConsumeOptions } from './consuming.ts';

@@ -22,7 +22,7 @@ import {
   type Filters,
   type Select,
   type ShownRecord,
-} from '../../records/index.ts';
+} from '../../readable-records/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { counted } from '../output/text.ts';
 import { pointInTime, UsageError } from '../session/arguments.ts';

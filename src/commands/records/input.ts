@@ -1,7 +1,15 @@
 import { resolve } from 'node:path';
 import { addAbortSignal } from 'node:stream';
 import { streamOfFile } from '../../base/index.ts';
-import { cleanText, isBlank, JsonSplitter, Parts, readLines, type Encoding, type Item } from '../../records/index.ts';
+import {
+  cleanText,
+  isBlank,
+  JsonSplitter,
+  Parts,
+  readLines,
+  type Encoding,
+  type Item,
+} from '../../readable-records/index.ts';
 import type { Session } from '../session/session.ts';
 
 /** How the input is divided into records. */

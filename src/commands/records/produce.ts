@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import { describeConfigs, describeTopics, Producer, producerOptions, type Client } from '../../client/index.ts';
-import { ENCODINGS } from '../../records/index.ts';
+import { ENCODINGS } from '../../readable-records/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { COMPRESSION_TYPES, type CompressionType } from '../../wire/records/index.ts';
 import { counted } from '../output/text.ts';

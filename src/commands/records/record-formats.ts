@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { isoTime } from '../../base/index.ts';
-import { contentOf, jsonOf, type ShownRecord } from '../../records/index.ts';
+import { contentOf, jsonOf, type ShownRecord } from '../../readable-records/index.ts';
 import { printable } from '../output/text.ts';
 import { UsageError } from '../session/arguments.ts';
 

@@ -10,7 +10,7 @@ import {
   type Encoding,
   type Part,
   type PartSchema,
-} from '../../records/index.ts';
+} from '../../readable-records/index.ts';
 import type { Encoder } from '../../serde/index.ts';
 import { UsageError, type Assignment } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';

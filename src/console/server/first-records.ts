@@ -1,5 +1,5 @@
 import type { OffsetRange } from '../../client/index.ts';
-import { nextWindow, sizeOf, type RecordSource, type ShownRecord } from '../../records/index.ts';
+import { nextWindow, sizeOf, type RecordSource, type ShownRecord } from '../../readable-records/index.ts';
 
 interface Found<T> {
   readonly partition: number;

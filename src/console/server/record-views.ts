@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import type { ShownRecord } from '../../records/index.ts';
+import type { ShownRecord } from '../../readable-records/index.ts';
 import { exactJson, type Decoded } from '../../serde/index.ts';
 import type { Content, Format, Preview, RecordDetail, RecordRow } from '../api.ts';
 

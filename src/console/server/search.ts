@@ -1,5 +1,5 @@
 /** The search of records: words that must all match, such as `timeout key:42 header:trace=7f $.customer.id=3`. */
-import { contentOf, type ShownRecord } from '../../records/index.ts';
+import { contentOf, type ShownRecord } from '../../readable-records/index.ts';
 import { exactJson, isPlainObject, isSameNumber, numberText, parseExactJson } from '../../serde/index.ts';
 import { Refusal } from './refusal.ts';
 

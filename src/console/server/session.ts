@@ -14,7 +14,7 @@ import {
 import type { Properties } from '../../config/index.ts';
 import { ANONYMOUS } from '../../metadata/index.ts';
 import type { Connect } from '../../network/index.ts';
-import { Schemas } from '../../records/index.ts';
+import { Schemas } from '../../readable-records/index.ts';
 import { httpTransport, RegistryClient, registryTls } from '../../serde/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { ConsoleTarget } from '../target.ts';

@@ -1,5 +1,5 @@
 import { AclOperation, AclResource, THIS_BROKER } from '../../metadata/index.ts';
-import { constantName, type AuthorizableClient, type Authorizer } from '../../security/index.ts';
+import { constantName, type AuthorizableClient, type Authorizer } from '../../authorization/index.ts';
 import type { AuditLog } from './audit-log.ts';
 
 /** The name of the only resource of type Cluster. */

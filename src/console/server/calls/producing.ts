@@ -7,7 +7,7 @@ import {
   readJsonRecord,
   type Item,
   type Schemas,
-} from '../../../records/index.ts';
+} from '../../../readable-records/index.ts';
 import { bytesOfBase64 } from '../../../serde/index.ts';
 import type { RecordPlace } from '../../api.ts';
 import type { Handlers } from '../call.ts';

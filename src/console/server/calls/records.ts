@@ -9,7 +9,7 @@ import {
   type OffsetRange,
   type Position,
 } from '../../../client/index.ts';
-import { findLast, jsonOf, selection, type RecordSource } from '../../../records/index.ts';
+import { findLast, jsonOf, selection, type RecordSource } from '../../../readable-records/index.ts';
 import type { Range, RecordStep } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import { Fields, INT32_MAX } from '../fields.ts';
