@@ -19,7 +19,7 @@ USER node
 WORKDIR /
 VOLUME /data
 EXPOSE 8081 9092 9404
-# Without other variables, clients on the host connect to localhost:9092: see docs/docker.md.
+# Without other variables, clients on the host connect to localhost:9092: see docs/starting/docker.md.
 ENV OTTLA_METRICS_LISTENER=:9404 OTTLA_SCHEMA_REGISTRY_LISTENER=:8081 OTTLA_IMAGE_STATE=/dev/shm/ottla KAFKA_HOME=/opt/kafka
 HEALTHCHECK --interval=2s --timeout=5s --retries=15 CMD ["/app/docker/bin/health-check"]
 ENTRYPOINT ["/app/docker/bin/entry-point"]

@@ -1,5 +1,5 @@
 /**
- * Generates docs/configs.md: every config of Apache Kafka 4.4, and whether Ottla implements it.
+ * Generates docs/reference/configs.md: every config of Apache Kafka 4.4, and whether Ottla implements it.
  *   npx tsx scripts/config-coverage.ts           writes the page
  *   npx tsx scripts/config-coverage.ts --check   exits with 1 if the page is not up to date
  */
@@ -13,7 +13,7 @@ import {
   type ConfigDefinition,
 } from '../src/config/index.ts';
 
-const file = fileURLToPath(new URL('../docs/configs.md', import.meta.url));
+const file = fileURLToPath(new URL('../docs/reference/configs.md', import.meta.url));
 
 const scopes = { 'read-only': 'at start', 'per-broker': 'per broker', 'cluster-wide': 'any time' } as const;
 const cell = (text: string): string => text.replaceAll('|', '\\|').replaceAll('*', '\\*').replaceAll('<', '&lt;');
@@ -49,7 +49,7 @@ export function configsPage(): string {
     'Kafka 4.4, with the same types and defaults. A supported config has the same effect as in Kafka. The others are stored and',
     'returned by DescribeConfigs, but have no effect yet; at start, the log lists those that were set under `no effect yet`.',
     'The column "changes" says when a new value applies: at start, per broker without a restart, or at any time for all brokers.',
-    'A single node starts with [a few other defaults](configuration.md).',
+    'A single node starts with [a few other defaults](../operating/configuration.md).',
     '',
     ...section('Broker configs', brokerConfigs, true),
     ...section('Topic configs', topicConfigs, false),
@@ -61,7 +61,7 @@ export function configsPage(): string {
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   if (!process.argv.includes('--check')) writeFileSync(file, configsPage());
   else if (readFileSync(file, 'utf8') !== configsPage()) {
-    console.error('docs/configs.md is not up to date: npx tsx scripts/config-coverage.ts');
+    console.error('docs/reference/configs.md is not up to date: npx tsx scripts/config-coverage.ts');
     process.exit(1);
   }
 }

@@ -1,5 +1,6 @@
 /**
- * Generates docs/protocol.md: all APIs of Apache Kafka 4.4, and the versions that Ottla supports according to its routes.
+ * Generates docs/reference/protocol.md: all APIs of Apache Kafka 4.4, and the versions that Ottla supports according to
+ * its routes.
  *   npx tsx scripts/protocol-coverage.ts           writes the page
  *   npx tsx scripts/protocol-coverage.ts --check   exits with 1 if the page is not up to date
  */
@@ -10,7 +11,7 @@ import { routes, type Services } from '../src/server/index.ts';
 import { apis } from '../src/wire/messages/index.ts';
 import { checkedRights } from './checked-rights.ts';
 
-const file = fileURLToPath(new URL('../docs/protocol.md', import.meta.url));
+const file = fileURLToPath(new URL('../docs/reference/protocol.md', import.meta.url));
 
 /** Placeholder for the services: routes are created, but their handlers never run. */
 const placeholder = {} as Services;
@@ -38,7 +39,7 @@ Generated from the routes and the message definitions by \`npx tsx scripts/proto
 versions that are served, with one exception: Produce is advertised from version 0 and served from version 3, as in Apache
 Kafka, because librdkafka needs that. The last column has the rights that an authorizer checks for a typical request. A right on the cluster
 replaces the same right on single topics and groups
-([security.md](security.md#rights)).
+([security.md](../operating/security.md#rights)).
 
 ${served.size} of ${rows.length} APIs of the broker's listeners are served.
 
@@ -51,7 +52,7 @@ ${rows.join('\n')}
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   if (!process.argv.includes('--check')) writeFileSync(file, protocolPage());
   else if (readFileSync(file, 'utf8') !== protocolPage()) {
-    console.error('docs/protocol.md is not up to date: npx tsx scripts/protocol-coverage.ts');
+    console.error('docs/reference/protocol.md is not up to date: npx tsx scripts/protocol-coverage.ts');
     process.exit(1);
   }
 }

@@ -1,4 +1,4 @@
-# Makes a draft release from a tag. It publishes to no registry: see docs/releasing.md.
+# Makes a draft release from a tag. It publishes to no registry: see docs/design/releasing.md.
 name: Release
 on:
   push:

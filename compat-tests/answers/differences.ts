@@ -136,7 +136,7 @@ export const differences: readonly Difference[] = [
   },
 ];
 
-/** Returns the content of docs/differences.md. */
+/** Returns the content of docs/reference/differences.md. */
 export function differencesPage(): string {
   const rows = differences.map(({ what, apache, ottla, reason }) => `| ${what} | ${apache} | ${ottla} | ${reason} |`);
   return [

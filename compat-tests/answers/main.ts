@@ -46,7 +46,7 @@ const atOnce = 8;
 const expirationMs = 75_000;
 const UNKNOWN_TRANSACTIONAL_ID = 105;
 const ABORTED = 'the conversation was aborted';
-const docsPage = join(repository, 'docs/differences.md');
+const docsPage = join(repository, 'docs/reference/differences.md');
 
 const { values: options } = parseArgs({
   options: {
@@ -68,7 +68,7 @@ if (options.write) {
   writeFileSync(docsPage, differencesPage());
   process.exit();
 }
-/** Whether this is a complete run with Ottla, for which docs/differences.md is valid. */
+/** Whether this is a complete run with Ottla, for which docs/reference/differences.md is valid. */
 const isCompleteRun =
   !options.self && options.against === undefined && options.only === '' && options.random === undefined;
 const testedBroker = options.against ?? (options.self ? 'Apache Kafka' : 'Ottla');
@@ -214,7 +214,7 @@ try {
   if (isCompleteRun) {
     for (const difference of differences)
       if (!seen.has(difference)) tally.fail(difference.what, 'this difference is listed but did not appear');
-    await tally.check('docs/differences.md is up to date (--write updates it)', () => {
+    await tally.check('docs/reference/differences.md is up to date (--write updates it)', () => {
       if (readFileSync(docsPage, 'utf8') !== differencesPage()) throw new Error('the page is out of date');
     });
   }

@@ -62,7 +62,7 @@ export class Report {
     return [
       `# Responses of ${broker} compared with Apache Kafka 4.4`,
       '',
-      `${this.responses} responses compared field by field. "Listed" refers to docs/differences.md.`,
+      `${this.responses} responses compared field by field. "Listed" refers to docs/reference/differences.md.`,
       '',
       row(['API', 'versions', 'responses', 'equal', 'listed differences', 'other differences']),
       row(['---', '---', '---:', '---:', '---:', '---:']),

@@ -53,7 +53,7 @@ export const leftOut: readonly { readonly why: string; readonly tests: readonly 
     tests: ['StreamsGroupHeartbeatRequestTest#testFencedMemberCanRejoinWithEpochZero'],
   },
   {
-    why: 'it expects a TLS alert for an untrusted client certificate, which Node cannot send (docs/security.md)',
+    why: 'it expects a TLS alert for an untrusted client certificate, which Node cannot send (docs/operating/security.md)',
     tests: ['DynamicBrokerReconfigurationTest#testTrustStoreAlter'],
   },
   {

@@ -196,7 +196,7 @@ export type Ability =
 
 export interface Client {
   readonly name: string;
-  /** Name and version of the client, for `docs/clients.md`. */
+  /** Name and version of the client, for `docs/reference/clients.md`. */
   readonly version?: string;
   /** How the client names Kafka's errors. If set, its error messages are checked. */
   readonly wording?: Wording;

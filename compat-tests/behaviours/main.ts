@@ -62,7 +62,7 @@ const behaviours: readonly Behaviour[] = [
   ...restartBehaviours,
 ];
 
-const clientsPage = readFileSync(join(repository, 'docs/clients.md'), 'utf8').replace(/ +/g, ' ');
+const clientsPage = readFileSync(join(repository, 'docs/reference/clients.md'), 'utf8').replace(/ +/g, ' ');
 
 /** After that many failures in a row, the other behaviours of a client fail without running, which would take a timeout each. */
 const maxFailuresInARow = 8;
@@ -155,7 +155,7 @@ async function runOn(kind: BrokerKind, names: readonly string[], selected: reado
           const client = await clients[name]?.(started.address);
           if (client === undefined) return [];
           if (client.version !== undefined) {
-            const says = `docs/clients.md says that ${client.version} is tested`;
+            const says = `docs/reference/clients.md says that ${client.version} is tested`;
             await tally.check(says, () => assert.ok(clientsPage.includes(`| ${client.version} |`), client.version));
           }
           const waits = kind === 'apache';

@@ -1,6 +1,6 @@
 /**
- * The steps of docs/operations.md, one after another on the same cluster and with the same clients. No acknowledged record
- * may be lost, duplicated or out of order, and all replicas must be equal.
+ * The steps of docs/operating/operations.md, one after another on the same cluster and with the same clients. No
+ * acknowledged record may be lost, duplicated or out of order, and all replicas must be equal.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -38,7 +38,7 @@ const { only } = parseArgs({ options: { only: { type: 'string', default: '' } } 
 const steps = Object.entries(STEPS).filter(([name]) => name.includes(only));
 const tally = new Tally('operations');
 await tally.check('each section of the page has a step', () => {
-  const page = readFileSync(join(repository, 'docs/operations.md'), 'utf8');
+  const page = readFileSync(join(repository, 'docs/operating/operations.md'), 'utf8');
   assert.deepEqual(page.match(/(?<=^## ).+/gm)?.sort(), Object.keys(STEPS).sort());
 });
 let cluster: Cluster | undefined;

@@ -152,17 +152,17 @@ void startBroker({ port: '9092' });
   };
 }
 
-/** Returns the first example of a section of docs/testing.md. */
+/** Returns the first example of a section of docs/testing/testing.md. */
 function documented(section: string): string {
-  const page = readFileSync(join(repository, 'docs/testing.md'), 'utf8');
+  const page = readFileSync(join(repository, 'docs/testing/testing.md'), 'utf8');
   const [, example] = /^```\w+\n(.*?)^```/ms.exec(page.split(`\n## ${section}\n`)[1] ?? '') ?? [];
-  if (example === undefined) throw new Error(`docs/testing.md has no example under "${section}"`);
+  if (example === undefined) throw new Error(`docs/testing/testing.md has no example under "${section}"`);
   return example;
 }
 
 export const samples: readonly Sample[] = [
   {
-    name: 'Jest, the example of docs/testing.md',
+    name: 'Jest, the example of docs/testing/testing.md',
     files: { 'package.json': commonJs, 'orders.test.js': documented('Jest') },
     command: jest,
     isForNewestNode: true,

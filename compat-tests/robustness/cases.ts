@@ -27,7 +27,7 @@ export interface CaseContext {
   readonly frames: number;
   /** Number of idle connections. */
   readonly idleConnections: number;
-  /** Prints a result, which docs/limits.md may contain. */
+  /** Prints a result, which docs/reference/limits.md may contain. */
   readonly print: (result: string) => void;
 }
 

@@ -221,7 +221,7 @@ for (const kind of ['ottla', 'apache'] as const) {
 }
 /**
  * Results of Ottla that differ from Apache Kafka's. Node closes the connection of a client with an untrusted certificate without a TLS alert
- * (docs/security.md), so the client retries until its timeout.
+ * (docs/operating/security.md), so the client retries until its timeout.
  */
 const intendedDifferences = new Map([['java: an untrusted client certificate', 'TimeoutException']]);
 for (const [name, result] of outcomes.get('ottla') ?? [])

@@ -1,4 +1,4 @@
-/** `npm run artifacts -- [--out FOLDER] [npm executable python java go]`: see docs/releasing.md. */
+/** `npm run artifacts -- [--out FOLDER] [npm executable python java go]`: see docs/design/releasing.md. */
 import { copyFileSync, cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';

@@ -37,7 +37,7 @@ export function readSettingsOfAnyNode(
     self === controller || isIdle ? asController : readNodeSettings(asBrokerOf(given, controller), options);
   const warning =
     `node ${controller.id} is the only controller of the voters ${voters.map(({ id }) => id).join(', ')}, and no other takes over: ` +
-    "the cluster does not outlive that node. Apache Kafka's controllers give this (docs/cluster.md)";
+    "the cluster does not outlive that node. Apache Kafka's controllers give this (docs/operating/cluster.md)";
   return {
     ...settings,
     notes: [...settings.notes, ...otherPort(self, controllerListeners), warning],

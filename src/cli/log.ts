@@ -21,7 +21,7 @@ import { COMPRESSION_TYPES, prepareCompression } from '../wire/records/index.ts'
 import { dataFoldersIn } from './cluster/folders.ts';
 import { consoleLogger } from './console-logger.ts';
 
-/** Exit codes, as in docs/configuration.md. */
+/** Exit codes, as in docs/operating/configuration.md. */
 const EXIT = { failed: 1, damaged: 3 } as const;
 
 /** `ottla log`: inspects a data directory without a broker. */

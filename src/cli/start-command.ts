@@ -31,7 +31,7 @@ export function startCommand(): Command {
     .option('--memory', 'keep all data in memory; it is lost when the broker stops')
     .option(
       '--remote-storage <location>',
-      's3://bucket/prefix or a folder, for old records of topics with remote.storage.enable=true (docs/tiered-storage.md)',
+      's3://bucket/prefix or a folder, for old records of topics with remote.storage.enable=true (docs/operating/tiered-storage.md)',
     )
     .option('--properties <file>', 'a server.properties file of Apache Kafka')
     .addOption(
@@ -75,12 +75,12 @@ export function startCommand(): Command {
     .option('--as <release>', 'offer clients the APIs and versions of an older Apache Kafka, such as 2.8')
     .option(
       '--strict',
-      'behave like Apache Kafka even where Ottla is kinder to clients by default (docs/differences.md)',
+      'behave like Apache Kafka even where Ottla is kinder to clients by default (docs/reference/differences.md)',
     )
     .addOption(
       new Option(
         '--control <address>',
-        'host:port for an HTTP API through which tests control the broker (docs/testing.md)',
+        'host:port for an HTTP API through which tests control the broker (docs/testing/testing.md)',
       ).argParser(controlAddress),
     )
     .addOption(controlTokenOption())

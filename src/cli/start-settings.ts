@@ -105,7 +105,7 @@ export function readStartSettings(
   if (options.secure !== undefined && nodeSettings.voter !== undefined) {
     const message =
       '--secure makes keys that the other nodes of controller.quorum.voters do not trust: set the configs for TLS and SASL ' +
-      'instead (docs/security.md), or use --brokers';
+      'instead (docs/operating/security.md), or use --brokers';
     throw new UnusableConfigError([{ name: 'controller.quorum.voters', message }]);
   }
   const { config } = nodeSettings;

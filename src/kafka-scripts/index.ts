@@ -1,4 +1,7 @@
-/** Apache Kafka's scripts, with the flags, the stdout and the exit codes of the originals (docs/kafka-scripts.md). */
+/**
+ * Apache Kafka's scripts, with the flags, the stdout and the exit codes of the originals
+ * (docs/reference/kafka-scripts.md).
+ */
 import { diskFileSystem, holdProcess, systemClock, systemRandom } from '../base/index.ts';
 import type { Terminal } from '../commands/index.ts';
 import { kafkaAcls } from './acls/script.ts';

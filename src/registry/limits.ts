@@ -1,4 +1,4 @@
-/** The limits of the schema registry; docs/limits.md states them. */
+/** The limits of the schema registry; docs/reference/limits.md states them. */
 
 const MIB = 1024 * 1024;
 

@@ -11,8 +11,8 @@ import {
   type TopicConfigName,
 } from '../../src/config/index.ts';
 
-test('docs/configs.md is up to date', () => {
-  expect(readFileSync(new URL('../../docs/configs.md', import.meta.url), 'utf8')).toBe(configsPage());
+test('docs/reference/configs.md is up to date', () => {
+  expect(readFileSync(new URL('../../docs/reference/configs.md', import.meta.url), 'utf8')).toBe(configsPage());
 });
 
 /** Names of configs that code outside of their definitions reads. */

@@ -6,7 +6,7 @@ export interface Exclusion {
 }
 
 const neverAnswered =
-  'Apache Kafka does not respond; a separate conversation sends it, and docs/differences.md lists it';
+  'Apache Kafka does not respond; a separate conversation sends it, and docs/reference/differences.md lists it';
 
 const everyTopic = 'the response includes all topics, and Ottla creates some internal topics later than Apache Kafka';
 

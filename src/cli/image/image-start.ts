@@ -1,4 +1,4 @@
-/** What `ottla start` does in addition as the entry point of the image (docs/docker.md). */
+/** What `ottla start` does in addition as the entry point of the image (docs/starting/docker.md). */
 import { hostname } from 'node:os';
 import {
   diskFileSystem,

@@ -102,7 +102,10 @@ export function variableNotes(variables: Variables, container: Container, isOneN
     !isConfigVariable(name);
   const scripts = '/docker-entrypoint-initdb.d';
   return [
-    ...note(ofJmx, 'there is no JMX and no Java agent; metrics are on port 9404 (docs/metrics.md). Without effect'),
+    ...note(
+      ofJmx,
+      'there is no JMX and no Java agent; metrics are on port 9404 (docs/operating/metrics.md). Without effect',
+    ),
     ...note(
       names.filter((name) => isUnknown(name) || name === 'CUSTOM_INIT_SCRIPT'),
       'these variables have no effect',

@@ -6,7 +6,7 @@ import type { RestoreOptions } from './run-restore.ts';
 /** `ottla restore`: makes the data folder of a new cluster from remote storage. */
 export function restoreCommand(): Command {
   return new Command('restore')
-    .description('make a new cluster from the remote storage of a lost one (docs/restore.md)')
+    .description('make a new cluster from the remote storage of a lost one (docs/operating/restore.md)')
     .option('--remote-storage <location>', 's3://bucket/prefix or a folder, as for `ottla start`')
     .option('-d, --data-dir <folder>', `an empty folder for the new cluster (default ${DEFAULT_DATA_DIR})`)
     .option('--brokers <count>', 'make the folder for `ottla start --brokers`', parseBrokerCount)

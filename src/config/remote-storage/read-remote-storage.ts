@@ -79,7 +79,7 @@ export function readRemoteStorage(given: Properties): {
   if (location === undefined) return { ...none, problems: configs.problems };
   const settings = { location, ...segmentOptions(configs) };
   const place = { s3: 'S3', folder: 'a folder', memory: 'memory' }[location.kind];
-  configs.refuseUnread(`is not supported for remote storage in ${place}: remove it (docs/remote-storage.md)`);
+  configs.refuseUnread(`is not supported for remote storage in ${place}: remove it (docs/operating/remote-storage.md)`);
   return configs.problems.length > 0
     ? { ...none, problems: configs.problems }
     : { ...none, settings, notes: metadataNotes(given) };

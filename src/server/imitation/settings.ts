@@ -2,7 +2,7 @@
 export interface ImitationSettings {
   /** A release of Apache Kafka, such as 2.8. Undefined for `LATEST_RELEASE`. */
   readonly release: string | undefined;
-  /** Whether the intended differences of docs/differences.md are off. */
+  /** Whether the intended differences of docs/reference/differences.md are off. */
   readonly isStrict: boolean;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Turns off the intended differences of docs/differences.md, except that batches with wrong record lengths or offset deltas are
- * refused or corrected: the log could not read them back.
+ * Turns off the intended differences of docs/reference/differences.md, except that batches with wrong record lengths or
+ * offset deltas are refused or corrected: the log could not read them back.
  */
 import { ZERO_UUID } from '../../base/index.ts';
 import { javaHashCode } from '../../coordinator/index.ts';

@@ -17,7 +17,7 @@ import { transactionGuards } from './transaction-guards.ts';
 /**
  * APIs without a guard. Some require no rights; the handlers of the others check the rights: Fetch, because a session keeps its
  * partitions, DescribeTopicPartitions, because it returns pages, and the APIs of delegation tokens, because each principal may
- * use its own tokens. The values are the rights for docs/protocol.md.
+ * use its own tokens. The values are the rights for docs/reference/protocol.md.
  */
 export const UNGUARDED: ReadonlyMap<string, string> = new Map([
   ['ApiVersions', 'none'],

@@ -38,8 +38,8 @@ export interface TestBrokerOptions extends Contents {
   /** Offers clients only the APIs, versions and features of this release. The default is 4.4. */
   readonly as?: KafkaRelease;
   /**
-   * Turns off the behaviour that makes Ottla kinder than Apache Kafka (docs/differences.md). For example, a topic that a client's
-   * request creates is then unknown until its next request. The default is false.
+   * Turns off the behaviour that makes Ottla kinder than Apache Kafka (docs/reference/differences.md). For example, a
+   * topic that a client's request creates is then unknown until its next request. The default is false.
    */
   readonly strict?: boolean;
   /** Any broker configs of Apache Kafka, e.g. `{ 'auto.create.topics.enable': false }`. */
