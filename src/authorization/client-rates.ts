@@ -1,5 +1,5 @@
+import { Rate, type QuotaWindows } from '../base/index.ts';
 import type { ClientQuotas, QuotaClient } from '../metadata/index.ts';
-import { Rate, type QuotaWindows } from './rate.ts';
 
 /** Keys of the quotas that limit a rate per client. */
 export type QuotaKey = 'producer_byte_rate' | 'consumer_byte_rate' | 'request_percentage';

@@ -1,6 +1,6 @@
+import { Rate, type QuotaWindows } from '../base/index.ts';
 import type { ClientQuotas } from '../metadata/index.ts';
 import { ConnectionRateQuotas } from './connection-rate-quotas.ts';
-import { Rate, type QuotaWindows } from './rate.ts';
 
 /** Limits for new connections per second: `max.connection.creation.rate`. */
 export interface ConnectionRateLimits {

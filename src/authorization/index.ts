@@ -1,7 +1,6 @@
 export { ClientRates } from './client-rates.ts';
 export { ConnectionRates, type ConnectionRateLimits } from './connection-rates.ts';
 export { Hosts } from './hosts.ts';
-export { Rate, type QuotaWindows } from './rate.ts';
 export { isAuthorizerConfig, readAuthorizerSettings, STANDARD_AUTHORIZER } from './authorizer-configs.ts';
 export {
   Authorizer,

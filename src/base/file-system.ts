@@ -1,6 +1,8 @@
+import { isError } from './errors.ts';
+
 /** An error of the file system with Node's code (ENOENT, ENOSPC, EIO, ...), the operation, and the path. */
 export class FileError extends Error {
-  override name = 'FileError';
+  override readonly name = 'FileError';
   readonly code: string;
   readonly path: string;
 
@@ -10,6 +12,8 @@ export class FileError extends Error {
     this.path = path;
   }
 }
+
+export const isFileError = (value: unknown): value is FileError => isError(value, 'FileError');
 
 /** An open file. Positions and sizes are bytes. Every method throws (or rejects with) FileError. */
 export interface File {

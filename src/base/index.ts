@@ -1,14 +1,23 @@
 export { AdvancingClock } from './advancing-clock.ts';
 export { assert, InvariantError, never } from './assert.ts';
+export { Backoff } from './backoff.ts';
 export { systemClock, type Clock, type Timer } from './clock.ts';
 export { withinCpuTime } from './cpu-time.ts';
 export { milliseconds } from './duration.ts';
+export { asError, isError, messageOf } from './errors.ts';
 export { EventLoopDelay } from './event-loop-delay.ts';
 export { every } from './every.ts';
 export { extended } from './extended.ts';
 export { diskFileSystem } from './disk-file-system.ts';
 export { streamOfFile } from './file-stream.ts';
-export { FileError, type DirectoryLock, type File, type FileInfo, type FileSystem } from './file-system.ts';
+export {
+  FileError,
+  isFileError,
+  type DirectoryLock,
+  type File,
+  type FileInfo,
+  type FileSystem,
+} from './file-system.ts';
 export { awaitInSlices, inSlices, mapInSlices } from './in-slices.ts';
 export { holdProcess } from './hold-process.ts';
 export { Histogram } from './histogram.ts';
@@ -26,7 +35,12 @@ export { Progress } from './progress.ts';
 export { Queue } from './queue.ts';
 export { SimulatedClock } from './simulated-clock.ts';
 export { randomUuid, SeededRandom, systemRandom, ZERO_UUID, type Random } from './random.ts';
+export { Rate, type QuotaWindows } from './rate.ts';
+export { sleep, within } from './sleep.ts';
+export { Slots } from './slots.ts';
 export { SpareFiles } from './spare-files.ts';
 export { systemMemoryBytes } from './system-memory.ts';
+export { decodeTextFile, decodeUtf16, decodeWindows1252, detectEncoding, withoutByteOrderMark } from './text-file.ts';
+export { TokenBucket } from './token-bucket.ts';
 export { isoTime, parseTime, timeOfDay } from './time-text.ts';
 export { isSubnet, parseSubnet } from './subnet.ts';

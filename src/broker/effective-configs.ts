@@ -1,9 +1,8 @@
 /** Translates Kafka's configs into the plain values that lower modules take. */
-import { assert } from '../base/index.ts';
+import { assert, type QuotaWindows } from '../base/index.ts';
 import type { BrokerConfig, GroupConfig, Properties, TopicConfig } from '../config/index.ts';
 import { consumerAssignors, groupConfig, readListeners, topicConfig } from '../config/index.ts';
 import type { GroupsConfig } from '../groups/index.ts';
-import type { QuotaWindows } from '../authorization/index.ts';
 import { isInternalTopic, type AcceptLimits, type ConnectionLimits, type MembershipConfig } from '../server/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../replication/index.ts';
 import type { LogCleanerConfig, LogConfig, TieringConfig } from '../storage/index.ts';

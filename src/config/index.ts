@@ -75,7 +75,7 @@ export { resolveVariables } from './sources/config-providers.ts';
 export { ottlaEnvironment, readEnvironment, type EnvironmentConfig } from './sources/environment.ts';
 export { clientJaasOfFile, withJaasFile } from './sources/jaas-file.ts';
 export { mergeProperties } from './sources/merging.ts';
-export { decodeTextFile, readPropertiesFile } from './sources/properties-file.ts';
+export { readPropertiesFile } from './sources/properties-file.ts';
 export { editDistance, similarNames, unknownConfigMessage } from './sources/unknown-names.ts';
 export { unsupportedConfigs } from './sources/unsupported-configs.ts';
 export {

@@ -1,7 +1,6 @@
-import type { Clock, Logger, Random } from '../base/index.ts';
+import { Rate, type Clock, type Logger, type Random } from '../base/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
 import type { RemoteSegments } from '../remote-segments/index.ts';
-import { Rate } from '../authorization/index.ts';
 import type { Coverages } from './coverage.ts';
 import type { MetadataLog } from './metadata/metadata-log.ts';
 import type { StoreStatus } from './store-status.ts';

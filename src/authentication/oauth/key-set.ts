@@ -1,4 +1,4 @@
-import { decodeTextFile } from '../../config/index.ts';
+import { decodeTextFile } from '../../base/index.ts';
 import type { SaslEnvironment } from '../sasl/mechanism-config.ts';
 import { jsonOf, PROVIDER_TIMEOUT_MS, type Endpoint } from './identity-provider.ts';
 import type { SignatureVerdict, SignatureVerifier } from './jwt.ts';

@@ -1,6 +1,5 @@
 /** Tokens of an identity provider, from a file or by the client credentials grant (KIP-768). */
-import type { Clock, FileSystem } from '../../base/index.ts';
-import { decodeTextFile } from '../../config/index.ts';
+import { decodeTextFile, type Clock, type FileSystem } from '../../base/index.ts';
 import type { HttpRequest } from '../../http/index.ts';
 import { jsonOf, PROVIDER_TIMEOUT_MS, readEndpoint, type HttpEndpoint } from '../oauth/identity-provider.ts';
 import { SecuritySettingsError } from '../security-settings-error.ts';

@@ -1,5 +1,4 @@
-import type { FileSystem } from '../../base/index.ts';
-import { decodeTextFile } from '../../config/index.ts';
+import { decodeTextFile, type FileSystem } from '../../base/index.ts';
 import { DerError } from './der.ts';
 import { isJks, readJks } from './jks.ts';
 import { readPemCertificates, readPemKey } from './pem.ts';

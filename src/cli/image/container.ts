@@ -1,6 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { diskFileSystem, FileError } from '../../base/index.ts';
-import { decodeTextFile } from '../../config/index.ts';
+import { decodeTextFile, diskFileSystem, FileError } from '../../base/index.ts';
 import { refuse, type Container, type Variables } from './variables.ts';
 
 const COMMAND_TIMEOUT_MS = 60_000;

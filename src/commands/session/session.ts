@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { diskFileSystem, Progress, systemClock, systemRandom } from '../../base/index.ts';
+import { decodeTextFile, diskFileSystem, Progress, systemClock, systemRandom } from '../../base/index.ts';
 import {
   asValue,
   createClient,
@@ -9,7 +9,7 @@ import {
   type Client,
   type ClientEnvironment,
 } from '../../client/index.ts';
-import { decodeTextFile, type Properties } from '../../config/index.ts';
+import type { Properties } from '../../config/index.ts';
 import type { RegistryClient } from '../../serde/index.ts';
 import { Output } from '../output/output.ts';
 import type { Terminal } from '../output/terminal.ts';

@@ -1,8 +1,8 @@
+import { decodeTextFile } from '../../base/index.ts';
 import type { Properties } from '../definitions/definition.ts';
 import { splitList } from '../definitions/text.ts';
 import { parseEndpoint } from '../effective/listeners.ts';
 import type { VariableSources } from './config-providers.ts';
-import { decodeTextFile } from './properties-file.ts';
 
 const FILE = /-Djava\.security\.auth\.login\.config==?(?:file:)?(?:"([^"]+)"|(\S+))/;
 const QUOTED = String.raw`"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'`;

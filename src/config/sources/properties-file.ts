@@ -1,3 +1,4 @@
+import { decodeUtf16, withoutByteOrderMark } from '../../base/index.ts';
 import type { Properties } from '../definitions/definition.ts';
 import { parseProperty, propertyLines } from './properties.ts';
 
@@ -30,9 +31,8 @@ export function readPropertiesFile(content: Buffer, { hasEscapes = true } = {}):
   if (content.includes(0)) return undefined;
   const properties = new Map<string, string>();
   const ambiguous = new Map<string, AmbiguousLine>();
-  const isMarked = content.subarray(0, 3).equals(UTF8_MARK);
   // Decodes each line separately, so that a comment in Latin-1 does not change how the other lines are read.
-  for (const { number, text } of linesOf(content.toString('latin1', isMarked ? 3 : 0))) {
+  for (const { number, text } of linesOf(withoutByteOrderMark(content).toString('latin1'))) {
     const utf8 = asUtf8(text);
     const [name, value] = trimName(parseProperty(utf8 ?? text));
     properties.set(name, value);
@@ -41,36 +41,6 @@ export function readPropertiesFile(content: Buffer, { hasEscapes = true } = {}):
     else ambiguous.delete(name);
   }
   return { properties, ambiguous: [...ambiguous.values()] };
-}
-
-/** Decodes another text file of the user: UTF-8 or UTF-16, with or without a byte-order mark. */
-export const decodeTextFile = (content: Buffer): string =>
-  decodeUtf16(content) ?? content.toString('utf8').replace(/^\ufeff/, '');
-
-const UTF8_MARK = Buffer.from([0xef, 0xbb, 0xbf]);
-
-/**
- * Decodes UTF-16, recognised by its byte-order mark or by the zero bytes of ASCII characters. Returns undefined for
- * other encodings.
- */
-function decodeUtf16(content: Buffer): string | undefined {
-  const mark = content.length < 2 ? 0 : content.readUInt16BE(0);
-  const hasMark = mark === 0xfffe || mark === 0xfeff;
-  let isBigEndian = mark === 0xfeff;
-  if (!hasMark) {
-    let [even, odd] = [0, 0];
-    for (let at = content.indexOf(0); at !== -1; at = content.indexOf(0, at + 1)) {
-      if (at % 2 === 0) even++;
-      else odd++;
-    }
-    // In UTF-16, ASCII characters have their zero byte always at the same side. Binary data has few zero bytes.
-    const zeros = Math.max(even, odd);
-    if (zeros <= 10 * Math.min(even, odd) || 8 * zeros < content.length) return undefined;
-    isBigEndian = even > odd;
-  }
-  const units = Buffer.from(content.subarray(hasMark ? 2 : 0, content.length - (content.length % 2)));
-  const text = (isBigEndian ? units.swap16() : units).toString('utf16le');
-  return text.includes('\0') ? undefined : text;
 }
 
 /** Decodes bytes, given as a Latin-1 string, as UTF-8. Returns undefined if they are ASCII or invalid UTF-8. */

@@ -1,6 +1,6 @@
 /** Reads text and JSON as editors and shells save them. */
 import { isUtf8 } from 'node:buffer';
-import { decodeTextFile } from '../../config/index.ts';
+import { decodeTextFile } from '../../base/index.ts';
 import { parseExactJson } from '../../serde/index.ts';
 
 /** Half of the longest string of V8. */

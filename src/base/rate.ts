@@ -32,12 +32,26 @@ export class Rate {
   /** The time until the rate is within the limit again, ms; 0 if it is now. */
   excessMs(limit: number, now: number): number {
     const { samples, sampleMs } = this.#windows;
-    this.#samples = this.#samples.filter(({ lastMs }) => now - lastMs < samples * sampleMs);
-    const sinceOldest = now - (this.#samples[0]?.startMs ?? now);
+    const { sum, sinceOldestMs } = this.#measure(now);
     // Before the first full window has passed, the missing samples count as empty.
-    const missing = Math.max(0, samples - 1 - Math.floor(sinceOldest / sampleMs));
-    const windowMs = Math.max(1, sinceOldest + missing * sampleMs);
-    const rate = (this.#samples.reduce((sum, sample) => sum + sample.sum, 0) * 1_000) / windowMs;
+    const missing = Math.max(0, samples - 1 - Math.floor(sinceOldestMs / sampleMs));
+    const windowMs = Math.max(1, sinceOldestMs + missing * sampleMs);
+    const rate = (sum * 1_000) / windowMs;
     return rate <= limit ? 0 : Math.round(((rate - limit) / limit) * windowMs);
+  }
+
+  /** The rate since the oldest sample, over one sample at least (Kafka's SimpleRate). It allows a smaller burst than `excessMs`. */
+  perSecond(now: number): number {
+    const { sum, sinceOldestMs } = this.#measure(now);
+    return (sum * 1_000) / Math.max(sinceOldestMs, this.#windows.sampleMs);
+  }
+
+  #measure(now: number): { sum: number; sinceOldestMs: number } {
+    const { samples, sampleMs } = this.#windows;
+    this.#samples = this.#samples.filter(({ lastMs }) => now - lastMs < samples * sampleMs);
+    return {
+      sum: this.#samples.reduce((sum, sample) => sum + sample.sum, 0),
+      sinceOldestMs: now - (this.#samples[0]?.startMs ?? now),
+    };
   }
 }
