@@ -1,3 +1,5 @@
+import { isError } from '../base/index.ts';
+
 /**
  * Why a request has no response:
  * - `no connection`: the node cannot be reached; it has not received the request.
@@ -16,4 +18,10 @@ export class NodeUnavailableError extends Error {
     super(message, { cause });
     this.reason = reason;
   }
+}
+
+/** For `catch`: undefined if another node did not respond. Throws other errors again. */
+export function unlessUnavailable(error: unknown): undefined {
+  if (isError(error, 'NodeUnavailableError')) return undefined;
+  throw error;
 }

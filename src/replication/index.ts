@@ -1,3 +1,4 @@
+export { appendToLeader, findLeader, type LeaderAppendOptions, type LeaderLookup } from './append-to-leader.ts';
 export type { FollowerFetch, FollowerSession } from './follower-state.ts';
 export type { LeaderContext } from './in-sync-replicas.ts';
 export { IsrChanges } from './isr-changes.ts';

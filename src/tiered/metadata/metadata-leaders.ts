@@ -1,14 +1,16 @@
-import type { MetadataImage } from '../../metadata/index.ts';
-import type { Peers } from '../../network/index.ts';
-import { REMOTE_METADATA_TOPIC as TOPIC, type Replicas } from '../../replication/index.ts';
+import type { Clock } from '../../base/index.ts';
+import { unlessUnavailable, type Peers } from '../../network/index.ts';
+import {
+  appendToLeader,
+  REMOTE_METADATA_TOPIC as TOPIC,
+  type LeaderAppendOptions,
+  type LeaderLookup,
+} from '../../replication/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
-import { Fetch, ListOffsets, Produce } from '../../wire/messages/index.ts';
-import { unlessUnavailable } from '../failures.ts';
+import { Fetch, ListOffsets } from '../../wire/messages/index.ts';
 
-export interface MetadataLeadersOptions {
-  readonly nodeId: number;
-  readonly image: () => MetadataImage;
-  readonly replicas: Pick<Replicas, 'leader'>;
+export interface MetadataLeadersOptions extends LeaderLookup {
+  readonly networkClock: Clock;
   readonly peersFor: (clientId: string) => Peers;
 }
 
@@ -23,7 +25,6 @@ export const FETCH_BYTES = 256 * 1024;
 /** A partition that moves to a leader is fetched from there after at most this time. */
 const FETCH_WAIT_MS = 1000;
 const TIMESTAMPS = { start: -2, end: -1 } as const;
-const ALL_REPLICAS = -1;
 const OPTIONS = { timeoutMs: REQUEST_TIMEOUT_MS };
 
 /** Reaches the leaders of `__remote_log_metadata`. Results are undefined if a leader does not answer or returns an error. */
@@ -55,26 +56,17 @@ export class MetadataLeaders {
   }
 
   /** Resolves to the base offset of the batch when it is committed. */
-  async append(index: number, records: Buffer): Promise<number | undefined> {
-    const { replicas, image } = this.#options;
-    const leader = replicas.leader(TOPIC, index);
-    if (typeof leader !== 'number') {
-      const outcome = leader.appendForAll(records, 'coordinator');
-      if (outcome.kind === 'refused') return undefined;
-      return (await leader.committed(outcome.lastOffset + 1)) === ErrorCode.NONE ? outcome.baseOffset : undefined;
-    }
-    const topicId = image().topics.byName(TOPIC)?.id;
-    if (topicId === undefined) return undefined;
-    const topicData = [{ name: TOPIC, topicId, partitionData: [{ index, records }] }];
-    const response = await this.#otherLeader(index)
-      ?.send(
-        Produce,
-        { transactionalId: null, acks: ALL_REPLICAS, timeoutMs: REQUEST_TIMEOUT_MS / 2, topicData },
-        OPTIONS,
-      )
-      .catch(unlessUnavailable);
-    const answer = response?.responses[0]?.partitionResponses[0];
-    return answer?.errorCode === ErrorCode.NONE ? answer.baseOffset : undefined;
+  async append(partition: number, records: Buffer): Promise<number | undefined> {
+    const options: LeaderAppendOptions = {
+      ...this.#options,
+      peers: this.#requests,
+      clock: this.#options.networkClock,
+      origin: 'coordinator',
+      commitTimeoutMs: REQUEST_TIMEOUT_MS / 2,
+      requestTimeoutMs: REQUEST_TIMEOUT_MS,
+    };
+    const { errorCode, baseOffset } = await appendToLeader(options, { topic: TOPIC, partition }, records);
+    return errorCode === ErrorCode.NONE ? baseOffset : undefined;
   }
 
   /** Waits for events of the partitions that another broker leads. @param offsets by partition */
