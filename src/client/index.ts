@@ -20,6 +20,11 @@ export {
   type ConfigResource,
   type ResourceConfigs,
 } from './admin/configs.ts';
+export { missingCoordinators } from './admin/coordinators.ts';
+export { emptyTopic } from './admin/emptying.ts';
+export { describeFeatures, upgradeFeatures } from './admin/features.ts';
+export { examineHealth, isUnderReplicated, type Health } from './admin/health.ts';
+export { readLayout, type BrokerLoad, type Layout } from './admin/layout.ts';
 export { eligibleReplicas, type EligibleReplicas } from './admin/eligible-replicas.ts';
 export {
   commitOffsets,
@@ -37,7 +42,16 @@ export {
   type MemberDescription,
 } from './admin/groups.ts';
 export { alterShareOffsets, deleteShareOffsets, shareOffsets, type ShareOffset } from './admin/share-groups.ts';
-export { groupLags, measureLag, type GroupLag, type PartitionLag } from './admin/lag.ts';
+export {
+  allGroupLags,
+  groupLags,
+  measureLag,
+  totalLag,
+  type AllGroupLags,
+  type GroupLag,
+  type PartitionLag,
+  type TotalLag,
+} from './admin/lag.ts';
 export {
   deleteRecords,
   listOffsets,
@@ -46,7 +60,14 @@ export {
   type ListedOffset,
   type OffsetSpec,
 } from './admin/log-offsets.ts';
-export { planOffsetReset, type PlannedOffset, type ResetStrategy } from './admin/offset-reset.ts';
+export {
+  groupToReset,
+  planOffsetReset,
+  resetObstacle,
+  resetOffsets,
+  type PlannedOffset,
+  type ResetStrategy,
+} from './admin/offset-reset.ts';
 export { alterQuotas, describeQuotas, type Quota, type QuotaEntity } from './admin/quotas.ts';
 export { describeTiers, hasTiers } from './admin/tiers.ts';
 export {
@@ -61,8 +82,11 @@ export {
 } from './admin/topics.ts';
 export {
   alterUsers,
+  deleteUser,
   describeUsers,
   saltedPasswordOf,
+  SCRAM_MECHANISMS,
+  setPasswords,
   type CredentialChange,
   type ScramMechanism,
   type UserDescription,
@@ -76,13 +100,17 @@ export {
   type Reassignment,
 } from './admin/reassignments.ts';
 export {
+  abortTransaction,
+  allTransactions,
   describeProducers,
+  describeTransaction,
   describeTransactions,
   fenceProducer,
   listTransactions,
   type TransactionDescription,
 } from './admin/transactions.ts';
 export { Client, type CallOptions, type ClientOptions } from './client.ts';
+export type { Lane } from './lane.ts';
 export { missingPartition } from './cluster-view.ts';
 export {
   allSucceeded,

@@ -72,13 +72,17 @@ export interface GroupRow {
 
 export interface Overview {
   readonly clusterId: string;
+  readonly isHealthy: boolean;
+  readonly problems: readonly string[];
+  /** The checks that the cluster refused. */
+  readonly unchecked: readonly string[];
   readonly brokers: readonly BrokerRow[];
   /** Without internal topics. */
   readonly topics: number;
   readonly partitions: number;
   readonly groups: number;
   readonly troubledCount: number;
-  readonly troubled: readonly Replicas[];
+  readonly troubled: readonly (Replicas & { readonly problem: string })[];
   readonly busiest: readonly TopicFigures[];
   readonly slowest: readonly GroupRow[];
   readonly produced: History;
@@ -373,6 +377,8 @@ export interface Calls {
   exportRecords: Call<RecordQuery, RecordStep & { readonly text: string; readonly count: number }>;
   produce: Call<NewRecord, RecordPlace>;
   groups: Call<Nothing, readonly (GroupRow & { readonly trend: History['values'] })[]>;
+  /** The reason why `groups` can lack some. */
+  groupsGap: Call<Nothing, string | null>;
   group: Call<OfGroup, Group & { readonly history: History }>;
   rebalances: Call<OfGroup, readonly GroupChange[]>;
   planReset: Call<Reset, readonly PlannedReset[]>;

@@ -97,8 +97,8 @@ export const adminChecks: readonly Check[] = [
       await stage.disturb();
       const lags = await admin.groupLags(client, [...groups, 'missing']);
       deepEqual(
-        lags.map(({ lag }) => lag),
-        [600, 597, 594, 0],
+        lags.map(({ total }) => total.lag),
+        [600, 597, 594, undefined],
       );
       equal(errors(lags), 'NONE,NONE,NONE,GROUP_ID_NOT_FOUND');
       deepEqual(
@@ -126,7 +126,7 @@ export const adminChecks: readonly Check[] = [
       );
       await stage.disturb();
       const plan = async (strategy: ResetStrategy, scope?: typeof all) =>
-        offsets(await admin.planOffsetReset(client, name, strategy, scope));
+        offsets(await admin.planOffsetReset(client, await admin.groupToReset(client, name), strategy, scope));
       deepEqual(await plan({ to: 'earliest' }), [0, 0]);
       deepEqual(await plan({ to: 'latest' }, all), [10, 10, 10]);
       deepEqual(await plan({ to: 'offset', offset: 99 }), [10, 10]);

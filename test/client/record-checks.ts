@@ -67,7 +67,7 @@ const groupChecks = (protocol: 'classic' | 'consumer'): Check[] => [
       await second.poll(0);
       await second.close();
       deepEqual(
-        (await groupLags(stage.client, [group.groupId])).map(({ lag, state, type }) => [lag, state, type]),
+        (await groupLags(stage.client, [group.groupId])).map(({ total, state, type }) => [total.lag, state, type]),
         [[0, 'Empty', protocol]],
       );
     },

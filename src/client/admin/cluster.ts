@@ -7,6 +7,7 @@ import {
 } from '../../wire/messages/index.ts';
 import type { CallOptions, Client } from '../client.ts';
 import { asValue, checked, errorIn, isKafkaError, type Outcome } from '../kafka-error.ts';
+import type { SendOptions } from '../lane.ts';
 import { byTopic, comparePartitions, partitionsIn, type TopicPartition } from '../partitions.ts';
 import type { BrokerAddress } from '../transport.ts';
 
@@ -50,7 +51,10 @@ export async function describeCluster(client: Client): Promise<ClusterDescriptio
 export type QuorumDescription = DescribeQuorumResponse['topics'][number]['partitions'][number] &
   Pick<DescribeQuorumResponse, 'nodes'>;
 
-export async function describeQuorum(client: Client, options: CallOptions = {}): Promise<QuorumDescription> {
+export async function describeQuorum(
+  client: Client,
+  options: CallOptions & SendOptions = {},
+): Promise<QuorumDescription> {
   const response = await client.toAny(
     DescribeQuorum,
     { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] },

@@ -1,8 +1,10 @@
+import { ErrorCode } from '../../wire/index.ts';
 import type { CallOptions, Client } from '../client.ts';
 import { asValue, isKafkaError, type Outcome } from '../kafka-error.ts';
 import { byPartition, comparePartitions, partitionName, type TopicPartition } from '../partitions.ts';
+import { missingCoordinators } from './coordinators.ts';
 import { committedOffsets, type CommittedOffset } from './group-offsets.ts';
-import { describeGroups, type GroupDescription, type MemberDescription } from './groups.ts';
+import { describeGroups, listGroups, type GroupDescription, type MemberDescription } from './groups.ts';
 import { listOffsets } from './log-offsets.ts';
 import { shareOffsets } from './share-groups.ts';
 
@@ -23,8 +25,36 @@ export interface PartitionLag extends Progress, Lag {}
 export interface GroupLag extends GroupDescription {
   /** The partitions that have a committed offset or are assigned, sorted. */
   readonly partitions: readonly PartitionLag[];
-  /** The sum of the known lags. */
-  readonly lag: number;
+  readonly total: TotalLag;
+}
+
+/** `lag` is undefined without any committed offset, and with the error of a part: a sum without that part would look too good. */
+export type TotalLag = Pick<Lag, 'lag' | 'error'>;
+
+/** Adds up the lags of partitions, or other totals. */
+export function totalLag(parts: readonly TotalLag[]): TotalLag {
+  const error = parts.find((part) => part.error !== undefined)?.error;
+  const isKnown = error === undefined && parts.some(({ lag }) => lag !== undefined);
+  return { lag: isKnown ? parts.reduce((sum, { lag = 0 }) => sum + lag, 0) : undefined, error };
+}
+
+/** The error says that the list can lack groups. */
+export interface AllGroupLags extends Outcome {
+  readonly groups: readonly GroupLag[];
+}
+
+/** All groups, sorted by id. One that cannot be described has its error, and the type and state of the list. */
+export async function allGroupLags(client: Client): Promise<AllGroupLags> {
+  const [listed, error] = await Promise.all([listGroups(client), missingCoordinators(client, 'group')]);
+  const lags = await groupLags(
+    client,
+    listed.map(({ groupId }) => groupId),
+  );
+  const groups = lags
+    .map((group, index) => (group.error === undefined ? group : { ...group, ...listed[index] }))
+    // Deleted since the list was made.
+    .filter((group) => group.error?.code !== ErrorCode.GROUP_ID_NOT_FOUND);
+  return { groups, error };
 }
 
 /** A partition without a leader delays the lag of the others by at most this time, ms. */
@@ -52,8 +82,8 @@ export async function groupLags(client: Client, groupIds: readonly string[]): Pr
       const { lag = measured.lag, error = measured.error } = startOf(each) ?? {};
       return { ...each, ...measured, lag, error };
     });
-    const lag = partitions.reduce((sum, each) => sum + (each.lag ?? 0), 0);
-    return { ...group, partitions, lag, error: group.error ?? (isKafkaError(share) ? share : offsets[index]?.error) };
+    const error = group.error ?? (isKafkaError(share) ? share : offsets[index]?.error);
+    return { ...group, partitions, total: totalLag([{ lag: undefined, error }, ...partitions]), error };
   });
 }
 

@@ -1,9 +1,12 @@
+import { counted } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { Client } from '../client.ts';
-import { allSucceeded, KafkaError } from '../kafka-error.ts';
+import { allSucceeded, KafkaError, type Outcome } from '../kafka-error.ts';
 import { byPartition, partitionName, type PartitionOffset, type TopicPartition } from '../partitions.ts';
-import { committedOffsets } from './group-offsets.ts';
+import { commitOffsets, committedOffsets } from './group-offsets.ts';
+import { describeGroups, type GroupDescription } from './groups.ts';
 import { listOffsets, type OffsetSpec } from './log-offsets.ts';
+import { alterShareOffsets, shareOffsets, type ShareOffset } from './share-groups.ts';
 
 /** The strategies of kafka-consumer-groups. For `--by-duration`, use `time`; for `--from-file`, `offsets`. */
 export type ResetStrategy =
@@ -22,28 +25,51 @@ export interface PlannedOffset extends PartitionOffset {
   readonly end: number;
 }
 
+/** Describes a group for the functions below. It need not exist, because a commit creates it. */
+export async function groupToReset(client: Client, groupId: string): Promise<GroupDescription> {
+  const [group] = (await describeGroups(client, [groupId])) as [GroupDescription];
+  if (group.error !== undefined && group.error.code !== ErrorCode.GROUP_ID_NOT_FOUND) throw group.error;
+  return group;
+}
+
+/** The reason why `resetOffsets` would refuse the group. */
+export function resetObstacle({ groupId, members }: GroupDescription): KafkaError | undefined {
+  const detail = `group ${groupId} has ${counted(members.length, 'member')}; stop its consumers before you reset its offsets`;
+  return members.length === 0 ? undefined : new KafkaError(ErrorCode.NON_EMPTY_GROUP, undefined, detail);
+}
+
+/** Sets the offsets of a group of any kind. Rejects if it has members. */
+export async function resetOffsets(
+  client: Client,
+  group: GroupDescription,
+  offsets: readonly PartitionOffset[],
+): Promise<(TopicPartition & Outcome)[]> {
+  const obstacle = resetObstacle(group);
+  if (obstacle !== undefined) throw obstacle;
+  return (group.type === 'share' ? alterShareOffsets : commitOffsets)(client, group.groupId, offsets);
+}
+
 /**
- * Computes new offsets for a group and changes nothing: `commitOffsets` applies the plan. Rejects if a partition is missing or has
- * no leader (ConsumerGroupCommand).
+ * Computes new offsets for a group and changes nothing: `resetOffsets` applies the plan. Rejects if a partition is missing or has
+ * no leader (ConsumerGroupCommand), or if a shift would deliver acknowledged records of a share group again.
  * @param partitions by default those of the strategy, or those with a committed offset
- * @param startOffsets those of a share group, which has no committed offsets
  */
 export async function planOffsetReset(
   client: Client,
-  groupId: string,
+  { groupId, type }: Pick<GroupDescription, 'groupId' | 'type'>,
   strategy: ResetStrategy,
   partitions?: readonly TopicPartition[],
-  startOffsets?: readonly PartitionOffset[],
 ): Promise<PlannedOffset[]> {
-  const committed =
-    startOffsets ?? allSucceeded(await committedOffsets(client, [groupId])).flatMap(({ offsets }) => offsets);
+  const shared = type === 'share' ? allSucceeded(await shareOffsets(client, groupId)) : undefined;
+  const committed: readonly PartitionOffset[] =
+    shared ?? allSucceeded(await committedOffsets(client, [groupId])).flatMap(({ offsets }) => offsets);
   const chosen = partitions ?? (strategy.to === 'offsets' ? strategy.offsets : committed);
   const list = async (at: OffsetSpec) => allSucceeded(await listOffsets(client, chosen, at));
   const [starts, ends] = await Promise.all([list('earliest'), list('latest')]);
   const timed = strategy.to === 'time' ? await list(Math.max(0, strategy.timestampMs)) : [];
   const givenOf = byPartition(strategy.to === 'offsets' ? strategy.offsets : timed.filter(({ offset }) => offset >= 0));
   const committedOf = byPartition(committed);
-  return chosen.map((each, index) => {
+  const plan = chosen.map((each, index) => {
     const { topic, partition } = each;
     const [start, end] = [starts[index]?.offset ?? 0, ends[index]?.offset ?? 0];
     const known = { topic, partition, start, end, current: committedOf(each)?.offset };
@@ -51,6 +77,19 @@ export async function planOffsetReset(
     const offset = requested ?? end;
     return { ...known, requested, offset: strategy.to === 'current' ? offset : Math.max(start, Math.min(offset, end)) };
   });
+  if (shared !== undefined && strategy.to === 'shift') checkShift(plan, shared);
+  return plan;
+}
+
+/** The reported start offset of a share group can be behind accepted records, which a shift would deliver again. */
+function checkShift(plan: readonly PlannedOffset[], starts: readonly ShareOffset[]): void {
+  const startOf = byPartition(starts);
+  const unclear = plan.find((each) => startOf(each)?.lag !== each.end - (each.current ?? 0));
+  if (unclear === undefined) return;
+  const detail =
+    `${partitionName(unclear)} has acknowledged records after the start offset ${unclear.current}, ` +
+    'so a shift could deliver them again; reset to an offset instead';
+  throw new KafkaError(ErrorCode.INVALID_REQUEST, undefined, detail);
 }
 
 function requestedOffset(

@@ -1,3 +1,4 @@
+import { ErrorCode } from '../../wire/index.ts';
 import type { CallOptions, Client } from '../client.ts';
 import type { Outcome } from '../kafka-error.ts';
 import type { TopicPartition } from '../partitions.ts';
@@ -26,7 +27,8 @@ export async function describeTiers(
     listOffsets(client, partitions, 'latest-tiered', options),
   ]);
   return local.map(({ topic, partition, offset, error }, index) => {
-    const last = remote[index]?.offset ?? -1;
-    return { topic, partition, localStart: offset, remoteEnd: last < 0 ? null : last + 1, error };
+    const { offset: last = -1, error: remoteError } = remote[index] ?? {};
+    const failure = remoteError?.code === ErrorCode.UNSUPPORTED_VERSION ? undefined : remoteError;
+    return { topic, partition, localStart: offset, remoteEnd: last < 0 ? null : last + 1, error: error ?? failure };
   });
 }

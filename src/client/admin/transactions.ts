@@ -5,22 +5,60 @@ import {
   InitProducerId,
   ListTransactions,
   type DescribeProducersResponse,
+  type ListTransactionsRequest,
+  type ListTransactionsResponse,
 } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
-import { checked, isKafkaError, partOrError, type KafkaError, type Outcome } from '../kafka-error.ts';
+import { checked, isKafkaError, KafkaError, partOrError, type Outcome } from '../kafka-error.ts';
 import { byTopic, compareNames, comparePartitions, partitionsIn, type TopicPartition } from '../partitions.ts';
 import { askEachBroker } from './cluster.ts';
+import { missingCoordinators } from './coordinators.ts';
 import { resultsFor } from './log-offsets.ts';
+import type { ChangeOptions } from './topics.ts';
 
-/** The transactional ids of all brokers, sorted. @param states such as `Ongoing`; by default all */
-export async function listTransactions(client: Client, states: readonly string[] = []): Promise<string[]> {
-  const answers = await askEachBroker(client, async (nodeId, options) =>
-    checked(await client.toBroker(nodeId, ListTransactions, { stateFilters: states, producerIdFilters: [] }, options)),
+/** In these states, a transaction blocks read_committed consumers. */
+const OPEN_STATES = ['Ongoing', 'PrepareCommit', 'PrepareAbort'];
+
+export type ListedTransaction = ListTransactionsResponse['transactionStates'][number] & {
+  readonly coordinatorId: number;
+};
+
+/** The transactional ids of all brokers, sorted. */
+export async function listTransactions(
+  client: Client,
+  filters: Partial<ListTransactionsRequest> = {},
+): Promise<ListedTransaction[]> {
+  const body = { stateFilters: [], producerIdFilters: [], ...filters };
+  const answers = await askEachBroker(client, async (coordinatorId, options) => {
+    const { transactionStates } = checked(await client.toBroker(coordinatorId, ListTransactions, body, options));
+    return transactionStates.map((each) => ({ ...each, coordinatorId }));
+  });
+  const distinct = new Map(answers.flat().map((each) => [each.transactionalId, each]));
+  return [...distinct.values()].sort((one, other) => compareNames(one.transactionalId, other.transactionalId));
+}
+
+/** Describes the transactions of all brokers, sorted. Each error stands for transactions that the list can lack. */
+export async function allTransactions(
+  client: Client,
+  which: 'open' | 'any',
+): Promise<{ transactions: TransactionDescription[]; errors: KafkaError[] }> {
+  const [listed, gap] = await Promise.all([
+    listTransactions(client, { stateFilters: which === 'open' ? OPEN_STATES : [] }),
+    missingCoordinators(client, 'transaction'),
+  ]);
+  const described = await describeTransactions(
+    client,
+    listed.map(({ transactionalId }) => transactionalId),
   );
-  const ids = answers.flatMap(({ transactionStates }) =>
-    transactionStates.map(({ transactionalId }) => transactionalId),
-  );
-  return [...new Set(ids)].sort(compareNames);
+  return {
+    transactions: described.flatMap((each) =>
+      isKafkaError(each) || (which === 'open' && !OPEN_STATES.includes(each.state)) ? [] : each,
+    ),
+    // An id can expire after the list was made.
+    errors: [gap, ...described]
+      .filter(isKafkaError)
+      .filter(({ code }) => code !== ErrorCode.TRANSACTIONAL_ID_NOT_FOUND),
+  };
 }
 
 export interface TransactionDescription {
@@ -59,6 +97,31 @@ export function describeTransactions(
   });
 }
 
+/** Rejects if the transactional id is unknown. */
+export async function describeTransaction(client: Client, id: string): Promise<TransactionDescription> {
+  const [transaction] = (await describeTransactions(client, [id])) as [TransactionDescription | KafkaError];
+  if (isKafkaError(transaction)) throw transaction;
+  return transaction;
+}
+
+/** Aborts an open transaction and fences its producer. Returns the transaction as it was. Rejects if none is open. */
+export async function abortTransaction(
+  client: Client,
+  id: string,
+  { validateOnly = false }: ChangeOptions = {},
+): Promise<TransactionDescription> {
+  const transaction = await describeTransaction(client, id);
+  const { state } = transaction;
+  if (state !== 'Ongoing')
+    throw new KafkaError(
+      ErrorCode.INVALID_TXN_STATE,
+      undefined,
+      `${id} has no open transaction: its state is ${state}`,
+    );
+  if (!validateOnly) await fenceProducer(client, transaction);
+  return transaction;
+}
+
 export interface PartitionProducers extends TopicPartition, Outcome {
   readonly producers: DescribeProducersResponse['topics'][number]['partitions'][number]['activeProducers'];
 }
@@ -86,7 +149,7 @@ export async function describeProducers(
 /** Aborts the open transaction by raising the producer epoch, as `Admin.fenceProducers` does. */
 export async function fenceProducer(
   client: Client,
-  { transactionalId, timeoutMs }: TransactionDescription,
+  { transactionalId, timeoutMs }: Pick<TransactionDescription, 'transactionalId' | 'timeoutMs'>,
 ): Promise<void> {
   const deadline = client.deadline();
   let response;

@@ -2,7 +2,7 @@ import { pbkdf2Sync } from 'node:crypto';
 import type { Random } from '../../base/index.ts';
 import { AlterUserScramCredentials, DescribeUserScramCredentials } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
-import { checked, errorIn, type Outcome } from '../kafka-error.ts';
+import { allSucceeded, checked, errorIn, type Outcome } from '../kafka-error.ts';
 import { compareNames } from '../partitions.ts';
 
 const MECHANISMS = {
@@ -10,6 +10,7 @@ const MECHANISMS = {
   'SCRAM-SHA-512': { code: 2, hash: 'sha512', keyBytes: 64 },
 } as const;
 export type ScramMechanism = keyof typeof MECHANISMS;
+export const SCRAM_MECHANISMS = Object.keys(MECHANISMS) as readonly ScramMechanism[];
 
 /** Brokers accept this range. */
 const MIN_ITERATIONS = 4096;
@@ -64,6 +65,36 @@ export async function alterUsers(
   });
   const { results } = await client.toAny(AlterUserScramCredentials, { deletions, upsertions });
   return results.map((result) => ({ user: result.user, error: errorIn(result, `user ${result.user}`) }));
+}
+
+/** Creates users or changes their passwords, by default for all mechanisms. Rejects with the first error. */
+export async function setPasswords(
+  client: Client,
+  passwords: Readonly<Record<string, string>>,
+  random: Random,
+  options: { readonly mechanisms?: readonly ScramMechanism[]; readonly iterations?: number | undefined } = {},
+): Promise<void> {
+  const { mechanisms = SCRAM_MECHANISMS, iterations } = options;
+  for (const mechanism of mechanisms) {
+    const changes = Object.entries(passwords).map(([user, password]) => ({ user, mechanism, password, iterations }));
+    if (changes.length > 0) allSucceeded(await alterUsers(client, changes, random));
+  }
+}
+
+/** Deletes one credential of a user, or all. Returns their mechanisms. Rejects if there is none. */
+export async function deleteUser(client: Client, user: string, only?: ScramMechanism): Promise<ScramMechanism[]> {
+  const mechanisms =
+    only === undefined
+      ? allSucceeded(await describeUsers(client, [user])).flatMap(({ credentials }) =>
+          credentials.map(({ mechanism }) => mechanism),
+        )
+      : [only];
+  for (const mechanism of mechanisms) {
+    const deletions = [{ name: user, mechanism: MECHANISMS[mechanism].code }];
+    const { results } = await client.toAny(AlterUserScramCredentials, { deletions, upsertions: [] });
+    checked(results[0], `user ${user}`);
+  }
+  return mechanisms;
 }
 
 /** SaltedPassword of RFC 5802. Wrong for a number of iterations that brokers refuse, because that hash is not worth its time. */

@@ -1,24 +1,21 @@
 import { Command, InvalidArgumentError } from 'commander';
 import {
+  allGroupLags,
   allSucceeded,
-  alterShareOffsets,
-  byPartition,
-  commitOffsets,
   deleteGroups,
   deleteOffsets,
   deleteShareOffsets,
   describeGroups,
   groupLags,
-  listGroups,
+  groupToReset,
   partitionName,
   partitionsOf,
   planOffsetReset,
-  shareOffsets,
+  resetObstacle,
+  resetOffsets,
   type Client,
   type GroupLag,
-  type PlannedOffset,
   type ResetStrategy,
-  type ShareOffset,
   type TopicPartition,
 } from '../../client/index.ts';
 import { counted } from '../output/text.ts';
@@ -51,37 +48,32 @@ export function groupsCommand(define: Define): Command {
   return groups;
 }
 
-/** Null if it is unknown: a sum without an offline partition would look too good. */
-const totalLag = (group: GroupLag | undefined): number | null =>
-  group?.partitions.some(({ lag }) => lag !== undefined) === true &&
-  group.partitions.every(({ error }) => error === undefined)
-    ? group.lag
-    : null;
+/** Names each lag that is unknown, and sets the exit code. */
+function reportUnknown({ output }: Session, { groupId, error, partitions }: GroupLag): void {
+  for (const each of error === undefined ? partitions : [{ error }])
+    if (each.error !== undefined) output.fail(`the lag of group ${groupId} is unknown: ${each.error.message}`);
+}
 
 async function list(session: Session): Promise<void> {
-  const client = await session.client();
-  const listed = await listGroups(client);
-  const lags = await groupLags(
-    client,
-    listed.map(({ groupId }) => groupId),
-  );
-  const groups = listed.map(({ groupId, type, state }, index) => {
-    const group = lags[index];
-    return {
-      group: groupId,
-      type,
-      state,
-      members: group?.coordinator === undefined ? null : group.members.length,
-      lag: totalLag(group),
-    };
-  });
-  await session.output.list(groups, (row) => row, 'There are no groups.');
+  const { groups, error } = await allGroupLags(await session.client());
+  if (error !== undefined) session.output.fail(error.message);
+  for (const group of groups) reportUnknown(session, group);
+  const rows = groups.map(({ groupId, type, state, coordinator, members, total }) => ({
+    group: groupId,
+    type,
+    state,
+    members: coordinator === undefined ? null : members.length,
+    lag: total.lag ?? null,
+  }));
+  await session.output.list(rows, (row) => row, error === undefined ? 'There are no groups.' : 'No group was found.');
 }
 
 async function describe(session: Session, groupId: string): Promise<void> {
   const [group] = allSucceeded(await groupLags(await session.client(), [groupId])) as [GroupLag];
   const { type, state, assignor, members } = group;
-  const [coordinator, lag] = [group.coordinator?.nodeId, totalLag(group)];
+  const coordinator = group.coordinator?.nodeId;
+  const lag = group.total.lag ?? null;
+  reportUnknown(session, group);
   const partitions = group.partitions.map(({ topic, partition, committed, end = null, lag = null, member }) => ({
     topic,
     partition,
@@ -149,35 +141,16 @@ function strategyOf({ to, toTime, shiftBy }: ResetOptions, nowMs: number): Reset
   return to ?? { to: 'shift', by: shiftBy ?? 0 };
 }
 
-/** The reported start offset of a share group can be behind accepted records, which a shift would deliver again. */
-function checkShift(plan: readonly PlannedOffset[], starts: readonly ShareOffset[]): void {
-  const startOf = byPartition(starts);
-  const unclear = plan.find((each) => startOf(each)?.lag !== each.end - (each.current ?? 0));
-  if (unclear !== undefined)
-    throw new Error(
-      `${partitionName(unclear)} has acknowledged records after the start offset ${unclear.current}, ` +
-        'so a shift could deliver them again; give an offset with --to',
-    );
-}
-
 async function reset(session: Session, groupId: string, options: ResetOptions): Promise<void> {
   const { topic, execute: executed = false } = options;
   const strategy = strategyOf(options, session.environment.clock.now());
   const client = await session.client();
-  const [group] = await describeGroups(client, [groupId]);
-  const starts = group?.type === 'share' ? allSucceeded(await shareOffsets(client, groupId)) : undefined;
-  const plan = await planOffsetReset(client, groupId, strategy, topic && (await selected(client, topic)), starts);
+  const group = await groupToReset(client, groupId);
+  const plan = await planOffsetReset(client, group, strategy, topic && (await selected(client, topic)));
   if (plan.length === 0) throw new Error(`group ${groupId} has no committed offsets; name a topic with --topic`);
-  if (starts !== undefined && strategy.to === 'shift') checkShift(plan, starts);
-  const members = group?.members.length ?? 0;
-  if (members > 0) {
-    const problem = `group ${groupId} has ${counted(members, 'member')}; stop its consumers before you reset its offsets`;
-    if (executed) throw new Error(problem);
-    session.output.note(problem);
-  }
-  const results = executed
-    ? await (starts === undefined ? commitOffsets : alterShareOffsets)(client, groupId, plan)
-    : [];
+  const results = executed ? await resetOffsets(client, group, plan) : [];
+  const obstacle = resetObstacle(group);
+  if (obstacle !== undefined) session.output.note(obstacle.message);
   const offsets = session.output
     .succeeded(plan.map((each, index) => ({ ...each, error: results[index]?.error })))
     .map(({ topic, partition, current = null, offset, end }) => ({

@@ -3,15 +3,14 @@ import {
   allSucceeded,
   createPartitions,
   createTopics,
-  deleteRecords,
   deleteTopics,
   describeConfigs,
   describeTiers,
   describeTopics,
+  emptyTopic,
   hasTiers,
   listOffsets,
   partitionName,
-  partitionsOf,
   type TopicDescription,
 } from '../../client/index.ts';
 import { configSource } from '../../config/index.ts';
@@ -51,9 +50,10 @@ export function topicsCommand(define: Define): Command {
 }
 
 async function list(session: Session, { all = false }: { readonly all?: boolean }): Promise<void> {
-  const topics = (await describeTopics(await session.client()))
+  const topics = session.output
+    .succeeded(await describeTopics(await session.client()))
     .filter(({ isInternal }) => all || !isInternal)
-    .map(({ partitions, error: _, ...topic }) => ({
+    .map(({ partitions, ...topic }) => ({
       ...topic,
       partitions: partitions.length,
       replicationFactor: partitions[0]?.replicas.length ?? 0,
@@ -69,6 +69,8 @@ async function describe(session: Session, name: string): Promise<void> {
   const client = await session.client();
   const [topic] = allSucceeded(await describeTopics(client, [name])) as [TopicDescription];
   const online = topic.partitions.filter(({ leader }) => leader >= 0);
+  for (const each of topic.partitions)
+    if (each.leader < 0) session.output.fail(`the offsets of ${partitionName(each)} are unknown: it has no leader`);
   const offsets = async (at: 'earliest' | 'latest'): Promise<ReadonlyMap<number, number>> =>
     new Map(
       session.output
@@ -80,7 +82,7 @@ async function describe(session: Session, name: string): Promise<void> {
     offsets('latest'),
     describeConfigs(client, [{ type: 'topic', name }]),
   ]);
-  if (described?.error !== undefined) session.output.note(`The configs are not shown: ${described.error.message}`);
+  if (described?.error !== undefined) session.output.fail(`the configs are not shown: ${described.error.message}`);
   const changed = described?.configs.filter((config) => config.configSource === configSource.topic) ?? [];
   const configs = Object.fromEntries(changed.map((config) => [config.name, config.value]));
   const tiers = hasTiers(described)
@@ -143,16 +145,9 @@ async function empty(
   topic: string,
   options: { readonly partition?: readonly number[]; readonly before?: number },
 ): Promise<void> {
-  const client = await session.client();
-  const partitions =
-    options.partition?.map((partition) => ({ topic, partition })) ?? (await partitionsOf(client, [topic]));
-  const results = await deleteRecords(
-    client,
-    partitions.map((each) => ({ ...each, offset: options.before ?? -1 })),
-  );
+  const { partition: partitions, before } = options;
+  const results = await emptyTopic(await session.client(), topic, { partitions, before });
   await session.output.changes(results, (each) => `${partitionName(each)} starts at offset ${each.offset}.`);
-  if (results.some(({ error }) => error?.code === ErrorCode.POLICY_VIOLATION))
-    session.output.fail('records can be deleted only if cleanup.policy of the topic contains delete');
 }
 
 async function remove(

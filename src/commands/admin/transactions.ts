@@ -1,19 +1,16 @@
 import { Command } from 'commander';
 import { isoTime } from '../../base/index.ts';
 import {
+  abortTransaction,
+  allTransactions,
   describeProducers,
-  describeTransactions,
-  fenceProducer,
-  isKafkaError,
-  listTransactions,
+  describeTransaction,
   partitionsOf,
   type TransactionDescription,
 } from '../../client/index.ts';
 import type { Row } from '../output/table.ts';
 import { defaultCommand, PREVIEW, type Define } from '../session/action.ts';
 import type { Session } from '../session/session.ts';
-
-const OPEN_STATES = ['Ongoing', 'PrepareCommit', 'PrepareAbort'];
 
 export function transactionsCommand(define: Define): Command {
   const transactions = new Command('transactions').description('show transactions and what they block, abort one');
@@ -44,22 +41,19 @@ const rowOf = (each: TransactionDescription): Row => ({
   partitions: each.partitions.length,
 });
 
-async function described(session: Session, ids: readonly string[]): Promise<TransactionDescription[]> {
-  return (await describeTransactions(await session.client(), ids)).map((each) => {
-    if (isKafkaError(each)) throw each;
-    return each;
-  });
-}
-
 async function list(session: Session, { open = false }: { readonly open?: boolean }): Promise<void> {
-  const ids = await listTransactions(await session.client(), open ? OPEN_STATES : []);
-  await session.output.list(await described(session, ids), rowOf, `There are no ${open ? 'open ' : ''}transactions.`);
+  const { transactions, errors } = await allTransactions(await session.client(), open ? 'open' : 'any');
+  for (const { message } of errors) session.output.fail(message);
+  const ifEmpty = errors.length > 0 ? 'No transaction was found.' : `There are no ${open ? 'open ' : ''}transactions.`;
+  await session.output.list(transactions, rowOf, ifEmpty);
 }
 
 async function describe(session: Session, id: string): Promise<void> {
-  const [transaction] = (await described(session, [id])) as [TransactionDescription];
-  const partitions = (await describeProducers(await session.client(), transaction.partitions)).map(
-    ({ topic, partition, producers }) => {
+  const client = await session.client();
+  const transaction = await describeTransaction(client, id);
+  const partitions = (await describeProducers(client, transaction.partitions)).map(
+    ({ topic, partition, producers, error }) => {
+      if (error !== undefined) session.output.fail(`the blocked offset is unknown: ${error.message}`);
       const offset =
         producers.find(({ producerId }) => producerId === transaction.producerId)?.currentTxnStartOffset ?? -1;
       return { topic, partition, blockedFrom: offset < 0 ? null : offset };
@@ -74,7 +68,8 @@ async function describe(session: Session, id: string): Promise<void> {
 
 async function producers(session: Session, topic: string): Promise<void> {
   const client = await session.client();
-  const partitions = session.output.succeeded(await describeProducers(client, await partitionsOf(client, [topic])));
+  const all = await describeProducers(client, await partitionsOf(client, [topic]));
+  const partitions = session.output.succeeded(all);
   await session.output.list(
     partitions.flatMap(({ partition, producers }) => producers.map((producer) => ({ partition, ...producer }))),
     (each) => ({
@@ -85,7 +80,7 @@ async function producers(session: Session, topic: string): Promise<void> {
       'last-record': timeText(each.lastTimestamp),
       'blocked-from': each.currentTxnStartOffset < 0 ? null : each.currentTxnStartOffset,
     }),
-    `${topic} has no idempotent producers.`,
+    partitions.length < all.length ? 'No producer was found.' : `${topic} has no idempotent producers.`,
   );
 }
 
@@ -94,10 +89,7 @@ async function abort(
   id: string,
   { execute: executed = false }: { readonly execute?: boolean },
 ): Promise<void> {
-  const [transaction] = (await described(session, [id])) as [TransactionDescription];
-  if (transaction.state !== 'Ongoing')
-    throw new Error(`${id} has no open transaction: its state is ${transaction.state}`);
-  if (executed) await fenceProducer(await session.client(), transaction);
+  const transaction = await abortTransaction(await session.client(), id, { validateOnly: !executed });
   await session.output.result(
     { executed, transaction },
     [rowOf(transaction)],

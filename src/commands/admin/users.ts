@@ -1,10 +1,8 @@
 import { Command } from 'commander';
-import { allSucceeded, alterUsers, describeUsers, type ScramMechanism } from '../../client/index.ts';
+import { deleteUser, describeUsers, SCRAM_MECHANISMS, setPasswords, type ScramMechanism } from '../../client/index.ts';
 import { defaultCommand, type Define } from '../session/action.ts';
 import { oneOf, UsageError, wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
-
-const MECHANISMS: readonly ScramMechanism[] = ['SCRAM-SHA-256', 'SCRAM-SHA-512'];
 
 interface UserOptions {
   readonly mechanism?: ScramMechanism;
@@ -15,7 +13,11 @@ interface UserOptions {
 
 export function usersCommand(define: Define): Command {
   const users = new Command('users').description('list, create and delete SCRAM users');
-  const mechanism = ['--mechanism <name>', `${MECHANISMS.join(' or ')} (default: both)`, oneOf(MECHANISMS)] as const;
+  const mechanism = [
+    '--mechanism <name>',
+    `${SCRAM_MECHANISMS.join(' or ')} (default: both)`,
+    oneOf(SCRAM_MECHANISMS),
+  ] as const;
   define(defaultCommand(users, 'list'), list).description('list the users');
   define(users.command('set <user>').alias('create'), set)
     .description('create a user or change its password; without a password, generate and print one')
@@ -47,9 +49,8 @@ async function set(session: Session, user: string, options: UserOptions): Promis
   if (given === '') throw new UsageError('the password is empty');
   const { random } = session.environment;
   const password = given ?? random.bytes(18).toString('base64url');
-  const mechanisms = options.mechanism === undefined ? MECHANISMS : [options.mechanism];
-  for (const mechanism of mechanisms)
-    allSucceeded(await alterUsers(await session.client(), [{ user, mechanism, password, iterations }], random));
+  const mechanisms = options.mechanism === undefined ? SCRAM_MECHANISMS : [options.mechanism];
+  await setPasswords(await session.client(), { [user]: password }, random, { mechanisms, iterations });
   await session.output.result(
     { user, mechanisms, ...(given === undefined && { password }) },
     `${user} can sign in with ${mechanisms.join(' and ')}.`,
@@ -58,14 +59,6 @@ async function set(session: Session, user: string, options: UserOptions): Promis
 }
 
 async function remove(session: Session, user: string, options: UserOptions): Promise<void> {
-  const client = await session.client();
-  const mechanisms =
-    options.mechanism === undefined
-      ? allSucceeded(await describeUsers(client, [user])).flatMap(({ credentials }) =>
-          credentials.map(({ mechanism }) => mechanism),
-        )
-      : [options.mechanism];
-  for (const mechanism of mechanisms)
-    allSucceeded(await alterUsers(client, [{ user, mechanism, password: null }], session.environment.random));
+  const mechanisms = await deleteUser(await session.client(), user, options.mechanism);
   await session.output.result({ user, mechanisms }, `Deleted the password of ${user} for ${mechanisms.join(' and ')}.`);
 }

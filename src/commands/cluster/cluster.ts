@@ -1,12 +1,11 @@
 import { Command } from 'commander';
-import { listReassignments, partitionName, reassign, unregisterBroker } from '../../client/index.ts';
+import { listReassignments, partitionName, readLayout, reassign, unregisterBroker } from '../../client/index.ts';
 import { counted } from '../output/text.ts';
 import { defaultCommand, type Define } from '../session/action.ts';
 import { listOf, wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
 import { addFeaturesCommand } from './features.ts';
 import { health } from './health.ts';
-import { readLayout } from './layout.ts';
 import { balance, drain } from './moving.ts';
 
 export function clusterCommand(define: Define): Command {

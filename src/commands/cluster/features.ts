@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
+import { describeFeatures, upgradeFeatures } from '../../client/index.ts';
 import { defaultCommand, PREVIEW, type Define } from '../session/action.ts';
 import { assignment, repeated, UsageError, wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
-import { describeFeatures, upgradeFeatures } from './feature-requests.ts';
 
 const INT16_MAX = 0x7fff;
 

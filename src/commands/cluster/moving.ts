@@ -6,14 +6,17 @@ import {
   electPreferredLeaders,
   listReassignments,
   partitionName,
+  readLayout,
   reassign,
+  type BrokerLoad,
   type Client,
+  type Layout,
   type TopicPartition,
 } from '../../client/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
 import { bytesText, counted } from '../output/text.ts';
 import { PREVIEW } from '../session/action.ts';
 import type { Session } from '../session/session.ts';
-import { readLayout, type BrokerLoad, type Layout } from './layout.ts';
 import { planBalance, planDrain, type Move, type Targets } from './placement.ts';
 import { addedBy, throttled } from './throttle.ts';
 
@@ -24,6 +27,11 @@ interface MoveOptions {
 
 /** Limits the disk space that old and new replicas need together, and the size of a request. */
 const PARTITIONS_AT_ONCE = 200;
+
+/** A drain plans again for partitions that were created meanwhile, at most this many times in all. */
+const DRAIN_PASSES = 10;
+/** A broker removes the replicas of a deleted topic within this time, ms. */
+const REMOVAL_MS = 5_000;
 
 const inRounds = <T>(items: readonly T[]): T[][] =>
   Array.from({ length: Math.ceil(items.length / PARTITIONS_AT_ONCE) }, (_, i) =>
@@ -43,16 +51,45 @@ export async function balance(session: Session, options: MoveOptions): Promise<v
   const moves = planBalance(layout.partitions, targetsOf(layout.brokers));
   const moveOf = byPartition(moves);
   const elections = layout.partitions.filter((each) => each.leader !== (moveOf(each)?.to ?? each.replicas)[0]);
-  await run(session, layout, { moves, elections }, options);
+  const sized = await withSizes(await session.client(), layout, moves);
+  if (options.execute === true) await moveAll(session, moves, options.throttle);
+  const elected = options.execute === true ? await electAll(session, elections) : elections.length;
+  await report(session, sized, elected, options);
 }
 
 export async function drain(session: Session, ids: readonly number[], options: MoveOptions): Promise<void> {
-  const layout = await settledLayout(await session.client());
+  const client = await session.client();
+  let layout = await settledLayout(client);
   const known = layout.brokers.map(({ id }) => id);
   const unknown = ids.find((id) => !known.includes(id));
   if (unknown !== undefined) throw new Error(`there is no broker ${unknown}; the brokers are ${known.join(', ')}`);
-  const moves = planDrain(layout.partitions, targetsOf(layout.brokers.filter(({ id }) => !ids.includes(id))), ids);
-  await run(session, layout, { moves, elections: [] }, options);
+  const all: SizedMove[][] = [];
+  for (;;) {
+    const moves = planDrain(layout.partitions, targetsOf(layout.brokers.filter(({ id }) => !ids.includes(id))), ids);
+    if (moves.length === 0) break;
+    if (all.length === DRAIN_PASSES)
+      throw new Error(`clients keep creating partitions; these are left: ${moves.map(partitionName).join(', ')}`);
+    all.push(await withSizes(client, layout, moves));
+    if (options.execute !== true) break;
+    await moveAll(session, moves, options.throttle);
+    layout = await settledLayout(client);
+  }
+  await checkNoneHidden(client, ids);
+  await report(session, all.flat(), 0, options);
+}
+
+/** The metadata omits the topics that the user may not describe, but the log directories have their replicas. */
+async function checkNoneHidden(client: Client, ids: readonly number[]): Promise<void> {
+  for (const deadline = client.deadline(REMOVAL_MS); ;) {
+    const directories = (await describeLogDirs(client)).filter(({ nodeId }) => ids.includes(nodeId));
+    const visible = new Set((await readLayout(client)).partitions.map(({ topic }) => topic));
+    const hidden = directories.flatMap(({ replicas }) => replicas).filter(({ topic }) => !visible.has(topic));
+    if (hidden.length === 0) return;
+    if (!(await deadline.backOff()))
+      throw new Error(
+        `these replicas stay, because no ACL allows describing their topics: ${hidden.map(partitionName).join(', ')}`,
+      );
+  }
 }
 
 /** During a reassignment a partition lists its old and its new replicas, so a plan would raise its replication factor. */
@@ -65,37 +102,35 @@ async function settledLayout(client: Client): Promise<Layout> {
   return readLayout(client);
 }
 
-interface Changes {
-  readonly moves: readonly Move[];
-  /** Partitions whose first replica becomes the leader afterwards. */
-  readonly elections: readonly TopicPartition[];
+interface SizedMove extends Move {
+  /** Of all copies. */
+  readonly bytes: number;
 }
 
-async function run(
-  session: Session,
-  layout: Layout,
-  changes: Changes,
-  { execute: executed = false, throttle }: MoveOptions,
-): Promise<void> {
-  const client = await session.client();
+/** Throws if a partition cannot be copied. */
+async function withSizes(client: Client, layout: Layout, moves: readonly Move[]): Promise<SizedMove[]> {
   const stateOf = byPartition(layout.partitions);
-  const offline = changes.moves.find((move) => stateOf(move)?.leader === -1);
+  const offline = moves.find((move) => stateOf(move)?.leader === -1);
   if (offline !== undefined)
     throw new Error(`${partitionName(offline)} has no leader to copy from; start broker ${offline.from.join(' or ')}`);
-  const sizeOf = await replicaSizes(client, changes.moves);
-  const moves = changes.moves.map((move) => ({
-    ...move,
-    bytes: addedBy(move).length * sizeOf(move, stateOf(move)?.leader ?? -1),
-  }));
+  const sizeOf = await replicaSizes(client, moves);
+  return moves.map((move) => ({ ...move, bytes: addedBy(move).length * sizeOf(move, stateOf(move)?.leader ?? -1) }));
+}
+
+async function report(
+  { output, terminal }: Session,
+  moves: readonly SizedMove[],
+  elections: number,
+  { execute: executed = false }: MoveOptions,
+): Promise<void> {
   const bytes = moves.reduce((sum, move) => sum + move.bytes, 0);
-  if (executed) await execute(session, changes, throttle);
-  const elections = changes.elections.length;
   const summary = `${counted(moves.length, 'reassignment')}, ${counted(elections, 'leader election')}, ${bytesText(bytes)} of copies`;
-  const ending = executed ? `Done: ${summary}.` : `${summary}.\n${PREVIEW}`;
-  await session.output.result(
+  const hasFailed = terminal.exitCode === 1;
+  const ending = executed ? `${hasFailed ? 'Partly done' : 'Done'}: ${summary}.` : `${summary}.\n${PREVIEW}`;
+  await output.result(
     { executed, moves, elections },
     moves.map(({ bytes, ...move }) => ({ ...move, copies: bytesText(bytes) })),
-    moves.length + elections === 0 ? 'Nothing needs to move.' : ending,
+    moves.length + elections === 0 && !hasFailed ? 'Nothing needs to move.' : ending,
   );
 }
 
@@ -112,7 +147,7 @@ async function replicaSizes(
   return (partition, broker) => sizes.get(`${partitionName(partition)} ${broker}`) ?? 0;
 }
 
-async function execute(session: Session, { moves, elections }: Changes, throttle: number | undefined): Promise<void> {
+async function moveAll(session: Session, moves: readonly Move[], throttle: number | undefined): Promise<void> {
   const client = await session.client();
   const stopped = session.stopSignal();
   let begun = 0;
@@ -125,7 +160,16 @@ async function execute(session: Session, { moves, elections }: Changes, throttle
     await (throttle === undefined ? work() : throttled(client, round, throttle, work));
   }
   session.progress.clear();
-  for (const round of inRounds(elections)) session.output.succeeded(await electPreferredLeaders(client, round));
+}
+
+/** Makes the first replicas the leaders. Reports the failures, and returns the number of the other partitions. */
+async function electAll(session: Session, partitions: readonly TopicPartition[]): Promise<number> {
+  let failed = 0;
+  for (const round of inRounds(partitions)) {
+    const results = await electPreferredLeaders(await session.client(), round);
+    failed += results.length - session.output.succeeded(results).length;
+  }
+  return partitions.length - failed;
 }
 
 async function moveTogether(
@@ -144,10 +188,11 @@ async function moveTogether(
   for (const polling = client.deadline(Infinity); ; await polling.backOff()) {
     const left = (await listReassignments(client)).filter(moveOf);
     if (stopped.aborted) {
-      await reassign(
+      const cancelled = await reassign(
         client,
         left.map((each) => ({ ...each, replicas: null })),
       );
+      allSucceeded(cancelled.filter(({ error }) => error?.code !== ErrorCode.NO_REASSIGNMENT_IN_PROGRESS));
       throw new Error('stopped, and cancelled the unfinished reassignments; run the command again to continue');
     }
     if (left.length === 0) break;

@@ -9,8 +9,7 @@ export const printable = (text: string): string =>
 /** Like `printable`, but keeps line ends and tabs. */
 export const printableLines = (text: string): string => text.replaceAll('\r\n', '\n').replace(/[^\n\t]+/g, printable);
 
-/** Such as `1 topic` and `2 topics`. */
-export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+export { counted } from '../../base/index.ts';
 
 export function bytesText(bytes: number): string {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];

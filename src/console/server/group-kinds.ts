@@ -1,22 +1,19 @@
 /** One view of the four kinds of group. */
 import {
+  allGroupLags,
   allSucceeded,
-  alterShareOffsets,
   byTopic,
-  commitOffsets,
   groupBy,
   groupLags,
-  listGroups,
   partitionName,
+  totalLag,
+  type AllGroupLags,
   type Client,
   type GroupLag,
   type MemberDescription,
-  type Outcome,
-  type PartitionOffset,
 } from '../../client/index.ts';
 import type { Group, GroupRow, Member } from '../api.ts';
 import { failureOf } from './refusal.ts';
-import { sumOf } from './sums.ts';
 
 /** Tasks have names such as `0_1`: the subtopology and the partition. */
 const tasksOf = (role: string, tasks: readonly string[] = []): Member['assignment'] =>
@@ -50,15 +47,13 @@ function groupOf({ groupId: id, type: kind, state, assignor, members, partitions
   };
 }
 
-/** Leaves out the groups that the user may not describe. A group whose coordinator does not answer has only its name and kind. */
-export async function readAllGroups(client: Client): Promise<Group[]> {
-  const kinds = new Map((await listGroups(client)).map(({ groupId, type }) => [groupId, type]));
-  return (await groupLags(client, [...kinds.keys()])).flatMap((group) => {
-    if (group.error === undefined) return [groupOf(group)];
-    if (failureOf(group.error).kind !== 'gone') return [];
-    const { groupId: id } = group;
-    return [{ id, kind: kinds.get(id) ?? '', state: 'Unavailable', assignor: '', members: [], partitions: [] }];
-  });
+/** Leaves out the groups that the user may not describe. */
+export async function readAllGroups(client: Client): Promise<AllGroupLags> {
+  const { groups, error } = await allGroupLags(client);
+  return {
+    groups: groups.filter((group) => group.error === undefined || failureOf(group.error).kind !== 'denied'),
+    error,
+  };
 }
 
 /** Rejects if the group is missing, the user may not describe it, or its coordinator does not answer. */
@@ -67,12 +62,15 @@ export async function readGroup(client: Client, groupId: string): Promise<Group>
   return groupOf(group as GroupLag);
 }
 
-export const setOffsets = (client: Client, group: Group, offsets: readonly PartitionOffset[]): Promise<Outcome[]> =>
-  (group.kind === 'share' ? alterShareOffsets : commitOffsets)(client, group.id, offsets);
-
-export const groupRow = ({ id, kind, state, members, partitions }: Group): GroupRow => ({
-  ...{ id, kind, state },
-  members: members.length,
-  topics: [...new Set(partitions.map(({ topic }) => topic))],
-  lag: sumOf(partitions.map(({ lag }) => lag)),
-});
+/** @param topic limits the lag and the topics to this one */
+export function groupRow({ groupId, type, state, members, error, ...group }: GroupLag, topic?: string): GroupRow {
+  const partitions = group.partitions.filter((each) => each.topic === (topic ?? each.topic));
+  return {
+    id: groupId,
+    kind: type,
+    state: error === undefined ? state : 'Unavailable',
+    members: members.length,
+    topics: [...new Set(partitions.map((each) => each.topic))],
+    lag: totalLag([{ lag: undefined, error }, ...partitions]).lag ?? null,
+  };
+}

@@ -5,12 +5,14 @@ import {
   describeTopics,
   listOffsets,
   partitionName,
+  type AllGroupLags,
   type Client,
+  type GroupLag,
   type LogDirDescription,
   type TopicDescription,
   type TopicPartition,
 } from '../../client/index.ts';
-import type { Group, PartitionRow } from '../api.ts';
+import type { PartitionRow } from '../api.ts';
 import { readAllGroups } from './group-kinds.ts';
 import { leftOut } from './refusal.ts';
 
@@ -27,7 +29,7 @@ export interface Sample {
   /** Undefined without the right to describe the cluster. */
   readonly directories: readonly LogDirDescription[] | undefined;
   /** The error if the groups cannot be listed. */
-  readonly groups: readonly Group[] | Error;
+  readonly groups: AllGroupLags | Error;
 }
 
 export async function takeSample(client: Client): Promise<Sample> {
@@ -66,7 +68,7 @@ export async function measureTopics(
   }));
 }
 
-export const groupsIn = ({ groups }: Sample): readonly Group[] => (groups instanceof Error ? [] : groups);
+export const groupsIn = ({ groups }: Sample): readonly GroupLag[] => (groups instanceof Error ? [] : groups.groups);
 
 /** Topics of the broker and of the schema registry. */
 export const isInternal = ({ name, isInternal }: Pick<TopicDescription, 'name' | 'isInternal'>): boolean =>

@@ -1,5 +1,5 @@
 import type { Timer } from '../../base/index.ts';
-import { byPartition, type Client } from '../../client/index.ts';
+import { byPartition, examineHealth, totalLag, type Client, type Health, type Lane } from '../../client/index.ts';
 import type { History } from '../api.ts';
 import { groupsIn, isInternal, takeSample, type Sample } from './sample.ts';
 import { sumOf } from './sums.ts';
@@ -15,19 +15,21 @@ const HISTORY_MS = 15 * 60_000;
 /** Limit of the values of single topics and groups in the history. */
 const MAX_VALUES = 200_000;
 
-/** Rates are records per second since the sample before. The maps have no zeros. */
+/** Rates are records per second since the sample before. The maps have no zeros; null is unknown. */
 interface Point {
   readonly atMs: number;
   readonly produced: number | null;
   readonly consumed: number | null;
   readonly lag: number | null;
   readonly rates: ReadonlyMap<string, number> | undefined;
-  readonly lags: ReadonlyMap<string, number> | undefined;
+  readonly lags: ReadonlyMap<string, number | null> | undefined;
 }
 
 /** Takes samples of a cluster while a user looks at it, and keeps their history. */
 export class Sampler {
   readonly #client: Client;
+  readonly #controllerLane: Lane;
+  #examining: Promise<Health> | undefined;
   #points: Point[] = [];
   #last: Sample | undefined;
   #taking: Promise<Sample> | undefined;
@@ -38,6 +40,14 @@ export class Sampler {
 
   constructor(client: Client) {
     this.#client = client;
+    this.#controllerLane = client.lane();
+  }
+
+  /** Not a part of the samples, because a controller that does not answer would delay them. */
+  health(): Promise<Health> {
+    return (this.#examining ??= examineHealth(this.#client, this.#controllerLane).finally(() => {
+      this.#examining = undefined;
+    }));
   }
 
   current(): Promise<Sample> {
@@ -62,7 +72,7 @@ export class Sampler {
   }
 
   lagHistory(group: string, count?: number): History {
-    return this.history(({ lags }) => (lags === undefined ? null : (lags.get(group) ?? 0)), count);
+    return this.history(({ lags }) => (lags?.has(group) === false ? 0 : (lags?.get(group) ?? null)), count);
   }
 
   stop(): void {
@@ -94,16 +104,16 @@ export class Sampler {
   #add(sample: Sample): void {
     const before = this.#last !== undefined && sample.atMs > this.#last.atMs ? this.#last : undefined;
     this.#last = sample;
-    const groups = sample.groups instanceof Error ? undefined : sample.groups;
-    const lags =
-      groups && withoutZeros(groups.map(({ id, partitions }) => [id, sumOf(partitions.map(({ lag }) => lag))]));
+    const listed = sample.groups instanceof Error ? undefined : sample.groups;
+    const totals = groupsIn(sample).map(({ groupId, total }) => ({ groupId, ...total }));
+    const lags = listed && withoutZeros(totals.map(({ groupId, lag = 0, error }) => [groupId, error ? null : lag]));
     const rates = before && producedBetween(before, sample);
     const internal = new Set(sample.topics.filter(isInternal).map(({ name }) => name));
     this.#points.push({
       atMs: sample.atMs,
-      produced: rates ? (sumOf([...rates].map(([name, rate]) => (internal.has(name) ? 0 : rate))) ?? 0) : null,
-      consumed: before && groups ? consumedBetween(before, sample) : null,
-      lag: lags ? (sumOf([...lags.values()]) ?? 0) : null,
+      produced: rates ? sumOf([...rates].map(([name, rate]) => (internal.has(name) ? 0 : rate))) : null,
+      consumed: before && listed ? consumedBetween(before, sample) : null,
+      lag: listed ? (totalLag([{ lag: 0, error: listed.error }, ...totals]).lag ?? null) : null,
       rates,
       lags,
     });
@@ -116,8 +126,8 @@ export class Sampler {
   }
 }
 
-const withoutZeros = (entries: readonly (readonly [string, number | null])[]): Map<string, number> =>
-  new Map(entries.filter((entry): entry is [string, number] => Boolean(entry[1])));
+const withoutZeros = <V>(entries: readonly (readonly [string, V])[]): Map<string, V> =>
+  new Map(entries.filter(([, value]) => value !== 0));
 
 /** Offsets go back after a reset, and are unknown without a leader. Neither is traffic. */
 const gain = (before: number | null | undefined, now: number | null): number =>
@@ -134,9 +144,9 @@ function producedBetween(before: Sample, now: Sample): Map<string, number> {
 }
 
 function consumedBetween(before: Sample, now: Sample): number {
-  const earlier = new Map(groupsIn(before).map(({ id, partitions }) => [id, byPartition(partitions)]));
-  const gains = groupsIn(now).flatMap(({ id, partitions }) =>
-    partitions.map((each) => gain(earlier.get(id)?.(each)?.offset, each.offset)),
+  const earlier = new Map(groupsIn(before).map(({ groupId, partitions }) => [groupId, byPartition(partitions)]));
+  const gains = groupsIn(now).flatMap(({ groupId, partitions }) =>
+    partitions.map((each) => gain(earlier.get(groupId)?.(each)?.committed?.offset, each.committed?.offset ?? null)),
   );
   return ((sumOf(gains) ?? 0) * 1000) / (now.atMs - before.atMs);
 }

@@ -1,3 +1,3 @@
-/** The sum of the known values; null if none is known. */
+/** Null if one of the values is unknown. */
 export const sumOf = (values: readonly (number | null)[]): number | null =>
-  values.reduce<number | null>((sum, value) => (value === null ? sum : (sum ?? 0) + value), null);
+  values.reduce<number | null>((sum, value) => (sum === null || value === null ? null : sum + value), 0);

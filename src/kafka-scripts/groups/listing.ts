@@ -32,7 +32,7 @@ export function asConsumerGroup<G extends GroupDescription>(group: G): G {
   const { groupId, type, error } = group;
   if (error !== undefined || type === 'classic' || type === 'consumer') return group;
   const why = `Group ${groupId} is not a consumer group.`;
-  return { ...group, error: new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND, undefined, why) };
+  return { ...group, type: '', members: [], error: new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND, undefined, why) };
 }
 
 /** The groups of `--group` or `--all-groups`. */

@@ -1,10 +1,11 @@
 import {
   allSucceeded,
-  commitOffsets,
   describeGroups,
   groupBy,
   partitionsOf,
   planOffsetReset,
+  resetObstacle,
+  resetOffsets,
   type Client,
   type GroupDescription,
   type PlannedOffset,
@@ -33,23 +34,23 @@ const STRATEGY_FLAGS = [
 ] as const;
 
 /** `kafka-consumer-groups --reset-offsets` */
-export async function resetOffsets(client: Client, options: GroupOptions, session: Session): Promise<void> {
+export async function resetSelectedGroups(client: Client, options: GroupOptions, session: Session): Promise<void> {
   const strategyOf = await strategiesIn(options, session);
   if (!options.has('dry-run', 'execute')) session.warn('WARN: This is a dry run. --execute commits the offsets.');
   const ids = inNameOrder(await selectedGroups(client, options), String);
   const plans: GroupOffset[][] = [];
-  for (const group of await describeGroups(client, ids)) {
+  for (const group of (await describeGroups(client, ids)).map(asConsumerGroup)) {
     const { groupId, state } = group;
     const strategy = strategyOf(groupId);
-    if (isActive(asConsumerGroup(group)))
+    if (isActive(group))
       session.print(
         `\nError: Assignments can only be reset if the group '${groupId}' is inactive, but the current state is ${state}.`,
       );
     else if (strategy === undefined) session.print(`\nError: No reset plan for group ${groupId} found.`);
     else {
-      const plan = await planFor(client, groupId, strategy, options);
+      const plan = await planFor(client, group, strategy, options);
       for (const each of plan) reportFallback(each, strategy, session);
-      if (options.has('execute')) allSucceeded(await commitOffsets(client, groupId, plan));
+      if (options.has('execute')) allSucceeded(await resetOffsets(client, group, plan));
       plans.push(plan.map((each) => ({ ...each, groupId })));
     }
   }
@@ -62,9 +63,9 @@ export async function resetOffsets(client: Client, options: GroupOptions, sessio
 const onlyGroupIn = (options: GroupOptions): string | undefined =>
   options.values('group').length === 1 ? options.value('group') : undefined;
 
-function isActive({ state, error }: GroupDescription): boolean {
-  if (error !== undefined && error.code !== ErrorCode.GROUP_ID_NOT_FOUND) throw error;
-  return error === undefined && state !== 'Empty' && state !== 'Dead';
+function isActive(group: GroupDescription): boolean {
+  if (group.error !== undefined && group.error.code !== ErrorCode.GROUP_ID_NOT_FOUND) throw group.error;
+  return resetObstacle(group) !== undefined;
 }
 
 /** Returns the strategy for each group; undefined for a group that the file omits. */
@@ -106,16 +107,16 @@ function strategyOfFlag(flag: (typeof STRATEGY_FLAGS)[number], options: GroupOpt
 
 async function planFor(
   client: Client,
-  groupId: string,
+  group: GroupDescription,
   strategy: ResetStrategy,
   options: GroupOptions,
 ): Promise<PlannedOffset[]> {
   const scope = options.has('all-topics', 'from-file') ? undefined : await namedPartitions(client, options);
-  const plan = await planOffsetReset(client, groupId, strategy, scope).catch(
+  const plan = await planOffsetReset(client, group, strategy, scope).catch(
     onCodes(strategy.to === 'shift' ? [ErrorCode.INVALID_REQUEST] : [], undefined),
   );
   return inPartitionOrder(
-    plan ?? misuse(`--shift-by needs a committed offset of the group ${groupId} for each partition`),
+    plan ?? misuse(`--shift-by needs a committed offset of the group ${group.groupId} for each partition`),
   );
 }
 

@@ -7,14 +7,14 @@ import { deleteSelectedGroups, deleteSelectedOffsets } from './deleting.ts';
 import { describe } from './describing.ts';
 import { checkedAction, flags, type GroupOptions } from './flags.ts';
 import { list } from './listing.ts';
-import { resetOffsets } from './resetting.ts';
+import { resetSelectedGroups } from './resetting.ts';
 
 const actions = {
   list,
   describe,
   delete: deleteSelectedGroups,
   'delete-offsets': deleteSelectedOffsets,
-  'reset-offsets': resetOffsets,
+  'reset-offsets': resetSelectedGroups,
 };
 
 export const kafkaConsumerGroups = scriptWithFlags({

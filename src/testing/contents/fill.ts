@@ -1,12 +1,12 @@
 import { systemRandom } from '../../base/index.ts';
 import {
   allSucceeded,
-  alterUsers,
   commitOffsets,
   createAcls,
   deleteAcls,
   deleteGroups,
   deleteTopics,
+  setPasswords,
   type PartitionOffset,
 } from '../../client/index.ts';
 import type { Acl } from '../../metadata/index.ts';
@@ -35,7 +35,7 @@ export async function fill(target: TestTarget, all: readonly Contents[]): Promis
       await addGroup(target, groupId, offsets, undo);
     await addAcls(target, acls, undo);
     // Last, because a replaced password cannot be restored.
-    await addUsers(target, usersOf(all));
+    await setPasswords(target.client, usersOf(all), systemRandom);
   } catch (cause) {
     const reasons = [(cause as Error).message];
     for (const step of undo.reverse())
@@ -103,12 +103,4 @@ async function addAcls(target: TestTarget, acls: readonly Acl[], undo: Undo): Pr
   if (created.length > 0) undo.push(async () => allSucceeded(await deleteAcls(target.client, created)));
   for (const { principal, error } of results)
     if (error !== undefined) throw new Error(`an ACL of ${principal}: ${error.message}`);
-}
-
-/** One request for each mechanism, because a request may change a user only once. */
-async function addUsers(target: TestTarget, users: Readonly<Record<string, string>>): Promise<void> {
-  for (const mechanism of ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const) {
-    const changes = Object.entries(users).map(([user, password]) => ({ user, mechanism, password }));
-    if (changes.length > 0) allSucceeded(await alterUsers(target.client, changes, systemRandom));
-  }
 }

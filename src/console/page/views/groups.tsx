@@ -3,16 +3,18 @@ import { LIVE_MS, useCall } from '../calls.ts';
 import { counted } from '../format.ts';
 import { Badge, Card, Filter, GroupState, Page, useFilter } from '../parts/layout.tsx';
 import { Sparkline } from '../parts/plot.tsx';
-import { Empty, Loaded } from '../parts/states.tsx';
+import { Empty, Loaded, Notice, sentence } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { link } from '../route.ts';
 
 export function GroupsPage(): JSX.Element {
   const groups = useCall('groups', {}, LIVE_MS);
+  const gap = useCall('groupsGap', {}, LIVE_MS).data;
   const matches = useFilter();
   const rows = groups.data?.filter(({ id, kind, state, topics }) => matches(id, kind, state, ...topics));
   return (
     <Page title="Groups" facts={rows && counted(rows.length, 'group')}>
+      {gap && <Notice>{sentence(gap)}</Notice>}
       <div class="toolbar">
         <Filter label="Filter by name, kind, state or topic" />
       </div>

@@ -4,7 +4,7 @@ import { LIVE_MS, useCall } from '../calls.ts';
 import { bytes, count, counted, rate } from '../format.ts';
 import { Badge, Card, GroupState, Page, Stat } from '../parts/layout.tsx';
 import { Plot } from '../parts/plot.tsx';
-import { Empty, Loaded } from '../parts/states.tsx';
+import { Empty, Loaded, Notice, sentence } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { link } from '../route.ts';
 import { Configs } from './configs.tsx';
@@ -14,10 +14,9 @@ import { ReplicaList } from './topic.tsx';
 export function OverviewPage({ status }: { readonly status: Status }): JSX.Element {
   const overview = useCall('overview', {}, LIVE_MS);
   const { data, failure } = overview;
-  const isHealthy = data?.troubledCount === 0 && data.brokers.every(({ isUp }) => isUp);
   const facts = data && (
     <>
-      {failure === undefined && <Badge tone={isHealthy ? 'good' : 'warn'}>{isHealthy ? 'Healthy' : 'Degraded'}</Badge>}
+      {failure === undefined && <HealthBadge {...data} />}
       <span>
         Cluster <code>{data.clusterId}</code>
       </span>
@@ -28,12 +27,25 @@ export function OverviewPage({ status }: { readonly status: Status }): JSX.Eleme
       <Loaded from={overview}>
         {(data) => (
           <>
+            {data.problems.length > 0 && (
+              <Notice>{data.problems.map((problem) => `${sentence(problem)}.`).join(' ')}</Notice>
+            )}
             {data.topics === 0 ? <FirstSteps status={status} /> : <Traffic {...data} />}
             <Brokers {...data} />
           </>
         )}
       </Loaded>
     </Page>
+  );
+}
+
+function HealthBadge({ isHealthy, problems, unchecked }: Overview): JSX.Element {
+  if (isHealthy) return <Badge tone="good">Healthy</Badge>;
+  if (problems.length > 0) return <Badge tone="warn">Degraded</Badge>;
+  return (
+    <span title={`Not checked: ${unchecked.join('; ')}`}>
+      <Badge>Health unknown</Badge>
+    </span>
   );
 }
 
@@ -60,7 +72,7 @@ function Traffic(data: Overview): JSX.Element {
           {brokers.some((each) => each.bytes !== null) && `, ${bytes(sum('bytes'))}`}
         </Stat>
         <Stat label="Groups" value={count(data.groups)}>
-          {count(data.lag.values.at(-1))} records behind
+          {data.lag.values.at(-1) === null ? 'lag unknown' : `${count(data.lag.values.at(-1))} records behind`}
         </Stat>
       </div>
       <div class="pair">
@@ -126,8 +138,12 @@ function Traffic(data: Overview): JSX.Element {
               {
                 title: 'Problem',
                 style: 'extra',
-                cell: ({ leader }) =>
-                  leader < 0 ? <Badge tone="bad">No leader</Badge> : <Badge tone="warn">Under-replicated</Badge>,
+                cell: ({ leader, problem }) =>
+                  leader < 0 ? (
+                    <Badge tone="bad">No leader</Badge>
+                  ) : (
+                    <Badge tone="warn">{problem === 'under-replicated' ? 'Under-replicated' : 'Below min. ISR'}</Badge>
+                  ),
               },
               { title: 'Replicas', cell: (each) => <ReplicaList {...each} /> },
             ]}

@@ -2,13 +2,15 @@ import { systemRandom } from '../../../base/index.ts';
 import {
   allSucceeded,
   alterQuotas,
-  alterUsers,
   createAcls,
   deleteAcls,
+  deleteUser,
   describeAcls,
   describeQuotas,
   describeUsers,
   isKafkaError,
+  SCRAM_MECHANISMS,
+  setPasswords,
 } from '../../../client/index.ts';
 import { AclOperation, AclPattern, AclPermission, AclResource, type Acl } from '../../../metadata/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
@@ -47,23 +49,21 @@ export const accessCalls: Handlers<
   'users' | 'setUser' | 'deleteUser' | 'acls' | 'createAcls' | 'deleteAcl' | 'quotas' | 'setQuota'
 > = {
   users: async ({ client }) =>
-    (await describeUsers(client)).map(({ user, credentials }) => ({
+    allSucceeded(await describeUsers(client)).map(({ user, credentials }) => ({
       name: user,
       mechanisms: credentials.map(({ mechanism }) => mechanism),
     })),
 
   async setUser({ actionClient: client }, input) {
-    const mechanism = input.oneOf('mechanism', ['SCRAM-SHA-256', 'SCRAM-SHA-512']);
+    const mechanism = input.oneOf('mechanism', SCRAM_MECHANISMS);
     const [user, password] = [input.text('name'), input.text('password')];
     if (password === '') throw new Refusal('invalid', 'the password is empty');
-    allSucceeded(await alterUsers(client, [{ user, mechanism, password }], systemRandom));
+    await setPasswords(client, { [user]: password }, systemRandom, { mechanisms: [mechanism] });
     return null;
   },
 
-  async deleteUser({ client, actionClient }, input) {
-    for (const { user, credentials } of allSucceeded(await describeUsers(client, [input.text('name')])))
-      for (const { mechanism } of credentials)
-        allSucceeded(await alterUsers(actionClient, [{ user, mechanism, password: null }], systemRandom));
+  async deleteUser({ actionClient: client }, input) {
+    await deleteUser(client, input.text('name'));
     return null;
   },
 

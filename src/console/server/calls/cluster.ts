@@ -1,6 +1,6 @@
-import { alterConfigs, allSucceeded, describeCluster, describeConfigs } from '../../../client/index.ts';
+import { occurrences } from '../../../base/index.ts';
+import { allSucceeded, alterConfigs, describeConfigs } from '../../../client/index.ts';
 import { configSource } from '../../../config/index.ts';
-import { formatAddress } from '../../../http/index.ts';
 import type { BrokerRow, ConfigOwner } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import type { Fields } from '../fields.ts';
@@ -32,47 +32,36 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
     return null;
   },
 
-  async overview({ client, sampler }) {
-    const [cluster, sample] = await Promise.all([describeCluster(client), sampler.current()]);
-    const partitions = sample.topics.flatMap((topic) => topic.partitions);
-    const known = new Map(cluster.brokers.map((broker) => [broker.nodeId, broker]));
-    // Before Apache Kafka 4.0, only the replicas tell of a broker that is down.
-    const ids = new Set([...known.keys(), ...partitions.flatMap(({ replicas }) => replicas)]);
-    const brokers = [...ids].map((id): BrokerRow => {
-      const broker = known.get(id);
-      const stored = (sample.directories ?? []).filter(({ nodeId }) => nodeId === id);
+  async overview({ sampler }) {
+    const [health, sample] = await Promise.all([sampler.health(), sampler.current()]);
+    const inSync = occurrences(sample.topics.flatMap((topic) => topic.partitions).flatMap(({ isr }) => isr));
+    const brokers = health.brokers.map((broker): BrokerRow => {
+      const stored = sample.directories?.filter(({ nodeId }) => nodeId === broker.id) ?? [];
+      const sizes = stored.flatMap(({ replicas }) => replicas.map(({ bytes }) => bytes));
       return {
-        id,
-        address: broker === undefined ? '' : formatAddress(broker),
-        rack: broker?.rack ?? null,
-        isUp: broker?.isFenced === false,
-        leaders: partitions.filter(({ leader }) => leader === id).length,
-        replicas: partitions.filter(({ replicas }) => replicas.includes(id)).length,
-        inSync: partitions.filter(({ isr }) => isr.includes(id)).length,
-        bytes: sumOf(stored.map(({ replicas }) => sumOf(replicas.map(({ bytes }) => bytes)) ?? 0)),
+        ...broker,
+        address: broker.address ?? '',
+        inSync: inSync.get(broker.id) ?? 0,
+        bytes: stored.length === 0 ? null : sumOf(sizes),
       };
     });
-    const troubled = partitions
-      .filter(({ leader, replicas, isr }) => leader < 0 || isr.length < replicas.length)
-      .sort(
-        (one, other) =>
-          Number(other.leader < 0) - Number(one.leader < 0) ||
-          Number(one.topic.startsWith('_')) - Number(other.topic.startsWith('_')),
-      );
     const topics = sample.topics.filter((topic) => !isInternal(topic));
     return {
-      clusterId: cluster.clusterId,
-      brokers: brokers.sort((one, other) => one.id - other.id),
+      clusterId: health.clusterId,
+      isHealthy: health.isHealthy,
+      problems: health.problems,
+      unchecked: health.unchecked,
+      brokers,
       topics: topics.length,
       partitions: topics.reduce((sum, topic) => sum + topic.partitions.length, 0),
       groups: groupsIn(sample).length,
-      troubledCount: troubled.length,
-      troubled: troubled.slice(0, MAX_TROUBLED),
+      troubledCount: health.partitions.length,
+      troubled: health.partitions.slice(0, MAX_TROUBLED),
       busiest: figuresOf({ ...sample, topics }, sampler)
         .sort((one, other) => (other.rate ?? 0) - (one.rate ?? 0) || (other.records ?? 0) - (one.records ?? 0))
         .slice(0, TOP),
       slowest: groupsIn(sample)
-        .map(groupRow)
+        .map((group) => groupRow(group))
         .sort((one, other) => (other.lag ?? 0) - (one.lag ?? 0))
         .slice(0, TOP),
       produced: sampler.history(({ produced }) => produced),

@@ -1,7 +1,15 @@
-import { deleteGroups, partitionsOf, planOffsetReset, type ResetStrategy } from '../../../client/index.ts';
+import {
+  deleteGroups,
+  groupToReset,
+  missingCoordinators,
+  partitionsOf,
+  planOffsetReset,
+  resetOffsets,
+  type ResetStrategy,
+} from '../../../client/index.ts';
 import type { Handlers } from '../call.ts';
 import { INT32_MAX, type Fields } from '../fields.ts';
-import { groupRow, readGroup, setOffsets } from '../group-kinds.ts';
+import { groupRow, readGroup } from '../group-kinds.ts';
 import { leftOut, Refusal } from '../refusal.ts';
 import { changed } from './topics.ts';
 
@@ -15,12 +23,17 @@ function strategyIn(input: Fields): ResetStrategy {
   return to === 'shift' ? { to, by: input.whole('value', -Number.MAX_SAFE_INTEGER) } : { to };
 }
 
-export const groupCalls: Handlers<'groups' | 'group' | 'planReset' | 'reset' | 'deleteGroup'> = {
+export const groupCalls: Handlers<'groups' | 'groupsGap' | 'group' | 'planReset' | 'reset' | 'deleteGroup'> = {
   async groups({ sampler }) {
     const { groups } = await sampler.current();
     if (groups instanceof Error) throw groups;
-    return groups.map((group) => ({ ...groupRow(group), trend: sampler.lagHistory(group.id, TREND).values }));
+    return groups.groups.map((group) => ({
+      ...groupRow(group),
+      trend: sampler.lagHistory(group.groupId, TREND).values,
+    }));
   },
+
+  groupsGap: async ({ client }) => (await missingCoordinators(client, 'group'))?.detail ?? null,
 
   async group({ client, sampler }, input) {
     const [group] = await Promise.all([readGroup(client, input.text('group')), sampler.current().catch(leftOut)]);
@@ -29,13 +42,10 @@ export const groupCalls: Handlers<'groups' | 'group' | 'planReset' | 'reset' | '
 
   async planReset({ client }, input) {
     const strategy = strategyIn(input);
-    const group = await readGroup(client, input.text('group'));
-    const current = group.partitions.flatMap(({ topic, partition, offset }) =>
-      offset === null ? [] : [{ topic, partition, offset }],
-    );
-    const partitions = input.has('topic') ? await partitionsOf(client, [input.text('topic')]) : current;
-    if (partitions.length === 0) throw new Refusal('invalid', 'the group has no offsets: choose a topic');
-    const plan = await planOffsetReset(client, group.id, strategy, partitions, current);
+    const group = await groupToReset(client, input.text('group'));
+    const partitions = input.has('topic') ? await partitionsOf(client, [input.text('topic')]) : undefined;
+    const plan = await planOffsetReset(client, group, strategy, partitions);
+    if (plan.length === 0) throw new Refusal('invalid', 'the group has no offsets: choose a topic');
     return plan.map(({ topic, partition, offset, current = null, end }) => ({
       topic,
       partition,
@@ -52,10 +62,8 @@ export const groupCalls: Handlers<'groups' | 'group' | 'planReset' | 'reset' | '
       partition: each.whole('partition', 0, INT32_MAX),
       offset: each.whole('offset'),
     }));
-    const group = await readGroup(session.actionClient, input.text('group'));
-    if (group.members.length > 0)
-      throw new Refusal('invalid', 'the group has members: stop its consumers before you reset its offsets');
-    return changed(session, await setOffsets(session.actionClient, group, offsets));
+    const group = await groupToReset(session.actionClient, input.text('group'));
+    return changed(session, await resetOffsets(session.actionClient, group, offsets));
   },
 
   deleteGroup: async (session, input) =>

@@ -2,20 +2,20 @@ import {
   allSucceeded,
   createPartitions,
   createTopics,
-  deleteRecords,
   deleteTopics,
   describeLogDirs,
   describeTopics,
+  emptyTopic,
   groupBy,
-  partitionsOf,
+  isUnderReplicated,
+  totalLag,
   type Outcome,
 } from '../../../client/index.ts';
-import { ErrorCode } from '../../../wire/index.ts';
 import type { TopicFigures } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import { INT32_MAX } from '../fields.ts';
 import { groupRow } from '../group-kinds.ts';
-import { leftOut, Refusal } from '../refusal.ts';
+import { leftOut } from '../refusal.ts';
 import { groupsIn, isInternal, measureTopics, type Sample } from '../sample.ts';
 import type { Sampler } from '../sampler.ts';
 import type { Session } from '../session.ts';
@@ -23,14 +23,15 @@ import { sumOf } from '../sums.ts';
 import { withTiers } from '../tiers.ts';
 
 const INT16_MAX = 2 ** 15 - 1;
-/** As the offset of DeleteRecords. */
-const HIGH_WATERMARK = -1;
 
 export function figuresOf(sample: Sample, sampler: Sampler): TopicFigures[] {
-  const lags = new Map<string, number>();
+  const lags = new Map<string, number | null>();
   for (const group of groupsIn(sample))
-    for (const [topic, partitions] of groupBy(group.partitions, ({ topic }) => topic))
-      lags.set(topic, Math.max(lags.get(topic) ?? 0, sumOf(partitions.map(({ lag }) => lag)) ?? 0));
+    for (const [topic, partitions] of groupBy(group.partitions, ({ topic }) => topic)) {
+      const { lag = 0, error } = totalLag(partitions);
+      const most = lags.get(topic);
+      lags.set(topic, error !== undefined || most === null ? null : Math.max(most ?? 0, lag));
+    }
   return sample.topics.map(({ name, partitions }) => ({
     name,
     records: sumOf(partitions.map(({ start, end }) => (start === null || end === null ? null : end - start))),
@@ -57,7 +58,7 @@ export const topicCalls: Handlers<
       isInternal: isInternal(topic),
       partitions: topic.partitions.length,
       replicas: topic.partitions[0]?.replicas.length ?? 0,
-      underReplicated: topic.partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length,
+      underReplicated: topic.partitions.filter(isUnderReplicated).length,
       offline: topic.partitions.filter(({ leader }) => leader < 0).length,
     })),
 
@@ -73,9 +74,9 @@ export const topicCalls: Handlers<
   async topicActivity({ sampler }, input) {
     const name = input.text('topic');
     const groups = groupsIn(await sampler.current())
-      .map((group) => ({ ...group, partitions: group.partitions.filter(({ topic }) => topic === name) }))
-      .filter(({ partitions }) => partitions.length > 0);
-    return { produced: sampler.history((point) => sampler.rateOf(name, point)), groups: groups.map(groupRow) };
+      .map((group) => groupRow(group, name))
+      .filter(({ topics }) => topics.length > 0);
+    return { produced: sampler.history((point) => sampler.rateOf(name, point)), groups };
   },
 
   async createTopic(session, input) {
@@ -93,15 +94,7 @@ export const topicCalls: Handlers<
     return changed(session, await createPartitions(session.actionClient, [topic]));
   },
 
-  async emptyTopic(session, input) {
-    const partitions = await partitionsOf(session.actionClient, [input.text('topic')]);
-    const ends = partitions.map((each) => ({ ...each, offset: HIGH_WATERMARK }));
-    const outcomes = await deleteRecords(session.actionClient, ends);
-    // Kafka's error does not name the policy.
-    if (outcomes.some(({ error }) => error?.code === ErrorCode.POLICY_VIOLATION))
-      throw new Refusal('invalid', 'a topic can be emptied only if its cleanup.policy includes delete');
-    return changed(session, outcomes);
-  },
+  emptyTopic: async (session, input) => changed(session, await emptyTopic(session.actionClient, input.text('topic'))),
 
   deleteTopic: async (session, input) =>
     changed(session, await deleteTopics(session.actionClient, [input.text('topic')])),

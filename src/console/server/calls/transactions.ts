@@ -1,30 +1,23 @@
 import {
+  abortTransaction,
+  allTransactions,
   byPartition,
   describeProducers,
-  describeTransactions,
-  fenceProducer,
-  isKafkaError,
   listOffsets,
-  listTransactions,
   partitionName,
-  type TransactionDescription,
 } from '../../../client/index.ts';
 import type { Handlers } from '../call.ts';
-import { failureOf, Refusal } from '../refusal.ts';
+import { failureOf } from '../refusal.ts';
 import { groupsIn } from '../sample.ts';
 
-const OPEN_STATES = ['Ongoing', 'PrepareCommit', 'PrepareAbort'];
 /** A partition without a leader delays the list by about this time, ms. */
 const OFFSETS_MS = 1_000;
 
 export const transactionCalls: Handlers<'transactions' | 'abortTransaction'> = {
   async transactions({ client, sampler }) {
-    const described = await describeTransactions(client, await listTransactions(client, OPEN_STATES));
+    const { transactions: open, errors } = await allTransactions(client, 'open');
     // Otherwise a coordinator that does not answer would look like one without open transactions.
-    for (const each of described) if (isKafkaError(each) && failureOf(each).kind === 'gone') throw each;
-    const open = described.filter(
-      (each): each is TransactionDescription => !isKafkaError(each) && OPEN_STATES.includes(each.state),
-    );
+    for (const error of errors) if (failureOf(error).kind === 'gone') throw error;
     if (open.length === 0) return [];
     const partitions = [
       ...new Map(open.flatMap((each) => each.partitions).map((each) => [partitionName(each), each])).values(),
@@ -32,8 +25,8 @@ export const transactionCalls: Handlers<'transactions' | 'abortTransaction'> = {
     const ends = await listOffsets(client, partitions, 'latest', { timeoutMs: OFFSETS_MS });
     const available = ends.filter(({ error }) => error === undefined);
     const [endOf, producersOf] = [byPartition(available), byPartition(await describeProducers(client, available))];
-    const groups = groupsIn(await sampler.current()).map(({ id, partitions }) => ({
-      id,
+    const groups = groupsIn(await sampler.current()).map(({ groupId, partitions }) => ({
+      id: groupId,
       has: byPartition(partitions),
     }));
     return open.map(({ transactionalId: id, state, producerId, producerEpoch: epoch, timeoutMs, ...transaction }) => ({
@@ -53,12 +46,7 @@ export const transactionCalls: Handlers<'transactions' | 'abortTransaction'> = {
   },
 
   async abortTransaction({ actionClient: client }, input) {
-    for (const transaction of await describeTransactions(client, [input.text('id')])) {
-      if (isKafkaError(transaction)) throw transaction;
-      if (transaction.state !== 'Ongoing')
-        throw new Refusal('invalid', `the transaction is no longer open: its state is ${transaction.state}`);
-      await fenceProducer(client, transaction);
-    }
+    await abortTransaction(client, input.text('id'));
     return null;
   },
 };

@@ -1,5 +1,7 @@
 import { occurrences } from '../../base/index.ts';
-import { describeCluster, describeTopics, type Client, type PartitionDescription } from '../../client/index.ts';
+import type { Client } from '../client.ts';
+import { describeCluster } from './cluster.ts';
+import { describeTopics, type PartitionDescription } from './topics.ts';
 
 export interface BrokerLoad {
   readonly id: number;
@@ -29,7 +31,8 @@ export async function readLayout(client: Client): Promise<Layout> {
     const broker = registered.get(id);
     return {
       id,
-      address: broker === undefined ? null : `${broker.host}:${broker.port}`,
+      address:
+        broker === undefined ? null : `${broker.host.includes(':') ? `[${broker.host}]` : broker.host}:${broker.port}`,
       rack: broker?.rack ?? null,
       isUp: broker?.isFenced === false,
       replicas: replicas.get(id) ?? 0,

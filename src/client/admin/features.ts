@@ -1,5 +1,6 @@
-import { checked, type Client } from '../../client/index.ts';
 import { ApiVersions, UpdateFeatures } from '../../wire/messages/index.ts';
+import type { Client } from '../client.ts';
+import { checked } from '../kafka-error.ts';
 
 interface FeatureDescription {
   readonly name: string;

@@ -1,0 +1,114 @@
+import { counted } from '../../base/index.ts';
+import { ErrorCode, isRetriable } from '../../wire/index.ts';
+import { DescribeLogDirs } from '../../wire/messages/index.ts';
+import type { Client } from '../client.ts';
+import { asValue, errorIn, isKafkaError } from '../kafka-error.ts';
+import type { Lane } from '../lane.ts';
+import { describeQuorum } from './cluster.ts';
+import { describeConfigs } from './configs.ts';
+import { readLayout, type BrokerLoad } from './layout.ts';
+import type { PartitionDescription } from './topics.ts';
+
+/** A node that needs longer for a small request counts as not answering, ms. */
+const ANSWER_MS = 5_000;
+/** The worst first. */
+const PARTITION_PROBLEMS = ['without a leader', 'below min.insync.replicas', 'under-replicated'] as const;
+
+type Replicas = Pick<PartitionDescription, 'topic' | 'partition' | 'leader' | 'replicas' | 'isr'>;
+
+export interface TroubledPartition extends Replicas {
+  readonly problem: (typeof PARTITION_PROBLEMS)[number];
+}
+
+interface Findings {
+  readonly problems: readonly string[];
+  /** The checks that the cluster refused. */
+  readonly unchecked: readonly string[];
+}
+
+export interface Health extends Findings {
+  /** Whether all checks ran, and none found a problem. */
+  readonly isHealthy: boolean;
+  readonly clusterId: string;
+  readonly controller: number | null;
+  readonly brokers: readonly BrokerLoad[];
+  readonly partitionCount: number;
+  /** Only those with a problem: the worst first, and for each problem the internal topics last. */
+  readonly partitions: readonly TroubledPartition[];
+}
+
+export const isUnderReplicated = ({ replicas, isr }: Replicas): boolean => isr.length < replicas.length;
+
+/** @param lane for the request to the controller, because a broker answers nothing else on a connection while it waits for it */
+export async function examineHealth(client: Client, lane: Lane): Promise<Health> {
+  const { clusterId, brokers, partitions: all } = await readLayout(client);
+  const [partitions, { controller, ...ofController }, ofBrokers] = await Promise.all([
+    troubled(client, all),
+    examineController(client, lane),
+    Promise.all(brokers.map((broker) => examineBroker(client, broker))),
+  ]);
+  const ofNodes = [ofController, ...ofBrokers];
+  const problems = [
+    ...ofNodes.flatMap((node) => node.problems),
+    ...PARTITION_PROBLEMS.flatMap((problem) => {
+      const count = partitions.filter((each) => each.problem === problem).length;
+      return count === 0 ? [] : [`${counted(count, 'partition')} ${problem}`];
+    }),
+  ];
+  const unchecked = ofNodes.flatMap((node) => node.unchecked);
+  const isHealthy = problems.length + unchecked.length === 0;
+  return { isHealthy, problems, unchecked, clusterId, controller, brokers, partitionCount: all.length, partitions };
+}
+
+const found = (...problems: string[]): Findings => ({ problems, unchecked: [] });
+const refused = (check: string, { message }: Error): Findings => ({
+  problems: [],
+  unchecked: [`${check}: ${message}`],
+});
+
+async function examineController(client: Client, lane: Lane): Promise<Findings & Pick<Health, 'controller'>> {
+  const quorum = await describeQuorum(client, { timeoutMs: ANSWER_MS, lane }).catch(asValue);
+  if (!isKafkaError(quorum)) return { ...found(), controller: quorum.leaderId };
+  // A cluster with ZooKeeper has no quorum.
+  if (quorum.code === ErrorCode.UNSUPPORTED_VERSION) return { ...found(), controller: null };
+  const findings = isRetriable(quorum.code) ? found('no controller answers') : refused('the controller', quorum);
+  return { ...findings, controller: null };
+}
+
+/** Asks the broker itself, because the metadata lists a dead broker until its session expires. */
+async function examineBroker(client: Client, { id, isUp }: BrokerLoad): Promise<Findings> {
+  if (!isUp) return found(`broker ${id} is down`);
+  const answer = await client.toBroker(id, DescribeLogDirs, { topics: [] }, { timeoutMs: ANSWER_MS }).catch(asValue);
+  if (isKafkaError(answer))
+    return answer.code === ErrorCode.UNSUPPORTED_VERSION
+      ? found()
+      : found(`broker ${id} does not answer: ${answer.message}`);
+  const refusal = errorIn(answer);
+  if (refusal !== undefined) return refused(`the log directories of broker ${id}`, refusal);
+  const failed = answer.results.filter(({ errorCode }) => errorCode !== ErrorCode.NONE);
+  return found(...failed.map(({ logDir }) => `the log directory ${logDir} of broker ${id} has failed`));
+}
+
+async function troubled(client: Client, all: readonly PartitionDescription[]): Promise<TroubledPartition[]> {
+  const partitions = all.filter((each) => each.leader < 0 || isUnderReplicated(each));
+  const topics = [...new Set(partitions.map(({ topic }) => topic))];
+  const described = await describeConfigs(
+    client,
+    topics.map((name) => ({ type: 'topic', name })),
+  );
+  const minima = new Map(
+    described.map(({ name, configs }) => [
+      name,
+      Number(configs.find((config) => config.name === 'min.insync.replicas')?.value ?? 1),
+    ]),
+  );
+  const [offline, belowMinimum, underReplicated] = PARTITION_PROBLEMS;
+  const rank = ({ problem, topic }: TroubledPartition): number =>
+    2 * PARTITION_PROBLEMS.indexOf(problem) + Number(topic.startsWith('_'));
+  return partitions
+    .map(({ topic, partition, leader, replicas, isr }) => {
+      const withLeader = isr.length < (minima.get(topic) ?? 1) ? belowMinimum : underReplicated;
+      return { topic, partition, leader, replicas, isr, problem: leader < 0 ? offline : withLeader };
+    })
+    .sort((one, other) => rank(one) - rank(other));
+}
