@@ -39,9 +39,16 @@ Generated from the routes and the message definitions by \`npx tsx scripts/proto
 versions that are served, with one exception: Produce is advertised from version 0 and served from version 3, as in Apache
 Kafka, because librdkafka needs that. The last column has the rights that an authorizer checks for a typical request. A right on the cluster
 replaces the same right on single topics and groups
-([security.md](../operating/security.md#rights)).
+([Security](../operating/security.md#rights)).
 
-${served.size} of ${rows.length} APIs of the broker's listeners are served.
+${served.size} of ${rows.length} APIs of the broker's listeners get a response, but these cannot do their work:
+
+| API | result |
+| --- | --- |
+| AddRaftVoter, RemoveRaftVoter | An Ottla controller refuses them with UNSUPPORTED_VERSION, because its configs determine the [voters](../operating/cluster.md#several-voters). An Ottla broker forwards them to controllers of Apache Kafka |
+| StreamsGroupTopologyDescriptionUpdate | refused, as by Apache Kafka without a plug-in for it |
+
+InitProducerId lacks version 6, so there is no two-phase commit (KIP-939).
 
 | key | API | versions in Kafka 4.4 | served | rights |
 | --: | --- | --- | --- | --- |

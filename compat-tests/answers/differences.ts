@@ -142,9 +142,8 @@ export function differencesPage(): string {
   return [
     '# Differences between the responses of Ottla and Apache Kafka',
     '',
-    'A test suite (`compat-tests/answers/run`) sends the same requests to Ottla and to Apache Kafka 4.4.0, for every version of',
-    'every API that Ottla supports, and compares the responses field by field. The differences below are intended; any other is',
-    'a bug.',
+    'Ottla responds like Apache Kafka 4.4.0, field by field, in every version of every API that it supports. The differences below',
+    'are intended; any other is a bug.',
     '',
     '| What | Apache Kafka 4.4 | Ottla | Why |',
     '| --- | --- | --- | --- |',
@@ -156,12 +155,11 @@ export function differencesPage(): string {
     'offset deltas are still refused or corrected, because Ottla could not read them back. Groups and the members of consumer groups',
     'are listed in the order of Apache Kafka’s hash tables, unless two ids collide there.',
     '',
-    'One more difference needs `group.initial.rebalance.delay.ms`, which the suite sets to 0: during that delay, a KIP-848 consumer can',
+    'One more difference needs a `group.initial.rebalance.delay.ms` above 0: during that delay, a KIP-848 consumer can',
     'join a new classic group of Ottla. Apache Kafka returns UNKNOWN_SERVER_ERROR.',
     '',
-    'Some values differ between any two brokers and are not compared: generated ids (topics, members, producers, fetch sessions,',
-    'the cluster), ports, current timestamps, the order of unordered lists, and the text of error messages. The suite only',
-    'checks whether there is a message.',
+    'Some values differ between any two brokers: generated ids (topics, members, producers, fetch sessions,',
+    'the cluster), ports, current timestamps, the order of unordered lists, and the text of error messages.',
     '',
   ].join('\n');
 }

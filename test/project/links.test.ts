@@ -69,6 +69,12 @@ test('every path of the manual that code, a message or a page names exists', () 
   expect(named.filter(({ target }) => !exists(target))).toEqual([]);
 });
 
+test('the index links to every page of the manual', () => {
+  const linked = linksOf('docs/README.md', read('docs/README.md'));
+
+  expect(pages.filter((page) => page.startsWith('docs/') && !linked.includes(page))).toEqual(['docs/README.md']);
+});
+
 test('finds a missing page, picture and heading', () => {
   const page = '[a](gone.md) <img src="gone.png"> [b](#gone) [c](CONTRIBUTING.md#tests) [d](https://example.org/x)';
 
