@@ -3,12 +3,12 @@
  * other coordinates. Their responses must be equal, apart from the texts of errors.
  */
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { findCoordinator } from '../../test/kit/requests.ts';
+import { until } from '../../test/kit/until.ts';
 import { WireClient } from '../../test/kit/wire-client.ts';
 import { AlterPartitionReassignments, CreateTopics, FindCoordinator, Metadata } from '../../src/wire/messages/index.ts';
 import { Cluster, type ClusterNode } from '../cluster/cluster.ts';
-import { Tally, within } from '../tally.ts';
+import { Tally } from '../tally.ts';
 import { requests, TOPIC, type Case, type Entities } from './requests.ts';
 
 const TIMEOUT_MS = 10_000;
@@ -19,12 +19,6 @@ const CONFIGS = [
   'transaction.state.log.replication.factor=2',
   'transaction.state.log.min.isr=1',
 ];
-
-async function until(holds: () => Promise<boolean>): Promise<void> {
-  await within(60_000, async () => {
-    while (!(await holds())) await sleep(100);
-  });
-}
 
 /**
  * Creates four partitions. Partition 0 has its only replica on broker 1, and partition 1 on broker 2. Partitions 2 and 3 have replicas on

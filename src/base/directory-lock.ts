@@ -1,7 +1,7 @@
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { systemFileLocks, type FileLocks, type LockedFile } from './file-locks.ts';
-import { FileError, type DirectoryLock } from './file-system.ts';
+import { FileError, isFileError, type DirectoryLock } from './file-system.ts';
 import { processStatus } from './process-status.ts';
 
 /**
@@ -26,7 +26,7 @@ export function lockDirectory(directory: string, locks: FileLocks | null = syste
   try {
     return (locks === null ? undefined : lockFile(directory, locks)) ?? lockById(directory);
   } catch (cause) {
-    if (cause instanceof FileError) throw cause;
+    if (isFileError(cause)) throw cause;
     throw new FileError((cause as NodeJS.ErrnoException).code ?? 'EUNKNOWN', 'lock', directory, cause);
   }
 }

@@ -1,4 +1,5 @@
 import type { Clock, Timer } from './clock.ts';
+import { isError } from './errors.ts';
 import type { LogFields, Logger, LogLevel } from './logger.ts';
 
 const WINDOW_MS = 60_000;
@@ -77,5 +78,5 @@ const keyOf = (message: string, fields: LogFields = {}): string =>
 function textOf(value: unknown): string {
   if (typeof value === 'string') return value;
   if (typeof value === 'number' || typeof value === 'boolean') return String(value);
-  return value instanceof Error ? value.message : '';
+  return isError(value) ? value.message : '';
 }

@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '../base/index.ts';
+import { Backoff, sleep, type Clock, type Logger } from '../base/index.ts';
 import type { Cluster } from '../metadata/index.ts';
 import type { Assignment } from '../replication/index.ts';
 import { ErrorCode, errorName, type Input } from '../wire/index.ts';
@@ -65,19 +65,18 @@ export class DirectoryAssignments {
   async #send(): Promise<void> {
     const { clock, logger } = this.#options;
     this.#isSending = true;
-    let backoffMs = MIN_BACKOFF_MS;
+    const backoff = new Backoff(MIN_BACKOFF_MS, MAX_BACKOFF_MS);
     while (this.#waiting.size > 0) {
       const sent = [...this.#waiting.values()].slice(0, MAX_ASSIGNMENTS);
       const problem = await this.#assign(sent.map(({ assignment }) => assignment));
       if (this.#isClosed) return;
       if (problem === undefined) {
-        backoffMs = MIN_BACKOFF_MS;
+        backoff.reset();
         continue;
       }
       const message = 'the log directories of replicas could not be reported to the controller; trying again';
       logger.warn(message, { count: sent.length, ...problem });
-      await new Promise<void>((resolve) => clock.after(backoffMs, resolve));
-      backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS);
+      await sleep(clock, backoff.nextMs());
     }
     this.#isSending = false;
   }

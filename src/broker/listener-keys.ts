@@ -1,6 +1,6 @@
 import type * as Authentication from '../authentication/index.ts';
 import type { TlsAcceptor, TlsSettings } from '../authentication/index.ts';
-import { diskFileSystem, type Logger } from '../base/index.ts';
+import { diskFileSystem, isError, type Logger } from '../base/index.ts';
 import { listenerProtocol, readListeners, type BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType, type MetadataImage } from '../metadata/index.ts';
 
@@ -111,7 +111,7 @@ export class ListenerKeys {
       const after = this.#read(listener, config);
       return this.#authentication.replacementProblem(config, before, after) ?? after;
     } catch (error) {
-      if (!(error instanceof this.#authentication.SecuritySettingsError)) throw error;
+      if (!isError(error, 'SecuritySettingsError')) throw error;
       return error.message;
     }
   }

@@ -6,7 +6,7 @@ import type {
   ScramName,
   TlsAcceptor,
 } from '../authentication/index.ts';
-import { diskFileSystem, type Clock, type Logger, type Random } from '../base/index.ts';
+import { diskFileSystem, isError, type Clock, type Logger, type Random } from '../base/index.ts';
 import { listenerProtocol, readListeners, type BrokerConfig } from '../config/index.ts';
 import { httpSender, type HttpEndpoint, type HttpSecurity, type SendHttpRequest } from '../http/index.ts';
 import { ScramMechanism, tokenHmac, type MetadataImage } from '../metadata/index.ts';
@@ -102,7 +102,7 @@ export async function openSecurity(
       reload: (next) => keys.reload(next, services.logger),
     };
   } catch (error) {
-    if (!(error instanceof authentication.SecuritySettingsError)) throw error;
+    if (!isError(error, 'SecuritySettingsError')) throw error;
     throw new UnusableConfigError([{ name: 'listeners', message: error.message }]);
   }
 }

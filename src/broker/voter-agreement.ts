@@ -10,7 +10,7 @@
  * - A node stops as soon as another voter is Apache Kafka, or a second controller. The controller stops when a voter accepts a
  *   later process.
  */
-import { holdProcess, randomUuid, type Clock, type Logger } from '../base/index.ts';
+import { holdProcess, isError, randomUuid, sleep, type Clock, type Logger } from '../base/index.ts';
 import type { Voter } from '../config/index.ts';
 import { formatAddress } from '../http/index.ts';
 import {
@@ -21,7 +21,7 @@ import {
   refuseForVoter,
   storeAgreedVoters,
 } from '../metadata/index.ts';
-import { NodeClient, NodeUnavailableError, type Connect } from '../network/index.ts';
+import { NodeClient, type Connect } from '../network/index.ts';
 import { ConnectionRates } from '../authorization/index.ts';
 import { BufferPool, Listeners, Pipeline, voterRoutes } from '../server/index.ts';
 import { DescribeVoter, type Infer } from '../wire/index.ts';
@@ -134,7 +134,7 @@ class Agreement {
         this.#reached();
       }
       if (!this.#isReached && obstacle !== undefined) log(`this node waits for ${nameOf(voter)}: ${obstacle}`);
-      await new Promise<void>((waited) => clock.after(this.#isReached ? PAUSE_MS.started : PAUSE_MS.waiting, waited));
+      await sleep(clock, this.#isReached ? PAUSE_MS.started : PAUSE_MS.waiting);
     }
   }
 
@@ -218,7 +218,7 @@ async function ask(client: NodeClient): Promise<Found> {
       };
     return { kind: 'voter', description: await client.send(DescribeVoter, {}, { timeoutMs: TIMEOUT_MS }) };
   } catch (error) {
-    if (!(error instanceof NodeUnavailableError)) throw error;
+    if (!isError(error, 'NodeUnavailableError')) throw error;
     return { kind: 'nothing', reason: error.message };
   }
 }

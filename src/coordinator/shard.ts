@@ -1,4 +1,4 @@
-import { assert, type Clock, type Logger, type Timer } from '../base/index.ts';
+import { asError, assert, type Clock, type Logger, type Timer } from '../base/index.ts';
 import type { Log } from './log.ts';
 import type { Input, Machine, Moment, Outcome, DeepReadonly, RequestId } from './machine.ts';
 import { UncommittedKeys } from './uncommitted-keys.ts';
@@ -330,7 +330,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
 
   /** Stops the shard because its state may differ from the log. The owner reloads it from the log. */
   #fail(thrown: unknown): void {
-    const cause = thrown instanceof Error ? thrown : new Error(String(thrown));
+    const cause = asError(thrown);
     this.#logger.error(`the coordinator of ${this.#name} has failed and will be reloaded`, { error: cause });
     this.#stop(new NotCoordinatorError(`${this.#name} is being reloaded: ${cause.message}`, { cause }));
     this.#onFailed(cause);

@@ -1,4 +1,4 @@
-import type { Clock } from '../base/index.ts';
+import { sleep, type Clock } from '../base/index.ts';
 
 const INTERVAL_MS = 5;
 
@@ -8,5 +8,5 @@ const INTERVAL_MS = 5;
  */
 export async function untilKnown(clock: Clock, isKnown: () => boolean, withinMs: number): Promise<void> {
   const endMs = clock.elapsed() + withinMs;
-  while (!isKnown() && clock.elapsed() < endMs) await new Promise<void>((next) => clock.after(INTERVAL_MS, next));
+  while (!isKnown() && clock.elapsed() < endMs) await sleep(clock, INTERVAL_MS);
 }

@@ -1,4 +1,4 @@
-import type { Clock } from '../base/index.ts';
+import { within, type Clock } from '../base/index.ts';
 import type { BrokerAccess } from '../client/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { DescribeShareGroupOffsets } from '../wire/messages/index.ts';
@@ -13,10 +13,7 @@ export async function shareLags(
 ) {
   const request = { groups: [{ groupId, topics: null }] };
   const answer = local.request(DescribeShareGroupOffsets, request, { clientId: 'ottla-metrics', principal });
-  const response = await new Promise<Awaited<typeof answer> | undefined>((resolve, reject) => {
-    const timer = clock.after(MAX_WAIT_MS, () => resolve(undefined));
-    answer.then(resolve, reject).finally(() => timer.cancel());
-  });
+  const response = await within(clock, MAX_WAIT_MS, answer, undefined);
   return (response?.groups[0]?.topics ?? []).flatMap(({ topicName: topic, partitions }) =>
     partitions
       .filter(({ errorCode, startOffset, lag }) => errorCode === ErrorCode.NONE && startOffset >= 0 && lag >= 0)

@@ -1,4 +1,4 @@
-import { Queue } from '../base/index.ts';
+import { messageOf, Queue } from '../base/index.ts';
 import {
   decodeMessage,
   encodeRequestFrame,
@@ -119,7 +119,7 @@ export class Connection {
         closed: (cause) => void this.close('closed', this.#closedError(cause).message, cause),
       });
     } catch (cause) {
-      const why = cause instanceof Error ? cause.message : String(cause);
+      const why = messageOf(cause);
       throw this.close('no connection', `no connection to ${this.#name}: ${why}`, cause);
     }
     // `close` was called while the connection was being opened.

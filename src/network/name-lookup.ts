@@ -1,7 +1,7 @@
 import type { LookupAddress, LookupOptions } from 'node:dns';
 import { lookup } from 'node:dns/promises';
 import type { LookupFunction } from 'node:net';
-import { systemClock, type Clock } from '../base/index.ts';
+import { systemClock, within, type Clock } from '../base/index.ts';
 
 /** A connection waits this long for the name servers before it uses their previous answer, ms. */
 const PATIENCE_MS = 200;
@@ -38,7 +38,7 @@ export function sharedLookup(resolve: Resolve, clock: Clock): LookupFunction {
     const fresh = (name.pending ??= refresh(name, host, options));
     const { known } = name;
     if (known === undefined) return fresh;
-    return Promise.race([fresh, new Promise<LookupAddress[]>((use) => clock.after(PATIENCE_MS, () => use(known)))]);
+    return within(clock, PATIENCE_MS, fresh, known);
   };
   return (host, options, callback) =>
     void addressesOf(host, options).then(

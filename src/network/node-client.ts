@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../base/index.ts';
+import { Backoff, type Clock, type Timer } from '../base/index.ts';
 import type { Infer, Input, Message, MessagePair } from '../wire/index.ts';
 import type { Address, Connect } from './connect.ts';
 import { Connection } from './connection.ts';
@@ -35,7 +35,7 @@ export class NodeClient {
   #replaceAt = Infinity;
   /** Whether the old connection still waits for its last responses. */
   #isReplacing = false;
-  #failures = 0;
+  readonly #backoff = new Backoff(MIN_BACKOFF_MS, MAX_BACKOFF_MS);
   /** The earliest time of the next attempt to connect, on the monotonic clock. */
   #connectAt = 0;
   #wait: { readonly timer: Timer; readonly end: () => void } | undefined;
@@ -121,10 +121,10 @@ export class NodeClient {
       await new Promise<void>((end) => (this.#wait = { timer: clock.after(delayMs, end), end }));
     this.#wait = undefined;
     if (this.#isClosed) throw new NodeUnavailableError('closed', 'the client was closed');
-    this.#connectAt = clock.elapsed() + Math.min(MIN_BACKOFF_MS * 2 ** this.#failures++, MAX_BACKOFF_MS);
+    this.#connectAt = clock.elapsed() + this.#backoff.nextMs();
     const connection = (this.#connection = new Connection(this.#options, clientId, connect, allocate));
     await connection.ready;
-    this.#failures = 0;
+    this.#backoff.reset();
     this.#replaceAt = clock.elapsed() + USED_LIFETIME * (connection.lifetimeMs ?? Infinity);
     return connection;
   }

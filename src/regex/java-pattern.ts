@@ -4,7 +4,7 @@
  */
 import { createRequire } from 'node:module';
 import type { RE2JS } from 're2js';
-import { withinCpuTime } from '../base/index.ts';
+import { isError, withinCpuTime } from '../base/index.ts';
 import { translate, type Translation } from './translation.ts';
 
 const TIME_LIMIT_MS = 50;
@@ -22,7 +22,7 @@ export function unlessTimeout<T>(match: () => T): T | undefined {
   try {
     return match();
   } catch (error) {
-    if (error instanceof PatternTimeoutError) return undefined;
+    if (isError(error, 'PatternTimeoutError')) return undefined;
     throw error;
   }
 }
@@ -93,7 +93,7 @@ class TranslatedPattern implements JavaPattern {
       if (result !== undefined) return result.value;
     } catch (error) {
       // V8 throws these for a pattern or a backtracking stack that is too large.
-      if (!['SyntaxError', 'RangeError'].includes((error as Error).name)) throw error;
+      if (!isError(error, 'SyntaxError', 'RangeError')) throw error;
     }
     throw new PatternTimeoutError(`the pattern ${this.#text} cannot be matched within ${TIME_LIMIT_MS} ms`);
   }
@@ -116,12 +116,12 @@ class TranslatedPattern implements JavaPattern {
 
 function compileRe2({ re2, size }: Translation): RE2JS | undefined {
   if (re2 === undefined || size > MAX_RE2_SIZE) return undefined;
-  const { RE2JS, RE2JSSyntaxException } = createRequire(import.meta.url)('re2js') as typeof import('re2js');
+  const { RE2JS } = createRequire(import.meta.url)('re2js') as typeof import('re2js');
   try {
     return RE2JS.compile(re2);
   } catch (error) {
     // RE2 allows at most 1,000 repetitions.
-    if (error instanceof RE2JSSyntaxException) return undefined;
+    if (isError(error, 'RE2JSSyntaxException')) return undefined;
     throw error;
   }
 }

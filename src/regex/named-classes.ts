@@ -1,4 +1,5 @@
 /** The names that java.util.regex.Pattern accepts in `\p{…}`, as members of JavaScript character classes. */
+import { isError } from '../base/index.ts';
 import { codePointsOf, type CodePoints } from './code-points.ts';
 
 export const WORD = '\\p{Alpha}\\p{M}\\p{Nd}\\p{Pc}\\p{Join_Control}';
@@ -83,7 +84,7 @@ function property(name: string): CodePoints | undefined {
   try {
     return codePointsOf(`\\p{${name}}`);
   } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
+    if (isError(error, 'SyntaxError')) return undefined;
     throw error;
   }
 }

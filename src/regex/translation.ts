@@ -1,4 +1,5 @@
 /** Translates the syntax of java.util.regex.Pattern to JavaScript's, and finds out whether RE2 can run the result. */
+import { isError } from '../base/index.ts';
 import type { CodePoints } from './code-points.ts';
 import { WORD } from './named-classes.ts';
 import { PatternReader, PatternSyntaxError } from './pattern-reader.ts';
@@ -28,7 +29,7 @@ export function translate(text: string): Translation | string {
   try {
     return new Translator(text).pattern();
   } catch (error) {
-    if (error instanceof PatternSyntaxError) return error.message;
+    if (isError(error, 'PatternSyntaxError')) return error.message;
     throw error;
   }
 }

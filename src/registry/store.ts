@@ -2,7 +2,7 @@
  * The state of the registry, and the only partition of `_schemas`. Other registries may write to the partition too, so the state
  * is brought up to date with it before each read and change.
  */
-import type { Clock, Logger } from '../base/index.ts';
+import { messageOf, type Clock, type Logger } from '../base/index.ts';
 import { isKafkaError, type ConsumedRecord } from '../client/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { registryRecordSerializer } from './records.ts';
@@ -162,8 +162,6 @@ function oneAtATime(): <T>(work: () => Promise<T>) => Promise<T> {
 }
 
 const NO_PRODUCER = { producerId: -1, producerEpoch: -1, isControl: false };
-
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 const TOO_LARGE: readonly number[] = [ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.RECORD_LIST_TOO_LARGE];
 

@@ -1,7 +1,6 @@
-import type { Clock, Logger } from '../base/index.ts';
+import { isError, within, type Clock, type Logger } from '../base/index.ts';
 import { readListeners, type BrokerConfig } from '../config/index.ts';
 import { isValidTopicName, THIS_BROKER, untilKnown, type Cluster } from '../metadata/index.ts';
-import { NodeUnavailableError } from '../network/index.ts';
 import { ErrorCode, errorName, type Input } from '../wire/index.ts';
 import { CreateTopics, type CreateTopicsRequest } from '../wire/messages/index.ts';
 import { forwardToController, type Forward } from './forwarding/forwarded.ts';
@@ -78,7 +77,7 @@ export function autoTopics(services: {
   ): Promise<Map<string, number>> => {
     const topics = names.map((name) => topicToCreate(name, config(), configs));
     const answer = await request(topics, client).catch((error: unknown) => {
-      if (!(error instanceof NodeUnavailableError)) throw error;
+      if (!isError(error, 'NodeUnavailableError')) throw error;
       logger.warn('topics could not be created automatically: no controller answered', { topics: names });
     });
     const errors = new Map<string, number>();
@@ -107,14 +106,8 @@ export function autoTopics(services: {
           await untilKnown(clock, () => cluster.image().topics.byName(name) !== undefined, MAX_WAIT_MS);
         return code;
       });
-      const outcome = new Promise<number>((resolve, reject) => {
-        const timer = clock.after(MAX_WAIT_MS, () => resolve(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
-        void created.then(resolve, reject).finally(() => {
-          timer.cancel();
-          underWay.delete(name);
-        });
-      });
-      underWay.set(name, outcome);
+      const ended = created.finally(() => underWay.delete(name));
+      underWay.set(name, within(clock, MAX_WAIT_MS, ended, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
     }
   };
 

@@ -1,6 +1,5 @@
-import type { Clock, LogLevels } from '../base/index.ts';
+import { isError, type Clock, type LogLevels } from '../base/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
-import { NotCoordinatorError } from '../coordinator/index.ts';
 import {
   SERVED_FEATURES,
   type ControllerRequests,
@@ -69,7 +68,7 @@ export function controllerRoutes(services: ControllerServices): Route[] {
   const cluster: ControllerRequests = {
     request: (api, request) =>
       controller.request(api, request).catch((error: unknown) => {
-        throw error instanceof NotCoordinatorError ? new RefusedRequestError('the controller is stopping') : error;
+        throw isError(error, 'NotCoordinatorError') ? new RefusedRequestError('the controller is stopping') : error;
       }),
   };
   const log = controller.serveLog();

@@ -1,11 +1,10 @@
-import type { Clock, Logger } from '../base/index.ts';
+import { isError, type Clock, type Logger } from '../base/index.ts';
 import {
   encodeResponseFrame,
   ErrorCode,
   explain,
   Reader,
   readRequestHeader,
-  WireError,
   type Chunk,
   type RequestFrameHeader,
 } from '../wire/index.ts';
@@ -164,7 +163,7 @@ export class Pipeline {
     try {
       return route.read(reader, header.apiVersion);
     } catch (error) {
-      if (!(error instanceof WireError)) throw error;
+      if (!isError(error, 'WireError')) throw error;
       const field = explain(route.request, header.apiVersion, reader.buffer.subarray(header.bodyAt));
       throw new RefusedRequestError(`malformed ${route.name} version ${header.apiVersion}: ${field}`);
     }
@@ -216,7 +215,7 @@ export class Pipeline {
   }
 
   #failed(error: unknown, route: Route, context: RequestContext, header: RequestFrameHeader): RefusedRequestError {
-    if (error instanceof RefusedRequestError) return error;
+    if (isError(error, 'RefusedRequestError')) return error;
     this.#logger.error(`${route.name} version ${header.apiVersion} failed`, {
       client: header.clientId,
       address: context.connection.clientAddress,

@@ -1,4 +1,4 @@
-import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
+import { isError } from '../base/index.ts';
 import { floorSegment } from './read-plan.ts';
 import type { Segment } from './segments/segment.ts';
 import type { AbortedEntry, TransactionIndex } from './segments/transaction-index.ts';
@@ -33,7 +33,7 @@ export function transactionsOf(segment: Segment, rebuild: () => void): Transacti
   try {
     return segment.indexes.transactions();
   } catch (error) {
-    if (!(error instanceof CorruptSegmentError)) throw error;
+    if (!isError(error, 'CorruptSegmentError')) throw error;
     rebuild();
     return segment.indexes.transactions();
   }

@@ -1,4 +1,4 @@
-import { FileError } from '../base/index.ts';
+import { isFileError } from '../base/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import type { LogState } from './log-state.ts';
@@ -36,7 +36,7 @@ export function append(log: LogState, records: Buffer, options: AppendOptions): 
     if (log.disk.hasFailed) return refused(log, 'batch', ErrorCode.KAFKA_STORAGE_ERROR, 'the log is offline');
     return appended(log, baseOffset, log.logEndOffset - 1, logAppendTimeMs, false);
   } catch (error) {
-    if (!(error instanceof FileError)) throw error;
+    if (!isFileError(error)) throw error;
     log.disk.report(error);
     return refused(log, 'batch', ErrorCode.KAFKA_STORAGE_ERROR, error.message);
   }

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import type { FileSystem } from '../base/index.ts';
+import { isError, type FileSystem } from '../base/index.ts';
 import { withChecksum, withoutChecksum } from './segments/blank-checksum.ts';
 import type { EpochStart } from './leader-epochs.ts';
 
@@ -130,7 +130,7 @@ export function decodeEpochs(bytes: Buffer): EpochStart[] | undefined {
   try {
     return parseEpochs('', parseLines('', bytes.toString('utf8')));
   } catch (error) {
-    if (error instanceof CheckpointError) return undefined;
+    if (isError(error, 'CheckpointError')) return undefined;
     throw error;
   }
 }

@@ -1,4 +1,4 @@
-import { FileError, type Clock, type Logger } from '../base/index.ts';
+import { asError, isFileError, type Clock, type Logger } from '../base/index.ts';
 
 /** Records the first disk failure of a log, which is permanent, and notifies listeners. */
 export class DiskFailure {
@@ -30,7 +30,7 @@ export class DiskFailure {
 
   report(error: unknown): void {
     if (this.#hasFailed || this.#isClosed) return;
-    const cause = error instanceof Error ? error : new Error(String(error));
+    const cause = asError(error);
     this.#logger.debug('taking a log offline', { directory: this.#directory, error: cause });
     this.fail(cause);
   }
@@ -58,7 +58,7 @@ export class DiskFailure {
     try {
       return work();
     } catch (error) {
-      if (!(error instanceof FileError)) throw error;
+      if (!isFileError(error)) throw error;
       this.report(error);
       return undefined;
     }

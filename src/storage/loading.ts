@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { ZERO_UUID, type FileSystem, type Logger } from '../base/index.ts';
-import { CheckpointError, readEpochCheckpoint } from './checkpoint-file.ts';
+import { isError, ZERO_UUID, type FileSystem, type Logger } from '../base/index.ts';
+import { readEpochCheckpoint, type CheckpointError } from './checkpoint-file.ts';
 import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 import { EPOCH_CHECKPOINT } from './epoch-checkpoint.ts';
 import { offsetOfFileName, SUFFIX } from './segments/file-names.ts';
@@ -150,7 +150,7 @@ function loadEpochs(fs: FileSystem, directory: string, logger: Logger, names: re
   try {
     return new LeaderEpochs(readEpochCheckpoint(fs, join(directory, EPOCH_CHECKPOINT)));
   } catch (error) {
-    if (!(error instanceof CheckpointError)) throw error;
+    if (!isError<CheckpointError>(error, 'CheckpointError')) throw error;
     logger.warn('rebuilding the leader epochs of a log from its batches', { path: error.path, reason: error.message });
     return new LeaderEpochs();
   }
@@ -175,7 +175,11 @@ function openCleanly(
     active.indexes.transactions();
   } catch (error) {
     const hasNoSyncedBatch = recoveryPoint === undefined || recoveryPoint <= active.baseOffset;
-    if (!(error instanceof CorruptSegmentError) || (error.path.endsWith(SUFFIX.log) && !hasNoSyncedBatch)) throw error;
+    if (
+      !isError<CorruptSegmentError>(error, 'CorruptSegmentError') ||
+      (error.path.endsWith(SUFFIX.log) && !hasNoSyncedBatch)
+    )
+      throw error;
     logger.warn('recovering a log in spite of the clean shutdown marker', { reason: error.message });
     return undefined;
   }

@@ -1,6 +1,6 @@
-import { FileError, type Logger } from '../base/index.ts';
+import { FileError, isError, isFileError, type Logger } from '../base/index.ts';
 import { ErrorCode } from '../wire/index.ts';
-import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
+import type { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 import type { ReadRefused, ReadRequest } from './segments/log-types.ts';
 import { PiecewiseRead } from './piecewise-read.ts';
 import { isVerified, planRead, readPlan, readPlanLater, type ReadPlan, type ReadView } from './read-plan.ts';
@@ -38,11 +38,11 @@ export class LogReader {
     try {
       return planRead(view(), request);
     } catch (error) {
-      if (error instanceof CorruptSegmentError) {
+      if (isError<CorruptSegmentError>(error, 'CorruptSegmentError')) {
         logger.error('a segment is damaged', { path: error.path, position: error.position, error });
         return { kind: 'refused', errorCode: ErrorCode.CORRUPT_MESSAGE };
       }
-      if (!(error instanceof FileError)) throw error;
+      if (!isFileError(error)) throw error;
       onFailed(error);
       return STORAGE_ERROR;
     }

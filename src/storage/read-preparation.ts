@@ -1,4 +1,4 @@
-import { FileError } from '../base/index.ts';
+import { isFileError } from '../base/index.ts';
 import { floorSegment, type ReadView } from './read-plan.ts';
 import { warm } from './segments/page-cache.ts';
 import type { Segment } from './segments/segment.ts';
@@ -78,7 +78,7 @@ async function load(segments: readonly Segment[], first: SegmentRange): Promise<
       if (missing?.segment === segment) return;
     }
   } catch (error) {
-    if (!(error instanceof FileError)) throw error;
+    if (!isFileError(error)) throw error;
   }
 }
 

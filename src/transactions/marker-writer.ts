@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '../base/index.ts';
+import { sleep, type Clock, type Logger } from '../base/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { Partitions } from './transaction.ts';
 import type {
@@ -70,7 +70,7 @@ export async function writeMarkers(options: {
     const { response } = await options.shard({ api, request } as TransactionRequest);
     return response;
   };
-  const pause = (): Promise<void> => new Promise((resolve) => options.clock.after(RETRY_MS, resolve));
+  const pause = (): Promise<void> => sleep(options.clock, RETRY_MS);
   let isOver = false;
   const write = async (transaction: DecidedTransaction): Promise<void> => {
     const {

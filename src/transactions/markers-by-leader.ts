@@ -1,5 +1,6 @@
+import { isError } from '../base/index.ts';
 import { NO_LEADER, type MetadataImage } from '../metadata/index.ts';
-import { NodeUnavailableError, type Peers } from '../network/index.ts';
+import type { Peers } from '../network/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { WriteTxnMarkers, type WriteTxnMarkersResponse } from '../wire/messages/index.ts';
 import { GroupedRequests } from './grouped-requests.ts';
@@ -104,7 +105,7 @@ export class MarkersByLeader implements MarkerChannel {
       const answer = await Promise.race([this.#requests.send(brokerId, marker, isNeeded), stopped]);
       return answer === undefined ? failed : outcomesOf(answer, partitions);
     } catch (error) {
-      if (error instanceof NodeUnavailableError) return failed;
+      if (isError(error, 'NodeUnavailableError')) return failed;
       throw error;
     } finally {
       if (sent !== undefined) this.#sent.delete(sent);

@@ -1,5 +1,6 @@
-import { NodeUnavailableError, type Peers } from '../network/index.ts';
-import { ErrorCode, WireError } from '../wire/index.ts';
+import { isError } from '../base/index.ts';
+import type { NodeUnavailableError, Peers } from '../network/index.ts';
+import { ErrorCode } from '../wire/index.ts';
 import { AddPartitionsToTxn, type AddPartitionsToTxnResponse } from '../wire/messages/index.ts';
 import { GroupedRequests } from './grouped-requests.ts';
 import type { Partitions } from './transaction.ts';
@@ -43,8 +44,8 @@ export class RemoteCoordinators {
       return errors ?? errorForAll(item.partitions, ErrorCode.COORDINATOR_NOT_AVAILABLE);
     } catch (error) {
       // Brokers before 3.6 do not support these versions. As in Apache Kafka, the records are then written without verification.
-      if (error instanceof WireError) return NO_ERRORS;
-      if (!(error instanceof NodeUnavailableError)) throw error;
+      if (isError(error, 'WireError')) return NO_ERRORS;
+      if (!isError<NodeUnavailableError>(error, 'NodeUnavailableError')) throw error;
       return error.reason === 'no common version'
         ? NO_ERRORS
         : errorForAll(item.partitions, ErrorCode.NETWORK_EXCEPTION);

@@ -9,6 +9,7 @@ import { readNodeSettings, UnusableConfigError } from '../../src/broker/index.ts
 import { encodeMetadataRecord, FeatureLevelRecord } from '../../src/wire/messages/index.ts';
 import { buildBatch, scanBatches } from '../../src/wire/records/index.ts';
 import { endAll, ottla, ready, type Run } from '../kit/command.ts';
+import { until } from '../kit/until.ts';
 
 jest.setTimeout(120_000);
 
@@ -211,7 +212,7 @@ test('an advertised address that cannot be reached causes only a warning', async
   const configs = ['listeners=PLAINTEXT://127.0.0.1:0', 'advertised.listeners=PLAINTEXT://no-such-host.invalid:9092'];
   const run = ottla(inMemory(...configs));
   await ready(run);
-  while (!run.output().includes('advertised.listeners')) await new Promise((done) => setTimeout(done, 50));
+  await until(() => run.output().includes('advertised.listeners'));
   expect(run.output()).toMatch(
     /no-such-host.invalid:9092, but this machine cannot: there is no such host; set advertised/,
   );

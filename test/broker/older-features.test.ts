@@ -11,7 +11,7 @@ import {
   UpdateFeatures,
 } from '../../src/wire/messages/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
-import { until } from '../kit/quorum.ts';
+import { until } from '../kit/until.ts';
 
 let broker: Broker;
 afterEach(() => broker.close());

@@ -4,6 +4,7 @@ import { SimulatedClock } from '../../src/base/index.ts';
 import type { Broker } from '../../src/broker/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
 import { Heartbeat, JoinGroup, SyncGroup } from '../../src/wire/messages/index.ts';
+import { until } from '../kit/until.ts';
 import { Stage } from '../pitfalls/stage.ts';
 
 const SESSION_MS = 10_000;
@@ -47,10 +48,10 @@ async function join(groupId: string): Promise<Member> {
   });
   let isJoined = false;
   void joining.then(() => (isJoined = true));
-  await stage.until('the rebalance is complete', async () => {
+  await until(async () => {
     clock.advance(1);
     return isJoined;
-  });
+  }, 'the rebalance is complete');
   const { memberId, generationId = -1 } = await joining;
   const member = { groupId, memberId, generationId };
   const assignments = [{ memberId, assignment: Buffer.from('all') }];

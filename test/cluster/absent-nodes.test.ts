@@ -9,7 +9,8 @@ import { encodeRequestFrame, ErrorCode } from '../../src/wire/index.ts';
 import { CreateTopics, DescribeCluster, FindCoordinator, InitProducerId } from '../../src/wire/messages/index.ts';
 import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
 import { batchOf, client, produceTo } from '../kit/broker.ts';
-import { controller, member, until } from '../kit/quorum.ts';
+import { controller, member } from '../kit/quorum.ts';
+import { until } from '../kit/until.ts';
 
 const NEW_PRODUCER = { transactionalId: null, transactionTimeoutMs: 1 };
 const partitionOf = ({ broker }: RunningBroker, topic: string) => broker.image().topics.byName(topic)?.partitions[0];

@@ -4,8 +4,9 @@ import type { Broker } from '../../src/broker/index.ts';
 import { CreateTopics, FindCoordinator, OffsetCommit, OffsetFetch } from '../../src/wire/messages/index.ts';
 import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
 import { client } from '../kit/broker.ts';
-import { controller, member, until } from '../kit/quorum.ts';
+import { controller, member } from '../kit/quorum.ts';
 import { batchOf, fetchFrom, produceTo } from '../kit/requests.ts';
+import { until } from '../kit/until.ts';
 import type { WireClient } from '../kit/wire-client.ts';
 
 const TOPIC = 'orders';

@@ -29,8 +29,9 @@ import {
 } from '../../src/wire/messages/index.ts';
 import { batchesOf } from '../../src/wire/records/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
-import { controller, member, until } from '../kit/quorum.ts';
+import { controller, member } from '../kit/quorum.ts';
 import { createTopic } from '../kit/requests.ts';
+import { until } from '../kit/until.ts';
 import { WireClient } from '../kit/wire-client.ts';
 
 const BROKER = 4;

@@ -8,7 +8,8 @@ import { connectTcp } from '../../src/network/index.ts';
 import { InitProducerId } from '../../src/wire/messages/index.ts';
 import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
 import { batchOf, client, createTopic, fetchFrom, produceTo } from '../kit/broker.ts';
-import { controller, member, until } from '../kit/quorum.ts';
+import { controller, member } from '../kit/quorum.ts';
+import { until } from '../kit/until.ts';
 
 const LOG = '/data/__cluster_metadata-0';
 const environment = { clock: systemClock, random: systemRandom };

@@ -4,7 +4,8 @@ import { connectTcp, type Connect, type Link } from '../../src/network/index.ts'
 import { ErrorCode } from '../../src/wire/index.ts';
 import { CreateTopics, Metadata, WriteTxnMarkers } from '../../src/wire/messages/index.ts';
 import { client } from '../kit/broker.ts';
-import { controller, member, until } from '../kit/quorum.ts';
+import { controller, member } from '../kit/quorum.ts';
+import { until } from '../kit/until.ts';
 
 /** Connects to other nodes. `cut` closes all connections, and later ones at once, except those to the controller. */
 function cuttableNetwork(controllerPort: number) {

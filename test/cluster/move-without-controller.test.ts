@@ -5,6 +5,7 @@ import { connectTcp, type Connect, type Link } from '../../src/network/index.ts'
 import { AlterReplicaLogDirs, DescribeLogDirs } from '../../src/wire/messages/index.ts';
 import { client, createTopic } from '../kit/broker.ts';
 import { controller, member } from '../kit/quorum.ts';
+import { until } from '../kit/until.ts';
 
 test('AlterReplicaLogDirs: a move continues when a controller is available again, even after minutes', async () => {
   const quorum = await controller();
@@ -43,6 +44,6 @@ test('AlterReplicaLogDirs: a move continues when a controller is available again
   expect(await where()).toHaveLength(4);
   isCut = false;
   clock.advance(11_000);
-  while ((await where()).length > 2) await sleep(20);
+  await until(async () => (await where()).length <= 2);
   expect(await where()).toEqual([to, false]);
 });

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Kafka, logLevel } from 'kafkajs';
 import { endAll, ottla, ready, type Run } from '../kit/command.ts';
+import { until } from '../kit/until.ts';
 
 const WITHOUT_EXTRAS = ['--port', '0', '--host', '127.0.0.1', '--no-metrics', '--no-schema-registry'];
 
@@ -72,7 +73,7 @@ test('a killed broker is restarted on its port, and the others serve clients mea
   await producer.send({ topic: 'orders', messages: [{ value: 'after' }] });
   expect((await partition())?.leader).not.toBe(before?.leader);
   expect(await values(kafka, 'orders', 2)).toEqual(['before', 'after']);
-  while ((await partition())?.isr.length !== 3) await new Promise((next) => setTimeout(next, 50));
+  await until(async () => (await partition())?.isr.length === 3);
   expect(new Set((await admin.describeCluster()).brokers.map(({ host, port }) => `${host}:${port}`))).toEqual(
     new Set(addresses),
   );

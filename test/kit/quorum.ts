@@ -54,7 +54,3 @@ export async function member(
   opened.push(() => started.broker.close({ handsOver: false }));
   return started;
 }
-
-export async function until(isTrue: () => boolean): Promise<void> {
-  while (!isTrue()) await new Promise((waited) => setTimeout(waited, 20));
-}

@@ -14,6 +14,7 @@ import {
   Metadata,
   type MetadataResponse,
 } from '../../src/wire/messages/index.ts';
+import { until } from '../kit/until.ts';
 import { batch } from './batches.ts';
 import { row, type Row } from './row.ts';
 import { like, type Stage } from './stage.ts';
@@ -105,7 +106,7 @@ export const metadata: readonly Row[] = [
     async (stage) => {
       const name = stage.name('made');
       const codes: (number | undefined)[] = [];
-      await stage.until('it is there', async () => {
+      await until(async () => {
         const { topics } = await stage.request(Metadata, 4, {
           topics: [{ name, topicId: ZERO_UUID }],
           allowAutoTopicCreation: true,
@@ -113,7 +114,7 @@ export const metadata: readonly Row[] = [
         });
         codes.push(topics[0]?.errorCode);
         return topics[0]?.errorCode === 0 && topics[0].partitions.every(({ leaderId }) => leaderId >= 0);
-      });
+      }, 'it is there');
       assert.deepEqual(
         codes.filter((code) => code !== 0 && code !== 3),
         [],

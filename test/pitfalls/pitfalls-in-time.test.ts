@@ -4,6 +4,7 @@ import { SimulatedClock } from '../../src/base/index.ts';
 import type { Broker } from '../../src/broker/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
 import { OffsetCommit, OffsetFetch } from '../../src/wire/messages/index.ts';
+import { until } from '../kit/until.ts';
 import { idempotent } from './batches.ts';
 import { Stage } from './index.ts';
 import { TransactionalClient } from '../kit/transactional-client.ts';
@@ -74,7 +75,7 @@ test('C-38 offsets of an empty group are kept for offsets.retention.minutes', as
   clock.advance(8 * MINUTE_MS);
   expect(await committed()).toBe(3);
   clock.advance(25 * MINUTE_MS);
-  await stage.until('they are gone', async () => (await committed()) === -1);
+  await until(async () => (await committed()) === -1, 'they are gone');
 });
 
 test('C-31 a fetch session is evicted for another only when it has not been used for two minutes', async () => {

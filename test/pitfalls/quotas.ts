@@ -1,6 +1,7 @@
 /** Quotas and SASL on a listener without security. */
 import assert from 'node:assert/strict';
 import { AlterClientQuotas, ApiVersions, Produce, SaslHandshake } from '../../src/wire/messages/index.ts';
+import { until } from '../kit/until.ts';
 import { batch } from './batches.ts';
 import { row, type Row } from './row.ts';
 import { timed } from './stage.ts';
@@ -31,7 +32,7 @@ export const quotas: readonly Row[] = [
         clientId,
       );
     // Apache Kafka applies a new quota a moment after its response.
-    await stage.until('the quota applies', async () => (await produce(55_000)).throttleTimeMs > 0);
+    await until(async () => (await produce(55_000)).throttleTimeMs > 0, 'the quota applies');
     const { throttleTimeMs } = await produce(1);
     const mutedMs = await timed(() => wire.request(ApiVersions, 0, {}, clientId));
     assert.ok(throttleTimeMs > 100, `the response names the pause: ${throttleTimeMs} ms`);

@@ -21,6 +21,7 @@ import {
   type ProduceOptions,
   produceTo,
 } from '../kit/requests.ts';
+import { until } from '../kit/until.ts';
 import { WireClient } from '../kit/wire-client.ts';
 
 export interface Topic {
@@ -81,23 +82,23 @@ export class Stage {
   async topic(configs: Readonly<Record<string, string>> = {}, partitions = 1): Promise<Topic> {
     const name = this.name('topic');
     const topicId = await createTopic(await this.connect(), name, partitions, configs);
-    await this.until(`${name} is led`, async () => {
+    await until(async () => {
       const answers = await this.offsets({ name, topicId: ZERO_UUID }, -1, { partitions });
       return answers.every(({ errorCode }) => errorCode === 0);
-    });
+    }, `${name} is led`);
     return { name, topicId };
   }
 
   async deleteTopic({ name }: Topic): Promise<void> {
     await deleteTopic(await this.connect(), name);
-    await this.until(`${name} is gone`, async () => {
+    await until(async () => {
       const metadataRequest = { topics: [{ name, topicId: ZERO_UUID }], allowAutoTopicCreation: false };
       const { topics } = await this.request(Metadata, 12, {
         ...metadataRequest,
         includeTopicAuthorizedOperations: false,
       });
       return topics[0]?.errorCode === 3;
-    });
+    }, `${name} is gone`);
   }
 
   /** Appends to one partition. */
@@ -154,20 +155,15 @@ export class Stage {
   /** Waits until the group's coordinator is loaded. Returns the error codes seen before. */
   async coordinated(groupId: string): Promise<Set<number>> {
     const seen = new Set<number>();
-    await this.until(`${groupId} has a coordinator`, async () => {
+    await until(async () => {
       // The first FindCoordinator request creates the coordinators' topic.
       await this.request(FindCoordinator, 4, { coordinatorKeys: [groupId] });
       const { groups } = await this.request(OffsetFetch, 8, { groups: [{ groupId, topics: null }] });
       const errorCode = groups[0]?.errorCode ?? -1;
       if (errorCode !== 0) seen.add(errorCode);
       return errorCode === 0;
-    });
+    }, `${groupId} has a coordinator`);
     return seen;
-  }
-
-  async until(what: string, holds: () => Promise<boolean>): Promise<void> {
-    for (const deadline = Date.now() + 20_000; !(await holds()); await sleep(20))
-      assert.ok(Date.now() < deadline, `waited 20 s until ${what}`);
   }
 
   closeAll(): void {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { TransactionalClient } from '../kit/transactional-client.ts';
+import { until } from '../kit/until.ts';
 import { row, type Row } from './row.ts';
 import { like, type Stage } from './stage.ts';
 import { InitProducerId, OffsetFetch } from '../../src/wire/messages/index.ts';
@@ -18,10 +19,10 @@ async function producer(
 
 /** Waits until the last stable offset reaches `offset`. */
 async function isStable(stage: Stage, topic: { name: string; topicId: string }, offset: number): Promise<void> {
-  await stage.until(`${topic.name} is stable up to ${offset}`, async () => {
+  await until(async () => {
     const { lastStableOffset } = await stage.fetch(topic, 0, { isolationLevel: READ_COMMITTED });
     return lastStableOffset === offset;
-  });
+  }, `${topic.name} is stable up to ${offset}`);
 }
 
 export const transactions: readonly Row[] = [
@@ -72,7 +73,7 @@ export const transactions: readonly Row[] = [
       like(await fetchOffsets(true), { errorCode: 88, committedOffset: -1 });
       like(await fetchOffsets(false), { errorCode: 0, committedOffset: -1 });
       assert.equal(await writer.end(true), 0);
-      await stage.until('the offset is stable', async () => (await fetchOffsets(true))?.errorCode === 0);
+      await until(async () => (await fetchOffsets(true))?.errorCode === 0, 'the offset is stable');
       like(await fetchOffsets(true), { errorCode: 0, committedOffset: 7 });
     },
   ),

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import { startCluster, type ClusterBroker } from '../../src/testing/index.ts';
 import { CreateTopics, ListOffsets } from '../../src/wire/messages/index.ts';
+import { until } from '../kit/until.ts';
 import { WireClient } from '../kit/wire-client.ts';
 
 /** With this replica id, a follower answers ListOffsets too. */
@@ -40,7 +41,7 @@ test('a leader whose high watermark is behind does not deny a registered schema'
     // The second broker copies the record while the third holds the commit back, and never learns of the commit.
     third.pause();
     const registered = register('b', '"long"');
-    while ((await logEnd(second)) === before) await sleep(5);
+    await until(async () => (await logEnd(second)) !== before);
     // The next fetch tells the leader of the copy. Round trips wait for it also on a slow machine.
     for (let trip = 0; trip < 20; trip++) await logEnd(first);
     cluster.cut(second, [first, third]);

@@ -6,6 +6,7 @@ import { Client, networkTransport } from '../../src/client/index.ts';
 import { connectTcp } from '../../src/network/index.ts';
 import { GroupMember } from '../../src/registry/election/member.ts';
 import { startBroker, type TestBroker } from '../../src/testing/index.ts';
+import { until } from '../kit/until.ts';
 
 let broker: TestBroker;
 let other: Server;
@@ -33,10 +34,6 @@ const registry = (path: string, method = 'GET'): Promise<Response> =>
     method,
     ...(method === 'POST' && { body: '{"schema":"\\"string\\""}', headers: { 'content-type': 'application/json' } }),
   });
-
-async function until(holds: () => Promise<boolean>): Promise<void> {
-  while (!(await holds())) await new Promise((next) => setTimeout(next, 20));
-}
 
 /** Lets the other registry join the group under a host name. It sends heartbeats every 100 ms. */
 async function join(host: string): Promise<void> {

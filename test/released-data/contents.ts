@@ -1,5 +1,4 @@
 /** Writes data to a released broker, and reads it again from the current one. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   AlterClientQuotas,
   DescribeClientQuotas,
@@ -13,6 +12,7 @@ import {
 import { batchesOf, COMPRESSION_TYPES, prepareCompression, recordsOf } from '../../src/wire/records/index.ts';
 import { batchOf, createTopic, deleteTopic, fetchFrom, findCoordinator, produceTo } from '../kit/requests.ts';
 import { TransactionalClient } from '../kit/transactional-client.ts';
+import { until } from '../kit/until.ts';
 import type { WireClient } from '../kit/wire-client.ts';
 
 const TOPIC_CONFIG = 2;
@@ -124,9 +124,4 @@ async function values(wire: WireClient, topic: string): Promise<string[]> {
     }
     if (next >= highWatermark) return found;
   }
-}
-
-/** After a start, the coordinators need time to load. */
-async function until(isDone: () => Promise<boolean>): Promise<void> {
-  while (!(await isDone())) await sleep(20);
 }

@@ -7,7 +7,8 @@ import { CreateTopics, IncrementalAlterConfigs, ListGroups } from '../../src/wir
 import type { TestBroker } from '../../src/testing/index.ts';
 import { batchOf, broker, client, produceTo } from '../kit/broker.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
-import { member, until } from '../kit/quorum.ts';
+import { member } from '../kit/quorum.ts';
+import { until } from '../kit/until.ts';
 
 /** A client that connects to `other` as another node of the cluster does. */
 function clientOf(other: TestBroker, mechanism: string, password: string): NodeClient {

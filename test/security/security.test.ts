@@ -15,6 +15,7 @@ import {
   SaslHandshake,
 } from '../../src/wire/messages/index.ts';
 import { broker } from '../kit/broker.ts';
+import { until } from '../kit/until.ts';
 import { WireClient } from '../kit/wire-client.ts';
 
 const environment = { clock: systemClock, random: systemRandom };
@@ -96,7 +97,7 @@ describe('TLS', () => {
     check.destroy();
     expect(await topicsOf(kafka(running, {}))).toMatch(/closed|ECONNRESET|disconnect/i);
     const failures = () => logger.lines.filter(({ message }) => message.startsWith('failed authentication'));
-    while (failures().length === 0) await new Promise((done) => setTimeout(done, 5));
+    await until(() => failures().length > 0);
     expect(failures().map(({ message }) => message)).toEqual([expect.stringMatching(/does not speak TLS/)]);
   });
 

@@ -5,7 +5,8 @@ import type { TestBroker } from '../../src/testing/index.ts';
 import { CreateTopics, SaslAuthenticate, SaslHandshake } from '../../src/wire/messages/index.ts';
 import { batchOf, broker, client, produceTo } from '../kit/broker.ts';
 import { IdentityProvider, OAUTH } from '../kit/identity-provider.ts';
-import { controller, member, until } from '../kit/quorum.ts';
+import { controller, member } from '../kit/quorum.ts';
+import { until } from '../kit/until.ts';
 
 let provider: IdentityProvider;
 let logger: RecordingLogger;

@@ -7,6 +7,7 @@ import { startBrokerIn } from '../kit/broker-in.ts';
 import { IncrementalAlterConfigs, OffsetCommit, OffsetFetch } from '../../src/wire/messages/index.ts';
 import { recordsOf, scanBatches } from '../../src/wire/records/index.ts';
 import { batchOf, createTopic, fetchFrom, findCoordinator, produceTo } from '../kit/broker.ts';
+import { until } from '../kit/until.ts';
 import { WireClient } from '../kit/wire-client.ts';
 
 const MINUTE_MS = 60_000;
@@ -52,14 +53,6 @@ async function values(topic: string): Promise<string[]> {
   const { records } = await fetchFrom(wire, topic, 0);
   const { batches } = scanBatches(records ?? Buffer.alloc(0));
   return batches.flatMap((batch) => recordsOf(batch, { maxBytes: 1 << 20 }).map(({ value }) => String(value)));
-}
-
-/** Waits until the condition is true. The cleaner needs an unknown number of event loop turns. */
-async function until(holds: () => Promise<boolean> | boolean): Promise<void> {
-  for (let tries = 0; !(await holds()); tries++) {
-    if (tries > 500) throw new Error('the condition did not become true');
-    await sleep(2);
-  }
 }
 
 /** Writes twenty values for one key, and then starts another segment. */

@@ -1,6 +1,5 @@
 /** A broker with several log directories, one of which fails. */
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { FileError, MemoryFileSystem, RecordingLogger, systemClock } from '../../src/base/index.ts';
 import type { Broker } from '../../src/broker/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
@@ -15,6 +14,7 @@ import {
   Metadata,
 } from '../../src/wire/messages/index.ts';
 import { batchOf, createTopic, deleteTopic, fetchFrom, findCoordinator, produceTo } from '../kit/broker.ts';
+import { until } from '../kit/until.ts';
 import { WireClient } from '../kit/wire-client.ts';
 
 const NONE = 0;
@@ -125,13 +125,6 @@ class Machine {
     const resources = [{ resourceType: 4, resourceName: '1', configs: [{ name, configOperation: 0, value }] }];
     const { responses } = await this.wire.request(IncrementalAlterConfigs, 1, { resources, validateOnly: false });
     expect(responses[0]?.errorCode).toBe(NONE);
-  }
-}
-
-async function until(holds: () => Promise<boolean>): Promise<void> {
-  for (let tries = 0; !(await holds()); tries++) {
-    if (tries > 500) throw new Error('the condition did not become true');
-    await sleep(5);
   }
 }
 

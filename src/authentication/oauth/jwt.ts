@@ -42,9 +42,11 @@ export function signatureVerifier(document: unknown): SignatureVerifier {
       await compactVerify(token, keySet);
       return 'valid';
     } catch (error) {
-      if (error instanceof errors.JWKSMultipleMatchingKeys) return verifyWithEach(token, error);
-      if (error instanceof errors.JWKSNoMatchingKey) return 'unknown key';
-      return error instanceof errors.JWSSignatureVerificationFailed ? 'invalid' : 'unsupported';
+      const { code } = error as errors.JOSEError;
+      if (code === errors.JWKSMultipleMatchingKeys.code)
+        return verifyWithEach(token, error as errors.JWKSMultipleMatchingKeys);
+      if (code === errors.JWKSNoMatchingKey.code) return 'unknown key';
+      return code === errors.JWSSignatureVerificationFailed.code ? 'invalid' : 'unsupported';
     }
   };
 }

@@ -1,4 +1,4 @@
-import { decodeTextFile } from '../../base/index.ts';
+import { Backoff, decodeTextFile } from '../../base/index.ts';
 import type { SaslEnvironment } from '../sasl/mechanism-config.ts';
 import { jsonOf, PROVIDER_TIMEOUT_MS, type Endpoint } from './identity-provider.ts';
 import type { SignatureVerdict, SignatureVerifier } from './jwt.ts';
@@ -22,12 +22,14 @@ export class KeySet {
   /** By the monotonic clock. */
   #refreshAtMs = -Infinity;
   #missedAtMs = -Infinity;
-  #failures = 0;
+  readonly #backoff: Backoff;
+  #isFailing = false;
   #reading: Promise<void> | undefined;
 
   constructor(endpoint: Endpoint, times: KeySetTimes, environment: SaslEnvironment) {
     this.#endpoint = endpoint;
     this.#times = times;
+    this.#backoff = new Backoff(Math.max(times.backoffMs, 1), times.maxBackoffMs);
     this.#environment = environment;
   }
 
@@ -36,7 +38,7 @@ export class KeySet {
     const isDue = 'path' in this.#endpoint || this.#environment.clock.elapsed() >= this.#refreshAtMs;
     const reading = isDue ? this.#read() : undefined;
     // While the provider is down, tokens with a known key do not wait for each new attempt.
-    if (this.#failures === 0 || 'path' in this.#endpoint) await reading;
+    if (!this.#isFailing || 'path' in this.#endpoint) await reading;
     const used = this.#keys;
     const verdict = (await used?.verify(token)) ?? 'no keys';
     if (verdict === 'valid' || verdict === 'unsupported') return verdict;
@@ -58,15 +60,16 @@ export class KeySet {
   /** Keeps the old keys after an error. */
   async #replaceKeys(): Promise<void> {
     const { clock, logger } = this.#environment;
-    const { refreshMs, backoffMs, maxBackoffMs } = this.#times;
     try {
       const text = await this.#text();
       const { signatureVerifier } = await import('./jwt.ts');
       if (text !== this.#keys?.text) this.#keys = { text, verify: signatureVerifier(jsonOf(text)) };
-      this.#failures = 0;
-      this.#refreshAtMs = clock.elapsed() + refreshMs;
+      this.#isFailing = false;
+      this.#backoff.reset();
+      this.#refreshAtMs = clock.elapsed() + this.#times.refreshMs;
     } catch (error) {
-      this.#refreshAtMs = clock.elapsed() + Math.min(Math.max(backoffMs, 1) * 2 ** this.#failures++, maxBackoffMs);
+      this.#isFailing = true;
+      this.#refreshAtMs = clock.elapsed() + this.#backoff.nextMs();
       logger.warn(`the key set ${this.#endpoint.name} cannot be read (sasl.oauthbearer.jwks.endpoint.url)`, {
         error: (error as Error).message,
       });

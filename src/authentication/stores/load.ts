@@ -1,5 +1,4 @@
-import { decodeTextFile, type FileSystem } from '../../base/index.ts';
-import { DerError } from './der.ts';
+import { decodeTextFile, isError, type FileSystem } from '../../base/index.ts';
 import { isJks, readJks } from './jks.ts';
 import { readPemCertificates, readPemKey } from './pem.ts';
 import { readPkcs12 } from './pkcs12.ts';
@@ -108,8 +107,8 @@ function at<T>(path: string, work: () => T): T {
 
 /** The reason why a store cannot be read. Replaces the messages of other errors, because they may contain parts of the store. */
 export function storeProblem(error: unknown): string {
-  if (error instanceof StoreError) return error.message;
-  return error instanceof DerError
+  if (isError(error, 'StoreError')) return error.message;
+  return isError(error, 'DerError')
     ? 'it is not a key store, or it is damaged'
     : 'it contains an unsupported or damaged key or certificate';
 }

@@ -1,3 +1,4 @@
+import { TokenBucket } from '../../base/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { QuotaClient } from '../client-quotas.ts';
@@ -22,15 +23,6 @@ interface MutationContext {
 }
 
 /**
- * The unused quota of a client. It is refilled at the rate of the quota, and negative after the client has exceeded the
- * quota.
- */
-interface Bucket {
-  readonly tokens: number;
-  readonly filledMs: number;
-}
-
-/**
  * Maximum number of buckets. When it is reached, all buckets are discarded, so that each client has its full quota
  * again.
  */
@@ -38,7 +30,7 @@ const MAX_BUCKETS = 10_000;
 
 /** The quotas of all clients, in the memory of the active controller. */
 export class MutationQuotas {
-  readonly #buckets = new Map<string, Bucket>();
+  readonly #buckets = new Map<string, TokenBucket>();
 
   /** The quota of a request. */
   of(request: MutationRequest): MutationQuota {
@@ -51,11 +43,11 @@ export class MutationQuotas {
  * ControllerMutationQuotaManager). A client can use the quota of all samples at once.
  */
 export class MutationQuota {
-  readonly #buckets: Map<string, Bucket>;
+  readonly #buckets: Map<string, TokenBucket>;
   readonly #request: MutationRequest;
   #throttleTimeMs = 0;
 
-  constructor(buckets: Map<string, Bucket>, request: MutationRequest) {
+  constructor(buckets: Map<string, TokenBucket>, request: MutationRequest) {
     this.#buckets = buckets;
     this.#request = request;
   }
@@ -71,15 +63,16 @@ export class MutationQuota {
     const limit = client && image.clientQuotas.limitOf('controller_mutation_rate', client);
     if (limit === undefined) return undefined;
     const { value: rate, sharedBy } = limit;
-    const most = rate * config.get('controller.quota.window.num') * config.get('controller.quota.window.size.seconds');
-    const { tokens, filledMs } = this.#buckets.get(sharedBy) ?? { tokens: most, filledMs: elapsedMs };
-    const before = Math.min(most, tokens + (rate * (elapsedMs - filledMs)) / 1_000);
-    const isRefused = isStrict && before < 0;
-    const left = isRefused ? before : before - partitions;
+    const burstMs =
+      config.get('controller.quota.window.num') * config.get('controller.quota.window.size.seconds') * 1_000;
+    const bucket = this.#buckets.get(sharedBy) ?? new TokenBucket(burstMs);
     if (this.#buckets.size >= MAX_BUCKETS) this.#buckets.clear();
-    this.#buckets.set(sharedBy, { tokens: left, filledMs: elapsedMs });
-    if (!isRefused && (isStrict || left >= 0)) return undefined;
-    this.#throttleTimeMs = Math.round((-left / rate) * 1_000);
+    this.#buckets.set(sharedBy, bucket);
+    const isRefused = isStrict && bucket.excessMs(rate, elapsedMs) > 0;
+    if (!isRefused) bucket.take(partitions, rate, elapsedMs);
+    const excessMs = bucket.excessMs(rate, elapsedMs);
+    if (!isRefused && (isStrict || excessMs === 0)) return undefined;
+    this.#throttleTimeMs = Math.round(excessMs);
     if (!isRefused) return undefined;
     const message = `the client is above its quota controller_mutation_rate; it can try again in ${this.#throttleTimeMs} ms`;
     return refused(ErrorCode.THROTTLING_QUOTA_EXCEEDED, message);

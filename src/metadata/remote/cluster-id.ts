@@ -1,6 +1,6 @@
-import type { Clock, Logger } from '../../base/index.ts';
+import { isError, sleep, type Clock, type Logger } from '../../base/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
-import { NodeClient, NodeUnavailableError, type Connect } from '../../network/index.ts';
+import { NodeClient, type Connect } from '../../network/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
 import { DescribeCluster } from '../../wire/messages/index.ts';
 import { MetadataLogError } from '../metadata-log-error.ts';
@@ -35,7 +35,7 @@ export async function findClusterId(options: {
         if (errorCode === ErrorCode.NONE) return clusterId;
         problem = `${host}:${port} returned ${errorName(errorCode)}`;
       } catch (error) {
-        if (!(error instanceof NodeUnavailableError)) throw error;
+        if (!isError(error, 'NodeUnavailableError')) throw error;
         problem = error.message;
       } finally {
         client.close();
@@ -43,7 +43,7 @@ export async function findClusterId(options: {
     }
     if (attempt === 1)
       logger.warn(`no controller has returned the cluster id yet; this broker keeps trying: ${problem}`);
-    await new Promise<void>((waited) => clock.after(PAUSE_MS, waited));
+    await sleep(clock, PAUSE_MS);
   }
   throw new MetadataLogError(
     `the log directories are new, and no controller returned the cluster id within ${timeoutMs} ms (${problem}): ` +

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/index.ts';
+import { isError, sleep, type Clock } from '../../base/index.ts';
 import { NodeClient, NodeUnavailableError, type Connect } from '../../network/index.ts';
 import { ErrorCode, type Infer, type Input, type Message, type MessagePair } from '../../wire/index.ts';
 import type { ActiveController } from './quorum-leader.ts';
@@ -70,12 +70,13 @@ export class ControllerChannel {
         this.#problem = undefined;
         if (response !== undefined && !hasError(response, ErrorCode.NOT_CONTROLLER)) return response;
       } catch (error) {
-        if (!(error instanceof NodeUnavailableError) || error.reason === 'no common version') throw error;
+        if (!isError<NodeUnavailableError>(error, 'NodeUnavailableError') || error.reason === 'no common version')
+          throw error;
         this.#problem = error.message;
       }
       this.#client?.close();
       this.#client = undefined;
-      await new Promise<void>((waited) => clock.after(RETRY_MS, waited));
+      await sleep(clock, RETRY_MS);
     }
   }
 

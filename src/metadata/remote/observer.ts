@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '../../base/index.ts';
+import { asError, Backoff, isError, sleep, type Clock, type Logger } from '../../base/index.ts';
 import { formatAddress } from '../../http/index.ts';
 import { NodeClient, NodeUnavailableError, type Address, type Connect } from '../../network/index.ts';
 import { ErrorCode, errorName, type Infer } from '../../wire/index.ts';
@@ -59,8 +59,7 @@ export class Observer {
   /** Why the last request got no response. */
   #connectionProblem: string | undefined;
   #nextBootstrap = 0;
-  /** Number of failures since the last successful fetch. */
-  #failures = 0;
+  readonly #backoff: Backoff;
   /** Time of the leader's last response, or of the start, by the monotonic clock. */
   #lastAnswerAt: number;
   /** The problem that was logged last, so that each problem is logged once. */
@@ -68,6 +67,8 @@ export class Observer {
 
   constructor(options: ObserverOptions) {
     this.#options = options;
+    const { retryBackoffMs } = options.limits;
+    this.#backoff = new Backoff(retryBackoffMs, retryBackoffMs * MAX_PAUSE_FACTOR);
     this.#lastAnswerAt = options.clock.elapsed();
   }
 
@@ -83,7 +84,7 @@ export class Observer {
 
   start(): void {
     void this.#run().catch((error: unknown) => {
-      if (!this.#isClosed) this.#options.onFailed(error instanceof Error ? error : new Error(String(error)));
+      if (!this.#isClosed) this.#options.onFailed(asError(error));
     });
   }
 
@@ -93,11 +94,9 @@ export class Observer {
   }
 
   async #run(): Promise<void> {
-    const { clock, limits } = this.#options;
     while (!this.#isClosed) {
       if (await this.#fetch()) continue;
-      const factor = Math.min(2 ** this.#failures++, MAX_PAUSE_FACTOR);
-      await new Promise<void>((waited) => clock.after(limits.retryBackoffMs * factor, waited));
+      await sleep(this.#options.clock, this.#backoff.nextMs());
     }
   }
 
@@ -111,7 +110,7 @@ export class Observer {
     try {
       response = await this.#clientOf(to).send(Fetch, this.#request(), { timeoutMs: limits.requestTimeoutMs });
     } catch (error) {
-      if (!(error instanceof NodeUnavailableError)) throw error;
+      if (!isError<NodeUnavailableError>(error, 'NodeUnavailableError')) throw error;
       this.#failedAt(to);
       this.#connectionProblem = error.message;
       if (clock.elapsed() - this.#lastAnswerAt >= LOG_AFTER_MS) this.#reportNoResponse(error);
@@ -139,7 +138,7 @@ export class Observer {
       this.#found(now);
     if (isAnswer) {
       this.#isLeaderLost = false;
-      this.#failures = 0;
+      this.#backoff.reset();
       this.#lastAnswerAt = clock.elapsed();
       await this.#take(partition);
       return true;
@@ -212,7 +211,7 @@ export class Observer {
       try {
         response = await this.#clientOf(to).send(FetchSnapshot, request, { timeoutMs: limits.requestTimeoutMs });
       } catch (error) {
-        if (!(error instanceof NodeUnavailableError)) throw error;
+        if (!isError<NodeUnavailableError>(error, 'NodeUnavailableError')) throw error;
         this.#failedAt(to);
         return;
       }

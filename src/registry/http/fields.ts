@@ -2,6 +2,7 @@
  * Reads fields of JSON bodies by the rules of Jackson, which Confluent's registry uses: a number can stand for a string, and a
  * string for a number or boolean. Unknown fields are ignored, unsuitable values are errors. A missing field is undefined.
  */
+import { messageOf } from '../../base/index.ts';
 import { MAX_BODY_VALUES, MAX_SCHEMA_SIZE } from '../limits.ts';
 import { errors, RegistryError } from '../registry-error.ts';
 
@@ -18,7 +19,7 @@ export function parseBody(bytes: Uint8Array): Body {
   try {
     body = text.trim() === '' ? null : JSON.parse(text);
   } catch (error) {
-    throw malformed(error instanceof Error ? error.message : String(error));
+    throw malformed(messageOf(error));
   }
   if (body === null) throw new RegistryError(422, 'request body must not be null');
   if (!isObject(body)) throw malformed('an object is expected');

@@ -1,4 +1,5 @@
 import type { MiddlewareHandler } from 'hono';
+import { messageOf } from '../../base/index.ts';
 import type { SendHttpRequest } from '../../http/index.ts';
 import type { Elections } from '../election/index.ts';
 import { RegistryError } from '../registry-error.ts';
@@ -39,7 +40,7 @@ export function forwardWrites(elections: Pick<Elections, 'leader'>, httpRequest:
         timeoutMs: TIMEOUT_MS,
       });
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
+      const why = messageOf(error);
       throw new RegistryError(50003, `Error while forwarding the request to the leader ${leader.url}: ${why}`);
     }
   };

@@ -1,7 +1,6 @@
 /** The program of the schema process. It applies the time limit itself, so it ends even if the broker is killed during a task. */
 import { serialize } from 'node:v8';
-import { withinCpuTime } from '../../base/index.ts';
-import { PatternTimeoutError } from '../../regex/index.ts';
+import { isError, withinCpuTime } from '../../base/index.ts';
 import { MAX_SCHEMA_SIZE } from '../limits.ts';
 import { asRegistryError, errors } from '../registry-error.ts';
 import type { TaskRequest, TaskResponse } from './protocol.ts';
@@ -21,8 +20,9 @@ async function respond({ name, input, timeLimitMs }: TaskRequest): Promise<TaskR
       throw errors.schemaTooLarge(`it results in more than ${MAX_RESULT_BYTES} bytes`);
     return { kind: 'done', value: result.value };
   } catch (error) {
-    const refusal =
-      error instanceof PatternTimeoutError ? errors.schemaTooComplex(error.message) : asRegistryError(error);
+    const refusal = isError(error, 'PatternTimeoutError')
+      ? errors.schemaTooComplex(error.message)
+      : asRegistryError(error);
     if (refusal === undefined) return { kind: 'failed', stack: String((error as Error).stack) };
     return { kind: 'refused', code: refusal.code, message: refusal.message.slice(0, MAX_MESSAGE_LENGTH) };
   }

@@ -1,5 +1,5 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { listen, type Clock, type Listening, type Logger } from '../../base/index.ts';
+import { isError, listen, type Clock, type Listening, type Logger } from '../../base/index.ts';
 import { Admission, type AcceptLimits, type AcceptRates, type Admitted } from './admission.ts';
 import type { BufferPool } from './buffer-pool.ts';
 import { Connection, type ConnectionLimits } from './connection.ts';
@@ -212,7 +212,7 @@ export class Listeners {
     this.#handshakes.add(handshake);
     const secured = await secure(socket).catch((error: Error) => error);
     if (!this.#handshakes.delete(handshake)) return;
-    if (secured instanceof Error) {
+    if (isError(secured)) {
       socket.destroy();
       // Load balancers and port checks connect without sending anything.
       if (socket.bytesRead === 0) this.#logger.debug(secured.message, { address, listener });

@@ -1,4 +1,4 @@
-import { assert, type Clock, type Logger } from '../../base/index.ts';
+import { assert, isError, type Clock, type Logger } from '../../base/index.ts';
 import type { SaslExchange, SaslSettings, SaslStep, SignedIn, SignInRefused } from '../../authentication/index.ts';
 import { principalText, type Principal } from '../../metadata/index.ts';
 import {
@@ -8,7 +8,6 @@ import {
   errorResponse,
   Reader,
   readRequestHeader,
-  WireError,
   type Chunk,
   type RequestFrameHeader,
 } from '../../wire/index.ts';
@@ -95,7 +94,7 @@ export class SignIn implements Requests {
     } catch (error) {
       // Like Pipeline.begin, this must not throw, because the connection would stay open without a response.
       return refusal(
-        error instanceof WireError
+        isError(error, 'WireError')
           ? 'a malformed request before authentication'
           : `the authentication failed: ${(error as Error).message}`,
       );

@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '../../base/index.ts';
+import { within, type Clock, type Logger } from '../../base/index.ts';
 import { PRODUCER_ID_BLOCK_SIZE, type ControllerRequests } from '../../metadata/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 
@@ -41,14 +41,12 @@ export function producerIdSource(options: {
     return ids.length > 0;
   };
   const refill = (): Promise<boolean> =>
-    (pending ??= new Promise((resolve) => {
-      const timer = clock.after(WAIT_MS, () => resolve(false));
-      void allocate().then((hasIds) => {
-        timer.cancel();
-        pending = undefined;
-        resolve(hasIds);
-      });
-    }));
+    (pending ??= within(
+      clock,
+      WAIT_MS,
+      allocate().finally(() => (pending = undefined)),
+      false,
+    ));
   return {
     async next() {
       for (;;) {

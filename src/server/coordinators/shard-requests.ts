@@ -1,4 +1,4 @@
-import { CommitTimeoutError, CoordinatorLoadInProgressError, NotCoordinatorError } from '../../coordinator/index.ts';
+import { isError } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 
 /**
@@ -22,9 +22,9 @@ export async function requestFromShard<Request, Reply>(
   try {
     return await shards.request(partition, request);
   } catch (error) {
-    if (error instanceof NotCoordinatorError) return ErrorCode.NOT_COORDINATOR;
-    if (error instanceof CoordinatorLoadInProgressError) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
-    if (error instanceof CommitTimeoutError) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
+    if (isError(error, 'NotCoordinatorError')) return ErrorCode.NOT_COORDINATOR;
+    if (isError(error, 'CoordinatorLoadInProgressError')) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
+    if (isError(error, 'CommitTimeoutError')) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
     throw error;
   }
 }

@@ -1,4 +1,4 @@
-import { extended, type Clock } from '../../base/index.ts';
+import { extended, sleep, type Clock } from '../../base/index.ts';
 import {
   errorForAll,
   NO_ERRORS,
@@ -77,7 +77,7 @@ export function transactionMembership(services: {
     for (;;) {
       const errors = await addOnce(producer, partitions);
       if (!isConcurrent(errors) || clock.elapsed() >= giveUpMs) return errors;
-      await new Promise<void>((resolve) => clock.after(retryBackoffMs, resolve));
+      await sleep(clock, retryBackoffMs);
     }
   };
 

@@ -1,4 +1,4 @@
-import { FileError, extended } from '../../base/index.ts';
+import { extended, isFileError } from '../../base/index.ts';
 import { isInPageCache, type AbortedTransaction } from '../../storage/index.ts';
 import { entryErrors, ErrorCode, type Chunk, type Input } from '../../wire/index.ts';
 import { Fetch, type FetchRequest, type FetchResponse } from '../../wire/messages/index.ts';
@@ -152,7 +152,7 @@ function partitionAnswer(
     return extended(offsets, { abortedTransactions, records });
   };
   const failed = (error: unknown): PartitionAnswer => {
-    if (!(error instanceof FileError)) throw error;
+    if (!isFileError(error)) throw error;
     return errorAnswer({ kind: 'error', target, errorCode: ErrorCode.KAFKA_STORAGE_ERROR }, context.version);
   };
   if (plan.sizeInBytes === 0) return filled(NO_RECORDS);

@@ -5,7 +5,7 @@
  * - null means all partitions; partitions without a replica here are left out. An offline directory is KAFKA_STORAGE_ERROR.
  * - v3 has a top-level error code, v4 the space of the disk (KIP-827), v5 whether the directory is cordoned (KIP-1066).
  */
-import { FileError } from '../../base/index.ts';
+import { isFileError } from '../../base/index.ts';
 import { CORDONED_DIRECTORIES_LEVEL, METADATA_VERSION, type MetadataImage } from '../../metadata/index.ts';
 import type { DescribedDirectory, LogDirectories, PartitionLog } from '../../storage/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
@@ -67,7 +67,7 @@ function describe(
       isCordoned,
     };
   } catch (error) {
-    if (error instanceof FileError) return offline;
+    if (isFileError(error)) return offline;
     throw error;
   }
 }

@@ -6,7 +6,7 @@
  * - Up to v3, requests have one key and responses one coordinator; from v4 both have lists.
  * - v0 supports groups only. v6 supports share partitions, whose key is `group:topic id:partition`.
  */
-import type { Clock } from '../../base/index.ts';
+import { within, type Clock } from '../../base/index.ts';
 import { NO_LEADER, type MetadataImage } from '../../metadata/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { FindCoordinator } from '../../wire/messages/index.ts';
@@ -68,13 +68,9 @@ function waitForCoordinator({ image, autoTopics, clock }: Services) {
     const { topic } = coordinator;
     const isMissing = image().topics.byName(topic) === undefined;
     if (!isMissing && keys.every((key) => coordinator.loading(key) === undefined)) return;
-    await new Promise<void>((resolve, reject) => {
-      const timer = clock.after(MAX_WAIT_MS, resolve);
-      (isMissing ? autoTopics.create([topic]) : Promise.resolve())
-        .then(() => Promise.all(keys.flatMap((key) => coordinator.loading(key) ?? [])))
-        .then(() => resolve(), reject)
-        .finally(() => timer.cancel());
-    });
+    const created = isMissing ? autoTopics.create([topic]) : Promise.resolve();
+    const loaded = created.then(() => Promise.all(keys.flatMap((key) => coordinator.loading(key) ?? [])));
+    await within(clock, MAX_WAIT_MS, loaded, undefined);
   };
 }
 

@@ -12,7 +12,7 @@
  *   epoch of its last record, by which brokers find the most complete replica. Only replica id -2 gets an answer there.
  */
 import { PartitionLeader, type PlanRequest, type RemoteTier, type Replicas } from '../../replication/index.ts';
-import { FileError } from '../../base/index.ts';
+import { isFileError } from '../../base/index.ts';
 import type { PartitionLog } from '../../storage/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { ListOffsets } from '../../wire/messages/index.ts';
@@ -157,7 +157,7 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
     return found(record.offset, record.leaderEpoch, record.timestampMs);
   } catch (error) {
     // During the search, the log may be deleted or its disk may fail.
-    if (!(error instanceof FileError)) throw error;
+    if (!isFileError(error)) throw error;
     return failed(ErrorCode.KAFKA_STORAGE_ERROR);
   }
 }

@@ -2,6 +2,7 @@
  * ListTransactions v0-2: the transactions that this broker coordinates, filtered by state and producer (KIP-664), in v1 by
  * duration (KIP-994), in v2 by a regular expression for the transactional id (KIP-1152), matched in linear time.
  */
+import { isError } from '../../base/index.ts';
 import { TRANSACTION_STATUSES } from '../../transactions/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { ListTransactions } from '../../wire/messages/index.ts';
@@ -28,12 +29,12 @@ const KNOWN_STATES: ReadonlySet<string> = new Set(TRANSACTION_STATUSES);
 /** Undefined for an invalid expression. Loads the RE2 library on first use, to keep start times short. */
 async function matcherOf(pattern: string | null): Promise<((transactionalId: string) => boolean) | undefined> {
   if (pattern === null || pattern === '') return () => true;
-  const { RE2JS, RE2JSSyntaxException } = await import('re2js');
+  const { RE2JS } = await import('re2js');
   try {
     const compiled = RE2JS.compile(pattern);
     return (transactionalId) => compiled.matches(transactionalId);
   } catch (error) {
-    if (error instanceof RE2JSSyntaxException) return undefined;
+    if (isError(error, 'RE2JSSyntaxException')) return undefined;
     throw error;
   }
 }

@@ -1,4 +1,4 @@
-import { FileError, type Clock } from '../../base/index.ts';
+import { isFileError, type Clock } from '../../base/index.ts';
 import {
   MAX_DECOMPRESSED_BYTES,
   filterBatch,
@@ -165,7 +165,7 @@ class Cleaning {
       this.#sorted = { firstOf, replaced: await sorter.replaced(pace, this.#check) };
       return true;
     } catch (error) {
-      if (error instanceof FileError && error.code === 'ENOSPC') return false;
+      if (isFileError(error) && error.code === 'ENOSPC') return false;
       throw error;
     } finally {
       file.close();

@@ -1,7 +1,7 @@
-import { FileError, type Clock, type Logger, type Timer } from '../../base/index.ts';
+import { isError, isFileError, type Clock, type Logger, type Timer } from '../../base/index.ts';
 import { cleanablePart, isDue, type CleanablePart } from './cleanable.ts';
 import { CleaningPace } from '../segments/cleaning-pace.ts';
-import { clean, CleaningAbortedError } from './cleaning.ts';
+import { clean } from './cleaning.ts';
 import type { LogDirectory } from '../directories/log-directory.ts';
 import type { PartitionLog } from '../partition-log.ts';
 
@@ -188,9 +188,9 @@ export class LogCleaner {
   #failed(log: PartitionLog, error: unknown): void {
     const { logger } = this.#options;
     const { topic, partition } = log;
-    if (error instanceof CleaningAbortedError || log.compaction.isUnavailable) {
+    if (isError(error, 'CleaningAbortedError') || log.compaction.isUnavailable) {
       logger.debug('stopped compacting a log', { topic, partition, reason: String(error) });
-    } else if (error instanceof FileError) {
+    } else if (isFileError(error)) {
       log.fail(error);
     } else {
       this.#uncleanable.add(log);

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import type { FileSystem, Logger } from '../../base/index.ts';
+import { isError, type FileSystem, type Logger } from '../../base/index.ts';
 import {
-  CheckpointError,
   readOffsetCheckpoint,
   writeOffsetCheckpoint,
   writeOffsetCheckpointLater,
+  type CheckpointError,
   type PartitionOffset,
 } from '../checkpoint-file.ts';
 import { parsePartitionDirectoryName } from '../segments/file-names.ts';
@@ -79,7 +79,7 @@ export class DirectoryCheckpoints {
       }
       return offsets;
     } catch (error) {
-      if (!(error instanceof CheckpointError)) throw error;
+      if (!isError<CheckpointError>(error, 'CheckpointError')) throw error;
       const { path, line } = error;
       logger.warn('a checkpoint is damaged and will be replaced', { path, line, error });
       return undefined;

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { FileError, type DirectoryLock, type FileSystem, type Logger, type Random } from '../../base/index.ts';
+import { isFileError, type DirectoryLock, type FileSystem, type Logger, type Random } from '../../base/index.ts';
 import { LogDirectoryError } from './log-directory-error.ts';
 import { checkMetaProperties, type ExpectedMeta, type MetaProperties } from './meta-properties.ts';
 
@@ -41,7 +41,7 @@ function createDurably(fs: FileSystem, path: string): void {
 
 /** Converts file system errors to a LogDirectoryError; returns other errors unchanged. */
 export function asLogDirectoryError(path: string, error: unknown): unknown {
-  if (!(error instanceof FileError)) return error;
+  if (!isFileError(error)) return error;
   const message =
     error.code === 'ELOCKED'
       ? `${path} is in use by another broker: stop that one, or use another directory`

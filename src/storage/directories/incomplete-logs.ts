@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import type { FileSystem, Logger } from '../../base/index.ts';
-import { CheckpointError, readOffsetCheckpoint, writeOffsetCheckpoint } from '../checkpoint-file.ts';
+import { isError, type FileSystem, type Logger } from '../../base/index.ts';
+import { readOffsetCheckpoint, writeOffsetCheckpoint, type CheckpointError } from '../checkpoint-file.ts';
 import { parsePartitionDirectoryName, partitionDirectoryName } from '../segments/file-names.ts';
 
 const FILE = 'incomplete-offset-checkpoint';
@@ -28,7 +28,7 @@ export class IncompleteLogs {
     try {
       return readOffsetCheckpoint(this.#fs, join(this.#directory, FILE));
     } catch (error) {
-      if (!(error instanceof CheckpointError)) throw error;
+      if (!isError<CheckpointError>(error, 'CheckpointError')) throw error;
       this.#logger.warn('the list of incomplete logs is damaged: all logs of its directory count as incomplete', {
         path: error.path,
         error,

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { FileError, ZERO_UUID, type Logger } from '../../base/index.ts';
+import { FileError, isError, isFileError, ZERO_UUID, type Logger } from '../../base/index.ts';
 import { claimDirectory, type DirectoryClaim } from './directory-claim.ts';
 import { LogDirectoryError } from './log-directory-error.ts';
 import { LogDirectory, type CloseOptions, type LogDirectoryOptions, type OpenLogOptions } from './log-directory.ts';
@@ -104,7 +104,7 @@ export class LogDirectories {
     const skipped: LogDirectoryError[] = [];
     for (const [absolutePath, path] of distinct) {
       const directory = this.#tryOpen({ ...options, path, clusterId });
-      if (directory instanceof LogDirectoryError) {
+      if (isError<LogDirectoryError>(directory, 'LogDirectoryError')) {
         if (absolutePath === resolve(metadataPath)) throw directory;
         skipped.push(directory);
         places.push({ path, absolutePath, directory: undefined });
@@ -129,7 +129,7 @@ export class LogDirectories {
     try {
       return LogDirectory.open(options);
     } catch (error) {
-      if (!(error instanceof LogDirectoryError) || !(error.cause instanceof FileError)) throw error;
+      if (!isError<LogDirectoryError>(error, 'LogDirectoryError') || !isFileError(error.cause)) throw error;
       if (error.cause.code === 'ELOCKED') throw error;
       return error;
     }
@@ -297,7 +297,7 @@ export class LogDirectories {
       try {
         return directory.openLog(options);
       } catch (error) {
-        if (!(error instanceof FileError)) throw error;
+        if (!isFileError(error)) throw error;
         failure = error;
       }
     }

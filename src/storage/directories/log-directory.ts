@@ -1,5 +1,5 @@
 import { join, sep } from 'node:path';
-import { FileError, type Clock, type FileSystem, type Logger, type Random } from '../../base/index.ts';
+import { FileError, isFileError, type Clock, type FileSystem, type Logger, type Random } from '../../base/index.ts';
 import {
   firstLostSegment,
   readCleanShutdown,
@@ -356,7 +356,7 @@ export class LogDirectory {
     try {
       this.#trying(work);
     } catch (error) {
-      if (!(error instanceof FileError)) throw error;
+      if (!isFileError(error)) throw error;
     }
   }
 
@@ -365,7 +365,7 @@ export class LogDirectory {
     try {
       return work();
     } catch (error) {
-      if (error instanceof FileError) this.fail(error);
+      if (isFileError(error)) this.fail(error);
       throw error;
     }
   }
@@ -406,7 +406,7 @@ export class LogDirectory {
     try {
       await this.#checkpoints.writeLater(names);
     } catch (error) {
-      if (!(error instanceof FileError)) throw error;
+      if (!isFileError(error)) throw error;
       if (!this.#isClosed) this.fail(error);
     }
   }

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { FileError, randomUuid, type FileSystem, type Random } from '../../base/index.ts';
+import { isFileError, randomUuid, type FileSystem, type Random } from '../../base/index.ts';
 import { withChecksum, withoutChecksum } from '../segments/blank-checksum.ts';
 import { LogDirectoryError } from './log-directory-error.ts';
 
@@ -33,7 +33,7 @@ export function identityOf(
     const fields = readMetaFields(fs, directory);
     return fields && { clusterId: fields.get('cluster.id'), nodeId: Number(fields.get('node.id')) };
   } catch (error) {
-    if (!(error instanceof FileError)) throw error;
+    if (!isFileError(error)) throw error;
     return undefined;
   }
 }

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { FileError, type FileSystem } from '../../base/index.ts';
+import { isError, isFileError, type FileSystem } from '../../base/index.ts';
 import { scanBatches } from '../../wire/records/index.ts';
-import { CheckpointError, readOffsetCheckpoint } from '../checkpoint-file.ts';
+import { readOffsetCheckpoint, type CheckpointError } from '../checkpoint-file.ts';
 import { wasStoppedCleanly } from '../directories/clean-shutdown.ts';
 import { isDeletedDirectoryName, parsePartitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
 import type { Report } from './finding.ts';
@@ -52,7 +52,7 @@ export function* verifyDirectory(
       extents.set(partition, yield* verifyPartition(fs, path, recoveryPoints(partition), report));
       verifySnapshots(fs, path, report);
     } catch (error) {
-      if (!(error instanceof FileError)) throw error;
+      if (!isFileError(error)) throw error;
       report({ path: error.path, problem: error.message, remedy: 'none' });
     }
   }
@@ -69,7 +69,7 @@ function recoveryPointsOf(fs: FileSystem, directory: string): (partition: string
     const offsets = readOffsetCheckpoint(fs, join(directory, RECOVERY_POINTS));
     return (partition) => offsets.get(partition) ?? 0;
   } catch (error) {
-    if (!(error instanceof CheckpointError)) throw error;
+    if (!isError(error, 'CheckpointError')) throw error;
     return () => 0;
   }
 }
@@ -102,7 +102,7 @@ function verifyOffsets(
       report({ path, problem, remedy: 'rebuild', lost: { partition, offset: extent.endOffset } });
     }
   } catch (error) {
-    if (!(error instanceof CheckpointError)) throw error;
+    if (!isError<CheckpointError>(error, 'CheckpointError')) throw error;
     report({ path, problem: error.problem, remedy: 'rebuild' });
   }
 }

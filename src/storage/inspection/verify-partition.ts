@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import type { FileSystem } from '../../base/index.ts';
+import { isError, type FileSystem } from '../../base/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
-import { CheckpointError, readEpochCheckpoint } from '../checkpoint-file.ts';
+import { readEpochCheckpoint, type CheckpointError } from '../checkpoint-file.ts';
 import { fileName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
 import { LeaderEpochs } from '../leader-epochs.ts';
 import { decodeProducerSnapshot } from '../producers/producer-snapshot.ts';
@@ -73,7 +73,7 @@ class EpochCheck {
     try {
       this.#epochs = new LeaderEpochs(readEpochCheckpoint(fs, path));
     } catch (error) {
-      if (!(error instanceof CheckpointError)) throw error;
+      if (!isError<CheckpointError>(error, 'CheckpointError')) throw error;
       report({ path, problem: error.problem, remedy: 'rebuild' });
     }
   }

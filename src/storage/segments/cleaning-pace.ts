@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../base/index.ts';
+import { TokenBucket, type Clock, type Timer } from '../../base/index.ts';
 
 /** The cleaner yields to the event loop after this time. */
 const SLICE_MS = 2;
@@ -18,8 +18,7 @@ export class CleaningPace {
   readonly #waiting = new Map<() => void, Timer>();
   #isStopped = false;
   #sliceStart: number;
-  /** Time, on the monotonic clock, at which the bytes processed so far are within the rate limit. */
-  #withinLimitAt = 0;
+  readonly #bucket = new TokenBucket(BURST_MS);
 
   constructor(clock: Clock, maxBytesPerSecond: () => number) {
     this.#clock = clock;
@@ -30,10 +29,11 @@ export class CleaningPace {
   /** Counts bytes read or written, and waits if the rate limit is exceeded. */
   async moved(bytes: number): Promise<void> {
     const now = this.#clock.elapsed();
-    const ms = (bytes / this.#maxBytesPerSecond()) * 1000;
-    this.#withinLimitAt = Math.max(this.#withinLimitAt, now - BURST_MS) + ms;
+    const perSecond = this.#maxBytesPerSecond();
+    this.#bucket.take(bytes, perSecond, now);
+    const excessMs = this.#bucket.excessMs(perSecond, now);
     // Timers have a resolution of one millisecond; shorter delays accumulate until the next call.
-    if (this.#withinLimitAt - now >= 1) await this.#pause(this.#withinLimitAt - now);
+    if (excessMs >= 1) await this.#pause(excessMs);
   }
 
   get isSliceOver(): boolean {

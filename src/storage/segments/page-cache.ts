@@ -1,5 +1,4 @@
-import { systemMemoryBytes } from '../../base/index.ts';
-import { Slots } from './slots.ts';
+import { Slots, systemMemoryBytes } from '../../base/index.ts';
 
 /** Number of the most recently read or written bytes that are assumed to be in the operating system's page cache. */
 const WARM_BYTES = Math.max(256 * 1024 * 1024, systemMemoryBytes() / 8);
@@ -48,14 +47,14 @@ export class PageCache {
 
   /** Runs reads that may wait for the disk, with limited concurrency. */
   readWithinLimit<T>(work: () => Promise<T>): Promise<T> {
-    return this.#slowReads.inTurn(work);
+    return this.#slowReads.run(work);
   }
 
   /**
    * Runs syncs that no client waits for, one at a time: a sync may take seconds, and reads and writes need the same thread pool.
    */
   syncInBackground(sync: () => Promise<void>): Promise<void> {
-    return this.#backgroundSyncs.inTurn(sync);
+    return this.#backgroundSyncs.run(sync);
   }
 }
 

@@ -1,4 +1,4 @@
-import { FileError, type Clock, type FileSystem, type Timer } from '../../base/index.ts';
+import { FileError, isFileError, type Clock, type FileSystem, type Timer } from '../../base/index.ts';
 import type { LogConfig } from './log-config.ts';
 import type { PreallocationSizes } from './log-types.ts';
 import type { Segment } from './segment.ts';
@@ -100,7 +100,7 @@ export class Preallocation {
     try {
       await segment.growLater(bytes);
     } catch (error) {
-      if (!(error instanceof FileError)) throw error;
+      if (!isFileError(error)) throw error;
       isRefused = true;
     }
     if (this.#growing === segment) this.#growing = undefined;
@@ -124,7 +124,7 @@ export class Preallocation {
     try {
       this.#active.trim();
     } catch (error) {
-      if (!(error instanceof FileError)) throw error;
+      if (!isFileError(error)) throw error;
       this.#options.onFailed(error);
     }
   }

@@ -1,4 +1,4 @@
-import { Slots } from './slots.ts';
+import { Slots } from '../../base/index.ts';
 
 /** Number of concurrent writes to one disk in the thread pool, which reads and syncs also use. */
 const MAX_CONCURRENT_WRITES = 2;
@@ -18,7 +18,7 @@ export class WriteSlots {
 
   /** Calls `write` when a slot is free, and releases the slot when the returned promise is settled. */
   inTurn(write: (copy: CopyParts) => Promise<void>): Promise<void> {
-    return this.#slots.inTurn(() => this.#withMemory(write));
+    return this.#slots.run(() => this.#withMemory(write));
   }
 
   async #withMemory(write: (copy: CopyParts) => Promise<void>): Promise<void> {

@@ -1,9 +1,7 @@
-import { assert, inSlices, type Clock } from '../../base/index.ts';
+import { assert, inSlices, isError, type Clock } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import {
   estimatedBytes,
-  CorruptCompressionError,
-  CorruptRecordError,
   decompressToSharedMemory,
   decompressLarge,
   frameAt,
@@ -15,9 +13,7 @@ import {
   packLargeBatch,
   prepareCompression,
   RecordBatch,
-  RecordsTooLargeError,
   renumberRecords,
-  UnsupportedCompressionError,
   type CompressionType,
   type Packing,
 } from '../../wire/records/index.ts';
@@ -67,12 +63,13 @@ export function validate(records: Buffer, rules: ValidationRules): ValidBatch | 
 
 /** @throws errors that do not concern the records */
 function refusalFor(error: unknown): InvalidRecords {
-  if (error instanceof CorruptCompressionError) return invalid('log', ErrorCode.UNKNOWN_SERVER_ERROR, error.message);
-  if (error instanceof CorruptRecordError) return invalid('log', ErrorCode.INVALID_RECORD, error.message);
-  if (error instanceof UnsupportedCompressionError) {
+  if (isError(error, 'CorruptCompressionError')) return invalid('log', ErrorCode.UNKNOWN_SERVER_ERROR, error.message);
+  if (isError(error, 'CorruptRecordError', 'CorruptCompressionError'))
+    return invalid('log', ErrorCode.INVALID_RECORD, error.message);
+  if (isError(error, 'UnsupportedCompressionError')) {
     return invalid('log', ErrorCode.UNKNOWN_SERVER_ERROR, error.message);
   }
-  if (error instanceof RecordsTooLargeError) return invalid('batch', ErrorCode.MESSAGE_TOO_LARGE, error.message);
+  if (isError(error, 'RecordsTooLargeError')) return invalid('batch', ErrorCode.MESSAGE_TOO_LARGE, error.message);
   throw error;
 }
 

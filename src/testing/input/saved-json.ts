@@ -1,26 +1,15 @@
 /** Reads text and JSON as editors and shells save them. */
-import { isUtf8 } from 'node:buffer';
 import { decodeTextFile } from '../../base/index.ts';
 import { parseExactJson } from '../../serde/index.ts';
 
 /** Half of the longest string of V8. */
 export const MAX_JSON_BYTES = 256 * 1024 * 1024;
 
-/** Decodes each run of bytes above 127 by itself, because a file that two editors have changed can contain both encodings. */
-function decodeMixed(bytes: Buffer): string {
-  const western = new TextDecoder('windows-1252');
-  return bytes.toString('latin1').replace(/[\x80-\xff]+/g, (characters) => {
-    const run = Buffer.from(characters, 'latin1');
-    // Without `stream`, some releases of Node decode Latin-1, which has no euro sign.
-    return isUtf8(run) ? run.toString() : western.decode(run, { stream: true });
-  });
-}
-
 /** Accepts UTF-8, UTF-16, Latin-1 and Windows-1252, with or without a byte-order mark. */
 export function readText(name: string, bytes: Buffer): string {
-  const text = bytes.includes(0) || isUtf8(bytes) ? decodeTextFile(bytes) : decodeMixed(bytes);
+  const text = decodeTextFile(bytes);
   if (text.includes('\0')) throw new Error(`${name} is not text in UTF-8, UTF-16 or Latin-1`);
-  return text.replace(/^\ufeff+/, '');
+  return text;
 }
 
 /** Keeps all digits of numbers. Throws an error with the name and the place of a mistake. */

@@ -1,6 +1,6 @@
 /** Writes data to a released cluster of `--brokers 3`, and reads it again from the current one. */
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../../kit/until.ts';
 import kafkajs, { type Admin, type Kafka } from 'kafkajs';
 
 const { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } = kafkajs;
@@ -98,7 +98,7 @@ export async function write({ kafka, registry }: Clients): Promise<void> {
 export async function read({ kafka, registry }: Clients): Promise<Record<string, unknown>> {
   const admin = kafka.admin();
   await admin.connect();
-  while (!(await isInSync(admin).catch(() => false))) await sleep(50);
+  await until(() => isInSync(admin).catch(() => false));
   const { resources } = await admin.describeAcls({
     resourceType: AclResourceTypes.ANY,
     resourcePatternType: ResourcePatternTypes.ANY,
@@ -131,7 +131,7 @@ async function committedRecords(kafka: Kafka): Promise<string[]> {
     eachMessage: async ({ partition, message }) =>
       void found.push(`${partition} ${message.offset} ${String(message.value)}`),
   });
-  while (found.filter((line) => line.endsWith(LAST)).length < PARTITIONS.length) await sleep(20);
+  await until(() => found.filter((line) => line.endsWith(LAST)).length >= PARTITIONS.length);
   await consumer.disconnect();
   return found.sort();
 }

@@ -1,9 +1,9 @@
 /** Avro: schemas as org.apache.avro 1.12 reads, prints and compares them. */
-import { JsonSyntaxError } from '../../json-text.ts';
+import { isError } from '../../../base/index.ts';
 import type { ParsedSchema, SchemaProblem, SchemaTag, SchemaType, TagChanges } from '../schema-type.ts';
-import { AmbiguousFieldError, avroIncompatibilities } from './compatibility.ts';
+import { avroIncompatibilities } from './compatibility.ts';
 import { normalizeAvro } from './normalize.ts';
-import { AvroError, AvroParser } from './parser.ts';
+import { AvroParser } from './parser.ts';
 import { printAvro } from './printer.ts';
 import { avroTags, withAvroTags } from './tags.ts';
 import { fullNameOf, type AvroType } from './avro-type.ts';
@@ -16,7 +16,7 @@ export const avro: SchemaType = {
       const known = [...references.values()].map((reference) => fullNameOf(parser.parse(reference)));
       return new AvroSchema(parser.parse(text), known);
     } catch (error) {
-      if (error instanceof AvroError || error instanceof JsonSyntaxError) return { problem: error.message };
+      if (isError(error, 'AvroError', 'JsonSyntaxError')) return { problem: error.message };
       throw error;
     }
   },
@@ -47,7 +47,7 @@ class AvroSchema implements ParsedSchema {
     try {
       return avroIncompatibilities(this.#type, (writer as AvroSchema).#type);
     } catch (error) {
-      if (error instanceof AmbiguousFieldError)
+      if (isError(error, 'AmbiguousFieldError'))
         return [`Unexpected exception during compatibility check: ${error.message}`];
       throw error;
     }

@@ -1,7 +1,7 @@
 /** JSON Schema, drafts 4 to 2020-12. */
+import { isError } from '../../../base/index.ts';
 import {
   isJsonObject,
-  JsonSyntaxError,
   parseJson,
   printDecimal,
   printJson,
@@ -21,7 +21,7 @@ import type {
 import { NodeBuilder, type Draft } from './builder.ts';
 import { compareSchemas } from './comparison.ts';
 import { describe } from './difference.ts';
-import { Document, UnresolvedReferenceError } from './document.ts';
+import { Document } from './document.ts';
 import { metaSchemas, metaSchemaProblem } from './meta-schemas.ts';
 import type { Node } from './model.ts';
 import { taggedEntities, withEntityTags } from './tags.ts';
@@ -38,8 +38,7 @@ export const jsonSchema: SchemaType = {
       const problem = isNew ? schema.violation() : undefined;
       return problem === undefined ? schema : { problem };
     } catch (error) {
-      if (error instanceof JsonSyntaxError || error instanceof UnresolvedReferenceError)
-        return { problem: error.message };
+      if (isError(error, 'JsonSyntaxError', 'UnresolvedReferenceError')) return { problem: error.message };
       throw error;
     }
   },

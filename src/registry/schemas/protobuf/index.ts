@@ -1,4 +1,5 @@
 /** Protobuf schemas: proto2, proto3 and editions. */
+import { isError } from '../../../base/index.ts';
 import {
   isProblem,
   type ParsedSchema,
@@ -15,7 +16,6 @@ import type { ProtoFile } from './model.ts';
 import { Normalizer } from './normalize.ts';
 import { parseProto } from './parser.ts';
 import { printProto } from './printer.ts';
-import { ProtoSyntaxError } from './reader.ts';
 import { protoTags, withProtoTags } from './tags.ts';
 import { toDescriptor } from './to-descriptor.ts';
 import { TypeNames } from './type-names.ts';
@@ -33,7 +33,7 @@ export const protobuf: SchemaType = {
       const problem = isNew ? schema.violation() : undefined;
       return problem === undefined ? schema : { problem };
     } catch (error) {
-      if (error instanceof ProtoSyntaxError) return { problem: `Could not parse Protobuf - ${error.message}` };
+      if (isError(error, 'ProtoSyntaxError')) return { problem: `Could not parse Protobuf - ${error.message}` };
       throw error;
     }
   },
@@ -44,7 +44,7 @@ function readProto(text: string): ProtoFile {
   try {
     return parseProto(text);
   } catch (error) {
-    const descriptor = error instanceof ProtoSyntaxError ? decodeDescriptor(text) : undefined;
+    const descriptor = isError(error, 'ProtoSyntaxError') ? decodeDescriptor(text) : undefined;
     if (descriptor === undefined) throw error;
     // The printed text is parsed again to validate it, since a descriptor can contain names that are invalid in a .proto file.
     return parseProto(printProto(fromDescriptor(descriptor)));

@@ -1,7 +1,9 @@
 /** Reads the words, strings and punctuation of a .proto file; comments and white space are skipped. */
 import { unescaped } from './strings.ts';
 
-export class ProtoSyntaxError extends Error {}
+export class ProtoSyntaxError extends Error {
+  override name = 'ProtoSyntaxError';
+}
 
 const SPACE = /(?:[ \t\r\n\f\v]+|\/\/[^\n]*|\/\*[^]*?\*\/|#[^\n]*)*/y;
 /** A plus sign occurs only in the exponent of a number. */

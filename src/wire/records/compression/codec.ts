@@ -1,5 +1,5 @@
-import type { Clock } from '../../../base/index.ts';
-import { CorruptRecordError, RecordsTooLargeError } from '../errors.ts';
+import { isError, messageOf, type Clock } from '../../../base/index.ts';
+import { CorruptRecordError } from '../errors.ts';
 
 /** Implementation of one compression type. It loads packages on first use, never at import. */
 export interface Codec {
@@ -28,6 +28,6 @@ export const MAX_SYNC_BYTES = 4 * 1024 * 1024;
 
 /** Converts an error of a decompression library. All of them are caused by invalid data. */
 export function decodingError(compression: string, error: unknown): Error {
-  if (error instanceof CorruptRecordError || error instanceof RecordsTooLargeError) return error;
-  return new CorruptRecordError(`${compression}: ${error instanceof Error ? error.message : String(error)}`, 0);
+  if (isError(error, 'CorruptRecordError', 'CorruptCompressionError', 'RecordsTooLargeError')) return error;
+  return new CorruptRecordError(`${compression}: ${messageOf(error)}`, 0);
 }

@@ -1,4 +1,4 @@
-import { assert, nodeZlib } from '../../../base/index.ts';
+import { assert, isError, nodeZlib } from '../../../base/index.ts';
 import { CorruptRecordError, RecordsTooLargeError, UnsupportedCompressionError } from '../errors.ts';
 import { decodingError, type Codec } from './codec.ts';
 import { chunkBytes, isTooLarge } from './gzip.ts';
@@ -184,7 +184,7 @@ function wasmZstd(wasm: ZstdWasm): Implementation {
     try {
       return wasm.decompress(frame, { defaultHeapSize: room });
     } catch (error) {
-      if (error instanceof Error && TOO_SMALL.test(error.message)) return null;
+      if (isError(error) && TOO_SMALL.test(error.message)) return null;
       throw error;
     }
   };
