@@ -1,0 +1,30 @@
+/** Pages that are written by hand, and list all of something in the source. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { expect, test } from '@jest/globals';
+
+const url = (path: string): URL => new URL(`../../${path}`, import.meta.url);
+const read = (path: string): string => readFileSync(url(path), 'utf8');
+
+const source = readdirSync(url('src'), { recursive: true, encoding: 'utf8' })
+  .filter((path) => /(?<!\.test|\.check)\.ts$/.test(path))
+  .map((path) => read(`src/${path}`))
+  .join('\n');
+
+const modules = readdirSync(url('src'), { withFileTypes: true }).flatMap((entry) =>
+  entry.isDirectory() ? [entry.name] : [],
+);
+
+test.each([
+  { page: 'docs/design/architecture.md', what: 'module', names: modules },
+  { page: 'docs/operating/metrics.md', what: 'metric', names: source.match(/(?<=')ottla_[a-z_]+(?=')/g) ?? [] },
+  {
+    page: 'docs/operating/configuration.md',
+    what: 'config and logger of Ottla',
+    names: source.match(/(?<=(?<!Symbol\.for\()')ottla\.[a-z.-]+(?=')/g) ?? [],
+  },
+])('$page names every $what', ({ page, names }) => {
+  const text = read(page);
+
+  expect(names.length).toBeGreaterThan(0);
+  expect(names.filter((name) => !text.includes(`\`${name}\``))).toEqual([]);
+});
