@@ -3,17 +3,14 @@ import { LogLevels } from '../base/index.ts';
 import { networkTransport } from '../client/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType } from '../metadata/index.ts';
-import { SCHEMAS_TOPIC } from '../registry/index.ts';
 import { readAuthorizerSettings } from '../authorization/index.ts';
 import { authorizationOf, type TopicRights } from '../server/index.ts';
-import { ErrorCode, errorName } from '../wire/index.ts';
 import type { Environment } from './broker.ts';
 import { Cleanups } from './cleanups.ts';
 import { interBrokerAddresses } from './cluster-transport.ts';
 import { effectiveConfig } from './effective-configs.ts';
 import { LOGGERS } from './loggers.ts';
 import {
-  SCHEMAS_REPLICAS,
   startSchemaRegistry,
   type OpenRegistry,
   type RegistryContext,
@@ -22,8 +19,6 @@ import {
 import { openSecurity } from './security.ts';
 import type { NodeSettings } from './settings.ts';
 import type { Controller } from './start-controller.ts';
-
-const REASSIGN_TIMEOUT_MS = 30_000;
 
 export interface ClusterRegistry extends OpenRegistry {
   close(): Promise<void>;
@@ -73,7 +68,6 @@ export async function startClusterRegistry(
     security.reload((current.value = effectiveConfig(config, next, nodeId)));
   });
   context.cleanups.add(unsubscribe);
-  await replicateSchemas(controller, context);
   return { ...registry, close: () => context.cleanups.run() };
 }
 
@@ -91,23 +85,4 @@ function rightsOf(
     clock,
   });
   return ofTopics;
-}
-
-/** Adds replicas to the `_schemas` of a single node or of a smaller cluster. */
-async function replicateSchemas(controller: Controller, { levels }: RegistryContext): Promise<void> {
-  const { topics, brokers } = controller.image();
-  const present = topics.byName(SCHEMAS_TOPIC)?.partitions[0]?.replicas;
-  if (present === undefined) return;
-  const running = [...brokers].filter(([, { fenced }]) => !fenced).map(([id]) => id);
-  const replicas = [...new Set([...present, ...running])].slice(0, SCHEMAS_REPLICAS);
-  if (replicas.length <= present.length) return;
-  const { responses } = await controller.request('alterPartitionReassignments', {
-    timeoutMs: REASSIGN_TIMEOUT_MS,
-    allowReplicationFactorChange: true,
-    topics: [{ name: SCHEMAS_TOPIC, partitions: [{ partitionIndex: 0, replicas }] }],
-  });
-  const errorCode = responses[0]?.partitions[0]?.errorCode ?? ErrorCode.NONE;
-  const logger = levels.logger(LOGGERS.schemaRegistry);
-  if (errorCode === ErrorCode.NONE) logger.info(`${SCHEMAS_TOPIC} gets replicas on the brokers ${replicas.join(', ')}`);
-  else logger.warn(`${SCHEMAS_TOPIC} cannot get further replicas: ${errorName(errorCode)}`);
 }

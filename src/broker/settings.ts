@@ -91,6 +91,7 @@ export function readNodeSettings(texts: Properties, { wildcardHost }: { readonly
   const defaults = isMember ? memberProperties : standaloneProperties;
   const { config, problems, unknown } = BrokerConfig.from(
     mergeProperties(defaults, defaultsOf(imitation), remoteStorageDefaults(given), ofKafka),
+    [...defaults.keys()].filter((name) => !given.has(name)),
   );
   if (problems.length > 0) throw new UnusableConfigError(problems);
   const { listeners } = readListeners(config);

@@ -15,6 +15,7 @@ import { DynamicListeners } from './dynamic-listeners.ts';
 import { quotaWindows } from './effective-configs.ts';
 import { removeExpiredTokens } from './expired-tokens.ts';
 import { failWhenReplaced, followMetadata, checkClusterAtStart, unsupportedDynamicConfigs } from './follow-metadata.ts';
+import { replicateInternalTopics } from './internal-replicas.ts';
 import { scheduleLogWork, startCleaner } from './log-maintenance.ts';
 import { LOGGERS } from './loggers.ts';
 import { BrokerMetrics } from './metrics.ts';
@@ -210,6 +211,7 @@ async function start(
       levels,
     });
     cleanups.add(() => ofController.close());
+    cleanups.add(replicateInternalTopics(cluster, staticConfig, levels.logger(LOGGERS.metadata)));
     for (const [name, port] of ofController.openPorts) openPorts.set(name, port);
   }
   scheduleLogWork(directories, context);

@@ -7,6 +7,7 @@ import { ErrorCode } from '../wire/index.ts';
 import type { Environment } from './broker.ts';
 import { Cleanups } from './cleanups.ts';
 import { removeExpiredTokens } from './expired-tokens.ts';
+import { replicateInternalTopics } from './internal-replicas.ts';
 import type { ListenerPlan } from './settings.ts';
 import { openControllerListener } from './controller-listener.ts';
 
@@ -108,13 +109,17 @@ async function start(
   const listener = await openControllerListener({ nodeId, controller, plans, config, clock, random, logger, levels });
   cleanups.add(() => listener.close());
   let closing: Promise<void> | undefined;
-  return {
-    nodeId,
-    clusterId,
-    port: listener.openPorts.get(plans[0]?.name ?? '') ?? 0,
+  const cluster: Pick<Controller, 'image' | 'subscribe' | 'request'> = {
     image: () => controller.publisher.image,
     subscribe: (subscriber) => controller.publisher.subscribe(subscriber),
     request: (api, body) => controller.request(api, body),
+  };
+  cleanups.add(replicateInternalTopics(cluster, config, levels.logger(LOGGERS.metadata)));
+  return {
+    ...cluster,
+    nodeId,
+    clusterId,
+    port: listener.openPorts.get(plans[0]?.name ?? '') ?? 0,
     async brokerEnded(brokerId) {
       const broker = controller.publisher.image.brokers.get(brokerId);
       if (broker === undefined || broker.fenced) return;

@@ -23,6 +23,7 @@ export { LocalCluster, type LocalClusterOptions } from './local-cluster.ts';
 export { LocalController, type LocalControllerOptions } from './local-controller.ts';
 export { Configs, ConfigResourceType, type ConfigResource } from './configs.ts';
 export {
+  acceptsReplicas,
   credentialRecord,
   directoryOf,
   incrementalChanges,

@@ -72,15 +72,22 @@ export class BrokerConfig implements BrokerConfigReader {
   readonly layers: readonly ConfigLayer[];
   private readonly values = new Map<string, ConfigValue>();
 
-  private constructor(layers: readonly ConfigLayer[]) {
+  private readonly nodeDefaults: readonly string[];
+
+  private constructor(layers: readonly ConfigLayer[], nodeDefaults: readonly string[]) {
     this.layers = layers;
+    this.nodeDefaults = nodeDefaults;
   }
 
   /**
    * Parses the static configs. Invalid values are left out and listed in `problems`; `unknown` lists names that Kafka
    * does not define, which plugins may use.
+   * @param nodeDefaults the names in `given` that the operator has not set
    */
-  static from(given: Properties): { config: BrokerConfig; problems: ConfigProblem[]; unknown: string[] } {
+  static from(
+    given: Properties,
+    nodeDefaults: readonly string[] = [],
+  ): { config: BrokerConfig; problems: ConfigProblem[]; unknown: string[] } {
     const properties = withNodeId(given);
     const problems: ConfigProblem[] = [];
     const unknown: string[] = [];
@@ -103,18 +110,26 @@ export class BrokerConfig implements BrokerConfigReader {
         problems.push({ name: definition.name, message: `${definition.name} must be set` });
       }
     }
-    const config = new BrokerConfig([{ source: configSource.staticBroker, properties: valid }]);
+    const config = new BrokerConfig([{ source: configSource.staticBroker, properties: valid }], nodeDefaults);
     problems.push(...brokenRules(config), ...readListeners(config).problems);
     return { config, problems, unknown };
   }
 
   /** Returns a copy with the same static configs and these dynamic ones, which replace both dynamic layers. */
   with(layers: DynamicLayers): BrokerConfig {
-    return new BrokerConfig([
-      { source: configSource.dynamicBroker, properties: layers.brokerOverrides ?? new Map() },
-      { source: configSource.dynamicDefaultBroker, properties: layers.clusterDefaults ?? new Map() },
-      ...this.layers.filter((layer) => layer.source === configSource.staticBroker),
-    ]);
+    return new BrokerConfig(
+      [
+        { source: configSource.dynamicBroker, properties: layers.brokerOverrides ?? new Map() },
+        { source: configSource.dynamicDefaultBroker, properties: layers.clusterDefaults ?? new Map() },
+        ...this.layers.filter((layer) => layer.source === configSource.staticBroker),
+      ],
+      this.nodeDefaults,
+    );
+  }
+
+  /** Whether the static value is Ottla's default for this kind of node, which counts as set but is no choice of the operator. */
+  isNodeDefault(name: string): boolean {
+    return this.nodeDefaults.includes(name);
   }
 
   /** The effective value, which may come from a synonym: `log.retention.ms` falls back to `log.retention.hours`. */

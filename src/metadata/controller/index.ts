@@ -9,5 +9,5 @@ export {
 } from './machine.ts';
 export { tokenHmac } from './delegation-tokens.ts';
 export type { ControllerState } from './state.ts';
-export { directoryOf, isOnline, LOST, MIGRATING, UNASSIGNED } from './directories.ts';
+export { acceptsReplicas, directoryOf, isOnline, LOST, MIGRATING, UNASSIGNED } from './directories.ts';
 export { credentialRecord } from './scram-credentials.ts';
