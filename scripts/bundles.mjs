@@ -51,7 +51,7 @@ const apartForCommand = {
   'other-commands': { entry: 'src/cli/other-commands.ts', imported: /\/other-commands\.ts$/ },
   rebuild: { entry: 'src/cli/controller/rebuild.ts', imported: /\/rebuild\.ts$/ },
   restore: { entry: 'src/cli/restore/run-restore.ts', imported: /\/run-restore\.ts$/ },
-  'image-contents': { entry: 'src/cli/image/create-contents.ts', imported: /\/create-contents\.ts$/ },
+  contents: { entry: 'src/testing/contents/index.ts', imported: /\/contents\/index\.ts$/ },
   commands: { entry: 'src/commands/index.ts', imported: /\/commands\/index\.ts$/ },
   'kafka-scripts': { entry: 'src/kafka-scripts/index.ts', imported: /\/kafka-scripts\/index\.ts$/ },
 };
@@ -101,7 +101,7 @@ async function bundles() {
   };
   const testing = await build({ ...forTesting, entryPoints: ['src/testing/index.ts'], plugins: [loadedApart] });
   const besideTesting = await buildApart(apart, 'testing', forTesting);
-  const launch = await build({ ...shared, banner, entryPoints: ['src/cli/launch.ts'] });
+  const entry = await build({ ...shared, banner, entryPoints: ['src/cli/entry.ts'] });
   // The command is a script that gets `require`, `__url` and `__import` as parameters: see src/cli/code-cache.ts.
   const forProgram = {
     ...shared,
@@ -126,14 +126,14 @@ async function bundles() {
   return {
     files: {
       'testing/index.cjs': testing.outputFiles[0].text,
-      'cli/main.js': launch.outputFiles[0].text,
+      'cli/main.js': entry.outputFiles[0].text,
       'cli/program.cjs': `(function (require, __url, __import) {${body}\n})\n`,
       ...besideTesting.files,
       ...programApart.files,
       ...page.files,
     },
     metafiles: [
-      ...[testing, launch, program, page].map(({ metafile }) => metafile),
+      ...[testing, entry, program, page].map(({ metafile }) => metafile),
       ...besideTesting.metafiles,
       ...programApart.metafiles,
     ],

@@ -2,8 +2,8 @@ import { Command } from 'commander';
 import { systemClock } from '../base/index.ts';
 import type * as Commands from '../commands/index.ts';
 import { isLoopback } from '../http/index.ts';
-import { openLog } from './log-options.ts';
-import { consoleOptions, DEFAULT_CONSOLE_PORT, listenForBrowsers } from './start-console.ts';
+import { DEFAULT_CONSOLE_PORT, listenForBrowsers, openLog } from '../launch/index.ts';
+import { consoleOptions } from './console-options.ts';
 
 interface Options {
   readonly port?: number;

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { consoleCommand } from './console-command.ts';
 import { controllerCommand } from './controller/controller-command.ts';
-import { explainCommand } from './explain.ts';
-import { logCommand } from './log.ts';
+import { explainCommand } from './explain-command.ts';
+import { logCommand } from './log-command.ts';
 import { restoreCommand } from './restore/restore-command.ts';
-import { traceCommand } from './trace.ts';
+import { traceCommand } from './trace-command.ts';
 
 /** Adds all commands but `start`. */
 export async function addOtherCommands(program: Command): Promise<void> {

@@ -1,13 +1,24 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { controlAddress, controlEndpoint, controlTokenOption } from './control-address.ts';
-import { logFormatOption, logLevelOption } from './log-options.ts';
-import { DEFAULT_SECURE_FOLDER } from './secure-folder.ts';
-import { consoleOptions, parsePort } from './start-console.ts';
-import { DEFAULT_DATA_DIR, DEFAULT_METRICS_PORT, DEFAULT_PORT, DEFAULT_REGISTRY_PORT } from './start-settings.ts';
-import { start, type StartCommandOptions } from './start.ts';
+import {
+  DEFAULT_DATA_DIR,
+  DEFAULT_METRICS_PORT,
+  DEFAULT_PORT,
+  DEFAULT_REGISTRY_PORT,
+  DEFAULT_SECURE_FOLDER,
+  launch,
+  LOG_FORMATS,
+  MAX_BROKERS,
+  type LaunchOptions,
+  type TestKit,
+} from '../launch/index.ts';
+import { consoleOptions, parsePort } from './console-options.ts';
+import { controlAddress, controlEndpoint, controlTokenOption } from './control-options.ts';
 
-/** More brokers would only compete for processors and memory. */
-const MAX_BROKERS = 99;
+/** Imported on first use, because most starts need neither. */
+const testKit: TestKit = {
+  startControlled: async (...args) => (await import('../testing/index.ts')).startControlled(...args),
+  loadContents: async (...args) => (await import('../testing/contents/index.ts')).loadContents(...args),
+};
 
 export function startCommand(): Command {
   const [consolePort, consoleHost, consoleOrigin] = consoleOptions('console-');
@@ -88,10 +99,19 @@ export function startCommand(): Command {
       '--stop-with-stdin',
       'stop when standard input is closed, for example because the test that started the broker was killed',
     )
-    .addOption(logLevelOption)
-    .addOption(logFormatOption)
+    .addOption(
+      new Option('--log-level <level>', 'lowest level of messages to log')
+        .choices(['debug', 'info', 'warn', 'error'])
+        .default('info'),
+    )
+    .addOption(
+      new Option(
+        '--log-format <format>',
+        'format of log messages (default text in a terminal, json elsewhere)',
+      ).choices(LOG_FORMATS),
+    )
     .allowExcessArguments()
-    .action((options: StartCommandOptions, command: Command) => {
+    .action((options: LaunchOptions, command: Command) => {
       const [argument] = command.args;
       if (argument !== undefined) command.error(refusalOf(argument));
       const ofConsole = [consolePort, consoleHost, consoleOrigin].find(
@@ -100,7 +120,7 @@ export function startCommand(): Command {
       if (options.console === false && ofConsole !== undefined)
         command.error(`error: --no-console and ${ofConsole.long} contradict each other: use only one of them`);
       const control = controlEndpoint(command);
-      return start({ ...options, ...(control && { control }) });
+      return launch({ ...options, ...(control && { control }) }, testKit, []);
     });
 }
 

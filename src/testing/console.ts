@@ -18,7 +18,7 @@ export function consoleTarget(kit: Kit, broker: Pick<TestBroker, 'clock'>, token
   const { nodes } = kit;
   const { settings } = nodes.first;
   return ownTarget({
-    settings: { ...settings, schemaRegistry: nodes.settings.sharedRegistry ?? settings.schemaRegistry },
+    settings: { ...settings, schemaRegistry: nodes.settings.schemaRegistry },
     brokers: nodes.brokerNodes.map(({ identity }) => identity),
     registryPort: nodes.schemaRegistryPort,
     local: () => nodes.brokers(),

@@ -10,8 +10,6 @@ import { testCluster } from './test-cluster.ts';
 
 export * from './api/index.ts';
 /** @internal For the command. */
-export { fillFromFiles } from './contents/fill.ts';
-/** @internal For the command. */
 export { startControlled } from './control/controlled.ts';
 /** @internal For the command. */
 export { readRecording, transcript } from './recording/recording-files.ts';

@@ -48,7 +48,7 @@ export class Kit {
     try {
       await nodes.start(saved);
       await balance(nodes);
-      if (saved === undefined) await nodes.settings.prepare?.(nodes.current);
+      if (saved === undefined) await nodes.prepare();
       await fill(nodes, contents);
       await balance(nodes);
       this.#missing = await missingApis(staticProperties(nodes.first.settings), nodes.current.request);

@@ -1,4 +1,5 @@
 import { formatAddress } from '../http/index.ts';
+import { CONTROLLER_ID } from '../launch/index.ts';
 import { spreadMetadata } from './access/settling.ts';
 import type { ClusterBroker, ClusterNodes, TestBroker, TestCluster, WaitOptions } from './api/index.ts';
 import { checkType } from './input/checks.ts';
@@ -6,7 +7,6 @@ import type { Kit } from './kit.ts';
 import type { BrokerNode } from './nodes/broker-node.ts';
 import type { Nodes } from './nodes/nodes.ts';
 import { leaderOf, logEnds, missingReplicas, uncommitted } from './nodes/replication.ts';
-import { CONTROLLER_ID } from './nodes/settings.ts';
 import { addressOf, stateOf, testBroker } from './test-broker.ts';
 import { checkWaitOptions } from './waits/waiting.ts';
 

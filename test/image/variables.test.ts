@@ -1,10 +1,16 @@
 /** The variables of the images of Apache Kafka, Confluent, Bitnami and wurstmeister. compat-tests/image runs them in containers. */
 import { hostname } from 'node:os';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
-import { ImageStart } from '../../src/cli/image/image-start.ts';
-import { topicsToCreate } from '../../src/cli/image/topics-variable.ts';
-import { resolveVariables, variableNotes, type Container, type Variables } from '../../src/cli/image/variables.ts';
-import type { StartOptions, StartSettings } from '../../src/cli/start-settings.ts';
+import { ImageStart } from '../../src/launch/container/image-start.ts';
+import { topicsToCreate } from '../../src/launch/container/topics-variable.ts';
+import {
+  resolveVariables,
+  variableNotes,
+  type Container,
+  type Variables,
+} from '../../src/launch/container/variables.ts';
+import type { StartOptions } from '../../src/launch/index.ts';
+import type { StartSettings } from '../../src/launch/plan/start-settings.ts';
 import { readPropertiesFile } from '../../src/config/index.ts';
 import { diskFileSystem, MemoryFileSystem } from '../../src/base/index.ts';
 import { endAll, ottla, printed, ready } from '../kit/command.ts';

@@ -37,10 +37,11 @@ const LAYERS: Readonly<Record<string, number>> = {
   broker: 8,
   'readable-records': 8,
   console: 9,
-  testing: 10,
+  launch: 10,
+  testing: 11,
   commands: 9,
   'kafka-scripts': 10,
-  cli: 11,
+  cli: 12,
 };
 
 /** Globals that only these modules may use. */

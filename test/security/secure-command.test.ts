@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Kafka, logLevel, type KafkaConfig } from 'kafkajs';
-import { readClusterSettings } from '../../src/cli/cluster/cluster-settings.ts';
+import { readClusterConfigs } from '../../src/launch/plan/cluster-configs.ts';
 import { ConfigResourceType } from '../../src/metadata/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { DescribeConfigs } from '../../src/wire/messages/index.ts';
@@ -104,13 +104,13 @@ test('the restart command of --brokers keeps an authorizer from the environment,
 
 test('--brokers passes the configs of --secrets on to its brokers', async () => {
   const secrets = propertiesFile(AUTHORIZER);
-  const { shared } = await readClusterSettings({ brokers: 3, secrets, metrics: false, schemaRegistry: false });
-  expect(shared.get('authorizer.class.name')).toContain('StandardAuthorizer');
+  const { forChildren } = await readClusterConfigs({ brokers: 3, secrets, metrics: false, schemaRegistry: false });
+  expect(forChildren.get('authorizer.class.name')).toContain('StandardAuthorizer');
 });
 
 test('--brokers opens no address that a single node would not', async () => {
   const properties = propertiesFile('listeners=SSL://:7000,PLAINTEXT://localhost:7001');
-  const { firstBroker, layout } = await readClusterSettings({
+  const { firstBroker, layout } = await readClusterConfigs({
     brokers: 3,
     properties,
     metrics: true,

@@ -5,7 +5,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { openSecureFolder } from '../../src/cli/secure-folder.ts';
+import { openSecureFolder } from '../../src/launch/plan/secure-folder.ts';
 import { broker } from '../kit/broker.ts';
 
 let folder: string;

@@ -8,8 +8,7 @@ import {
   type RebuildPlan,
 } from '../../metadata/rebuild/index.ts';
 import { identityOf, LogDirectoryError } from '../../storage/index.ts';
-import { CONTROLLER_ID, nodeFoldersIn } from '../cluster/folders.ts';
-import { printError } from '../print-error.ts';
+import { CONTROLLER_ID, nodeFoldersIn, printError } from '../../launch/index.ts';
 
 const EXIT = { failed: 1, misused: 2 } as const;
 

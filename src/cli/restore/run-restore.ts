@@ -11,10 +11,16 @@ import {
   RestoreError,
   type RestoreTarget,
 } from '../../restore/index.ts';
-import { clusterFolders, CONTROLLER_ID, refuseFile } from '../cluster/folders.ts';
-import { printError } from '../print-error.ts';
-import { refuseRemoteStorage } from '../remote-storage.ts';
-import { DEFAULT_DATA_DIR, gatherConfigs, type StartOptions } from '../start-settings.ts';
+import {
+  clusterFolders,
+  CONTROLLER_ID,
+  DEFAULT_DATA_DIR,
+  gatherConfigs,
+  printError,
+  refuseFile,
+  refuseRemoteStorage,
+  type StartOptions,
+} from '../../launch/index.ts';
 
 const EXIT = { failed: 1, misused: 2 } as const;
 /** Checked by name, because the S3 client is a separate bundle. */

@@ -1,6 +1,6 @@
 import { systemClock, type Clock } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
-import { brokerTransport, Client, type BrokerAccess, type Transport } from '../../client/index.ts';
+import { Client, type Transport } from '../../client/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 
 /** Longer than a failover, shorter than the timeouts of clients. */
@@ -21,27 +21,5 @@ export interface TestTarget {
   ready(): Promise<void>;
 }
 
-export const helperClient = (transport: Transport): Client =>
-  new Client({ transport, clock: systemClock, timeoutMs: TIMEOUT_MS });
-
-/** A broker or a local cluster of the command, which no test controls. */
-export interface Uncontrolled extends Pick<TestTarget, 'image' | 'schemaRegistry'> {
-  readonly access: BrokerAccess | Transport;
-}
-
-export async function withTargetOf(running: Uncontrolled, work: (target: TestTarget) => Promise<void>): Promise<void> {
-  const { access, schemaRegistry } = running;
-  const client = helperClient('local' in access ? brokerTransport(access) : access);
-  try {
-    await work({
-      client,
-      schemaRegistry,
-      clock: systemClock,
-      brokers: () => [],
-      image: () => running.image(),
-      ready: async () => {},
-    });
-  } finally {
-    client.close();
-  }
-}
+export const helperClient = (transport: Transport, timeoutMs = TIMEOUT_MS): Client =>
+  new Client({ transport, clock: systemClock, timeoutMs });

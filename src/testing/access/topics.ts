@@ -1,3 +1,4 @@
+import { holdProcess, sleep, systemClock } from '../../base/index.ts';
 import { createTopics as create, type NewTopic } from '../../client/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { TopicToCreate } from '../api/index.ts';
@@ -5,6 +6,8 @@ import { checkSpelling, type PropertyTypes } from '../input/checks.ts';
 import { propertiesOf } from '../input/properties.ts';
 import { spreadMetadata } from './settling.ts';
 import type { TestTarget } from './target.ts';
+
+const PAUSE_MS = 100;
 
 const PROPERTIES: PropertyTypes = { name: ['string'], partitions: ['number'], config: ['object'] };
 
@@ -16,16 +19,38 @@ export async function createTopics(target: TestTarget, topics: readonly TopicToC
   if (problems.length > 0) throw new Error(problems.join('\n'));
 }
 
-/** Creates a topic unless it exists, or a client creates it at the same time. */
-export async function ensureTopic(target: TestTarget, name: string): Promise<void> {
-  if (target.image().topics.byName(name) === undefined) {
-    const error = (await create(target.client, [{ name }]))[0]?.error;
-    if (error !== undefined && error.code !== ErrorCode.TOPIC_ALREADY_EXISTS) throw error;
+/**
+ * Creates the topics, unless they exist or a client creates them at the same time.
+ * @param waitMs how long a topic waits for the brokers of its replicas
+ */
+export async function createMissingTopics(
+  target: TestTarget,
+  topics: readonly NewTopic[],
+  onRefused: (error: Error, name: string) => void,
+  waitMs = 0,
+): Promise<void> {
+  const endsAt = systemClock.elapsed() + waitMs;
+  let open = topics.filter(({ name }) => target.image().topics.byName(name) === undefined);
+  while (open.length > 0) {
+    const waiting = new Set<string>();
+    for (const { name, error } of await create(target.client, open)) {
+      if (error === undefined || error.code === ErrorCode.TOPIC_ALREADY_EXISTS) continue;
+      if (error.code === ErrorCode.INVALID_REPLICATION_FACTOR && systemClock.elapsed() < endsAt) waiting.add(name);
+      else onRefused(error, name);
+    }
+    open = open.filter(({ name }) => waiting.has(name));
+    if (open.length > 0) await holdProcess(sleep(systemClock, PAUSE_MS));
   }
+}
+
+export async function ensureTopic(target: TestTarget, name: string): Promise<void> {
+  await createMissingTopics(target, [{ name }], (error) => {
+    throw error;
+  });
   await spreadMetadata(target);
 }
 
-function newTopic(topic: TopicToCreate): NewTopic {
+export function newTopic(topic: TopicToCreate): NewTopic {
   const given = typeof topic === 'string' ? { name: topic } : topic;
   checkSpelling('a topic', given, PROPERTIES);
   const { name, partitions, config } = given;

@@ -12,13 +12,13 @@ import {
 import type { Acl } from '../../metadata/index.ts';
 import { appendRecords, type RecordToAppend } from '../access/appending.ts';
 import { offsetsOfGroup } from '../access/groups.ts';
-import { withTargetOf, type TestTarget, type Uncontrolled } from '../access/target.ts';
-import { createTopics } from '../access/topics.ts';
+import type { TestTarget } from '../access/target.ts';
+import { createMissingTopics, newTopic } from '../access/topics.ts';
 import type { Contents, OffsetsToCommit, TopicToCreate } from '../api/index.ts';
 import { checkValues, checkWholeNumber } from '../input/checks.ts';
 import { encodeRecords } from '../records/producing.ts';
 import { aclsOf } from './acls.ts';
-import { ContentsError, readContents } from './contents-input.ts';
+import { ContentsError } from './contents-input.ts';
 import { addSchemas, type Undo } from './schemas.ts';
 
 /**
@@ -46,11 +46,6 @@ export async function fill(target: TestTarget, all: readonly Contents[]): Promis
   }
 }
 
-/** @internal For the command: fills a running broker or cluster from JSON files. */
-export async function fillFromFiles(running: Uncontrolled, files: readonly string[]): Promise<void> {
-  await withTargetOf(running, (target) => fill(target, files.map(readContents)));
-}
-
 export const usersOf = (all: readonly Contents[]): Readonly<Record<string, string>> =>
   Object.fromEntries(all.flatMap(({ users = {} }) => Object.entries(users)));
 
@@ -67,7 +62,9 @@ async function addTopics(target: TestTarget, all: readonly Contents[], undo: Und
     const created = [...declared.map(nameOf), ...encoded.map(({ topic }) => topic)].filter(exists);
     if (created.length > 0) allSucceeded(await deleteTopics(target.client, created));
   });
-  if (declared.length > 0) await createTopics(target, declared);
+  const problems: string[] = [];
+  await createMissingTopics(target, declared.map(newTopic), ({ message }) => problems.push(message));
+  if (problems.length > 0) throw new Error(problems.join('\n'));
   for (const { topic, records } of encoded) await appendRecords(target, topic, records);
 }
 

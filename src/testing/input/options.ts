@@ -1,22 +1,29 @@
 /** Turns the options of `startBroker` and `startCluster` into the settings of nodes. */
-import { join } from 'node:path';
 import { silentLogger } from '../../base/index.ts';
 import { readNodeSettings } from '../../broker/index.ts';
-import { mergeProperties, REMOTE_STORAGE, testProperties, type Properties } from '../../config/index.ts';
+import { mergeProperties, REMOTE_STORAGE, type Properties } from '../../config/index.ts';
+import {
+  CONFIGS_OF_ONE_NODE,
+  MAX_BROKERS,
+  MEMORY_FOLDER,
+  newClusterFolders,
+  setChoices,
+  singleNode,
+  testClusterNodes,
+  testDefaults,
+  type PlannedNodes,
+} from '../../launch/index.ts';
 import { registryConfigs } from '../../registry/index.ts';
-import { imitationConfigs } from '../../server/index.ts';
 import type { Contents, TestBrokerOptions, TestClusterOptions } from '../api/index.ts';
 import { checkContents, contentsProperties, readContents } from '../contents/contents-input.ts';
 import { usersOf } from '../contents/fill.ts';
 import { addImpliedConfigs } from '../contents/implied-configs.ts';
 import { secure } from '../nodes/security.ts';
-import { clusterTopology, hasMemoryStore, type KitSettings, type Topology } from '../nodes/settings.ts';
+import { hasMemoryStore, type KitSettings } from '../nodes/settings.ts';
 import { checkSpelling, checkValues, type PropertyTypes } from './checks.ts';
 import { propertiesOf } from './properties.ts';
 import { warn } from './warnings.ts';
 
-const MAX_BROKERS = 99;
-const IN_MEMORY = '/memory';
 /** Apache Kafka's 50 would make a reset slower. */
 const METADATA_PARTITIONS = 'rlmm.config.remote.log.metadata.topic.num.partitions';
 
@@ -35,15 +42,6 @@ const OPTIONS: PropertyTypes<keyof TestBrokerOptions> = {
   logger: ['object'],
 };
 
-const OF_FOLDERS = ['log.dirs', 'log.dir'];
-const OF_NODES = [
-  'node.id',
-  'broker.id',
-  'process.roles',
-  'controller.quorum.voters',
-  'controller.quorum.bootstrap.servers',
-];
-
 interface ReadOptions {
   readonly settings: KitSettings;
   readonly contents: readonly Contents[];
@@ -51,16 +49,16 @@ interface ReadOptions {
 
 export function brokerSettings(options: TestBrokerOptions): Promise<ReadOptions> {
   const ignored = checkSpelling('a test broker', options, OPTIONS);
-  const { strict = false, dataDir = IN_MEMORY, logger = silentLogger } = options;
+  const { dataDir = MEMORY_FOLDER, logger = silentLogger } = options;
   for (const name of ignored) warn(logger, `startBroker ignores the option ${name}`);
   warnOfReplaced(
     options,
-    OF_FOLDERS.filter((name) => options.config?.[name] !== dataDir),
+    ['log.dirs', 'log.dir'].filter((name) => options.config?.[name] !== dataDir),
     'use the option dataDir',
   );
   return settingsOf(options, (given) => {
-    const configs = mergeProperties(strict ? new Map() : testProperties, given).set('log.dirs', dataDir);
-    return { brokers: [readNodeSettings(configs, { wildcardHost: 'localhost' })] };
+    const configs = mergeProperties(testDefaults(options), given).set('log.dirs', dataDir);
+    return singleNode(readNodeSettings(configs, { wildcardHost: 'localhost' }));
   });
 }
 
@@ -70,15 +68,9 @@ export function clusterSettings(options: TestClusterOptions): Promise<ReadOption
   if (!Number.isInteger(count) || count < 1 || count > MAX_BROKERS)
     throw new Error(`a cluster has 1 to ${MAX_BROKERS} brokers, not ${count}`);
   for (const name of ignored) warn(logger, `startCluster ignores the option ${name}`);
-  warnOfReplaced(options, [...OF_FOLDERS, 'metadata.log.dir'], 'use the option dataDir');
-  warnOfReplaced(options, OF_NODES, 'a test cluster chooses it for each node');
-  // The folders are those of `ottla start --brokers`.
-  const folder = (name: string): string => (dataDir === undefined ? IN_MEMORY : join(dataDir, name));
-  const brokers = Array.from({ length: count }, (_, index) => ({
-    nodeId: index + 1,
-    folder: folder(`broker${index + 1}`),
-  }));
-  return settingsOf(options, (given) => clusterTopology(given, { controller: folder('controller'), brokers }));
+  warnOfReplaced(options, CONFIGS_OF_ONE_NODE.folders, 'use the option dataDir');
+  warnOfReplaced(options, CONFIGS_OF_ONE_NODE.role, 'a test cluster chooses it for each node');
+  return settingsOf(options, (given) => testClusterNodes(given, newClusterFolders(dataDir, count)));
 }
 
 function warnOfReplaced(
@@ -92,7 +84,7 @@ function warnOfReplaced(
 
 async function settingsOf(
   options: TestBrokerOptions,
-  topologyOf: (given: Properties) => Topology,
+  nodesOf: (given: Properties) => PlannedNodes,
 ): Promise<ReadOptions> {
   const { config, port = 0, dataDir, files = [], logger = silentLogger } = options;
   checkValues('files', files, ['string']);
@@ -107,15 +99,13 @@ async function settingsOf(
   if (!given.has('listeners')) given.set('listeners', `PLAINTEXT://127.0.0.1:${port}`);
   if (options.stampRecords === true) given.set('log.message.timestamp.type', 'LogAppendTime');
   if (options.schemaRegistry === true) given.set(registryConfigs.listener, '127.0.0.1:0');
-  if (options.as !== undefined) given.set(imitationConfigs.release, options.as);
-  if (options.strict === true) given.set(imitationConfigs.strict, 'true');
-  if (options.remoteStorage !== undefined && options.remoteStorage !== false)
-    given.set(REMOTE_STORAGE, options.remoteStorage === true ? 'memory' : options.remoteStorage);
+  const remoteStorage = options.remoteStorage === true ? 'memory' : options.remoteStorage;
+  setChoices(given, { ...options, remoteStorage: remoteStorage === false ? undefined : remoteStorage });
   if (given.has(REMOTE_STORAGE) && options.strict !== true && !given.has(METADATA_PARTITIONS))
     given.set(METADATA_PARTITIONS, '1');
-  const topology = topologyOf(given);
-  if (hasMemoryStore(topology) && dataDir !== undefined)
+  const nodes = nodesOf(given);
+  if (hasMemoryStore(nodes) && dataDir !== undefined)
     throw new Error('remote storage in memory would lose records of dataDir: give remoteStorage a folder');
-  for (const note of topology.brokers[0]?.notes ?? []) warn(logger, note);
-  return { settings: { ...topology, isInMemory: dataDir === undefined, logger, security }, contents };
+  for (const note of nodes.brokers[0]?.notes ?? []) warn(logger, note);
+  return { settings: { ...nodes, isInMemory: dataDir === undefined, logger, security }, contents };
 }

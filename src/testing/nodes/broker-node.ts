@@ -1,5 +1,6 @@
 import { assert, systemClock, systemRandom, type Clock, type FaultHook } from '../../base/index.ts';
 import { startBroker, type Broker, type BrokerControls, type NodeSettings } from '../../broker/index.ts';
+import { withPortsOf } from '../../launch/index.ts';
 import type { ObjectStore, StoreFault, StoreOperation } from '../../object-store/index.ts';
 import { KeptPorts, ListenError, type Interceptor } from '../../server/index.ts';
 import type { ClusterBroker } from '../api/index.ts';
@@ -7,7 +8,7 @@ import { NodeDisk } from './node-disk.ts';
 import type { NodeNetwork } from './node-network.ts';
 import { NodeProcess } from './node-process.ts';
 import { Sequence } from './sequence.ts';
-import { withPortsOf, type KitSettings } from './settings.ts';
+import type { KitSettings } from './settings.ts';
 
 /** The hooks through which a test observes and disturbs its brokers. */
 export interface BrokerHooks extends Pick<BrokerControls, 'onGroupEvent' | 'usedProducerIds'> {

@@ -1,9 +1,10 @@
 import { systemRandom, type Clock } from '../../base/index.ts';
 import { startController, UnusableConfigError, type Controller, type NodeSettings } from '../../broker/index.ts';
+import { CONTROLLER_ID, fenceEarlierBrokers } from '../../launch/index.ts';
 import { allPartitions } from './logs.ts';
 import { NodeDisk } from './node-disk.ts';
 import { NodeProcess } from './node-process.ts';
-import { CONTROLLER_ID, type KitSettings } from './settings.ts';
+import type { KitSettings } from './settings.ts';
 
 /** The controller of a test cluster. */
 export class ControllerNode {
@@ -12,6 +13,7 @@ export class ControllerNode {
   readonly #settings: NodeSettings;
   readonly #kit: KitSettings;
   readonly #time: Pick<Clock, 'now'>;
+  #previousSize = 0;
   #running: { readonly controller: Controller; readonly process: NodeProcess } | undefined;
 
   constructor(settings: NodeSettings, kit: KitSettings, time: Pick<Clock, 'now'>) {
@@ -45,8 +47,11 @@ export class ControllerNode {
     process.server = controller;
     this.#running = { controller, process };
     this.#checkBrokers(controller);
-    // Stored metadata can list brokers as running, and they could not register again before their sessions expire.
-    for (const id of controller.image().brokers.keys()) await controller.brokerEnded(id);
+    this.#previousSize = await fenceEarlierBrokers(controller);
+  }
+
+  async prepare(): Promise<void> {
+    if (this.#running !== undefined) await this.#kit.prepare?.(this.#running.controller, this.#previousSize);
   }
 
   async stop(): Promise<void> {

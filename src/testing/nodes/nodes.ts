@@ -2,6 +2,7 @@ import { assert, holdProcess, systemClock } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
 import { inProcessTransport, type Client } from '../../client/index.ts';
 import { formatUrl } from '../../http/index.ts';
+import { CONTROLLER_ID, TEST_CONTROLLER } from '../../launch/index.ts';
 import { THIS_BROKER, type MetadataImage } from '../../metadata/index.ts';
 import { MemoryStore } from '../../object-store/index.ts';
 import { PortForwarder, type Address } from '../../network/index.ts';
@@ -13,13 +14,7 @@ import { clearLogs, type LogEnd } from './logs.ts';
 import type { SavedDisk } from './node-disk.ts';
 import { NodeNetwork, type NodeListener } from './node-network.ts';
 import { Sequence } from './sequence.ts';
-import {
-  CONTROLLER_ADDRESS,
-  CONTROLLER_ID,
-  CONTROLLER_LISTENER,
-  hasMemoryStore,
-  type KitSettings,
-} from './settings.ts';
+import { hasMemoryStore, type KitSettings } from './settings.ts';
 
 /** The files and the time of all nodes. */
 export interface SavedNodes {
@@ -84,7 +79,7 @@ export class Nodes implements TestTarget {
   }
 
   get schemaRegistryUrl(): string | undefined {
-    const endpoint = this.settings.sharedRegistry ?? this.first.settings.schemaRegistry;
+    const endpoint = this.settings.schemaRegistry;
     const port = this.schemaRegistryPort;
     return port === undefined ? undefined : endpoint && formatUrl({ ...endpoint, port });
   }
@@ -142,6 +137,11 @@ export class Nodes implements TestTarget {
     if (saved !== undefined) this.checkFits(saved);
     await this.#startNodes(saved);
     await this.#openRegistry();
+  }
+
+  /** Runs the plan's changes of a cluster's first start. */
+  async prepare(): Promise<void> {
+    await this.#controller?.prepare();
   }
 
   /** Copies all disks at the same instant. */
@@ -237,21 +237,20 @@ export class Nodes implements TestTarget {
   }
 
   async #openRegistry(): Promise<void> {
-    const { sharedRegistry, logger } = this.settings;
-    if (sharedRegistry === undefined) return;
+    const { schemaRegistry, logger } = this.settings;
+    if (schemaRegistry === undefined || !this.isCluster) return;
     try {
-      this.#registryPort = await this.#registry.open(sharedRegistry);
+      this.#registryPort = await this.#registry.open(schemaRegistry);
     } catch (cause) {
-      const error = new ListenError({ name: 'schema-registry', ...sharedRegistry }, cause as NodeJS.ErrnoException);
-      if (sharedRegistry.isOptional !== true) throw error;
+      const error = new ListenError({ name: 'schema-registry', ...schemaRegistry }, cause as NodeJS.ErrnoException);
+      if (schemaRegistry.isOptional !== true) throw error;
       logger.warn(`the cluster runs without the schema registry: ${error.message} (--schema-registry-port)`);
     }
   }
 
   #listenerAt({ host, port }: Address): NodeListener | undefined {
     const ofController = this.#controller?.process;
-    if (host === CONTROLLER_ADDRESS.host)
-      return ofController && { process: ofController, listener: CONTROLLER_LISTENER };
+    if (host === TEST_CONTROLLER.host) return ofController && { process: ofController, listener: TEST_CONTROLLER.name };
     for (const { nodeId, process } of this.brokerNodes) {
       const endpoints = this.latestImage?.brokers.get(nodeId)?.endpoints;
       const endpoint = endpoints?.find((each) => each.host === host && each.port === port);

@@ -1,0 +1,88 @@
+import type { Clock, FileSystem } from '../base/index.ts';
+import type { HttpEndpoint } from '../http/index.ts';
+import type { MetadataImage } from '../metadata/index.ts';
+import type { Connect } from '../network/index.ts';
+import type { BrokerExtras, Environment } from './broker.ts';
+import { clusterIdToJoin, hasRemoteController, openCluster, type OpenedCluster } from './cluster.ts';
+import type { BrokerContext } from './context.ts';
+import { DynamicListeners } from './dynamic-listeners.ts';
+import { removeExpiredTokens } from './expired-tokens.ts';
+import { failWhenReplaced } from './follow-metadata.ts';
+import { LOGGERS } from './loggers.ts';
+import { openDirectories, type OpenedDirectories } from './open-directories.ts';
+import { openListeners, type OpenedListeners } from './open-listeners.ts';
+import { openSecurity, type Security } from './security.ts';
+import type { ListenerPlan } from './settings.ts';
+
+export interface JoinOptions extends Pick<BrokerExtras, 'newClusterId' | 'controls'> {
+  readonly fs: FileSystem;
+  readonly connect: Environment['connect'];
+  readonly plans: readonly ListenerPlan[];
+  readonly httpEndpoints: readonly HttpEndpoint[];
+}
+
+/** A broker that is registered and has the metadata. It is still fenced, and has opened no partition. */
+export interface JoinedBroker extends OpenedCluster, OpenedListeners {
+  readonly security: Security;
+  readonly storage: OpenedDirectories;
+  readonly dynamicListeners: DynamicListeners;
+  /** Opens connections to other brokers. */
+  readonly connect: Connect;
+  /** The clock for sessions and replication. */
+  readonly clusterClock: Clock;
+}
+
+/** Reads the keys, locks the log directories, and registers with the controller. */
+export async function joinCluster(
+  context: BrokerContext,
+  { fs, connect, plans, httpEndpoints, newClusterId, controls }: JoinOptions,
+): Promise<JoinedBroker> {
+  const { nodeId, staticConfig: config, current, clock, networkClock, random, levels, cleanups } = context;
+  const image = (): MetadataImage => cluster.image();
+  const forSecurity = { clock: networkClock, random, logger: levels.logger(LOGGERS.network), image, connect };
+  const security = await openSecurity(config, plans, forSecurity, httpEndpoints);
+  // A test that advances the clock must not end broker sessions or make followers lag.
+  const clusterClock = hasRemoteController(config) ? networkClock : clock;
+  const logger = levels.logger(LOGGERS.metadata);
+  const forCluster = { fs, config, connect: connect ?? security.connect.controllers, clock: clusterClock, logger };
+  const storage = openDirectories(context, fs, newClusterId ?? (await clusterIdToJoin(forCluster)));
+  const { directories } = storage;
+  const listeners = await openListeners(context, plans, security.listeners, controls?.keptPorts);
+  const { listening, openPorts, endpoints } = listeners;
+  const opened = await openCluster({
+    ...forCluster,
+    random,
+    directory: `${directories.metadataPath}/__cluster_metadata-0`,
+    directoryId: directories.metadataDirectoryId,
+    nodeId,
+    clusterId: directories.clusterId,
+    logDirectoryIds: directories.directoryIds,
+    cordonedDirectoryIds: directories.cordonedIds,
+    previousBrokerEpoch: directories.previousBrokerEpoch,
+    endpoints,
+    onFailed: storage.metadataFailed,
+  });
+  const { cluster, controller } = opened;
+  cleanups.add(() => cluster.close({ fence: config.get('controlled.shutdown.enable') }));
+  if (controller !== undefined) cleanups.add(removeExpiredTokens(cluster, { image, config, clock }));
+  storage.registeredWith(cluster);
+  failWhenReplaced(context, cluster, storage.metadataFailed);
+  current.update(cluster.image());
+  const dynamicListeners = new DynamicListeners(context, {
+    listening,
+    plans,
+    security,
+    securityOf: (changed, listener) => openSecurity(changed, [listener], forSecurity),
+    openPorts,
+    image,
+  });
+  return {
+    ...opened,
+    ...listeners,
+    security,
+    storage,
+    dynamicListeners,
+    clusterClock,
+    connect: connect ?? security.connect.brokers,
+  };
+}

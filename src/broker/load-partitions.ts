@@ -1,0 +1,62 @@
+import type { MetadataImage } from '../metadata/index.ts';
+import type { BrokerExtras, Environment } from './broker.ts';
+import { Rebalances } from './console-access.ts';
+import type { BrokerContext } from './context.ts';
+import { reportCordoned, reportFailures } from './controller-reports.ts';
+import { checkClusterAtStart, followMetadata, unsupportedDynamicConfigs } from './follow-metadata.ts';
+import type { JoinedBroker } from './join-cluster.ts';
+import { LOGGERS } from './loggers.ts';
+import { openPartitions, type OpenedPartitions } from './open-partitions.ts';
+import { checkTieredTopics, openTieredStorage, type OpenedTiers } from './tiered.ts';
+
+/** A broker whose logs are open and follow the metadata. It answers no requests yet. */
+export interface LoadedBroker extends JoinedBroker, OpenedPartitions {
+  /** Undefined without remote storage. */
+  readonly tiers: OpenedTiers | undefined;
+  readonly rebalances: Rebalances;
+}
+
+/** Opens and recovers the logs. A broker with its own controller is then unfenced. */
+export async function loadPartitions(
+  context: BrokerContext,
+  joined: JoinedBroker,
+  environment: Environment,
+  { remoteStorage, objectStore, controls, controllerListeners = [] }: BrokerExtras,
+): Promise<LoadedBroker> {
+  const { cluster, storage, connect, clusterClock, pool } = joined;
+  const { directories } = storage;
+  const hasRemoteStorage = remoteStorage !== undefined;
+  if (!hasRemoteStorage) checkTieredTopics(context, cluster.image());
+  const rebalances = new Rebalances(context.clock, controls?.onGroupEvent);
+  const partitions = openPartitions(context, {
+    directories,
+    cluster,
+    connect,
+    clusterClock,
+    pool,
+    hasRemoteStorage,
+    controls: { ...controls, onGroupEvent: rebalances.add },
+  });
+  const { replicas } = partitions;
+  const tiers = await openTieredStorage(context, { remoteStorage, objectStore, cluster, replicas, connect, pool });
+  reportFailures(cluster, directories, environment);
+  await followMetadata(context, cluster, partitions, ({ isOfThisBroker }) => {
+    joined.listening.limitsChanged();
+    return isOfThisBroker ? joined.dynamicListeners.configsChanged() : undefined;
+  });
+  context.cleanups.add(reportCordoned(cluster, directories, environment));
+  await storage.unlessFailed(replicas.directoriesReported());
+  if (joined.controller !== undefined) {
+    await joined.serve();
+    await checkClusterAtStart(context, cluster, controllerListeners.length > 0);
+  }
+  warnOfUnsupported(context, cluster.image());
+  return { ...joined, ...partitions, tiers, rebalances };
+}
+
+/** Logs a warning for dynamic configs without effect; `readNodeSettings` reports the static ones. */
+function warnOfUnsupported({ levels }: BrokerContext, image: MetadataImage): void {
+  const names = unsupportedDynamicConfigs(image);
+  if (names.length === 0) return;
+  levels.logger(LOGGERS.broker).warn(`these configs are stored, but have no effect yet: ${names.join(', ')}`);
+}

@@ -1,0 +1,91 @@
+import { ConnectionRates } from '../authorization/index.ts';
+import { assert } from '../base/index.ts';
+import type { BrokerAccess } from '../client/index.ts';
+import { readListeners } from '../config/index.ts';
+import { THIS_BROKER } from '../metadata/index.ts';
+import { ownRequests } from '../server/index.ts';
+import type { BrokerExtras } from './broker.ts';
+import { clientRequests, type ClientRequests } from './client-requests.ts';
+import type { BrokerContext } from './context.ts';
+import { openControllerListener } from './controller-listener.ts';
+import { quotaWindows } from './effective-configs.ts';
+import { replicateInternalTopics } from './internal-replicas.ts';
+import type { LoadedBroker } from './load-partitions.ts';
+import { LOGGERS } from './loggers.ts';
+import type { BrokerMetrics } from './metrics.ts';
+
+/** A broker that answers clients and other nodes. */
+export interface ServingBroker extends LoadedBroker, ClientRequests {
+  readonly access: BrokerAccess;
+}
+
+/** Connects the handlers, and opens the ports. A broker whose controllers are other nodes is unfenced before that. */
+export async function serveRequests(
+  { nodeId, staticConfig, current, clock, networkClock, random, levels, cleanups }: BrokerContext,
+  loaded: LoadedBroker,
+  metrics: BrokerMetrics,
+  { controls, controllerListeners = [] }: BrokerExtras,
+): Promise<ServingBroker> {
+  const { cluster, controller, forward, storage, listening, dynamicListeners, openPorts, pool, connect } = loaded;
+  const { replicas, coordinators, throttles, producerIds } = loaded;
+  const { directories } = storage;
+  const { groups, transactions, markers, membership } = coordinators;
+  const requests = await clientRequests(
+    {
+      nodeId,
+      cluster,
+      forward,
+      quorum: () => {
+        assert(controller !== undefined, 'the controllers answer requests about their quorum');
+        return controller.quorum();
+      },
+      replicas,
+      directories,
+      groups,
+      transactions,
+      share: coordinators.share,
+      membership,
+      markers,
+      pool,
+      leaderThrottle: throttles.leader,
+      producerIds,
+      clock: networkClock,
+      levels,
+      securityProblem: (changes) => dynamicListeners.problemOf(changes),
+      config: () => current.value,
+    },
+    { staticConfig, clock, random, metrics: metrics.requests, interceptor: controls?.interceptor },
+  );
+  const { pipeline } = requests;
+  if (controller === undefined) await storage.unlessFailed(loaded.serve());
+  await storage.unlessFailed(loaded.tiers?.tiered.start());
+  await loaded.openFixedPorts();
+  await dynamicListeners.start();
+  const rates = new ConnectionRates(
+    () => cluster.image().clientQuotas,
+    () => current.acceptLimits,
+    quotaWindows(staticConfig),
+  );
+  listening.serve(pipeline, rates);
+  // A second time, because cleanups run in reverse order and connections must close before the partitions.
+  cleanups.add(() => listening.close());
+  if (controller !== undefined && controllerListeners.length > 0) {
+    const ofController = await openControllerListener({
+      nodeId,
+      controller,
+      plans: controllerListeners,
+      config: staticConfig,
+      rates,
+      clock: networkClock,
+      random,
+      logger: levels.logger(LOGGERS.network),
+      levels,
+    });
+    cleanups.add(() => ofController.close());
+    cleanups.add(replicateInternalTopics(cluster, staticConfig, levels.logger(LOGGERS.metadata)));
+    for (const [name, port] of ofController.openPorts) openPorts.set(name, port);
+  }
+  const betweenBrokers = { listener: readListeners(staticConfig).listeners.interBrokerName, clock: networkClock };
+  const access = { local: { nodeId, request: ownRequests(pipeline, betweenBrokers) }, principal: THIS_BROKER, connect };
+  return { ...loaded, ...requests, access };
+}

@@ -1,0 +1,31 @@
+import { InvalidArgumentError, Option } from 'commander';
+import { parseOrigin } from '../http/index.ts';
+import { DEFAULT_CONSOLE_PORT } from '../launch/index.ts';
+
+export function parsePort(text: string): number {
+  const value = Number(text);
+  if (!/^\d+$/.test(text) || value > 65_535) throw new InvalidArgumentError('a port is a number from 0 to 65535.');
+  return value;
+}
+
+function parseOrigins(text: string, before: readonly string[] = []): string[] {
+  const origins = text.split(',').map((each) => parseOrigin(each.trim()));
+  if (origins.every((origin) => origin !== undefined) && !origins.includes('*')) return [...before, ...origins];
+  throw new InvalidArgumentError('write an origin such as https://kafka.example.com.');
+}
+
+/** @param prefix `console-` for `ottla start` */
+export const consoleOptions = (prefix: string): [port: Option, host: Option, origin: Option] => [
+  new Option(
+    `--${prefix}port <port>`,
+    `port for the web console (default ${DEFAULT_CONSOLE_PORT}, or a free one if that is busy)`,
+  )
+    .env('OTTLA_CONSOLE_PORT')
+    .argParser(parsePort),
+  new Option(`--${prefix}host <address>`, 'address for the web console; 0.0.0.0 for all (default localhost)').env(
+    'OTTLA_CONSOLE_HOST',
+  ),
+  new Option(`--${prefix}origin <url>`, 'a URL under which browsers reach the web console, such as that of a proxy')
+    .env('OTTLA_CONSOLE_ORIGIN')
+    .argParser(parseOrigins),
+];

@@ -1,0 +1,178 @@
+/** What `ottla start` does in addition as the entry point of the image (docs/starting/docker.md). */
+import { hostname } from 'node:os';
+import { diskFileSystem, FileError, systemClock, type FileSystem, type Logger } from '../../base/index.ts';
+import { UnusableConfigError, type Broker, type NodeSettings } from '../../broker/index.ts';
+import { mergeProperties, type Properties } from '../../config/index.ts';
+import { formatAddress } from '../../http/index.ts';
+import { connectTcp } from '../../network/index.ts';
+import { gatherConfigs, readConfigFile, readStartSettings, type StartSettings } from '../plan/start-settings.ts';
+import { hasOwnCluster } from '../plan/dynamic-quorum.ts';
+import type { StartOptions } from '../plan/start-options.ts';
+import type { InitialContents } from '../running.ts';
+import { thisContainer } from './container.ts';
+import { containerNotes, isLoopback } from './container-notes.ts';
+import { advertisesHostName, listenerConfigs } from './listener-configs.ts';
+import { refuseOtherQuorum } from './other-quorum.ts';
+import { securityConfigs } from './security-configs.ts';
+import { topicsToCreate } from './topics-variable.ts';
+import { isForBitnami, resolveVariables, variableNotes, type Container, type Variables } from './variables.ts';
+import { findNeighbours, type Neighbour } from './zookeeper-neighbours.ts';
+
+/** Kafka's number of the security protocol. */
+const PLAINTEXT = 0;
+/** The port in the advice for brokers that need voters; compose files seldom use it. */
+const ADVISED_PORT = 9190;
+
+/**
+ * Reads the variables. With `--brokers`, it only resolves them for the brokers, and returns undefined. Throws UnusableConfigError.
+ * @param environment process.env, which gets the values from files and commands
+ */
+export function openImage(
+  options: StartOptions,
+  environment: NodeJS.ProcessEnv,
+  logger: Logger,
+): ImageStart | undefined {
+  const container = thisContainer({ ...environment });
+  const variables = resolveVariables(environment, container);
+  for (const name of Object.keys(environment)) if (!(name in variables)) delete environment[name];
+  Object.assign(environment, variables);
+  const isOneNode = options.brokers === undefined;
+  if (options.writeProperties === undefined)
+    for (const note of variableNotes(variables, container, isOneNode)) logger.warn(note);
+  if (!isOneNode && typeof options.image === 'string' && options.properties === undefined)
+    logger.warn(`${options.image} has no effect with --brokers, unless --properties names it`);
+  return isOneNode ? new ImageStart(options, variables, container, logger) : undefined;
+}
+
+/** An advertised PLAINTEXT address that other containers can use, preferably that for brokers. Empty if there is none. */
+function addressForContainers({ config, listeners }: NodeSettings): string {
+  const usable = listeners.flatMap(({ name, securityProtocol, advertised }) =>
+    securityProtocol === PLAINTEXT && advertised !== undefined && !isLoopback(advertised.host)
+      ? [{ name, ...advertised }]
+      : [],
+  );
+  const chosen = usable.find(({ name }) => name === config.get('inter.broker.listener.name')) ?? usable[0];
+  return chosen === undefined ? '' : formatAddress(chosen);
+}
+
+export class ImageStart {
+  readonly contents: Omit<InitialContents, 'files'>;
+  readonly #options: StartOptions;
+  readonly #variables: Variables;
+  readonly #container: Container;
+  readonly #logger: Logger;
+  /** The configs that variables stand for, and those of the mounted file. */
+  readonly #defaults: Properties;
+  readonly #given: Properties;
+  readonly #advertisesHostName: boolean;
+  readonly #notes: readonly string[];
+
+  constructor(options: StartOptions, variables: Variables, container: Container, logger: Logger) {
+    const file = typeof options.image === 'string' ? readConfigFile(options.image, 'the file') : undefined;
+    const { given } = gatherConfigs(options, variables, file?.properties);
+    const listeners = listenerConfigs(
+      variables,
+      given,
+      container,
+      options.secure === undefined ? 'PLAINTEXT' : 'SASL_SSL',
+    );
+    const security = securityConfigs(variables, given, container);
+    this.#options = options;
+    this.#variables = variables;
+    this.#container = container;
+    this.#logger = logger;
+    this.#defaults = mergeProperties(listeners.configs, security.configs, file?.properties ?? new Map());
+    this.#given = mergeProperties(this.#defaults, given);
+    // No other image has the flag --config, but with a file it may stand for the --override of kafka-server-start.
+    const ofVariables = gatherConfigs({ ...options, config: new Map() }, variables, listeners.configs).given;
+    this.#advertisesHostName = advertisesHostName(file === undefined ? ofVariables : this.#given);
+    const isOfCluster = ['voters', 'bootstrap.servers'].some((name) => this.#given.has(`controller.quorum.${name}`));
+    this.contents = { topics: topicsToCreate(variables), users: security.scramUsers, isOfCluster };
+    this.#notes = [...(file?.notes ?? []), ...listeners.notes, ...security.notes];
+  }
+
+  /** Writes the configs for scripts that call `kafka-storage format`. Throws FileError. */
+  writeProperties(path: string): void {
+    const escape = (text: string): string =>
+      text.replace(/^ |[^ -[\]-~]/g, (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`);
+    const lines = [...this.#given].map(([name, value]) => `${escape(name)}=${escape(value)}\n`);
+    diskFileSystem.replaceFile(path, lines.join(''));
+  }
+
+  /** Rejects with UnusableConfigError. */
+  async check(fs: FileSystem, { config }: NodeSettings): Promise<void> {
+    await refuseOtherQuorum(fs, config, this.#logger);
+    const name = 'offsets.topic.replication.factor';
+    const isAlone = this.#given.has('zookeeper.connect') && !this.contents.isOfCluster;
+    if (!isAlone || config.get(name) === 1 || hasOwnCluster(fs, config)) return;
+    const message =
+      `${name} is ${config.get(name)}, but this broker is a cluster of its own. Give all brokers the same ` +
+      `${this.#votersVariable()}, which lists each with its id, the name of its service and an unused port: ` +
+      `1@kafka1:${ADVISED_PORT},2@kafka2:${ADVISED_PORT}. If there is no other broker, set the factor to 1`;
+    throw new UnusableConfigError([{ name, message }]);
+  }
+
+  /** Throws UnusableConfigError. */
+  readSettings(defaults: Properties): StartSettings {
+    const host = this.#advertisesHostName ? hostname() : undefined;
+    const settings = readStartSettings(this.#options, this.#variables, mergeProperties(defaults, this.#defaults), host);
+    const ofContainer = containerNotes(settings, this.#container, this.#options.memory === true);
+    return { ...settings, notes: [...this.#notes, ...settings.notes, ...ofContainer] };
+  }
+
+  /**
+   * Tells the health check and waiting tools that the node is ready.
+   * @param broker undefined if the node has none
+   * @param stop called if the node must not go on
+   */
+  started(settings: NodeSettings, broker: Broker | undefined, stop: (error: Error) => void): void {
+    const id = settings.config.get('node.id');
+    this.#writeState(settings, broker);
+    process.stdout.write(
+      `For tools that wait for the log of Apache Kafka: [KafkaServer id=${id}] started (kafka.server.KafkaServer); ` +
+        'Transitioning from RECOVERY to RUNNING; Kafka Server started\n',
+    );
+    const zooKeepers = this.#given.get('zookeeper.connect');
+    if (zooKeepers === undefined || broker === undefined) return;
+    const self = { id, host: hostname(), address: addressForContainers(settings) };
+    void findNeighbours(zooKeepers, self, { connect: connectTcp, clock: systemClock }, this.contents.isOfCluster).then(
+      (others) => stop(this.#separateClusters([self, ...others])),
+    );
+  }
+
+  #votersVariable(): string {
+    return `KAFKA_${isForBitnami(this.#variables) ? 'CFG_' : ''}CONTROLLER_QUORUM_VOTERS`;
+  }
+
+  #separateClusters(brokers: Neighbour[]): Error {
+    const name = this.#votersVariable();
+    const voters = brokers.sort((a, b) => a.id - b.id).map(({ id, host }) => `${id}@${host}:${ADVISED_PORT}`);
+    const hasSameIds = new Set(brokers.map(({ id }) => id)).size < brokers.length;
+    const message =
+      'other brokers use the same ZooKeeper, but Ottla needs voters to make them one cluster. Start all with empty folders' +
+      `${hasSameIds ? ', a KAFKA_BROKER_ID of their own' : ''} and the same ${name}, which lists each with its id, ` +
+      `the name of its service and an unused port. The brokers seen so far: ${voters.join(',')}`;
+    return new UnusableConfigError([{ name, message }]);
+  }
+
+  /** Two lines for the scripts of the image: the address of `/health`, and that of a PLAINTEXT listener. Each may be empty. */
+  #writeState({ metrics, listeners }: NodeSettings, broker: Broker | undefined): void {
+    const path = this.#variables['OTTLA_IMAGE_STATE'];
+    if (path === undefined) return;
+    const local = (host: string, port: number | undefined): string =>
+      port === undefined
+        ? ''
+        : formatAddress({ host: ['', '0.0.0.0', '::'].includes(host) ? 'localhost' : host, port });
+    const health = metrics.listener?.hasTls === false ? local(metrics.listener.host, broker?.metricsPort) : '';
+    const plain = listeners.filter(({ securityProtocol }) => securityProtocol === PLAINTEXT);
+    // The advertised port of another listener may exist only on the host.
+    const listener = plain.find(({ port, advertised }) => advertised?.port === port) ?? plain[0];
+    const bootstrap = listener === undefined ? '' : local(listener.host, broker?.openPorts.get(listener.name));
+    try {
+      diskFileSystem.replaceFile(path, `${health}\n${bootstrap}\n`);
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error;
+      this.#logger.debug(`the health check keeps its default: ${error.message}`);
+    }
+  }
+}

@@ -1,0 +1,80 @@
+/** The steps that follow every runner: contents, console, ready message and warnings. */
+import { systemClock, type Logger } from '../../base/index.ts';
+import type { Broker } from '../../broker/index.ts';
+import { unreachable } from '../../server/index.ts';
+import { exitWith } from '../process/print-error.ts';
+import { warnOfLowerMinIsr } from '../runners/cluster-controller.ts';
+import type { Supervisor } from '../runners/supervisor.ts';
+import type { Host, Running, RunningBrokers } from '../running.ts';
+import type { StartPlan } from '../start-plan.ts';
+import { controllerReadyMessage, readyMessage } from './ready-message.ts';
+import { startConsole } from './start-console.ts';
+
+/**
+ * Closes the nodes if a step fails.
+ * @param supervisor gets a message instead of the user, if this process is a broker of a local cluster
+ */
+export async function finishStart(
+  plan: StartPlan,
+  running: Running,
+  host: Host,
+  supervisor: Supervisor | undefined,
+): Promise<void> {
+  const { settings, container } = plan;
+  const { logger, stopping } = host;
+  if (!('brokers' in running)) {
+    process.stdout.write(controllerReadyMessage(plan, running.controllerPort, systemClock.elapsed()));
+    return container?.started(settings, undefined, exitWith);
+  }
+  const { single } = running;
+  try {
+    await loadContents(plan, running, host);
+    if (stopping.isRequested) return;
+    if (single !== undefined && supervisor !== undefined) supervisor.ready(single);
+    else {
+      if (single !== undefined) warnOfLowerMinIsr(single.image(), settings.config, logger);
+      const consoleLines = await startConsole(plan, running, logger);
+      process.stdout.write(await readyMessage(plan, running, consoleLines, systemClock.elapsed()));
+    }
+  } catch (error) {
+    await running.close();
+    throw error;
+  }
+  if (single === undefined) return;
+  container?.started(settings, single, exitWith);
+  const { clusterId, config } = settings;
+  if (clusterId !== undefined && clusterId !== single.clusterId)
+    logger.warn(`the data folder keeps its cluster id ${single.clusterId}; ${clusterId} applies only to new folders`);
+  // Without a file or this config, the advertised host is localhost.
+  if (plan.options.properties !== undefined || config.isSet('advertised.listeners'))
+    void warnOfUnreachable(single, logger);
+}
+
+async function loadContents(
+  { options, container }: StartPlan,
+  running: RunningBrokers,
+  { testKit, stopping, logger }: Host,
+): Promise<void> {
+  // The test kit has loaded the files itself.
+  const files = options.control === undefined ? (options.contents ?? []) : [];
+  const { topics = [], users = [], isOfCluster = false } = container?.contents ?? {};
+  if (files.length + topics.length + users.length === 0) return;
+  const loading = Promise.resolve(running.contentsTarget()).then((target) =>
+    testKit.loadContents(target, { files, topics, users, isOfCluster }, logger),
+  );
+  // The next start would take half of a file's contents for complete.
+  if (files.length > 0) stopping.waitFor(loading);
+  await loading;
+}
+
+/** Only a warning, because clients may reach addresses that this machine cannot. */
+async function warnOfUnreachable({ addresses }: Broker, logger: Logger): Promise<void> {
+  for (const { listener, host, port } of addresses) {
+    const why = await unreachable({ host, port }, systemClock);
+    if (why === undefined) continue;
+    logger.warn(
+      `clients of ${listener} will connect to ${host}:${port}, but this machine cannot: ${why}; ` +
+        'set advertised.listeners to an address that your clients can reach',
+    );
+  }
+}

@@ -1,0 +1,136 @@
+/** The lines that `ottla start` prints when clients can connect. Scripts and the packages for tests read them. */
+import type { Broker, NodeSettings } from '../../broker/index.ts';
+import { listenerProtocol, type RemoteStorageSettings } from '../../config/index.ts';
+import { formatAddress, formatUrl } from '../../http/index.ts';
+import { imitationConfigs, missingApis } from '../../server/index.ts';
+import { listenerNames, type SecureFolder } from '../plan/secure-folder.ts';
+import type { RunningBrokers } from '../running.ts';
+import type { StartPlan } from '../start-plan.ts';
+import { openAccess, openControlApi } from './open-access.ts';
+
+type Brokers = RunningBrokers['brokers'];
+type Single = Pick<Broker, 'addresses' | 'openPorts' | 'request'>;
+type Ready = Pick<RunningBrokers, 'brokers' | 'registryPort' | 'controlPort'> & {
+  readonly single?: Single | undefined;
+};
+
+/** With `--secure`, it writes the settings of clients, which must exist before a script sees the first line. */
+export async function readyMessage(
+  plan: StartPlan,
+  { brokers, single, registryPort, controlPort }: Ready,
+  consoleLines: readonly string[],
+  elapsedMs: number,
+): Promise<string> {
+  const { settings, secure } = plan;
+  const { control, as: release } = plan.options;
+  const data = dataText(plan, elapsedMs);
+  const metricsPorts = brokers.flatMap(({ metricsPort }) => metricsPort ?? []);
+  return text([
+    ...(control ? [`Control API: http://${address(control.host, controlPort ?? 0)}/openapi.json`] : []),
+    ...(single ? brokerLines(single, settings, data) : clusterLines(brokers, settings, data)),
+    ...interfaceLines(settings, metricsPorts, registryPort),
+    ...consoleLines,
+    ...openControlApi(control, settings),
+    ...(secure ? secureLines(secure, settings, brokers, registryPort) : []),
+    ...(single && release !== undefined ? [await releaseLine(release, single)] : []),
+  ]);
+}
+
+/** The message of a node without a broker. @param port undefined for a voter without work */
+export function controllerReadyMessage(plan: StartPlan, port: number | undefined, elapsedMs: number): string {
+  const { settings } = plan;
+  if (port === undefined)
+    return text([`This voter is ready and has no work: node ${settings.voter?.controller.id} is the controller`]);
+  const [{ host, advertised } = { host: '', advertised: undefined }] = settings.controllerListeners;
+  const reached = address(advertised?.host ?? host, advertised?.port || port);
+  return text([
+    `The Ottla controller is ready on ${address(host, port)}, ${dataText(plan, elapsedMs)}`,
+    `Brokers join with process.roles=broker and controller.quorum.bootstrap.servers=${reached}`,
+    ...interfaceLines(settings, [], undefined),
+  ]);
+}
+
+const text = (lines: readonly string[]): string => `${lines.join('\n')}\n`;
+
+const dataText = ({ isInMemory, folders }: StartPlan, elapsedMs: number): string =>
+  `data in ${isInMemory ? 'memory' : folders.join(', ')} (${Math.round(elapsedMs)} ms)`;
+
+/** @param host empty for all interfaces */
+const address = (host: string, port: number): string => formatAddress({ host, port });
+
+/** The first line contains the open ports. */
+function brokerLines({ addresses, openPorts }: Single, { listeners }: NodeSettings, data: string): string[] {
+  const open: string[] = [];
+  const lines: string[] = [];
+  for (const { name, host } of listeners) {
+    const port = openPorts.get(name) ?? 0;
+    const advertised = addresses.find(({ listener }) => listener === name);
+    open.push(address(advertised?.port === port ? advertised.host : host, port));
+    if (advertised !== undefined && advertised.port !== port)
+      lines.push(`Clients of ${open.at(-1)} connect to ${formatAddress(advertised)}`);
+  }
+  return [`Ottla is ready on ${open.join(', ')}, ${data}`, ...lines];
+}
+
+function clusterLines(brokers: Brokers, settings: NodeSettings, data: string): string[] {
+  const [first = '', ...others] = listenerNames(settings);
+  const count = brokers.length === 1 ? '1 broker' : `${brokers.length} brokers`;
+  return [
+    `Ottla is ready: ${count} on ${bootstrapServers(brokers, first)}, ${data}`,
+    ...others.map((name) => `Listener ${name} is on ${bootstrapServers(brokers, name)}`),
+  ];
+}
+
+/** The advertised addresses of a listener, with commas between them. */
+const bootstrapServers = (brokers: Brokers, name: string): string =>
+  brokers
+    .flatMap(({ addresses }) => addresses.filter(({ listener }) => listener === name).map(formatAddress))
+    .join(',');
+
+const openRegistry = ({ schemaRegistry }: NodeSettings, port: number | undefined): NodeSettings['schemaRegistry'] =>
+  schemaRegistry && port !== undefined ? { ...schemaRegistry, port } : undefined;
+
+/** What is open without signing in, and the addresses of the HTTP interfaces that could open their ports. */
+function interfaceLines(
+  settings: NodeSettings,
+  metricsPorts: readonly number[],
+  registryPort: number | undefined,
+): string[] {
+  const listener = metricsPorts.length === 0 ? undefined : settings.metrics.listener;
+  const schemaRegistry = openRegistry(settings, registryPort);
+  const lines = openAccess({ ...settings, metrics: { ...settings.metrics, listener }, schemaRegistry });
+  if (settings.remoteStorage !== undefined)
+    lines.push(`Remote storage for topics with remote.storage.enable=true is in ${placeOf(settings.remoteStorage)}`);
+  if (listener !== undefined)
+    lines.push(`Metrics and health are on ${metricsPorts.map((port) => formatUrl({ ...listener, port })).join(', ')}`);
+  if (schemaRegistry !== undefined) lines.push(`The schema registry is on ${formatUrl(schemaRegistry)}`);
+  return lines;
+}
+
+function placeOf({ location }: RemoteStorageSettings): string {
+  if (location.kind === 'memory') return 'memory';
+  const root = location.kind === 's3' ? `s3://${location.bucket}` : location.path;
+  return `${root}/${location.prefix}`.replace(/\/$/, '');
+}
+
+/** Other configs may have replaced the listener of `--secure`. */
+function secureLines(
+  folder: SecureFolder,
+  settings: NodeSettings,
+  brokers: Brokers,
+  registryPort: number | undefined,
+): string[] {
+  const names = listenerNames(settings);
+  const secured = names.filter((name) => listenerProtocol(settings.config, name) === 'SASL_SSL');
+  const listener = secured.includes('SASL_SSL') ? 'SASL_SSL' : secured[0];
+  if (listener === undefined)
+    return ['No listener has both TLS and passwords, so --secure wrote no settings for clients'];
+  const registry = openRegistry(settings, registryPort);
+  const clients = secured.length === names.length ? 'Clients' : `Clients of listener ${listener}`;
+  return [folder.describe(bootstrapServers(brokers, listener), registry && formatUrl(registry), clients)];
+}
+
+async function releaseLine(release: string, { request }: Single): Promise<string> {
+  const missing = await missingApis(new Map([[imitationConfigs.release, release]]), request);
+  return `Clients get the APIs of Apache Kafka ${release}${missing.length === 0 ? '' : `, without ${missing.join(', ')}`}`;
+}

@@ -1,0 +1,55 @@
+import type { Logger } from '../../base/index.ts';
+import { needsTls, openConsole, type ConsoleTarget } from '../../console/index.ts';
+import { isLoopback, type HttpSecurity } from '../../http/index.ts';
+import { ListenError } from '../../server/index.ts';
+import type { ConsoleFlags } from '../plan/start-options.ts';
+import type { RunningBrokers } from '../running.ts';
+import type { StartPlan } from '../start-plan.ts';
+import { hasSecurity, httpRequiresSignIn } from './open-access.ts';
+
+/** The port of Confluent's Control Center. With 8080, the broker would take the port of many applications. */
+export const DEFAULT_CONSOLE_PORT = 9021;
+
+interface Served {
+  readonly target: () => ConsoleTarget;
+  readonly logger: Logger;
+  readonly secure?: HttpSecurity['secure'];
+}
+
+/** Resolves to the URL. Rejects with ListenError. The console stays open until the process ends. */
+export async function listenForBrowsers(flags: ConsoleFlags, served: Served, defaultPort: number): Promise<string> {
+  const { consoleHost, consolePort, consoleOrigin: allowedOrigins = [] } = flags;
+  const address = { host: consoleHost || 'localhost', port: consolePort ?? defaultPort };
+  try {
+    const { url } = await openConsole({ ...served, ...address, allowedOrigins, mayMove: consolePort === undefined });
+    return url.replace(/\/\/(0\.0\.0\.0|\[::\]):/, '//localhost:');
+  } catch (cause) {
+    throw new ListenError({ name: 'console', ...address }, cause as NodeJS.ErrnoException);
+  }
+}
+
+/** Resolves to the lines of the ready message. Rejects with ListenError only for an address that the user chose. */
+export async function startConsole(
+  { options: flags, settings }: StartPlan,
+  { security, consoleTarget: target }: RunningBrokers,
+  logger: Logger,
+): Promise<string[]> {
+  if (flags.console === false) return [];
+  const isLocal = isLoopback(flags.consoleHost || 'localhost');
+  const endpoint = { host: '', port: 0, hasTls: needsTls(settings, isLocal), hasUsers: false };
+  try {
+    const secure = endpoint.hasTls ? (await security(endpoint))?.secure : undefined;
+    // Brokers on free ports run side by side, so none takes the usual port.
+    const defaultPort = settings.listeners[0]?.port === 0 ? 0 : DEFAULT_CONSOLE_PORT;
+    const url = await listenForBrowsers(flags, { target, logger, secure }, defaultPort);
+    const isOpen =
+      (!isLocal || hasSecurity(settings)) &&
+      !httpRequiresSignIn(settings.config, { ...endpoint, hasUsers: target().mechanisms !== undefined });
+    const who = isLocal ? 'Programs on this machine' : 'Other machines';
+    return [...(isOpen ? [`${who} can use the console without signing in`] : []), `The console is on ${url}`];
+  } catch (error) {
+    if (!(error instanceof ListenError) || (flags.consolePort ?? flags.consoleHost) !== undefined) throw error;
+    logger.warn(`the broker runs without the console: ${error.message}`);
+    return [];
+  }
+}

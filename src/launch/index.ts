@@ -1,0 +1,39 @@
+/** Starts nodes: a plan says what to start, a runner starts it, and one ending follows. The test kit uses the same plans. */
+export { DEFAULT_CONSOLE_PORT, listenForBrowsers } from './ending/start-console.ts';
+export { launch } from './launch.ts';
+export {
+  clusterFolders,
+  CONTROLLER_ID,
+  dataFoldersIn,
+  MEMORY_FOLDER,
+  newClusterFolders,
+  nodeFoldersIn,
+  refuseFile,
+} from './plan/folders.ts';
+export {
+  CONFIGS_OF_ONE_NODE,
+  MAX_BROKERS,
+  singleNode,
+  withPorts,
+  withPortsOf,
+  type PlannedNodes,
+  type Plan,
+} from './plan/plan.ts';
+export { refuseRemoteStorage } from './plan/remote-storage.ts';
+export { DEFAULT_SECURE_FOLDER } from './plan/secure-folder.ts';
+export {
+  DEFAULT_DATA_DIR,
+  DEFAULT_METRICS_PORT,
+  DEFAULT_PORT,
+  DEFAULT_REGISTRY_PORT,
+  type ControlEndpoint,
+  type LaunchOptions,
+  type StartOptions,
+} from './plan/start-options.ts';
+export { gatherConfigs, setChoices } from './plan/start-settings.ts';
+export { TEST_CONTROLLER, testClusterNodes, testDefaults } from './plan/test-nodes.ts';
+export { consoleLogger, LOG_FORMATS } from './process/console-logger.ts';
+export { openLog } from './process/open-log.ts';
+export { printError } from './process/print-error.ts';
+export { fenceEarlierBrokers } from './runners/cluster-controller.ts';
+export type { ContentsTarget, ControlledPlan, InitialContents, RunningBrokers, ScramUser, TestKit } from './running.ts';

@@ -1,0 +1,47 @@
+import { systemClock, systemRandom } from '../base/index.ts';
+import { openImage } from './container/image-start.ts';
+import { finishStart } from './ending/finish-start.ts';
+import type { LaunchOptions } from './plan/start-options.ts';
+import { readStartPlan, type StartPlan } from './start-plan.ts';
+import { openLog } from './process/open-log.ts';
+import { exitWith, isUserError } from './process/print-error.ts';
+import { Stopping } from './process/stopping.ts';
+import { runControlled } from './runners/controlled.ts';
+import { runInChildren } from './runners/in-children.ts';
+import { runInProcess } from './runners/in-process.ts';
+import { removeSecretsFile } from './runners/secrets-file.ts';
+import { findSupervisor } from './runners/supervisor.ts';
+import type { Host, Running, TestKit } from './running.ts';
+
+/**
+ * Runs a broker, a controller or a local cluster until the process is stopped.
+ * @param warnings those of the caller, which belong into the log
+ */
+export async function launch(options: LaunchOptions, testKit: TestKit, warnings: readonly string[]): Promise<void> {
+  const supervisor = findSupervisor();
+  const { logger, forBroker } = openLog(options, supervisor && { broker: supervisor.nodeId });
+  const stopping = new Stopping(logger);
+  supervisor?.onEnded(() => {
+    if (options.secrets !== undefined) removeSecretsFile(options.secrets);
+    stopping.supervisorEnded();
+  });
+  if (options.stopWithStdin === true) stopping.followInput(process.stdin);
+  if (supervisor === undefined) for (const warning of warnings) logger.warn(warning);
+  try {
+    const container = options.image === undefined ? undefined : openImage(options, process.env, logger);
+    if (options.writeProperties !== undefined) return container?.writeProperties(options.writeProperties);
+    const plan = await readStartPlan(options, container, logger);
+    const environment = { fs: plan.fs, clock: systemClock, random: systemRandom, ...forBroker };
+    const host = { environment, logger, stopping, testKit };
+    await finishStart(plan, await run(plan, host), host, supervisor);
+  } catch (error) {
+    if (!isUserError(error)) throw error;
+    exitWith(error);
+  }
+}
+
+function run(plan: StartPlan, host: Host): Promise<Running> {
+  const { control } = plan.options;
+  if (control !== undefined) return runControlled(plan, control, host);
+  return plan.cluster === undefined ? runInProcess(plan, host) : runInChildren(plan, plan.cluster, host);
+}

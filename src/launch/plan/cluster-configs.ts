@@ -1,0 +1,107 @@
+import {
+  clusterProperties,
+  endpointText,
+  mergeProperties,
+  REMOTE_STORAGE,
+  type Properties,
+} from '../../config/index.ts';
+import { withPort } from '../../http/index.ts';
+import { metricsConfigs } from '../../metrics/index.ts';
+import { registryConfigs } from '../../registry/index.ts';
+import { MEMORY_FOLDER } from './folders.ts';
+import { clusterLayout, type ClusterLayout } from './layout.ts';
+import { brokerOfCluster } from './plan.ts';
+import { BY_NODE, refuseForCluster } from './refusals.ts';
+import { refuseRemoteStorage } from './remote-storage.ts';
+import { refusePlainListeners, secureFolder, type SecureFolder } from './secure-folder.ts';
+import { DEFAULT_DATA_DIR, DEFAULT_METRICS_PORT, type StartOptions } from './start-options.ts';
+import {
+  chooseRegistryListener,
+  gatherConfigs,
+  metricsListener,
+  refuseContradictions,
+  ZOOKEEPER,
+  type StartSettings,
+} from './start-settings.ts';
+
+/** The valid configs of `--brokers`. */
+export interface ClusterConfigs {
+  /** Those from files, environment variables and flags. */
+  readonly given: Properties;
+  /** Those of all nodes, with the ports of the first broker. */
+  readonly common: Properties;
+  /** Those that a broker in a child process does not find in the properties file. */
+  readonly forChildren: Properties;
+  readonly layout: ClusterLayout;
+  readonly secure: SecureFolder | undefined;
+  /** Without its folder, which is prepared only for valid configs. */
+  readonly firstBroker: StartSettings;
+}
+
+/** Rejects with UnusableConfigError. */
+export async function readClusterConfigs(
+  options: StartOptions & { readonly brokers: number },
+): Promise<ClusterConfigs> {
+  const { given: ofUser, clusterId, notes } = gatherConfigs(options, process.env);
+  refuseContradictions(options);
+  const secure = await secureFolder(options);
+  const defaults = mergeProperties(clusterProperties(options.brokers), secure?.properties ?? new Map());
+  const given = mergeProperties(defaults, ofUser);
+  const layout = clusterLayout(options, given, secure?.properties);
+  refuseForCluster(options, given, layout.listeners, options.brokers);
+  const common = mergeProperties(given, layout.configs, addressConfigs(options, given, layout));
+  common.delete(ZOOKEEPER);
+  const isOptional = chooseRegistryListener(common, options);
+  const first = brokerOfCluster(common, { nodeId: 1, folder: MEMORY_FOLDER }, layout.controller);
+  const dataFolder = options.dataDir ?? given.get('log.dirs') ?? given.get('log.dir') ?? DEFAULT_DATA_DIR;
+  refuseRemoteStorage(first.remoteStorage, options.memory === true ? [] : [dataFolder]);
+  if (secure !== undefined) refusePlainListeners(first);
+
+  const unset = [...defaults].filter(([name]) => !ofUser.has(name) && !BY_NODE.includes(name));
+  const forChildren = new Map([...unset, ...outsideOfArguments(options), ...(options.config ?? []), ...layout.configs]);
+  if (options.remoteStorage !== undefined) forChildren.set(REMOTE_STORAGE, options.remoteStorage);
+  // The command that restarts a broker may run in another folder.
+  if (first.remoteStorage?.location.kind === 'folder' && given.get(REMOTE_STORAGE)?.trim())
+    forChildren.set(REMOTE_STORAGE, first.remoteStorage.location.path);
+  const firstBroker = {
+    ...first,
+    clusterId,
+    voter: undefined,
+    schemaRegistry: first.schemaRegistry && { ...first.schemaRegistry, isOptional },
+    notes: [...notes, ...quorumNotes(ofUser), ...layout.notes],
+  };
+  return { given, common, forChildren, layout, secure, firstBroker };
+}
+
+/** The addresses of the first broker. */
+function addressConfigs(options: StartOptions, given: Properties, { listeners }: ClusterLayout): Properties {
+  const metrics = metricsListener(given, options).trim();
+  return new Map([
+    ['listeners', listeners.map(endpointText).join(',')],
+    ['advertised.listeners', listeners.map((each) => endpointText({ ...each, host: each.advertisedHost })).join(',')],
+    [metricsConfigs.listener, metrics && withPort(metrics, options.metricsPort ?? DEFAULT_METRICS_PORT)],
+  ]);
+}
+
+/** The configs of a single node name itself as the only voter, and are not worth a warning unless a variable has them. */
+function quorumNotes(ofUser: Properties): string[] {
+  return ['voters', 'bootstrap.servers'].flatMap((end) => {
+    const name = `controller.quorum.${end}`;
+    const suffix = name.toUpperCase().replaceAll('.', '_');
+    const variable = [`KAFKA_CFG_${suffix}`, `KAFKA_${suffix}`].find((each) => process.env[each]?.trim());
+    if (variable === undefined && ofUser.get(name)?.includes(',') !== true) return [];
+    return [
+      `${variable ?? name} has no effect with --brokers, which starts a cluster with a controller of its own: ` +
+        'leave out --brokers to join other nodes',
+    ];
+  });
+}
+
+/**
+ * The configs of environment variables and of `--secrets`. Brokers get them as arguments, because the command that restarts one
+ * runs in another shell, where it would start without an authorizer, for example.
+ */
+function outsideOfArguments({ metrics, schemaRegistry, secrets }: StartOptions): [string, string][] {
+  const { given } = gatherConfigs({ metrics, schemaRegistry, ...(secrets !== undefined && { secrets }) }, process.env);
+  return [...given].filter(([name]) => !BY_NODE.includes(name) && name !== registryConfigs.listener);
+}

@@ -1,0 +1,57 @@
+import { resolve } from 'node:path';
+import type { FileSystem, Logger } from '../../base/index.ts';
+import { metadataEndOffset, MetadataLogError, refuseMissingLog } from '../../metadata/index.ts';
+import {
+  brokersIn,
+  clusterFolders,
+  isSingleNode,
+  nodeFoldersIn,
+  refuseFile,
+  refuseSeparateMetadata,
+  type ClusterFolders,
+} from './folders.ts';
+
+/**
+ * Prepares the data folder for a start of `count` brokers. Throws LogDirectoryError, MetadataLogError or FileError.
+ * @param metadataFolder `metadata.log.dir`
+ */
+export function openClusterFolder(
+  fs: FileSystem,
+  path: string,
+  { count, metadataFolder, logger }: { count: number; metadataFolder: string | undefined; logger: Logger },
+): ClusterFolders {
+  refuseFile(fs, path);
+  const folder = resolve(path);
+  const adopts = isSingleNode(fs, folder);
+  if (adopts) refuseSeparateMetadata(fs, folder, metadataFolder);
+  const folders = clusterFolders(fs, folder, count);
+  if (adopts)
+    logger.warn(
+      `${folder} held the data of a single node; they now belong to the first broker of the cluster, so later starts need --brokers`,
+    );
+  refuseLostMetadata(fs, folder);
+  const existing = brokersIn(fs, folder);
+  if (existing > count)
+    logger.warn(
+      `${folder} has the data of ${existing} brokers, but only ${count} will start: use --brokers ${existing} to start all`,
+    );
+  return folders;
+}
+
+/**
+ * Throws MetadataLogError if a broker in the folder of a cluster has metadata that its controller lacks. The controller
+ * would refuse that broker too, but only after it has written to its folder.
+ */
+function refuseLostMetadata(fs: FileSystem, folder: string): void {
+  const { controller, brokers } = nodeFoldersIn(fs, folder);
+  // The controller's log is read last, because it grows if this cluster is running already.
+  const copies = brokers.map((path) => ({ path, endOffset: metadataEndOffset(fs, path) }));
+  const endOffset = metadataEndOffset(fs, controller);
+  const newer = copies.find((copy) => copy.endOffset > endOffset);
+  if (newer === undefined) return refuseMissingLog(fs, controller, brokers);
+  const problem = endOffset === 0 ? 'is missing or empty' : `is outdated or damaged: it ends at offset ${endOffset}`;
+  throw new MetadataLogError(
+    `the metadata in ${controller} ${problem}, but ${newer.path} has a copy up to offset ${newer.endOffset}. ` +
+      `Nothing was changed. Put the controller's folder back, or run: ottla controller rebuild ${folder}`,
+  );
+}

@@ -1,0 +1,96 @@
+/** Checks settings before a cluster on this machine starts, because otherwise each broker would start and fail. */
+import { probePort } from '../../base/index.ts';
+import { UnusableConfigError } from '../../broker/index.ts';
+import type { ConfigProblem, Properties } from '../../config/index.ts';
+import { metricsConfigs } from '../../metrics/index.ts';
+import { registryConfigs } from '../../registry/index.ts';
+import { ListenError } from '../../server/index.ts';
+import { DEFAULT_METRICS_PORT, DEFAULT_REGISTRY_PORT, type StartOptions } from './start-options.ts';
+import type { ClusterListener } from './listeners.ts';
+import { CONFIGS_OF_ONE_NODE } from './plan.ts';
+
+/** Configs that must differ between the nodes. They are refused only in --config, because properties files often set them. */
+export const BY_NODE: readonly string[] = [...Object.values(CONFIGS_OF_ONE_NODE).flat(), metricsConfigs.listener];
+
+const REPLICATION_FACTORS = [
+  'default.replication.factor',
+  'offsets.topic.replication.factor',
+  'transaction.state.log.replication.factor',
+];
+
+const MAX_PORT = 65_535;
+
+interface Ports {
+  readonly flag: string;
+  readonly first: number;
+  readonly count: number;
+}
+
+/**
+ * Throws UnusableConfigError for settings that a cluster of `count` brokers cannot have.
+ * @param given configs from files, environment variables and flags
+ */
+export function refuseForCluster(
+  options: StartOptions,
+  given: Properties,
+  listeners: readonly ClusterListener[],
+  count: number,
+): void {
+  const problems = [
+    ...BY_NODE.filter((name) => options.config?.has(name)).map((name) => ({
+      name,
+      message: `--brokers chooses ${name} for each broker: leave out --config ${name}, or use --port, --host, --metrics-port and --data-dir`,
+    })),
+    ...REPLICATION_FACTORS.filter((name) => Number(given.get(name)) > count).map((name) => ({
+      name,
+      message: `${name} is ${given.get(name)}, and the cluster has ${count} brokers: start it with --brokers ${given.get(name)}`,
+    })),
+    ...portProblems(options, listeners, count, given.has(registryConfigs.listener)),
+  ];
+  if (problems.length > 0) throw new UnusableConfigError(problems);
+}
+
+/** Throws ListenError for the first port in use. Without this check, the brokers on other ports would start first. */
+export async function refuseBusyPorts(listeners: readonly ClusterListener[], count: number): Promise<void> {
+  for (const { name, host, port } of listeners.filter((each) => each.port !== 0)) {
+    for (let each = port; each < port + count; each++) {
+      const address = { name, host, port: each };
+      await probePort(address).catch((error: NodeJS.ErrnoException) => {
+        throw new ListenError(address, error);
+      });
+    }
+  }
+}
+
+function portProblems(
+  {
+    control,
+    metrics,
+    metricsPort = DEFAULT_METRICS_PORT,
+    schemaRegistry,
+    schemaRegistryPort = DEFAULT_REGISTRY_PORT,
+  }: StartOptions,
+  listeners: readonly ClusterListener[],
+  count: number,
+  hasRegistryListener: boolean,
+): ConfigProblem[] {
+  const wanted: Ports[] = [
+    ...listeners.map(({ name, port }, at) => ({ flag: at === 0 ? '--port' : `listener ${name}`, first: port, count })),
+    ...(metrics ? [{ flag: '--metrics-port', first: metricsPort, count }] : []),
+    ...(schemaRegistry && !hasRegistryListener
+      ? [{ flag: '--schema-registry-port', first: schemaRegistryPort, count: 1 }]
+      : []),
+    ...(control === undefined ? [] : [{ flag: '--control', first: control.port, count: 1 }]),
+  ].filter(({ first }) => first !== 0);
+  const last = ({ first, count: ports }: Ports): number => first + ports - 1;
+  return wanted.flatMap((each, at) => {
+    const problem = (message: string): ConfigProblem[] => [
+      { name: each.flag, message: `${each.flag} ${each.first} ${message}` },
+    ];
+    if (last(each) > MAX_PORT) return problem(`is too high: ${count} brokers need the ports up to ${last(each)}`);
+    const other = wanted.slice(0, at).find((earlier) => each.first <= last(earlier) && earlier.first <= last(each));
+    return other === undefined
+      ? []
+      : problem(`needs a port that ${other.flag} takes (${other.first} to ${last(other)}): choose another`);
+  });
+}

@@ -1,0 +1,58 @@
+/** The parsed flags of `ottla start`, and their defaults. */
+import type { Properties } from '../../config/index.ts';
+import type { HttpAddress } from '../../http/index.ts';
+import type { LogOptions } from '../process/open-log.ts';
+
+export const DEFAULT_PORT = 9092;
+export const DEFAULT_DATA_DIR = './data';
+/** The usual port of Prometheus's JMX exporter. */
+export const DEFAULT_METRICS_PORT = 9404;
+/** The port of Confluent's Schema Registry. */
+export const DEFAULT_REGISTRY_PORT = 8081;
+
+/** The address of the control API, with the token that its requests need. */
+export interface ControlEndpoint extends HttpAddress {
+  readonly token?: string | undefined;
+}
+
+export interface ConsoleFlags {
+  /** False with `--no-console`. */
+  readonly console?: boolean;
+  readonly consolePort?: number | undefined;
+  readonly consoleHost?: string | undefined;
+  readonly consoleOrigin?: readonly string[] | undefined;
+}
+
+export interface StartOptions extends ConsoleFlags {
+  readonly host?: string;
+  readonly port?: number;
+  readonly dataDir?: string;
+  readonly memory?: true;
+  readonly remoteStorage?: string;
+  readonly properties?: string;
+  readonly metricsPort?: number;
+  /** False with `--no-metrics`. */
+  readonly metrics: boolean;
+  readonly schemaRegistryPort?: number;
+  /** False with `--no-schema-registry`. */
+  readonly schemaRegistry: boolean;
+  /** A folder, or true for the default one. */
+  readonly secure?: string | true;
+  readonly config?: Properties;
+  /** A properties file with the precedence of `config`. */
+  readonly secrets?: string;
+  /** The release of Apache Kafka whose APIs and versions are offered to clients. */
+  readonly as?: string;
+  readonly strict?: true;
+  readonly stopWithStdin?: true;
+  /** JSON files with topics, records, users and groups. */
+  readonly contents?: readonly string[];
+  /** Address of the control API for tests. */
+  readonly control?: ControlEndpoint;
+  readonly brokers?: number;
+  /** Set by the entry point of the container image, to a mounted `server.properties` if there is one. */
+  readonly image?: string | true;
+  readonly writeProperties?: string;
+}
+
+export type LaunchOptions = StartOptions & LogOptions;

@@ -1,0 +1,259 @@
+import { hostname } from 'node:os';
+import { diskFileSystem, FileError } from '../../base/index.ts';
+import {
+  listenersForAdvertised,
+  mergeProperties,
+  moveListener,
+  ottlaEnvironment,
+  readEnvironment,
+  readPropertiesFile,
+  REMOTE_STORAGE,
+  withCurrentNames,
+  withVoterRoles,
+  type ConfigProblem,
+  type Properties,
+} from '../../config/index.ts';
+import { withPort } from '../../http/index.ts';
+import { metricsConfigs, metricsEnvironment } from '../../metrics/index.ts';
+import { registryConfigs, registryEnvironment } from '../../registry/index.ts';
+import { imitationConfigs, imitationEnvironment } from '../../server/index.ts';
+import {
+  readSettingsOfAnyNode,
+  UnusableConfigError,
+  type RegistryListener,
+  type NodeSettings,
+  type VoterSettings,
+} from '../../broker/index.ts';
+import { adviceOn } from '../process/print-error.ts';
+import { MEMORY_FOLDER } from './folders.ts';
+import { CONFIGS_OF_ONE_NODE } from './plan.ts';
+import { refuseRemoteStorage } from './remote-storage.ts';
+import {
+  DEFAULT_DATA_DIR,
+  DEFAULT_METRICS_PORT,
+  DEFAULT_PORT,
+  DEFAULT_REGISTRY_PORT,
+  type StartOptions,
+} from './start-options.ts';
+
+export const ZOOKEEPER = 'zookeeper.connect';
+
+export interface StartSettings extends NodeSettings {
+  /** The cluster id of a new data directory; random if undefined. */
+  readonly clusterId: string | undefined;
+  readonly schemaRegistry: RegistryListener | undefined;
+  /** Undefined unless this node is one of several voters. */
+  readonly voter: VoterSettings | undefined;
+}
+
+/**
+ * Merges the properties file, environment variables and flags; later sources take precedence. Throws
+ * UnusableConfigError.
+ * @param environment process.env
+ * @param defaults configs that all other sources override
+ * @param wildcardHost what a listener on all interfaces advertises by default
+ */
+export function readStartSettings(
+  options: StartOptions,
+  environment: Readonly<Record<string, string | undefined>>,
+  defaults: Properties = new Map(),
+  wildcardHost = options.properties === undefined ? 'localhost' : hostname(),
+): StartSettings {
+  refuseContradictions(options);
+  const { given, clusterId, notes } = gatherConfigs(options, environment, defaults);
+  given.set(metricsConfigs.listener, metricsListener(given, options));
+  const isRegistryOptional = chooseRegistryListener(given, options);
+  chooseListeners(given, options);
+  if (options.memory === true) given.set('log.dirs', MEMORY_FOLDER);
+  else if (options.dataDir !== undefined || !(given.has('log.dirs') || given.has('log.dir')))
+    given.set('log.dirs', options.dataDir ?? DEFAULT_DATA_DIR);
+  const completed = new Map(withVoterRoles(given));
+  completed.delete(ZOOKEEPER);
+  const nodeSettings = readSettingsOfAnyNode(completed, { wildcardHost });
+  if (options.control !== undefined && nodeSettings.voter !== undefined) {
+    const message = '--control is for a single node: controller.quorum.voters must not name others';
+    throw new UnusableConfigError([{ name: 'controller.quorum.voters', message }]);
+  }
+  if (options.secure !== undefined && nodeSettings.voter !== undefined) {
+    const message =
+      '--secure makes keys that the other nodes of controller.quorum.voters do not trust: set the configs for TLS and SASL ' +
+      'instead (docs/operating/security.md), or use --brokers';
+    throw new UnusableConfigError([{ name: 'controller.quorum.voters', message }]);
+  }
+  const { config } = nodeSettings;
+  refuseRemoteStorage(nodeSettings.remoteStorage, options.memory === true ? undefined : config.get('log.dirs'));
+  if (options.control !== undefined && config.isSet('process.roles') && config.get('process.roles').length === 1) {
+    const message = '--control is for a single node: process.roles must be broker,controller';
+    throw new UnusableConfigError([{ name: 'process.roles', message }]);
+  }
+  if (options.contents !== undefined && !config.get('process.roles').includes('broker'))
+    throw new UnusableConfigError([{ name: 'process.roles', message: '--contents is for a broker, not a controller' }]);
+  return {
+    ...nodeSettings,
+    schemaRegistry: nodeSettings.schemaRegistry && { ...nodeSettings.schemaRegistry, isOptional: isRegistryOptional },
+    clusterId,
+    notes: [...notes, ...zooKeeperNotes(given, environment), ...nodeSettings.notes],
+  };
+}
+
+/** Without ZooKeeper, brokers that share only its address know nothing of each other. */
+function zooKeeperNotes(given: Properties, environment: Readonly<Record<string, string | undefined>>): string[] {
+  if (!given.has(ZOOKEEPER)) return [];
+  const variable = ['KAFKA_CFG_ZOOKEEPER_CONNECT', 'KAFKA_ZOOKEEPER_CONNECT'].find((name) => environment[name]);
+  const note = `${variable ?? ZOOKEEPER} is not needed: as in Apache Kafka since 4.0, there is no ZooKeeper`;
+  if (given.has('controller.quorum.voters')) return [note];
+  const voters = variable?.replace('ZOOKEEPER_CONNECT', 'CONTROLLER_QUORUM_VOTERS') ?? 'controller.quorum.voters';
+  return [
+    `${note}. This broker is a cluster of its own. To make several brokers one cluster, give each the same ` +
+      `${voters}, with their ids, their hosts and an unused port: 1@kafka1:9190,2@kafka2:9190`,
+  ];
+}
+
+/** Merges the configs from files, environment variables and flags. Throws UnusableConfigError for an unreadable file. */
+export function gatherConfigs(
+  options: StartOptions,
+  environment: Readonly<Record<string, string | undefined>>,
+  defaults: Properties = new Map(),
+): { readonly given: Map<string, string>; readonly clusterId: string | undefined; readonly notes: readonly string[] } {
+  const { properties: path, config: flags = new Map(), secrets } = options;
+  const file = path === undefined ? { properties: new Map(), notes: [] } : readConfigFile(path, '--properties');
+  const variables = readEnvironment(environment);
+  const ofOttla = mergeProperties(
+    metricsEnvironment(environment),
+    registryEnvironment(environment),
+    imitationEnvironment(environment),
+    ottlaEnvironment([REMOTE_STORAGE], environment),
+  );
+  const ofSecrets = secrets === undefined ? [] : [readConfigFile(secrets, '--secrets').properties];
+  const merged = mergeProperties(defaults, file.properties, variables.properties, ofOttla, ...ofSecrets, flags);
+  const given = withCurrentNames(merged);
+  setChoices(given, options);
+  return { given, clusterId: variables.clusterId, notes: [...file.notes, ...variables.notes] };
+}
+
+/** Sets the configs that both a flag and an option of the test kit stand for. */
+export function setChoices(
+  given: Map<string, string>,
+  {
+    as,
+    strict,
+    remoteStorage,
+  }: { as?: string | undefined; strict?: boolean | undefined; remoteStorage?: string | undefined },
+): void {
+  if (as !== undefined) given.set(imitationConfigs.release, as);
+  if (remoteStorage !== undefined) given.set(REMOTE_STORAGE, remoteStorage);
+  if (strict === true) given.set(imitationConfigs.strict, 'true');
+}
+
+/** By default, metrics are available only on this machine; with `--metrics-port`, on the addresses of the broker. */
+export function metricsListener(given: Properties, { host = '', metricsPort, metrics }: StartOptions): string {
+  const configured = given.get(metricsConfigs.listener);
+  if (metricsPort !== undefined)
+    return withPort(configured || `${host.includes(':') ? `[${host}]` : host}:0`, metricsPort);
+  return metrics ? (configured ?? `localhost:${DEFAULT_METRICS_PORT}`) : '';
+}
+
+/** Returns whether the default applies, because no config or flag sets or disables the listener. */
+export function chooseRegistryListener(
+  given: Map<string, string>,
+  { schemaRegistryPort, schemaRegistry }: StartOptions,
+): boolean {
+  const { listener } = registryConfigs;
+  if (schemaRegistryPort !== undefined) given.set(listener, withPort(given.get(listener), schemaRegistryPort));
+  else if (!schemaRegistry) given.set(listener, '');
+  else if (!given.has(listener)) {
+    given.set(listener, `localhost:${DEFAULT_REGISTRY_PORT}`);
+    return true;
+  }
+  return false;
+}
+
+/** `--host` and `--port` change the first client listener only. */
+function chooseListeners(given: Map<string, string>, { host, port, config }: StartOptions): void {
+  const advertised = given.get('advertised.listeners');
+  const before = given.get('listeners') ?? listenersForAdvertised(advertised ?? '') ?? `PLAINTEXT://:${DEFAULT_PORT}`;
+  const controllers = given.get('controller.listener.names') ?? 'CONTROLLER';
+  const moved = moveListener({ listeners: before, controllers, advertised }, { host, port });
+  given.set('listeners', moved.listeners);
+  // advertised.listeners in --config takes precedence.
+  if (moved.advertised !== undefined && config?.has('advertised.listeners') !== true)
+    given.set('advertised.listeners', moved.advertised);
+}
+
+/** Flags have no order of precedence, so two flags for the same setting are refused. Throws UnusableConfigError. */
+export function refuseContradictions(options: StartOptions): void {
+  const { host, port, dataDir, memory, metricsPort, metrics, schemaRegistryPort, schemaRegistry, config } = options;
+  const twice = (flag: string, name: string, what: string): ConfigProblem[] =>
+    config?.has(name) === true
+      ? [{ name, message: `${flag} and --config ${name} both set ${what}: use only one of them` }]
+      : [];
+  const folder = dataDir !== undefined ? '--data-dir' : memory === true ? '--memory' : undefined;
+  const problems = [
+    ...(port === undefined ? [] : twice('--port', 'listeners', 'the listener address')),
+    ...(host === undefined ? [] : twice('--host', 'listeners', 'the listener address')),
+    ...(metricsPort === undefined ? [] : twice('--metrics-port', metricsConfigs.listener, 'the address for metrics')),
+    ...(metrics ? [] : twice('--no-metrics', metricsConfigs.listener, 'whether metrics are available')),
+    ...(metrics || metricsPort === undefined ? [] : contradiction('--no-metrics', '--metrics-port')),
+    ...(schemaRegistryPort === undefined
+      ? []
+      : twice('--schema-registry-port', registryConfigs.listener, 'the address for the schema registry')),
+    ...(schemaRegistry
+      ? []
+      : twice('--no-schema-registry', registryConfigs.listener, 'whether the schema registry is available')),
+    ...(schemaRegistry || schemaRegistryPort === undefined
+      ? []
+      : contradiction('--no-schema-registry', '--schema-registry-port')),
+    ...(options.remoteStorage === undefined ? [] : twice('--remote-storage', REMOTE_STORAGE, 'the remote storage')),
+    ...(options.remoteStorage?.trim() === ''
+      ? [{ name: REMOTE_STORAGE, message: '--remote-storage is empty: give it s3://bucket/prefix or a folder' }]
+      : []),
+    ...(folder === undefined ? [] : ['log.dirs', 'log.dir'].flatMap((name) => twice(folder, name, 'the data folder'))),
+  ];
+  if (problems.length > 0) throw new UnusableConfigError(problems);
+}
+
+const contradiction = (flag: string, other: string): ConfigProblem[] => [
+  { name: flag, message: `${flag} and ${other} contradict each other: use only one of them` },
+];
+
+const FOLDERS: readonly string[] = CONFIGS_OF_ONE_NODE.folders;
+
+export function readConfigFile(
+  path: string,
+  flag: string,
+): { readonly properties: Properties; readonly notes: readonly string[] } {
+  const file = readPropertiesFile(readBytes(path, flag));
+  if (file === undefined) {
+    const message = `${flag} ${path} is not a text file: save it as UTF-8`;
+    throw new UnusableConfigError([{ name: flag, message }]);
+  }
+  const properties = new Map(file.properties);
+  const notes = file.ambiguous.map(({ number, name, latin1 }) => {
+    const isFromKafka = FOLDERS.includes(name) && isOnDisk(latin1) && !isOnDisk(properties.get(name) ?? '');
+    if (isFromKafka) properties.set(name, latin1);
+    const read = isFromKafka ? 'as Latin-1, since that folder exists' : 'as UTF-8, but Apache Kafka reads Latin-1';
+    return `${path}, line ${number}: ${name} has letters outside ASCII; they are read ${read}. Write them as \\uXXXX (é is \\u00e9) to be clear`;
+  });
+  return { properties, notes };
+}
+
+/** Whether one of these comma-separated directories exists. */
+function isOnDisk(folders: string): boolean {
+  try {
+    return folders.split(',').some((folder) => diskFileSystem.info(folder.trim()) !== undefined);
+  } catch (error) {
+    // An inaccessible directory is reported later, with the reason.
+    if (!(error instanceof FileError)) throw error;
+    return false;
+  }
+}
+
+function readBytes(path: string, flag: string): Buffer {
+  try {
+    return diskFileSystem.readFile(path);
+  } catch (error) {
+    if (!(error instanceof FileError)) throw error;
+    const message = `${flag} ${path} cannot be read: ${adviceOn(error) ?? error.code}`;
+    throw new UnusableConfigError([{ name: flag, message }]);
+  }
+}

@@ -1,0 +1,47 @@
+/** What differs for nodes that a test controls: `startBroker`, `startCluster` and `--control`. */
+import { clusterProperties, mergeProperties, testProperties, type Properties } from '../../config/index.ts';
+import { principalText, THIS_BROKER } from '../../metadata/index.ts';
+import { readImitation } from '../../server/index.ts';
+import type { ClusterFolders } from './folders.ts';
+import { clusterNodes, type PlannedNodes } from './plan.ts';
+
+/** The controller opens no port: only the network of the test kit knows this address. */
+export const TEST_CONTROLLER = { name: 'CONTROLLER', host: 'controller.invalid', port: 9093 } as const;
+
+/** Short delays, because tests wait until the cluster has reacted. */
+const SHORT_DELAYS: Properties = new Map([
+  ['broker.heartbeat.interval.ms', '250'],
+  ['broker.session.timeout.ms', '1500'],
+  ['replica.fetch.backoff.ms', '20'],
+  ['replica.fetch.wait.max.ms', '100'],
+]);
+
+/** Enough to make every broker of a small cluster a coordinator. */
+const FEW_PARTITIONS: Properties = new Map([
+  ['offsets.topic.num.partitions', '5'],
+  ['transaction.state.log.num.partitions', '5'],
+]);
+
+const PROTOCOLS = 'listener.security.protocol.map';
+const DEFAULT_PROTOCOLS = 'PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL';
+
+/** The defaults of a single node. */
+export const testDefaults = ({ strict }: { readonly strict?: boolean | undefined }): Properties =>
+  strict === true ? new Map() : testProperties;
+
+/** Like `clusterNodes`. Each broker has a schema registry, to which the address for clients leads. */
+export function testClusterNodes(given: Properties, folders: ClusterFolders): PlannedNodes {
+  const partitions = readImitation(given).settings.isStrict ? new Map() : FEW_PARTITIONS;
+  const common = mergeProperties(clusterProperties(folders.brokers.length), SHORT_DELAYS, partitions, given);
+  const protocols = (common.get(PROTOCOLS) ?? DEFAULT_PROTOCOLS).split(',');
+  const ofClients = protocols.filter((entry) => !entry.trim().startsWith(`${TEST_CONTROLLER.name}:`));
+  common.set(PROTOCOLS, [...ofClients, `${TEST_CONTROLLER.name}:PLAINTEXT`].join());
+  // Brokers forward the requests of the test's helpers with this principal. That of a client always has the type User.
+  const superUsers = [common.get('super.users') ?? [], principalText(THIS_BROKER)].flat().join(';');
+  const nodes = clusterNodes(common, folders, TEST_CONTROLLER, new Map([['super.users', superUsers]]));
+  const brokers = nodes.brokers.map(({ schemaRegistry, ...settings }) => ({
+    ...settings,
+    schemaRegistry: schemaRegistry && { ...schemaRegistry, host: '127.0.0.1', port: 0, isOnlyWriter: true },
+  }));
+  return { ...nodes, brokers };
+}

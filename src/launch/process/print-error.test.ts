@@ -1,0 +1,14 @@
+import { expect, test } from '@jest/globals';
+import { FileError } from '../../base/index.ts';
+import { adviceOn } from './print-error.ts';
+
+test.each<[string, Error]>([
+  ['the file system', new FileError('EACCES', 'open', 'data')],
+  ['another bundle', Object.assign(new Error('open data: EACCES'), { name: 'FileError', code: 'EACCES' })],
+  [
+    'the file system, as the cause of another error',
+    new Error('no data', { cause: new FileError('EACCES', 'open', 'data') }),
+  ],
+])('there is advice on an error of %s', (_what, error) => {
+  expect(adviceOn(error)).toMatch(/^permission denied; grant/);
+});

@@ -1,0 +1,55 @@
+import type { FileError } from '../../base/index.ts';
+
+/** Advice for errors of the file system, by Node's error code. */
+const ADVICE: Readonly<Record<string, string>> = {
+  EACCES: 'permission denied; grant this user access, or choose another path',
+  EPERM: 'permission denied; grant this user access, or choose another path',
+  EROFS: 'the file system is read-only; choose another path',
+  EEXIST: 'a file with this name exists; choose a directory',
+  ENOTDIR: 'a part of the path is a file; choose a directory',
+  EISDIR: 'the path is a directory; choose a file',
+  ENOENT: 'the file or directory does not exist; check the path',
+  ENOSPC: 'the disk is full; free some space, or choose another path',
+  EDQUOT: 'the quota of the disk is used up; free some space, or choose another path',
+  EMFILE: 'too many files are open; raise the limit (ulimit -n)',
+  ENFILE: 'this machine has too many files open; close some programs',
+  EIO: 'the disk failed; check the system log',
+  ENAMETOOLONG: 'the path is too long; choose another path',
+};
+
+/** Checked by name, because the test broker is a separate bundle with its own copy of the class. */
+const isFileError = (error: unknown): error is FileError => error instanceof Error && error.name === 'FileError';
+
+/** Returns advice for a file system error; undefined if the error message is sufficient. */
+export function adviceOn(error: unknown): string | undefined {
+  if (isFileError(error)) return ADVICE[error.code];
+  return error instanceof Error ? adviceOn(error.cause) : undefined;
+}
+
+/** Prints an error with advice to stderr. */
+export function printError(error: Error, before = ''): void {
+  const advice = adviceOn(error);
+  const lines = `${before}${error.message}${advice === undefined ? '' : `: ${advice}`}`.split('\n');
+  process.stderr.write(lines.map((line) => `ottla: ${line}\n`).join(''));
+}
+
+/** Exit codes that scripts can rely on. */
+const EXIT = { failed: 1, misused: 2 } as const;
+
+export function exitWith(error: Error): never {
+  printError(error);
+  process.exit(error.name === 'UnusableConfigError' ? EXIT.misused : EXIT.failed);
+}
+
+/** Checked by name, because the test broker is a separate bundle with its own copies of the classes. */
+const USER_ERRORS: ReadonlySet<string> = new Set([
+  'UnusableConfigError',
+  'LogDirectoryError',
+  'MetadataLogError',
+  'ListenError',
+  'ClusterStartError',
+  'FileError',
+  'ContentsError',
+]);
+
+export const isUserError = (error: unknown): error is Error => error instanceof Error && USER_ERRORS.has(error.name);

@@ -1,0 +1,115 @@
+import { constants } from 'node:os';
+import { SpareFiles, systemClock, type Logger } from '../../base/index.ts';
+import type { Broker } from '../../broker/index.ts';
+import { printError } from './print-error.ts';
+import { isUnderNohup, onPackageManagerEnded } from './launcher.ts';
+
+const EXIT_FAILED = 1;
+
+/**
+ * A second Ctrl-C counts only after this time, because npm forwards a SIGINT that the terminal has already sent to all
+ * its processes, and because users press Ctrl-C twice.
+ */
+const REPEAT_MS = 1_000;
+
+/** A broker, or a cluster of them. */
+export type Stoppable = Pick<Broker, 'close'> & Partial<Pick<Broker, 'failed'>>;
+
+/** Stops the process on a signal, or when the broker fails. */
+export class Stopping {
+  readonly #logger: Logger;
+  readonly #spareFiles = new SpareFiles();
+  readonly #ignorePackageManager: () => void;
+  #broker: Stoppable | undefined;
+  #requestedAtMs: number | undefined;
+  #unfinished: Promise<void> | undefined;
+  #hasFailed = false;
+  #hasController = true;
+
+  /** Installs the signal handlers. */
+  constructor(logger: Logger) {
+    this.#logger = logger;
+    process.on('SIGINT', () => {
+      // Overwrite the `^C` that the terminal prints.
+      if (process.stderr.isTTY) process.stderr.write('\r');
+      this.#stop('SIGINT', 'Stopping… Press Ctrl-C again to stop at once; the next start then takes longer');
+    });
+    process.on('SIGTERM', () => this.#stop('SIGTERM', 'Stopping: received SIGTERM'));
+    process.on('SIGHUP', () => {
+      if (isUnderNohup()) this.#ignorePackageManager();
+      else this.#stop('SIGHUP', 'Stopping: the terminal was closed (SIGHUP)');
+    });
+    this.#ignorePackageManager = onPackageManagerEnded(() =>
+      this.#stop('SIGTERM', 'Stopping: the package manager that started this broker has ended'),
+    );
+  }
+
+  /** Stops the broker when the process that started it has ended. That process also contained the controller. */
+  supervisorEnded(): void {
+    this.#hasController = false;
+    this.#stop('SIGTERM', 'Stopping: the process that started this cluster has ended');
+  }
+
+  /** Stops the broker when standard input ends, which also happens when the process at the other end is killed. */
+  followInput(input: NodeJS.ReadStream): void {
+    input.on('close', () => this.#stop('SIGTERM', 'Stopping: standard input has ended')).resume();
+  }
+
+  /** From now on, signals stop the broker cleanly. */
+  started(broker: Stoppable): void {
+    this.#broker = broker;
+    this.#spareFiles.hold();
+    void broker.failed?.then((error) => this.#fail(broker, error));
+  }
+
+  /** Lets this work end before the broker is closed. */
+  waitFor(work: Promise<void>): void {
+    this.#unfinished = work.catch(() => {});
+  }
+
+  get isRequested(): boolean {
+    return this.#requestedAtMs !== undefined;
+  }
+
+  #stop(signal: 'SIGINT' | 'SIGTERM' | 'SIGHUP', message: string): void {
+    const now = systemClock.elapsed();
+    if (this.#requestedAtMs !== undefined) {
+      if (now - this.#requestedAtMs >= REPEAT_MS) process.exit(EXIT_FAILED);
+      return;
+    }
+    this.#requestedAtMs = now;
+    // The broker has not started yet, so no data was acknowledged.
+    if (this.#broker === undefined) process.exit(128 + constants.signals[signal]);
+    this.#logger.info(message);
+    this.#close(this.#broker).then(
+      () => this.#exit(signal),
+      (error: Error) => {
+        printError(error, 'the broker did not stop cleanly: ');
+        process.exit(EXIT_FAILED);
+      },
+    );
+  }
+
+  async #close(broker: Stoppable): Promise<void> {
+    this.#spareFiles.release();
+    if (this.#unfinished !== undefined) await this.#unfinished;
+    return broker.close({ handsOver: this.#hasController });
+  }
+
+  #exit(signal: NodeJS.Signals): void {
+    if (this.#hasFailed) process.exit(EXIT_FAILED);
+    if (signal !== 'SIGHUP') process.exit(0);
+    // At a normal exit, Node aborts if its terminal is closed.
+    process.removeAllListeners(signal);
+    process.kill(process.pid, signal);
+  }
+
+  /** Stops the process, as Apache Kafka does when the last log directory or the metadata log fails. */
+  async #fail(broker: Stoppable, error: Error): Promise<void> {
+    this.#hasFailed = true;
+    // Printed first, because other brokers may need minutes to take over.
+    printError(error, this.isRequested ? 'the broker did not stop cleanly: ' : 'the broker cannot go on: ');
+    await this.#close(broker).catch(() => {});
+    process.exit(EXIT_FAILED);
+  }
+}

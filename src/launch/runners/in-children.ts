@@ -1,0 +1,95 @@
+import { assert, systemClock } from '../../base/index.ts';
+import {
+  clusterTransport,
+  openSecurity,
+  startClusterRegistry,
+  startController,
+  type ClusterRegistry,
+} from '../../broker/index.ts';
+import { ownTarget } from '../../console/index.ts';
+import type { ClusterConfigs } from '../plan/cluster-configs.ts';
+import { voterAt, withPortsOf } from '../plan/plan.ts';
+import type { Host, RunningBrokers } from '../running.ts';
+import type { StartPlan } from '../start-plan.ts';
+import { brokerArguments } from './broker-arguments.ts';
+import { BrokerProcess } from './broker-process.ts';
+import { fenceEarlierBrokers, updateMinIsr } from './cluster-controller.ts';
+import { writeSecretsFile } from './secrets-file.ts';
+
+/** A broker of a new cluster ended before clients could connect. The broker itself prints the reason. */
+class ClusterStartError extends Error {
+  override name = 'ClusterStartError';
+
+  constructor(nodeIds: readonly number[]) {
+    super(
+      `broker${nodeIds.length > 1 ? 's' : ''} ${nodeIds.join(', ')} did not start, so the cluster was stopped; the reason is above`,
+    );
+  }
+}
+
+/** Runs the controller and the schema registry of a cluster in this process, and each broker in a child process. */
+export async function runInChildren(
+  plan: StartPlan,
+  cluster: ClusterConfigs,
+  { environment, logger, stopping }: Host,
+): Promise<RunningBrokers> {
+  const { options, settings, newClusterId } = plan;
+  assert(plan.controller !== undefined, 'a cluster has a controller');
+  const { config, controllerListeners } = plan.controller;
+  const controller = await startController(config, controllerListeners, environment, { newClusterId });
+  const previousSize = await fenceEarlierBrokers(controller);
+  const voter = voterAt({ ...cluster.layout.controller, port: controller.port });
+  const secrets = writeSecretsFile(cluster.forChildren);
+  const children = plan.brokers.map((own) => {
+    const nodeId = own.config.get('node.id');
+    return new BrokerProcess({
+      nodeId,
+      clusterId: controller.clusterId,
+      program: process.argv[1] ?? '',
+      clock: systemClock,
+      logger,
+      onDied: () => controller.brokerEnded(nodeId),
+      args: (ready) => brokerArguments(ready ? withPortsOf(ready, own) : own, { options, cluster, voter, secrets }),
+    });
+  });
+  process.once('exit', () => children.forEach((child) => child.kill()));
+  let registry: ClusterRegistry | undefined;
+  const close = async (): Promise<void> => {
+    await registry?.close();
+    // The brokers stop first, because a controlled shutdown needs the controller.
+    await Promise.all(children.map((child) => child.stop()));
+    await controller.close();
+  };
+  stopping.started({ failed: controller.failed, close });
+  const ready = await Promise.all(children.map((child) => child.start()));
+  try {
+    const failed = children.filter((_, index) => ready[index] === undefined);
+    if (failed.length > 0) throw new ClusterStartError(failed.map(({ nodeId }) => nodeId));
+    await updateMinIsr(controller, previousSize, plan, logger);
+    registry = await startClusterRegistry(controller, settings, environment);
+  } catch (error) {
+    await close();
+    throw error;
+  }
+  const image = () => controller.image();
+  const served = { brokers: ready.filter((each) => each !== undefined), registryPort: registry?.port };
+  return {
+    ...served,
+    consoleTarget: () =>
+      ownTarget({
+        ...served,
+        settings,
+        activity: async () =>
+          (await Promise.all(children.map((each) => each.activity()))).flatMap((each) => each ?? []),
+        children: () => children.flatMap(({ forConsole }) => forConsole ?? []),
+      }),
+    security: async (endpoint) =>
+      (await openSecurity(settings.config, settings.listeners, { ...environment, image })).http(endpoint),
+    contentsTarget: async () => ({
+      access: await clusterTransport(controller, settings, environment),
+      image,
+      schemaRegistry: registry?.answer,
+    }),
+    close,
+  };
+}

@@ -1,0 +1,43 @@
+import { joinVoters, startBroker, startController, type Broker, type NodeSettings } from '../../broker/index.ts';
+import { networkTransport } from '../../client/index.ts';
+import { readListeners } from '../../config/index.ts';
+import { ownTarget } from '../../console/index.ts';
+import { exitWith } from '../process/print-error.ts';
+import type { ContentsTarget, Host, Running } from '../running.ts';
+import type { StartPlan } from '../start-plan.ts';
+
+/** Runs one node in this process. */
+export async function runInProcess(plan: StartPlan, { environment, logger, stopping }: Host): Promise<Running> {
+  const { settings, newClusterId } = plan;
+  const { config, listeners, controllerListeners, metrics, schemaRegistry, remoteStorage, voter } = settings;
+  if (voter !== undefined) void (await joinVoters(voter, { ...environment, logger })).failed.then(exitWith);
+  if (voter?.isIdle === true) {
+    stopping.started({ close: () => Promise.resolve() });
+    return { controllerPort: undefined };
+  }
+  if (plan.brokers.length === 0) {
+    const controller = await startController(config, controllerListeners, environment, { newClusterId });
+    stopping.started(controller);
+    return { controllerPort: controller.port };
+  }
+  const extras = { newClusterId, schemaRegistry, controllerListeners, remoteStorage };
+  const broker = await startBroker(config, listeners, environment, metrics, extras);
+  stopping.started(broker);
+  const served = { brokers: [broker], registryPort: broker.schemaRegistryPort };
+  return {
+    ...served,
+    single: broker,
+    consoleTarget: () => ownTarget({ ...served, settings, local: () => [broker] }),
+    security: broker.forConsole.security,
+    contentsTarget: () => contentsTargetOf(broker, settings),
+    close: () => broker.close(),
+  };
+}
+
+/** The authorizer of a controller on another node does not know this process, only the user as which brokers sign in. */
+function contentsTargetOf(broker: Broker, { config }: NodeSettings): ContentsTarget {
+  if (config.get('process.roles').includes('controller') || !config.get('authorizer.class.name')) return broker;
+  const { interBrokerName } = readListeners(config).listeners;
+  const addresses = broker.addresses.filter(({ listener }) => listener === interBrokerName);
+  return { ...broker, access: networkTransport(addresses, broker.access.connect) };
+}

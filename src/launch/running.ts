@@ -1,0 +1,72 @@
+/** What a runner gets and returns. */
+import type { Logger, LoggerLevel } from '../base/index.ts';
+import type { Broker, Controller, Environment } from '../broker/index.ts';
+import type { BrokerAccess, NewTopic, Transport } from '../client/index.ts';
+import type { ConsoleTarget } from '../console/index.ts';
+import type { HttpEndpoint, HttpSecurity } from '../http/index.ts';
+import type { Plan } from './plan/plan.ts';
+import type { ControlEndpoint } from './plan/start-options.ts';
+import type { Stoppable, Stopping } from './process/stopping.ts';
+
+/** The process of the command. A runner calls `stopping.started` as soon as a signal must stop its nodes cleanly. */
+export interface Host {
+  readonly environment: Environment;
+  /** For the messages of the command itself. */
+  readonly logger: Logger;
+  readonly stopping: Stopping;
+  readonly testKit: TestKit;
+}
+
+/** Without brokers, only the port of the controller; a voter without work has none. */
+export type Running = RunningBrokers | { readonly controllerPort: number | undefined };
+
+/** Brokers to which clients can connect. */
+export interface RunningBrokers extends Pick<Stoppable, 'close'> {
+  readonly brokers: readonly Pick<Broker, 'addresses' | 'metricsPort'>[];
+  /** Undefined for a cluster. */
+  readonly single?: Broker | undefined;
+  readonly registryPort: number | undefined;
+  readonly controlPort?: number;
+  readonly consoleTarget: () => ConsoleTarget;
+  readonly security: (endpoint: HttpEndpoint) => HttpSecurity | undefined | Promise<HttpSecurity | undefined>;
+  readonly contentsTarget: () => ContentsTarget | Promise<ContentsTarget>;
+}
+
+/** The module `testing`, which is in a higher layer. Each function loads its code on the first call. */
+export interface TestKit {
+  /** Runs all nodes in this process, with the contents of the files, to which a reset returns. */
+  startControlled(plan: ControlledPlan, control: ControlEndpoint, files: readonly string[]): Promise<RunningBrokers>;
+  /** Rejects with ContentsError. */
+  loadContents(target: ContentsTarget, contents: InitialContents, logger: Logger): Promise<void>;
+}
+
+export interface ControlledPlan extends Plan {
+  readonly logger: Logger;
+  readonly logLevel?: LoggerLevel | undefined;
+  /**
+   * Changes a cluster at its first start, before it gets its contents.
+   * @param previousSize the number of its brokers before this start
+   */
+  readonly prepare?: (controller: Controller, previousSize: number) => Promise<void>;
+}
+
+/** A broker or cluster, with all rights. */
+export interface ContentsTarget extends Pick<Broker, 'image' | 'schemaRegistry'> {
+  readonly access: BrokerAccess | Transport;
+}
+
+export interface InitialContents {
+  /** Those of `--contents`. */
+  readonly files: readonly string[];
+  /** Those of a container's variables. */
+  readonly topics: readonly NewTopic[];
+  readonly users: readonly ScramUser[];
+  /** Whether other brokers may still join, which the topics then wait for. */
+  readonly isOfCluster: boolean;
+}
+
+export interface ScramUser {
+  readonly user: string;
+  readonly password: string;
+  readonly mechanism: 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
+}

@@ -1,0 +1,109 @@
+/** Turns flags, files and variables into the plan of `ottla start`. */
+import { resolve } from 'node:path';
+import { diskFileSystem, MemoryFileSystem, type FileSystem, type Logger } from '../base/index.ts';
+import { UnusableConfigError, type NodeSettings } from '../broker/index.ts';
+import { mergeProperties, type Properties } from '../config/index.ts';
+import type { ImageStart } from './container/image-start.ts';
+import { readClusterConfigs, type ClusterConfigs } from './plan/cluster-configs.ts';
+import { refuseDynamicQuorum } from './plan/dynamic-quorum.ts';
+import { newClusterFolders, refuseUnusableFolders } from './plan/folders.ts';
+import { openClusterFolder } from './plan/open-cluster-folder.ts';
+import { clusterNodes, singleNode, type Plan } from './plan/plan.ts';
+import { refuseBusyPorts } from './plan/refusals.ts';
+import { refusePlainListeners, secureFolder, type SecureFolder } from './plan/secure-folder.ts';
+import { DEFAULT_DATA_DIR, type LaunchOptions } from './plan/start-options.ts';
+import { readStartSettings, type StartSettings } from './plan/start-settings.ts';
+import { testClusterNodes, testDefaults } from './plan/test-nodes.ts';
+
+export interface StartPlan extends Plan {
+  /** The console, the control API and the contents are as the flags say. */
+  readonly options: LaunchOptions;
+  /** Those of the only node, or of a cluster's first broker. */
+  readonly settings: StartSettings;
+  /** Undefined without `--brokers`. */
+  readonly cluster?: ClusterConfigs;
+  /** Undefined unless this node is the program of a container. */
+  readonly container?: ImageStart | undefined;
+  readonly secure: SecureFolder | undefined;
+  readonly fs: FileSystem;
+  /** The absolute paths of the data. */
+  readonly folders: readonly string[];
+}
+
+type Planned = Omit<StartPlan, 'options' | 'fs' | 'isInMemory'>;
+
+/** Logs the warnings, and prepares the folders. Rejects with an error whose message is meant for the user. */
+export async function readStartPlan(
+  options: LaunchOptions,
+  container: ImageStart | undefined,
+  logger: Logger,
+): Promise<StartPlan> {
+  const { brokers, memory: isInMemory = false } = options;
+  const fs = isInMemory ? new MemoryFileSystem() : diskFileSystem;
+  const planned = await (brokers === undefined
+    ? planNode(options, container, fs, logger)
+    : planCluster({ ...options, brokers }, fs, logger));
+  return { ...planned, options, fs, isInMemory };
+}
+
+async function planNode(
+  options: LaunchOptions,
+  container: ImageStart | undefined,
+  fs: FileSystem,
+  logger: Logger,
+): Promise<Planned> {
+  const secure = await secureFolder(options);
+  const ofTest = options.control === undefined ? new Map() : testDefaults(options);
+  const defaults = mergeProperties(ofTest, secure?.properties ?? new Map());
+  const settings = container?.readSettings(defaults) ?? readStartSettings(options, process.env, defaults);
+  const { config } = settings;
+  if (secure !== undefined) refusePlainListeners(settings);
+  for (const note of settings.notes) logger.warn(note);
+  refuseUnusableFolders(fs, config);
+  refuseDynamicQuorum(fs, config, logger);
+  await container?.check(fs, settings);
+  const nodes = isBroker(settings)
+    ? singleNode(settings)
+    : { brokers: [], controller: settings, schemaRegistry: undefined };
+  const paths = isBroker(settings) ? config.get('log.dirs') : [config.get('metadata.log.dir')];
+  const folders = paths.map((path) => resolve(path));
+  return { ...nodes, newClusterId: settings.clusterId, settings, container, secure, folders };
+}
+
+const isBroker = ({ config }: NodeSettings): boolean => config.get('process.roles').includes('broker');
+
+async function planCluster(
+  options: LaunchOptions & { readonly brokers: number },
+  fs: FileSystem,
+  logger: Logger,
+): Promise<Planned> {
+  const cluster = await readClusterConfigs(options);
+  const { given, common, layout, secure, firstBroker: settings } = cluster;
+  await refuseBusyPorts(layout.listeners, options.brokers);
+  for (const note of settings.notes) logger.warn(note);
+  const path = options.memory === true ? undefined : (options.dataDir ?? configuredFolder(given));
+  const folders =
+    path === undefined
+      ? newClusterFolders(undefined, options.brokers)
+      : openClusterFolder(fs, path, { count: options.brokers, metadataFolder: given.get('metadata.log.dir'), logger });
+  return {
+    ...(options.control === undefined
+      ? clusterNodes(common, folders, layout.controller)
+      : testClusterNodes(common, folders)),
+    schemaRegistry: settings.schemaRegistry,
+    newClusterId: folders.clusterId ?? settings.clusterId,
+    settings,
+    cluster,
+    secure,
+    folders: path === undefined ? [] : [resolve(path)],
+  };
+}
+
+/** If a properties file names the folder of a single node, it becomes the folder of the cluster. */
+function configuredFolder(given: Properties): string {
+  const configured = given.get('log.dirs') ?? given.get('log.dir') ?? DEFAULT_DATA_DIR;
+  const [folder = '', ...others] = configured.split(',').map((each) => each.trim());
+  if (others.length === 0) return folder;
+  const message = `log.dirs names ${others.length + 1} folders, but a cluster on this machine uses only one: choose it with --data-dir`;
+  throw new UnusableConfigError([{ name: 'log.dirs', message }]);
+}
