@@ -5,8 +5,9 @@ import { clusterProperties, REMOTE_STORAGE } from '../../src/config/index.ts';
 import { ConfigResourceType, type MetadataImage } from '../../src/metadata/index.ts';
 import { FindCoordinator } from '../../src/wire/messages/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
-import { controller, member, until } from '../kit/quorum.ts';
+import { controller, member } from '../kit/quorum.ts';
 import { createTopic } from '../kit/requests.ts';
+import { until } from '../kit/until.ts';
 import { WireClient } from '../kit/wire-client.ts';
 
 const COORDINATORS = ['__consumer_offsets', '__transaction_state', '__share_group_state'];
