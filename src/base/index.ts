@@ -4,6 +4,7 @@ export { Backoff } from './backoff.ts';
 export { systemClock, type Clock, type Timer } from './clock.ts';
 export { counted } from './counted.ts';
 export { withinCpuTime } from './cpu-time.ts';
+export { makeDurableDirectory } from './durable-directory.ts';
 export { milliseconds } from './duration.ts';
 export { asError, isError, messageOf } from './errors.ts';
 export { EventLoopDelay } from './event-loop-delay.ts';

@@ -1,4 +1,4 @@
-import type { FileSystem } from '../base/index.ts';
+import { makeDurableDirectory, type FileSystem } from '../base/index.ts';
 import { ConfigResourceType } from './configs.ts';
 import { ELIGIBLE_LEADER_REPLICAS_VERSION, featuresIn, SERVED_FEATURES, type Features } from './features.ts';
 import type { QuorumVoters } from './quorum-voters.ts';
@@ -36,12 +36,12 @@ interface Bootstrap extends Pick<QuorumVoters, 'voters'> {
 
 /** Writes `bootstrap.checkpoint` into a new log directory, and with voters the first snapshot of a dynamic quorum (KIP-853). */
 export function writeBootstrapFiles(fs: FileSystem, directory: string, { records, voters, now }: Bootstrap): void {
-  fs.makeDirectory(directory);
+  makeDurableDirectory(fs, directory);
   fs.replaceFile(`${directory}/bootstrap.checkpoint`, encodeSnapshot(records, { epoch: 0, lastTimestampMs: 0, now }));
   if (voters.length === 0) return;
   const log = `${directory}/${METADATA_TOPIC}-0`;
   const snapshot = encodeSnapshot([], { epoch: 0, lastTimestampMs: now, now, voters: { kraftVersion: 1, voters } });
-  fs.makeDirectory(log);
+  makeDurableDirectory(fs, log);
   fs.replaceFile(`${log}/${snapshotFileName({ endOffset: 0, epoch: 0 })}`, snapshot);
 }
 

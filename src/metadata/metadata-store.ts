@@ -1,4 +1,4 @@
-import type { Clock, FileSystem, Logger, Random } from '../base/index.ts';
+import { makeDurableDirectory, type Clock, type FileSystem, type Logger, type Random } from '../base/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
 import { MetadataDelta } from './delta.ts';
 import { METADATA_VERSION, SERVED_FEATURES, servedFeature, type Features } from './features.ts';
@@ -48,7 +48,7 @@ export class MetadataStore {
   constructor(options: MetadataStoreOptions) {
     this.#options = options;
     const { fs, directory, clusterId, config, committedBy, logger } = options;
-    fs.makeDirectory(directory);
+    makeDurableDirectory(fs, directory);
     const { id: snapshot, image, voters } = readLatestSnapshot(fs, directory, clusterId);
     this.#latestSnapshot = snapshot;
     const from = snapshot?.endOffset ?? 0;

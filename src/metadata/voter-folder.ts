@@ -1,6 +1,6 @@
 /** What a data folder says about the controller of its cluster. These checks keep a folder from making a second controller. */
 import { join } from 'node:path';
-import type { FileSystem } from '../base/index.ts';
+import { makeDurableDirectory, type FileSystem } from '../base/index.ts';
 import { withoutChecksum } from '../storage/index.ts';
 import { METADATA_FOLDER, metadataEndOffset } from './log-files.ts';
 import { MetadataLogError } from './metadata-log-error.ts';
@@ -20,7 +20,7 @@ export function agreedVoters(fs: FileSystem, folder: string): readonly number[] 
 
 export function storeAgreedVoters(fs: FileSystem, folder: string, ids: readonly number[]): void {
   if (agreedVoters(fs, folder).join() === ids.join()) return;
-  fs.makeDirectory(folder);
+  makeDurableDirectory(fs, folder);
   fs.replaceFile(join(folder, FILE), `${ids.join()}\n`);
 }
 

@@ -134,6 +134,18 @@ describe('a rebuild', () => {
     }
   });
 
+  test('into a new folder survives a power loss', async () => {
+    const { active, brokerFs } = await cluster();
+    await active.close();
+    const target = new MemoryFileSystem({ simulateCrashes: true });
+    const rebuild = plan(target, [brokerFs]);
+    executeRebuild(rebuild, environment);
+    for (let seed = 1; seed <= 20; seed++)
+      expect(metadataEndOffset(target.afterPowerLoss(new SeededRandom(seed)), '/data')).toBe(
+        rebuild.snapshot.endOffset,
+      );
+  });
+
   test('from an outdated copy does not replace the newer one, and can be repeated', async () => {
     const { active, one, wire, brokerFs, olderBrokerFs } = await cluster();
     await active.close();

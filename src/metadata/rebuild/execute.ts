@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { randomUuid, type Clock, type Random } from '../../base/index.ts';
+import { makeDurableDirectory, randomUuid, type Clock, type Random } from '../../base/index.ts';
 import { checkMetaProperties, identityOf, strayDirectoryName } from '../../storage/index.ts';
 import { METADATA_VERSION } from '../features.ts';
 import { METADATA_FOLDER } from '../log-files.ts';
@@ -27,7 +27,7 @@ export function executeRebuild(
     const unique = Buffer.from(randomUuid(random), 'base64url').toString('hex');
     return join(path, strayDirectoryName({ topic: METADATA_TOPIC, partition: 0 }, unique));
   };
-  fs.makeDirectory(path);
+  makeDurableDirectory(fs, path);
   const lock = fs.lock(path);
   try {
     const [log, prepared] = [join(path, METADATA_FOLDER), strayPath()];

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { FileSystem } from '../../base/index.ts';
+import { makeDurableDirectory, type FileSystem } from '../../base/index.ts';
 import { featuresIn, METADATA_VERSION } from '../features.ts';
 import { METADATA_FOLDER } from '../log-files.ts';
 import type { MetadataRecord } from '../record.ts';
@@ -10,10 +10,9 @@ export function writeFirstLog(fs: FileSystem, folder: string, records: readonly 
   const id = { endOffset: records.length, epoch: 1 };
   const metadataVersion = featuresIn(records).get(METADATA_VERSION);
   const directory = join(folder, METADATA_FOLDER);
-  fs.makeDirectory(directory);
+  makeDurableDirectory(fs, directory);
   fs.replaceFile(
     join(directory, snapshotFileName(id)),
     encodeSnapshot(records, { epoch: id.epoch, lastTimestampMs: now, now, metadataVersion }),
   );
-  fs.syncDirectory(folder);
 }

@@ -1,5 +1,11 @@
-import { dirname } from 'node:path';
-import { isFileError, type DirectoryLock, type FileSystem, type Logger, type Random } from '../../base/index.ts';
+import {
+  isFileError,
+  makeDurableDirectory,
+  type DirectoryLock,
+  type FileSystem,
+  type Logger,
+  type Random,
+} from '../../base/index.ts';
 import { LogDirectoryError } from './log-directory-error.ts';
 import { checkMetaProperties, type ExpectedMeta, type MetaProperties } from './meta-properties.ts';
 
@@ -20,7 +26,7 @@ export function claimDirectory(
 ): DirectoryClaim {
   let lock: DirectoryLock | undefined;
   try {
-    createDurably(fs, path);
+    if (fs.info(path) === undefined) makeDurableDirectory(fs, path);
     lock = fs.lock(path);
     if (lock.warning !== undefined) logger.warn(lock.warning);
     return { meta: checkMetaProperties(fs, random, path, expected), release: lock.release.bind(lock) };
@@ -28,15 +34,6 @@ export function claimDirectory(
     lock?.release();
     throw asLogDirectoryError(path, error);
   }
-}
-
-/** Creates the directory and its parents durably. */
-function createDurably(fs: FileSystem, path: string): void {
-  if (fs.info(path) !== undefined) return;
-  const parent = dirname(path);
-  if (parent !== path) createDurably(fs, parent);
-  fs.makeDirectory(path);
-  fs.syncDirectory(parent);
 }
 
 /** Converts file system errors to a LogDirectoryError; returns other errors unchanged. */

@@ -1,5 +1,12 @@
 import { basename, dirname, join } from 'node:path';
-import { silentLogger, type Clock, type FileSystem, type Logger, type Random } from '../../base/index.ts';
+import {
+  makeDurableDirectory,
+  silentLogger,
+  type Clock,
+  type FileSystem,
+  type Logger,
+  type Random,
+} from '../../base/index.ts';
 import { IncompleteLogs } from '../directories/incomplete-logs.ts';
 import { parsePartitionDirectoryName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
 import { defaultLogConfig, defaultTiering } from '../segments/log-config.ts';
@@ -100,7 +107,7 @@ function keep(
   source: { read(target: Uint8Array, position: number): number },
   { position, bytes }: { readonly position: number; readonly bytes: number },
 ): void {
-  fs.makeDirectory(dirname(path));
+  makeDurableDirectory(fs, dirname(path));
   const content = Buffer.alloc(bytes);
   source.read(content, position);
   fs.replaceFile(path, content);
