@@ -63,6 +63,15 @@ export const differences: readonly Difference[] = [
     reason: 'without a response, the client would wait forever',
   },
   {
+    where:
+      /^Produce v\d+ (idempotent producers: the sixth last batch again|.*: idempotent, with a gap and a duplicate)/,
+    path: /errorCode$|baseOffset$|logAppendTimeMs$/,
+    what: 'Produce: the retry of a stored batch before the last five of its producer',
+    apache: 'OUT_OF_ORDER_SEQUENCE_NUMBER',
+    ottla: 'the original offset, or DUPLICATE_SEQUENCE_NUMBER if the batch is no longer on the broker’s disk',
+    reason: 'after a leader was frozen, Java’s producer would write the records twice or report them as failed',
+  },
+  {
     where: /^JoinGroup v\d requests that Apache Kafka fails to handle/,
     path: /^$/,
     what: 'JoinGroup: a consumer’s subscription that cannot be decoded, or a duplicate protocol',
@@ -150,8 +159,8 @@ export function differencesPage(): string {
     ...rows,
     '',
     'With `ottla start --strict` or `ottla.strict=true`, Ottla behaves like Apache Kafka in Metadata, JoinGroup, AlterConfigs,',
-    'AddPartitionsToTxn, WriteTxnMarkers, the order of aborted transactions, and null as records. The first request for a group or',
-    'transaction coordinator then returns COORDINATOR_NOT_AVAILABLE too. Batches with wrong record lengths or',
+    'AddPartitionsToTxn, WriteTxnMarkers, the order of aborted transactions, old retries, and null as records. The first request for',
+    'a group or transaction coordinator then returns COORDINATOR_NOT_AVAILABLE too. Batches with wrong record lengths or',
     'offset deltas are still refused or corrected, because Ottla could not read them back. Groups and the members of consumer groups',
     'are listed in the order of Apache Kafka’s hash tables, unless two ids collide there.',
     '',

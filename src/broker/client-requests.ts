@@ -45,7 +45,7 @@ export interface ClientRequests {
 
 /** @param services the dependencies of the handlers, except those that this function creates */
 export async function clientRequests(
-  services: Omit<Services, 'autoTopics' | 'sessions' | 'telemetry' | 'authorization'>,
+  services: Omit<Services, 'isStrict' | 'autoTopics' | 'sessions' | 'telemetry' | 'authorization'>,
   { staticConfig, clock, random, metrics, interceptor }: ClientRequestsOptions,
 ): Promise<ClientRequests> {
   const { cluster, forward, config, levels, clock: networkClock } = services;
@@ -72,7 +72,8 @@ export async function clientRequests(
       logsAllowed: () => ['TRACE', 'DEBUG'].includes(levels.level(LOGGERS.authorizer)),
       clock,
     });
-  const imitation = await imitate(readImitation(staticProperties).settings, () => cluster.image());
+  const imitationSettings = readImitation(staticProperties).settings;
+  const imitation = await imitate(imitationSettings, () => cluster.image());
   const rates = new ClientRates(() => cluster.image().clientQuotas, quotaWindows(staticConfig));
   const pipeline = new Pipeline(
     routes({
@@ -80,6 +81,7 @@ export async function clientRequests(
       autoTopics: autoTopics({ cluster, forward, config, clock: networkClock, logger: levels.logger(LOGGERS.broker) }),
       sessions,
       telemetry,
+      isStrict: imitationSettings.isStrict,
       authorization: authorization?.ofRoutes,
     }),
     {

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { FileError } from '../base/index.ts';
 import { ErrorCode } from '../wire/index.ts';
+import { buildBatch } from '../wire/records/index.ts';
 import { LeaderFixture, partitionOf } from './leader-fixture.ts';
 
 describe('the leader of a partition with one replica', () => {
@@ -32,6 +33,22 @@ describe('the leader of a partition with one replica', () => {
     expect(await wait).toBe(ErrorCode.NONE);
     expect(leader.highWatermark).toBe(2);
     expect(await leader.committed(1)).toBe(ErrorCode.NONE);
+  });
+
+  test('gives an old retry a retriable error if it loses the partition during the search', async () => {
+    const { leader } = new LeaderFixture();
+    const send = (baseSequence: number) => {
+      const records = [{ timestampMs: 1_000_000, key: null, value: null }];
+      return leader.append(
+        buildBatch({ baseOffset: 0, records, producerId: 7, producerEpoch: 0, baseSequence }),
+        'client',
+      );
+    };
+    for (let sequence = 0; sequence < 7; sequence++) send(sequence);
+    const refusal = send(0);
+    const outcome = refusal.kind === 'refused' ? leader.recognizeRetry(refusal) : refusal;
+    leader.end(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    expect(await outcome).toMatchObject({ kind: 'refused', errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER });
   });
 
   test('readers see committed records only, and are notified when the high watermark advances', () => {

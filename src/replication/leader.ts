@@ -223,6 +223,16 @@ export class PartitionLeader implements Replica {
     };
   }
 
+  /** The final outcome of a refused append: that of the original batch, if it is an old retry. */
+  async recognizeRetry(refusal: AppendRefused): Promise<Appended | AppendRefused> {
+    const { log } = this;
+    const original = refusal.outOfOrder && (await log.findOriginal(refusal.outOfOrder));
+    // After OUT_OF_ORDER_SEQUENCE_NUMBER the client writes the batch again, so an interrupted search needs a retriable error.
+    if (this.#ended !== ErrorCode.NONE) return { ...refusal, errorCode: this.#ended };
+    if (log.isOffline || log !== this.log) return { ...refusal, errorCode: ErrorCode.KAFKA_STORAGE_ERROR };
+    return original ?? refusal;
+  }
+
   /** Counts data read by clients. */
   wasRead(bytes: number, records: number): void {
     const { topic, broker } = this.#traffic;

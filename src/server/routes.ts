@@ -129,6 +129,8 @@ export interface Services {
   readonly config: () => BrokerConfig;
   /** Resolves to the reason if this broker cannot apply changed configs of its listeners. */
   readonly securityProblem: (changes: ReadonlyMap<string, string | null>) => Promise<string | undefined>;
+  /** Whether the intended differences from Apache Kafka are off. */
+  readonly isStrict: boolean;
   /** Undefined without an authorizer. */
   readonly authorization?: Authorization | undefined;
 }
@@ -168,7 +170,7 @@ export function routes(services: Services): Route[] {
   };
   const createsMissing = (): boolean => config().get('auto.create.topics.enable');
   const own: Route[] = [
-    produce({ replicas, membership, image, clock }),
+    produce({ replicas, membership, image, clock, isStrict: services.isStrict }),
     fetch({
       replicas,
       sessions,

@@ -22,7 +22,10 @@ export function append(log: LogState, records: Buffer, options: AppendOptions): 
     if (valid.kind === 'invalid') return { ...valid, kind: 'refused', logStartOffset: log.logStartOffset };
     const { batch, logAppendTimeMs } = valid;
     const verdict = log.producers.check(batch, options);
-    if (verdict.kind === 'refused') return refused(log, 'log', verdict.errorCode, verdict.message);
+    if (verdict.kind === 'refused') {
+      const refusal = refused(log, 'log', verdict.errorCode, verdict.message);
+      return verdict.errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER ? { ...refusal, outOfOrder: batch } : refusal;
+    }
     if (verdict.kind === 'duplicate') {
       const { lastOffset, offsetDelta, timestampMs } = verdict.original;
       // For a duplicate, the log append time is the original batch's timestamp, for either timestamp type, as in Apache Kafka.

@@ -5,6 +5,7 @@ import { append, roll, rulesFor } from './appending.ts';
 import type { LogCompaction } from './compaction/log-compaction.ts';
 import { LogState } from './log-state.ts';
 import { LogTiers } from './log-tiers.ts';
+import { findOriginal } from './original-batch.ts';
 import type { LogConfig } from './segments/log-config.ts';
 import type {
   AbortedTransaction,
@@ -177,6 +178,14 @@ export class PartitionLog {
    */
   append(records: Buffer, options: AppendOptions): Appended | AppendRefused {
     return append(this.#state, records, options);
+  }
+
+  /**
+   * Searches the stored batch that `retry` repeats, after `append` has refused it as out of order. Resolves to undefined unless
+   * the log or the producer's state shows that it was stored. The bytes of `retry` must not change meanwhile.
+   */
+  findOriginal(retry: RecordBatch): Promise<Appended | undefined> {
+    return findOriginal(this.#state, retry);
   }
 
   /**

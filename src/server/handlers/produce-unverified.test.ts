@@ -26,6 +26,7 @@ test.each([
     },
     image: () => ({}) as MetadataImage,
     clock,
+    isStrict: false,
   });
   const records = batchOf(['a'], { isTransactional: true, producerId: 7, producerEpoch: 0, baseSequence: 0 });
   const request = {

@@ -8,6 +8,7 @@ import {
   findCoordinator,
   produceTo,
 } from '../../../test/kit/broker.ts';
+import type { TestBrokerOptions } from '../../testing/index.ts';
 import { encodeRequestFrame, ErrorCode } from '../../wire/index.ts';
 import { Produce, ProduceRequest } from '../../wire/messages/index.ts';
 import { crc32c, RecordBatch } from '../../wire/records/index.ts';
@@ -212,7 +213,7 @@ describe('Produce', () => {
     expect((await fetchFrom(wire, 'orders', 0)).highWatermark).toBe(1);
   });
 
-  test('an idempotent producer gets the original offsets for duplicates of its last five batches, and an error for older ones and gaps', async () => {
+  test('an idempotent producer gets the original offsets for duplicates of any age, and an error for gaps', async () => {
     const wire = await client(await broker());
     await createTopic(wire, 'orders');
     const send = (baseSequence: number, producerEpoch = 0) =>
@@ -221,11 +222,36 @@ describe('Produce', () => {
       expect(await send(sequence)).toMatchObject({ errorCode: 0, baseOffset: sequence });
     expect(await send(6)).toMatchObject({ errorCode: 0, baseOffset: 6 });
     expect(await send(2)).toMatchObject({ errorCode: 0, baseOffset: 2 });
-    expect((await send(1)).errorCode).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    expect(await send(1)).toMatchObject({ errorCode: 0, baseOffset: 1 });
     expect((await send(9)).errorCode).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
     expect((await send(3, 1)).errorCode).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
     expect(await send(0, 1)).toMatchObject({ errorCode: 0, baseOffset: 7 });
     expect((await send(7, 0)).errorCode).toBe(ErrorCode.INVALID_PRODUCER_EPOCH);
+  });
+
+  /** A broker with seven batches of one producer. */
+  async function withSevenBatches(options: TestBrokerOptions = {}) {
+    const started = await broker(options);
+    const wire = await client(started);
+    await createTopic(wire, 'orders');
+    const send = (baseSequence: number) =>
+      produceTo(wire, 'orders', batchOf([`${baseSequence}`], { producerId: 7, producerEpoch: 0, baseSequence }));
+    for (let sequence = 0; sequence < 7; sequence++) await send(sequence);
+    return { started, send };
+  }
+
+  test('an old retry gets DUPLICATE_SEQUENCE_NUMBER after retention has deleted the original', async () => {
+    const config = { 'log.retention.ms': '60000', 'log.message.timestamp.type': 'LogAppendTime' };
+    const { started, send } = await withSevenBatches({ config });
+    await started.clock.advance('10m');
+    expect(await send(1)).toMatchObject({ errorCode: ErrorCode.DUPLICATE_SEQUENCE_NUMBER, baseOffset: -1 });
+    expect(await send(7)).toMatchObject({ errorCode: 0, baseOffset: 7 });
+  });
+
+  test('a strict broker recognizes only the last five batches, as Apache Kafka does', async () => {
+    const { send } = await withSevenBatches({ strict: true });
+    expect(await send(2)).toMatchObject({ errorCode: 0, baseOffset: 2 });
+    expect((await send(1)).errorCode).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
   });
 });
 

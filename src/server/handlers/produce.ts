@@ -5,6 +5,8 @@
  * - acks 0 has no response. If such an append fails, the connection closes, as in Apache Kafka. For acks 1, the response follows
  *   when the batches are written; for -1, when all in-sync replicas have them, or after the request's timeout.
  * - Each partition gets exactly one batch of magic 2; zstd needs v7. If a partition appears twice, only its last batch counts.
+ * - The retry of a stored batch gets the original offset. Unlike in Apache Kafka, this also holds beyond the last five batches of
+ *   its producer; if the original is no longer in the local log, the result is DUPLICATE_SEQUENCE_NUMBER.
  * - As in Apache Kafka, only errors about specific records have a message, and errors found before the log is accessed have no
  *   log start offset.
  * - The first batch of a transaction for a partition, and all later requests on the connection, wait until the transaction
@@ -13,23 +15,23 @@
  * - v8 returns the invalid records (KIP-467); v10 the current leader (KIP-951); v13 uses topic ids.
  * - ApiVersions lists v0-2, although they are not supported: librdkafka disables compression without them (KAFKA-18659).
  */
-import type { Clock, Timer } from '../../base/index.ts';
+import type { Clock } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
-import type { Appended } from '../../storage/index.ts';
 import type { PartitionLeader, Replicas } from '../../replication/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { frameAt, RecordBatch, type CompressionType } from '../../wire/records/index.ts';
 import { Produce, type ProduceRequest } from '../../wire/messages/index.ts';
-import { RefusedRequestError } from '../pipeline.ts';
+import { withCurrentLeaders, failedPartition, unverifiedPartition, type TopicAnswer } from '../produce-answer.ts';
 import {
-  withCurrentLeaders,
-  failedPartition,
-  refusedPartition,
-  unverifiedPartition,
-  type PartitionAnswer,
-  type TopicAnswer,
-} from '../produce-answer.ts';
-import { noReply, route, type RequestContext, type Route } from '../route.ts';
+  afterSearches,
+  hasNoSearch,
+  resultOf,
+  whenAcknowledged,
+  withoutAnswer,
+  type PartitionResult,
+  type TopicResults,
+} from '../produce-waits.ts';
+import { route, type RequestContext, type Route } from '../route.ts';
 import { isInternalTopic } from '../internal-topics.ts';
 import {
   isTransactional,
@@ -48,22 +50,6 @@ const ADMIN_CLIENT_ID = '__admin_client';
 
 type TopicData = ProduceRequest['topicData'][number];
 type PartitionData = TopicData['partitionData'][number];
-
-/** Appended but not committed yet. */
-interface Pending {
-  readonly kind: 'pending';
-  readonly index: number;
-  readonly leader: PartitionLeader;
-  readonly outcome: Appended;
-}
-
-const isPending = (answer: PartitionAnswer | Pending): answer is Pending => 'kind' in answer;
-
-interface PendingTopic {
-  readonly name: string;
-  readonly topicId: string;
-  readonly partitions: readonly (PartitionAnswer | Pending)[];
-}
 
 /** The batch for one partition, and the partition's leader or an error code. */
 interface Write {
@@ -92,6 +78,8 @@ export interface ProduceServices {
   readonly membership: TransactionMembership;
   readonly image: () => MetadataImage;
   readonly clock: Clock;
+  /** Whether only the last five batches of a producer are recognized as retries, as in Apache Kafka. */
+  readonly isStrict: boolean;
 }
 
 export function produce(services: ProduceServices): Route {
@@ -112,17 +100,16 @@ export function produce(services: ProduceServices): Route {
             ? { ...failedPartition(write.index, refusal.errorCode), errorMessage: refusal.errorMessage }
             : topic === undefined
               ? failedPartition(write.index, ErrorCode.UNKNOWN_TOPIC_ID)
-              : append(topic, write, permit, request.acks, context),
+              : append(topic, write, permit, request.acks, context, services),
         ),
       }));
-      if (request.acks === 0)
-        return withoutAnswer(
-          pending.flatMap(({ partitions }) => partitions),
-          context,
-        );
-      const responses = whenAcknowledged(pending, request, services.clock);
-      const answer = (topics: TopicAnswer[]) => withCurrentLeaders(topics, services.image, context);
-      return responses instanceof Promise ? responses.then(answer) : answer(responses);
+      const respond = (results: readonly TopicResults[]) => {
+        if (request.acks === 0) return withoutAnswer(results, context);
+        const responses = whenAcknowledged(results, request, services.clock);
+        const answer = (topics: TopicAnswer[]) => withCurrentLeaders(topics, services.image, context);
+        return responses instanceof Promise ? responses.then(answer) : answer(responses);
+      };
+      return hasNoSearch(pending) ? respond(pending) : afterSearches(pending).then(async (results) => respond(results));
     },
   );
 }
@@ -133,7 +120,8 @@ function append(
   permit: WritePermit | undefined,
   acks: number,
   { version, clientId }: RequestContext,
-): PartitionAnswer | Pending {
+  { isStrict }: ProduceServices,
+): PartitionResult | Promise<PartitionResult> {
   if (leader === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return failedPartition(index, leader);
   if (acks < -1 || acks > 1) return failedPartition(index, ErrorCode.INVALID_REQUIRED_ACKS);
   if (typeof leader === 'number') return failedPartition(index, leader);
@@ -150,57 +138,9 @@ function append(
   const transaction = permit && { verification: permit.verification(topic, index) };
   const outcome =
     acks === -1 ? leader.appendForAll(records, 'client', transaction) : leader.append(records, 'client', transaction);
-  return outcome.kind === 'refused' ? refusedPartition(index, outcome) : { kind: 'pending', index, leader, outcome };
-}
-
-/**
- * Resolves to the response when all appends are acknowledged. Uses one promise per request, and none if nothing was appended.
- */
-function whenAcknowledged(
-  topics: readonly PendingTopic[],
-  { acks, timeoutMs }: ProduceRequest,
-  clock: Clock,
-): TopicAnswer[] | Promise<TopicAnswer[]> {
-  const waits: { readonly answers: PartitionAnswer[]; readonly at: number; readonly pending: Pending }[] = [];
-  const responses = topics.map(({ name, topicId, partitions }) => {
-    const answers: PartitionAnswer[] = [];
-    for (const [at, answer] of partitions.entries()) {
-      if (isPending(answer)) waits.push({ answers, at, pending: answer });
-      else answers[at] = answer;
-    }
-    return { name, topicId, partitionResponses: answers };
-  });
-  if (waits.length === 0) return responses;
-  return new Promise((resolve) => {
-    let left = waits.length;
-    const timeouts: (() => void)[] = [];
-    let timer: Timer | undefined;
-    for (const { answers, at, pending } of waits) {
-      const { leader, outcome } = pending;
-      const acknowledge = (errorCode: number): void => {
-        answers[at] = acknowledged(pending, errorCode);
-        if (--left > 0) return;
-        timer?.cancel();
-        resolve(responses);
-      };
-      if (acks === 1) leader.whenWritten(outcome.lastOffset + 1, acknowledge);
-      else leader.whenCommitted(outcome.lastOffset + 1, acknowledge);
-      if (acks === 1 || leader.replicas === undefined || answers[at] !== undefined) continue;
-      timeouts.push(() => {
-        if (answers[at] !== undefined) return;
-        leader.stopWaiting(acknowledge);
-        acknowledge(ErrorCode.REQUEST_TIMED_OUT);
-      });
-    }
-    // Without followers, a leader acknowledges when the batch is written, regardless of the timeout.
-    if (timeouts.length > 0) timer = clock.after(timeoutMs, () => timeouts.forEach((timeOut) => timeOut()));
-  });
-}
-
-function acknowledged({ index, outcome }: Pending, errorCode: number): PartitionAnswer {
-  if (errorCode === ErrorCode.KAFKA_STORAGE_ERROR) return failedPartition(index, errorCode);
-  const { baseOffset, logAppendTimeMs, logStartOffset } = outcome;
-  return { index, errorCode, baseOffset, logAppendTimeMs, logStartOffset };
+  if (outcome.kind === 'appended' || outcome.outOfOrder === undefined || isStrict || acks === 0)
+    return resultOf(index, leader, outcome);
+  return leader.recognizeRetry(outcome).then((recognized) => resultOf(index, leader, recognized));
 }
 
 /**
@@ -251,27 +191,6 @@ function withoutRepeats(topicData: readonly TopicData[]): readonly TopicData[] {
   for (const { partitions } of topics.values()) distinct += partitions.size;
   if (distinct === partitionCount && topics.size === topicData.length) return topicData;
   return [...topics.values()].map(({ first, partitions }) => ({ ...first, partitionData: [...partitions.values()] }));
-}
-
-/** Resolves when all batches are written, so that the next request on this connection can read them. */
-async function withoutAnswer(
-  answers: readonly (PartitionAnswer | Pending)[],
-  { connection }: RequestContext,
-): Promise<typeof noReply> {
-  const check = ({ index, errorCode }: PartitionAnswer): void => {
-    if (errorCode === ErrorCode.NONE) return;
-    connection.isRefused = true;
-    throw new RefusedRequestError(`Produce with acks=0 failed with error ${errorCode} on partition ${index}`);
-  };
-  // Checks synchronous failures before the first await, so that later requests on the connection do not start.
-  for (const answer of answers) if (!isPending(answer)) check(answer);
-  for (const answer of answers) {
-    if (!isPending(answer)) continue;
-    const { leader, outcome } = answer;
-    const errorCode = await new Promise<number>((resolve) => leader.whenWritten(outcome.lastOffset + 1, resolve));
-    check(acknowledged(answer, errorCode));
-  }
-  return noReply;
 }
 
 /** Finds the leaders, loads the codecs that the topics need, and verifies the partitions with the transaction coordinator. */

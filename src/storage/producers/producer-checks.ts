@@ -3,9 +3,9 @@ import { ErrorCode } from '../../wire/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import type { AppendOptions, MarkerToCheck, VerificationGuard } from '../segments/log-types.ts';
 import { hasOpenTransaction, type BatchMetadata, type ProducerEntry } from './producer-entry.ts';
+import { MAX_SEQUENCE, sequenceDistance } from './sequences.ts';
 import { markerOf } from './transaction-marker.ts';
 
-const MAX_SEQUENCE = 2 ** 31 - 1;
 const MAX_EPOCH = 2 ** 15 - 1;
 
 export type ProducerVerdict =
@@ -66,12 +66,8 @@ function staleEpoch(producerId: number, producerEpoch: number, current: number):
 function findDuplicate(entry: ProducerEntry, baseSequence: number, lastSequence: number): BatchMetadata | undefined {
   return entry.batches.find(
     (known) =>
-      known.lastSequence === lastSequence && firstSequence(known.lastSequence, known.offsetDelta) === baseSequence,
+      known.lastSequence === lastSequence && sequenceDistance(baseSequence, lastSequence) === known.offsetDelta,
   );
-}
-
-function firstSequence(lastSequence: number, offsetDelta: number): number {
-  return offsetDelta <= lastSequence ? lastSequence - offsetDelta : lastSequence - offsetDelta + MAX_SEQUENCE + 1;
 }
 
 /** With transactions v2, a producer that is unknown here must start at sequence 0; otherwise batches are missing. */

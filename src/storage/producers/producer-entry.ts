@@ -1,4 +1,4 @@
-/** Number of a producer's last batches that are recognised as duplicates when sent again. */
+/** Number of a producer's last batches that are kept in memory, as in Apache Kafka. Older ones are searched in the log. */
 export const REMEMBERED_BATCHES = 5;
 
 export interface BatchMetadata {
@@ -19,6 +19,10 @@ export interface ProducerEntry {
   currentTransactionFirstOffset: number;
   /** The last batches, oldest first. */
   readonly batches: BatchMetadata[];
+  /** The offset of the first batch in this epoch; 0 if it is unknown, because snapshots do not have it. */
+  epochStartOffset: number;
+  /** How many sequence numbers, up to the last one, are known to be stored without a gap. Snapshots have only one batch. */
+  consecutiveSequences: number;
 }
 
 export function hasOpenTransaction(entry: ProducerEntry | undefined, producerEpoch: number): boolean {

@@ -58,6 +58,8 @@ export function decodeProducerSnapshot(bytes: Buffer): ProducerEntry[] | string 
       lastTimestampMs,
       currentTransactionFirstOffset: readInt64(bytes, at + 38),
       batches: lastOffset >= 0 ? [last] : [],
+      epochStartOffset: 0,
+      consecutiveSequences: lastOffset >= 0 ? last.offsetDelta + 1 : 0,
     });
   }
   return entries;

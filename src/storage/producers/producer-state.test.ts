@@ -140,8 +140,10 @@ describe('a producer snapshot', () => {
     lastTimestampMs: 1_700_000_000_000,
     currentTransactionFirstOffset: 36,
     batches: [{ lastSequence: 5, lastOffset: 36, offsetDelta: 2, timestampMs: 1_700_000_000_000 }],
+    epochStartOffset: 0,
+    consecutiveSequences: 3,
   };
-  const idle = { ...entry, producerId: 9, currentTransactionFirstOffset: -1, batches: [] };
+  const idle = { ...entry, producerId: 9, currentTransactionFirstOffset: -1, batches: [], consecutiveSequences: 0 };
 
   test('returns the stored state', () => {
     const decoded = decodeProducerSnapshot(encodeProducerSnapshot([entry, idle]));

@@ -3,6 +3,7 @@ import type { RecordBatch } from '../../wire/records/index.ts';
 import type { AppendOptions, MarkerToCheck, VerificationGuard, UnverifiedBatch } from '../segments/log-types.ts';
 import { ACCEPTED, checkBatch, checkMarker, type ProducerVerdict } from './producer-checks.ts';
 import { hasOpenTransaction, REMEMBERED_BATCHES, type ProducerEntry } from './producer-entry.ts';
+import { sequenceDistance } from './sequences.ts';
 import { markerOf } from './transaction-marker.ts';
 
 export interface CompletedTransaction {
@@ -105,6 +106,12 @@ export class ProducerStates {
     }
     if (batch.isControl) return this.#endTransaction(batch, entry);
     entry.lastTimestampMs = batch.maxTimestamp;
+    const previous = entry.batches.at(-1);
+    if (previous === undefined) entry.epochStartOffset = batch.baseOffset;
+    // A leader accepts a gap after the producer has expired there, and compaction leaves gaps too.
+    if (previous === undefined || sequenceDistance(previous.lastSequence, batch.baseSequence) !== 1)
+      entry.consecutiveSequences = 0;
+    entry.consecutiveSequences += batch.lastOffsetDelta + 1;
     if (entry.batches.length === REMEMBERED_BATCHES) entry.batches.shift();
     entry.batches.push({
       lastSequence: batch.lastSequence,
@@ -138,6 +145,8 @@ export class ProducerStates {
         lastTimestampMs: -1,
         currentTransactionFirstOffset: -1,
         batches: [],
+        epochStartOffset: 0,
+        consecutiveSequences: 0,
       };
       this.#entries.set(producerId, entry);
     }

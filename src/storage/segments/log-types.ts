@@ -1,4 +1,5 @@
 import type { Clock, FileSystem, Logger, Random } from '../../base/index.ts';
+import type { RecordBatch } from '../../wire/records/index.ts';
 import type { LogConfig } from './log-config.ts';
 import type { OpenSegments } from './open-segments.ts';
 import type { PageCache } from './page-cache.ts';
@@ -92,6 +93,7 @@ export interface MarkerToCheck {
 /** The result of an accepted append; for duplicates, the offsets of the original batch. */
 export interface Appended {
   readonly kind: 'appended';
+  /** -1 for a duplicate whose original is no longer in the local log. `lastOffset` is then an upper bound. */
   readonly baseOffset: number;
   readonly lastOffset: number;
   /** -1 unless the topic uses LogAppendTime; for duplicates, the maximum timestamp of the original batch. */
@@ -126,6 +128,8 @@ export interface Refusal {
 export interface AppendRefused extends Refusal {
   readonly kind: 'refused';
   readonly logStartOffset: number;
+  /** With OUT_OF_ORDER_SEQUENCE_NUMBER, the batch as it would be stored: see `PartitionLog.findOriginal`. */
+  readonly outOfOrder?: RecordBatch;
 }
 
 export interface ReadRequest {

@@ -1,5 +1,17 @@
 import { describe, expect, test } from '@jest/globals';
-import { underLoad } from './accidents.ts';
+import { underLoad, type Accidents } from './accidents.ts';
+
+async function freezeEachBroker(accidents: Accidents): Promise<void> {
+  for (const broker of accidents.cluster.brokers) {
+    await accidents.cluster.untilInSync();
+    await accidents.frozenLeader(broker);
+  }
+}
+
+test("with Apache Kafka's window of five batches, the retry of a batch from a frozen leader is refused", async () => {
+  const run = underLoad({ seed: 1, minIsr: 2, configs: { 'ottla.strict': 'true' } }, freezeEachBroker);
+  await expect(run).rejects.toThrow(/^seed 1: .* got OUT_OF_ORDER_SEQUENCE_NUMBER/);
+});
 
 describe('under load, no acknowledged record is lost', () => {
   test('when a replaced broker wakes up, which then stops by itself', () =>
@@ -11,6 +23,9 @@ describe('under load, no acknowledged record is lost', () => {
 
   test('when the folder of the controller is lost and rebuilt', () =>
     underLoad({ seed: 1, minIsr: 2 }, (accidents) => accidents.lostControllerFolder()));
+
+  test('when a leader freezes, and producers continue with the next one', () =>
+    underLoad({ seed: 1, minIsr: 2 }, freezeEachBroker));
 
   test.each(['the leader moves and returns', 'the connection breaks'] as const)(
     'when transaction markers are late, and meanwhile %s',

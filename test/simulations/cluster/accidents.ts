@@ -1,6 +1,6 @@
 /** Each accident begins with all replicas in sync, and destroys the data of one node at most: no acknowledged record may be lost. */
 import { executeRebuild, planRebuild } from '../../../src/metadata/rebuild/index.ts';
-import { WriteTxnMarkers } from '../../../src/wire/messages/index.ts';
+import { Fetch, WriteTxnMarkers } from '../../../src/wire/messages/index.ts';
 import { SimulatedClient } from './client.ts';
 import { DISKS, simulate, type Machine, type SimulatedCluster } from './cluster.ts';
 import { DAMAGES, inflict, isFoundAfterCrash, needsBackup, type Damage } from './damage.ts';
@@ -11,6 +11,8 @@ import { Workload } from './workload.ts';
 const MAX_FAULT_MS = 7_000;
 /** Longer than a fetch and the next checkpoint of the high watermarks take, ms. */
 const CHECKPOINT_MS = 2_000;
+/** The delay of the followers' requests before their leader freezes, ms. */
+const SLOW_FETCH_MS = 500;
 
 export const OUTAGES = [
   'the broker stops',
@@ -26,14 +28,15 @@ export const damagesAfter = (outage: Outage): Damage[] =>
 interface Options {
   readonly seed: number;
   readonly minIsr: number;
+  readonly configs?: Readonly<Record<string, string>>;
 }
 
 /** Runs accidents while clients produce and consume, and then checks all records. */
 export function underLoad(options: Options, scenario: (accidents: Accidents) => Promise<void>): Promise<void> {
   return simulate(
-    { seed: options.seed, configs: { 'min.insync.replicas': String(options.minIsr) } },
+    { seed: options.seed, configs: { 'min.insync.replicas': String(options.minIsr), ...options.configs } },
     async (cluster) => {
-      const workload = new Workload(cluster);
+      const workload = new Workload(cluster, { overtakes: true });
       await workload.start();
       await scenario(new Accidents(cluster, workload, options));
       await cluster.untilInSync();
@@ -69,6 +72,7 @@ export class Accidents {
     const others = Object.entries({
       restart: () => this.#restart(node),
       stall: () => this.#stall(node),
+      'frozen leader': () => this.frozenLeader(broker),
       'cut off': () => this.#cutOff(broker),
       'late requests': () => this.#lateRequests(),
       'late marker': () =>
@@ -132,6 +136,22 @@ export class Accidents {
     const stopped = cluster.down(old);
     await cluster.time.until('the replaced process has stopped', () => old.running === undefined);
     await stopped;
+  }
+
+  /** A leader freezes with batches that its followers have copied but not confirmed, and wakes up long after its replacement. */
+  async frozenLeader(leader: Machine): Promise<void> {
+    const { network, time } = this.cluster;
+    await this.admin.moveLeadersTo(leader.nodeId);
+    network.delayOf = (apiKey, { client, server }) =>
+      apiKey === Fetch.request.apiKey && client.host !== 'client' && server.host === leader.host ? SLOW_FETCH_MS : 0;
+    await time.sleep(2 * SLOW_FETCH_MS);
+    await this.#pause(SLOW_FETCH_MS);
+    leader.running?.process.clock.pause();
+    network.heal();
+    await time.sleep(MAX_FAULT_MS);
+    await this.#pause();
+    leader.running?.process.clock.resume();
+    await this.#outlastSessions();
   }
 
   /** The next WriteTxnMarkers request of each coordinator arrives seconds late. */

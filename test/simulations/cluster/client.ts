@@ -20,7 +20,7 @@ const TIMEOUT_MS = 2_000;
 const BACKOFF_MS = 200;
 const FETCH_BYTES = 16 << 20;
 
-const RETRIABLE: ReadonlySet<number> = new Set([
+export const RETRIABLE: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.REQUEST_TIMED_OUT,
@@ -99,9 +99,10 @@ export class SimulatedClient {
     api: MessagePair<Q, P>,
     body: Input<Q>,
     version?: number,
+    timeoutMs = TIMEOUT_MS,
   ): Promise<Infer<P> | undefined> {
     try {
-      return await this.#peers.to(brokerId)?.send(api, body, { timeoutMs: TIMEOUT_MS, ...(version && { version }) });
+      return await this.#peers.to(brokerId)?.send(api, body, { timeoutMs, ...(version && { version }) });
     } catch (error) {
       if (error instanceof NodeUnavailableError) return undefined;
       throw error;
@@ -148,8 +149,19 @@ export class SimulatedClient {
     await this.send(brokerId, ElectLeaders, { electionType: 0, topicPartitions: null, timeoutMs: TIMEOUT_MS });
   }
 
-  /** Sends one record with acks=all. */
-  produce(partition: number, value: string, { transactionalId, version = 12, timestampMs, ...producer }: Sender = {}) {
+  /** Sends one record with acks=all, until it gets a response without a retriable error. */
+  produce(partition: number, value: string, sender: Sender = {}) {
+    const sendTo = this.produceAttempt(partition, value, sender);
+    return this.retry(() => sendTo(this.leaderOf(partition)));
+  }
+
+  /** Returns a function that sends the batch of one record to a broker, with acks=all. */
+  produceAttempt(
+    partition: number,
+    value: string,
+    { transactionalId, version = 12, timestampMs, ...producer }: Sender,
+    timeoutMs = TIMEOUT_MS,
+  ) {
     const records = buildBatch({
       ...producer,
       baseOffset: 0,
@@ -157,11 +169,9 @@ export class SimulatedClient {
       records: [{ timestampMs: timestampMs ?? this.#cluster.time.clock.now(), key: null, value: Buffer.from(value) }],
     });
     const topicData = [{ name: TOPIC, partitionData: [{ index: partition, records }] }];
-    const request = { transactionalId: transactionalId ?? null, acks: -1, timeoutMs: TIMEOUT_MS, topicData };
-    return this.retry(
-      async () =>
-        (await this.send(this.leaderOf(partition), Produce, request, version))?.responses[0]?.partitionResponses[0],
-    );
+    const request = { transactionalId: transactionalId ?? null, acks: -1, timeoutMs, topicData };
+    return async (brokerId: number) =>
+      (await this.send(brokerId, Produce, request, version, timeoutMs))?.responses[0]?.partitionResponses[0];
   }
 
   /** Reads the committed records of one replica, as far as it returns them now. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { SimulatedClient, type ReadRecord } from './client.ts';
 import type { SimulatedCluster } from './cluster.ts';
+import { OvertakingProducer } from './overtaking-producer.ts';
 import { PARTITIONS, SimulatedProducer } from './producers.ts';
 
 /** Time in which the last markers and high watermarks reach all replicas of a healthy cluster, ms. */
@@ -10,15 +11,21 @@ const SETTLE_MS = 2_000;
 export class Workload {
   readonly #cluster: SimulatedCluster;
   readonly #client: SimulatedClient;
-  readonly #producers: readonly SimulatedProducer[];
+  readonly #producers: readonly (SimulatedProducer | OvertakingProducer)[];
+  readonly #overtaking: readonly OvertakingProducer[];
   readonly #consumed: readonly [ReadRecord[], ReadRecord[]] = [[], []];
   #loops: Promise<unknown> | undefined;
   #isRunning = false;
 
-  constructor(cluster: SimulatedCluster) {
+  /** @param overtakes adds a producer like Java's for each partition. It needs offsets for old retries, which a tiered log may lack. */
+  constructor(cluster: SimulatedCluster, { overtakes = false } = {}) {
     this.#cluster = cluster;
     this.#client = new SimulatedClient(cluster);
-    this.#producers = (['idempotent', 'v1', 'v2'] as const).map((kind) => new SimulatedProducer(cluster, kind));
+    this.#overtaking = overtakes ? PARTITIONS.map((partition) => new OvertakingProducer(cluster, partition)) : [];
+    this.#producers = [
+      ...(['idempotent', 'v1', 'v2'] as const).map((kind) => new SimulatedProducer(cluster, kind)),
+      ...this.#overtaking,
+    ];
   }
 
   async start(configs: Readonly<Record<string, string>> = {}): Promise<void> {
@@ -55,6 +62,7 @@ export class Workload {
   async pause(): Promise<void> {
     this.#isRunning = false;
     await this.#loops;
+    await Promise.all(this.#overtaking.map((producer) => producer.flush()));
     await this.#cluster.time.sleep(SETTLE_MS);
   }
 
