@@ -147,9 +147,10 @@ export class ReplicaLogs {
   }
 
   /** Truncates a follower at its first lost record, if there is a leader to copy from: fetches do not fill a gap. */
-  truncateAtLoss(follower: Pick<PartitionFollower, 'log' | 'leader' | 'truncateTo' | 'restartAt'>): void {
+  truncateAtLoss(follower: Pick<PartitionFollower, 'log' | 'leader' | 'hasLostRecords' | 'truncateTo' | 'restartAt'>): void {
     const { log, leader } = follower;
     const offset = this.#options.directories.directoryOf(log)?.incomplete.offsetOf(log.topic, log.partition);
+    follower.hasLostRecords = offset !== undefined && leader === NO_LEADER;
     if (offset === undefined || leader === NO_LEADER) return;
     try {
       follower.truncateTo(offset);

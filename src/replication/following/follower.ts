@@ -51,6 +51,8 @@ export class PartitionFollower implements Replica {
    */
   #lag: number | undefined;
   #hasEnded = false;
+  /** Whether the log has a known gap, which stays until there is a leader to copy from. */
+  hasLostRecords = false;
   /** Called when `position` may have changed. */
   onMoved: () => void = () => undefined;
 
@@ -158,6 +160,8 @@ export class PartitionFollower implements Replica {
   }
 
   plan({ from, maxBytes, isolation, minOneBatch }: PlanRequest): ReadPlan | ReadRefused {
+    // A consumer would skip the lost records, or read an aborted transaction whose marker is lost.
+    if (this.hasLostRecords) return { kind: 'refused', errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER };
     return this.log.plan({ from, maxBytes, upTo: this.endFor(isolation), minOneBatch });
   }
 

@@ -82,6 +82,17 @@ const staged = (
     scenario(new Stage(cluster), ...cluster.brokers),
   );
 
+test('a replica with a gap serves no consumer before it has copied the lost records', () =>
+  staged(async (stage, first, ...others) => {
+    await stage.create();
+    await stage.stopAll();
+    first.fs.remove('/a/orders-0/00000000000000000001.log');
+    await stage.start(first);
+    expect(await stage.valuesOn(first.nodeId)).toEqual([]);
+    await stage.start(...others);
+    await stage.expectAllRecords();
+  }));
+
 describe('the last leader of a partition does not lead, and gets all records back,', () => {
   const cases = [
     ...DAMAGES.map((damage) => ['a shutdown', damage, '1'] as const),
