@@ -1,6 +1,6 @@
 /** Reads the files of a metadata log without opening the log, which would recover and so change them. */
 import { join } from 'node:path';
-import { FileError, type FileSystem } from '../base/index.ts';
+import { isFileError, type FileSystem } from '../base/index.ts';
 import { parsePartitionDirectoryName } from '../storage/index.ts';
 import { scanBatches } from '../wire/records/index.ts';
 import { MetadataLogError } from './metadata-log-error.ts';
@@ -68,7 +68,7 @@ function hasPartitions(fs: FileSystem, folder: string): boolean {
     return fs.list(folder).some(isPartition);
   } catch (error) {
     // A broker starts without a log directory that it cannot read.
-    if (!(error instanceof FileError)) throw error;
+    if (!isFileError(error)) throw error;
     return false;
   }
 }

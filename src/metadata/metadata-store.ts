@@ -1,4 +1,4 @@
-import { makeDurableDirectory, type Clock, type FileSystem, type Logger, type Random } from '../base/index.ts';
+import { asError, makeDurableDirectory, type Clock, type FileSystem, type Logger, type Random } from '../base/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
 import { MetadataDelta } from './delta.ts';
 import { METADATA_VERSION, SERVED_FEATURES, servedFeature, type Features } from './features.ts';
@@ -212,7 +212,7 @@ export class MetadataStore {
         this.#latestSnapshot = id;
         this.log.deleteBefore(id.endOffset);
       } catch (error) {
-        this.fail(error instanceof Error ? error : new Error(String(error)));
+        this.fail(asError(error));
       }
     });
   }

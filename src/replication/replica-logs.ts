@@ -1,4 +1,4 @@
-import { FileError, type Clock } from '../base/index.ts';
+import { isError, isFileError, type Clock } from '../base/index.ts';
 import {
   directoryOf,
   LOST,
@@ -9,15 +9,7 @@ import {
   type Partition,
   type Topic,
 } from '../metadata/index.ts';
-import {
-  CorruptSegmentError,
-  DuplicateLogError,
-  isSameTopicId,
-  TopicIdMismatchError,
-  type LogConfig,
-  type LogDirectory,
-  type PartitionLog,
-} from '../storage/index.ts';
+import { isSameTopicId, type LogConfig, type LogDirectory, type PartitionLog } from '../storage/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { PartitionFollower } from './following/follower.ts';
 import type { Assignment } from './replica-moves.ts';
@@ -147,7 +139,9 @@ export class ReplicaLogs {
   }
 
   /** Truncates a follower at its first lost record, if there is a leader to copy from: fetches do not fill a gap. */
-  truncateAtLoss(follower: Pick<PartitionFollower, 'log' | 'leader' | 'hasLostRecords' | 'truncateTo' | 'restartAt'>): void {
+  truncateAtLoss(
+    follower: Pick<PartitionFollower, 'log' | 'leader' | 'hasLostRecords' | 'truncateTo' | 'restartAt'>,
+  ): void {
     const { log, leader } = follower;
     const offset = this.#options.directories.directoryOf(log)?.incomplete.offsetOf(log.topic, log.partition);
     follower.hasLostRecords = offset !== undefined && leader === NO_LEADER;
@@ -155,7 +149,7 @@ export class ReplicaLogs {
     try {
       follower.truncateTo(offset);
     } catch (error) {
-      if (!(error instanceof CorruptSegmentError)) throw error;
+      if (!isError(error, 'CorruptSegmentError')) throw error;
       const { topic, partition, logStartOffset } = log;
       this.#options.logger.warn('copying a whole log again, because an earlier segment is damaged too', {
         topic,
@@ -252,10 +246,5 @@ export class ReplicaLogs {
 
 /** Whether an error concerns one log only, not its whole directory. */
 function isOfOneLog(error: unknown): error is Error {
-  return (
-    error instanceof FileError ||
-    error instanceof CorruptSegmentError ||
-    error instanceof DuplicateLogError ||
-    error instanceof TopicIdMismatchError
-  );
+  return isFileError(error) || isError(error, 'CorruptSegmentError', 'DuplicateLogError', 'TopicIdMismatchError');
 }

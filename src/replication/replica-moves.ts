@@ -1,4 +1,4 @@
-import { FileError, type Clock, type Logger } from '../base/index.ts';
+import { isFileError, type Clock, type Logger } from '../base/index.ts';
 import { canMove, type LogDirectories, type LogDirectory } from '../storage/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { ReplicaMove, type MovableReplica } from './replica-move.ts';
@@ -84,7 +84,7 @@ export class ReplicaMoves {
       return ErrorCode.NONE;
     } catch (error) {
       logger.error('cannot start to move a replica', { topic, partition, to: directory.path, error });
-      if (error instanceof FileError) return ErrorCode.KAFKA_STORAGE_ERROR;
+      if (isFileError(error)) return ErrorCode.KAFKA_STORAGE_ERROR;
       throw error;
     }
   }

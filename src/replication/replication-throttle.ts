@@ -1,4 +1,4 @@
-import type { Clock } from '../base/index.ts';
+import { Rate, type Clock } from '../base/index.ts';
 
 /**
  * The replication throttles of a broker: one for the records that it sends as leader, one for those that it receives as follower.
@@ -45,10 +45,11 @@ export class ReplicationThrottle {
   readonly #options: ReplicationThrottleOptions;
   /** The throttled partitions by topic. */
   readonly #topics = new Map<string, typeof ALL | ReadonlySet<number>>();
-  #samples: { readonly startMs: number; bytes: number }[] = [];
+  readonly #rate: Rate;
 
   constructor(options: ReplicationThrottleOptions) {
     this.#options = options;
+    this.#rate = new Rate({ samples: options.windows, sampleMs: options.windowMs });
   }
 
   /** Whether any partition is throttled. */
@@ -77,22 +78,13 @@ export class ReplicationThrottle {
   /** Counts replicated bytes if the partition is throttled. */
   record(topic: string, partition: number, bytes: number): void {
     if (bytes === 0 || !this.isThrottled(topic, partition)) return;
-    const now = this.#options.clock.elapsed();
-    const current = this.#samples.at(-1);
-    if (current !== undefined && now - current.startMs < this.#options.windowMs) current.bytes += bytes;
-    else this.#samples.push({ startMs: now, bytes });
+    this.#rate.add(bytes, this.#options.clock.elapsed());
   }
 
   /** Whether the average rate of the last windows is above the limit. */
   get isExceeded(): boolean {
-    const { clock, bytesPerSecond, windowMs, windows } = this.#options;
+    const { clock, bytesPerSecond } = this.#options;
     const limit = bytesPerSecond();
-    if (limit === undefined) return false;
-    const now = clock.elapsed();
-    this.#samples = this.#samples.filter(({ startMs }) => now - startMs < windowMs * windows);
-    const [first] = this.#samples;
-    if (first === undefined) return false;
-    const bytes = this.#samples.reduce((sum, sample) => sum + sample.bytes, 0);
-    return (bytes * 1000) / Math.max(now - first.startMs, windowMs) > limit;
+    return limit !== undefined && this.#rate.perSecond(clock.elapsed()) > limit;
   }
 }

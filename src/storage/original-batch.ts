@@ -2,12 +2,12 @@
  * Recognizes the retry of a batch that is older than the five remembered ones. Java's producer limits its requests for each
  * connection, so it sends any number of batches to a new leader while a stored batch waits at a frozen one.
  */
-import { FileError, inSlices } from '../base/index.ts';
+import { inSlices, isError, isFileError } from '../base/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import type { LogState } from './log-state.ts';
 import { sequenceDistance } from './producers/sequences.ts';
 import { floorSegment } from './read-plan.ts';
-import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
+import type { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 import type { Appended } from './segments/log-types.ts';
 import { HeaderScan } from './segments/segment-scan.ts';
 import type { Segment } from './segments/segment.ts';
@@ -34,8 +34,8 @@ export async function findOriginal(log: LogState, retry: RecordBatch): Promise<A
     log.writer.writeAll(false);
     await inSlices(log.context.clock, search.between(entry.epochStartOffset, highestOffset + 1));
   } catch (error) {
-    if (error instanceof FileError) log.disk.report(error);
-    else if (error instanceof CorruptSegmentError)
+    if (isFileError(error)) log.disk.report(error);
+    else if (isError<CorruptSegmentError>(error, 'CorruptSegmentError'))
       log.context.logger.error('a segment is damaged', { path: error.path, position: error.position, error });
     else throw error;
   }

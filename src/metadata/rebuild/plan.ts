@@ -1,3 +1,4 @@
+import { isError } from '../../base/index.ts';
 import { identityOf } from '../../storage/index.ts';
 import { METADATA_FOLDER } from '../log-files.ts';
 import { MetadataLogError } from '../metadata-log-error.ts';
@@ -122,5 +123,5 @@ function readTarget({ target, nodeId }: RebuildOptions, newest: MetadataCopy): M
   return own;
 }
 
-const UNREADABLE = ['FileError', 'MetadataLogError', 'WireError', 'CorruptRecordError'];
-const isUnreadable = (error: unknown): error is Error => error instanceof Error && UNREADABLE.includes(error.name);
+const isUnreadable = (error: unknown): error is Error =>
+  isError(error, 'FileError', 'MetadataLogError', 'WireError', 'CorruptRecordError');

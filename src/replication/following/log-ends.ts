@@ -1,4 +1,5 @@
-import { NodeUnavailableError, type NodeClient } from '../../network/index.ts';
+import { isError } from '../../base/index.ts';
+import type { NodeClient } from '../../network/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { ListOffsets } from '../../wire/messages/index.ts';
 
@@ -56,7 +57,7 @@ async function listOffsets(
     });
     return ends.length === clients.length ? ends : undefined;
   } catch (error) {
-    if (error instanceof NodeUnavailableError) return undefined;
+    if (isError(error, 'NodeUnavailableError')) return undefined;
     throw error;
   }
 }

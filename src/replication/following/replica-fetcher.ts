@@ -1,4 +1,4 @@
-import { inSlices, type Clock, type Logger } from '../../base/index.ts';
+import { inSlices, isError, type Clock, type Logger } from '../../base/index.ts';
 import { NodeUnavailableError, type NodeClient } from '../../network/index.ts';
 import { ErrorCode, errorName, type Input } from '../../wire/index.ts';
 import { Fetch, type FetchRequest, type FetchResponse } from '../../wire/messages/index.ts';
@@ -140,7 +140,7 @@ export class ReplicaFetcher {
         const response = await client.send(Fetch, this.#request(session, this.#version), config);
         if (!this.#isClosed) await this.#answered(response);
       } catch (error) {
-        if (!(error instanceof NodeUnavailableError)) throw error;
+        if (!isError(error, 'NodeUnavailableError')) throw error;
         if (!this.#isClosed) await this.#notAnswered(error);
       }
     }

@@ -1,10 +1,5 @@
-import {
-  controlRecordTypeOf,
-  coordinatorEpochOf,
-  CorruptRecordError,
-  recordsOf,
-  type RecordBatch,
-} from '../../wire/records/index.ts';
+import { isError } from '../../base/index.ts';
+import { controlRecordTypeOf, coordinatorEpochOf, recordsOf, type RecordBatch } from '../../wire/records/index.ts';
 
 const MARKER_BYTES = 1024;
 
@@ -27,7 +22,7 @@ export function markerOf(batch: RecordBatch): TransactionMarker | undefined {
       timestampMs: record.timestampMs,
     };
   } catch (error) {
-    if (error instanceof CorruptRecordError) return undefined;
+    if (isError(error, 'CorruptRecordError', 'CorruptCompressionError')) return undefined;
     throw error;
   }
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
+import { isError } from '../../../src/base/index.ts';
 import type { MetadataImage, Partition } from '../../../src/metadata/index.ts';
-import { NodeUnavailableError, Peers } from '../../../src/network/index.ts';
+import { Peers } from '../../../src/network/index.ts';
 import { ErrorCode, type Infer, type Input, type Message, type MessagePair } from '../../../src/wire/index.ts';
 import {
   AlterPartitionReassignments,
@@ -104,7 +105,7 @@ export class SimulatedClient {
     try {
       return await this.#peers.to(brokerId)?.send(api, body, { timeoutMs, ...(version && { version }) });
     } catch (error) {
-      if (error instanceof NodeUnavailableError) return undefined;
+      if (isError(error, 'NodeUnavailableError')) return undefined;
       throw error;
     }
   }

@@ -1,4 +1,4 @@
-import type { Clock, Random } from '../../../src/base/index.ts';
+import { sleep, type Clock, type Random } from '../../../src/base/index.ts';
 import type { Connect, Link, LinkEvents } from '../../../src/network/index.ts';
 import type { Process } from './process.ts';
 
@@ -59,7 +59,7 @@ export class SimulatedNetwork {
 
   connectFrom(client: Process): Connect {
     return async ({ host }, events) => {
-      await new Promise<void>((arrived) => client.clock.after(this.#latency(), arrived));
+      await sleep(client.clock, this.#latency());
       const target = this.#listening.get(host);
       if (target === undefined || target.server.hasEnded || client.hasEnded) throw new Error('connection refused');
       if (this.#separated.has(`${client.host} ${host}`)) throw new Error('host unreachable');

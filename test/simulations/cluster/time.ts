@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { SimulatedClock } from '../../../src/base/index.ts';
+import { SimulatedClock, sleep } from '../../../src/base/index.ts';
 
 /** Simulated time after which a wait or a whole scenario counts as stuck, ms. */
 const MAX_WAIT_MS = 90_000;
@@ -28,7 +28,7 @@ export class SimulatedTime {
   }
 
   sleep(ms: number): Promise<void> {
-    return new Promise((done) => this.clock.after(ms, done));
+    return sleep(this.clock, ms);
   }
 
   async until(what: string, isTrue: () => boolean): Promise<void> {
