@@ -1,5 +1,5 @@
 import { inSlices, isError, type Clock, type Logger } from '../../base/index.ts';
-import { NodeUnavailableError, type NodeClient } from '../../network/index.ts';
+import type { NodeClient, NodeUnavailableError } from '../../network/index.ts';
 import { ErrorCode, errorName, type Input } from '../../wire/index.ts';
 import { Fetch, type FetchRequest, type FetchResponse } from '../../wire/messages/index.ts';
 import type { ResponseBuffer } from './response-buffer.ts';
@@ -140,7 +140,7 @@ export class ReplicaFetcher {
         const response = await client.send(Fetch, this.#request(session, this.#version), config);
         if (!this.#isClosed) await this.#answered(response);
       } catch (error) {
-        if (!isError(error, 'NodeUnavailableError')) throw error;
+        if (!isError<NodeUnavailableError>(error, 'NodeUnavailableError')) throw error;
         if (!this.#isClosed) await this.#notAnswered(error);
       }
     }
