@@ -1,3 +1,4 @@
+import * as v from 'valibot';
 import { isPlainObject } from '../../serde/index.ts';
 import { Refusal } from './refusal.ts';
 
@@ -5,13 +6,19 @@ import { Refusal } from './refusal.ts';
 const MAX_NAME_BYTES = 32_767;
 export const INT32_MAX = 2 ** 31 - 1;
 
+// The message of each schema completes the sentence "NAME must be".
+const CONTENT = v.string('text');
+const TEXT = v.pipe(CONTENT, v.maxBytes(MAX_NAME_BYTES, `at most ${MAX_NAME_BYTES} bytes long`));
+const NUMBER = v.pipe(v.number('a number'), v.finite('a number'));
+const OBJECT = v.custom<Readonly<Record<string, unknown>>>(isPlainObject, 'an object');
+const LIST = v.array(v.unknown(), 'a list');
+
 /** The input of a call. Each method throws a Refusal that names the field. */
 export class Fields {
   readonly all: Readonly<Record<string, unknown>>;
 
   constructor(json: unknown, what = 'the body') {
-    if (!isPlainObject(json)) throw new Refusal('invalid', `${what} must be an object`);
-    this.all = json;
+    this.all = read(what, OBJECT, json);
   }
 
   has(name: string): boolean {
@@ -20,24 +27,20 @@ export class Fields {
 
   /** Text of any length. */
   content(name: string): string {
-    const value = this.all[name];
-    return typeof value === 'string' ? value : refuse(name, 'text');
+    return read(name, CONTENT, this.all[name]);
   }
 
   text(name: string): string {
-    const value = this.content(name);
-    return Buffer.byteLength(value) <= MAX_NAME_BYTES ? value : refuse(name, `at most ${MAX_NAME_BYTES} bytes long`);
+    return read(name, TEXT, this.all[name]);
   }
 
   number(name: string): number {
-    const value = this.all[name];
-    return typeof value === 'number' && Number.isFinite(value) ? value : refuse(name, 'a number');
+    return read(name, NUMBER, this.all[name]);
   }
 
   whole(name: string, lowest = 0, highest = Number.MAX_SAFE_INTEGER): number {
-    const value = this.all[name];
-    const isValid = typeof value === 'number' && Number.isInteger(value) && value >= lowest && value <= highest;
-    return isValid ? value : refuse(name, `a whole number from ${lowest} to ${highest}`);
+    const whole = v.pipe(v.number(), v.integer(), v.minValue(lowest), v.maxValue(highest));
+    return read(name, v.message(whole, `a whole number from ${lowest} to ${highest}`), this.all[name]);
   }
 
   optionalWhole(name: string, lowest?: number, highest?: number): number | undefined {
@@ -45,25 +48,26 @@ export class Fields {
   }
 
   oneOf<const C extends string>(name: string, choices: readonly C[]): C {
-    return choices.find((each) => each === this.all[name]) ?? refuse(name, `one of ${choices.join(', ')}`);
+    return read(name, v.picklist(choices, `one of ${choices.join(', ')}`), this.all[name]);
   }
 
   object(name: string): Fields {
     return new Fields(this.all[name], name);
   }
 
-  /** An object whose properties `read` takes one by one. */
-  map<T>(name: string, read: (fields: Fields, key: string) => T): Record<string, T> {
+  /** An object whose properties `take` reads one by one. */
+  map<T>(name: string, take: (fields: Fields, key: string) => T): Record<string, T> {
     const fields = this.object(name);
-    return Object.fromEntries(Object.keys(fields.all).map((key) => [key, read(fields, key)]));
+    return Object.fromEntries(Object.keys(fields.all).map((key) => [key, take(fields, key)]));
   }
 
   list(name: string): Fields[] {
-    const value = this.all[name];
-    return Array.isArray(value) ? value.map((each) => new Fields(each, `each of ${name}`)) : refuse(name, 'a list');
+    return read(name, LIST, this.all[name]).map((each) => new Fields(each, `each of ${name}`));
   }
 }
 
-function refuse(name: string, wanted: string): never {
-  throw new Refusal('invalid', `${name} must be ${wanted}`);
+function read<T>(name: string, schema: v.GenericSchema<unknown, T>, value: unknown): T {
+  const result = v.safeParse(schema, value, { abortEarly: true });
+  if (!result.success) throw new Refusal('invalid', `${name} must be ${result.issues[0].message}`);
+  return result.output;
 }

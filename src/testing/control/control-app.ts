@@ -68,7 +68,7 @@ async function readRequest(request: Request, name: string, operation: Operation)
   if (bytes === undefined) return failure('tooLarge', `the body has more than ${MAX_JSON_BYTES} bytes`);
   try {
     const body = bytes.length === 0 ? {} : readJson('the body', bytes);
-    return await readParameters(name, operation, body, new URL(request.url).searchParams);
+    return readParameters(name, operation, body, new URL(request.url).searchParams);
   } catch (error) {
     return failure('invalid', (error as Error).message);
   }

@@ -4,10 +4,11 @@
  */
 import { exactJson, isPlainObject, numberText, parseExactJson } from '../../serde/index.ts';
 import { checkType, isSimilar } from '../input/checks.ts';
+import { check } from '../input/json-types.ts';
 import { operations } from './control-operations.ts';
 import type { Operation, Parameters } from './operation.ts';
 import { formsOf, type Properties, type Schema } from './schema.ts';
-import { validate } from './validation.ts';
+import { validatorOf } from './validation.ts';
 
 /** Names for remarks, and `timeout`, which helper classes send with every request. */
 const HARMLESS = /^([_$]|x-|(comment|description|note|label|reason|test|test_?name|(request|trace)_?id|timeout)$)/i;
@@ -30,12 +31,12 @@ export interface ReadParameters {
   readonly warnings: readonly string[];
 }
 
-export async function readParameters(
+export function readParameters(
   name: string,
   operation: Operation,
   body: unknown,
   query: URLSearchParams,
-): Promise<ReadParameters> {
+): ReadParameters {
   const { request, hasConditions = false, onlyAdds = false, rearrange = (given) => given } = operation;
   const known = new Map(Object.entries(request.properties ?? {}));
   const parameters: Record<string, unknown> = {};
@@ -50,7 +51,7 @@ export async function readParameters(
     } else if (isRemark(key) || !(hasConditions || couldMatter(key, [...known.keys()]))) ignored.push(key);
     else throw new Error(`${name} has no ${key}, only ${[...known.keys()].join(', ')}`);
   }
-  await validate(request, parameters);
+  check('', validatorOf(request), parameters);
   return { parameters, warnings: ignored.map((key) => `${name} ignores ${key}`) };
 }
 

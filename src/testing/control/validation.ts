@@ -1,38 +1,39 @@
-import type { Ajv, ErrorObject } from 'ajv';
-import { typeOf } from '../input/checks.ts';
-import type { Parameters } from './operation.ts';
+import * as v from 'valibot';
+import { JSON_TYPES } from '../input/json-types.ts';
 import type { Schema } from './schema.ts';
 
-let ajv: Ajv | undefined;
-
-/** Rejects with an error that names the first invalid parameter. */
-export async function validate(schema: Schema, parameters: Parameters): Promise<void> {
-  // A test that only resets the broker does not wait for ajv to load.
-  if (Object.keys(parameters).length === 0 && schema.required === undefined) return;
-  ajv ??= new (await import('ajv')).Ajv({ meta: false, validateSchema: false, validateFormats: false, verbose: true });
-  if (!ajv.validate(schema, parameters)) throw new Error(messageOf(ajv.errors ?? []));
+/** The valibot schema that accepts the same values as a schema of the OpenAPI description. */
+export function validatorOf(schema: Schema): v.GenericSchema {
+  const { type, anyOf, items, minimum, enum: values } = schema;
+  if (anyOf !== undefined) return v.union(anyOf.map(validatorOf));
+  if (type === undefined) return v.unknown();
+  if (type === 'object') return v.pipe(JSON_TYPES.object, propertiesValidator(schema));
+  if (items !== undefined) return v.array(validatorOf(items), 'array');
+  if (minimum !== undefined && (type === 'integer' || type === 'number'))
+    return v.pipe(JSON_TYPES[type], v.minValue(minimum, `must be >= ${minimum}`));
+  const ofType: v.GenericSchema = JSON_TYPES[type];
+  if (values === undefined) return ofType;
+  const isListed = (value: unknown): boolean => values.includes(value);
+  return v.pipe(ofType, v.check(isListed, `must be ${values.join(' or ')}`));
 }
 
-/** Each alternative of a schema reports an error. The deepest one is from the alternative that was meant. */
-function messageOf(errors: readonly ErrorObject[]): string {
-  const [path = ''] = errors.map(({ instancePath }) => instancePath).sort((one, other) => other.length - one.length);
-  const deepest = errors.filter(({ instancePath, keyword }) => instancePath === path && keyword !== 'anyOf');
-  const name = path.slice(1).replaceAll('/', '.');
-  const wrongTypes = new Set(
-    deepest.filter(({ keyword }) => keyword === 'type').map(({ parentSchema }) => parentSchema),
-  );
-  const error = deepest.find(({ parentSchema }) => !wrongTypes.has(parentSchema));
-  const { properties = {}, enum: values = [] } = (error?.parentSchema ?? {}) as Schema;
-  switch (error?.keyword) {
-    case undefined:
-      return `${name} must be of type ${[...wrongTypes].map((each) => (each as Schema).type).join(' or ')}, not ${typeOf(deepest[0]?.data)}`;
-    case 'required':
-      return `${name}${name && '.'}${String(error.params['missingProperty'])} is missing`;
-    case 'additionalProperties':
-      return `${name} has no ${String(error.params['additionalProperty'])}, only ${Object.keys(properties).join(', ')}`;
-    case 'enum':
-      return `${name} must be ${values.join(' or ')}`;
-    default:
-      return `${name} ${error?.message ?? ''}`;
+function propertiesValidator({
+  properties = {},
+  required = [],
+  additionalProperties,
+}: Schema): v.GenericSchema<Record<string, unknown>, unknown> {
+  if (typeof additionalProperties === 'object') {
+    // `v.record` would skip names such as `constructor`, which a topic can have.
+    const asMap = v.transform((input: unknown) => new Map(Object.entries(input as object)));
+    return v.pipe(v.any(), asMap, v.map(v.string(), validatorOf(additionalProperties)));
   }
+  const entries = Object.fromEntries(
+    Object.entries(properties).map(([name, schema]) => {
+      const validator = validatorOf(schema);
+      return [name, required.includes(name) ? validator : v.optional(validator)];
+    }),
+  );
+  return additionalProperties === false
+    ? v.strictObject(entries, `only ${Object.keys(properties).join(', ')}`)
+    : v.object(entries);
 }

@@ -1,5 +1,7 @@
 /** Checks the types of values from JavaScript and JSON, which no compiler has checked. */
+import * as v from 'valibot';
 import { editDistance } from '../../config/index.ts';
+import { check, JSON_TYPES, typeOf } from './json-types.ts';
 
 export type JsonType = 'string' | 'number' | 'boolean' | 'array' | 'object';
 
@@ -8,15 +10,18 @@ export type PropertyTypes<Name extends string = string> = Readonly<Record<Name, 
 
 export const ANY: readonly JsonType[] = ['string', 'number', 'boolean', 'array', 'object'];
 
-export function typeOf(value: unknown): string {
-  if (value === null) return 'null';
-  return Array.isArray(value) ? 'array' : typeof value;
-}
+/** NaN and Infinity pass, because the check of a range has a better message for them. */
+const SCHEMAS = { ...JSON_TYPES, number: v.union([v.number('number'), v.nan('number')]) };
+
+/** Each property of each produced record is checked, so a schema is built only once. */
+const unions = new Map<string, v.GenericSchema>();
 
 /** Throws an error that contains `what` if the value has another type. */
 export function checkType(what: string, value: unknown, types: readonly JsonType[]): void {
-  if (!types.some((type) => type === typeOf(value)))
-    throw new Error(`${what} must be of type ${types.join(' or ')}, not ${typeOf(value)}`);
+  const key = types.join();
+  let schema = unions.get(key);
+  if (schema === undefined) unions.set(key, (schema = v.union(types.map((type) => SCHEMAS[type]))));
+  check(what, schema, value);
 }
 
 export function checkWholeNumber(what: string, value: unknown): void {
@@ -32,7 +37,7 @@ export function checkValues(what: string, values: object, types: readonly JsonTy
 
 /** Throws an error for an unknown property or one with a wrong type. An undefined property counts as missing. */
 export function checkProperties(what: string, value: unknown, types: PropertyTypes): void {
-  check(what, value, types, () => true);
+  checkObject(what, value, types, () => true);
 }
 
 /**
@@ -40,7 +45,7 @@ export function checkProperties(what: string, value: unknown, types: PropertyTyp
  * other libraries. Returns the names of the other unknown properties.
  */
 export function checkSpelling(what: string, value: unknown, types: PropertyTypes): readonly string[] {
-  return check(what, value, types, (unknown) => Object.keys(types).some((name) => isSimilar(unknown, name)));
+  return checkObject(what, value, types, (unknown) => Object.keys(types).some((name) => isSimilar(unknown, name)));
 }
 
 export function isSimilar(unknown: string, name: string): boolean {
@@ -50,7 +55,7 @@ export function isSimilar(unknown: string, name: string): boolean {
 }
 
 /** Returns the names of the unknown properties that are not refused. */
-function check(
+function checkObject(
   what: string,
   value: unknown,
   types: PropertyTypes,
