@@ -33,3 +33,16 @@ export function milliseconds(duration: string | number): number {
     throw new Error(`${duration} is not a duration such as '7 days', '90 s' or '1h 30m'`);
   return sum;
 }
+
+const ISO_DURATION =
+  /^([+-]?)P(?!$)(?:([+-]?\d+)D)?(?:T(?!$)(?:([+-]?\d+)H)?(?:([+-]?\d+)M)?(?:([+-]?\d+(?:\.\d*)?)S)?)?$/i;
+const ISO_UNITS_MS = [86_400_000, 3_600_000, 60_000, 1_000];
+
+/** Reads a text such as `P1DT2H30M` as Java's `Duration.parse` does. Returns undefined for other text. */
+export function isoDurationMs(text: string): number | undefined {
+  const match = ISO_DURATION.exec(text.replace(',', '.'));
+  if (match === null) return undefined;
+  const [, sign, ...parts] = match;
+  const ms = Math.round(ISO_UNITS_MS.reduce((sum, unit, at) => sum + unit * Number(parts[at] ?? 0), 0));
+  return sign === '-' ? -ms : ms;
+}

@@ -5,7 +5,7 @@ export { systemClock, type Clock, type Timer } from './clock.ts';
 export { counted } from './counted.ts';
 export { withinCpuTime } from './cpu-time.ts';
 export { makeDurableDirectory } from './durable-directory.ts';
-export { milliseconds } from './duration.ts';
+export { isoDurationMs, milliseconds } from './duration.ts';
 export { asError, isError, messageOf } from './errors.ts';
 export { EventLoopDelay } from './event-loop-delay.ts';
 export { every } from './every.ts';

@@ -17,7 +17,7 @@ export interface ClientOptions {
   readonly timeoutMs?: number | undefined;
   /** Limit of one attempt, ms (`request.timeout.ms`). */
   readonly requestTimeoutMs?: number | undefined;
-  /** Whether a call fails at once if no bootstrap server has ever answered. By default it waits for them to start. */
+  /** Whether a call fails at once if no bootstrap server has ever accepted a connection. By default it waits for them to start. */
   readonly failsFast?: boolean | undefined;
 }
 
@@ -40,6 +40,8 @@ type FindRoutes<T> = (items: readonly T[], deadline: Deadline, isStale: boolean)
 
 /** In a cluster, a topic or partition is missing after this number of retries: brokers learn of a new one at different times. */
 const MISSING_RETRIES = 4;
+/** With `failsFast`, the retries before the first response. A listener for TLS closes every connection without it. */
+const FIRST_RETRIES = 3;
 
 /**
  * Routes requests to the brokers of a cluster. It repeats them after retriable errors until their deadline; the last error is then
@@ -162,8 +164,9 @@ export class Client {
     return this.#main.sender(route, deadline);
   }
 
-  #mayRetry(code: number): boolean {
-    return isRetriable(code) && (this.#view.wasReached || !this.#failsFast);
+  #mayRetry(code: number, retries: number): boolean {
+    if (!isRetriable(code)) return false;
+    return this.#view.wasReached || !this.#failsFast || (this.#main.hasLostRequests && retries < FIRST_RETRIES);
   }
 
   async #repeat<R extends object>(
@@ -171,10 +174,10 @@ export class Client {
     attempt: (deadline: Deadline, isRetry: boolean) => Promise<R>,
   ): Promise<R> {
     const deadline = this.deadline(timeoutMs);
-    for (let isRetry = false; ; isRetry = true) {
-      const result = await attempt(deadline, isRetry).catch(asValue);
+    for (let retries = 0; ; retries++) {
+      const result = await attempt(deadline, retries > 0).catch(asValue);
       const code = isKafkaError(result) ? result.code : (errorCodeOf(result) ?? ErrorCode.NONE);
-      if (isRepeated && this.#mayRetry(code) && (await deadline.backOff())) this.#view.askAnother();
+      if (isRepeated && this.#mayRetry(code, retries) && (await deadline.backOff())) this.#view.askAnother();
       else if (isKafkaError(result)) throw result;
       else return result;
     }
@@ -215,7 +218,7 @@ export class Client {
   #isOpen(result: unknown, route: Route, retries: number): boolean {
     if (!isKafkaError(result)) return false;
     const isMissing = result === route && result.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    return isMissing ? this.#view.brokerCount > 1 && retries < MISSING_RETRIES : this.#mayRetry(result.code);
+    return isMissing ? this.#view.brokerCount > 1 && retries < MISSING_RETRIES : this.#mayRetry(result.code, retries);
   }
 }
 

@@ -80,7 +80,7 @@ export class ClusterView {
     const topics = names && [...new Set(names)].map((name) => ({ name }));
     const response = await this.#askInTurn(deadline, async (send) => {
       if (this.#transport.reachesControllers === true) return describeControllers(send);
-      const answer = await send(Metadata, { topics, allowAutoTopicCreation: creates });
+      const answer = await send(Metadata, { topics, allowAutoTopicCreation: creates }, { isQuick: true });
       if (answer.brokers.length > 0) return answer;
       throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, undefined, 'the cluster has no active broker');
     });

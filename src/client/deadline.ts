@@ -1,4 +1,4 @@
-import type { Clock } from '../base/index.ts';
+import { Backoff, type Clock } from '../base/index.ts';
 import type { Wakeup } from './wakeup.ts';
 
 /** The pause before a retry doubles from the first value to the second, ms. */
@@ -10,7 +10,7 @@ export class Deadline {
   readonly #clock: Clock;
   readonly #closing: Wakeup;
   readonly #end: number;
-  #backoffMs = MIN_BACKOFF_MS;
+  readonly #backoff = new Backoff(MIN_BACKOFF_MS, MAX_BACKOFF_MS);
 
   /** @param closing ends a pause early */
   constructor(timeoutMs: number, clock: Clock, closing: Wakeup) {
@@ -26,8 +26,7 @@ export class Deadline {
   /** Waits before the next attempt. Resolves to false if no time is left for one. */
   async backOff(): Promise<boolean> {
     if (this.leftMs === 0) return false;
-    await this.#closing.wait(Math.min(this.#backoffMs, this.leftMs));
-    this.#backoffMs = Math.min(2 * this.#backoffMs, MAX_BACKOFF_MS);
+    await this.#closing.wait(Math.min(this.#backoff.nextMs(), this.leftMs));
     return this.leftMs > 0;
   }
 }

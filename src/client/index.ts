@@ -112,6 +112,7 @@ export {
 export { Client, type CallOptions, type ClientOptions } from './client.ts';
 export type { Lane } from './lane.ts';
 export { missingPartition } from './cluster-view.ts';
+export { offsetsText, type Incident } from './incident.ts';
 export {
   allSucceeded,
   asValue,

@@ -1,8 +1,10 @@
+import { isError } from '../base/index.ts';
 import { ErrorCode, errorName } from '../wire/index.ts';
 
 /** For responses without a message. Other codes are clear from their names. */
 const MEANINGS: Readonly<Record<number, string>> = {
   [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]: 'the topic or partition does not exist',
+  [ErrorCode.UNKNOWN_TOPIC_ID]: 'the topic was deleted; a topic with its name is a new one',
   [ErrorCode.LEADER_NOT_AVAILABLE]: 'the partition has no leader',
   [ErrorCode.INVALID_TOPIC_EXCEPTION]: 'the name is invalid, or the topic is internal',
   [ErrorCode.MESSAGE_TOO_LARGE]: 'the record is larger than max.message.bytes of the topic',
@@ -36,9 +38,7 @@ export class KafkaError extends Error {
   }
 }
 
-/** Compares the name, because each bundle has its own copy of the class. */
-export const isKafkaError = (value: unknown): value is KafkaError =>
-  (value as Error | null | undefined)?.name === 'KafkaError' && 'stack' in (value as Error);
+export const isKafkaError = (value: unknown): value is KafkaError => isError<KafkaError>(value, 'KafkaError');
 
 /** A response, or its part for one topic, partition or group. */
 export interface WithErrorCode {

@@ -1,9 +1,10 @@
-import type { Clock } from '../base/index.ts';
+import { isError, type Clock } from '../base/index.ts';
 import type { NodeUnavailableError } from '../network/index.ts';
 import { ErrorCode, type Infer, type Input, type Message, type MessagePair } from '../wire/index.ts';
 import type { Deadline } from './deadline.ts';
 import { KafkaError } from './kafka-error.ts';
 import type { BrokerAddress, Channel, Transport } from './transport.ts';
+import { Wakeup } from './wakeup.ts';
 
 /** The body of a request, or a function that builds it for the negotiated version. */
 export type Body<Q extends Message> = Input<Q> | ((version: number) => Input<Q>);
@@ -15,6 +16,8 @@ export interface SendOptions {
   readonly lane?: Lane;
   /** The time for which the broker may hold the request, ms. It is added to the request timeout. */
   readonly waitMs?: number;
+  /** For a request that every broker answers at once: it gets half of the time left, so that it can be repeated if it is lost. */
+  readonly isQuick?: boolean;
 }
 
 /** Sends one request to one broker, without retries. Rejects with KafkaError if there is no response. */
@@ -34,28 +37,52 @@ export interface LaneOptions {
 /** The last attempt of a call gets at least this time, ms, so that it reports the real cause instead of a timeout. */
 const MIN_ATTEMPT_MS = 2_000;
 
+interface Peer {
+  readonly channel: Channel;
+  /** The broker reads no request before this time of the monotonic clock, because the client has exceeded a quota (KIP-219). */
+  throttledUntil: number;
+}
+
 /** One connection to each broker, opened on first use. */
 export class Lane {
   readonly #options: LaneOptions;
   readonly #closed: () => void;
-  readonly #channels = new Map<string, Channel>();
+  readonly #peers = new Map<string, Peer>();
+  readonly #closing: Wakeup;
   #isClosed = false;
+  #hasLostRequests = false;
 
   constructor(options: LaneOptions, closed: () => void) {
     this.#options = options;
     this.#closed = closed;
+    this.#closing = new Wakeup(options.clock);
+  }
+
+  /** Whether a broker has accepted a connection, and then closed it or not answered. */
+  get hasLostRequests(): boolean {
+    return this.#hasLostRequests;
   }
 
   sender(to: BrokerAddress, deadline: Deadline): Send {
-    return async (api, body, { maxVersion = Infinity, lane = this, waitMs = 0 } = {}) => {
-      const channel = lane.#channel(to);
-      const timeoutMs = Math.min(this.#options.requestTimeoutMs, Math.max(deadline.leftMs, MIN_ATTEMPT_MS));
+    return async (api, body, { maxVersion = Infinity, lane = this, waitMs = 0, isQuick = false } = {}) => {
+      const { clock, requestTimeoutMs } = this.#options;
+      const peer = lane.#peer(to);
+      // A request on a separate lane has no limit of its own: a consumer under a quota is slow, but does not fail.
+      if (peer.throttledUntil > clock.elapsed()) await lane.#awaitThrottle(peer, lane === this ? deadline : undefined);
+      const limit = (ms: number): number => Math.min(requestTimeoutMs, Math.max(Math.ceil(ms), MIN_ATTEMPT_MS));
+      const halfMs = limit(deadline.leftMs / 2);
+      const timeoutMs = isQuick ? halfMs : limit(deadline.leftMs);
       try {
-        const version = Math.min(await channel.versionOf(api, { timeoutMs }), maxVersion);
+        const version = Math.min(await peer.channel.versionOf(api, { timeoutMs: halfMs }), maxVersion);
         const input = typeof body === 'function' ? body(version) : body;
-        return await channel.send(api, input, { timeoutMs: timeoutMs + waitMs, version });
+        const response = await peer.channel.send(api, input, { timeoutMs: timeoutMs + waitMs, version });
+        const { throttleTimeMs = 0 } = response as { readonly throttleTimeMs?: number };
+        if (throttleTimeMs > 0) peer.throttledUntil = Math.max(peer.throttledUntil, clock.elapsed() + throttleTimeMs);
+        return response;
       } catch (error) {
         lane.#checkOpen();
+        const { reason } = error as Partial<NodeUnavailableError>;
+        if (reason === 'closed' || reason === 'timed out') lane.#hasLostRequests = true;
         throw translated(error as Error);
       }
     };
@@ -64,7 +91,8 @@ export class Lane {
   /** Rejects the requests that wait for a response, and all later ones. */
   close(): void {
     this.#isClosed = true;
-    for (const channel of this.#channels.values()) channel.close();
+    for (const { channel } of this.#peers.values()) channel.close();
+    this.#closing.notify();
     this.#closed();
   }
 
@@ -72,12 +100,28 @@ export class Lane {
     if (this.#isClosed) throw new Error('the client is closed');
   }
 
-  #channel(to: BrokerAddress): Channel {
+  async #awaitThrottle(peer: Peer, deadline: Deadline | undefined): Promise<void> {
+    for (;;) {
+      const pauseMs = Math.ceil(peer.throttledUntil - this.#options.clock.elapsed());
+      if (pauseMs <= 0) return;
+      if (deadline?.leftMs === 0) {
+        const detail = `the client has exceeded a quota, and the broker throttles it for another ${pauseMs} ms`;
+        throw new KafkaError(ErrorCode.REQUEST_TIMED_OUT, undefined, detail);
+      }
+      await this.#closing.wait(Math.min(pauseMs, deadline?.leftMs ?? Infinity));
+      this.#checkOpen();
+    }
+  }
+
+  #peer(to: BrokerAddress): Peer {
     this.#checkOpen();
     const key = `${to.host}:${to.port}`;
-    const channel = this.#channels.get(key) ?? this.#options.transport.open(to, this.#options);
-    this.#channels.set(key, channel);
-    return channel;
+    const peer = this.#peers.get(key) ?? {
+      channel: this.#options.transport.open(to, this.#options),
+      throttledUntil: -Infinity,
+    };
+    this.#peers.set(key, peer);
+    return peer;
   }
 }
 
@@ -85,9 +129,9 @@ export class Lane {
 const TLS_FAILURE = /^ERR_(SSL|TLS)_|CERT|^UNABLE_TO_/;
 
 function translated(error: Error): Error {
-  if (error.name === 'WireError') return new KafkaError(ErrorCode.UNSUPPORTED_VERSION, undefined, error.message);
-  if (error.name !== 'NodeUnavailableError') return error;
-  const { reason, cause, message } = error as NodeUnavailableError;
+  if (isError(error, 'WireError')) return new KafkaError(ErrorCode.UNSUPPORTED_VERSION, undefined, error.message);
+  if (!isError<NodeUnavailableError>(error, 'NodeUnavailableError')) return error;
+  const { reason, cause, message } = error;
   const { errorCode, code = '' } = (cause ?? {}) as { readonly errorCode?: number; readonly code?: string };
   if (errorCode !== undefined) return new KafkaError(errorCode, undefined, message);
   if (TLS_FAILURE.test(code)) return new KafkaError(ErrorCode.SASL_AUTHENTICATION_FAILED, 'TLS', message.trim());

@@ -1,4 +1,4 @@
-import type { Clock } from '../base/index.ts';
+import { isError, type Clock } from '../base/index.ts';
 import type { Principal } from '../metadata/index.ts';
 import { NodeClient, NodeUnavailableError, type Address, type Connect } from '../network/index.ts';
 import type { Infer, Input, Message, MessagePair } from '../wire/index.ts';
@@ -21,10 +21,10 @@ export interface Transport {
   open(to: BrokerAddress, client: { readonly clientId: string; readonly clock: Clock }): Channel;
 }
 
-/** Reaches brokers over connections. TLS and SASL are part of `connect`. */
-export const networkTransport = (bootstrap: readonly Address[], connect: Connect): Transport => ({
+/** Reaches brokers over connections. TLS and SASL are part of `connect`. Without `role`, the client is part of a broker. */
+export const networkTransport = (bootstrap: readonly Address[], connect: Connect, role?: 'client'): Transport => ({
   bootstrap: () => bootstrap.map((address) => ({ ...address, nodeId: -1 })),
-  open: ({ host, port }, { clientId, clock }) => new NodeClient({ host, port, clientId, connect, clock }),
+  open: ({ host, port }, { clientId, clock }) => new NodeClient({ host, port, clientId, connect, clock, role }),
 });
 
 /** A broker in this process. */
@@ -105,7 +105,7 @@ class LocalChannel implements Channel {
         .then(answered)
         .then(finish, (error: Error) =>
           // Over the network, the broker would close the connection.
-          fail(error.name === 'WireError' ? error : new NodeUnavailableError('closed', error.message, error)),
+          fail(isError(error, 'WireError') ? error : new NodeUnavailableError('closed', error.message, error)),
         );
     });
 

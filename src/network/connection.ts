@@ -16,6 +16,11 @@ import { NodeUnavailableError } from './node-unavailable-error.ts';
 /** Supported by every release since 2.4. Later versions have no additional fields that are used here. */
 const API_VERSIONS_VERSION = 3;
 
+export interface Destination extends Address {
+  /** What this side is, by default a broker. A broker that imitates an older release limits the versions only for clients. */
+  readonly role?: 'broker' | 'client' | undefined;
+}
+
 interface Sent {
   readonly correlationId: number;
   readonly answered: (frame: Buffer) => void;
@@ -38,7 +43,7 @@ export class Connection {
   /** Set by `retire`, and called when the connection closes. */
   #retired: (() => void) | undefined;
 
-  constructor(to: Address, clientId: string, connect: Connect, allocate?: (bytes: number) => Buffer) {
+  constructor(to: Destination, clientId: string, connect: Connect, allocate?: (bytes: number) => Buffer) {
     this.#frames = new Frames(allocate);
     this.#name = `${to.host}:${to.port}`;
     this.#clientId = clientId;
@@ -110,7 +115,7 @@ export class Connection {
     return error;
   }
 
-  async #open(to: Address, connect: Connect): Promise<void> {
+  async #open(to: Destination, connect: Connect): Promise<void> {
     let link: Link;
     try {
       link = await connect(to, {
@@ -128,7 +133,7 @@ export class Connection {
       throw this.#error;
     }
     this.#link = link;
-    const software = { clientSoftwareName: 'ottla', clientSoftwareVersion: 'broker' };
+    const software = { clientSoftwareName: 'ottla', clientSoftwareVersion: to.role ?? 'broker' };
     const { errorCode, apiKeys } = await this.send(ApiVersions, API_VERSIONS_VERSION, software);
     if (errorCode !== 0) throw this.close('no common version', `${this.#name} refused ApiVersions: error ${errorCode}`);
     this.#versions = new Map(apiKeys.map(({ apiKey, minVersion, maxVersion }) => [apiKey, [minVersion, maxVersion]]));

@@ -1,7 +1,7 @@
 import { Backoff, type Clock, type Timer } from '../base/index.ts';
 import type { Infer, Input, Message, MessagePair } from '../wire/index.ts';
 import type { Address, Connect } from './connect.ts';
-import { Connection } from './connection.ts';
+import { Connection, type Destination } from './connection.ts';
 import { NodeUnavailableError } from './node-unavailable-error.ts';
 
 /** Initial and maximum time between two attempts to connect, ms. It doubles after each failure. Kafka's defaults for clients. */
@@ -14,7 +14,7 @@ const MAX_BACKOFF_MS = 1_000;
  */
 const USED_LIFETIME = 0.85;
 
-export interface NodeClientOptions extends Address {
+export interface NodeClientOptions extends Destination {
   readonly clientId: string;
   readonly connect: Connect;
   readonly clock: Clock;

@@ -1,6 +1,6 @@
 /** Records for people: files of them, their JSON form, filters, and the search for the newest. */
-export { checkText, jsonIn, readJsonRecord, type JsonRecord, type Part, type PartSchema } from './json-record.ts';
-export { compactJson, isBlank, JsonSplitter, type Item } from './json-splitter.ts';
+export { checkText, jsonIn, readJsonRecord, type JsonRecord, type PartSchema } from './json-record.ts';
+export { isBlank, JsonSplitter, type Item } from './json-splitter.ts';
 export { findLast, lastRecords, MAX_LAST, nextWindow, sizeOf, type RecordSource } from './last-records.ts';
 export { cleanText, ENCODINGS, LF, Parts, readLines, type Encoding } from './lines.ts';
 export { jsonOf } from './record-json.ts';

@@ -1,7 +1,8 @@
 import { Readable } from 'node:stream';
 import { expect, test } from '@jest/globals';
 import { fc } from '../../test/kit/fast-check.ts';
-import { compactJson, JsonSplitter, type Item } from './json-splitter.ts';
+import { compactJson } from '../serde/index.ts';
+import { JsonSplitter, type Item } from './json-splitter.ts';
 import { readLines } from './lines.ts';
 
 const chunked = (bytes: Buffer, size: number): Buffer[] =>

@@ -1,12 +1,24 @@
 /** Reads the records of `produce --json`. `consume --json` writes them: see record-json.ts. */
 import { isUtf8 } from 'node:buffer';
 import type { ProducerRecord } from '../client/index.ts';
-import { bytesOfBase64, checkedTime, exactJson, isPlainObject, parseExactJson, type Encoder } from '../serde/index.ts';
+import {
+  bytesOfBase64,
+  checkedTime,
+  exactJson,
+  isPlainObject,
+  membersOf,
+  parseExactJson,
+  schemaHeaderName,
+  schemaHeaderOf,
+  type Encoder,
+  type Part,
+} from '../serde/index.ts';
 import type { RecordHeader } from '../wire/records/index.ts';
 import type { Schemas } from './schemas.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
-export type Part = 'key' | 'value';
+/** Returns a field of an object as it is written. It is called only for fields that are not text, because it reads the object again. */
+type JsonOf = (name: string) => Buffer;
 
 const fieldsOfPart = (part: Part): string[] => [part, `${part}Base64`, `${part}SchemaId`];
 const RECORD_FIELDS = [
@@ -35,21 +47,27 @@ export interface JsonRecord extends Omit<ProducerRecord, 'topic'> {
 
 /** Rejects with an error that names the field. */
 export async function readJsonRecord(
-  json: unknown,
+  json: Buffer,
   schemas: Schemas,
   parts: Readonly<Record<Part, PartSchema>>,
 ): Promise<JsonRecord> {
-  const fields = fieldsOf(json, RECORD_FIELDS, 'record', ADVICE);
+  const fields = fieldsOf(jsonIn(json), RECORD_FIELDS, 'record', ADVICE);
   if (fields['value'] === undefined && fields['valueBase64'] === undefined)
     throw new Error('the record has no "value"; null is a tombstone');
   const { timestamp } = fields;
+  const jsonOf = fieldsIn(() => json);
+  const headers = headersOf(fields['headers'] ?? [], () => jsonOf('headers'));
+  const key = await bytesOfPart({ fields, jsonOf, headers }, 'key', schemas, parts.key);
+  const value = await bytesOfPart({ fields, jsonOf, headers }, 'value', schemas, parts.value);
+  // Newly encoded bytes start with their schema id. A deserializer would prefer the one in the header.
+  const outdated = [key.isEncoded && schemaHeaderName('key'), value.isEncoded && schemaHeaderName('value')];
   return {
     partition: wholeNumberIn(fields, 'partition', 0),
     // Records of the oldest format have the timestamp -1.
     timestampMs: typeof timestamp === 'string' ? checkedTime(timestamp) : wholeNumberIn(fields, 'timestamp', -1),
-    key: await bytesOfPart(fields, 'key', schemas, parts.key),
-    value: await bytesOfPart(fields, 'value', schemas, parts.value),
-    headers: headersOf(fields['headers'] ?? []),
+    key: key.bytes,
+    value: value.bytes,
+    headers: headers.filter((header) => !outdated.includes(header.key)),
     isCopy: fields['offset'] !== undefined,
   };
 }
@@ -75,45 +93,64 @@ function wholeNumberIn(fields: Fields, name: string, lowest: number): number | u
   throw new Error(`"${name}" is ${exactJson(value).slice(0, 80)}: expected a whole number from 0`);
 }
 
-function plainBytes(fields: Fields, part: Part): Buffer | null {
+function fieldsIn(object: () => Buffer): JsonOf {
+  let members: ReturnType<typeof membersOf> | undefined;
+  return (name) =>
+    (members ??= membersOf(object())).findLast((each) => each.name.toLowerCase() === name)?.json as Buffer;
+}
+
+function plainBytes(fields: Fields, part: Part, jsonOf: JsonOf): Buffer | null {
   const [content = null, base64 = null] = [fields[part], fields[`${part}Base64`]];
   if (content === null) return base64 === null ? null : bytesOfBase64(base64);
   if (base64 !== null) throw new Error(`"${part}" and "${part}Base64" are both set`);
-  return Buffer.from(typeof content === 'string' ? content : exactJson(content));
+  return typeof content === 'string' ? Buffer.from(content) : jsonOf(part);
+}
+
+interface GivenRecord {
+  readonly fields: Fields;
+  readonly jsonOf: JsonOf;
+  readonly headers: readonly RecordHeader[];
 }
 
 async function bytesOfPart(
-  fields: Fields,
+  { fields, jsonOf, headers }: GivenRecord,
   part: Part,
   schemas: Schemas,
   { encode, message }: PartSchema,
-): Promise<Buffer | null> {
+): Promise<{ readonly bytes: Buffer | null; readonly isEncoded?: true }> {
   const [content, base64] = [fields[part], fields[`${part}Base64`]];
   const id = wholeNumberIn(fields, `${part}SchemaId`, 0);
   if (encode !== undefined && content === undefined && base64 !== undefined)
     throw new Error(`--${part}-schema needs "${part}" instead of "${part}Base64"`);
-  if (content === undefined || (content === null && id === undefined)) return plainBytes(fields, part);
-  if (encode !== undefined) return encode(content);
-  if (id === undefined) return plainBytes(fields, part);
-  if (base64 === undefined) return (await schemas.encoder({ id, message }))(content);
+  if (content === undefined || (content === null && id === undefined))
+    return { bytes: plainBytes(fields, part, jsonOf) };
+  if (encode !== undefined) return { bytes: encode(content, jsonOf(part)), isEncoded: true };
+  if (id === undefined) return { bytes: plainBytes(fields, part, jsonOf) };
+  if (base64 === undefined)
+    return { bytes: (await schemas.encoder({ id, message }))(content, jsonOf(part)), isEncoded: true };
   // The bytes make the copy exact, also without a registry. An edit of the decoded form must not get lost.
   const bytes = bytesOfBase64(base64);
-  const decoded = await schemas.decode(bytes);
-  if (decoded === undefined || exactJson(decoded.value) === exactJson(content)) return bytes;
+  const decoded = await schemas.decode(bytes, schemaHeaderOf(headers, part));
+  if (decoded === undefined || exactJson(decoded.value) === exactJson(content)) return { bytes };
   throw new Error(
     `"${part}" differs from "${part}Base64" under schema ${id}: remove the one that is outdated, or give --${part}-schema`,
   );
 }
 
-function headersOf(headers: unknown): RecordHeader[] {
+function headersOf(headers: unknown, json: () => Buffer): RecordHeader[] {
   if (isPlainObject(headers))
-    return Object.entries(headers).map(([key, value]) => ({ key, value: plainBytes({ value }, 'value') }));
+    return membersOf(json()).map(({ name, json }) => ({
+      key: name,
+      value: plainBytes({ value: JSON.parse(json.toString()) }, 'value', () => json),
+    }));
   const advice = 'expected {"name": "text"} or [{"key": "name", "value": "text"}]';
   if (!Array.isArray(headers)) throw new Error(`"headers" is neither an object nor a list: ${advice}`);
-  return headers.map((header) => {
+  let elements: ReturnType<typeof membersOf> | undefined;
+  return headers.map((header, at) => {
     const fields = fieldsOf(header, HEADER_FIELDS, 'header', advice);
     if (typeof fields['key'] !== 'string') throw new Error(`a header has no text as its "key": ${advice}`);
-    return { key: fields['key'], value: plainBytes(fields, 'value') };
+    const jsonOf = fieldsIn(() => (elements ??= membersOf(json()))[at]?.json as Buffer);
+    return { key: fields['key'], value: plainBytes(fields, 'value', jsonOf) };
   });
 }
 

@@ -1,4 +1,5 @@
-import { InputError, LF, Parts, withoutMark } from './lines.ts';
+import { withoutByteOrderMark } from '../base/index.ts';
+import { InputError, LF, Parts } from './lines.ts';
 
 /** The text of one record in the input. */
 export interface Item {
@@ -35,7 +36,7 @@ export class JsonSplitter {
     const items: Item[] = [];
     let start = 0;
     const finish = (end: number): void => {
-      const bytes = withoutMark(this.#open.take(chunk.subarray(start, end)));
+      const bytes = withoutByteOrderMark(this.#open.take(chunk.subarray(start, end)));
       if (!isBlank(bytes)) items.push({ bytes, line: this.line });
       [this.#state, this.#depth] = ['between', 0];
     };
@@ -56,7 +57,7 @@ export class JsonSplitter {
   /** Returns the last value. Throws InputError if a list is not closed. */
   end(): Item[] {
     if (this.#isInList) throw new InputError('the input ends before the ] of its list');
-    const bytes = withoutMark(this.#open.take());
+    const bytes = withoutByteOrderMark(this.#open.take());
     return isBlank(bytes) ? [] : [{ bytes, line: this.line }];
   }
 
@@ -92,17 +93,4 @@ export class JsonSplitter {
     else if (closes(byte)) this.#depth--;
     this.#previous = byte;
   }
-}
-
-/** Removes the spaces between the tokens of valid JSON, and keeps every token as it is written. */
-export function compactJson(json: Buffer): Buffer {
-  const compact = Buffer.allocUnsafe(json.length);
-  let [length, isInString] = [0, false];
-  for (let at = 0; at < json.length; at++) {
-    const byte = json[at] as number;
-    if (isInString || !isSpace(byte)) compact[length++] = byte;
-    if (byte === BACKSLASH) compact[length++] = json[++at] as number;
-    else if (byte === QUOTE) isInString = !isInString;
-  }
-  return compact.subarray(0, length);
 }

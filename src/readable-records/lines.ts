@@ -1,4 +1,5 @@
 /** Splits a stream into lines, in the encodings and with the line ends that editors and shells write. */
+import { decodeWindows1252, detectEncoding, withoutByteOrderMark } from '../base/index.ts';
 
 export const LF = 0x0a;
 const CR = 0x0d;
@@ -50,7 +51,7 @@ export async function* readLines(input: AsyncIterable<Buffer>, encoding?: Encodi
   const isText = encoding !== 'binary';
   const open = new Parts();
   // Concatenated files have a mark at the start of each.
-  const lineOf = (last?: Buffer): Buffer => (isText ? withoutMark(open.take(last)) : open.take(last));
+  const lineOf = (last?: Buffer): Buffer => (isText ? withoutByteOrderMark(open.take(last)) : open.take(last));
   for await (const chunk of isText ? cleanText(input, encoding) : input) {
     const lines: Buffer[] = [];
     let start = 0;
@@ -64,9 +65,6 @@ export async function* readLines(input: AsyncIterable<Buffer>, encoding?: Encodi
   const last = lineOf();
   if (last.length > 0) yield [last];
 }
-
-export const withoutMark = (text: Buffer): Buffer =>
-  text[0] === 0xef && text[1] === 0xbb && text[2] === 0xbf ? text.subarray(3) : text;
 
 /** Yields the text in UTF-8 with LF as its only line end. Without an encoding, the first bytes decide between UTF-8 and UTF-16. */
 export async function* cleanText(
@@ -96,26 +94,17 @@ async function* inUtf8(input: AsyncIterable<Buffer>, encoding: Encoding | undefi
   yield convert === undefined ? converterOf(encoding ?? encodingOf(head))(head, true) : convert(Buffer.alloc(0), true);
 }
 
-/** Recognises UTF-16 by its mark, or by the zero bytes of its first two characters. */
 function encodingOf(head: Buffer): Encoding {
-  const start = head.toString('latin1', 0, 4);
-  if (/^(\xff\xfe\0\0|\0\0\xfe\xff)/.test(start)) throw new InputError('the text is in UTF-32; save it as UTF-8');
-  if (/^(\xff\xfe|[^\0]\0[^\0]\0)/.test(start)) return 'utf-16le';
-  return /^(\xfe\xff|\0[^\0]\0[^\0])/.test(start) ? 'utf-16be' : 'utf-8';
+  const encoding = detectEncoding(head.subarray(0, 4));
+  if (encoding === 'utf-32') throw new InputError('the text is in UTF-32; save it as UTF-8');
+  return encoding;
 }
 
 type Convert = (chunk: Buffer, isLast: boolean) => Buffer;
 
-/** The characters 0x80 to 0x9f. Several releases of Node decode Windows-1252 as Latin-1. */
-const WINDOWS_1252 = '€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ';
-
 function converterOf(encoding: Encoding): Convert {
   if (encoding === 'utf-8' || encoding === 'binary') return (chunk) => chunk;
-  if (encoding === 'latin1' || encoding === 'windows-1252')
-    return (chunk) =>
-      Buffer.from(
-        chunk.toString('latin1').replace(/[\x80-\x9f]/g, (each) => WINDOWS_1252.charAt(each.charCodeAt(0) - 0x80)),
-      );
+  if (encoding === 'latin1' || encoding === 'windows-1252') return (chunk) => Buffer.from(decodeWindows1252(chunk));
   const decoder = new TextDecoder(encoding, { fatal: true });
   return (chunk, isLast) => {
     try {

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { exactJson, type Decoded } from '../serde/index.ts';
+import { decodedJson, type Decoded } from '../serde/index.ts';
 import type { ShownRecord } from './selection.ts';
 
 /** A record as one JSON object, from which `readJsonRecord` restores every byte. */
@@ -25,5 +25,5 @@ function jsonFields(name: string, bytes: Buffer | null, decoded?: Decoded): stri
   const base64 = `"${name}Base64":"${bytes.toString('base64')}"`;
   return decoded === undefined
     ? base64
-    : `"${name}":${exactJson(decoded.value)},"${name}SchemaId":${decoded.schemaId},${base64}`;
+    : `"${name}":${decodedJson(decoded)},"${name}SchemaId":${decoded.schemaId},${base64}`;
 }

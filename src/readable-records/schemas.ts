@@ -1,3 +1,4 @@
+import { isError } from '../base/index.ts';
 import {
   hasSchemaId,
   Serde,
@@ -21,15 +22,16 @@ export class Schemas {
     this.#onProblem = onProblem;
   }
 
-  mayDecode(bytes: Buffer | null): bytes is Buffer {
-    return bytes !== null && hasSchemaId(bytes) && !this.#isUnavailable;
+  /** @param header from `schemaHeaderOf` */
+  mayDecode(bytes: Buffer | null, header: Buffer | undefined): bytes is Buffer {
+    return bytes !== null && hasSchemaId(bytes, header) && !this.#isUnavailable;
   }
 
   /** Undefined if the bytes cannot be decoded. Binary data may only look as if it had a schema. */
-  async decode(bytes: Buffer | null): Promise<Decoded | undefined> {
-    if (!this.mayDecode(bytes)) return undefined;
+  async decode(bytes: Buffer | null, header: Buffer | undefined): Promise<Decoded | undefined> {
+    if (!this.mayDecode(bytes, header)) return undefined;
     try {
-      return await (await this.#open()).decode(bytes);
+      return await (await this.#open()).decode(bytes, header);
     } catch (error) {
       this.#isUnavailable = !isDecodeError(error as Error);
       this.#onProblem(error as Error);
@@ -50,7 +52,7 @@ export class Schemas {
 }
 
 /** Whether the bytes do not fit their schema. Other errors are those of the registry. */
-export const isDecodeError = ({ name }: Error): boolean => name === 'DecodeError';
+export const isDecodeError = (error: Error): boolean => isError(error, 'DecodeError');
 
 /** Reads `42` as an id, `name` as the latest version of a subject, and `name:3` as one of its versions. */
 export function schemaChoice(text: string): SchemaChoice {

@@ -1,5 +1,5 @@
 import type { ConsumedRecord } from '../client/index.ts';
-import { exactJson, type Decoded } from '../serde/index.ts';
+import { decodedJson, schemaHeaderOf, type Decoded } from '../serde/index.ts';
 import type { Schemas } from './schemas.ts';
 
 export interface ShownRecord extends ConsumedRecord {
@@ -20,14 +20,19 @@ export type Select = (records: readonly ConsumedRecord[]) => Promise<readonly Sh
 
 /** The bytes of a key or value, or its JSON if it has a schema. */
 export const contentOf = (bytes: Buffer | null, decoded: Decoded | undefined): Buffer | null =>
-  decoded === undefined ? bytes : Buffer.from(exactJson(decoded.value));
+  decoded === undefined ? bytes : Buffer.from(decodedJson(decoded));
 
 /** @param schemas undefined to decode nothing */
 export function selection(filters: Filters, schemas: Schemas | undefined): Select {
   const tests = testsOf(filters);
   return async (records) => {
     const hasSchemas =
-      schemas !== undefined && records.some(({ key, value }) => schemas.mayDecode(key) || schemas.mayDecode(value));
+      schemas !== undefined &&
+      records.some(
+        ({ key, value, headers }) =>
+          schemas.mayDecode(key, schemaHeaderOf(headers, 'key')) ||
+          schemas.mayDecode(value, schemaHeaderOf(headers, 'value')),
+      );
     const shown = hasSchemas ? await decodeAll(records, schemas) : records;
     return tests.length === 0 ? shown : shown.filter((record) => tests.every((passes) => passes(record)));
   };
@@ -38,8 +43,8 @@ async function decodeAll(records: readonly ConsumedRecord[], schemas: Schemas): 
   for (const record of records)
     shown.push({
       ...record,
-      decodedKey: await schemas.decode(record.key),
-      decodedValue: await schemas.decode(record.value),
+      decodedKey: await schemas.decode(record.key, schemaHeaderOf(record.headers, 'key')),
+      decodedValue: await schemas.decode(record.value, schemaHeaderOf(record.headers, 'value')),
     });
   return shown;
 }

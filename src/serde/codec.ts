@@ -16,7 +16,12 @@ export type Normalize = (part: unknown) => unknown;
 
 /** Converts between values and the bytes after the schema id. Throws an error with the reason for input that does not fit. */
 export interface Codec {
-  decode(payload: Buffer): { readonly value: unknown; readonly normalize: Normalize; readonly message?: string };
+  decode(payload: Buffer): {
+    readonly value: unknown;
+    readonly json?: Buffer;
+    readonly normalize: Normalize;
+    readonly message?: string;
+  };
   /** @param message the name of a Protobuf message; by default, the first of the schema */
-  encoder(message: string | undefined): (value: unknown) => Uint8Array;
+  encoder(message: string | undefined): (value: unknown, json?: Buffer) => Uint8Array;
 }

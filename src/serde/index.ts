@@ -1,6 +1,7 @@
 /** Records with schemas, in Confluent's wire format. The library of a schema type is loaded on its first use. */
 export type { SchemaType } from './codec.ts';
 export { exactJson, isPlainObject, isSameNumber, numberText, parseExactJson } from './exact-json.ts';
+export { compactJson, membersOf } from './json-text.ts';
 export {
   httpTransport,
   RegistryClient,
@@ -10,5 +11,6 @@ export {
 } from './registry-client.ts';
 export { registryTls } from './registry-tls.ts';
 export { bytesOfBase64 } from './scalars.ts';
-export { hasSchemaId, Serde, type Decoded, type Encoder, type SchemaChoice } from './serde.ts';
+export { hasSchemaId, schemaHeaderName, schemaHeaderOf, type Part } from './schema-id.ts';
+export { decodedJson, Serde, type Decoded, type Encoder, type SchemaChoice } from './serde.ts';
 export { checkedTime, hasTimeZone } from './times.ts';

@@ -1,5 +1,6 @@
 /** A client of the REST API of Confluent's Schema Registry. */
 import type { RequestOptions } from 'node:https';
+import { isError } from '../base/index.ts';
 import { httpSender } from '../http/index.ts';
 import { exactJson, isPlainObject, parseExactJson } from './exact-json.ts';
 
@@ -58,7 +59,9 @@ export function httpTransport({
         });
       } catch (error) {
         const { name, message, code = name } = error as NodeJS.ErrnoException;
-        failures.push(`${origin}: ${name === 'AbortError' ? `no response in ${timeoutMs} ms` : message || code}`);
+        failures.push(
+          `${origin}: ${isError(error, 'AbortError') ? `no response in ${timeoutMs} ms` : message || code}`,
+        );
       }
     }
     throw new Error(`the schema registry cannot be reached at ${failures.join('; ')}`);

@@ -1,8 +1,10 @@
+import { isError } from '../base/index.ts';
 import type { Codec, Normalize, SchemaType } from './codec.ts';
-import { RegistryRequestError, type RegistryClient } from './registry-client.ts';
+import { exactJson } from './exact-json.ts';
+import { compactJson } from './json-text.ts';
+import type { RegistryClient, RegistryRequestError } from './registry-client.ts';
+import { PREFIX_BYTES, unframe } from './schema-id.ts';
 
-/** A record starts with the byte 0 and the id of its schema as an int32. */
-const PREFIX_BYTES = 5;
 const NOT_FOUND = 404;
 /** Binary records without a schema can contain any number of apparent ids. */
 const MAX_CACHED_IDS = 10_000;
@@ -12,14 +14,19 @@ export type SchemaChoice = (
   { readonly subject: string; readonly version?: number | 'latest' | undefined } | { readonly id: number }
 ) & { readonly message?: string | undefined };
 
-/** Throws an error that names the field if the value does not fit the schema. */
-export type Encoder = (value: unknown) => Buffer;
+/**
+ * Throws an error that names the field if the value does not fit the schema.
+ * @param json the text of the value, which a JSON Schema keeps as it is written
+ */
+export type Encoder = (value: unknown, json?: Buffer) => Buffer;
 
 export interface Decoded {
   readonly schemaId: number;
   readonly type: SchemaType;
   /** A value for `exactJson`: integers beyond 2^53 are bigints, decimals are text, and bytes are base64. */
   readonly value: unknown;
+  /** With a JSON Schema, the text of the value as it is stored. */
+  readonly json?: Buffer | undefined;
   /** The full name of a Protobuf message. */
   readonly message: string | undefined;
   /** The same function for all records of one schema and message. */
@@ -40,9 +47,13 @@ interface Compiled {
   readonly codec: Codec;
 }
 
-/** Whether bytes start like a record in Confluent's wire format. */
-export const hasSchemaId = (bytes: Buffer): boolean =>
-  bytes.length >= PREFIX_BYTES && bytes[0] === 0 && bytes.readInt32BE(1) > 0;
+interface Identified extends Compiled {
+  readonly schemaId: number;
+}
+
+/** The JSON of a decoded key or value, in one line. */
+export const decodedJson = ({ json, value }: Decoded): string =>
+  json === undefined ? exactJson(value) : compactJson(json).toString();
 
 const versionPath = (subject: string, version: number | 'latest'): string =>
   `/subjects/${encodeURIComponent(subject)}/versions/${version}`;
@@ -50,24 +61,25 @@ const versionPath = (subject: string, version: number | 'latest'): string =>
 /** Encodes and decodes keys and values. It remembers the schema of each id. */
 export class Serde {
   readonly #registry: RegistryClient;
-  readonly #byId = new Map<number, Promise<Compiled | undefined>>();
+  readonly #byId = new Map<number | string, Promise<Identified | undefined>>();
 
   constructor(registry: RegistryClient) {
     this.#registry = registry;
   }
 
   /**
-   * Resolves to undefined for bytes that do not start with the id of a registered schema. Rejects if the registry fails, and with an
+   * Resolves to undefined for bytes without the id of a registered schema. Rejects if the registry fails, and with an
    * error of the name `DecodeError` if the bytes do not fit their schema.
+   * @param header from `schemaHeaderOf`
    */
-  async decode(bytes: Buffer): Promise<Decoded | undefined> {
-    if (!hasSchemaId(bytes)) return undefined;
-    const schemaId = bytes.readInt32BE(1);
-    const schema = await this.#withId(schemaId);
-    if (schema === undefined) return undefined;
+  async decode(bytes: Buffer, header?: Buffer): Promise<Decoded | undefined> {
+    const framed = unframe(bytes, header);
+    const schema = framed && (await this.#withId(framed.id));
+    if (framed === undefined || schema === undefined) return undefined;
+    const { schemaId } = schema;
     try {
-      const { value, message, normalize } = schema.codec.decode(bytes.subarray(PREFIX_BYTES));
-      return { schemaId, type: schema.type, value, message, normalize };
+      const { value, json, message, normalize } = schema.codec.decode(framed.payload);
+      return { schemaId, type: schema.type, value, json, message, normalize };
     } catch (cause) {
       const message = `the bytes do not fit schema ${schemaId}: ${(cause as Error).message}`;
       throw Object.assign(new Error(message, { cause }), { name: 'DecodeError' });
@@ -85,29 +97,40 @@ export class Serde {
     const encode = codec.encoder(choice.message);
     const prefix = Buffer.alloc(PREFIX_BYTES);
     prefix.writeInt32BE('id' in choice ? choice.id : registered.id, 1);
-    return (value) => {
+    return (value, json) => {
       try {
-        return Buffer.concat([prefix, encode(value)]);
+        return Buffer.concat([prefix, encode(value, json)]);
       } catch (cause) {
         throw new Error(`the value does not fit ${name}: ${(cause as Error).message}`, { cause });
       }
     };
   }
 
-  #withId(id: number): Promise<Compiled | undefined> {
+  #withId(id: number | string): Promise<Identified | undefined> {
     const known = this.#byId.get(id);
     if (known !== undefined) return known;
     if (this.#byId.size >= MAX_CACHED_IDS) this.#byId.clear();
-    const loading = this.#registry.request<Registered>('GET', `/schemas/ids/${id}`).then(
-      (registered) => this.#compile(registered),
-      (error: unknown) => {
-        if (error instanceof RegistryRequestError && error.status === NOT_FOUND) return undefined;
-        throw error;
-      },
-    );
+    const loading = this.#load(id);
     this.#byId.set(id, loading);
     loading.catch(() => this.#byId.delete(id));
     return loading;
+  }
+
+  async #load(id: number | string): Promise<Identified | undefined> {
+    const path = typeof id === 'number' ? `/schemas/ids/${id}` : `/schemas/guids/${id}`;
+    const registered = await this.#registry.request<Registered>('GET', path).catch((error: unknown) => {
+      if (isError<RegistryRequestError>(error, 'RegistryRequestError') && error.status === NOT_FOUND) return undefined;
+      throw error;
+    });
+    if (registered === undefined) return undefined;
+    const schemaId = typeof id === 'number' ? id : await this.#idOfGuid(path);
+    return schemaId === undefined ? undefined : { ...(await this.#compile(registered)), schemaId };
+  }
+
+  /** A schema has one id in each context. That of the default context is preferred. */
+  async #idOfGuid(path: string): Promise<number | undefined> {
+    const ids = await this.#registry.request<readonly { context: string; id: number }[]>('GET', `${path}/ids`);
+    return (ids.find(({ context }) => context === '.') ?? ids[0])?.id;
   }
 
   async #compile(registered: Registered): Promise<Compiled> {

@@ -24,7 +24,7 @@ afterEach(() => stage.close());
 
 async function open<T extends TestBroker>(starting: Promise<T>): Promise<T> {
   const started = await starting;
-  const transport = networkTransport(parseBootstrapServers(started.bootstrapServers), connectTcp);
+  const transport = networkTransport(parseBootstrapServers(started.bootstrapServers), connectTcp, 'client');
   stage = new Stage(new Client({ transport, clock: systemClock, timeoutMs: 10_000 }));
   await stage.createTopic();
   return started;

@@ -52,7 +52,7 @@ describe('a properties file', () => {
     ['sasl.username=a', /sasl.password is missing/],
     ['ssl.ca.location=missing.pem', /ssl.ca.location: missing.pem does not exist/],
     ['linger.ms=soon', /linger.ms is "soon"/],
-    ['transactional.id=a', /transactional.id is not supported/],
+    ['partitioner.class=com.example.ByRegion', /only Apache Kafka's own partitioners/],
     ['acks=1\nenable.idempotence=TRUE', /needs acks=all/],
   ])('with %s is refused', (content, message) => expect(() => producerOptions(read(content))).toThrow(message));
 

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { systemRandom } from '../../src/base/index.ts';
 import {
   allSucceeded,
@@ -65,7 +64,7 @@ export class Stage {
 
   async readAll(options: ReaderOptions = {}): Promise<ConsumedRecord[]> {
     const partitions = await partitionsOf(this.client, [this.name]);
-    const ends = await offsetsAt(this.client, partitions, 'latest', undefined);
+    const ends = await offsetsAt(this.client, partitions, 'latest', options.isolation);
     const ranges = partitions.map((each, at) => ({ ...each, offset: 0, end: ends[at] ?? 0 }));
     const all: ConsumedRecord[] = [];
     for await (const records of readRanges(this.client, ranges, options)) all.push(...records);
@@ -102,14 +101,4 @@ export async function take(consumer: Consumer, count: number): Promise<ConsumedR
   return taken;
 }
 
-/** Repeats assertions about a change that brokers apply after their response. */
-export async function eventually(check: () => Promise<void> | void): Promise<void> {
-  for (let left = 1_000; ; left--) {
-    try {
-      return await check();
-    } catch (error) {
-      if (left === 0) throw error;
-      await sleep(20);
-    }
-  }
-}
+export { eventually } from '../kit/until.ts';

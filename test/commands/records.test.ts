@@ -27,9 +27,12 @@ const consumed = async (flags: string): Promise<string> => (await out(`consume $
 
 describe('produce', () => {
   test('sends each line with its key, headers and nulls, and skips blank lines', async () => {
-    expect(
-      await out('produce one -K \\t --null NULL -H a=1 -H a=2 -z zstd', 'k\tv\tw\r\n\r\n  \r\nNULL\t\r\nk\tNULL'),
-    ).toBe('Sent 3 records to one.\n');
+    const input = 'k\tv\tw\r\n\r\n  \r\nNULL\t\r\nk\tNULL';
+    expect(await run('produce one -K \\t --null NULL -H a=1 -H a=2 -z zstd', { input })).toEqual({
+      code: 0,
+      out: 'Sent 3 records to one.\n',
+      err: 'Skipped 2 blank lines. --encoding binary sends them.\n',
+    });
     expect(await kafka.records('one')).toMatchObject([
       { key: 'k', value: 'v\tw' },
       { key: null, value: '' },
@@ -64,9 +67,33 @@ describe('produce', () => {
       input: Buffer.from(`${good}\n${good}${bad}\n${good}`, 'latin1'),
     });
     expect(code).toBe(1);
-    expect(err).toMatch(/^ottla: line 4: .*\nottla: 2 records were sent\n$/);
+    expect(err).toMatch(/^(Skipped 1 blank line.*\n)?ottla: line 4: .*\nottla: 2 records were sent\n$/);
     expect(err).toContain(cause);
     expect(await kafka.records('one')).toHaveLength(2);
+  });
+
+  test('with --json keeps numbers and the order of fields as they are written', async () => {
+    const json = '{"b":10.0,"2":1.50,"1":[1e3,-0],"b":"\\u00e9"}';
+    await out(
+      'produce one --json',
+      `{"Key": 1.0, "value": ${json.replaceAll(',', ', ')}, "headers": {"2": 2.0, "1": ${json}}}`,
+    );
+    await out(
+      'produce one --json',
+      '{"value": 1E2, "headers": [{"key": "a", "value": "x"}, {"key": "b", "value": 0.10}]}',
+    );
+    expect(await consumed('one --format %k|%v|%h\\n')).toBe(`1.0|${json}|2=2.0,1=${json} null|1E2|a=x,b=0.10`);
+  });
+
+  test.each([
+    ['partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner', [2, 2, 2]],
+    ['partitioner.class=org.apache.kafka.clients.producer.internals.DefaultPartitioner', [6]],
+    ['partitioner.ignore.keys=true -X batch.size=1', [2, 2, 2]],
+    ['partitioner=consistent_random -X queue.buffering.max.ms=0.5 -X message.timeout.ms=0', [6]],
+  ])('with %s spreads the records of one key as %j', async (property, counts) => {
+    await out(`produce three -k k -X ${property}`, 'x\n'.repeat(6));
+    const partitions = (await kafka.records('three')).map(({ partition }) => partition);
+    expect([...new Set(partitions)].map((one) => partitions.filter((other) => other === one).length)).toEqual(counts);
   });
 
   test('creates a topic only if the broker does so for producers', async () => {
@@ -125,6 +152,9 @@ describe('consume', () => {
     ['--value 7 --value 2', '27 72'],
     ['--match ^9[89]$', '98 99'],
     ['--from now --idle 10ms', ''],
+    ['--last 2 -X auto.offset.reset=latest', '98 99'],
+    ['--value 99 -X auto.offset.reset=largest', '99'],
+    ['--value 99 -X auto.offset.reset=by_duration:PT1S', '99'],
     ['--last 1 --long', '2026-01-01T00:01:39.000Z  three-1@39  k19  []  99'],
   ])('%s', async (flags, expected) => expect(await consumed(`three ${flags}`)).toBe(expected));
 
@@ -133,6 +163,10 @@ describe('consume', () => {
     ['three -p 3', 1, 'partition 3 does not exist'],
     ['three --from 01/02/2026', 2, 'is not a time'],
     ['three --format %x', 2, 'no field %x'],
+    ['three --from-beginning', 2, 'starts at the beginning by default'],
+    ['three -o -2', 2, 'Use --last 2'],
+    ['three -o s@1772366400000', 2, 'Use --from 1772366400000'],
+    ['three -X auto.offset.reset=by_duration:1h', 2, 'such as by_duration:PT1H'],
     ['three --last 1 -g a', 2, 'cannot be used with'],
   ])('%s is refused', async (flags, code, cause) => {
     expect(await run(`consume ${flags}`)).toEqual({ code, out: '', err: expect.stringContaining(cause) });
@@ -141,6 +175,15 @@ describe('consume', () => {
   test('in a group continues after the last printed record', async () => {
     const all = `${await consumed('three -g a --max 7')} ${await consumed('three -g a')}`.split(' ');
     expect([all.length, new Set(all).size, await consumed('three -g a')]).toEqual([100, 100, '']);
+  });
+
+  test('in a new group starts at auto.offset.reset, and says so', async () => {
+    await out('produce three', 'recent');
+    expect(await run('consume three -g a -X auto.offset.reset=by_duration:PT1H')).toEqual({
+      code: 0,
+      out: 'recent\n',
+      err: expect.stringContaining('auto.offset.reset=by_duration:PT1H skips earlier records'),
+    });
   });
 
   test('escapes control characters and invalid UTF-8 for a terminal', async () => {
@@ -189,6 +232,68 @@ describe('consume', () => {
 });
 
 describe('with a schema', () => {
+  async function register(subject: string, schemaType: string, schema: string): Promise<{ id: number; guid: string }> {
+    const body = JSON.stringify({ schemaType, schema });
+    const url = `${kafka.schemaRegistryUrl}/subjects/${subject}/versions`;
+    await fetch(url, { method: 'POST', headers: { 'content-type': 'application/json' }, body });
+    return (await (await fetch(`${url}/latest`)).json()) as { id: number; guid: string };
+  }
+
+  test('of JSON, numbers and the order of fields stay as they are written', async () => {
+    await register('one-value', 'JSON', '{"type": "object"}');
+    const json = '{"price":10.0,"2":1,"1":2}';
+    await out('produce one --value-schema', json.replaceAll(',', ',\n '));
+    await out('produce one --json', (await out('consume one --json')).replace(/"valueBase64":"[^"]*",/, ''));
+    expect(await consumed('one')).toBe(`${json} ${json}`);
+  });
+
+  test('a Protobuf map that a serializer has registered as repeated entries is an object', async () => {
+    const entry = (name: string, key: string, value: string): string =>
+      `message ${name} { option map_entry = true; ${key} key = 1; ${value} value = 2; }`;
+    await register(
+      'one-value',
+      'PROTOBUF',
+      `syntax = "proto3"; package shop; message Order {
+        repeated .shop.Order.TagsEntry tags = 1; repeated LinesEntry lines = 2; oneof kind { string name = 3; }
+        ${entry('TagsEntry', 'string', 'string')} ${entry('LinesEntry', 'int64', 'Line')} message Line { int32 n = 1; } }`,
+    );
+    const json = '{"tags":{"a":"b"},"lines":{"7":{"n":1}},"name":null}';
+    await out('produce one --value-schema', `${json}\n${json.replace('{"a":"b"}', '[{"key":"a","value":"b"}]')}`);
+    expect(await consumed('one')).toBe(`${json} ${json}`);
+  });
+
+  test.each([
+    ['AVRO', '"string"', '', '0461 62', '"ab"'],
+    ['JSON', '{}', '', '312e30', '1.0'],
+    ['PROTOBUF', 'syntax = "proto3"; message A {} message B { int32 n = 1; }', '0202', '0807', '{"n":7}'],
+  ])(
+    'of type %s that a header names, records are decoded, copied and edited',
+    async (type, schema, indexes, data, json) => {
+      const { guid } = await register('one-value', type, schema);
+      const base64 = (hex: string): string => Buffer.from(hex.replace(/[- ]/g, ''), 'hex').toString('base64');
+      const headers = [{ key: '__value_schema_id', valueBase64: base64(`01${guid}${indexes}`) }];
+      await out('produce one --json', JSON.stringify({ valueBase64: base64(data), headers }));
+      const printed = await out('consume one --json');
+      await out('produce copy --json', printed);
+      const edited = printed.replace(/"valueBase64":"[^"]*",/, '');
+      await out(`produce copy --json${type === 'PROTOBUF' ? ' --value-message B' : ''}`, edited);
+      expect(await consumed('copy')).toBe(`${json} ${json}`);
+      const copies = await kafka.records('copy');
+      expect(copies.map((each) => [each.decodedValue, each.headerList.length])).toEqual([
+        [JSON.parse(json), 1],
+        [JSON.parse(json), 0],
+      ]);
+    },
+  );
+
+  test('produce warns once of plain text', async () => {
+    await register('one-value', 'AVRO', '"string"');
+    expect(await run('produce one -k key', { input: 'a\nb' })).toMatchObject({
+      code: 0,
+      err: expect.stringMatching(/^Warning: one-value has a schema, .* --value-schema encodes them.\n$/),
+    });
+  });
+
   const price = { type: 'bytes', logicalType: 'decimal', precision: 30, scale: 2 };
   const value = '{"id":9007199254740993,"price":"12345678901234567890.10"}';
 
@@ -207,12 +312,7 @@ describe('with a schema', () => {
     ['PROTOBUF', 'syntax = "proto3"; message Order { int64 id = 1; string price = 2; }'],
     ['JSON', '{"type": "object", "properties": {"id": {"type": "integer"}}}'],
   ])('of type %s, numbers stay exact, copies keep their bytes, and edits are not lost', async (schemaType, schema) => {
-    const request = {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify({ schemaType, schema }),
-    };
-    await fetch(`${kafka.schemaRegistryUrl}/subjects/one-value/versions`, request);
+    await register('one-value', schemaType, schema);
     const { err } = await run('produce one --value-schema', { input: `${value}\n{"id":"x","price":"1"}` });
     expect(err).toMatch(/line 2: the value does not fit .*id.*\n.*1 record was sent/);
     expect(await consumed('one --value 740993')).toBe(value);

@@ -1,6 +1,8 @@
-import { DeleteRecords, ListOffsets } from '../../wire/messages/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
+import { DeleteRecords, ListOffsets, type ListOffsetsResponse } from '../../wire/messages/index.ts';
 import type { CallOptions, Client } from '../client.ts';
-import { isKafkaError, partOrError, type KafkaError, type Outcome, type WithErrorCode } from '../kafka-error.ts';
+import { isKafkaError, KafkaError, partOrError, type Outcome, type WithErrorCode } from '../kafka-error.ts';
+import type { Send } from '../lane.ts';
 import {
   byPartition,
   byTopic,
@@ -18,6 +20,14 @@ const TIMESTAMPS = {
   'earliest-local': -4,
   'latest-tiered': -5,
 } as const;
+
+/** The first version that knows a special timestamp. An older broker takes it for a time before 1970, and returns its first record. */
+const FIRST_VERSIONS: ReadonlyMap<number, number> = new Map([
+  [-3, 7],
+  [-4, 8],
+  [-5, 9],
+  [-6, 11],
+]);
 
 /** A number is a time, ms since the epoch: it selects the first record with this or a later timestamp. */
 export type OffsetSpec = keyof typeof TIMESTAMPS | number;
@@ -42,28 +52,36 @@ export async function listOffsets(
   at: OffsetSpec,
   options: ListOffsetsOptions = {},
 ): Promise<ListedOffset[]> {
-  const timestamp = typeof at === 'number' ? at : TIMESTAMPS[at];
-  const results = await client.toLeaders(
-    partitions,
-    async (send, share) => {
-      // A broker refuses a partition that a request names twice.
-      const distinct = new Map(share.map((each) => [partitionName(each), each])).values();
-      const { topics } = await send(ListOffsets, {
-        replicaId: -1,
-        isolationLevel: isolationLevel(options.isolation),
-        topics: byTopic(distinct, ({ partition }) => ({ partitionIndex: partition, timestamp })),
-        timeoutMs: client.requestTimeoutMs,
-      });
-      return resultsFor(share, partitionsIn(topics));
-    },
-    options,
-  );
+  const query = { isolation: options.isolation, timeoutMs: client.requestTimeoutMs };
+  const results = await client.toLeaders(partitions, (send, share) => listOffsetsFrom(send, share, at, query), options);
   return results.map((result, index) => {
     const { topic, partition } = partitions[index] as TopicPartition;
     if (isKafkaError(result)) return { topic, partition, offset: -1, timestamp: -1, leaderEpoch: -1, error: result };
     const { offset, timestamp, leaderEpoch } = result;
     return { topic, partition, offset, timestamp, leaderEpoch, error: undefined };
   });
+}
+
+type ListedPart = ListOffsetsResponse['topics'][number]['partitions'][number];
+
+/** Asks one broker, without retries. Rejects with UNSUPPORTED_VERSION if it is too old for the question. */
+export async function listOffsetsFrom(
+  send: Send,
+  partitions: readonly TopicPartition[],
+  at: OffsetSpec,
+  { isolation, timeoutMs }: { readonly isolation: Isolation | undefined; readonly timeoutMs: number },
+): Promise<(ListedPart | KafkaError)[]> {
+  const timestamp = typeof at === 'number' ? at : TIMESTAMPS[at];
+  // A broker refuses a partition that a request names twice.
+  const distinct = new Map(partitions.map((each) => [partitionName(each), each])).values();
+  const topics = byTopic(distinct, ({ partition }) => ({ partitionIndex: partition, timestamp }));
+  const response = await send(ListOffsets, (version) => {
+    const needed = FIRST_VERSIONS.get(timestamp) ?? 0;
+    if (version >= needed) return { replicaId: -1, isolationLevel: isolationLevel(isolation), topics, timeoutMs };
+    const detail = `the timestamp ${timestamp} needs version ${needed} of ListOffsets, but the broker has version ${version}`;
+    throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, undefined, detail);
+  });
+  return resultsFor(partitions, partitionsIn(response.topics));
 }
 
 /** Deletes the records before each offset; -1 means the high watermark. Returns the new start offsets. */

@@ -1,21 +1,23 @@
-import { randomUuid, type Random } from '../../base/index.ts';
+import { randomUuid, ZERO_UUID, type Random } from '../../base/index.ts';
 import { ErrorCode, isRetriable } from '../../wire/index.ts';
-import { commitOffsets, committedOffsets } from '../admin/group-offsets.ts';
+import { committedOffsets } from '../admin/group-offsets.ts';
+import type { TopicDescription } from '../admin/topics.ts';
 import type { Client } from '../client.ts';
 import type { Assign, AssignedPartition, AssignmentSource } from '../group/assignment-source.ts';
 import { ClassicGroup } from '../group/classic-group.ts';
-import type { MemberOptions } from '../group/classic-member.ts';
-import { ConsumerGroup } from '../group/consumer-group.ts';
+import { ConsumerGroup, type ConsumerGroupOptions } from '../group/consumer-group.ts';
 import { WithoutGroup } from '../group/without-group.ts';
-import { allSucceeded, isKafkaError, KafkaError } from '../kafka-error.ts';
+import { allSucceeded, asValue, isKafkaError, KafkaError } from '../kafka-error.ts';
 import { byPartition, partitionName, type TopicPartition } from '../partitions.ts';
 import { Wakeup } from '../wakeup.ts';
+import { Committer, type Progress } from './committer.ts';
+import { NO_EPOCH } from './cursor.ts';
 import type { ConsumedRecord, OffsetRange } from './fetched-records.ts';
 import { offsetsAt, type Position } from './positions.ts';
 import { Reader, type ReaderOptions } from './reader.ts';
 import { Subscription, type SubscriptionOptions } from './subscription.ts';
 
-export interface GroupOptions extends MemberOptions {
+export interface GroupOptions extends ConsumerGroupOptions {
   /** By default `classic`. */
   readonly protocol?: 'classic' | 'consumer' | undefined;
   readonly heartbeatMs?: number | undefined;
@@ -37,17 +39,10 @@ export interface ConsumerOptions extends ReaderOptions, SubscriptionOptions {
 
 const COMMIT_INTERVAL_MS = 5_000;
 const RETRY_MS = 1_000;
-/** Limit of the last commit, ms. */
-const CLOSE_MS = 10_000;
-
-/** The group has moved on, or the topic is deleted. The next owner of the partition reads the records again. */
-const OUTDATED_COMMIT: ReadonlySet<number> = new Set([
-  ErrorCode.REBALANCE_IN_PROGRESS,
-  ErrorCode.ILLEGAL_GENERATION,
-  ErrorCode.UNKNOWN_MEMBER_ID,
-  ErrorCode.STALE_MEMBER_EPOCH,
-  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-]);
+/** Limit of the partitions in a message. */
+const MAX_NAMED = 10;
+/** Limit of the last commit, ms: that of `close` in Java. It must outlast the failover of a coordinator. */
+const CLOSE_MS = 30_000;
 
 /** Reads topics, alone or as a member of a group. It commits only records that its caller has processed. */
 export class Consumer {
@@ -55,11 +50,17 @@ export class Consumer {
   readonly #options: ConsumerOptions;
   readonly #reader: Reader;
   readonly #source: AssignmentSource;
+  readonly #subscription: Subscription;
+  readonly #committer: Committer | undefined;
+  /** The id with which each topic was last seen. */
+  readonly #topicIds = new Map<string, string>();
+  /** The topics that were created again while the consumer read them. */
+  readonly #recreated = new Set<string>();
   readonly #closing: Wakeup;
   readonly #changed: Wakeup;
   readonly #handedBack: Wakeup;
   /** The records of the last `poll` that are not yet processed. */
-  #unprocessed: { readonly first: ConsumedRecord; offset: number; readonly end: number } | undefined;
+  #unprocessed: { progress: Progress; readonly end: number } | undefined;
   #isAssigned = false;
   #isInterrupted = false;
   #isClosed = false;
@@ -68,8 +69,22 @@ export class Consumer {
   constructor(client: Client, options: ConsumerOptions) {
     this.#client = client;
     this.#options = options;
-    this.#reader = new Reader(client, options);
+    const { group, onUnavailable } = options;
+    this.#subscription = new Subscription(client, options);
+    const report = (error: KafkaError): void => {
+      this.#subscription.expire();
+      // The topic was deleted, which the next step reports.
+      if (error.code !== ErrorCode.UNKNOWN_TOPIC_ID) onUnavailable?.(error);
+    };
+    this.#reader = new Reader(client, { ...options, onUnavailable: onUnavailable && report });
     this.#source = sourceOf(client, options);
+    this.#committer =
+      group === undefined || group.commits === false
+        ? undefined
+        : new Committer(client, group.groupId, {
+            offsets: (timeoutMs) => this.#committable(timeoutMs),
+            membership: () => this.#source.membership,
+          });
     this.#closing = new Wakeup(client.clock);
     this.#changed = new Wakeup(client.clock);
     this.#handedBack = new Wakeup(client.clock);
@@ -85,6 +100,14 @@ export class Consumer {
       if (this.#error !== undefined) throw this.#error;
       await this.#changed.wait();
     }
+  }
+
+  /** The offset after the processed records, in each assigned partition. */
+  get positions(): Progress[] {
+    const { progress } = this.#unprocessed ?? {};
+    return this.#reader.positions.map((each) =>
+      each.topic === progress?.topic && each.partition === progress.partition ? progress : each,
+    );
   }
 
   /** Whether all assigned partitions are read up to `end`. */
@@ -103,8 +126,10 @@ export class Consumer {
       if (this.#error !== undefined) throw this.#error;
       const records = await this.#reader.poll(deadline.leftMs);
       const [first, last] = [records[0], records.at(-1)];
-      if (first !== undefined && last !== undefined)
-        this.#unprocessed = { first, offset: first.offset, end: last.offset + 1 };
+      if (first !== undefined && last !== undefined) {
+        const { topic, partition, offset } = first;
+        this.#unprocessed = { progress: { topic, partition, offset, leaderEpoch: NO_EPOCH }, end: last.offset + 1 };
+      }
       if (first !== undefined || deadline.leftMs === 0) return records;
     }
     this.#isInterrupted = false;
@@ -112,9 +137,9 @@ export class Consumer {
   }
 
   /** Marks a record of the last `poll`, and those before it, as processed. */
-  processed({ offset }: ConsumedRecord): void {
+  processed({ topic, partition, offset, leaderEpoch }: ConsumedRecord): void {
     if (this.#unprocessed === undefined) return;
-    this.#unprocessed.offset = offset + 1;
+    this.#unprocessed.progress = { topic, partition, offset: offset + 1, leaderEpoch };
     if (offset + 1 >= this.#unprocessed.end) this.#handBack();
   }
 
@@ -124,7 +149,7 @@ export class Consumer {
     this.#wake();
   }
 
-  /** Commits and leaves the group. Rejects if the commit fails. */
+  /** Commits and leaves the group. Rejects if the coordinator does not have the offsets of all processed records. */
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -133,7 +158,8 @@ export class Consumer {
     this.#closing.notify();
     this.#handedBack.notify();
     try {
-      await this.#commit(Math.min(CLOSE_MS, this.#client.timeoutMs));
+      const failure = await this.#commitLast(this.positions, Math.min(CLOSE_MS, this.#client.timeoutMs));
+      if (failure !== undefined) throw failure;
     } finally {
       await this.#source.leave();
     }
@@ -151,15 +177,17 @@ export class Consumer {
 
   /** Runs beside `poll`, so that the member stays in its group while its caller is slow. */
   async #run(): Promise<void> {
-    const { group, onUnavailable } = this.#options;
-    const subscription = new Subscription(this.#client, this.#options);
+    const { group, end, onUnavailable } = this.#options;
     let commit = this.#client.deadline(0);
     for (let pauseMs = 0; await this.#pause(pauseMs);) {
       try {
-        pauseMs = await this.#source.step(await subscription.current(), this.#assign);
+        // A consumer with an end would take a missing topic for an empty one.
+        const topics = await (end === undefined ? this.#subscription.current() : this.#subscription.complete());
+        this.#dropRecreated(topics);
+        pauseMs = await this.#source.step(topics, this.#assign);
         if (commit.leftMs > 0 || this.#isClosed) continue;
         commit = this.#client.deadline(group?.commitIntervalMs ?? COMMIT_INTERVAL_MS);
-        await this.#commit();
+        await this.#committer?.commit();
       } catch (error) {
         if (this.#isClosed || onUnavailable === undefined || !isKafkaError(error) || !isRetriable(error.code))
           throw error;
@@ -192,10 +220,32 @@ export class Consumer {
     // Records that the reader has just returned reach `poll` within this turn.
     await new Promise<void>((done) => this.#client.clock.endOfTurn(done));
     if (this.#unprocessed !== undefined && !this.#isClosed) await this.#handedBack.wait();
-    try {
-      await this.#commit();
-    } finally {
-      this.#reader.remove(partitions);
+    const isRevoked = byPartition(partitions);
+    const failure = await this.#commitLast(this.positions.filter(isRevoked));
+    // `close` needs the positions, and reports its own commit.
+    if (this.#isClosed) return;
+    this.#remove(partitions);
+    if (failure !== undefined) this.#options.onIncident?.({ kind: 'repeated', message: failure.message });
+  }
+
+  #remove(partitions: readonly TopicPartition[]): void {
+    this.#reader.remove(partitions);
+    this.#committer?.forget(partitions);
+  }
+
+  /** The offsets of a deleted topic mean nothing in a new one with its name, so they are dropped without a commit. */
+  #dropRecreated(topics: readonly TopicDescription[]): void {
+    for (const { name: topic, id } of topics) {
+      const known = this.#topicIds.get(topic) ?? id;
+      if (id !== ZERO_UUID) this.#topicIds.set(topic, id);
+      if (id === ZERO_UUID || id === known) continue;
+      const dropped = this.#reader.positions.filter((each) => each.topic === topic);
+      if (dropped.length > 0) this.#isAssigned = false;
+      this.#remove(dropped);
+      this.#recreated.add(topic);
+      if (this.#unprocessed?.progress.topic === topic) this.#handBack();
+      const message = `topic ${topic} was deleted and created again: unread records of the old topic are lost, and the new one is read from its start`;
+      this.#options.onIncident?.({ kind: 'lost', message });
     }
   }
 
@@ -209,26 +259,50 @@ export class Consumer {
       const detail = 'there is no committed offset, and auto.offset.reset is none';
       throw new KafkaError(ErrorCode.OFFSET_OUT_OF_RANGE, partitionName(uncommitted[0]), detail);
     }
-    const starts = await offsetsAt(client, uncommitted, areNew || start === 'none' ? 'earliest' : start, isolation);
+    const isNew = ({ topic }: TopicPartition): boolean => areNew || this.#recreated.has(topic);
+    const startsAt = async (some: readonly TopicPartition[], position: Position) =>
+      (await offsetsAt(client, some, position, isolation)).map((offset, at) => ({
+        ...(some[at] as TopicPartition),
+        offset,
+      }));
+    const startOf = byPartition([
+      ...(await startsAt(uncommitted.filter(isNew), 'earliest')),
+      ...(await startsAt(
+        uncommitted.filter((each) => !isNew(each)),
+        start === 'none' ? 'earliest' : start,
+      )),
+    ]);
     const ends = end === undefined ? [] : await offsetsAt(client, partitions, end, isolation);
-    let next = 0;
     return partitions.map((each, at) => ({
       ...each,
-      offset: committedOf(each)?.offset ?? starts[next++] ?? 0,
+      offset: (committedOf(each) ?? startOf(each))?.offset ?? 0,
+      leaderEpoch: committedOf(each)?.leaderEpoch,
       end: ends[at] ?? Infinity,
     }));
   }
 
-  async #commit(timeoutMs?: number): Promise<void> {
-    const { group } = this.#options;
-    if (group === undefined || group.commits === false) return;
-    const { first, offset = 0 } = this.#unprocessed ?? {};
-    const offsets = this.#reader.positions.map((each) =>
-      each.topic === first?.topic && each.partition === first.partition ? { ...each, offset } : each,
-    );
-    const member = this.#source.membership;
-    const results = await commitOffsets(this.#client, group.groupId, offsets, { member, timeoutMs });
-    allSucceeded(results.filter(({ error }) => member === undefined || !OUTDATED_COMMIT.has(error?.code ?? 0)));
+  /** Commits name topics, so an offset of a deleted topic would apply to a new one with its name. */
+  async #committable(timeoutMs: number): Promise<Progress[]> {
+    const names = this.#reader.positions.map(({ topic }) => topic);
+    if (names.length === 0) return [];
+    const { topics } = await this.#client.metadata(names, { timeoutMs });
+    const isSame = ({ name, topicId }: (typeof topics)[number]): boolean =>
+      topicId === ZERO_UUID || topicId === (this.#topicIds.get(name ?? '') ?? topicId);
+    const current = new Set(topics.filter(isSame).map(({ name }) => name));
+    return this.positions.filter(({ topic }) => current.has(topic));
+  }
+
+  /** Commits before the consumer gives up partitions. Resolves to an error if their next reader will get processed records again. */
+  async #commitLast(positions: readonly Progress[], timeoutMs?: number): Promise<KafkaError | undefined> {
+    const committer = this.#committer;
+    if (committer === undefined || positions.every((each) => committer.isStored(each))) return undefined;
+    const error = await committer.commit(timeoutMs).catch(asValue);
+    const unstored = positions.filter((each) => !committer.isStored(each));
+    if (error === undefined || unstored.length === 0) return undefined;
+    const offsets = unstored.map((each) => `${partitionName(each)}@${each.offset}`);
+    const named = offsets.slice(0, MAX_NAMED).join(', ') + (offsets.length > MAX_NAMED ? ', …' : '');
+    const subject = `group ${this.#options.group?.groupId} may read records again, because the commit of ${named} failed`;
+    return new KafkaError(error.code, subject, error.detail);
   }
 }
 

@@ -15,6 +15,7 @@ export interface FetchOptions {
 }
 
 const LAST_VERSION_WITH_NAMES = 12;
+const FIRST_VERSION_WITH_EPOCHS = 12;
 const MAX_BYTES = 1024 * 1024;
 
 /** Sends one Fetch request, without a session. */
@@ -23,18 +24,26 @@ export async function fetchRanges(
   ranges: readonly OffsetRange[],
   options: FetchOptions & { readonly maxWaitMs: number },
   lane: Lane,
-): Promise<(FetchedPartition & TopicPartition)[]> {
+): Promise<{ readonly parts: (FetchedPartition & TopicPartition)[]; readonly isThrottled: boolean }> {
   const { maxWaitMs, minBytes = 1, maxBytes = MAX_BYTES, partitionMaxBytes = MAX_BYTES, isolation } = options;
-  const topics = [...groupBy(ranges, ({ topic }) => topic)].map(([topic, all]) => ({
-    topic,
-    topicId: all[0]?.topicId ?? ZERO_UUID,
-    partitions: all.map(({ partition, offset }) => ({ partition, fetchOffset: offset, partitionMaxBytes })),
-  }));
-  const names = new Map(topics.map(({ topicId, topic }) => [topicId, topic]));
+  const names = new Map(ranges.map(({ topicId = ZERO_UUID, topic }) => [topicId, topic]));
   const maxVersion = names.has(ZERO_UUID) ? LAST_VERSION_WITH_NAMES : Infinity;
-  const body = { maxWaitMs, minBytes, maxBytes, isolationLevel: isolationLevel(isolation), topics };
-  const { responses } = checked(await send(Fetch, body, { maxVersion, lane, waitMs: maxWaitMs }));
-  return partitionsIn(
+  const body = (version: number) => {
+    const topics = [...groupBy(ranges, ({ topic }) => topic)].map(([topic, all]) => ({
+      topic,
+      topicId: all[0]?.topicId ?? ZERO_UUID,
+      partitions: all.map(({ partition, offset, leaderEpoch = -1 }) => ({
+        partition,
+        fetchOffset: offset,
+        lastFetchedEpoch: version >= FIRST_VERSION_WITH_EPOCHS ? leaderEpoch : -1,
+        partitionMaxBytes,
+      })),
+    }));
+    return { maxWaitMs, minBytes, maxBytes, isolationLevel: isolationLevel(isolation), topics };
+  };
+  const { responses, throttleTimeMs } = checked(await send(Fetch, body, { maxVersion, lane, waitMs: maxWaitMs }));
+  const parts = partitionsIn(
     responses.map(({ topic, topicId, partitions }) => ({ name: topic || (names.get(topicId) ?? ''), partitions })),
   );
+  return { parts, isThrottled: throttleTimeMs > 0 };
 }

@@ -34,12 +34,16 @@ export interface OffsetRange extends PartitionOffset {
   readonly end: number;
   /** If set, a later topic with the same name is not read. */
   readonly topicId?: string | undefined;
+  /** That of the record before `offset`, or -1. If it is set, the leader confirms that its log still has the offset. */
+  readonly leaderEpoch?: number | undefined;
 }
 
 export interface Decoded {
   readonly records: ConsumedRecord[];
   /** The offset from which to continue. */
   readonly next: number;
+  /** That of the batch before `next`. */
+  readonly leaderEpoch: number;
 }
 
 /** Limits of one piece. They bound the memory, also for highly compressed batches. */
@@ -54,7 +58,8 @@ export async function* decodeFetched(
 ): AsyncGenerator<Decoded, void> {
   const aborted = new AbortedTransactions(fetched);
   let records: ConsumedRecord[] = [];
-  let [next, bytes] = [range.offset, 0];
+  let { offset: next, leaderEpoch = -1 } = range;
+  let bytes = 0;
   try {
     for (const batch of batchesOf(fetched.records ?? Buffer.alloc(0))) {
       if (!batch.isValid()) throw new Error('the checksum is wrong');
@@ -64,22 +69,25 @@ export async function* decodeFetched(
         const cursor = cursorOf(batch);
         bytes += cursor.bytes.length;
         while (fill(records, cursor, batch, range, isVisible)) {
-          yield { records, next: (next = cursor.offset + 1) };
+          next = cursor.offset + 1;
+          leaderEpoch = batch.partitionLeaderEpoch;
+          yield { records, next, leaderEpoch };
           records = [];
         }
       }
       next = Math.min(Math.max(next, batch.nextOffset), range.end);
+      leaderEpoch = batch.partitionLeaderEpoch;
       if (next === range.end) break;
       if (bytes < MAX_BYTES) continue;
-      yield { records, next };
+      yield { records, next, leaderEpoch };
       [records, bytes] = [[], 0];
     }
   } catch (error) {
-    yield { records: records.filter(({ offset }) => offset < next), next };
+    yield { records: records.filter(({ offset }) => offset < next), next, leaderEpoch };
     const detail = `the batch at offset ${next} cannot be read: ${(error as Error).message}`;
     throw new KafkaError(ErrorCode.CORRUPT_MESSAGE, partitionName(range), detail);
   }
-  yield { records, next };
+  yield { records, next, leaderEpoch };
 }
 
 const cursorOf = (batch: RecordBatch): RecordCursor =>

@@ -9,6 +9,7 @@ export type Position =
   | 'latest'
   | { readonly offset: number }
   | { readonly timestampMs: number }
+  | { readonly agoMs: number }
   | { readonly offsets: readonly PartitionOffset[] };
 
 /** The offset of a position in each partition. A time after the last record is the end. */
@@ -28,5 +29,8 @@ export async function offsetsAt(
   }
   // The ends are read first, so that no record is skipped that arrives between the two requests.
   const ends = await list('latest');
-  return (await list(Math.max(0, position.timestampMs))).map((offset, at) => (offset < 0 ? (ends[at] ?? 0) : offset));
+  const timestampMs = 'agoMs' in position ? client.clock.now() - position.agoMs : position.timestampMs;
+  return (await list(Math.max(0, Math.round(timestampMs)))).map((offset, at) =>
+    offset < 0 ? (ends[at] ?? 0) : offset,
+  );
 }

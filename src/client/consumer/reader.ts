@@ -1,29 +1,21 @@
 import { Queue } from '../../base/index.ts';
-import { ErrorCode, isRetriable } from '../../wire/index.ts';
-import { listOffsets } from '../admin/log-offsets.ts';
+import { isRetriable } from '../../wire/index.ts';
 import type { CallOptions, Client } from '../client.ts';
-import { allSucceeded, errorIn, KafkaError } from '../kafka-error.ts';
-import type { Lane, Send } from '../lane.ts';
-import { byPartition, groupBy, partitionName, type PartitionOffset, type TopicPartition } from '../partitions.ts';
+import { isKafkaError, type KafkaError } from '../kafka-error.ts';
+import type { Send } from '../lane.ts';
+import { groupBy, partitionName, type TopicPartition } from '../partitions.ts';
 import { Wakeup } from '../wakeup.ts';
-import { fetchRanges, type FetchOptions } from './fetch-request.ts';
+import { Cursor, type CursorOptions } from './cursor.ts';
+import type { FetchOptions } from './fetch-request.ts';
 import { decodeFetched, type ConsumedRecord, type Decoded, type OffsetRange } from './fetched-records.ts';
+import { Fetcher } from './fetcher.ts';
 
-export interface ReaderOptions extends FetchOptions {
-  /** Where to continue if an offset is outside the log; `none` fails. By default at the nearer end of the log. */
-  readonly offsetReset?: 'earliest' | 'latest' | 'none' | undefined;
+export interface ReaderOptions extends FetchOptions, CursorOptions {
   readonly maxWaitMs?: number | undefined;
   /** With `read_committed`, returns the records of aborted transactions too, marked. */
   readonly keepsAborted?: boolean | undefined;
   /** If set, the reader reports unavailable partitions and keeps trying. Otherwise it fails after the timeout of the client. */
   readonly onUnavailable?: ((error: KafkaError) => void) | undefined;
-}
-
-interface Cursor extends OffsetRange {
-  offset: number;
-  end: number;
-  /** Whether a request for it is in progress, or its response is not yet decoded. */
-  isBusy: boolean;
 }
 
 const MAX_WAIT_MS = 500;
@@ -37,7 +29,7 @@ const PAUSE_MS = 500;
 export class Reader {
   readonly #client: Client;
   readonly #options: ReaderOptions;
-  readonly #lane: Lane;
+  readonly #fetcher: Fetcher;
   readonly #cursors = new Map<string, Cursor>();
   /** In the order of the next request. A partition with records moves to the end, so that none starves. */
   readonly #unfinished = new Set<Cursor>();
@@ -50,26 +42,26 @@ export class Reader {
   constructor(client: Client, options: ReaderOptions = {}) {
     this.#client = client;
     this.#options = options;
-    this.#lane = client.lane();
+    this.#fetcher = new Fetcher(client, options);
     this.#changed = new Wakeup(client.clock);
   }
 
   /** The offset after the last record that `poll` has returned, for each partition. */
-  get positions(): PartitionOffset[] {
-    return [...this.#cursors.values()].map(({ topic, partition, offset }) => ({ topic, partition, offset }));
+  get positions(): Cursor['range'][] {
+    return [...this.#cursors.values()].map(({ range }) => range);
   }
 
   get isAtEnd(): boolean {
     return this.#unfinished.size === 0;
   }
 
-  /** Starts to read these ranges. An `end` may be Infinity. */
+  /** Starts to read these ranges. An `end` may be Infinity; with `read_committed`, any other must not exceed the last stable offset. */
   add(ranges: readonly OffsetRange[]): void {
     this.remove(ranges);
-    for (const { topic, topicId, partition, offset, end } of ranges) {
-      const cursor = { topic, topicId, partition, offset, end, isBusy: false };
+    for (const range of ranges) {
+      const cursor = new Cursor(range, this.#options);
       this.#cursors.set(partitionName(cursor), cursor);
-      if (offset < end) this.#unfinished.add(cursor);
+      if (range.offset < range.end || range.leaderEpoch !== undefined) this.#unfinished.add(cursor);
     }
     this.#changed.notify();
   }
@@ -111,7 +103,7 @@ export class Reader {
 
   close(): void {
     this.#unfinished.clear();
-    this.#lane.close();
+    this.#fetcher.close();
     this.interrupt();
   }
 
@@ -120,18 +112,14 @@ export class Reader {
     if (cursor === undefined || pieces === undefined) return [];
     const piece = await pieces.next();
     if (piece.done !== true && this.#unfinished.has(cursor)) {
-      this.#move(cursor, piece.value.next);
+      cursor.moveTo(piece.value.next, piece.value.leaderEpoch);
+      if (cursor.offset >= cursor.end) this.#unfinished.delete(cursor);
       return piece.value.records;
     }
     this.#fetched.shift();
     cursor.isBusy = false;
     if (this.#unfinished.delete(cursor)) this.#unfinished.add(cursor);
     return [];
-  }
-
-  #move(cursor: Cursor, offset: number): void {
-    cursor.offset = offset;
-    if (offset >= cursor.end) this.#unfinished.delete(cursor);
   }
 
   #startFetches(): void {
@@ -172,39 +160,16 @@ export class Reader {
   }
 
   async #fetch(send: Send, cursors: readonly Cursor[], maxWaitMs: number): Promise<(KafkaError | undefined)[]> {
-    const parts = await fetchRanges(send, cursors, { ...this.#options, maxWaitMs }, this.#lane);
-    const partOf = byPartition(parts);
-    const isEmpty = parts.every(({ records }) => !records?.length);
-    await this.#reset(cursors.filter((cursor) => partOf(cursor)?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE));
+    const results = await this.#fetcher.fetch(send, cursors, maxWaitMs);
     this.#changed.notify();
-    return cursors.map((cursor) => {
-      // The response to a throttled request has no partitions.
-      const part = partOf(cursor);
-      const error = part && errorIn(part, partitionName(cursor));
-      if (error !== undefined && error.code !== ErrorCode.OFFSET_OUT_OF_RANGE) return error;
-      if (part?.records?.length)
-        this.#fetched.push({ cursor, pieces: decodeFetched(part, { ...cursor }, this.#options.keepsAborted) });
-      else cursor.isBusy = false;
-      // The rest of the range was compacted, or belongs to an open transaction.
-      if (isEmpty && error === undefined && part !== undefined && part.highWatermark >= cursor.end)
-        this.#unfinished.delete(cursor);
+    return cursors.map((cursor, at) => {
+      const result = results[at];
+      if (isKafkaError(result)) return result;
+      if (cursor.offset >= cursor.end) this.#unfinished.delete(cursor);
+      else if (result === undefined) cursor.isBusy = false;
+      else this.#fetched.push({ cursor, pieces: decodeFetched(result, cursor.range, this.#options.keepsAborted) });
       return undefined;
     });
-  }
-
-  async #reset(cursors: readonly Cursor[]): Promise<void> {
-    if (cursors.length === 0) return;
-    const { offsetReset, isolation } = this.#options;
-    const starts = allSucceeded(await listOffsets(this.#client, cursors, 'earliest'));
-    const ends = allSucceeded(await listOffsets(this.#client, cursors, 'latest', { isolation }));
-    for (const [at, cursor] of cursors.entries()) {
-      const [start, end] = [starts[at]?.offset ?? 0, ends[at]?.offset ?? 0];
-      const detail = `offset ${cursor.offset} is outside the log, which starts at ${start} and ends at ${end}`;
-      if (offsetReset === 'none') throw new KafkaError(ErrorCode.OFFSET_OUT_OF_RANGE, partitionName(cursor), detail);
-      if (cursor.end !== Infinity) cursor.end = Math.min(cursor.end, end);
-      const nearest = Math.max(start, Math.min(cursor.offset, end));
-      this.#move(cursor, offsetReset === undefined ? nearest : offsetReset === 'earliest' ? start : end);
-    }
   }
 }
 

@@ -2,7 +2,7 @@ import type { Membership } from '../admin/group-offsets.ts';
 import type { TopicDescription } from '../admin/topics.ts';
 import type { OffsetRange } from '../consumer/fetched-records.ts';
 
-export type AssignedPartition = Omit<OffsetRange, 'offset' | 'end'>;
+export type AssignedPartition = Omit<OffsetRange, 'offset' | 'end' | 'leaderEpoch'>;
 
 /**
  * Makes a consumer read exactly these partitions. It first commits the offsets of those that it gives up.

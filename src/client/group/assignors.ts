@@ -7,8 +7,8 @@ export interface Subscriber {
   readonly owned: readonly string[];
 }
 
-/** The defaults of Java, librdkafka, franz-go and kafkajs, so that a group of any of them accepts this member. */
-export const ASSIGNORS = ['range', 'roundrobin', 'cooperative-sticky', 'RoundRobinAssigner'] as const;
+/** The assignors of Java, librdkafka, franz-go and kafkajs, so that a group of any of them accepts this member. */
+export const ASSIGNORS = ['range', 'roundrobin', 'cooperative-sticky', 'RoundRobinAssigner', 'sticky'] as const;
 
 /**
  * Returns the partitions of each member: ranges of each topic for `range`, otherwise in turn.

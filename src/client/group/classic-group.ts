@@ -22,7 +22,7 @@ export class ClassicGroup implements AssignmentSource {
   readonly #client: Client;
   readonly #member: ClassicMember;
   readonly #heartbeatMs: number;
-  /** The topics with which the member has joined; undefined if it must join. */
+  /** The names and ids of the topics with which the member has joined; undefined if it must join. */
   #subscription: string | undefined;
   /** In the leader: the numbers of partitions that it has assigned. */
   #counts: ReadonlyMap<string, number> = new Map();
@@ -39,8 +39,10 @@ export class ClassicGroup implements AssignmentSource {
 
   async step(described: readonly TopicDescription[], assign: Assign): Promise<number> {
     const topics = described.map(({ name }) => name);
+    // A topic that is created again needs a new assignment, also if it has the same number of partitions.
+    const subscription = described.map(({ name, id }) => `${name} ${id}`).join();
     const isCurrent =
-      this.#subscription === topics.join() && (await this.#member.heartbeat()) && !(await this.#haveCountsChanged());
+      this.#subscription === subscription && (await this.#member.heartbeat()) && !(await this.#haveCountsChanged());
     if (isCurrent) return this.#heartbeatMs;
     this.#subscription = undefined;
     this.#counts = new Map();
@@ -51,8 +53,11 @@ export class ClassicGroup implements AssignmentSource {
       protocols: ASSIGNORS.map((name) => ({ name, metadata })),
       assign: (assignor, members) => this.#lead(assignor, members),
     });
-    await assign(assignedIn(assignment));
-    this.#subscription = topics.join();
+    // The id of a topic that was missing is unknown. The next step finds it, and joins again.
+    const ids = new Map(described.flatMap(({ name, id, error }) => (error === undefined ? [[name, id]] : [])));
+    const known = assignedIn(assignment).filter(({ topic }) => ids.has(topic));
+    await assign(known.map((each) => ({ ...each, topicId: ids.get(each.topic) })));
+    this.#subscription = subscription;
     return this.#heartbeatMs;
   }
 

@@ -10,6 +10,11 @@ import { LEAVE_MS, REBALANCE_TIMEOUT_MS, type MemberOptions } from './classic-me
 
 type Partitions = readonly { readonly topicId: string; readonly partitions: readonly number[] }[];
 
+export interface ConsumerGroupOptions extends MemberOptions {
+  /** By default the first of the broker's `group.consumer.assignors`. */
+  readonly serverAssignor?: string | undefined;
+}
+
 const EPOCH = { join: 0, leave: -1, leaveStatic: -2 } as const;
 /** The time between heartbeats while an assignment is expected, ms. */
 const WAITING_MS = 200;
@@ -17,7 +22,7 @@ const WAITING_MS = 200;
 /** Gets partitions from the coordinator, by the consumer protocol (KIP-848). Each heartbeat has the whole state of the member. */
 export class ConsumerGroup implements AssignmentSource {
   readonly #client: Client;
-  readonly #options: MemberOptions;
+  readonly #options: ConsumerGroupOptions;
   readonly #lane: Lane;
   #memberId: string;
   #epoch: number = EPOCH.join;
@@ -26,7 +31,7 @@ export class ConsumerGroup implements AssignmentSource {
   /** On the monotonic clock. */
   #joinedAt = 0;
 
-  constructor(client: Client, options: MemberOptions, memberId: string) {
+  constructor(client: Client, options: ConsumerGroupOptions, memberId: string) {
     this.#client = client;
     this.#options = options;
     this.#lane = client.lane();
@@ -50,6 +55,7 @@ export class ConsumerGroup implements AssignmentSource {
       memberId: this.#memberId,
       memberEpoch: this.#epoch,
       subscribedTopicNames: topics.map(({ name }) => name),
+      serverAssignor: this.#options.serverAssignor,
       topicPartitions: this.#owned,
     };
     const response = await this.#client.toCoordinator('group', groupId, ConsumerGroupHeartbeat, body, {
@@ -77,7 +83,7 @@ export class ConsumerGroup implements AssignmentSource {
     if (isEarly || !target.every(({ topicId }) => names.has(topicId))) return WAITING_MS;
     await assign(
       target.flatMap(({ topicId, partitions }) =>
-        partitions.map((partition) => ({ topic: names.get(topicId) ?? '', partition })),
+        partitions.map((partition) => ({ topic: names.get(topicId) ?? '', topicId, partition })),
       ),
     );
     const isAcknowledged = JSON.stringify(target) === JSON.stringify(this.#owned);

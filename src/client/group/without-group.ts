@@ -22,8 +22,6 @@ export class WithoutGroup implements AssignmentSource {
       return error === undefined && (known?.id !== id || known.partitions.length < partitions.length);
     });
     if (changed.length === 0 && this.#isStarted) return STEP_MS;
-    const recreated = changed.filter(({ name, id }) => this.#known.get(name)?.id !== id && this.#known.delete(name));
-    if (recreated.length > 0) await assign(this.#partitionsOf(this.#known), 'rebalancing');
     const all = new Map([...this.#known, ...changed.map((topic) => [topic.name, topic] as const)]);
     await assign(this.#partitionsOf(all), this.#isStarted ? 'new' : undefined);
     for (const topic of changed) this.#known.set(topic.name, topic);

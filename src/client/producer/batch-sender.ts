@@ -3,12 +3,13 @@ import { InitProducerId, Produce } from '../../wire/messages/index.ts';
 import { incrementSequence, prepareCompression, type CompressionType } from '../../wire/records/index.ts';
 import { resultsFor } from '../admin/log-offsets.ts';
 import type { Client } from '../client.ts';
+import { offsetsText, type IncidentOptions } from '../incident.ts';
 import { checked, isKafkaError, KafkaError } from '../kafka-error.ts';
 import type { Send } from '../lane.ts';
-import { byTopic } from '../partitions.ts';
+import { byTopic, partitionName } from '../partitions.ts';
 import type { PartitionQueue, ProducerId } from './partition-queue.ts';
 
-export interface SenderOptions {
+export interface SenderOptions extends IncidentOptions {
   /** By default `all`. */
   readonly acks?: 'all' | 'leader' | undefined;
   /** Whether brokers drop the duplicates that retries cause. By default true with `acks: 'all'`. */
@@ -26,6 +27,13 @@ const SEQUENCE_LOST: ReadonlySet<number> = new Set([
   ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
   ErrorCode.UNKNOWN_PRODUCER_ID,
   ErrorCode.INVALID_PRODUCER_EPOCH,
+]);
+
+/** A leader can return these errors after it has appended the batch. */
+const AFTER_APPEND: ReadonlySet<number> = new Set([
+  ErrorCode.REQUEST_TIMED_OUT,
+  ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
 ]);
 
 /** Gets the base offset of a queue's first batch, or its final error. */
@@ -101,7 +109,11 @@ export class BatchSender {
       records: first.builder.build({ compressionType, ...(producer && { ...producer, baseSequence: sequence }) }),
     })).map(({ name, partitions }) => ({ name, partitionData: partitions }));
     const body = { acks: acks === 'leader' ? 1 : -1, timeoutMs: this.#client.requestTimeoutMs, topicData };
-    const parts = (await send(Produce, body, WITH_NAMES)).responses.flatMap(({ name, partitionResponses }) =>
+    const { responses } = await send(Produce, body, WITH_NAMES).catch((error: unknown) => {
+      queues.forEach(doubt);
+      throw error;
+    });
+    const parts = responses.flatMap(({ name, partitionResponses }) =>
       partitionResponses.map(({ index, errorCode, errorMessage, recordErrors, baseOffset }) => ({
         topic: name,
         partition: index,
@@ -111,11 +123,36 @@ export class BatchSender {
       })),
     );
     return resultsFor(queues, parts).map((result, at) => {
-      if (isKafkaError(result)) return result;
       const queue = queues[at] as PartitionQueue;
+      if (isKafkaError(result)) {
+        if (AFTER_APPEND.has(result.code)) doubt(queue);
+        return result;
+      }
+      this.#checkOffsets(queue, result.baseOffset);
       queue.sequence = incrementSequence(queue.sequence, queue.first.tags.length);
       settle(queue, result.baseOffset);
       return undefined;
     });
   }
+
+  /** @param baseOffset -1 for a duplicate whose offset the leader no longer knows */
+  #checkOffsets(queue: PartitionQueue, baseOffset: number): void {
+    if (baseOffset < 0) return;
+    const { first, producer, acknowledgedEnd } = queue;
+    const name = partitionName(queue);
+    queue.acknowledgedEnd = baseOffset + first.tags.length;
+    if (baseOffset < acknowledgedEnd) {
+      const message = `${name}: acknowledged records are lost, because the log was truncated or the topic was created again: it ended at offset ${acknowledgedEnd}, and continued at ${baseOffset}`;
+      this.#options.onIncident?.({ kind: 'lost', message });
+    }
+    // A leader recognizes a repeated batch only by its producer id.
+    if (first.doubtfulAs !== undefined && first.doubtfulAs !== producer) {
+      const message = `${name}: the records at ${offsetsText(baseOffset, queue.acknowledgedEnd)} were sent again without idempotence, and may be in the log twice`;
+      this.#options.onIncident?.({ kind: 'repeated', message });
+    }
+  }
+}
+
+function doubt({ first, producer }: PartitionQueue): void {
+  if (first.doubtfulAs === undefined) first.doubtfulAs = producer ?? null;
 }

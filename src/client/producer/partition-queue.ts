@@ -18,6 +18,8 @@ export class PendingBatch {
   readonly createdAt: number;
   /** A batch that was sent once must not change. */
   isSealed = false;
+  /** Set if a request with this batch had no clear result: the producer id that it had, or null without one. */
+  doubtfulAs: ProducerId | null | undefined;
 
   constructor(createdAt: number) {
     this.createdAt = createdAt;
@@ -63,6 +65,8 @@ export class PartitionQueue implements TopicPartition {
   /** The id to which `sequence` belongs. */
   producer: ProducerId | undefined;
   sequence = 0;
+  /** The offset after the last acknowledged record. */
+  acknowledgedEnd = 0;
   /** Lowered when the broker refuses a batch as too large. */
   maxBatchBytes = Infinity;
 

@@ -1,3 +1,27 @@
+import { crc32 } from '../../wire/records/index.ts';
+
+/** Returns the partition of a key. With `sticky` the producer fills one batch after the other; with `in turn` it takes the next partition. */
+export type Partitioner = (key: Buffer | null, partitions: number) => number | 'sticky' | 'in turn';
+
+const EMPTY = Buffer.alloc(0);
+
+/** The partitioners of librdkafka by their names, and Java's RoundRobinPartitioner. `murmur2_random` is Java's default. */
+export const PARTITIONERS = {
+  murmur2_random: (key, partitions) => (key === null ? 'sticky' : partitionOfKey(key, partitions)),
+  murmur2: (key, partitions) => partitionOfKey(key ?? EMPTY, partitions),
+  consistent_random: (key, partitions) => (key?.length ? crc32(key, 0, key.length) % partitions : 'sticky'),
+  consistent: (key, partitions) => crc32(key ?? EMPTY, 0, key?.length ?? 0) % partitions,
+  fnv1a_random: (key, partitions) => (key === null ? 'sticky' : fnv1a(key) % partitions),
+  fnv1a: (key, partitions) => fnv1a(key ?? EMPTY) % partitions,
+  random: () => 'sticky',
+  round_robin: () => 'in turn',
+} as const satisfies Record<string, Partitioner>;
+
+/** Like librdkafka and Sarama, it takes the absolute value of the signed hash. */
+function fnv1a(data: Uint8Array): number {
+  return Math.abs(data.reduce((hash, byte) => Math.imul(hash ^ byte, 0x01000193), 0x811c9dc5 | 0));
+}
+
 /** The partition that Kafka's clients choose for a key: MurmurHash2 of its bytes (org.apache.kafka.common.utils.Utils). */
 export function partitionOfKey(key: Uint8Array, partitions: number): number {
   return (murmur2(key) & 0x7fffffff) % partitions;

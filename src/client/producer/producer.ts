@@ -8,11 +8,12 @@ import { groupBy, type PartitionOffset } from '../partitions.ts';
 import { Wakeup } from '../wakeup.ts';
 import { BatchSender, type SenderOptions } from './batch-sender.ts';
 import { PendingBatch, type PartitionQueue, type Receipt } from './partition-queue.ts';
+import { PARTITIONERS, type Partitioner } from './partitioner.ts';
 import { TopicPartitions } from './topic-partitions.ts';
 
 export interface ProducerRecord {
   readonly topic: string;
-  /** By default that of the key, as in Java; without a key, one partition for each batch. */
+  /** By default the partitioner decides: that of the key, as in Java; without a key, one partition for each batch. */
   readonly partition?: number | undefined;
   readonly key: Buffer | null;
   readonly value: Buffer | null;
@@ -22,6 +23,7 @@ export interface ProducerRecord {
 }
 
 export interface ProducerOptions extends SenderOptions {
+  readonly partitioner?: Partitioner | undefined;
   readonly lingerMs?: number | undefined;
   readonly batchBytes?: number | undefined;
   /** `write` returns false from this number of unacknowledged bytes. */
@@ -147,11 +149,15 @@ export class Producer {
 
   #add(record: ProducerRecord, receipt: Receipt, tag: number): void {
     const { topic, key, value, headers = NO_HEADERS, timestampMs = this.#client.clock.now() } = record;
-    const { batchBytes = BATCH_BYTES, maxRecordBytes = MAX_RECORD_BYTES } = this.#options;
+    const {
+      batchBytes = BATCH_BYTES,
+      maxRecordBytes = MAX_RECORD_BYTES,
+      partitioner = PARTITIONERS.murmur2_random,
+    } = this.#options;
     const partitions = this.#topics.get(topic);
     assert(partitions !== undefined, 'a topic is opened before its first record');
     const bytes = (key?.length ?? 0) + (value?.length ?? 0);
-    const partition = record.partition ?? partitions.choose(key, bytes, batchBytes);
+    const partition = record.partition ?? partitions.choose(partitioner, key, bytes, batchBytes);
     const queue = partitions.queue(partition);
     if (queue === undefined) return receipt.failed(missingPartition({ topic, partition }, partitions.count), tag);
     if (bytes > maxRecordBytes) {

@@ -2,7 +2,7 @@ import { isRetriable } from '../../wire/index.ts';
 import type { Client } from '../client.ts';
 import { checked } from '../kafka-error.ts';
 import { PartitionQueue } from './partition-queue.ts';
-import { partitionOfKey } from './partitioner.ts';
+import type { Partitioner } from './partitioner.ts';
 
 /** The queues of a topic's partitions, and the choice among them. */
 export class TopicPartitions {
@@ -43,9 +43,10 @@ export class TopicPartitions {
     return (this.#queues[partition] ??= new PartitionQueue(this.#topic, partition));
   }
 
-  choose(key: Buffer | null, bytes: number, batchBytes: number): number {
-    if (key !== null) return partitionOfKey(key, this.#count);
-    if (this.#stickyBytes >= batchBytes || this.#sticky >= this.#count) {
+  choose(partitioner: Partitioner, key: Buffer | null, bytes: number, batchBytes: number): number {
+    const choice = partitioner(key, this.#count);
+    if (typeof choice === 'number') return choice;
+    if (choice === 'in turn' || this.#stickyBytes >= batchBytes || this.#sticky >= this.#count) {
       this.#stickyBytes = 0;
       for (let tried = 0; tried < this.#count; tried++) {
         this.#sticky = (this.#sticky + 1) % this.#count;

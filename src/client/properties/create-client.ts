@@ -28,7 +28,10 @@ export async function createClient(
     properties.get(reachesControllers ? 'bootstrap.controllers' : 'bootstrap.servers') ?? '',
   );
   return new Client({
-    transport: { ...networkTransport(bootstrap, await connectOf(properties, environment)), reachesControllers },
+    transport: {
+      ...networkTransport(bootstrap, await connectOf(properties, environment), 'client'),
+      reachesControllers,
+    },
     clock: environment.clock,
     clientId: properties.get('client.id') ?? defaults.clientId,
     timeoutMs: numberIn(properties, 'default.api.timeout.ms') ?? defaults.timeoutMs,

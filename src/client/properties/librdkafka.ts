@@ -10,6 +10,7 @@ const RENAMED: ReadonlyMap<string, string> = new Map([
   ['request.required.acks', 'acks'],
   ['compression.codec', 'compression.type'],
   ['queue.buffering.max.ms', 'linger.ms'],
+  ['auto.commit.enable', 'enable.auto.commit'],
   ['message.timeout.ms', 'delivery.timeout.ms'],
   ['message.send.max.retries', 'retries'],
   ['message.max.bytes', 'max.request.size'],
@@ -53,7 +54,7 @@ export function mergeLayers(...layers: readonly Properties[]): Properties {
 }
 
 /** Keeps the properties that have no other name. If both names are set, librdkafka's counts. Throws ClientPropertiesError. */
-export function inJavaSpelling(given: Properties, fs: Pick<FileSystem, 'readFile'>): Properties {
+export function inJavaSpelling(given: Properties, fs: PemFiles): Properties {
   if (booleanIn(given, 'enable.ssl.certificate.verification') === false)
     throw new ClientPropertiesError(
       'enable.ssl.certificate.verification=false is not supported: set ssl.ca.location to the certificate of the authority',
@@ -68,7 +69,7 @@ export function inJavaSpelling(given: Properties, fs: Pick<FileSystem, 'readFile
   for (const [name, java, type] of PEM) {
     const path = take(`${name}.location`);
     const isFile = path !== undefined && path !== 'probe';
-    const pem = take(`${name}.pem`) ?? (isFile ? readFile(fs, path, `${name}.location: `).toString() : undefined);
+    const pem = take(`${name}.pem`) ?? (isFile ? readPem(fs, path, `${name}.location: `) : undefined);
     if (pem !== undefined) properties.set(java, pem.replaceAll('\\n', '\n')).set(type, 'PEM');
   }
   if (given.get('ssl.endpoint.identification.algorithm')?.toLowerCase() === 'none')
@@ -76,6 +77,20 @@ export function inJavaSpelling(given: Properties, fs: Pick<FileSystem, 'readFile
   const jaas = passwordJaas(take, properties.get('sasl.mechanism') ?? '') ?? bearerJaas(take);
   if (jaas !== undefined) properties.set('sasl.jaas.config', jaas);
   return properties;
+}
+
+type PemFiles = Pick<FileSystem, 'readFile' | 'info' | 'list'>;
+
+/** `ssl.ca.location` can name a folder of certificates. */
+function readPem(fs: PemFiles, path: string, prefix: string): string {
+  if (fs.info(path)?.isDirectory !== true) return readFile(fs, path, prefix).toString();
+  const files = fs.list(path).map((name) => `${path}/${name}`);
+  const texts = files
+    .filter((file) => fs.info(file)?.isDirectory === false)
+    .map((file) => readFile(fs, file, prefix).toString())
+    .filter((text) => text.includes('-----BEGIN CERTIFICATE-----'));
+  if (texts.length === 0) throw new ClientPropertiesError(`${prefix}the folder ${path} has no certificate`);
+  return [...new Set(texts)].join('\n');
 }
 
 /** Throws ClientPropertiesError. */

@@ -5,11 +5,11 @@ export class ClientPropertiesError extends Error {
   override readonly name = 'ClientPropertiesError';
 }
 
-/** A whole number from 0; undefined if the property is not set. */
+/** A whole number from 0, for librdkafka also in hex; undefined if the property is not set. */
 export function numberIn(properties: Properties, name: string): number | undefined {
   const text = properties.get(name);
   if (text === undefined) return undefined;
-  if (/^\+?\d+$/.test(text)) return Number(text);
+  if (/^(\+?\d+|0x[\da-f]+)$/i.test(text)) return Number(text);
   throw new ClientPropertiesError(`${name} is "${text}": expected a whole number from 0`);
 }
 
@@ -25,7 +25,10 @@ export function choiceIn<const C extends string>(
   throw new ClientPropertiesError(`${name} is "${text}": expected one of ${choices.join(', ')}`);
 }
 
+/** Also accepts the short forms of librdkafka. */
 export function booleanIn(properties: Properties, name: string): boolean | undefined {
-  const choice = choiceIn(properties, name, ['true', 'false']);
-  return choice === undefined ? undefined : choice === 'true';
+  const text = properties.get(name);
+  if (text === undefined) return undefined;
+  if (/^(true|t|1|false|f|0)$/i.test(text)) return /^[t1]/i.test(text);
+  throw new ClientPropertiesError(`${name} is "${text}": expected one of true, false`);
 }

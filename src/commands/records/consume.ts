@@ -2,12 +2,14 @@ import { InvalidArgumentError, Command, Option } from 'commander';
 import { MAX_LAST } from '../../readable-records/index.ts';
 import type { Define } from '../session/action.ts';
 import { duration, listOf, repeated, wholeNumber } from '../session/arguments.ts';
-import { Consuming, type ConsumeOptions } from './consuming.ts';
+import { Consuming } from './consuming.ts';
+import type { ConsumeOptions } from './reading.ts';
 import { FIELD_NAMES, unescaped } from './record-formats.ts';
 
+const anyNumber = wholeNumber(0, Number.MAX_SAFE_INTEGER);
+
 export function consumeCommand(define: Define): Command {
-  const anyNumber = wholeNumber(0, Number.MAX_SAFE_INTEGER);
-  const command = new Command('consume')
+  const command: Command = new Command('consume')
     .description('print records: by default all that the topics have now')
     .argument('<topic...>')
     .option('-f, --follow', 'keep printing new records')
@@ -18,7 +20,7 @@ export function consumeCommand(define: Define): Command {
     )
     .option('--from <time>', 'such as 2026-03-01T12:00:00Z, 15m for 15 minutes ago, earliest, or now')
     .addOption(
-      new Option('-o, --offset <number>', 'start at this offset').argParser(anyNumber).conflicts(['from', 'group']),
+      new Option('-o, --offset <number>', 'start at this offset').argParser(offset).conflicts(['from', 'group']),
     )
     .addOption(new Option('--until <time>', 'end before this time').conflicts(['follow', 'idle']))
     .option('--max <count>', 'end after this number of records', anyNumber)
@@ -41,10 +43,31 @@ export function consumeCommand(define: Define): Command {
         .argParser(unescaped)
         .conflicts(['json', 'long']),
     )
-    .option('--raw', 'do not decode through the schema registry');
+    .option('--raw', 'do not decode through the schema registry')
+    .addOption(new Option('--from-beginning').hideHelp())
+    .on('option:from-beginning', () =>
+      command.error(
+        "error: unknown option '--from-beginning': consume starts at the beginning by default. Use --follow to keep reading, and --from earliest to override auto.offset.reset.",
+      ),
+    );
   return define(command, async (session, topics: string[], options: ConsumeOptions) =>
     new Consuming(session, await session.client(), await session.properties(), options).run(topics),
   );
+}
+
+/** Names the equivalent of each form of kcat's -o. */
+function offset(text: string): number {
+  const [, count] = /^-(\d+)$/.exec(text) ?? [];
+  const [, bound, time] = /^([se])@(\d+)$/.exec(text) ?? [];
+  const refuse = (advice: string): never => {
+    throw new InvalidArgumentError(advice);
+  };
+  if (count !== undefined) refuse(`Use --last ${count} for the newest records; it counts all partitions together.`);
+  if (time !== undefined) refuse(`Use ${bound === 's' ? '--from' : '--until'} ${time}.`);
+  if (/^(beginning|earliest|start|oldest)$/i.test(text)) refuse('Use --from earliest, which is the default.');
+  if (/^(end|latest|newest)$/i.test(text)) refuse('Use --from now.');
+  if (/^stored$/i.test(text)) refuse('Use --group to continue at the offsets of a group.');
+  return anyNumber(text);
 }
 
 function regularExpression(text: string): RegExp {

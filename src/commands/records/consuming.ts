@@ -1,13 +1,14 @@
 import {
   allSucceeded,
+  byPartition,
   Consumer,
-  consumerOptions,
   describeTopics,
   offsetsAt,
+  offsetsText,
+  partitionName,
   readRanges,
   type Client,
   type ConsumedRecord,
-  type ConsumerOptions,
   type OffsetRange,
   type Position,
   type TopicPartition,
@@ -19,39 +20,28 @@ import {
   LF,
   Schemas,
   selection,
-  type Filters,
   type Select,
   type ShownRecord,
 } from '../../readable-records/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { counted } from '../output/text.ts';
-import { pointInTime, UsageError } from '../session/arguments.ts';
 import { REGISTRY_URL } from '../session/connection.ts';
 import type { Session } from '../session/session.ts';
+import { readingOf, type ConsumeOptions, type Reading } from './reading.ts';
 import { jsonFormat, templateFormat, type Format } from './record-formats.ts';
-
-export interface ConsumeOptions extends Filters {
-  readonly follow?: boolean;
-  readonly last?: number;
-  readonly from?: string;
-  readonly offset?: number;
-  readonly until?: string;
-  readonly max?: number;
-  readonly idle?: number;
-  readonly partition?: readonly number[];
-  readonly group?: string;
-  readonly uncommitted?: boolean;
-  readonly json?: boolean;
-  readonly long?: boolean;
-  readonly format?: string;
-  readonly raw?: boolean;
-}
 
 const LONG_FORMAT = '%d  %t-%p@%o  %k  [%h]  %v\n';
 /** A warning of one kind appears at most once in this time, ms. */
 const WARNING_MS = 60_000;
 
-type Reading = Omit<ConsumerOptions, 'topics' | 'random'> & { readonly start: Position };
+/** With --idle, the time between two checks whether the consumer has reached the end, ms. */
+const CATCH_UP_MS = 250;
+
+type Partition = TopicPartition & { readonly topicId: string };
+
+const MAX_NAMED = 10;
+const some = (names: readonly string[]): string =>
+  names.slice(0, MAX_NAMED).join(', ') + (names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : '');
 
 /** One run of `ottla consume`. */
 export class Consuming {
@@ -70,7 +60,10 @@ export class Consuming {
     this.#session = session;
     this.#client = client;
     this.#options = options;
-    this.#reading = readingOf(options, properties, client.clock.now());
+    this.#reading = {
+      ...readingOf(options, properties, client.clock.now(), session.output),
+      onIncident: session.report,
+    };
     const { json, long, format = long === true ? LONG_FORMAT : '%v\n', raw, group } = options;
     this.#format = json === true ? jsonFormat : templateFormat(format, session.terminal.stdout.isTTY === true);
     const schemas = new Schemas(
@@ -95,8 +88,9 @@ export class Consuming {
     const { last } = this.#options;
     const partitions = await this.#partitionsOf(topics);
     const stop = this.#session.stopSignal();
+    if (!this.#follows) await this.#noteOpenTransactions(partitions);
     const start = last === undefined ? this.#reading.start : await this.#printLast(partitions, last, stop);
-    if (last === undefined || this.#follows) await this.#printFrom(topics, start, stop);
+    if (last === undefined || this.#follows) await this.#printFrom(partitions, topics, start, stop);
     if (!this.#follows) this.#session.reportInterruption();
     if (this.#printed > 0 || this.#follows || this.#session.terminal.stderr.isTTY !== true) return;
     this.#warn(
@@ -113,22 +107,47 @@ export class Consuming {
     return (this.#options.max ?? Infinity) - this.#printed;
   }
 
-  async #partitionsOf(names: readonly string[]): Promise<TopicPartition[]> {
+  async #partitionsOf(names: readonly string[]): Promise<Partition[]> {
     const topics = await describeTopics(this.#client, names);
     const awaited = topics.filter(({ error }) => this.#follows && error?.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     for (const { name } of awaited) this.#session.output.note(`Waiting for topic ${name}, which does not exist yet.`);
-    return allSucceeded(topics.filter((each) => !awaited.includes(each))).flatMap(({ name: topic, partitions }) =>
-      [...new Set(this.#options.partition ?? partitions.keys())].map((partition) => ({ topic, partition })),
+    return allSucceeded(topics.filter((each) => !awaited.includes(each))).flatMap(
+      ({ name: topic, id: topicId, partitions }) =>
+        [...new Set(this.#options.partition ?? partitions.keys())].map((partition) => ({ topic, topicId, partition })),
     );
   }
 
+  /** Committed records can lie behind the first record of an open transaction, where no consumer sees them yet. */
+  async #noteOpenTransactions(partitions: readonly TopicPartition[]): Promise<void> {
+    if (this.#reading.isolation !== 'read_committed' || this.#options.until !== undefined) return;
+    const ends = await offsetsAt(this.#client, partitions, 'latest', 'read_uncommitted');
+    const stableEnds = await offsetsAt(this.#client, partitions, 'latest', 'read_committed');
+    const hidden = partitions.flatMap((each, at) => {
+      const [start = 0, end = 0] = [stableEnds[at], ends[at]];
+      return start < end ? [`${partitionName(each)} at ${offsetsText(start, end)}`] : [];
+    });
+    if (hidden.length > 0)
+      this.#session.output.note(`An open transaction hides the records of ${some(hidden)}. --uncommitted prints them.`);
+  }
+
   /** Resolves to the position after the printed records. */
-  async #printLast(partitions: readonly TopicPartition[], count: number, stop: AbortSignal): Promise<Position> {
+  async #printLast(partitions: readonly Partition[], count: number, stop: AbortSignal): Promise<Position> {
     const { start, end = 'latest', isolation } = this.#reading;
-    const starts = await offsetsAt(this.#client, partitions, start, isolation);
+    const logStarts = await offsetsAt(this.#client, partitions, 'earliest', isolation);
+    const starts = start === 'earliest' ? logStarts : await offsetsAt(this.#client, partitions, start, isolation);
     const ends = await offsetsAt(this.#client, partitions, end, isolation);
-    const ranges = partitions.map((each, at) => ({ ...each, offset: starts[at] ?? 0, end: ends[at] ?? 0 }));
-    const read = (some: readonly OffsetRange[]) => readRanges(this.#client, some, this.#reading);
+    const ranges = partitions.map((each, at) => ({
+      ...each,
+      offset: Math.max(starts[at] ?? 0, logStarts[at] ?? 0),
+      end: ends[at] ?? 0,
+    }));
+    const partitionOf = byPartition(partitions);
+    const read = (parts: readonly OffsetRange[]) =>
+      readRanges(
+        this.#client,
+        parts.map((each) => ({ ...each, topicId: partitionOf(each)?.topicId })),
+        this.#reading,
+      );
     for await (const outputs of lastRecords({ read, select: this.#select, stop }, ranges, count, (record) =>
       this.#format([record]),
     )) {
@@ -138,8 +157,13 @@ export class Consuming {
     return { offsets: ranges.map((range) => ({ ...range, offset: range.end })) };
   }
 
-  async #printFrom(topics: readonly string[], start: Position, stop: AbortSignal): Promise<void> {
-    const { idle = Infinity, group, from } = this.#options;
+  async #printFrom(
+    partitions: readonly TopicPartition[],
+    topics: readonly string[],
+    start: Position,
+    stop: AbortSignal,
+  ): Promise<void> {
+    const { group, from } = this.#options;
     const needsCommit = group !== undefined && from === undefined && this.#reading.offsetReset === 'none';
     const onUnavailable = this.#follows
       ? ({ message }: Error) => this.#warn('broker', `Still trying: ${message}`)
@@ -156,16 +180,43 @@ export class Consuming {
       // The time that a group needs to assign partitions is not idle time.
       await consumer.assigned();
       while (this.#left > 0 && !stop.aborted && !consumer.isAtEnd) {
-        const records = await consumer.poll(idle);
+        const records = await this.#poll(consumer, stop);
         const last = records.at(-1);
         if (last === undefined) break;
         const shown = (await this.#select(records)).slice(0, this.#left);
         if (shown.length > 0 && !(await this.#print(this.#format(shown), shown.length))) break;
         consumer.processed(this.#left === 0 ? (shown.at(-1) ?? last) : last);
       }
-    } finally {
-      await consumer.close();
+      if (group !== undefined && consumer.isAtEnd) this.#noteOtherMembers(partitions, consumer);
+    } catch (error) {
+      // The first error is the cause; that of the commit must not replace it.
+      await consumer.close().catch(({ message }: Error) => this.#session.output.fail(message));
+      throw error;
     }
+    await consumer.close();
+  }
+
+  /** Resolves to no records at the end. A slow or stopped broker does not make the topics idle. */
+  async #poll(consumer: Consumer, stop: AbortSignal): Promise<ConsumedRecord[]> {
+    const { idle = Infinity } = this.#options;
+    let records = await consumer.poll(idle);
+    if (idle === Infinity) return records;
+    const deadline = this.#client.deadline();
+    while (records.length === 0 && !stop.aborted) {
+      const { positions } = consumer;
+      const ends = await offsetsAt(this.#client, positions, 'latest', this.#reading.isolation);
+      const behind = positions.filter(({ offset }, at) => offset < (ends[at] ?? 0));
+      if (behind.length === 0) break;
+      if (deadline.leftMs === 0) throw new Error(`the records of ${some(behind.map(partitionName))} did not arrive`);
+      records = await consumer.poll(CATCH_UP_MS);
+    }
+    return records;
+  }
+
+  #noteOtherMembers(partitions: readonly TopicPartition[], { positions }: Consumer): void {
+    const isOwn = byPartition(positions);
+    const others = partitions.filter((each) => isOwn(each) === undefined).map(partitionName);
+    if (others.length > 0) this.#session.output.note(`Other members of the group read ${some(others)}.`);
   }
 
   readonly #select = (records: readonly ConsumedRecord[]): Promise<readonly ShownRecord[]> => {
@@ -197,22 +248,3 @@ export class Consuming {
 
 /** Node's stdout is a socket for pipes and terminals, and another stream for files. */
 const isFile = (stdout: Session['terminal']['stdout']): boolean => !('setNoDelay' in stdout);
-
-/** Throws UsageError and ClientPropertiesError. */
-function readingOf(options: ConsumeOptions, properties: Properties, nowMs: number): Reading {
-  const { from, until, offset, group, follow, idle, uncommitted, partition: partitions } = options;
-  if (group === '') throw new UsageError('--group is empty');
-  const configured = consumerOptions(new Map([...properties, ['group.id', group ?? '']]));
-  const positionOf = (text: string): Position => {
-    if (/^(earliest|beginning|start)$/i.test(text)) return 'earliest';
-    return /^(latest|end|now)$/i.test(text) ? 'latest' : { timestampMs: pointInTime(text, nowMs) };
-  };
-  const start =
-    offset === undefined
-      ? positionOf(from ?? (configured.offsetReset === 'latest' ? 'latest' : 'earliest'))
-      : { offset };
-  const follows =
-    follow === true || idle !== undefined || (from !== undefined && start === 'latest' && until === undefined);
-  const isolation = uncommitted === true ? 'read_uncommitted' : (configured.isolation ?? 'read_committed');
-  return { ...configured, partitions, isolation, start, end: follows ? undefined : positionOf(until ?? 'latest') };
-}

@@ -19,6 +19,8 @@ export type Framing = 'lines' | 'json' | 'whole';
 export class Input {
   /** The line at which reading continues. */
   line = 1;
+  /** The number of lines that were skipped. */
+  blankLines = 0;
   readonly #stream: AsyncIterable<Buffer>;
 
   /** @param stop makes `items` throw an AbortError */
@@ -32,10 +34,13 @@ export class Input {
   }
 
   async *#lines(encoding: Encoding | undefined): AsyncGenerator<Item[]> {
-    for await (const lines of readLines(this.#stream, encoding))
-      yield lines
+    for await (const lines of readLines(this.#stream, encoding)) {
+      const items = lines
         .map((bytes) => ({ bytes, line: this.line++ }))
         .filter(({ bytes }) => encoding === 'binary' || !isBlank(bytes));
+      this.blankLines += lines.length - items.length;
+      yield items;
+    }
   }
 
   async *#values(encoding: Encoding | undefined): AsyncGenerator<Item[]> {

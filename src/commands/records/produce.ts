@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { Command, Option } from 'commander';
+import { isError } from '../../base/index.ts';
 import { describeConfigs, describeTopics, Producer, producerOptions, type Client } from '../../client/index.ts';
 import { ENCODINGS } from '../../readable-records/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
@@ -11,6 +12,7 @@ import type { Session } from '../session/session.ts';
 import { Input } from './input.ts';
 import { unescaped } from './record-formats.ts';
 import { framingOf, recordParser, type ParseRecord, type ParserOptions } from './record-parser.ts';
+import { SchemaWarning } from './schema-warning.ts';
 
 interface ProduceOptions extends ParserOptions {
   readonly compression?: CompressionType;
@@ -59,7 +61,11 @@ async function produce(
   checkUsage(session, files, options);
   const client = await session.client();
   const configured = producerOptions(await session.properties());
-  const producer = new Producer(client, { ...configured, compression: options.compression ?? configured.compression });
+  const producer = new Producer(client, {
+    ...configured,
+    compression: options.compression ?? configured.compression,
+    onIncident: session.report,
+  });
   const parse = await recordParser(session, topic, options);
   const isNew = await isCreatedOnUse(client, topic);
   const partitions = await producer.open(topic);
@@ -68,8 +74,13 @@ async function produce(
     throw new Error(
       `${topic} has no partition ${options.partition}: it has ${counted(partitions, 'partition')}, from 0`,
     );
-  const run = { session, producer, parse, partitions, options, stop: session.stopSignal() };
-  for (const path of files.length === 0 ? ['-'] : files) if (!run.stop.aborted) await sendFile(run, path);
+  const warning = new SchemaWarning(session, topic);
+  const run = { session, producer, parse, warning, partitions, options, stop: session.stopSignal() };
+  try {
+    for (const path of files.length === 0 ? ['-'] : files) if (!run.stop.aborted) await sendFile(run, path);
+  } finally {
+    await warning.finish();
+  }
   session.progress.clear();
   session.reportInterruption();
   await session.output.result(
@@ -105,6 +116,7 @@ interface Run {
   readonly session: Session;
   readonly producer: Producer;
   readonly parse: ParseRecord;
+  readonly warning: SchemaWarning;
   readonly partitions: number;
   readonly options: ProduceOptions;
   readonly stop: AbortSignal;
@@ -126,7 +138,7 @@ async function sendFile(run: Run, path: string): Promise<void> {
 
 /** Resolves to the first error with its line. */
 async function writeRecords(
-  { session, producer, parse, partitions, options, stop }: Run,
+  { session, producer, parse, warning, partitions, options, stop }: Run,
   path: string,
 ): Promise<Producer['failure']> {
   const isTyped = path === '-' && session.terminal.stdin.isTTY === true;
@@ -137,15 +149,22 @@ async function writeRecords(
     for await (const items of input.items(framingOf(options), options.encoding)) {
       for (const item of items) {
         line = item.line;
-        const record = parse(item.bytes, partitions);
-        if (!producer.write('then' in record ? await record : record, line)) await producer.drained();
+        const parsed = parse(item.bytes, partitions);
+        const record = 'then' in parsed ? await parsed : parsed;
+        warning.check(record);
+        if (!producer.write(record, line)) await producer.drained();
       }
       line = undefined;
       if (isTyped) await producer.flush();
       else session.progress.show(`${counted(producer.delivered, 'record')} sent`);
     }
   } catch (error) {
-    if ((error as Error).name !== 'AbortError') return { error: error as Error, tag: line ?? input.line };
+    if (!isError(error, 'AbortError')) return { error: error as Error, tag: line ?? input.line };
+  }
+  if (input.blankLines > 0 && !isTyped) {
+    session.progress.clear();
+    const place = path === '-' ? '' : ` of ${path}`;
+    session.output.note(`Skipped ${counted(input.blankLines, 'blank line')}${place}. --encoding binary sends them.`);
   }
   return undefined;
 }

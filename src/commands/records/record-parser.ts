@@ -1,17 +1,15 @@
 import type { ProducerRecord } from '../../client/index.ts';
 import {
   checkText,
-  compactJson,
   isDecodeError,
   jsonIn,
   readJsonRecord,
   schemaChoice,
   Schemas,
   type Encoding,
-  type Part,
   type PartSchema,
 } from '../../readable-records/index.ts';
-import type { Encoder } from '../../serde/index.ts';
+import { compactJson, type Encoder, type Part } from '../../serde/index.ts';
 import { UsageError, type Assignment } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
 import type { Framing } from './input.ts';
@@ -87,7 +85,7 @@ export async function recordParser(session: Session, topic: string, options: Par
       timestampMs,
       partition: own,
       isCopy,
-    } = await readJsonRecord(jsonIn(item), schemas, parts);
+    } = await readJsonRecord(item, schemas, parts);
     const partition =
       common.partition ?? (options.repartition === true || (isCopy && partitions === 1) ? undefined : own);
     if (partition !== undefined && partition >= partitions)
@@ -132,4 +130,4 @@ function valueParser(
 }
 
 const encoded = (bytes: Buffer, encode: Encoder | undefined): Buffer =>
-  encode === undefined ? bytes : encode(jsonIn(bytes));
+  encode === undefined ? bytes : encode(jsonIn(bytes), bytes);

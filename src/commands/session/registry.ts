@@ -7,11 +7,14 @@ const PREFIX = 'schema.registry.';
 const DEFAULT_PORT = 8081;
 
 /** A client of the schema registry, from the properties of Confluent's serializers. */
-export async function registryOf(properties: Properties, environment: ClientEnvironment): Promise<RegistryClient> {
+export async function registryOf(
+  properties: Properties,
+  environment: ClientEnvironment,
+  timeoutMs = numberIn(properties, 'default.api.timeout.ms'),
+): Promise<RegistryClient> {
   const url = registryUrlOf(properties);
   const credentials = properties.get('basic.auth.user.info') ?? properties.get(`${PREFIX}basic.auth.user.info`);
   const tls = await registryTls(url, properties, environment.fs);
-  const timeoutMs = numberIn(properties, 'default.api.timeout.ms');
   return new RegistryClient(httpTransport({ url, credentials, tls, timeoutMs }));
 }
 

@@ -8,6 +8,7 @@ import {
   unusedProperties,
   type Client,
   type ClientEnvironment,
+  type Incident,
 } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
 import type { RegistryClient } from '../../serde/index.ts';
@@ -53,8 +54,8 @@ export class Session {
     return (this.#client ??= await createClient(await this.properties(), this.environment, CLIENT_DEFAULTS));
   }
 
-  async registry(): Promise<RegistryClient> {
-    return registryOf(await this.properties(), this.environment);
+  async registry(timeoutMs?: number): Promise<RegistryClient> {
+    return registryOf(await this.properties(), this.environment, timeoutMs);
   }
 
   /** Reads a whole file, or stdin for `-`. */
@@ -76,6 +77,12 @@ export class Session {
   reportInterruption(): void {
     if (this.#stopping.signal.reason === INTERRUPTED) this.terminal.exitCode = INTERRUPTED;
   }
+
+  /** The command continues after an incident, but does not end with the exit code 0. */
+  readonly report = ({ message }: Incident): void => {
+    this.progress.clear();
+    this.output.fail(message);
+  };
 
   close(): void {
     this.progress.clear();

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import type { ShownRecord } from '../../readable-records/index.ts';
-import { exactJson, type Decoded } from '../../serde/index.ts';
+import { decodedJson, type Decoded } from '../../serde/index.ts';
 import type { Content, Format, Preview, RecordDetail, RecordRow } from '../api.ts';
 
 const PREVIEW_LENGTH = 240;
@@ -15,7 +15,7 @@ function previewOf(bytes: Buffer | null, decoded: Decoded | undefined): Preview 
   if (bytes === null) return null;
   if (decoded !== undefined) {
     // A slice of a string would keep all of it in memory.
-    const start = Buffer.from(exactJson(decoded.value).slice(0, PREVIEW_LENGTH));
+    const start = Buffer.from(decodedJson(decoded).slice(0, PREVIEW_LENGTH));
     return { format: OF_SCHEMA[decoded.type], text: start.toString() };
   }
   if (!isText(bytes))
@@ -38,8 +38,8 @@ function contentOf(bytes: Buffer | null, decoded?: Decoded): Content | null {
   if (bytes === null) return null;
   const base64 = bytes.toString('base64');
   if (decoded !== undefined) {
-    const { type, value, schemaId, message } = decoded;
-    return { format: OF_SCHEMA[type], base64, text: exactJson(value), schemaId, ...(message && { message }) };
+    const { type, schemaId, message } = decoded;
+    return { format: OF_SCHEMA[type], base64, text: decodedJson(decoded), schemaId, ...(message && { message }) };
   }
   if (!isText(bytes)) return { format: 'binary', base64, text: null };
   const text = bytes.toString();

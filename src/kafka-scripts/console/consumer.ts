@@ -1,4 +1,5 @@
 /** kafka-console-consumer (Kafka's ConsoleConsumer). */
+import { isError } from '../../base/index.ts';
 import {
   asValue,
   Consumer,
@@ -26,12 +27,13 @@ export const kafkaConsoleConsumer = scriptWithFlags({
     const properties = consumerProperties(options, session);
     const printer = new RecordPrinter(options, session);
     const client = await session.client(properties, { clientId: 'console-consumer' });
-    const warn = (error: Error): void => session.warn(`WARN ${error.message}`);
+    const warn = ({ message }: { readonly message: string }): void => session.warn(`WARN ${message}`);
     const consumer = new Consumer(client, {
       ...consumerOptions(properties),
       ...selection,
       random: session.random,
       onUnavailable: warn,
+      onIncident: warn,
     });
     try {
       await printer.printFrom(consumer);
@@ -98,7 +100,7 @@ class RecordPrinter {
       try {
         this.#formatter(record, pieces);
       } catch (error) {
-        if (!(error instanceof ScriptError)) throw error;
+        if (!isError<ScriptError>(error, 'ScriptError')) throw error;
         const failure = new ScriptError(
           `${record.topic}-${record.partition}, offset ${record.offset}: ${error.message}`,
           error.exception,

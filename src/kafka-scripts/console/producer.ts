@@ -76,7 +76,11 @@ export const kafkaConsoleProducer = scriptWithFlags({
       session.warn(`ERROR Error when sending message to topic ${topic} from line ${line}: ${exceptionText(error)}`);
     const onFailed = options.has('sync') ? undefined : report;
     const client = await session.client(properties, { clientId: 'console-producer' });
-    const producer = new Producer(client, { ...producerOptions(properties), onFailed });
+    const producer = new Producer(client, {
+      ...producerOptions(properties),
+      onFailed,
+      onIncident: ({ message }) => session.warn(`WARN ${message}`),
+    });
     try {
       await sendLines(inputOf(session), reader, producer, onFailed);
     } finally {
@@ -95,6 +99,8 @@ function producerProperties(options: Options, session: Session): Properties {
   for (const flag of WITHOUT_EFFECT)
     if (options.integer(flag, 64) !== undefined) session.warn(`WARN --${flag} has no effect`);
   const all = new Map([...session.clientProperties(file), ...clientProperties(given, session)]);
+  // The original fails too, because it starts no transaction.
+  if (all.get('transactional.id')) misuse('transactional.id is not supported');
   return withServers(all, options.required('bootstrap-server'));
 }
 

@@ -1,4 +1,4 @@
-import { parseTime } from '../../base/index.ts';
+import { isoDurationMs, parseTime } from '../../base/index.ts';
 import { fail } from '../failures.ts';
 
 /**
@@ -14,15 +14,6 @@ export function parseDateTime(text: string): number {
   );
 }
 
-const DURATION =
-  /^([+-]?)P(?!$)(?:([+-]?\d+)D)?(?:T(?!$)(?:([+-]?\d+)H)?(?:([+-]?\d+)M)?(?:([+-]?\d+(?:\.\d*)?)S)?)?$/i;
-const UNITS_MS = [86_400_000, 3_600_000, 60_000, 1_000];
-
 /** `Duration.parse`, ms. */
-export function parseDuration(text: string): number {
-  const [, sign, ...parts] =
-    DURATION.exec(text.replace(',', '.')) ?? fail(`${text} is not a duration such as P1DT2H30M`);
-  return (
-    Math.round(UNITS_MS.reduce((sum, unit, at) => sum + unit * Number(parts[at] ?? 0), 0)) * (sign === '-' ? -1 : 1)
-  );
-}
+export const parseDuration = (text: string): number =>
+  isoDurationMs(text) ?? fail(`${text} is not a duration such as P1DT2H30M`);

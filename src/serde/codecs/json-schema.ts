@@ -4,6 +4,7 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import draft04 from 'ajv-draft-04';
 import type { Codec, SchemaSource } from '../codec.ts';
 import { exactJson, parseExactJson } from '../exact-json.ts';
+import { compactJson } from '../json-text.ts';
 import { attempt } from './objects.ts';
 
 /** Patterns for Java have escapes such as `\-`, which JavaScript refuses with the flag u. */
@@ -44,11 +45,11 @@ const normalize = (part: unknown): unknown => part;
 export function jsonCodec(source: SchemaSource): Codec {
   let compiled: ValidateFunction | undefined;
   return {
-    decode: (payload) => ({ value: parseExactJson(payload.toString()), normalize }),
+    decode: (payload) => ({ value: parseExactJson(payload.toString()), json: payload, normalize }),
     encoder: () => {
       const validate = (compiled ??= validatorOf(source));
-      return (value) => {
-        const text = exactJson(value);
+      return (value, json) => {
+        const text = json === undefined ? exactJson(value) : compactJson(json).toString();
         if (validate(JSON.parse(text))) return Buffer.from(text);
         const reasons = (validate.errors ?? []).map(({ instancePath, message, params }) =>
           [instancePath || 'it', message, params['additionalProperty'] as unknown].join(' ').trim(),

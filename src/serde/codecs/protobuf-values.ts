@@ -8,6 +8,7 @@ import protojson from 'protobufjs/ext/protojson.js';
 import { exactJson, numberText } from '../exact-json.ts';
 import { bytesOfBase64, decimalBytes, decimalOf, decimalText, floatValue, misfit, narrowed } from '../scalars.ts';
 import { attempt, hasFields, inField, mapValues, type Fields } from './objects.ts';
+import { FROM_ENTRIES } from './protobuf-maps.ts';
 
 const DECIMAL = '.confluent.type.Decimal';
 const WRAPPER = /^\.google\.protobuf\.(Double|Float|U?Int(32|64)|Bool|String|Bytes)Value$/;
@@ -20,6 +21,12 @@ const messageTypeOf = ({ resolvedType }: Field): Type | undefined =>
 const wrappedFieldOf = (type: Type): Field | undefined =>
   WRAPPER.test(type.fullName) ? type.fields['value'] : undefined;
 
+/** A map that the schema declares as repeated entries can also be given in that form. */
+const mapOf = (entries: readonly unknown[]): unknown =>
+  entries.every(hasFields)
+    ? Object.fromEntries(entries.map(({ key, value }) => [numberText(key) ?? key, value]))
+    : entries;
+
 /** Converts each single value in the fields of a message, and gives the fields the names that they have in the schema. */
 function mapFields(type: Type, value: Fields, convert: (field: Field, single: unknown) => unknown): Fields {
   const entries = Object.entries(value).flatMap(([name, given]): [string, unknown][] => {
@@ -29,7 +36,10 @@ function mapFields(type: Type, value: Fields, convert: (field: Field, single: un
     if (field === undefined || (name !== field.name && Object.hasOwn(value, field.name)))
       return given === undefined ? [] : [[name, given]];
     const single = (each: unknown): unknown => inField(name, () => convert(field, each));
-    if (field.map) return [[field.name, hasFields(given) ? mapValues(given, single) : (given ?? {})]];
+    if (field.map) {
+      const map = Array.isArray(given) && field.getOption(FROM_ENTRIES) === true ? mapOf(given) : given;
+      return [[field.name, hasFields(map) ? mapValues(map, single) : (map ?? {})]];
+    }
     if (field.repeated) return [[field.name, Array.isArray(given) ? given.map(single) : (given ?? [])]];
     return [[field.name, single(given ?? null)]];
   });

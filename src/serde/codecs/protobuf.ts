@@ -5,6 +5,7 @@
 import protobuf, { type NamespaceBase, type Reader, type Type } from 'protobufjs';
 import type { Codec, Normalize, SchemaSource } from '../codec.ts';
 import { addImports } from './protobuf-imports.ts';
+import { restoreMaps } from './protobuf-maps.ts';
 import { fromMessage, normalizedMessage, toMessage } from './protobuf-values.ts';
 
 interface Message {
@@ -50,6 +51,8 @@ export function protobufCodec({ text, references }: SchemaSource): Codec {
   // Before the imports, which can add messages to the same package.
   const messages = messagesIn(packageName === undefined ? root : root.define(packageName), []);
   addImports(root, imports, references);
+  root.resolveAll();
+  restoreMaps(root);
   root.resolveAll();
   const byIndexes = new Map(messages.map((message) => [message.indexes.join(), message]));
   const decodeIndexed: Codec['decode'] = (payload) => {

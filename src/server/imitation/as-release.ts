@@ -28,7 +28,8 @@ export function asRelease(release: Release): Interceptor {
 }
 
 /** Whether the client is another broker of the cluster, which may use all versions. */
-const isNode = ({ clientSoftware }: ConnectionContext): boolean => clientSoftware.name === 'ottla';
+const isNode = ({ clientSoftware }: ConnectionContext): boolean =>
+  clientSoftware.name === 'ottla' && clientSoftware.version === 'broker';
 
 function inCommon(reply: Input<typeof ApiVersionsResponse>, { versions, features, unused }: Release): object {
   const { apiKeys, supportedFeatures = [], finalizedFeatures = [] } = reply;

@@ -1,7 +1,7 @@
 /** Decodes stored records, and converts them to the form that tests get. */
 import { isUtf8 } from 'node:buffer';
 import { SCHEMAS_TOPIC } from '../../registry/index.ts';
-import { hasSchemaId, Serde, type Decoded } from '../../serde/index.ts';
+import { hasSchemaId, schemaHeaderOf, Serde, type Decoded } from '../../serde/index.ts';
 import type { StoredRecord } from '../access/reading.ts';
 import type { TestTarget } from '../access/target.ts';
 import type { ReceivedHeader, ReceivedRecord } from '../api/index.ts';
@@ -19,14 +19,15 @@ export interface ReadRecord extends Pick<
   readonly decoded?: { key?: DecodedContent; value?: DecodedContent; error?: string };
 }
 
-const mayHaveSchema = (bytes: Buffer | null): bytes is Buffer => bytes !== null && hasSchemaId(bytes);
+const mayHaveSchema = (record: StoredRecord, side: 'key' | 'value'): boolean =>
+  record[side] !== null && hasSchemaId(record[side], schemaHeaderOf(record.headers, side));
 
 /** Schemas are not remembered between calls, because an id can mean another schema after a reset. */
 export async function decodeRecords(
   target: TestTarget,
   records: readonly StoredRecord[],
 ): Promise<readonly ReadRecord[]> {
-  const isEncoded = ({ key, value }: StoredRecord): boolean => mayHaveSchema(key) || mayHaveSchema(value);
+  const isEncoded = (record: StoredRecord): boolean => mayHaveSchema(record, 'key') || mayHaveSchema(record, 'value');
   if (!records.some(isEncoded) || !hasRegistry(target)) return records;
   if (target.image().topics.byName(SCHEMAS_TOPIC) === undefined) return records;
   const decode = decoder(target);
@@ -44,7 +45,7 @@ function decoder(target: TestTarget): (record: StoredRecord) => Promise<ReadReco
     for (const side of ['key', 'value'] as const) {
       const bytes = record[side];
       try {
-        const content = mayHaveSchema(bytes) ? await serde.decode(bytes) : undefined;
+        const content = bytes === null ? undefined : await serde.decode(bytes, schemaHeaderOf(record.headers, side));
         if (content === undefined) continue;
         const { schemaId: id, type, value, message, normalize } = content;
         if (!versionsById.has(id))

@@ -31,6 +31,7 @@ export {
   endTransactionMarker,
   type ControlRecordType,
 } from './control.ts';
+export { crc32 } from './crc32.ts';
 export { crc32c } from './crc32c.ts';
 export {
   CorruptCompressionError,

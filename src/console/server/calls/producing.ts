@@ -30,7 +30,8 @@ async function bytesOf(record: Fields, name: string, schemas: Schemas): Promise<
       const message = content.has('message') ? content.text('message') : undefined;
       const isId = typeof content.all['schema'] === 'number';
       const choice = isId ? { id: content.whole('schema') } : { subject: content.text('schema') };
-      return (await schemas.encoder({ ...choice, message }))(jsonIn(Buffer.from(content.content('json'))));
+      const json = Buffer.from(content.content('json'));
+      return (await schemas.encoder({ ...choice, message }))(jsonIn(json), json);
     },
     () => `${name}: `,
   );
@@ -73,7 +74,7 @@ export async function importRecords(session: Session, options: Fields, file: Buf
   async function forEachRecord(use: (record: ProducerRecord) => unknown): Promise<void> {
     for await (const item of items()) {
       line = item.line;
-      const record = await readJsonRecord(jsonIn(item.bytes), schemas, { key: AS_IN_RECORD, value: AS_IN_RECORD });
+      const record = await readJsonRecord(item.bytes, schemas, { key: AS_IN_RECORD, value: AS_IN_RECORD });
       const partition = keepsPartitions && partitions > 1 ? record.partition : undefined;
       if ((partition ?? 0) >= partitions) throw new Error(`${topic} has no partition ${partition}`);
       await use({ ...record, topic, partition, timestampMs: keepsTimes ? record.timestampMs : undefined });
