@@ -32,6 +32,7 @@ export { MemoryFileSystem, type FaultHook, type FileOperation } from './memory-f
 export { nextTick } from './node-globals.ts';
 export { occurrences } from './occurrences.ts';
 export { PausableClock } from './pausable-clock.ts';
+export { writePrivateFiles } from './private-files.ts';
 export { processStatus } from './process-status.ts';
 export { Progress } from './progress.ts';
 export { Queue } from './queue.ts';
@@ -44,5 +45,5 @@ export { SpareFiles } from './spare-files.ts';
 export { systemMemoryBytes } from './system-memory.ts';
 export { decodeTextFile, decodeUtf16, decodeWindows1252, detectEncoding, withoutByteOrderMark } from './text-file.ts';
 export { TokenBucket } from './token-bucket.ts';
-export { isoTime, parseTime, timeOfDay } from './time-text.ts';
+export { isoTime, localDate, parseTime, timeOfDay } from './time-text.ts';
 export { isSubnet, parseSubnet } from './subnet.ts';

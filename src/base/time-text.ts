@@ -11,3 +11,6 @@ export function parseTime(text: string): number | undefined {
   const ms = Date.parse(text);
   return Number.isNaN(ms) ? undefined : ms;
 }
+
+/** For the calendar fields of a time in the local time zone. */
+export const localDate = (timeMs: number): Date => new Date(timeMs);

@@ -154,5 +154,7 @@ export { readRanges, type ReaderOptions } from './consumer/reader.ts';
 export { ClassicMember } from './group/classic-member.ts';
 export { partitionOfKey } from './producer/partitioner.ts';
 export { Producer, type ProducerOptions, type ProducerRecord } from './producer/producer.ts';
+export { Transactions } from './producer/transactions.ts';
+export { ShareConsumer } from './share/share-consumer.ts';
 export { consumerOptions, producerOptions } from './properties/record-options.ts';
 export { unusedProperties } from './properties/unused.ts';

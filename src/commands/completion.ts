@@ -3,6 +3,7 @@ import { Argument, Command, type Option } from 'commander';
 import { describeTopics, listGroups } from '../client/index.ts';
 import type { Terminal } from './output/terminal.ts';
 import { printable } from './output/text.ts';
+import { readProfiles } from './session/profile-file.ts';
 import { Session } from './session/session.ts';
 
 const SCRIPTS = {
@@ -36,6 +37,7 @@ const TIMEOUT_MS = 2_000;
 const NAMES: Readonly<Record<string, (session: Session) => Promise<string[]>>> = {
   topic: async (session) => (await describeTopics(await session.client())).map(({ name }) => name),
   group: async (session) => (await listGroups(await session.client())).map(({ groupId }) => groupId),
+  profile: async (session) => [...readProfiles(session.environment).all.keys()],
   subject: async (session) => (await session.registry()).request('GET', '/subjects'),
 };
 

@@ -14,6 +14,7 @@ import type { Terminal } from './output/terminal.ts';
 import { consumeCommand } from './records/consume.ts';
 import { produceCommand } from './records/produce.ts';
 import { defineOn } from './session/action.ts';
+import { profilesCommand } from './session/profiles.ts';
 
 export type { Terminal } from './output/terminal.ts';
 export { printableLines } from './output/text.ts';
@@ -34,6 +35,7 @@ const COMMANDS = [
   schemasCommand,
   transactionsCommand,
   clusterCommand,
+  profilesCommand,
 ];
 
 export function addClientCommands(program: Command, terminal: Terminal): void {

@@ -11,9 +11,12 @@ import { kafkaCluster } from './cluster/script.ts';
 import { kafkaConfigs } from './configs/script.ts';
 import { kafkaConsoleConsumer } from './console/consumer.ts';
 import { kafkaConsoleProducer } from './console/producer.ts';
+import { kafkaConsoleShareConsumer } from './console/share-consumer.ts';
 import { fail, isFailure, UsageError } from './failures.ts';
 import { kafkaConsumerGroups } from './groups/script.ts';
 import { exceptionText } from './java/exceptions.ts';
+import { kafkaConsumerPerfTest } from './perf/consumer.ts';
+import { kafkaProducerPerfTest } from './perf/producer.ts';
 import type { Script } from './script.ts';
 import { Session } from './session.ts';
 import { kafkaStorage } from './storage/script.ts';
@@ -27,9 +30,12 @@ const SCRIPTS: ReadonlyMap<string, Script> = new Map([
   ['kafka-configs', kafkaConfigs],
   ['kafka-console-consumer', kafkaConsoleConsumer],
   ['kafka-console-producer', kafkaConsoleProducer],
+  ['kafka-console-share-consumer', kafkaConsoleShareConsumer],
   ['kafka-consumer-groups', kafkaConsumerGroups],
+  ['kafka-consumer-perf-test', kafkaConsumerPerfTest],
   ['kafka-get-offsets', kafkaGetOffsets],
   ['kafka-metadata-quorum', kafkaMetadataQuorum],
+  ['kafka-producer-perf-test', kafkaProducerPerfTest],
   ['kafka-storage', kafkaStorage],
   ['kafka-topics', kafkaTopics],
 ]);

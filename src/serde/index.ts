@@ -3,6 +3,7 @@ export type { SchemaType } from './codec.ts';
 export { exactJson, isPlainObject, isSameNumber, numberText, parseExactJson } from './exact-json.ts';
 export { compactJson, membersOf } from './json-text.ts';
 export {
+  DEFAULT_SCHEMAS_TOPIC,
   httpTransport,
   RegistryClient,
   RegistryRequestError,

@@ -4,6 +4,9 @@ import { isError } from '../base/index.ts';
 import { httpSender } from '../http/index.ts';
 import { exactJson, isPlainObject, parseExactJson } from './exact-json.ts';
 
+/** The default of a registry's `kafkastore.topic`. */
+export const DEFAULT_SCHEMAS_TOPIC = '_schemas';
+
 const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json';
 const TIMEOUT_MS = 30_000;
 

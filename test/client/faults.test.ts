@@ -85,7 +85,7 @@ test('the requests fit Apache Kafka 2.8', async () => {
   await consumer.poll(0);
   await consumer.close();
   expect(await groupLags(stage.client, ['a', 'b'])).toMatchObject([
-    { lag: 6 },
+    { total: { lag: 6 } },
     { error: { code: ErrorCode.GROUP_ID_NOT_FOUND } },
   ]);
 });

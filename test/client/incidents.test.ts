@@ -216,7 +216,7 @@ test('a retry without idempotence is reported', async () => {
   });
 });
 
-test.each([
+test.each<['2.8' | '3.9', number[]]>([
   ['2.8', [-3, -4, -5, -6]],
   ['3.9', [-6]],
 ])('Apache Kafka %s is not asked for the timestamps %j', async (as, refused) => {

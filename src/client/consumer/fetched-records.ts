@@ -52,7 +52,7 @@ const MAX_BYTES = 1024 * 1024;
 
 /** Decodes the records of a range piece by piece, without markers and aborted transactions (CompletedFetch). */
 export async function* decodeFetched(
-  fetched: FetchedPartition,
+  fetched: Pick<FetchedPartition, 'records' | 'abortedTransactions'>,
   range: OffsetRange,
   keepsAborted = false,
 ): AsyncGenerator<Decoded, void> {
@@ -119,7 +119,7 @@ class AbortedTransactions {
   readonly #ahead: { readonly producerId: number; readonly firstOffset: number }[];
   readonly #producers = new Set<number>();
 
-  constructor({ abortedTransactions }: FetchedPartition) {
+  constructor({ abortedTransactions }: Pick<FetchedPartition, 'abortedTransactions'>) {
     this.#ahead = (abortedTransactions ?? []).toSorted((one, other) => other.firstOffset - one.firstOffset);
   }
 

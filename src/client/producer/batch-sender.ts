@@ -8,12 +8,15 @@ import { checked, isKafkaError, KafkaError } from '../kafka-error.ts';
 import type { Send } from '../lane.ts';
 import { byTopic, partitionName } from '../partitions.ts';
 import type { PartitionQueue, ProducerId } from './partition-queue.ts';
+import { LAST_VERSIONS, type Transactions } from './transactions.ts';
 
 export interface SenderOptions extends IncidentOptions {
   /** By default `all`. */
   readonly acks?: 'all' | 'leader' | undefined;
   /** Whether brokers drop the duplicates that retries cause. By default true with `acks: 'all'`. */
   readonly isIdempotent?: boolean | undefined;
+  /** Makes every record part of a transaction. After a failed record, the caller must abort it. */
+  readonly transactions?: Transactions | undefined;
   readonly compression?: CompressionType | undefined;
   /** Limit from `write` to the acknowledgement, ms. By default the timeout of the client. */
   readonly deliveryTimeoutMs?: number | undefined;
@@ -72,14 +75,19 @@ export class BatchSender {
     const { acks = 'all', isIdempotent = acks === 'all', deliveryTimeoutMs = this.#client.timeoutMs } = this.#options;
     const oldest = queues.reduce((least, { first }) => Math.min(least, first.createdAt), Infinity);
     const leftMs = (): number => Math.max(0, oldest + deliveryTimeoutMs - this.#client.clock.elapsed());
-    if (isIdempotent) for (const queue of queues) queue.producer ??= await (this.#producer ??= this.#newId(leftMs()));
+    const { transactions } = this.#options;
+    if (transactions !== undefined) {
+      for (const queue of queues) queue.producer = transactions.producer;
+      await transactions.add(queues, leftMs());
+    } else if (isIdempotent)
+      for (const queue of queues) queue.producer ??= await (this.#producer ??= this.#newId(leftMs()));
     const results = await this.#client.toLeaders(queues, (send, share) => this.#produce(send, share, settle), {
       timeoutMs: leftMs(),
     });
     for (const [at, queue] of queues.entries()) {
       const error = results[at];
       if (error === undefined) continue;
-      const startsAgain = SEQUENCE_LOST.has(error.code) && queue.sequence > 0;
+      const startsAgain = SEQUENCE_LOST.has(error.code) && queue.sequence > 0 && transactions === undefined;
       // After a timeout the batch may be in the log; the broker would then drop the next one as its duplicate.
       if (startsAgain || isRetriable(error.code) || error.code === ErrorCode.UNKNOWN_SERVER_ERROR)
         this.#restartSequence(queue);
@@ -103,13 +111,23 @@ export class BatchSender {
   }
 
   async #produce(send: Send, queues: readonly PartitionQueue[], settle: Settle): Promise<(KafkaError | undefined)[]> {
-    const { acks, compression: compressionType = 'none' } = this.#options;
+    const { acks, transactions, compression: compressionType = 'none' } = this.#options;
     const topicData = byTopic(queues, ({ partition, first, producer, sequence }) => ({
       index: partition,
-      records: first.builder.build({ compressionType, ...(producer && { ...producer, baseSequence: sequence }) }),
+      records: first.builder.build({
+        compressionType,
+        isTransactional: transactions !== undefined,
+        ...(producer && { ...producer, baseSequence: sequence }),
+      }),
     })).map(({ name, partitions }) => ({ name, partitionData: partitions }));
-    const body = { acks: acks === 'leader' ? 1 : -1, timeoutMs: this.#client.requestTimeoutMs, topicData };
-    const { responses } = await send(Produce, body, WITH_NAMES).catch((error: unknown) => {
+    const options = transactions === undefined ? WITH_NAMES : { maxVersion: LAST_VERSIONS.produce };
+    const body = {
+      transactionalId: transactions?.transactionalId ?? null,
+      acks: acks === 'leader' ? 1 : -1,
+      timeoutMs: this.#client.requestTimeoutMs,
+      topicData,
+    };
+    const { responses } = await send(Produce, body, options).catch((error: unknown) => {
       queues.forEach(doubt);
       throw error;
     });

@@ -32,6 +32,8 @@ export interface ProducerOptions extends SenderOptions {
   readonly maxRecordBytes?: number | undefined;
   /** Limit of `open`, ms. By default the timeout of the client. */
   readonly openTimeoutMs?: number | undefined;
+  /** Called for each record of `write` that is acknowledged. */
+  readonly onDelivered?: ((tag: number) => void) | undefined;
   /** Called for each record of `write` that fails; the producer then continues. Without it, the first failure stops the producer. */
   readonly onFailed?: ((error: Error, tag: number) => void) | undefined;
 }
@@ -79,7 +81,8 @@ export class Producer {
     const stop = (error: Error, tag: number): void => {
       if (this.failure === undefined || tag < this.failure.tag) this.failure = { error, tag };
     };
-    this.#receipt = { failed: options.onFailed ?? stop };
+    const { onDelivered, onFailed = stop } = options;
+    this.#receipt = { failed: onFailed, ...(onDelivered && { delivered: (_, tag) => onDelivered(tag) }) };
   }
 
   /** Prepares a topic for `write`, and resolves to its number of partitions. The broker may create a missing topic. */

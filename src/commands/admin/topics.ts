@@ -14,14 +14,17 @@ import {
   type TopicDescription,
 } from '../../client/index.ts';
 import { configSource } from '../../config/index.ts';
+import type { JavaPattern } from '../../regex/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
+import { addReplicaCommands } from '../cluster/topic-replicas.ts';
 import { counted } from '../output/text.ts';
 import { defaultCommand, type Define } from '../session/action.ts';
-import { assignment, listOf, repeated, wholeNumber, type Assignment } from '../session/arguments.ts';
+import { assignment, listOf, repeated, UsageError, wholeNumber, type Assignment } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
+import { deleteMatching, topicPattern } from './matching-topics.ts';
 
 export function topicsCommand(define: Define): Command {
-  const topics = new Command('topics').description('list, describe, create, empty and delete topics');
+  const topics = new Command('topics').description('list, describe, create, empty, move and delete topics');
   define(defaultCommand(topics, 'list'), list)
     .description('list the topics')
     .option('-a, --all', 'include internal topics');
@@ -43,9 +46,12 @@ export function topicsCommand(define: Define): Command {
     .description('delete the records, and keep the topic and its offsets')
     .option('-p, --partition <numbers>', 'only these partitions', listOf(wholeNumber(0)))
     .option('--before <offset>', 'only the records before this offset', wholeNumber(0, Number.MAX_SAFE_INTEGER));
-  define(topics.command('delete <topic...>'), remove)
+  define(topics.command('delete [topic...]'), remove)
     .description('delete topics with their records')
-    .option('--if-exists', 'skip missing topics');
+    .option('--if-exists', 'skip missing topics')
+    .option('--match <regex>', 'instead of names: preview all topics whose whole name matches', topicPattern)
+    .option('--execute', 'with --match: delete them');
+  addReplicaCommands(topics, define);
   return topics;
 }
 
@@ -150,11 +156,19 @@ async function empty(
   await session.output.changes(results, (each) => `${partitionName(each)} starts at offset ${each.offset}.`);
 }
 
+interface DeleteOptions {
+  readonly ifExists?: boolean;
+  readonly match?: JavaPattern;
+  readonly execute?: boolean;
+}
+
 async function remove(
   session: Session,
   names: readonly string[],
-  { ifExists = false }: { readonly ifExists?: boolean },
+  { ifExists = false, match, execute = false }: DeleteOptions,
 ): Promise<void> {
+  if ((match === undefined) === (names.length === 0)) throw new UsageError('name the topics, or give --match');
+  if (match !== undefined) return deleteMatching(session, match, execute);
   const results = await deleteTopics(await session.client(), names);
   await session.output.changes(
     results.filter(({ error }) => !ifExists || error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION),

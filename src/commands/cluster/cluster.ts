@@ -6,7 +6,7 @@ import { listOf, wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
 import { addFeaturesCommand } from './features.ts';
 import { health } from './health.ts';
-import { balance, drain } from './moving.ts';
+import { balance, drain, moveFlags } from './moving.ts';
 
 export function clusterCommand(define: Define): Command {
   const cluster = new Command('cluster').description('show the health of the brokers, balance or drain them');
@@ -21,13 +21,7 @@ export function clusterCommand(define: Define): Command {
       .description('preview or move all replicas away from brokers')
       .argument('<id...>', 'the brokers', listOf(wholeNumber(0))),
   ])
-    command
-      .option('--execute', 'move the replicas, and wait until they are in sync')
-      .option(
-        '--throttle <bytes>',
-        'bytes per second that each broker copies at most',
-        wholeNumber(1024, Number.MAX_SAFE_INTEGER),
-      );
+    moveFlags(command);
   define(cluster.command('reassignments'), reassignments)
     .description('list the reassignments in progress')
     .option('--cancel', 'cancel them');

@@ -1,4 +1,5 @@
 /** `ottla cluster balance` and `drain`: the preview of a plan, and its execution. */
+import type { Command } from 'commander';
 import {
   allSucceeded,
   byPartition,
@@ -16,14 +17,24 @@ import {
 import { ErrorCode } from '../../wire/index.ts';
 import { bytesText, counted } from '../output/text.ts';
 import { PREVIEW } from '../session/action.ts';
+import { wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
 import { planBalance, planDrain, type Move, type Targets } from './placement.ts';
 import { addedBy, throttled } from './throttle.ts';
 
-interface MoveOptions {
+export interface MoveOptions {
   readonly execute?: boolean;
   readonly throttle?: number;
 }
+
+export const moveFlags = (command: Command): Command =>
+  command
+    .option('--execute', 'move the replicas, and wait until they are in sync')
+    .option(
+      '--throttle <bytes>',
+      'bytes per second that each broker copies at most',
+      wholeNumber(1024, Number.MAX_SAFE_INTEGER),
+    );
 
 /** Limits the disk space that old and new replicas need together, and the size of a request. */
 const PARTITIONS_AT_ONCE = 200;
@@ -38,7 +49,7 @@ const inRounds = <T>(items: readonly T[]): T[][] =>
     items.slice(i * PARTITIONS_AT_ONCE, (i + 1) * PARTITIONS_AT_ONCE),
   );
 
-const targetsOf = (brokers: readonly BrokerLoad[]): Targets =>
+export const targetsOf = (brokers: readonly BrokerLoad[]): Targets =>
   new Map(brokers.filter(({ isUp }) => isUp).map(({ id, rack }) => [id, rack]));
 
 export async function balance(session: Session, options: MoveOptions): Promise<void> {
@@ -51,6 +62,16 @@ export async function balance(session: Session, options: MoveOptions): Promise<v
   const moves = planBalance(layout.partitions, targetsOf(layout.brokers));
   const moveOf = byPartition(moves);
   const elections = layout.partitions.filter((each) => each.leader !== (moveOf(each)?.to ?? each.replicas)[0]);
+  await carryOut(session, layout, { moves, elections }, options);
+}
+
+/** Shows a plan, and executes it with --execute. */
+export async function carryOut(
+  session: Session,
+  layout: Layout,
+  { moves, elections }: { readonly moves: readonly Move[]; readonly elections: readonly TopicPartition[] },
+  options: MoveOptions,
+): Promise<void> {
   const sized = await withSizes(await session.client(), layout, moves);
   if (options.execute === true) await moveAll(session, moves, options.throttle);
   const elected = options.execute === true ? await electAll(session, elections) : elections.length;
@@ -93,7 +114,7 @@ async function checkNoneHidden(client: Client, ids: readonly number[]): Promise<
 }
 
 /** During a reassignment a partition lists its old and its new replicas, so a plan would raise its replication factor. */
-async function settledLayout(client: Client): Promise<Layout> {
+export async function settledLayout(client: Client): Promise<Layout> {
   const running = await listReassignments(client);
   if (running.length > 0)
     throw new Error(

@@ -1,4 +1,4 @@
-/** Plans where replicas go. A plan keeps each replication factor, and uses as many racks as it can keep. */
+/** Plans where replicas go. A plan uses as many racks as it can keep. */
 import { partitionName, type TopicPartition } from '../../client/index.ts';
 import { counted } from '../output/text.ts';
 
@@ -31,6 +31,30 @@ export function planDrain(partitions: readonly Placed[], targets: Targets, drain
         );
       plan.move(draft, broker, best);
     }
+  return plan.moves();
+}
+
+/** Adds or removes replicas of a topic. It removes those that are out of sync first, and keeps the leaders. Throws if too few brokers run. */
+export function planReplicationFactor(
+  partitions: readonly (Placed & { readonly leader: number; readonly isr: readonly number[] })[],
+  targets: Targets,
+  topic: string,
+  factor: number,
+): Move[] {
+  const plan = new Plan(partitions, targets);
+  for (const [at, draft] of plan.drafts.entries()) {
+    const { leader, isr } = partitions[at] as (typeof partitions)[number];
+    while (draft.topic === topic && draft.to.length < factor)
+      if (!plan.grow(draft))
+        throw new Error(
+          `${factor} replicas need ${factor} brokers, and ${counted(targets.size, 'broker')} can take them`,
+        );
+    while (draft.topic === topic && draft.to.length > factor) {
+      const followers = draft.to.filter((id) => id !== leader);
+      const behind = followers.filter((id) => !isr.includes(id));
+      plan.shrink(draft, behind.length > 0 ? behind : followers);
+    }
+  }
   return plan.moves();
 }
 
@@ -132,6 +156,32 @@ class Plan {
   move(draft: Draft, from: number, to: number): void {
     draft.to[draft.to.indexOf(from)] = to;
     this.#replicas.move(draft.topic, from, to);
+  }
+
+  /** Adds the best broker. Returns false if there is none. */
+  grow(draft: Draft): boolean {
+    const racks = new Set(draft.to.map((id) => this.#targets.get(id)));
+    const isUsed = (id: number): number => Number(racks.has(this.#targets.get(id)));
+    const byCount = this.#replicas.ascending(draft.topic);
+    const [best] = [...this.#targets.keys()]
+      .filter((id) => !draft.to.includes(id))
+      .sort((one, other) => isUsed(one) - isUsed(other) || byCount(one, other));
+    if (best === undefined) return false;
+    draft.to.push(best);
+    this.#replicas.add(draft.topic, best, 1);
+    return true;
+  }
+
+  /** Removes the fullest of these brokers whose rack has another replica, or else the fullest. */
+  shrink(draft: Draft, removable: readonly number[]): void {
+    const racksWithout = (id: number): number =>
+      new Set(draft.to.filter((other) => other !== id).map((other) => this.#targets.get(other))).size;
+    const byCount = this.#replicas.ascending(draft.topic);
+    const [worst = -1] = removable.toSorted(
+      (one, other) => racksWithout(other) - racksWithout(one) || byCount(other, one),
+    );
+    draft.to.splice(draft.to.indexOf(worst), 1);
+    this.#replicas.add(draft.topic, worst, -1);
   }
 
   moves(): Move[] {

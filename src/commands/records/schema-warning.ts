@@ -1,11 +1,10 @@
 import { describeTopics, type ProducerRecord } from '../../client/index.ts';
-import { hasSchemaId, schemaHeaderOf, type Part } from '../../serde/index.ts';
+import { DEFAULT_SCHEMAS_TOPIC, hasSchemaId, schemaHeaderOf, type Part } from '../../serde/index.ts';
 import { REGISTRY_URL } from '../session/connection.ts';
 import type { Session } from '../session/session.ts';
 
 /** The warning must not delay a command whose registry does not answer, ms. */
 const LOOKUP_MS = 3_000;
-const SCHEMAS_TOPIC = '_schemas';
 const PARTS = ['key', 'value'] as const;
 
 /** Warns if `produce` sends a key or value without a schema id to a topic that has a schema: its consumers would stop there. */
@@ -47,7 +46,7 @@ export class SchemaWarning {
   /** The default address is only a guess, which is tried if a registry keeps its topic in this cluster. */
   async #mayHaveRegistry(): Promise<boolean> {
     if ((await this.#session.properties()).has(REGISTRY_URL)) return true;
-    const [topic] = await describeTopics(await this.#session.client(), [SCHEMAS_TOPIC]);
+    const [topic] = await describeTopics(await this.#session.client(), [DEFAULT_SCHEMAS_TOPIC]);
     return topic?.error === undefined;
   }
 }

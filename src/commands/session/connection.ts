@@ -4,8 +4,10 @@ import { Option } from 'commander';
 import { clientProperties, mergeLayers, readPropertiesLayer, type ClientEnvironment } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
 import { assignment, duration, repeated, type Assignment } from './arguments.ts';
+import { profileNamed, readProfiles } from './profile-file.ts';
 
 export interface ConnectionOptions {
+  readonly profile?: string;
   readonly bootstrapServer?: string;
   readonly commandConfig?: string;
   readonly property?: readonly Assignment[];
@@ -21,6 +23,7 @@ export const connectionOptions = (): Option[] =>
       'client properties of Java or librdkafka, such as those for TLS and SASL',
     ),
     new Option('-X, --property <name=value>', 'one client property; can be repeated').argParser(repeated(assignment)),
+    new Option('--profile <profile>', 'a connection that `ottla profiles set` has saved'),
     new Option('--schema-registry <url>', 'schema registry (default: port 8081 of the first broker)'),
     new Option('--timeout <duration>', 'limit for a request with its retries (default 30s)').argParser(duration),
   ].map((option) => option.helpGroup('Connection:'));
@@ -34,24 +37,42 @@ const PROPERTY_PREFIX = 'OTTLA_CLIENT_';
 
 export interface Connection {
   readonly properties: Properties;
+  /** Set if `ottla profiles use` has chosen the cluster. */
+  readonly currentProfile?: string | undefined;
   /** Set if the file of `--secure` was found instead of named. The broker may have been started without `--secure` since. */
   readonly found?: { readonly file: string; readonly without: Properties };
 }
 
-/** Flags come first, then the file that a flag names, then environment variables and their file. Throws ClientPropertiesError. */
+const readLayer = (file: string | undefined, sources: ClientEnvironment, folder: string): Properties =>
+  file ? readPropertiesLayer(resolve(folder, file), sources) : new Map();
+
+/** The properties of the flags, and of the file that a flag names. Throws ClientPropertiesError. */
+export const propertiesOfFlags = (options: ConnectionOptions, sources: ClientEnvironment, folder: string): Properties =>
+  mergeLayers(readLayer(options.commandConfig, sources, folder), ofFlags(options));
+
+/**
+ * Flags come first, then the file and the profile that flags name, then environment variables and their file. Throws
+ * ClientPropertiesError and UsageError.
+ */
 export function readConnection(options: ConnectionOptions, sources: ClientEnvironment, folder: string): Connection {
   const { environment, fs } = sources;
-  const read = (file: string | undefined): Properties =>
-    file ? readPropertiesLayer(resolve(folder, file), sources) : new Map();
-  const earlier = read(options.commandConfig === undefined ? environment['OTTLA_COMMAND_CONFIG'] : undefined);
-  const given = mergeLayers(
-    earlier,
-    new Map(ofEnvironment(environment)),
-    read(options.commandConfig),
-    ofFlags(options),
-  );
+  const read = (file: string | undefined): Properties => readLayer(file, sources, folder);
+  const hasOwnFile = (options.commandConfig ?? options.profile) !== undefined;
+  const earlier = read(hasOwnFile ? undefined : environment['OTTLA_COMMAND_CONFIG']);
+  const variables = mergeLayers(earlier, new Map(ofEnvironment(environment)));
+  const flags = propertiesOfFlags(options, sources, folder);
+  const profile = chooseProfile(options, sources, { variables, flags });
+  const below =
+    profile === undefined
+      ? [variables]
+      : profile.isCurrent
+        ? [profile.properties, variables]
+        : [variables, profile.properties];
+  const given = mergeLayers(...below, flags);
   const over = (defaults: Iterable<Assignment>): Properties =>
     clientProperties(mergeLayers(new Map(defaults), given), sources);
+  if (profile !== undefined)
+    return { properties: over([]), currentProfile: profile.isCurrent ? profile.name : undefined };
   const file = resolve(folder, SECURE_FILE);
   const isConfigured = options.commandConfig !== undefined || earlier.size > 0 || given.has('security.protocol');
   const secure = new Map(isConfigured || fs.info(file) === undefined ? [] : read(file));
@@ -63,6 +84,26 @@ export function readConnection(options: ConnectionOptions, sources: ClientEnviro
     for (const name of secure.keys()) if (/^(basic\.auth|schema\.registry)\./.test(name)) secure.delete(name);
   return { properties: over(secure), found: { file, without } };
 }
+
+/** Only --profile combines a profile with other brokers, because its password would go to them. */
+function chooseProfile(
+  options: ConnectionOptions,
+  sources: ClientEnvironment,
+  { variables, flags }: Readonly<Record<'variables' | 'flags', Properties>>,
+): { readonly name: string; readonly properties: Properties; readonly isCurrent: boolean } | undefined {
+  if (options.profile === undefined && serversIn(flags) !== undefined) return undefined;
+  const named = options.profile ?? (sources.environment['OTTLA_PROFILE'] || undefined);
+  if (named === undefined && serversIn(variables) !== undefined) return undefined;
+  const profiles = readProfiles(sources);
+  const name = named ?? profiles.current;
+  return name === undefined
+    ? undefined
+    : { name, properties: profileNamed(profiles, name), isCurrent: named === undefined };
+}
+
+/** Reads either spelling. */
+export const serversIn = (properties: Properties): string | undefined =>
+  properties.get('metadata.broker.list') ?? properties.get(BOOTSTRAP);
 
 function isAmong(addresses: string | undefined, known: string): boolean {
   const listed = (text: string): string[] => text.replaceAll('127.0.0.1', 'localhost').split(',');

@@ -90,7 +90,9 @@ export class Session {
   }
 
   async #chooseProperties(): Promise<Properties> {
-    const { properties, found } = readConnection(this.#options, this.environment, this.terminal.cwd());
+    const { properties, found, currentProfile } = readConnection(this.#options, this.environment, this.terminal.cwd());
+    if (currentProfile !== undefined && this.terminal.stderr.isTTY === true)
+      this.output.note(`Using profile ${currentProfile}.`);
     const unused = unusedProperties(new Map([...properties].filter(([name]) => !OF_REGISTRY.test(name))));
     if (unused.length > 0) this.output.note(`These client properties have no effect: ${unused.join(', ')}.`);
     if (found === undefined || (await this.#connects(properties))) return properties;

@@ -8,7 +8,7 @@ import { spellingOf } from '../options/deprecation.ts';
 import type { OptionsOf } from '../options/options.ts';
 import type { Session } from '../session.ts';
 import { patternFilter } from '../topics/topic-filter.ts';
-import { defaultFormatter, FORMATTER_PROPERTIES, type Formatter } from './formatter.ts';
+import { PRINTING_FLAGS } from './record-printer.ts';
 
 export const flags = {
   ...BROKER_FLAGS,
@@ -18,18 +18,10 @@ export const flags = {
   'from-beginning': 'without a committed offset, starts at the first record',
   'partition <number>': 'reads only this partition, without a group',
   'offset <offset>': 'with --partition: a number, earliest or latest',
-  'max-messages <count>': 'ends after this number of records',
-  'timeout-ms <ms>': 'ends after this time without a record',
+  ...PRINTING_FLAGS,
   'isolation-level <level>': 'read_committed or read_uncommitted (the default)',
-  'formatter <class>': 'DefaultMessageFormatter or NoOpMessageFormatter',
-  'formatter-property <name=value>': FORMATTER_PROPERTIES.join(', '),
-  'formatter-config <file>': 'formatter properties',
-  'key-deserializer <class>': 'such as org.apache.kafka.common.serialization.LongDeserializer',
-  'value-deserializer <class>': 'likewise for values',
   'skip-message-on-error': 'continues after a record that a deserializer refuses',
   'command-property <name=value>': 'a client property; repeatable',
-  'enable-systest-events': 'prints shutdown_complete at the end',
-  'property <name=value>': 'older spelling of --formatter-property',
   'consumer-property <name=value>': 'older spelling of --command-property',
   'consumer.config <file>': 'older spelling of --command-config',
   'new-consumer': 'has no effect; for scripts of older releases',
@@ -91,21 +83,4 @@ function groupDefaults(
     ['group.id', `console-consumer-${random.below(100_000)}`],
     ['enable.auto.commit', 'false'],
   ];
-}
-
-export function formatterIn(options: ConsoleOptions, session: Session): Formatter {
-  const name = options.value('formatter') ?? 'kafka.tools.DefaultMessageFormatter';
-  const [, kind] =
-    /^(?:org\.apache\.kafka\.tools\.consumer|kafka\.tools)\.(Default|NoOp)MessageFormatter$/.exec(name) ??
-    misuse(`--formatter ${name} is not supported, only Apache Kafka's ${flags['formatter <class>']}`);
-  const properties = new Map([
-    ...session.properties(options.value('formatter-config')),
-    ...(['key', 'value'] as const).flatMap((part) =>
-      options.values(`${part}-deserializer`).map((each) => [`${part}.deserializer`, each] as const),
-    ),
-    ...options.pairs(spellingOf(options, session, ['property', 'formatter-property'])),
-  ]);
-  for (const key of properties.keys())
-    if (!FORMATTER_PROPERTIES.includes(key)) session.warn(`WARN The formatter property ${key} has no effect`);
-  return kind === 'NoOp' ? () => {} : defaultFormatter(properties);
 }

@@ -17,7 +17,7 @@ export const FORMATTER_PROPERTIES = [
 /** Appends the text of a record to `pieces`. If a deserializer throws, the earlier fields stay there, as in the original. */
 export type Formatter = (record: ConsumedRecord, pieces: Buffer[]) => void;
 
-type Field = (record: ConsumedRecord) => Buffer;
+type Field = (record: ConsumedRecord & { readonly deliveryCount?: number }) => Buffer;
 
 export function defaultFormatter(properties: Properties): Formatter {
   const all = fieldsOf(properties);
@@ -49,8 +49,8 @@ function fieldsOf(properties: Properties): Record<(typeof FIELDS)[number], Field
     timestamp: ({ timestampType, timestampMs }) => Buffer.from(`${timestampType}:${timestampMs}`),
     partition: ({ partition }) => Buffer.from(`Partition:${partition}`),
     offset: ({ offset }) => Buffer.from(`Offset:${offset}`),
-    // Kafka's ConsoleConsumer passes neither of these two to its formatter.
-    delivery: () => Buffer.from('Delivery:NOT_PRESENT'),
+    delivery: ({ deliveryCount }) => Buffer.from(`Delivery:${deliveryCount ?? 'NOT_PRESENT'}`),
+    // Kafka's console consumers do not pass it to their formatter.
     epoch: () => Buffer.from('Epoch:NOT_PRESENT'),
     headers: ({ headers }) =>
       headers.length === 0

@@ -1,9 +1,9 @@
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
-import { diskFileSystem, systemClock, systemRandom } from '../../base/index.ts';
+import { diskFileSystem, systemClock, systemRandom, writePrivateFiles } from '../../base/index.ts';
 import { UnusableConfigError, type NodeSettings } from '../../broker/index.ts';
 import { listenerProtocol, NODE_LISTENER, readPropertiesFile, type Properties } from '../../config/index.ts';
-import { propertiesText, writePrivateFiles } from './private-files.ts';
+import { propertiesText } from './properties-text.ts';
 import type { StartOptions } from './start-options.ts';
 
 export const DEFAULT_SECURE_FOLDER = './ottla-security';

@@ -1,8 +1,8 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { diskFileSystem, FileError, systemRandom } from '../../base/index.ts';
+import { diskFileSystem, FileError, systemRandom, writePrivateFiles } from '../../base/index.ts';
 import { isSecretConfig, type Properties } from '../../config/index.ts';
-import { propertiesText, writePrivateFiles } from '../plan/private-files.ts';
+import { propertiesText } from '../plan/properties-text.ts';
 
 /**
  * Writes the secret ones of these configs to a file for `--secrets`, because the command line of a broker is logged, and every

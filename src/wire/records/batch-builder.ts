@@ -3,7 +3,7 @@ import { FIELD } from './batch.ts';
 import { buildBatch, sizeOfBody, withRecords, writeBody, type BatchInput, type RecordInput } from './build-batch.ts';
 import { sizeOfVarint, writeVarint } from './varint.ts';
 
-type Header = Pick<BatchInput, 'compressionType' | 'producerId' | 'producerEpoch' | 'baseSequence'>;
+type Header = Pick<BatchInput, 'compressionType' | 'producerId' | 'producerEpoch' | 'baseSequence' | 'isTransactional'>;
 
 /** Encodes each record of a producer's batch at once, so that it keeps no object of the caller (MemoryRecordsBuilder). */
 export class BatchBuilder {

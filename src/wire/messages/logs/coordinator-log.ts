@@ -83,7 +83,8 @@ export class CoordinatorLog<P extends Pairs> {
     return { type, key: decodedKey, ...decoded } as CoordinatorRecord<P>;
   }
 
-  private pair(type: keyof P & string): readonly [key: Message, value: Message] {
+  /** The messages of a type of record. */
+  pair(type: keyof P & string): readonly [key: Message, value: Message] {
     return this.pairs[type] as readonly [Message, Message];
   }
 }

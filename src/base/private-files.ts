@@ -1,0 +1,12 @@
+import { diskFileSystem } from './disk-file-system.ts';
+
+/** Writes files that only their owner can read, and creates the folder if it is missing. Throws FileError. */
+export function writePrivateFiles(folder: string, files: Readonly<Record<string, string>>): void {
+  const before = process.umask(0o077);
+  try {
+    diskFileSystem.makeDirectory(folder);
+    for (const [name, text] of Object.entries(files)) diskFileSystem.replaceFile(`${folder}/${name}`, text);
+  } finally {
+    process.umask(before);
+  }
+}

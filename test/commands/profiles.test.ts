@@ -1,0 +1,70 @@
+import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { broker } from '../kit/broker.ts';
+import { runCommand } from '../kit/client-command.ts';
+
+let home: string;
+beforeEach(() => void (home = mkdtempSync(join(tmpdir(), 'ottla-profiles-'))));
+afterEach(() => rmSync(home, { recursive: true }));
+
+const run = (line: string, env = {}) => runCommand(line, { env: { HOME: home, ...env }, cwd: () => home });
+const file = (): string => join(home, '.config/ottla/profiles.json');
+
+test('a flag comes before OTTLA_PROFILE, other variables, and the current profile', async () => {
+  const [one, two] = [await broker({ topics: ['one'] }), await broker({ topics: ['two'] })];
+  await run(`profiles set one -b ${one.bootstrapServers}`);
+  await run(`profiles create two -X metadata.broker.list=${two.bootstrapServers}`);
+  await run('profiles use one');
+  const reached = async (flags: string, env = {}) => /one|two/.exec((await run(`topics${flags}`, env)).out)?.[0];
+  expect(await reached('')).toBe('one');
+  expect(await reached(' --profile two', { OTTLA_PROFILE: 'one', KAFKA_BOOTSTRAP_SERVERS: one.bootstrapServers })).toBe(
+    'two',
+  );
+  expect(await reached('', { OTTLA_PROFILE: 'two', KAFKA_BOOTSTRAP_SERVERS: one.bootstrapServers })).toBe('two');
+  expect(await reached('', { KAFKA_BOOTSTRAP_SERVERS: two.bootstrapServers })).toBe('two');
+  expect(await run('topics --profile tree')).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('the profiles are one, two'),
+  });
+  expect(JSON.parse((await run('profiles --json')).out)).toMatchObject([
+    { name: 'one', isCurrent: true },
+    { isCurrent: false },
+  ]);
+  await run('profiles delete one');
+  expect(JSON.parse((await run('profiles --json')).out)).toEqual([
+    { name: 'two', brokers: two.bootstrapServers, isCurrent: false },
+  ]);
+});
+
+test('the password of a profile is private, and goes to no other cluster', async () => {
+  const { bootstrapServers, security } = await broker({ security: true });
+  const open = await broker({ topics: ['open'] });
+  writeFileSync(join(home, 'ca.pem'), security?.ca ?? '');
+  writeFileSync(
+    join(home, 'client.properties'),
+    `security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nssl.ca.location=ca.pem\nsasl.username=${security?.username}\nsasl.password=${security?.password}`,
+  );
+  await run(`profiles set prod -b ${bootstrapServers} -F client.properties`);
+  await run('profiles use prod');
+  expect(await runCommand('topics --json', { env: { HOME: home } })).toEqual({ code: 0, out: '[]\n', err: '' });
+  expect((await run(`topics -b ${open.bootstrapServers}`, { OTTLA_PROFILE: 'prod' })).out).toContain('open');
+  expect((await run(`topics -b ${open.bootstrapServers}`)).out).toContain('open');
+  const { out } = await run('profiles show prod');
+  expect([out.includes('SASL_SSL'), out.includes(security?.password ?? '')]).toEqual([true, false]);
+  expect(statSync(file()).mode & 0o077).toBe(0);
+});
+
+test('a profile needs brokers, and a damaged file is named without its content', async () => {
+  expect(await run('profiles set a -X client.id=a')).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('--bootstrap-server'),
+  });
+  await run('profiles set a -b 127.0.0.1:1');
+  writeFileSync(file(), Buffer.from('\ufeff{"profiles":\r\n{"b": {"bootstrap.servers": "b:1"}}}', 'utf16le'));
+  expect((await run('profiles')).out).toContain('b:1');
+  writeFileSync(file(), '{"profiles": s3cret}');
+  const { code, err } = await run('profiles');
+  expect([code, err.includes(file()), err.includes('s3cret')]).toEqual([2, true, false]);
+});
