@@ -2,7 +2,13 @@ import { dirname } from 'node:path';
 import type { Clock, FileSystem, Logger, Random } from '../base/index.ts';
 import { BrokerConfig } from '../config/index.ts';
 import { NotCoordinatorError, Shard } from '../coordinator/index.ts';
-import { bootstrapRecords, formattedRecords } from './bootstrap.ts';
+import {
+  bootstrapRecords,
+  formattedRecords,
+  hasBootstrapFile,
+  repeatedBootstrapRecords,
+  writeBootstrapFiles,
+} from './bootstrap.ts';
 import type { Quorum } from './cluster.ts';
 import {
   controllerMachine,
@@ -21,6 +27,7 @@ import { MetadataStore } from './metadata-store.ts';
 import { readQuorumState, writeQuorumState } from './quorum-state.ts';
 import { checkOnlyVoter } from './quorum-voters.ts';
 import type { MetadataRecord } from './record.ts';
+import { featureRecords } from './snapshot-records.ts';
 import { untilKnown } from './until-known.ts';
 import { refuseOtherControllers } from './voter-folder.ts';
 
@@ -44,6 +51,9 @@ export interface LocalControllerOptions {
   /** Called if a write to the metadata log fails or the log has lost records, after which the node must stop. */
   readonly onFailed?: (error: Error) => void;
 }
+
+/** Keeps a batch of users far below the largest that the log takes. */
+const MAX_RECORDS_PER_BATCH = 1000;
 
 type ControllerShard = Shard<
   ControllerState,
@@ -102,15 +112,17 @@ export class LocalController {
       this.#unreadFrom = Math.min(stored.unreadFrom ?? Infinity, log.endOffset);
       this.#epoch = Math.max(stored.leaderEpoch, log.latestEpoch) + 1;
       const isNew = !publisher.image.features.has(METADATA_VERSION);
-      const formatted = isNew
-        ? formattedRecords(fs, `${dirname(directory)}/bootstrap.checkpoint`, clock.now(), options.featureLimits)
-        : [];
+      const formatted = isNew ? formattedRecords(fs, dirname(directory), clock.now(), options.featureLimits) : [];
+      const mayLackBootstrap = !isNew && (log.endOffset === 0 || !hasBootstrapFile(fs, dirname(directory)));
       store.checkFeatures(featuresIn(formatted));
       this.#writeQuorumState(stored.unreadFrom);
       const { isWithinTransaction } = publisher;
       store.beginEpoch(nodeId, this.#epoch);
       if (isWithinTransaction) this.#append([{ type: 'AbortTransactionRecord', value: { reason: null } }]);
       if (isNew) this.#append(bootstrapRecords(config.get('min.insync.replicas'), formatted));
+      const repeated = mayLackBootstrap ? repeatedBootstrapRecords(publisher.image, config) : [];
+      for (let at = 0; at < repeated.length; at += MAX_RECORDS_PER_BATCH)
+        this.#append(repeated.slice(at, at + MAX_RECORDS_PER_BATCH));
     } catch (error) {
       store.close();
       throw error;
@@ -118,7 +130,7 @@ export class LocalController {
   }
 
   async #start(): Promise<void> {
-    const { random, clock, logger, config } = this.#options;
+    const { fs, directory, random, clock, logger, config } = this.#options;
     const store = this.#store;
     await new Promise<void>((resolve, reject) => {
       const end = store.log.endOffset;
@@ -130,6 +142,11 @@ export class LocalController {
       });
     });
     this.#startFailed = undefined;
+    // Tells later starts that the log has the bootstrap records.
+    if (!hasBootstrapFile(fs, dirname(directory))) {
+      const records = [...featureRecords(store.publisher.image.features)];
+      writeBootstrapFiles(fs, dirname(directory), { records, voters: [], now: clock.now() });
+    }
     this.#shard = await Shard.load({
       machine: controllerMachine({
         image: store.publisher.image,

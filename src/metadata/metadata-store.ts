@@ -62,7 +62,8 @@ export class MetadataStore {
     });
     try {
       this.publisher = new ImagePublisher({
-        image,
+        // The snapshot at offset 0 has the records with which this folder was formatted. Only those of the controller count.
+        image: committedBy === 'leader' && from === 0 ? emptyImage(clusterId) : image,
         logger,
         onPublished: (next, lastTimestampMs) => this.#planSnapshot(next, lastTimestampMs),
       });
@@ -93,7 +94,7 @@ export class MetadataStore {
 
   /**
    * The latest snapshot for other nodes. Excludes the one at offset 0, which Apache Kafka's format command writes for
-   * the first voters. These voters are in the log too, and a broker that must replace its empty log by that snapshot
+   * the first voters, features and users. These are in the log too, and a broker that must replace its empty log by that snapshot
    * stops with an error.
    */
   get latestSnapshot(): SnapshotId | undefined {

@@ -38,13 +38,13 @@ function* quotaRecords(quotas: ClientQuotas): Generator<MetadataRecord> {
   }
 }
 
-function* credentialRecords(credentials: ScramCredentials): Generator<MetadataRecord> {
+export function* credentialRecords(credentials: ScramCredentials): Generator<MetadataRecord> {
   for (const name of credentials.users())
     for (const { user: _, ...credential } of credentials.of(name).values())
       yield { type: 'UserScramCredentialRecord', value: { name, ...credential } };
 }
 
-function* featureRecords(features: Features): Generator<MetadataRecord> {
+export function* featureRecords(features: Features): Generator<MetadataRecord> {
   const first = (name: string): number => (name === METADATA_VERSION ? 0 : 1);
   for (const [name, featureLevel] of [...features].sort(([a], [b]) => first(a) - first(b)))
     yield { type: 'FeatureLevelRecord', value: { name, featureLevel } };

@@ -9,6 +9,7 @@ import type { ControllerApi, ControllerApis } from '../controller/index.ts';
 import type { MetadataListener } from '../delta.ts';
 import { METADATA_VERSION } from '../features.ts';
 import type { MetadataImage } from '../image.ts';
+import { MetadataLogError } from '../metadata-log-error.ts';
 import { MetadataStore } from '../metadata-store.ts';
 import { ControllerChannel } from './controller-channel.ts';
 import { forward, type ForwardedClient, type NotForwarded } from './forwarding.ts';
@@ -46,6 +47,10 @@ export interface RemoteClusterOptions {
 
 /** Time after which a request to the active controller is given up, ms. */
 const REQUEST_TIMEOUT_MS = 60_000;
+
+const NO_METADATA_VERSION =
+  `the metadata log of the cluster has no ${METADATA_VERSION}, so this broker would serve without features and SCRAM users. This happens ` +
+  'if an earlier release of Ottla runs a controller whose folder Apache Kafka 4.4 has formatted: start the controller with this release, then this broker';
 
 /** metadata.version from which a registration names the log directories (KIP-858). */
 const DIRECTORIES_SINCE = 17;
@@ -94,13 +99,14 @@ export class RemoteCluster implements Cluster {
 
   /**
    * Registers this broker and reads the metadata up to the registration. Resolves when the image contains the
-   * registration. Rejects with MetadataLogError if the controllers do not accept this broker in time, and with the
-   * errors of MetadataStore.
+   * registration. Rejects with MetadataLogError if the controllers do not accept this broker in time or their log has no
+   * metadata.version, and with the errors of MetadataStore.
    */
   static async open(options: RemoteClusterOptions): Promise<RemoteCluster> {
     const cluster = new RemoteCluster(options);
     try {
       await cluster.#lifecycle.join();
+      if (!cluster.image().features.has(METADATA_VERSION)) throw new MetadataLogError(NO_METADATA_VERSION);
     } catch (error) {
       await cluster.close();
       throw error;
