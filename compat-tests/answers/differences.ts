@@ -120,6 +120,14 @@ export const differences: readonly Difference[] = [
     reason: 'deleted records should not be delivered',
   },
   {
+    where: /^DescribeShareGroupOffsets v\d latest before the first delivery: after the fetch/,
+    path: /(startOffset|lag)$/,
+    what: 'DescribeShareGroupOffsets: a partition that a group with `latest` or `by_duration` has fetched, but not acknowledged',
+    apache: 'no start offset',
+    ottla: 'the start offset that the first fetch has found',
+    reason: 'it is stored at once, so that a failover skips no records',
+  },
+  {
     where: /^DescribeConfigs v\d other resources: this broker/,
     path: /configs\.(advertised\.listeners|listeners|listener\.security\.protocol\.map|controller\.[a-z.]+|log\.dirs?|node\.id|broker\.id|process\.roles)\.(value|configSource|synonyms)/,
     what: 'DescribeConfigs: listeners, log directories and controllers of a broker',

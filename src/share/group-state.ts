@@ -32,7 +32,8 @@ export interface GroupStateOptions {
   readonly logger: Logger;
 }
 
-type StateWork = NonNullable<GroupApis['shareGroupHeartbeat']['response']['initialize']>;
+type SubscribedWork = NonNullable<GroupApis['shareGroupHeartbeat']['response']['initialize']>;
+type StateWork = Pick<SubscribedWork, 'stateEpoch' | 'topics'>;
 type DescribedGroup = Input<typeof DescribeShareGroupOffsetsResponse>['groups'][number];
 type DescribedPartition = DescribedGroup['topics'][number]['partitions'][number];
 
@@ -55,8 +56,15 @@ export class GroupState {
   }
 
   /** Creates the state of newly subscribed partitions. After a failure, the next heartbeat begins again. */
-  async initialize(ask: AskGroup, groupId: string, work: StateWork): Promise<void> {
-    const failures = await this.#initialize(ask, groupId, work, () => UNSET);
+  async initialize(ask: AskGroup, groupId: string, work: SubscribedWork): Promise<void> {
+    const failures = await this.#initialize(groupId, work, (topicId) => (work.grownTopicIds.has(topicId) ? 0 : UNSET));
+    // A topic fails as a whole: otherwise its other partitions would count as added ones at the next attempt.
+    for (const { topicId, partitions } of work.topics) {
+      const ids = partitions.map((partition) => partitionText(topicId, partition));
+      const failed = ids.map((id) => failures.get(id)).find((each) => each !== undefined);
+      if (failed !== undefined) for (const id of ids) failures.set(id, failed);
+    }
+    await this.#endInitialization(ask, groupId, work, failures);
     const [first] = failures.values();
     if (first === undefined) return;
     const fields = { group: groupId, partitions: failures.size, error: errorName(first.errorCode) };
@@ -117,7 +125,10 @@ export class GroupState {
     const work = workOf(await ask('beginShareInitialization', { groupId, topics: chosen }));
     if ('errorCode' in work) return { ...work, responses: [] };
     if (isMalformed) return { ...MALFORMED, responses: [] };
-    const failures = await this.#initialize(ask, groupId, work, (id) => offsets.get(id) ?? UNSET);
+    const offsetOf = (topicId: string, partition: number): number =>
+      offsets.get(partitionText(topicId, partition)) ?? UNSET;
+    const failures = await this.#initialize(groupId, work, offsetOf);
+    await this.#endInitialization(ask, groupId, work, failures);
     this.#options.onReplaced(groupId);
     const responses = wanted.map(({ topicName, partitions }) => {
       const topicId = topics.byName(topicName)?.id ?? ZERO_UUID;
@@ -161,21 +172,30 @@ export class GroupState {
 
   /** Resolves to the failures by partition. */
   async #initialize(
-    ask: AskGroup,
     groupId: string,
     { stateEpoch, topics }: StateWork,
-    startOffsetOf: (id: string) => number,
+    startOffsetOf: (topicId: string, partition: number) => number,
   ): Promise<Map<string, Failure>> {
     const failures = new Map<string, Failure>();
     const requests = topics.flatMap(({ topicId, partitions }) =>
       partitions.map(async (partition) => {
         const id = partitionText(topicId, partition);
-        const given = { stateEpoch, startOffset: startOffsetOf(id) };
+        const given = { stateEpoch, startOffset: startOffsetOf(topicId, partition) };
         const result = await this.#options.persister.request('initialize', { groupId, topicId, partition }, given);
         if (isFailed(result)) failures.set(id, failure(result.errorCode, result.errorMessage));
       }),
     );
     await Promise.all(requests);
+    return failures;
+  }
+
+  /** Tells the group the results. Adds the partitions for which that fails to `failures`. */
+  async #endInitialization(
+    ask: AskGroup,
+    groupId: string,
+    { topics }: StateWork,
+    failures: Map<string, Failure>,
+  ): Promise<void> {
     for (const hasSucceeded of failures.size === 0 ? [true] : [true, false]) {
       const ended = topics.map(({ topicId, partitions }) => ({
         topicId,
@@ -187,7 +207,6 @@ export class GroupState {
         for (const { topicId, partitions } of ended)
           for (const partition of partitions) failures.set(partitionText(topicId, partition), failure(answer));
     }
-    return failures;
   }
 
   /** Resolves to the results by the ids of the topics that had a state. */

@@ -1,4 +1,4 @@
-import type { Clock } from '../base/index.ts';
+import { Backoff, sleep, type Clock } from '../base/index.ts';
 
 const FIRST_PAUSE_MS = 25;
 const MAX_PAUSE_MS = 1_000;
@@ -17,10 +17,11 @@ export class Retries {
   /** Resolves to the first result that is not retriable, or to the last one when the time is over. */
   async run<T>(attempt: () => Promise<T>, isRetriable: (result: T) => boolean): Promise<T> {
     const deadline = this.#clock.elapsed() + MAX_RETRY_MS;
-    for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
+    const backoff = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
+    for (;;) {
       const result = await attempt();
       if (!isRetriable(result) || this.#isClosed || this.#clock.elapsed() >= deadline) return result;
-      await new Promise<void>((resolve) => this.#clock.after(pauseMs, resolve));
+      await sleep(this.#clock, backoff.nextMs());
       if (this.#isClosed) return result;
     }
   }

@@ -119,7 +119,7 @@ class Simulation {
     const leaderEpoch = ++this.#leaderEpoch;
     const { startOffset, stateBatches } = this.coordinator.request({ api: 'read', key, arguments: { leaderEpoch } });
     return new SharePartition({
-      ...{ startOffset, stateBatches, isStartStable: true, clock: this.#clock, onAvailable: () => undefined },
+      ...{ startOffset, stateBatches, clock: this.#clock, onAvailable: () => undefined },
       counts: { acquired: 0, accept: 0, release: 0, reject: 0, renew: 0, gap: 0, expired: 0 },
       settings: () => this.#settings,
       store: (state) => {

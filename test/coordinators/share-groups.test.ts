@@ -1,7 +1,6 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { RecordingLogger, ZERO_UUID } from '../../src/base/index.ts';
 import { startBroker, startCluster, type TestBroker, type TestBrokerOptions } from '../../src/testing/index.ts';
@@ -34,6 +33,7 @@ import {
   shareOffsets,
   ShareSession,
 } from '../kit/share-member.ts';
+import { until } from '../kit/until.ts';
 import { WireClient } from '../kit/wire-client.ts';
 
 jest.setTimeout(120_000);
@@ -70,10 +70,6 @@ const member = ({ port }: Pick<TestBroker, 'port'>, memberId: string, groupId = 
 /** The next records with their delivery counts. */
 const values = async (session: ShareSession, options = {}): Promise<string[]> =>
   (await session.fetch(options)).map(({ value, deliveryCount }) => `${value} ${deliveryCount}`);
-
-async function until(isTrue: () => Promise<boolean> | boolean): Promise<void> {
-  while (!(await isTrue())) await sleep(5);
-}
 
 describe('locks', () => {
   test('expire when the clock advances, unless they were renewed', async () => {
@@ -235,10 +231,10 @@ describe('the start of a new group', () => {
   test('latest skips old records, and records that were delivered once are not skipped after a reload', async () => {
     const { broker, wire } = await withAcquired();
     const late = await member(broker, 'late', 'others');
-    expect(await values(late, { minBytes: 0 })).toEqual([]);
+    expect(await values(late, NOW)).toEqual([]);
+    await until(async () => (await shareOffsets(wire, 'others'))[0]?.startOffset === 3);
     await produceTo(wire, 'jobs', batchOf(['d']));
     expect(await values(late)).toEqual(['d 1']);
-    await until(async () => (await shareOffsets(wire, 'others'))[0]?.startOffset === 3);
     await broker.restore(await broker.snapshot());
     expect(await values(await member(broker, 'late', 'others'))).toEqual([expect.stringMatching(/^d /)]);
   });

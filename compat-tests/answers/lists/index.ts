@@ -16,6 +16,7 @@ import { scramConversations } from './scram.ts';
 import { shareFetchConversations } from './share-fetch.ts';
 import { shareGroupConversations } from './share-groups.ts';
 import { shareStateConversations } from './share-state.ts';
+import { shareTopicChangeConversations } from './share-topic-changes.ts';
 import { streamsGroupConversations } from './streams-groups.ts';
 import { telemetryConversations } from './telemetry.ts';
 import { rebalanceConversations } from './rebalances.ts';
@@ -39,6 +40,7 @@ export const conversations: readonly Conversation[] = [
   ...shareGroupConversations,
   ...shareFetchConversations,
   ...shareStateConversations,
+  ...shareTopicChangeConversations,
   ...streamsGroupConversations,
   ...rebalanceConversations,
   ...pipeliningConversations,

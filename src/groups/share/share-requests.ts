@@ -19,6 +19,11 @@ export interface StateWork {
   readonly topics: readonly ListedPartitions[];
 }
 
+export interface SubscribedWork extends StateWork {
+  /** Topics that the group reads already. Their further partitions start at offset 0, so that no new record is skipped (KAFKA-20742). */
+  readonly grownTopicIds: ReadonlySet<string>;
+}
+
 interface OfGroup {
   readonly groupId: string;
 }
@@ -28,7 +33,7 @@ type OrRefusal<T> = T | { readonly errorCode: number; readonly errorMessage: str
 export interface ShareGroupApis {
   shareGroupHeartbeat: {
     request: ShareGroupHeartbeatRequest;
-    response: Input<typeof ShareGroupHeartbeatResponse> & { readonly initialize?: StateWork | undefined };
+    response: Input<typeof ShareGroupHeartbeatResponse> & { readonly initialize?: SubscribedWork | undefined };
   };
   /** The response is an entry of `ShareGroupDescribeResponse.groups`. */
   describeShareGroup: { request: OfGroup; response: Input<typeof ShareGroupDescribeResponse>['groups'][number] };

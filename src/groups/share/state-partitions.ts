@@ -20,7 +20,7 @@ import {
   type ShareGroupRecord,
   type StatePartitions,
 } from './share-group.ts';
-import type { StateWork } from './share-requests.ts';
+import type { StateWork, SubscribedWork } from './share-requests.ts';
 
 /** By topic id: until when a request to the share coordinator may be in progress, on the monotonic clock. */
 function busyUntil(step: Step, groupId: string): Map<string, number> {
@@ -87,10 +87,11 @@ export function initializeSubscribed(
   groupId: string,
   group: Group,
   { topicNames, groupEpoch }: { readonly topicNames: Iterable<string>; readonly groupEpoch: number },
-): StateWork | undefined {
+): SubscribedWork | undefined {
   const { topics } = step.environment.image();
   const { initializing, initialized, deleting } = group.statePartitions;
   const missing: TopicPartitions = new Map();
+  const grownTopicIds = new Set<string>();
   for (const name of topicNames) {
     const topic = topics.byName(name);
     const ready = initialized.get(topic?.id ?? '');
@@ -101,8 +102,11 @@ export function initializeSubscribed(
     const begun = isBusy ? initializing.get(topic.id) : undefined;
     const partitions = [...topic.partitions.keys()].filter((id) => ready?.has(id) !== true && begun?.has(id) !== true);
     if (partitions.length > 0) missing.set(topic.id, new Set(partitions));
+    // Apache Kafka also counts a topic whose first initialization is repeated, and then delivers all its old records.
+    if (ready !== undefined || begun !== undefined) grownTopicIds.add(topic.id);
   }
-  return missing.size === 0 ? undefined : beginInitialization(step, groupId, group, missing, groupEpoch);
+  if (missing.size === 0) return undefined;
+  return { ...beginInitialization(step, groupId, group, missing, groupEpoch), grownTopicIds };
 }
 
 function emptyGroup(step: Step, groupId: string, whenMissing: Group | string): Group | Refusal {

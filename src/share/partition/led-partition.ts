@@ -10,7 +10,13 @@ import type { Persister } from '../state/persister.ts';
 import { UNSET } from '../state/state-requests.ts';
 import type { AcquiredRange, Demand } from './acquiring.ts';
 import { abortedBatches, batchesIn, bytesOf, planRead, type ReadRange } from './reading.ts';
-import { clientFailure, SharePartition, type DeadRange, type RecordCounts } from './share-partition.ts';
+import {
+  clientFailure,
+  SharePartition,
+  type DeadRange,
+  type RecordCounts,
+  type SharePartitionOptions,
+} from './share-partition.ts';
 import { sizeOf } from './spans.ts';
 
 /** Provides the buffers that hold records until they are sent. */
@@ -62,6 +68,8 @@ export class LedPartition {
   #leaderEpoch: number;
   #state: SharePartition | undefined;
   #ended: Failure | undefined;
+  /** The write of the start offset that `share.auto.offset.reset` has given. */
+  #storingStart: Promise<Failure> | undefined;
   /** In the order of their arrival. */
   readonly #waiters = new Set<() => void>();
   #isWakeScheduled = false;
@@ -158,7 +166,7 @@ export class LedPartition {
     if (this.#ended !== undefined) return;
     this.#ended = reason;
     this.#unfollow();
-    this.#onEnded(this.#state?.close());
+    this.#onEnded(this.#state === undefined ? this.#storingStart?.then(() => {}) : this.#state.close());
     this.#state = this.#readAhead = undefined;
     for (const waiter of this.#waiters) waiter();
   }
@@ -178,22 +186,29 @@ export class LedPartition {
     await earlierWrites;
     const stored = await persister.request('read', this.key, { leaderEpoch });
     if (isFailed(stored)) return this.end(clientFailure(stored));
-    const startOffset = stored.startOffset === UNSET ? await this.#resetOffset() : stored.startOffset;
-    if (typeof startOffset !== 'number') return this.end(startOffset);
-    if (this.#ended !== undefined) return;
     const { stateEpoch, stateBatches } = stored;
+    const store: SharePartitionOptions['store'] = async (state) => {
+      const result = clientFailure(
+        await persister.request('write', this.key, extended(state, { stateEpoch, leaderEpoch })),
+      );
+      if (FENCING.has(result.errorCode)) this.end(result);
+      return result;
+    };
+    const { offsetReset } = this.#settings();
+    const startOffset = stored.startOffset === UNSET ? await this.#resetOffset(offsetReset) : stored.startOffset;
+    if (typeof startOffset !== 'number') return this.end(startOffset);
+    if (this.#ended === undefined && stored.startOffset === UNSET && offsetReset !== 'earliest') {
+      // After a failover, a restart or the end of all sessions, a second look-up would skip the records in between.
+      this.#storingStart = store({ startOffset, deliveryCompleteCount: 0, stateBatches: [] });
+      const result = await this.#storingStart;
+      if (isFailed(result)) return this.end(result);
+    }
+    if (this.#ended !== undefined) return;
     this.#state = new SharePartition({
       startOffset,
-      isStartStable: stored.startOffset !== UNSET || this.#settings().offsetReset === 'earliest',
       stateBatches,
       settings: () => this.#settings(),
-      store: async (state) => {
-        const result = clientFailure(
-          await persister.request('write', this.key, extended(state, { stateEpoch, leaderEpoch })),
-        );
-        if (FENCING.has(result.errorCode)) this.end(result);
-        return result;
-      },
+      store,
       writeDeadLetters: (ranges) => writeDeadLetters(this, ranges),
       onAvailable: () => this.#wakeLater(),
       counts,
@@ -202,9 +217,8 @@ export class LedPartition {
     this.#wakeLater();
   }
 
-  async #resetOffset(): Promise<number | Failure> {
+  async #resetOffset(reset: GroupSettings['offsetReset']): Promise<number | Failure> {
     const { leader } = this;
-    const reset = this.#settings().offsetReset;
     if (this.#ended !== undefined) return this.#ended;
     if (reset === 'earliest') return leader.logStartOffset;
     if (reset === 'latest')

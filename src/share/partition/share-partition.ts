@@ -24,8 +24,6 @@ export type RecordCounts = Record<'acquired' | keyof typeof AcknowledgeType | 'e
 
 export interface SharePartitionOptions {
   readonly startOffset: number;
-  /** Whether another leader would find the same start offset. */
-  readonly isStartStable: boolean;
   readonly stateBatches: readonly StateBatch[];
   readonly settings: () => GroupSettings;
   /** Stores changes at the share coordinator. */
@@ -59,7 +57,6 @@ export class SharePartition {
   readonly #options: SharePartitionOptions;
   readonly #spans: Spans;
   readonly #writer: StateWriter;
-  #isStartStable: boolean;
   /** One timer for all locks, set to the earliest end. */
   #expiry: { readonly at: number; readonly timer: Timer } | undefined;
   /** Keeps the dead letters in order. */
@@ -69,7 +66,6 @@ export class SharePartition {
   constructor(options: SharePartitionOptions) {
     const { startOffset, stateBatches, store } = options;
     this.#options = options;
-    this.#isStartStable = options.isStartStable;
     const spans = (this.#spans = new Spans(startOffset, combineBatches(stateBatches, startOffset)));
     this.#writer = new StateWriter((batches) =>
       store({
@@ -115,9 +111,6 @@ export class SharePartition {
     if (acquired.length === 0) return acquired;
     for (const range of acquired) counts.acquired += sizeOf(range);
     this.#expireAt(lockedUntil);
-    // After a failover, `share.auto.offset.reset` would skip these records.
-    if (!this.#isStartStable) this.#changeNow([]);
-    this.#isStartStable = true;
     return acquired;
   }
 

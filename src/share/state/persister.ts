@@ -1,9 +1,8 @@
 import { extended } from '../../base/index.ts';
 import { NO_LEADER, type MetadataImage } from '../../metadata/index.ts';
-import type { NodeClient, Peers } from '../../network/index.ts';
+import { unlessUnavailable, type NodeClient, type Peers } from '../../network/index.ts';
 import { GroupedRequests } from '../../transactions/index.ts';
 import { ErrorCode, type MessagePair } from '../../wire/index.ts';
-import { unlessUnavailable } from '../expected-errors.ts';
 import { failure } from '../failure.ts';
 import type { Retries } from '../retries.ts';
 import { byTopicId, keyText, type ShareKey } from '../share-key.ts';
