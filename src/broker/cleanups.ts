@@ -6,6 +6,10 @@ export class Cleanups {
     this.#steps.push(step);
   }
 
+  runIfRejected<T>(start: Promise<T>): Promise<T> {
+    return start.catch((error: Error) => this.run().then(() => Promise.reject(error)));
+  }
+
   async run(): Promise<void> {
     for (let step = this.#steps.pop(); step !== undefined; step = this.#steps.pop()) await step();
   }

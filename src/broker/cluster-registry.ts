@@ -1,13 +1,12 @@
 /** The schema registry of a cluster on this machine. It runs beside the controller, so its address does not depend on a broker. */
 import { LogLevels } from '../base/index.ts';
-import { networkTransport } from '../client/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType } from '../metadata/index.ts';
 import { readAuthorizerSettings } from '../authorization/index.ts';
 import { authorizationOf, type TopicRights } from '../server/index.ts';
 import type { Environment } from './broker.ts';
 import { Cleanups } from './cleanups.ts';
-import { interBrokerAddresses } from './cluster-transport.ts';
+import { clusterTransport } from './cluster-transport.ts';
 import { effectiveConfig } from './effective-configs.ts';
 import { LOGGERS } from './loggers.ts';
 import {
@@ -58,7 +57,7 @@ export async function startClusterRegistry(
       cluster: controller,
       replicas: undefined,
       clusterId: controller.clusterId,
-      access: networkTransport(interBrokerAddresses(config, image()), security.connect.brokers),
+      access: clusterTransport(config, image().brokers.values(), security.connect.brokers),
     },
   );
   if (registry === undefined) return undefined;

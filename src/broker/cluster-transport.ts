@@ -1,26 +1,18 @@
-/** How the process of a local cluster's controller reaches the brokers. */
 import { networkTransport, type Transport } from '../client/index.ts';
 import { readListeners, type BrokerConfig } from '../config/index.ts';
-import type { MetadataImage } from '../metadata/index.ts';
-import type { Address } from '../network/index.ts';
-import type { Environment } from './broker.ts';
-import { openSecurity } from './security.ts';
-import type { NodeSettings } from './settings.ts';
-import type { Controller } from './start-controller.ts';
+import type { Connect } from '../network/index.ts';
+import type { Address } from './broker.ts';
 
-export function interBrokerAddresses(config: BrokerConfig, { brokers }: MetadataImage): Address[] {
+/** Reaches the brokers on the listener that they use for each other. */
+export function clusterTransport(
+  config: BrokerConfig,
+  brokers: Iterable<{ readonly endpoints: readonly Address[] }>,
+  connect: Connect,
+): Transport {
   const { interBrokerName } = readListeners(config).listeners;
-  return [...brokers.values()].flatMap(({ endpoints }) =>
-    endpoints.filter((each) => each.listener === interBrokerName),
+  const endpoints = [...brokers].flatMap((broker) => broker.endpoints);
+  return networkTransport(
+    endpoints.filter(({ listener }) => listener === interBrokerName),
+    connect,
   );
-}
-
-/** @param settings those of the first broker: the transport signs in as it does */
-export async function clusterTransport(
-  controller: Controller,
-  { config, listeners }: NodeSettings,
-  { clock, random, logger }: Environment,
-): Promise<Transport> {
-  const { connect } = await openSecurity(config, listeners, { clock, random, logger, image: () => controller.image() });
-  return networkTransport(interBrokerAddresses(config, controller.image()), connect.brokers);
 }

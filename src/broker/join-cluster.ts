@@ -1,4 +1,4 @@
-import type { Clock, FileSystem } from '../base/index.ts';
+import type { Clock } from '../base/index.ts';
 import type { HttpEndpoint } from '../http/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
 import type { Connect } from '../network/index.ts';
@@ -14,13 +14,6 @@ import { openListeners, type OpenedListeners } from './open-listeners.ts';
 import { openSecurity, type Security } from './security.ts';
 import type { ListenerPlan } from './settings.ts';
 
-export interface JoinOptions extends Pick<BrokerExtras, 'newClusterId' | 'controls'> {
-  readonly fs: FileSystem;
-  readonly connect: Environment['connect'];
-  readonly plans: readonly ListenerPlan[];
-  readonly httpEndpoints: readonly HttpEndpoint[];
-}
-
 /** A broker that is registered and has the metadata. It is still fenced, and has opened no partition. */
 export interface JoinedBroker extends OpenedCluster, OpenedListeners {
   readonly security: Security;
@@ -35,16 +28,21 @@ export interface JoinedBroker extends OpenedCluster, OpenedListeners {
 /** Reads the keys, locks the log directories, and registers with the controller. */
 export async function joinCluster(
   context: BrokerContext,
-  { fs, connect, plans, httpEndpoints, newClusterId, controls }: JoinOptions,
+  plans: readonly ListenerPlan[],
+  { fs, connect }: Environment,
+  { newClusterId, controls, schemaRegistry }: BrokerExtras,
+  metricsListener: HttpEndpoint | undefined,
 ): Promise<JoinedBroker> {
   const { nodeId, staticConfig: config, current, clock, networkClock, random, levels, cleanups } = context;
   const image = (): MetadataImage => cluster.image();
   const forSecurity = { clock: networkClock, random, logger: levels.logger(LOGGERS.network), image, connect };
+  const httpEndpoints = [metricsListener, schemaRegistry].filter((endpoint) => endpoint !== undefined);
   const security = await openSecurity(config, plans, forSecurity, httpEndpoints);
+  const { brokers: toBrokers, controllers: toControllers } = security.connect;
   // A test that advances the clock must not end broker sessions or make followers lag.
   const clusterClock = hasRemoteController(config) ? networkClock : clock;
   const logger = levels.logger(LOGGERS.metadata);
-  const forCluster = { fs, config, connect: connect ?? security.connect.controllers, clock: clusterClock, logger };
+  const forCluster = { fs, config, connect: connect ?? toControllers, clock: clusterClock, logger };
   const storage = openDirectories(context, fs, newClusterId ?? (await clusterIdToJoin(forCluster)));
   const { directories } = storage;
   const listeners = await openListeners(context, plans, security.listeners, controls?.keptPorts);
@@ -76,13 +74,5 @@ export async function joinCluster(
     openPorts,
     image,
   });
-  return {
-    ...opened,
-    ...listeners,
-    security,
-    storage,
-    dynamicListeners,
-    clusterClock,
-    connect: connect ?? security.connect.brokers,
-  };
+  return { ...opened, ...listeners, security, storage, dynamicListeners, clusterClock, connect: connect ?? toBrokers };
 }

@@ -1,4 +1,3 @@
-import type { MetadataImage } from '../metadata/index.ts';
 import type { BrokerExtras, Environment } from './broker.ts';
 import { Rebalances } from './console-access.ts';
 import type { BrokerContext } from './context.ts';
@@ -23,20 +22,13 @@ export async function loadPartitions(
   environment: Environment,
   { remoteStorage, objectStore, controls, controllerListeners = [] }: BrokerExtras,
 ): Promise<LoadedBroker> {
-  const { cluster, storage, connect, clusterClock, pool } = joined;
+  const { cluster, storage, connect, pool } = joined;
   const { directories } = storage;
   const hasRemoteStorage = remoteStorage !== undefined;
   if (!hasRemoteStorage) checkTieredTopics(context, cluster.image());
   const rebalances = new Rebalances(context.clock, controls?.onGroupEvent);
-  const partitions = openPartitions(context, {
-    directories,
-    cluster,
-    connect,
-    clusterClock,
-    pool,
-    hasRemoteStorage,
-    controls: { ...controls, onGroupEvent: rebalances.add },
-  });
+  const watched = { ...controls, onGroupEvent: rebalances.add };
+  const partitions = openPartitions(context, { ...joined, directories, hasRemoteStorage, controls: watched });
   const { replicas } = partitions;
   const tiers = await openTieredStorage(context, { remoteStorage, objectStore, cluster, replicas, connect, pool });
   reportFailures(cluster, directories, environment);
@@ -50,13 +42,9 @@ export async function loadPartitions(
     await joined.serve();
     await checkClusterAtStart(context, cluster, controllerListeners.length > 0);
   }
-  warnOfUnsupported(context, cluster.image());
+  // `readNodeSettings` reports the static ones.
+  const unsupported = unsupportedDynamicConfigs(cluster.image()).join(', ');
+  if (unsupported !== '')
+    context.levels.logger(LOGGERS.broker).warn(`these configs are stored, but have no effect yet: ${unsupported}`);
   return { ...joined, ...partitions, tiers, rebalances };
-}
-
-/** Logs a warning for dynamic configs without effect; `readNodeSettings` reports the static ones. */
-function warnOfUnsupported({ levels }: BrokerContext, image: MetadataImage): void {
-  const names = unsupportedDynamicConfigs(image);
-  if (names.length === 0) return;
-  levels.logger(LOGGERS.broker).warn(`these configs are stored, but have no effect yet: ${names.join(', ')}`);
 }

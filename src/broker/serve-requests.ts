@@ -3,7 +3,7 @@ import { assert } from '../base/index.ts';
 import type { BrokerAccess } from '../client/index.ts';
 import { readListeners } from '../config/index.ts';
 import { THIS_BROKER } from '../metadata/index.ts';
-import { ownRequests } from '../server/index.ts';
+import { ownRequests, type RequestMetrics } from '../server/index.ts';
 import type { BrokerExtras } from './broker.ts';
 import { clientRequests, type ClientRequests } from './client-requests.ts';
 import type { BrokerContext } from './context.ts';
@@ -12,7 +12,6 @@ import { quotaWindows } from './effective-configs.ts';
 import { replicateInternalTopics } from './internal-replicas.ts';
 import type { LoadedBroker } from './load-partitions.ts';
 import { LOGGERS } from './loggers.ts';
-import type { BrokerMetrics } from './metrics.ts';
 
 /** A broker that answers clients and other nodes. */
 export interface ServingBroker extends LoadedBroker, ClientRequests {
@@ -23,12 +22,11 @@ export interface ServingBroker extends LoadedBroker, ClientRequests {
 export async function serveRequests(
   { nodeId, staticConfig, current, clock, networkClock, random, levels, cleanups }: BrokerContext,
   loaded: LoadedBroker,
-  metrics: BrokerMetrics,
+  metrics: RequestMetrics | undefined,
   { controls, controllerListeners = [] }: BrokerExtras,
 ): Promise<ServingBroker> {
   const { cluster, controller, forward, storage, listening, dynamicListeners, openPorts, pool, connect } = loaded;
   const { replicas, coordinators, throttles, producerIds } = loaded;
-  const { directories } = storage;
   const { groups, transactions, markers, membership } = coordinators;
   const requests = await clientRequests(
     {
@@ -40,7 +38,7 @@ export async function serveRequests(
         return controller.quorum();
       },
       replicas,
-      directories,
+      directories: storage.directories,
       groups,
       transactions,
       share: coordinators.share,
@@ -54,7 +52,7 @@ export async function serveRequests(
       securityProblem: (changes) => dynamicListeners.problemOf(changes),
       config: () => current.value,
     },
-    { staticConfig, clock, random, metrics: metrics.requests, interceptor: controls?.interceptor },
+    { staticConfig, clock, random, metrics, interceptor: controls?.interceptor },
   );
   const { pipeline } = requests;
   if (controller === undefined) await storage.unlessFailed(loaded.serve());

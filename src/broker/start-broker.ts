@@ -1,9 +1,11 @@
 import { holdProcess, LogLevels } from '../base/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
+import type { MetadataImage } from '../metadata/index.ts';
 import { noMetrics, type MetricsSettings } from '../metrics/index.ts';
+import { answerFrame, ownRequests } from '../server/index.ts';
 import type { Broker, BrokerExtras, Environment } from './broker.ts';
-import { brokerOf, metricsSources } from './broker-views.ts';
 import { Cleanups } from './cleanups.ts';
+import { consoleAccess } from './console-access.ts';
 import { CurrentConfig, type BrokerContext } from './context.ts';
 import { joinCluster } from './join-cluster.ts';
 import { loadPartitions } from './load-partitions.ts';
@@ -34,13 +36,8 @@ export async function startBroker(
   const cleanups = new Cleanups();
   cleanups.add(() => levels.flush());
   const context = { nodeId, staticConfig: config, current, clock, networkClock, random, levels, cleanups };
-  try {
-    // While a new broker waits for its controllers, it may have no open socket that would keep the process running.
-    return await holdProcess(start(context, listeners, environment, metrics, extras));
-  } catch (error) {
-    await cleanups.run();
-    throw error;
-  }
+  // While a new broker waits for its controllers, it may have no open socket that would keep the process running.
+  return cleanups.runIfRejected(holdProcess(start(context, listeners, environment, metrics, extras)));
 }
 
 /**
@@ -54,23 +51,19 @@ async function start(
   shown: MetricsSettings,
   extras: BrokerExtras,
 ): Promise<Broker> {
-  const { staticConfig, clock, levels, cleanups } = context;
-  const { schemaRegistry, newClusterId, controls } = extras;
+  const { nodeId, staticConfig, clock, networkClock, levels, cleanups } = context;
+  const { schemaRegistry } = extras;
   const metrics = new BrokerMetrics(shown, { clock, logger: levels.logger(LOGGERS.metrics) });
   cleanups.add(() => metrics.close());
 
-  const joined = await joinCluster(context, {
-    fs: metrics.measured(environment.fs),
-    connect: environment.connect,
-    httpEndpoints: [shown.listener, schemaRegistry].filter((endpoint) => endpoint !== undefined),
-    plans,
-    newClusterId,
-    controls,
-  });
+  const fs = metrics.measured(environment.fs);
+  const joined = await joinCluster(context, plans, { ...environment, fs }, extras, shown.listener);
   const loaded = await loadPartitions(context, joined, environment, extras);
-  const serving = await serveRequests(context, loaded, metrics, extras);
-  const { cluster, storage, security, endpoints, replicas, tiers, access } = serving;
+  const serving = await serveRequests(context, loaded, metrics.requests, extras);
+  const { cluster, storage, security, endpoints, replicas, tiers, access, pipeline } = serving;
   const { directories } = storage;
+  const image = (): MetadataImage => cluster.image();
+  const { tiered, claimed: store } = tiers ?? {};
 
   scheduleLogWork(directories, context);
   const cleaner = startCleaner(directories, context);
@@ -90,19 +83,40 @@ async function start(
   let handsOver = true;
   cleanups.add(() => (handsOver && staticConfig.get('controlled.shutdown.enable') ? serving.leave() : undefined));
   const snapshots =
-    tiers?.claimed &&
-    (await startSnapshots(context, {
-      store: tiers.claimed,
-      image: () => cluster.image(),
-      access,
-      onSnapshot: tiers.tiered.onSnapshot,
-    }));
+    tiered && store && (await startSnapshots(context, { store, image, access, onSnapshot: tiered.onSnapshot }));
 
   let closing: Promise<void> | undefined;
-  const sources = metricsSources(context, serving, { cleaner, snapshots, isShuttingDown: () => closing !== undefined });
+  const metricsPort = await metrics.show(nodeId, serving, {
+    cleaner,
+    snapshots,
+    isShuttingDown: () => closing !== undefined,
+  });
   return {
-    ...brokerOf(context, serving, cleaner),
-    metricsPort: await metrics.show(sources.page, sources.health, shown.listener && security.http(shown.listener)),
+    nodeId,
+    clusterId: directories.clusterId,
+    addresses: endpoints.map(({ listener, host, port }) => ({ listener, host, port })),
+    openPorts: serving.openPorts,
+    image,
+    request: ownRequests(pipeline, { listener: endpoints[0]?.listener ?? '', clock: networkClock }),
+    access,
+    forConsole: consoleAccess(context, serving),
+    replicas,
+    tiered,
+    postponeTimeouts: (memberIds, byMs) => serving.coordinators.groups.postponeTimeouts(memberIds, byMs),
+    async cleanLogs() {
+      if (tiered !== undefined) {
+        // Local retention may roll a segment, which can then be copied and deleted.
+        await tiered.runOnce();
+        directories.enforceRetention(clock.now());
+        await tiered.runOnce();
+      }
+      directories.enforceRetention(clock.now());
+      cleaner?.start();
+      await cleaner?.idle();
+    },
+    answerFrame: (frame, client) => answerFrame(pipeline, frame, client, networkClock),
+    failed: storage.failed,
+    metricsPort,
     schemaRegistryPort: registry?.port,
     schemaRegistry: registry?.answer,
     close(options = {}) {

@@ -49,12 +49,7 @@ export async function startController(
   extras: { readonly newClusterId?: string | undefined } = {},
 ): Promise<Controller> {
   const cleanups = new Cleanups();
-  try {
-    return await start(config, listeners, environment, extras, cleanups);
-  } catch (error) {
-    await cleanups.run();
-    throw error;
-  }
+  return cleanups.runIfRejected(start(config, listeners, environment, extras, cleanups));
 }
 
 async function start(

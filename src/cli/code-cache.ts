@@ -2,7 +2,7 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Script } from 'node:vm';
-import { diskFileSystem, FileError, systemClock } from '../base/index.ts';
+import { diskFileSystem, isFileError, systemClock } from '../base/index.ts';
 
 /**
  * The compiled command as a function of `require`, `__url` and `__import`. `scripts/build.mjs` builds it from
@@ -86,7 +86,7 @@ function keep({ script, cachePath }: Compiled): void {
     diskFileSystem.rename(fresh, cachePath);
   } catch (error) {
     // The directory is not writable for this user: run without a cache.
-    if (!(error instanceof FileError)) throw error;
+    if (!isFileError(error)) throw error;
   }
 }
 
@@ -94,7 +94,7 @@ function readIfThere(path: string): Buffer | undefined {
   try {
     return diskFileSystem.readFile(path);
   } catch (error) {
-    if (error instanceof FileError) return undefined;
+    if (isFileError(error)) return undefined;
     throw error;
   }
 }

@@ -1,4 +1,5 @@
 import { Command } from 'commander';
+import { isError } from '../base/index.ts';
 import { formatAddress, type HttpAddress } from '../http/index.ts';
 import { printError } from '../launch/index.ts';
 import { controlAddress, controlEndpoint, controlTokenOption } from './control-options.ts';
@@ -39,8 +40,9 @@ async function explainGroup(
     process.stdout.write(`${answer.text}\n`);
   } catch (error) {
     const { message, cause } = error as Error;
-    const why =
-      cause instanceof Error ? `${cause.message}; start the broker with --control ${formatAddress(control)}` : message;
+    const why = isError(cause)
+      ? `${cause.message}; start the broker with --control ${formatAddress(control)}`
+      : message;
     printError(new Error(`${url}: ${why}`));
     process.exitCode = EXIT_FAILED;
   }

@@ -1,7 +1,15 @@
 import { once } from 'node:events';
 import { basename, dirname, join, resolve } from 'node:path';
 import { Command } from 'commander';
-import { diskFileSystem as fs, FileError, Progress, systemClock, systemRandom } from '../base/index.ts';
+import {
+  diskFileSystem as fs,
+  FileError,
+  isError,
+  isFileError,
+  Progress,
+  systemClock,
+  systemRandom,
+} from '../base/index.ts';
 import {
   bytesToVerify,
   dumpFile,
@@ -56,8 +64,8 @@ function withUserErrors<A extends unknown[]>(action: (...args: A) => Promise<voi
     try {
       await action(...args);
     } catch (error) {
-      if (!(error instanceof FileError || error instanceof NotADataFolderError)) throw error;
-      process.stderr.write(`ottla: ${error instanceof FileError ? explained(error) : error.message}\n`);
+      if (!(isFileError(error) || isError(error, 'NotADataFolderError'))) throw error;
+      process.stderr.write(`ottla: ${isFileError(error) ? explained(error) : error.message}\n`);
       process.exitCode = EXIT.failed;
     }
   };

@@ -24,20 +24,15 @@ export function startCommand(): Command {
   const [consolePort, consoleHost, consoleOrigin] = consoleOptions('console-');
   return new Command('start')
     .description('run a broker')
-    .addOption(
-      new Option('-p, --port <port>', `port to listen on, 0 for any free one (default ${DEFAULT_PORT})`).argParser(
-        parsePort,
-      ),
-    )
+    .option('-p, --port <port>', `port to listen on, 0 for any free one (default ${DEFAULT_PORT})`, parsePort)
     .option('--host <address>', 'address to listen on; localhost keeps other machines out (default all addresses)')
     .addOption(
       new Option('-d, --data-dir <folder>', `folder for all data (default ${DEFAULT_DATA_DIR})`).conflicts('memory'),
     )
-    .addOption(
-      new Option(
-        '--brokers <count>',
-        'run a cluster of this many brokers on this machine, each in its own process, on consecutive ports',
-      ).argParser(parseBrokerCount),
+    .option(
+      '--brokers <count>',
+      'run a cluster of this many brokers on this machine, each in its own process, on consecutive ports',
+      parseBrokerCount,
     )
     .option('--memory', 'keep all data in memory; it is lost when the broker stops')
     .option(
@@ -45,18 +40,16 @@ export function startCommand(): Command {
       's3://bucket/prefix or a folder, for old records of topics with remote.storage.enable=true (docs/operating/tiered-storage.md)',
     )
     .option('--properties <file>', 'a server.properties file of Apache Kafka')
-    .addOption(
-      new Option(
-        '--metrics-port <port>',
-        `port for /metrics and /health over HTTP, 0 for any free one (default ${DEFAULT_METRICS_PORT}, for this machine only)`,
-      ).argParser(parsePort),
+    .option(
+      '--metrics-port <port>',
+      `port for /metrics and /health over HTTP, 0 for any free one (default ${DEFAULT_METRICS_PORT}, for this machine only)`,
+      parsePort,
     )
     .option('--no-metrics', 'disable metrics')
-    .addOption(
-      new Option(
-        '--schema-registry-port <port>',
-        `port for the schema registry, 0 for any free one (default ${DEFAULT_REGISTRY_PORT}, for this machine only)`,
-      ).argParser(parsePort),
+    .option(
+      '--schema-registry-port <port>',
+      `port for the schema registry, 0 for any free one (default ${DEFAULT_REGISTRY_PORT}, for this machine only)`,
+      parsePort,
     )
     .option('--no-schema-registry', 'disable the schema registry')
     .addOption(consolePort)
@@ -67,11 +60,7 @@ export function startCommand(): Command {
       '--secure [folder]',
       `require TLS and a password; write the keys and settings for clients to this folder (default ${DEFAULT_SECURE_FOLDER})`,
     )
-    .addOption(
-      new Option('-c, --config <name=value...>', 'any broker config of Apache Kafka; may be repeated').argParser(
-        parseConfigs,
-      ),
-    )
+    .option('-c, --config <name=value...>', 'any broker config of Apache Kafka; may be repeated', parseConfigs)
     .option(
       '--contents <file...>',
       'JSON files with topics, schemas, records, groups, users and ACLs to create (docs/testing/contents.md)',
@@ -88,11 +77,10 @@ export function startCommand(): Command {
       '--strict',
       'behave like Apache Kafka even where Ottla is kinder to clients by default (docs/reference/differences.md)',
     )
-    .addOption(
-      new Option(
-        '--control <address>',
-        'host:port for an HTTP API through which tests control the broker (docs/testing/testing.md)',
-      ).argParser(controlAddress),
+    .option(
+      '--control <address>',
+      'host:port for an HTTP API through which tests control the broker (docs/testing/testing.md)',
+      controlAddress,
     )
     .addOption(controlTokenOption())
     .option(

@@ -21,19 +21,10 @@ export {
 } from './plan/plan.ts';
 export { refuseRemoteStorage } from './plan/remote-storage.ts';
 export { DEFAULT_SECURE_FOLDER } from './plan/secure-folder.ts';
-export {
-  DEFAULT_DATA_DIR,
-  DEFAULT_METRICS_PORT,
-  DEFAULT_PORT,
-  DEFAULT_REGISTRY_PORT,
-  type ControlEndpoint,
-  type LaunchOptions,
-  type StartOptions,
-} from './plan/start-options.ts';
+export * from './plan/start-options.ts';
 export { gatherConfigs, setChoices } from './plan/start-settings.ts';
 export { TEST_CONTROLLER, testClusterNodes, testDefaults } from './plan/test-nodes.ts';
-export { consoleLogger, LOG_FORMATS } from './process/console-logger.ts';
-export { openLog } from './process/open-log.ts';
+export { consoleLogger, LOG_FORMATS, openLog } from './process/open-log.ts';
 export { printError } from './process/print-error.ts';
 export { fenceEarlierBrokers } from './runners/cluster-controller.ts';
-export type { ContentsTarget, ControlledPlan, InitialContents, RunningBrokers, ScramUser, TestKit } from './running.ts';
+export type { ContentsTarget, ControlledPlan, InitialContents, RunningBrokers, TestKit } from './running.ts';

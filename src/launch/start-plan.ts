@@ -1,8 +1,7 @@
 /** Turns flags, files and variables into the plan of `ottla start`. */
 import { resolve } from 'node:path';
 import { diskFileSystem, MemoryFileSystem, type FileSystem, type Logger } from '../base/index.ts';
-import { UnusableConfigError, type NodeSettings } from '../broker/index.ts';
-import { mergeProperties, type Properties } from '../config/index.ts';
+import { mergeProperties } from '../config/index.ts';
 import type { ImageStart } from './container/image-start.ts';
 import { readClusterConfigs, type ClusterConfigs } from './plan/cluster-configs.ts';
 import { refuseDynamicQuorum } from './plan/dynamic-quorum.ts';
@@ -11,7 +10,7 @@ import { openClusterFolder } from './plan/open-cluster-folder.ts';
 import { clusterNodes, singleNode, type Plan } from './plan/plan.ts';
 import { refuseBusyPorts } from './plan/refusals.ts';
 import { refusePlainListeners, secureFolder, type SecureFolder } from './plan/secure-folder.ts';
-import { DEFAULT_DATA_DIR, type LaunchOptions } from './plan/start-options.ts';
+import type { LaunchOptions } from './plan/start-options.ts';
 import { readStartSettings, type StartSettings } from './plan/start-settings.ts';
 import { testClusterNodes, testDefaults } from './plan/test-nodes.ts';
 
@@ -62,15 +61,12 @@ async function planNode(
   refuseUnusableFolders(fs, config);
   refuseDynamicQuorum(fs, config, logger);
   await container?.check(fs, settings);
-  const nodes = isBroker(settings)
-    ? singleNode(settings)
-    : { brokers: [], controller: settings, schemaRegistry: undefined };
-  const paths = isBroker(settings) ? config.get('log.dirs') : [config.get('metadata.log.dir')];
+  const isBroker = config.get('process.roles').includes('broker');
+  const nodes = isBroker ? singleNode(settings) : { brokers: [], controller: settings, schemaRegistry: undefined };
+  const paths = isBroker ? config.get('log.dirs') : [config.get('metadata.log.dir')];
   const folders = paths.map((path) => resolve(path));
   return { ...nodes, newClusterId: settings.clusterId, settings, container, secure, folders };
 }
-
-const isBroker = ({ config }: NodeSettings): boolean => config.get('process.roles').includes('broker');
 
 async function planCluster(
   options: LaunchOptions & { readonly brokers: number },
@@ -78,10 +74,9 @@ async function planCluster(
   logger: Logger,
 ): Promise<Planned> {
   const cluster = await readClusterConfigs(options);
-  const { given, common, layout, secure, firstBroker: settings } = cluster;
+  const { given, common, path, layout, secure, firstBroker: settings } = cluster;
   await refuseBusyPorts(layout.listeners, options.brokers);
   for (const note of settings.notes) logger.warn(note);
-  const path = options.memory === true ? undefined : (options.dataDir ?? configuredFolder(given));
   const folders =
     path === undefined
       ? newClusterFolders(undefined, options.brokers)
@@ -97,13 +92,4 @@ async function planCluster(
     secure,
     folders: path === undefined ? [] : [resolve(path)],
   };
-}
-
-/** If a properties file names the folder of a single node, it becomes the folder of the cluster. */
-function configuredFolder(given: Properties): string {
-  const configured = given.get('log.dirs') ?? given.get('log.dir') ?? DEFAULT_DATA_DIR;
-  const [folder = '', ...others] = configured.split(',').map((each) => each.trim());
-  if (others.length === 0) return folder;
-  const message = `log.dirs names ${others.length + 1} folders, but a cluster on this machine uses only one: choose it with --data-dir`;
-  throw new UnusableConfigError([{ name: 'log.dirs', message }]);
 }

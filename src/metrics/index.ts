@@ -13,14 +13,7 @@ import { transactionCounts, transactionFamily } from './transaction-counts.ts';
 
 export { health, type HealthSources } from './health.ts';
 export { MetricsListener } from './metrics-listener.ts';
-export {
-  isMetricsConfig,
-  metricsConfigs,
-  metricsEnvironment,
-  noMetrics,
-  readMetricsSettings,
-  type MetricsSettings,
-} from './settings.ts';
+export { isMetricsConfig, metricsConfigs, noMetrics, readMetricsSettings, type MetricsSettings } from './settings.ts';
 export type { MetricsSources } from './sources.ts';
 
 /** Creates the metrics page of a broker. Call it on the first scrape, because it loads the metrics library. */

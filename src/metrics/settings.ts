@@ -1,5 +1,4 @@
 /** Configs that only Ottla has: Apache Kafka exposes its metrics through JMX. */
-import { ottlaEnvironment } from '../config/index.ts';
 import { readHttpSettings, type HttpEndpoint } from '../http/index.ts';
 
 /** The settings of the metrics. */
@@ -25,10 +24,6 @@ export const noMetrics: MetricsSettings = { listener: undefined, perPartition: t
 const NAMES: ReadonlySet<string> = new Set(Object.values(metricsConfigs));
 
 export const isMetricsConfig = (name: string): boolean => NAMES.has(name);
-
-/** Reads the metrics configs from environment variables. */
-export const metricsEnvironment = (environment: Readonly<Record<string, string | undefined>>): Map<string, string> =>
-  ottlaEnvironment(NAMES, environment);
 
 /** Reads the metrics configs. Reports invalid values in `problems` and uses the defaults for them. */
 export function readMetricsSettings(given: ReadonlyMap<string, string>): {

@@ -1,3 +1,3 @@
 export { RegistryServer, type RegistryServerOptions } from './registry-server.ts';
-export { isRegistryConfig, readRegistrySettings, registryConfigs, registryEnvironment } from './settings.ts';
+export { isRegistryConfig, readRegistrySettings, registryConfigs } from './settings.ts';
 export { SCHEMAS_TOPIC } from './topic.ts';

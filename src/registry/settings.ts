@@ -1,5 +1,4 @@
 /** Configs that only Ottla has. */
-import { ottlaEnvironment } from '../config/index.ts';
 import { readHttpSettings, type HttpSettings } from '../http/index.ts';
 
 export const registryConfigs = {
@@ -11,10 +10,6 @@ export const registryConfigs = {
 const NAMES: ReadonlySet<string> = new Set(Object.values(registryConfigs));
 
 export const isRegistryConfig = (name: string): boolean => NAMES.has(name);
-
-/** Reads the configs from environment variables. */
-export const registryEnvironment = (environment: Readonly<Record<string, string | undefined>>): Map<string, string> =>
-  ottlaEnvironment(NAMES, environment);
 
 /** Reads the configs. The schema registry is off unless they set a listener. */
 export const readRegistrySettings = (

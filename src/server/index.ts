@@ -13,7 +13,6 @@ export {
   featureLimitsOf,
   imitate,
   imitationConfigs,
-  imitationEnvironment,
   isImitationConfig,
   missingApis,
   readImitation,

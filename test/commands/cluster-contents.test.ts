@@ -1,10 +1,11 @@
 /** `ottla start --brokers` with `--contents`, `--secure` and `--control`. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { runCommand } from '../kit/client-command.ts';
 import { endAll, ottla, printed, type Run } from '../kit/command.ts';
+import { until } from '../kit/until.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -58,4 +59,20 @@ test('a controller refuses contents', async () => {
   ];
   const run = ottla(['start', '--memory', '--no-metrics', '--contents', 'kafka.json', '--config', ...configs]);
   expect([await run.ended, run.output()]).toEqual([2, 'ottla: --contents is for a broker, not a controller\n']);
+});
+
+test.each([
+  ['a single node', [], '.'],
+  ['a single node with the control API', ['--control', '127.0.0.1:0'], '.'],
+  ['a cluster', ['--brokers', '1'], 'broker1'],
+])('%s completes its contents before a signal stops it', async (_, flags, ofBroker) => {
+  const [file, data] = [join(folder, 'kafka.json'), join(folder, 'data')];
+  const many = Array.from({ length: 50_000 }, (_, index) => ({ value: `${index}` }));
+  writeFileSync(file, JSON.stringify({ records: { first: many, last: [{ value: 'a' }] } }));
+  const addresses = '--port 0 --host localhost --no-metrics --no-schema-registry'.split(' ');
+  const run = ottla(['start', ...addresses, '--data-dir', data, '--contents', file, ...flags]);
+  await until(() => existsSync(join(data, ofBroker, 'first-0')), 'the first topic');
+  run.process.kill('SIGTERM');
+  expect(await run.ended).toBe(0);
+  expect(existsSync(join(data, ofBroker, 'last-0'))).toBe(true);
 });

@@ -1,5 +1,4 @@
-import { diskFileSystem as fs, FileError, isoTime, systemClock, systemRandom } from '../../base/index.ts';
-import { MetadataLogError } from '../../metadata/index.ts';
+import { diskFileSystem as fs, isError, isFileError, isoTime, systemClock, systemRandom } from '../../base/index.ts';
 import {
   executeRebuild,
   planRebuild,
@@ -7,7 +6,7 @@ import {
   type RebuildOptions,
   type RebuildPlan,
 } from '../../metadata/rebuild/index.ts';
-import { identityOf, LogDirectoryError } from '../../storage/index.ts';
+import { identityOf } from '../../storage/index.ts';
 import { CONTROLLER_ID, nodeFoldersIn, printError } from '../../launch/index.ts';
 
 const EXIT = { failed: 1, misused: 2 } as const;
@@ -31,10 +30,9 @@ export function rebuild(folder: string, options: RebuildCommandOptions): void {
     if (former !== undefined) print([`The previous metadata log is kept in ${former}`]);
     print([`Rebuilt ${plan.target.path}. Start the controller now.`]);
   } catch (error) {
-    if (error instanceof FileError && error.code === 'ELOCKED')
+    if (isFileError(error) && error.code === 'ELOCKED')
       return fail(new Error(`${error.path} is in use: stop the controller first`), EXIT.failed);
-    if (!(error instanceof FileError || error instanceof MetadataLogError || error instanceof LogDirectoryError))
-      throw error;
+    if (!(isFileError(error) || isError(error, 'MetadataLogError', 'LogDirectoryError'))) throw error;
     fail(error, EXIT.failed);
   }
 }

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
-import { decodeTextFile, diskFileSystem, FileError } from '../../base/index.ts';
+import { decodeTextFile, diskFileSystem, isFileError } from '../../base/index.ts';
+import { isAccessible } from '../plan/folders.ts';
 import { refuse, type Container, type Variables } from './variables.ts';
 
 const COMMAND_TIMEOUT_MS = 60_000;
@@ -7,19 +8,12 @@ const MOUNTS = '/proc/self/mounts';
 
 /** The files and commands of the container in which this process runs. */
 export const thisContainer = (variables: Variables): Container => ({
-  hasFile(path) {
-    try {
-      return diskFileSystem.info(path) !== undefined;
-    } catch (error) {
-      if (!(error instanceof FileError)) throw error;
-      return false;
-    }
-  },
+  hasFile: isAccessible,
   readText(path, variable) {
     try {
       return decodeTextFile(diskFileSystem.readFile(path)).replace(/[\r\n]+$/, '');
     } catch (error) {
-      if (!(error instanceof FileError)) throw error;
+      if (!isFileError(error)) throw error;
       return refuse(variable, `needs the file ${path}, which cannot be read: ${error.code}`);
     }
   },

@@ -1,13 +1,15 @@
 /** What `ottla start` does in addition as the entry point of the image (docs/starting/docker.md). */
 import { hostname } from 'node:os';
-import { diskFileSystem, FileError, systemClock, type FileSystem, type Logger } from '../../base/index.ts';
+import { diskFileSystem, isFileError, systemClock, type FileSystem, type Logger } from '../../base/index.ts';
 import { UnusableConfigError, type Broker, type NodeSettings } from '../../broker/index.ts';
 import { mergeProperties, type Properties } from '../../config/index.ts';
 import { formatAddress } from '../../http/index.ts';
 import { connectTcp } from '../../network/index.ts';
-import { gatherConfigs, readConfigFile, readStartSettings, type StartSettings } from '../plan/start-settings.ts';
 import { hasOwnCluster } from '../plan/dynamic-quorum.ts';
+import { propertiesText } from '../plan/properties-text.ts';
 import type { StartOptions } from '../plan/start-options.ts';
+import { gatherConfigs, readConfigFile, readStartSettings, type StartSettings } from '../plan/start-settings.ts';
+import { exitWith } from '../process/print-error.ts';
 import type { InitialContents } from '../running.ts';
 import { thisContainer } from './container.ts';
 import { containerNotes, isLoopback } from './container-notes.ts';
@@ -93,10 +95,7 @@ export class ImageStart {
 
   /** Writes the configs for scripts that call `kafka-storage format`. Throws FileError. */
   writeProperties(path: string): void {
-    const escape = (text: string): string =>
-      text.replace(/^ |[^ -[\]-~]/g, (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`);
-    const lines = [...this.#given].map(([name, value]) => `${escape(name)}=${escape(value)}\n`);
-    diskFileSystem.replaceFile(path, lines.join(''));
+    diskFileSystem.replaceFile(path, propertiesText(this.#given));
   }
 
   /** Rejects with UnusableConfigError. */
@@ -123,9 +122,8 @@ export class ImageStart {
   /**
    * Tells the health check and waiting tools that the node is ready.
    * @param broker undefined if the node has none
-   * @param stop called if the node must not go on
    */
-  started(settings: NodeSettings, broker: Broker | undefined, stop: (error: Error) => void): void {
+  started(settings: NodeSettings, broker: Broker | undefined): void {
     const id = settings.config.get('node.id');
     this.#writeState(settings, broker);
     process.stdout.write(
@@ -136,7 +134,7 @@ export class ImageStart {
     if (zooKeepers === undefined || broker === undefined) return;
     const self = { id, host: hostname(), address: addressForContainers(settings) };
     void findNeighbours(zooKeepers, self, { connect: connectTcp, clock: systemClock }, this.contents.isOfCluster).then(
-      (others) => stop(this.#separateClusters([self, ...others])),
+      (others) => exitWith(this.#separateClusters([self, ...others])),
     );
   }
 
@@ -171,7 +169,7 @@ export class ImageStart {
     try {
       diskFileSystem.replaceFile(path, `${health}\n${bootstrap}\n`);
     } catch (error) {
-      if (!(error instanceof FileError)) throw error;
+      if (!isFileError(error)) throw error;
       this.#logger.debug(`the health check keeps its default: ${error.message}`);
     }
   }

@@ -3,7 +3,7 @@
  * creates one ephemeral node in the root of that ZooKeeper, which ends with its session, and lists the root. The name of the node
  * ends with an address of the broker, which docker/bin/zookeeper-broker reads.
  */
-import type { Clock } from '../../base/index.ts';
+import { sleep, type Clock } from '../../base/index.ts';
 import { splitList } from '../../config/index.ts';
 import type { Address, Connect } from '../../network/index.ts';
 
@@ -51,7 +51,7 @@ export async function findNeighbours(
       const found = await watch({ host, port: Number(port) }, prefix, self, services, hasVoters);
       if (found.length > 0) return found;
     }
-    await new Promise<void>((waited) => services.clock.after(pauseMs, waited));
+    await sleep(services.clock, pauseMs);
   }
 }
 

@@ -2,7 +2,6 @@
 import { systemClock, type Logger } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
 import { unreachable } from '../../server/index.ts';
-import { exitWith } from '../process/print-error.ts';
 import { warnOfLowerMinIsr } from '../runners/cluster-controller.ts';
 import type { Supervisor } from '../runners/supervisor.ts';
 import type { Host, Running, RunningBrokers } from '../running.ts';
@@ -24,7 +23,7 @@ export async function finishStart(
   const { logger, stopping } = host;
   if (!('brokers' in running)) {
     process.stdout.write(controllerReadyMessage(plan, running.controllerPort, systemClock.elapsed()));
-    return container?.started(settings, undefined, exitWith);
+    return container?.started(settings, undefined);
   }
   const { single } = running;
   try {
@@ -41,7 +40,7 @@ export async function finishStart(
     throw error;
   }
   if (single === undefined) return;
-  container?.started(settings, single, exitWith);
+  container?.started(settings, single);
   const { clusterId, config } = settings;
   if (clusterId !== undefined && clusterId !== single.clusterId)
     logger.warn(`the data folder keeps its cluster id ${single.clusterId}; ${clusterId} applies only to new folders`);

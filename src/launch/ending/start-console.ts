@@ -1,4 +1,4 @@
-import type { Logger } from '../../base/index.ts';
+import { isError, type Logger } from '../../base/index.ts';
 import { needsTls, openConsole, type ConsoleTarget } from '../../console/index.ts';
 import { isLoopback, type HttpSecurity } from '../../http/index.ts';
 import { ListenError } from '../../server/index.ts';
@@ -48,7 +48,7 @@ export async function startConsole(
     const who = isLocal ? 'Programs on this machine' : 'Other machines';
     return [...(isOpen ? [`${who} can use the console without signing in`] : []), `The console is on ${url}`];
   } catch (error) {
-    if (!(error instanceof ListenError) || (flags.consolePort ?? flags.consoleHost) !== undefined) throw error;
+    if (!isError(error, 'ListenError') || (flags.consolePort ?? flags.consoleHost) !== undefined) throw error;
     logger.warn(`the broker runs without the console: ${error.message}`);
     return [];
   }

@@ -1,3 +1,4 @@
+import { UnusableConfigError } from '../../broker/index.ts';
 import {
   clusterProperties,
   endpointText,
@@ -33,6 +34,8 @@ export interface ClusterConfigs {
   /** Those that a broker in a child process does not find in the properties file. */
   readonly forChildren: Properties;
   readonly layout: ClusterLayout;
+  /** The folder for all data; undefined for data in memory. */
+  readonly path: string | undefined;
   readonly secure: SecureFolder | undefined;
   /** Without its folder, which is prepared only for valid configs. */
   readonly firstBroker: StartSettings;
@@ -53,8 +56,8 @@ export async function readClusterConfigs(
   common.delete(ZOOKEEPER);
   const isOptional = chooseRegistryListener(common, options);
   const first = brokerOfCluster(common, { nodeId: 1, folder: MEMORY_FOLDER }, layout.controller);
-  const dataFolder = options.dataDir ?? given.get('log.dirs') ?? given.get('log.dir') ?? DEFAULT_DATA_DIR;
-  refuseRemoteStorage(first.remoteStorage, options.memory === true ? [] : [dataFolder]);
+  const path = options.memory === true ? undefined : (options.dataDir ?? configuredFolder(given));
+  refuseRemoteStorage(first.remoteStorage, path === undefined ? [] : [path]);
   if (secure !== undefined) refusePlainListeners(first);
 
   const unset = [...defaults].filter(([name]) => !ofUser.has(name) && !BY_NODE.includes(name));
@@ -70,7 +73,16 @@ export async function readClusterConfigs(
     schemaRegistry: first.schemaRegistry && { ...first.schemaRegistry, isOptional },
     notes: [...notes, ...quorumNotes(ofUser), ...layout.notes],
   };
-  return { given, common, forChildren, layout, secure, firstBroker };
+  return { given, common, forChildren, layout, path, secure, firstBroker };
+}
+
+/** If a properties file names the folder of a single node, it becomes the folder of the cluster. */
+function configuredFolder(given: Properties): string {
+  const configured = given.get('log.dirs') ?? given.get('log.dir') ?? DEFAULT_DATA_DIR;
+  const [folder = '', ...others] = configured.split(',').map((each) => each.trim());
+  if (others.length === 0) return folder;
+  const message = `log.dirs names ${others.length + 1} folders, but a cluster on this machine uses only one: choose it with --data-dir`;
+  throw new UnusableConfigError([{ name: 'log.dirs', message }]);
 }
 
 /** The addresses of the first broker. */

@@ -1,5 +1,5 @@
 import { basename, dirname, join, resolve } from 'node:path';
-import { FileError, type FileSystem } from '../../base/index.ts';
+import { diskFileSystem, isFileError, type FileSystem } from '../../base/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
 import { agreedVoters, METADATA_FOLDER } from '../../metadata/index.ts';
 import { identityOf, LogDirectoryError } from '../../storage/index.ts';
@@ -70,9 +70,19 @@ export function refuseFile(fs: FileSystem, folder: string): void {
   try {
     if (fs.info(folder)?.isDirectory === false) refuse(folder);
   } catch (error) {
-    if (!(error instanceof FileError)) throw error;
+    if (!isFileError(error)) throw error;
     // Other problems are reported when the broker opens the folder.
     if (error.code === 'ENOTDIR') refuse(`a part of ${folder}`);
+  }
+}
+
+/** Whether this path exists on the disk. The reason for an inaccessible one is reported when it is used. */
+export function isAccessible(path: string): boolean {
+  try {
+    return diskFileSystem.info(path) !== undefined;
+  } catch (error) {
+    if (!isFileError(error)) throw error;
+    return false;
   }
 }
 
@@ -82,7 +92,7 @@ export function brokersIn(fs: FileSystem, folder: string): number {
   try {
     while (fs.info(join(folder, brokerFolder(count + 1), META_PROPERTIES)) !== undefined) count++;
   } catch (error) {
-    if (!(error instanceof FileError)) throw error;
+    if (!isFileError(error)) throw error;
   }
   return count;
 }

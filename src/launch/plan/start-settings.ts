@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { diskFileSystem, FileError } from '../../base/index.ts';
+import { diskFileSystem, isFileError } from '../../base/index.ts';
 import {
   listenersForAdvertised,
   mergeProperties,
@@ -14,9 +14,9 @@ import {
   type Properties,
 } from '../../config/index.ts';
 import { withPort } from '../../http/index.ts';
-import { metricsConfigs, metricsEnvironment } from '../../metrics/index.ts';
-import { registryConfigs, registryEnvironment } from '../../registry/index.ts';
-import { imitationConfigs, imitationEnvironment } from '../../server/index.ts';
+import { metricsConfigs } from '../../metrics/index.ts';
+import { registryConfigs } from '../../registry/index.ts';
+import { imitationConfigs } from '../../server/index.ts';
 import {
   readSettingsOfAnyNode,
   UnusableConfigError,
@@ -25,7 +25,7 @@ import {
   type VoterSettings,
 } from '../../broker/index.ts';
 import { adviceOn } from '../process/print-error.ts';
-import { MEMORY_FOLDER } from './folders.ts';
+import { isAccessible, MEMORY_FOLDER } from './folders.ts';
 import { CONFIGS_OF_ONE_NODE } from './plan.ts';
 import { refuseRemoteStorage } from './remote-storage.ts';
 import {
@@ -37,6 +37,7 @@ import {
 } from './start-options.ts';
 
 export const ZOOKEEPER = 'zookeeper.connect';
+const OWN_CONFIGS = [metricsConfigs, registryConfigs, imitationConfigs].flatMap((each) => Object.values<string>(each));
 
 export interface StartSettings extends NodeSettings {
   /** The cluster id of a new data directory; random if undefined. */
@@ -118,12 +119,7 @@ export function gatherConfigs(
   const { properties: path, config: flags = new Map(), secrets } = options;
   const file = path === undefined ? { properties: new Map(), notes: [] } : readConfigFile(path, '--properties');
   const variables = readEnvironment(environment);
-  const ofOttla = mergeProperties(
-    metricsEnvironment(environment),
-    registryEnvironment(environment),
-    imitationEnvironment(environment),
-    ottlaEnvironment([REMOTE_STORAGE], environment),
-  );
+  const ofOttla = ottlaEnvironment([...OWN_CONFIGS, REMOTE_STORAGE], environment);
   const ofSecrets = secrets === undefined ? [] : [readConfigFile(secrets, '--secrets').properties];
   const merged = mergeProperties(defaults, file.properties, variables.properties, ofOttla, ...ofSecrets, flags);
   const given = withCurrentNames(merged);
@@ -131,15 +127,10 @@ export function gatherConfigs(
   return { given, clusterId: variables.clusterId, notes: [...file.notes, ...variables.notes] };
 }
 
+type Choices = Partial<Record<'as' | 'remoteStorage', string | undefined> & { strict: boolean | undefined }>;
+
 /** Sets the configs that both a flag and an option of the test kit stand for. */
-export function setChoices(
-  given: Map<string, string>,
-  {
-    as,
-    strict,
-    remoteStorage,
-  }: { as?: string | undefined; strict?: boolean | undefined; remoteStorage?: string | undefined },
-): void {
+export function setChoices(given: Map<string, string>, { as, strict, remoteStorage }: Choices): void {
   if (as !== undefined) given.set(imitationConfigs.release, as);
   if (remoteStorage !== undefined) given.set(REMOTE_STORAGE, remoteStorage);
   if (strict === true) given.set(imitationConfigs.strict, 'true');
@@ -183,37 +174,33 @@ function chooseListeners(given: Map<string, string>, { host, port, config }: Sta
 /** Flags have no order of precedence, so two flags for the same setting are refused. Throws UnusableConfigError. */
 export function refuseContradictions(options: StartOptions): void {
   const { host, port, dataDir, memory, metricsPort, metrics, schemaRegistryPort, schemaRegistry, config } = options;
-  const twice = (flag: string, name: string, what: string): ConfigProblem[] =>
-    config?.has(name) === true
+  const { remoteStorage } = options;
+  const twice = (value: unknown, flag: string, name: string, what: string): ConfigProblem[] =>
+    value !== undefined && value !== false && config?.has(name) === true
       ? [{ name, message: `${flag} and --config ${name} both set ${what}: use only one of them` }]
       : [];
-  const folder = dataDir !== undefined ? '--data-dir' : memory === true ? '--memory' : undefined;
+  const folderFlag = dataDir === undefined ? '--memory' : '--data-dir';
+  const registry = registryConfigs.listener;
   const problems = [
-    ...(port === undefined ? [] : twice('--port', 'listeners', 'the listener address')),
-    ...(host === undefined ? [] : twice('--host', 'listeners', 'the listener address')),
-    ...(metricsPort === undefined ? [] : twice('--metrics-port', metricsConfigs.listener, 'the address for metrics')),
-    ...(metrics ? [] : twice('--no-metrics', metricsConfigs.listener, 'whether metrics are available')),
-    ...(metrics || metricsPort === undefined ? [] : contradiction('--no-metrics', '--metrics-port')),
-    ...(schemaRegistryPort === undefined
-      ? []
-      : twice('--schema-registry-port', registryConfigs.listener, 'the address for the schema registry')),
-    ...(schemaRegistry
-      ? []
-      : twice('--no-schema-registry', registryConfigs.listener, 'whether the schema registry is available')),
-    ...(schemaRegistry || schemaRegistryPort === undefined
-      ? []
-      : contradiction('--no-schema-registry', '--schema-registry-port')),
-    ...(options.remoteStorage === undefined ? [] : twice('--remote-storage', REMOTE_STORAGE, 'the remote storage')),
-    ...(options.remoteStorage?.trim() === ''
+    ...twice(port, '--port', 'listeners', 'the listener address'),
+    ...twice(host, '--host', 'listeners', 'the listener address'),
+    ...twice(metricsPort, '--metrics-port', metricsConfigs.listener, 'the address for metrics'),
+    ...twice(!metrics, '--no-metrics', metricsConfigs.listener, 'whether metrics are available'),
+    ...(metrics || metricsPort === undefined ? [] : contradiction('metrics')),
+    ...twice(schemaRegistryPort, '--schema-registry-port', registry, 'the address for the schema registry'),
+    ...twice(!schemaRegistry, '--no-schema-registry', registry, 'whether the schema registry is available'),
+    ...(schemaRegistry || schemaRegistryPort === undefined ? [] : contradiction('schema-registry')),
+    ...twice(remoteStorage, '--remote-storage', REMOTE_STORAGE, 'the remote storage'),
+    ...(remoteStorage?.trim() === ''
       ? [{ name: REMOTE_STORAGE, message: '--remote-storage is empty: give it s3://bucket/prefix or a folder' }]
       : []),
-    ...(folder === undefined ? [] : ['log.dirs', 'log.dir'].flatMap((name) => twice(folder, name, 'the data folder'))),
+    ...['log.dirs', 'log.dir'].flatMap((name) => twice(dataDir ?? memory, folderFlag, name, 'the data folder')),
   ];
   if (problems.length > 0) throw new UnusableConfigError(problems);
 }
 
-const contradiction = (flag: string, other: string): ConfigProblem[] => [
-  { name: flag, message: `${flag} and ${other} contradict each other: use only one of them` },
+const contradiction = (what: string): ConfigProblem[] => [
+  { name: `--no-${what}`, message: `--no-${what} and --${what}-port contradict each other: use only one of them` },
 ];
 
 const FOLDERS: readonly string[] = CONFIGS_OF_ONE_NODE.folders;
@@ -238,21 +225,13 @@ export function readConfigFile(
 }
 
 /** Whether one of these comma-separated directories exists. */
-function isOnDisk(folders: string): boolean {
-  try {
-    return folders.split(',').some((folder) => diskFileSystem.info(folder.trim()) !== undefined);
-  } catch (error) {
-    // An inaccessible directory is reported later, with the reason.
-    if (!(error instanceof FileError)) throw error;
-    return false;
-  }
-}
+const isOnDisk = (folders: string): boolean => folders.split(',').some((folder) => isAccessible(folder.trim()));
 
 function readBytes(path: string, flag: string): Buffer {
   try {
     return diskFileSystem.readFile(path);
   } catch (error) {
-    if (!(error instanceof FileError)) throw error;
+    if (!isFileError(error)) throw error;
     const message = `${flag} ${path} cannot be read: ${adviceOn(error) ?? error.code}`;
     throw new UnusableConfigError([{ name: flag, message }]);
   }

@@ -1,4 +1,4 @@
-import { diskFileSystem, every, FileError, processStatus, systemClock } from '../../base/index.ts';
+import { diskFileSystem, every, isFileError, processStatus, systemClock } from '../../base/index.ts';
 
 const CHECK_MS = 500;
 const SHELL = /^(ba|da|z|k|a)?sh$/;
@@ -44,7 +44,7 @@ function isStdinWriteOnly(): boolean {
     const flags = parseInt(/^flags:\s*(\d+)/m.exec(info)?.[1] ?? '0', 8);
     return (flags & ACCESS.mask) === ACCESS.writeOnly;
   } catch (error) {
-    if (error instanceof FileError) return false;
+    if (isFileError(error)) return false;
     throw error;
   }
 }

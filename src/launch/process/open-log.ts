@@ -1,12 +1,16 @@
 import {
   LogLevels,
   ROOT_LOGGER,
+  systemClock,
   type LogFields,
   type Logger,
   type LoggerLevel,
   type LogLevel,
 } from '../../base/index.ts';
-import { consoleLogger, type LogFormat } from './console-logger.ts';
+import { jsonLine, textLine } from './log-line.ts';
+
+export const LOG_FORMATS = ['text', 'json'] as const;
+type LogFormat = (typeof LOG_FORMATS)[number];
 
 export interface LogOptions {
   readonly logLevel: LogLevel;
@@ -28,4 +32,24 @@ export function openLog({ logLevel, logFormat }: LogOptions, fields: LogFields =
     logger: new LogLevels(output, [], level).logger(ROOT_LOGGER),
     forBroker: { logger: output, logLevel: level },
   };
+}
+
+/**
+ * Logs to stderr, one line per message.
+ * @param format by default text in a terminal, otherwise JSON
+ * @param common fields of every message
+ */
+export function consoleLogger(
+  format: LogFormat = process.stderr.isTTY ? 'text' : 'json',
+  common: LogFields = {},
+): Logger {
+  const { stderr } = process;
+  // Ignore write errors: a closed terminal or pipe must not stop the broker.
+  stderr.on('error', () => {});
+  const line = format === 'json' ? jsonLine : textLine(stderr.isTTY && stderr.hasColors());
+  const log =
+    (level: LogLevel) =>
+    (message: string, fields: LogFields = {}): void =>
+      void stderr.write(line(level, message, { ...common, ...fields }, systemClock.now()));
+  return { debug: log('debug'), info: log('info'), warn: log('warn'), error: log('error') };
 }

@@ -1,4 +1,4 @@
-import type { FileError } from '../../base/index.ts';
+import { isError, isFileError } from '../../base/index.ts';
 
 /** Advice for errors of the file system, by Node's error code. */
 const ADVICE: Readonly<Record<string, string>> = {
@@ -17,13 +17,10 @@ const ADVICE: Readonly<Record<string, string>> = {
   ENAMETOOLONG: 'the path is too long; choose another path',
 };
 
-/** Checked by name, because the test broker is a separate bundle with its own copy of the class. */
-const isFileError = (error: unknown): error is FileError => error instanceof Error && error.name === 'FileError';
-
 /** Returns advice for a file system error; undefined if the error message is sufficient. */
 export function adviceOn(error: unknown): string | undefined {
   if (isFileError(error)) return ADVICE[error.code];
-  return error instanceof Error ? adviceOn(error.cause) : undefined;
+  return isError(error) ? adviceOn(error.cause) : undefined;
 }
 
 /** Prints an error with advice to stderr. */
@@ -38,18 +35,18 @@ const EXIT = { failed: 1, misused: 2 } as const;
 
 export function exitWith(error: Error): never {
   printError(error);
-  process.exit(error.name === 'UnusableConfigError' ? EXIT.misused : EXIT.failed);
+  process.exit(isError(error, 'UnusableConfigError') ? EXIT.misused : EXIT.failed);
 }
 
-/** Checked by name, because the test broker is a separate bundle with its own copies of the classes. */
-const USER_ERRORS: ReadonlySet<string> = new Set([
-  'UnusableConfigError',
-  'LogDirectoryError',
-  'MetadataLogError',
-  'ListenError',
-  'ClusterStartError',
-  'FileError',
-  'ContentsError',
-]);
-
-export const isUserError = (error: unknown): error is Error => error instanceof Error && USER_ERRORS.has(error.name);
+/** Whether the message is meant for the user. Other errors are defects. */
+export const isUserError = (error: unknown): error is Error =>
+  isError(
+    error,
+    'UnusableConfigError',
+    'LogDirectoryError',
+    'MetadataLogError',
+    'ListenError',
+    'ClusterStartError',
+    'FileError',
+    'ContentsError',
+  );

@@ -1,16 +1,12 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import type { Clock, Logger, Timer } from '../../base/index.ts';
-import type { LocalBroker } from '../../client/index.ts';
-import { requestsTo, type ResponseMessage } from './console-requests.ts';
-import { BROKER_OF_CLUSTER, type ActivityMessage, type BrokerStartedMessage } from './messages.ts';
+import { Backoff, type Clock, type Logger, type Timer } from '../../base/index.ts';
+import { BROKER_OF_CLUSTER, childBroker, type ChildBroker, type StartedMessage } from './supervisor.ts';
 
 export interface BrokerProcessOptions {
   readonly nodeId: number;
   readonly clusterId: string;
   /** The arguments of `ottla`. A restart gets the ports of the first start, which may have chosen free ones. */
-  readonly args: (ready: BrokerStartedMessage | undefined) => readonly string[];
-  /** Path of the running program, with which the broker is started. */
-  readonly program: string;
+  readonly args: (ready: StartedMessage | undefined) => readonly string[];
   readonly clock: Clock;
   readonly logger: Logger;
   /** Called when the process has ended unexpectedly. The broker is restarted when the promise settles. */
@@ -19,10 +15,6 @@ export interface BrokerProcessOptions {
 
 /** A broker that fails within this time after its start is restarted only after a pause. */
 const SOON_MS = 10_000;
-const PAUSE = { firstMs: 500, maxMs: 10_000 } as const;
-
-/** A suspended broker delays the console by this time, ms. */
-const ACTIVITY_MS = 1_000;
 
 /**
  * Runs a broker of a local cluster in its own process. If the process crashes or is killed, it is restarted. After a clean exit,
@@ -31,12 +23,11 @@ const ACTIVITY_MS = 1_000;
 export class BrokerProcess {
   readonly #options: BrokerProcessOptions;
   #child: ChildProcess | undefined;
-  #ready: BrokerStartedMessage | undefined;
+  #ready: StartedMessage | undefined;
   /** Undefined while the broker is not ready. */
-  forConsole: LocalBroker | undefined;
-  readonly #awaitingActivity = new Set<(activity?: ActivityMessage['activity']) => void>();
+  forConsole: ChildBroker | undefined;
   #startedAtMs = 0;
-  #pauseMs = 0;
+  readonly #backoff = new Backoff(500, 10_000);
   #isStopping = false;
   /** The pending restart. */
   #restart: Timer | undefined;
@@ -50,7 +41,7 @@ export class BrokerProcess {
   }
 
   /** Resolves when clients can connect. Resolves to undefined if the broker ended before; its output on stderr has the reason. */
-  start(): Promise<BrokerStartedMessage | undefined> {
+  start(): Promise<StartedMessage | undefined> {
     return new Promise((resolve) => this.#spawn(resolve));
   }
 
@@ -68,20 +59,6 @@ export class BrokerProcess {
     });
   }
 
-  /** Resolves to undefined if the broker does not answer. */
-  activity(): Promise<ActivityMessage['activity'] | undefined> {
-    return new Promise((resolve) => {
-      const answered = (activity?: ActivityMessage['activity']): void => {
-        this.#awaitingActivity.delete(answered);
-        resolve(activity);
-      };
-      if (this.#child === undefined) return answered();
-      this.#awaitingActivity.add(answered);
-      this.#options.clock.after(ACTIVITY_MS, answered);
-      this.#child.send('activity', (error) => error && answered());
-    });
-  }
-
   /** Ends the process at once. */
   kill(): void {
     this.#isStopping = true;
@@ -89,10 +66,10 @@ export class BrokerProcess {
     this.#child?.kill('SIGKILL');
   }
 
-  #spawn(first?: (ready: BrokerStartedMessage | undefined) => void): void {
-    const { args, program, nodeId, clusterId, clock, logger } = this.#options;
+  #spawn(first?: (ready: StartedMessage | undefined) => void): void {
+    const { args, nodeId, clusterId, clock, logger } = this.#options;
     this.#startedAtMs = clock.elapsed();
-    const child = spawn(process.execPath, [...process.execArgv, program, ...args(this.#ready)], {
+    const child = spawn(process.execPath, [...process.execArgv, process.argv[1] ?? '', ...args(this.#ready)], {
       env: { ...process.env, CLUSTER_ID: clusterId, [BROKER_OF_CLUSTER]: String(nodeId) },
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
       // The requests of the console have buffers.
@@ -101,13 +78,9 @@ export class BrokerProcess {
       detached: true,
     });
     this.#child = child;
-    let isReady = false;
-    child.on('message', (message: ActivityMessage | BrokerStartedMessage | ResponseMessage) => {
-      if ('id' in message) return;
-      if ('activity' in message) return this.#awaitingActivity.forEach((answered) => answered(message.activity));
-      isReady = true;
+    child.once('message', (message: StartedMessage) => {
       this.#ready = message;
-      this.forConsole = { nodeId, request: requestsTo(child) };
+      this.forConsole = childBroker(child, nodeId, clock);
       logger.info(`broker ${nodeId} is ready on port ${message.addresses[0]?.port} in process ${child.pid}`);
       first?.(this.#ready);
     });
@@ -116,8 +89,7 @@ export class BrokerProcess {
       if (isOver) return;
       isOver = true;
       this.#child = this.forConsole = undefined;
-      if (this.#isStopping) return first?.(undefined);
-      if (first !== undefined && !isReady) return first(undefined);
+      if (this.#isStopping || this.#ready === undefined) return first?.(undefined);
       this.#ended(reason, isClean);
     };
     child.on('error', (error) => over(`could not be started: ${error.message}`, false));
@@ -134,10 +106,11 @@ export class BrokerProcess {
       return;
     }
     const isSoon = clock.elapsed() - this.#startedAtMs < SOON_MS;
-    this.#pauseMs = isSoon ? Math.min(Math.max(this.#pauseMs * 2, PAUSE.firstMs), PAUSE.maxMs) : 0;
-    logger.warn(`${name} ${reason}; it starts again${isSoon ? ` in ${this.#pauseMs} ms` : ''}`);
+    if (!isSoon) this.#backoff.reset();
+    const pauseMs = isSoon ? this.#backoff.nextMs() : 0;
+    logger.warn(`${name} ${reason}; it starts again${isSoon ? ` in ${pauseMs} ms` : ''}`);
     const restart = (): void => {
-      if (!this.#isStopping) this.#restart = clock.after(this.#pauseMs, () => this.#spawn());
+      if (!this.#isStopping) this.#restart = clock.after(pauseMs, () => this.#spawn());
     };
     onDied().then(restart, restart);
   }

@@ -19,12 +19,6 @@ import { writeSecretsFile } from './secrets-file.ts';
 /** A broker of a new cluster ended before clients could connect. The broker itself prints the reason. */
 class ClusterStartError extends Error {
   override name = 'ClusterStartError';
-
-  constructor(nodeIds: readonly number[]) {
-    super(
-      `broker${nodeIds.length > 1 ? 's' : ''} ${nodeIds.join(', ')} did not start, so the cluster was stopped; the reason is above`,
-    );
-  }
 }
 
 /** Runs the controller and the schema registry of a cluster in this process, and each broker in a child process. */
@@ -45,7 +39,6 @@ export async function runInChildren(
     return new BrokerProcess({
       nodeId,
       clusterId: controller.clusterId,
-      program: process.argv[1] ?? '',
       clock: systemClock,
       logger,
       onDied: () => controller.brokerEnded(nodeId),
@@ -63,8 +56,10 @@ export async function runInChildren(
   stopping.started({ failed: controller.failed, close });
   const ready = await Promise.all(children.map((child) => child.start()));
   try {
-    const failed = children.filter((_, index) => ready[index] === undefined);
-    if (failed.length > 0) throw new ClusterStartError(failed.map(({ nodeId }) => nodeId));
+    const failed = children.filter((_, index) => ready[index] === undefined).map(({ nodeId }) => nodeId);
+    const names = `broker${failed.length > 1 ? 's' : ''} ${failed.join(', ')}`;
+    if (failed.length > 0)
+      throw new ClusterStartError(`${names} did not start, so the cluster was stopped; the reason is above`);
     await updateMinIsr(controller, previousSize, plan, logger);
     registry = await startClusterRegistry(controller, settings, environment);
   } catch (error) {
@@ -72,21 +67,16 @@ export async function runInChildren(
     throw error;
   }
   const image = () => controller.image();
+  const securityOfBroker = () => openSecurity(settings.config, settings.listeners, { ...environment, image });
+  const reached = () => children.flatMap(({ forConsole }) => forConsole ?? []);
+  const activity = async () => (await Promise.all(reached().map((each) => each.activity()))).flat();
   const served = { brokers: ready.filter((each) => each !== undefined), registryPort: registry?.port };
   return {
     ...served,
-    consoleTarget: () =>
-      ownTarget({
-        ...served,
-        settings,
-        activity: async () =>
-          (await Promise.all(children.map((each) => each.activity()))).flatMap((each) => each ?? []),
-        children: () => children.flatMap(({ forConsole }) => forConsole ?? []),
-      }),
-    security: async (endpoint) =>
-      (await openSecurity(settings.config, settings.listeners, { ...environment, image })).http(endpoint),
+    consoleTarget: () => ownTarget({ ...served, settings, activity, children: reached }),
+    security: async (endpoint) => (await securityOfBroker()).http(endpoint),
     contentsTarget: async () => ({
-      access: await clusterTransport(controller, settings, environment),
+      access: clusterTransport(settings.config, image().brokers.values(), (await securityOfBroker()).connect.brokers),
       image,
       schemaRegistry: registry?.answer,
     }),

@@ -1,6 +1,5 @@
-import { joinVoters, startBroker, startController, type Broker, type NodeSettings } from '../../broker/index.ts';
-import { networkTransport } from '../../client/index.ts';
-import { readListeners } from '../../config/index.ts';
+import { clusterTransport, joinVoters, startBroker, startController, type Broker } from '../../broker/index.ts';
+import type { BrokerConfig } from '../../config/index.ts';
 import { ownTarget } from '../../console/index.ts';
 import { exitWith } from '../process/print-error.ts';
 import type { ContentsTarget, Host, Running } from '../running.ts';
@@ -29,15 +28,13 @@ export async function runInProcess(plan: StartPlan, { environment, logger, stopp
     single: broker,
     consoleTarget: () => ownTarget({ ...served, settings, local: () => [broker] }),
     security: broker.forConsole.security,
-    contentsTarget: () => contentsTargetOf(broker, settings),
+    contentsTarget: () => contentsTargetOf(broker, config),
     close: () => broker.close(),
   };
 }
 
 /** The authorizer of a controller on another node does not know this process, only the user as which brokers sign in. */
-function contentsTargetOf(broker: Broker, { config }: NodeSettings): ContentsTarget {
+function contentsTargetOf(broker: Broker, config: BrokerConfig): ContentsTarget {
   if (config.get('process.roles').includes('controller') || !config.get('authorizer.class.name')) return broker;
-  const { interBrokerName } = readListeners(config).listeners;
-  const addresses = broker.addresses.filter(({ listener }) => listener === interBrokerName);
-  return { ...broker, access: networkTransport(addresses, broker.access.connect) };
+  return { ...broker, access: clusterTransport(config, [{ endpoints: broker.addresses }], broker.access.connect) };
 }

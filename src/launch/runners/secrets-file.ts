@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { diskFileSystem, FileError, systemRandom, writePrivateFiles } from '../../base/index.ts';
+import { diskFileSystem, isFileError, systemRandom, writePrivateFiles } from '../../base/index.ts';
 import { isSecretConfig, type Properties } from '../../config/index.ts';
 import { propertiesText } from '../plan/properties-text.ts';
 
@@ -23,6 +23,6 @@ export function removeSecretsFile(path: string): void {
     diskFileSystem.remove(path);
   } catch (error) {
     // Another process of the cluster has removed it.
-    if (!(error instanceof FileError)) throw error;
+    if (!isFileError(error)) throw error;
   }
 }

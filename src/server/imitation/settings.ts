@@ -20,16 +20,6 @@ const NAMES: readonly string[] = Object.values(imitationConfigs);
 
 export const isImitationConfig = (name: string): boolean => NAMES.includes(name);
 
-/** Reads the configs from environment variables: `OTTLA_AS` and `OTTLA_STRICT`. */
-export function imitationEnvironment(environment: Readonly<Record<string, string | undefined>>): Map<string, string> {
-  return new Map(
-    NAMES.flatMap((name) => {
-      const value = environment[name.replaceAll('.', '_').toUpperCase()];
-      return value === undefined ? [] : [[name, value] as const];
-    }),
-  );
-}
-
 /** Reads the configs. By default, Ottla behaves like the latest release and keeps its intended differences. */
 export function readImitation(given: ReadonlyMap<string, string>): {
   readonly settings: ImitationSettings;

@@ -1,4 +1,4 @@
-import { systemClock } from '../../base/index.ts';
+import { sleep, systemClock } from '../../base/index.ts';
 import type { TestTarget } from './target.ts';
 
 /** Far above the milliseconds that nodes in one process need, ms. */
@@ -12,7 +12,7 @@ export async function settle(pending: () => string | undefined): Promise<void> {
   const end = systemClock.elapsed() + TIMEOUT_MS;
   for (let problem = pending(); problem !== undefined; problem = pending()) {
     if (systemClock.elapsed() > end) throw new Error(`after ${TIMEOUT_MS} ms: ${problem}`);
-    await new Promise<void>((done) => systemClock.after(1, done));
+    await sleep(systemClock, 1);
   }
 }
 

@@ -1,6 +1,6 @@
 /** Checks of fault rules, which tests in other languages send as JSON. */
-import { milliseconds } from '../../base/index.ts';
-import { encodeMessage, ErrorCode, WireError } from '../../wire/index.ts';
+import { isError, milliseconds } from '../../base/index.ts';
+import { encodeMessage, ErrorCode } from '../../wire/index.ts';
 import { apis, type Api } from '../../wire/messages/index.ts';
 import { ANY, checkProperties, type PropertyTypes } from '../input/checks.ts';
 import type { FaultEffect, FaultRule } from '../api/index.ts';
@@ -128,7 +128,7 @@ function checkAnswer(answer: object, [api, ...others]: readonly Api[]): void {
       encodeMessage(api.response, version, answer as Readonly<Record<string, unknown>>);
       return;
     } catch (error) {
-      if (!(error instanceof WireError || error instanceof TypeError)) throw error;
+      if (!isError(error, 'WireError', 'TypeError')) throw error;
       problem ??= error;
     }
   }

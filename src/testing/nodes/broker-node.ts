@@ -1,8 +1,8 @@
-import { assert, systemClock, systemRandom, type Clock, type FaultHook } from '../../base/index.ts';
+import { assert, isError, sleep, systemClock, systemRandom, type Clock, type FaultHook } from '../../base/index.ts';
 import { startBroker, type Broker, type BrokerControls, type NodeSettings } from '../../broker/index.ts';
 import { withPortsOf } from '../../launch/index.ts';
 import type { ObjectStore, StoreFault, StoreOperation } from '../../object-store/index.ts';
-import { KeptPorts, ListenError, type Interceptor } from '../../server/index.ts';
+import { KeptPorts, type Interceptor, type ListenError } from '../../server/index.ts';
 import type { ClusterBroker } from '../api/index.ts';
 import { NodeDisk } from './node-disk.ts';
 import type { NodeNetwork } from './node-network.ts';
@@ -95,9 +95,9 @@ export class BrokerNode {
         try {
           await this.#start();
         } catch (error) {
-          const isPortTaken = error instanceof ListenError && error.code === 'EADDRINUSE';
+          const isPortTaken = isError<ListenError>(error, 'ListenError') && error.code === 'EADDRINUSE';
           if (!isPortTaken || this.#identity === undefined || tries === PORT.tries) throw error;
-          await new Promise<void>((done) => systemClock.after(PORT.pauseMs, done));
+          await sleep(systemClock, PORT.pauseMs);
         }
       }
     });

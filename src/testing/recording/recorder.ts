@@ -1,6 +1,6 @@
-import { isoTime, systemClock, type Clock } from '../../base/index.ts';
+import { isError, isoTime, systemClock, type Clock } from '../../base/index.ts';
 import type { Interceptor } from '../../server/index.ts';
-import { decodeMessage, isInMemory, readResponseHeader, WireError, type Chunk } from '../../wire/index.ts';
+import { decodeMessage, isInMemory, readResponseHeader, type Chunk } from '../../wire/index.ts';
 import { apis } from '../../wire/messages/index.ts';
 import type { RecordedRequest } from '../api/index.ts';
 import { Exchange } from '../traffic/exchange.ts';
@@ -127,7 +127,7 @@ export function answerBody(apiKey: number, version: number, answer: Buffer): unk
   try {
     return decodeMessage(response, version, answer, readResponseHeader(answer, response, version).bodyAt);
   } catch (error) {
-    if (error instanceof WireError) return undefined;
+    if (isError(error, 'WireError')) return undefined;
     throw error;
   }
 }

@@ -1,5 +1,6 @@
 /** Compares keys, values and headers with what a test expects. */
 import { types } from 'node:util';
+import { withoutByteOrderMark } from '../../base/index.ts';
 import { parseTime } from '../../base/index.ts';
 import { exactJson, isPlainObject, isSameNumber, numberText, parseExactJson, type Decoded } from '../../serde/index.ts';
 import type { AsymmetricMatcher } from '../api/index.ts';
@@ -101,7 +102,7 @@ const LIKE_JSON = /^\s*(?:[[{"]|(?:-?\d[\d.eE+-]*|true|false|null)\s*$)/;
 
 /** Undefined if the bytes are not JSON. */
 function jsonOf(bytes: Buffer | null): unknown {
-  const text = bytes?.toString().replace(/^\ufeff/, '') ?? '';
+  const text = bytes === null ? '' : withoutByteOrderMark(bytes).toString();
   try {
     return LIKE_JSON.test(text) ? parseExactJson(text) : undefined;
   } catch {

@@ -1,4 +1,4 @@
-import type { Logger } from '../../base/index.ts';
+import { isError, type Logger } from '../../base/index.ts';
 import { hasSchemaId, isPlainObject } from '../../serde/index.ts';
 import { appendRecords } from '../access/appending.ts';
 import { TopicReader } from '../access/reading.ts';
@@ -6,7 +6,7 @@ import type { TestTarget } from '../access/target.ts';
 import type { RecordMethods, RecordWaitOptions } from '../api/index.ts';
 import { checkType, type PropertyTypes } from '../input/checks.ts';
 import { warn } from '../input/warnings.ts';
-import { checkWaitOptions, WaitTimeoutError, type Activity } from '../waits/waiting.ts';
+import { checkWaitOptions, type Activity } from '../waits/waiting.ts';
 import { expectation } from './expectations.ts';
 import { encodeRecords } from './producing.ts';
 import { decodeRecords, received } from './received.ts';
@@ -49,7 +49,7 @@ export function recordMethods(target: TestTarget, activity: Activity, logger: Lo
         );
       } catch (cause) {
         // Records that cannot be decoded may match, so `.not` must not pass.
-        if (!(cause instanceof WaitTimeoutError) || !seen.encoded || hasRegistry(target)) throw cause;
+        if (!isError(cause, 'WaitTimeoutError') || !seen.encoded || hasRegistry(target)) throw cause;
         throw new Error(`${cause.message}\nSome values start with the id of a schema, but ${NO_REGISTRY}`, { cause });
       }
     },

@@ -1,5 +1,6 @@
+import { isError } from '../../base/index.ts';
 import { ConnectionContext } from '../../server/index.ts';
-import { decodeMessage, Reader, readRequestHeader, WireError, type Infer, type Message } from '../../wire/index.ts';
+import { decodeMessage, Reader, readRequestHeader, type Infer, type Message } from '../../wire/index.ts';
 import { apis, type Api } from '../../wire/messages/index.ts';
 
 /** A request of a client. Its body is decoded on first use. */
@@ -36,7 +37,7 @@ export class Exchange {
     try {
       return new Exchange(frame, connection, api);
     } catch (error) {
-      if (error instanceof WireError) return undefined;
+      if (isError(error, 'WireError')) return undefined;
       throw error;
     }
   }
@@ -49,7 +50,7 @@ export class Exchange {
     try {
       return (this.#body = decodeMessage(this.api.request, this.version, this.frame, this.bodyAt));
     } catch (error) {
-      if (error instanceof WireError) return undefined;
+      if (isError(error, 'WireError')) return undefined;
       throw error;
     }
   }
