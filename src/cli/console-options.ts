@@ -1,6 +1,7 @@
 import { InvalidArgumentError, Option } from 'commander';
 import { parseOrigin } from '../http/index.ts';
 import { DEFAULT_CONSOLE_PORT } from '../launch/index.ts';
+import { isServiceLink } from './unknown-variables.ts';
 
 export function parsePort(text: string): number {
   const value = Number(text);
@@ -14,14 +15,19 @@ function parseOrigins(text: string, before: readonly string[] = []): string[] {
   throw new InvalidArgumentError('write an origin such as https://kafka.example.com.');
 }
 
+function portOption(flags: string): Option {
+  const option = new Option(
+    flags,
+    `port for the web console (default ${DEFAULT_CONSOLE_PORT}, or a free one if that is busy)`,
+  );
+  return (isServiceLink(process.env['OTTLA_CONSOLE_PORT']) ? option : option.env('OTTLA_CONSOLE_PORT')).argParser(
+    parsePort,
+  );
+}
+
 /** @param prefix `console-` for `ottla start` */
 export const consoleOptions = (prefix: string): [port: Option, host: Option, origin: Option] => [
-  new Option(
-    `--${prefix}port <port>`,
-    `port for the web console (default ${DEFAULT_CONSOLE_PORT}, or a free one if that is busy)`,
-  )
-    .env('OTTLA_CONSOLE_PORT')
-    .argParser(parsePort),
+  portOption(`--${prefix}port <port>`),
   new Option(`--${prefix}host <address>`, 'address for the web console; 0.0.0.0 for all (default localhost)').env(
     'OTTLA_CONSOLE_HOST',
   ),

@@ -6,6 +6,7 @@ import { systemClock } from '../base/index.ts';
 import { startClientCommand } from './client-call.ts';
 import { runCached } from './code-cache.ts';
 import { startScript } from './script-call.ts';
+import { unknownVariables } from './unknown-variables.ts';
 
 if ('bun' in process.versions) {
   console.error('ottla: Node 20 or newer is needed; Ottla does not run in Bun');
@@ -45,6 +46,10 @@ function setFlagsOfStart(): void {
   flags.start.forEach(setFlagsFromString);
   systemClock.after(START_MS, () => flags.afterwards.forEach(setFlagsFromString));
 }
+
+// A broker writes these warnings to its log.
+if (process.argv[2] !== 'start')
+  for (const warning of unknownVariables(process.env)) console.error(`ottla: ${warning}`);
 
 if (startScript() || startClientCommand()) keepYoungGenerationSmall();
 else

@@ -13,6 +13,7 @@ import {
 } from '../launch/index.ts';
 import { consoleOptions, parsePort } from './console-options.ts';
 import { controlAddress, controlEndpoint, controlTokenOption } from './control-options.ts';
+import { unknownVariables } from './unknown-variables.ts';
 
 /** Imported on first use, because most starts need neither. */
 const testKit: TestKit = {
@@ -108,7 +109,7 @@ export function startCommand(): Command {
       if (options.console === false && ofConsole !== undefined)
         command.error(`error: --no-console and ${ofConsole.long} contradict each other: use only one of them`);
       const control = controlEndpoint(command);
-      return launch({ ...options, ...(control && { control }) }, testKit, []);
+      return launch({ ...options, ...(control && { control }) }, testKit, unknownVariables(process.env));
     });
 }
 

@@ -1,0 +1,41 @@
+import { editDistance } from '../config/index.ts';
+
+const PREFIX = 'OTTLA_';
+
+/** The variables for users, without the prefix. They are listed here, because their modules would slow the start of each command. */
+const FOR_USERS = `AS STRICT REMOTE_STORAGE CONTROL_TOKEN CONSOLE_PORT CONSOLE_HOST CONSOLE_ORIGIN CACHE_DIR
+  METRICS_LISTENER METRICS_AUTHENTICATION METRICS_ACCESS_CONTROL_ALLOW_ORIGIN METRICS_PER_PARTITION METRICS_MAX_SERIES
+  SCHEMA_REGISTRY_LISTENER SCHEMA_REGISTRY_AUTHENTICATION SCHEMA_REGISTRY_ACCESS_CONTROL_ALLOW_ORIGIN
+  PROFILE COMMAND_CONFIG CLIENT_BOOTSTRAP_SERVERS`.split(/\s+/);
+
+const OTHERS = [
+  // The commands check the names of client properties themselves.
+  'CLIENT_.+',
+  // Those of a local cluster, of the container image and of the project's tests.
+  'BROKER_OF_CLUSTER|IMAGE_(STATE|PROPERTIES)|(.+_)?SEEDS?|(COMPAT|TEST)_.+|CLUSTER_(ROUNDS|LOG_LINES)|FLIPS|FLAGS',
+  // Kubernetes and the links of Docker set these for a service whose name starts with ottla.
+  '(.+_)?(SERVICE_(HOST|PORT(_.+)?)|PORT_\\d+_(TCP|UDP|SCTP).*)|NAME|ENV_.+',
+].join('|');
+
+/** For a Service with the name ottla-console, Kubernetes sets OTTLA_CONSOLE_PORT=tcp://10.0.0.1:9021 in every pod. */
+export const isServiceLink = (value = ''): boolean => /^(tcp|udp|sctp):\/\//.test(value);
+
+/** A warning for each variable that starts with OTTLA_ and has no effect. It never shows the value, which may be a secret. */
+export function unknownVariables(environment: Readonly<Record<string, string | undefined>>): string[] {
+  return Object.keys(environment).flatMap((variable) => {
+    const upper = variable.toUpperCase();
+    const name = upper.slice(PREFIX.length);
+    if (!upper.startsWith(PREFIX) || isServiceLink(environment[variable])) return [];
+    // Only on Windows does the upper-case name find a variable that is written otherwise.
+    if (environment[upper] !== undefined && (FOR_USERS.includes(name) || new RegExp(`^(${OTHERS})$`).test(name)))
+      return [];
+    const near = nearestTo(name);
+    return [`the variable ${variable} has no effect${near === undefined ? '' : `; did you mean ${PREFIX}${near}?`}`];
+  });
+}
+
+/** The known name with the fewest other letters, if at most a third of them differ. */
+function nearestTo(name: string): string | undefined {
+  const similar = FOR_USERS.filter((known) => editDistance(name, known) <= known.length / 3);
+  return similar.sort((a, b) => editDistance(name, a) - editDistance(name, b))[0];
+}
