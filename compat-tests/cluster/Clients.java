@@ -43,7 +43,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * `events`. Two members of a classic group copy them to the topic `copies` in transactions. Two members of a group with the consumer
  * protocol (KIP-848) read `copies`. Argument: bootstrap servers.
  *
- * Prints "counts ACKNOWLEDGED COPIED READ" twice a second. Reads the commands of `run` from stdin. Prints the output of each command,
+ * Prints "counts ACKNOWLEDGED COPIED READ OVERTAKEN" twice a second. Reads the commands of `run` from stdin. Prints the output of each command,
  * and then "done" or "failed REASON".
  */
 public final class Clients {
@@ -61,6 +61,9 @@ public final class Clients {
     private final AtomicInteger acknowledged = new AtomicInteger();
     private final AtomicInteger failed = new AtomicInteger();
     private final AtomicInteger copied = new AtomicInteger();
+    /** Records that were acknowledged after a later one of their partition. */
+    private final AtomicInteger overtaken = new AtomicInteger();
+    private final long[] highestOffsets = new long[PARTITIONS];
     /** The sum of `positionHash` over all acknowledged records. */
     private long positionHashes;
     /** Records that were acknowledged without an offset, as a duplicate of an old batch. */
@@ -68,7 +71,8 @@ public final class Clients {
     private final BitSet[] read = IntStream.range(0, KEYS).mapToObj(key -> new BitSet()).toArray(BitSet[]::new);
     private int readCount;
     private final List<Thread> threads = new ArrayList<>();
-    private final Thread producing = new Thread(this::produce, "producer");
+    private Thread producing;
+    private boolean hasCopiers;
     private volatile boolean isProducing = true;
     private volatile boolean isRunning = true;
     /** The producer takes it for each round. */
@@ -96,6 +100,7 @@ public final class Clients {
     private void run(String command) throws Exception {
         switch (command) {
             case "create" -> create();
+            case "create-producer" -> createProducer();
             case "settle" -> settle();
             case "pause" -> pause();
             case "resume" -> sending.release();
@@ -116,13 +121,31 @@ public final class Clients {
             new NewTopic("events", PARTITIONS, (short) 3),
             new NewTopic("copies", PARTITIONS, (short) 2).configs(Map.of("min.insync.replicas", "1")))).all().get();
         settle();
-        start(producing);
+        hasCopiers = true;
+        startProducer(Map.of("request.timeout.ms", 5_000, "delivery.timeout.ms", 180_000));
         for (int member = 0; member < 2; member++) {
             String id = "copier-" + member;
             start(new Thread(() -> untilEnd(() -> copy(id)), id));
             start(new Thread(() -> untilEnd(this::read), "reader-" + member));
         }
         start(new Thread(this::report, "report"));
+    }
+
+    /**
+     * Creates `events` with every order of three brokers, and starts only its producer. With the default timeouts and fresh metadata,
+     * it finds a new leader while its requests still wait at a frozen one.
+     */
+    private void createProducer() throws Exception {
+        admin.createTopics(List.of(new NewTopic("events", Map.of(
+            0, List.of(1, 2, 3), 1, List.of(1, 3, 2), 2, List.of(2, 1, 3), 3, List.of(2, 3, 1), 4, List.of(3, 1, 2), 5, List.of(3, 2, 1))))).all().get();
+        settle();
+        startProducer(Map.of("metadata.max.age.ms", 2_000));
+        start(new Thread(this::report, "report"));
+    }
+
+    private void startProducer(Map<String, Object> timing) {
+        producing = new Thread(() -> produce(timing), "producer");
+        start(producing);
     }
 
     private void setMinIsrOfCopies(int replicas) throws Exception {
@@ -142,9 +165,9 @@ public final class Clients {
         return configs;
     }
 
-    private void produce() {
-        Map<String, Object> configs = configs(Map.of("acks", "all", "enable.idempotence", true, "linger.ms", 5,
-            "request.timeout.ms", 5_000, "delivery.timeout.ms", 180_000, "max.block.ms", 180_000));
+    private void produce(Map<String, Object> timing) {
+        Map<String, Object> configs = configs(Map.of("acks", "all", "enable.idempotence", true, "linger.ms", 5, "max.block.ms", 180_000));
+        configs.putAll(timing);
         Random random = new Random(1);
         try (KafkaProducer<String, String> producer = new KafkaProducer<>(configs, new StringSerializer(), new StringSerializer())) {
             while (isProducing) {
@@ -158,6 +181,8 @@ public final class Clients {
                             return;
                         }
                         acknowledged.incrementAndGet();
+                        if (where.offset() < highestOffsets[where.partition()]) overtaken.incrementAndGet();
+                        else highestOffsets[where.partition()] = where.offset();
                         if (where.offset() < 0) withoutOffset++;
                         else positionHashes += positionHash(where.partition(), where.offset(), key, number);
                     });
@@ -256,7 +281,7 @@ public final class Clients {
 
     private void report() {
         while (isRunning) {
-            System.out.println("counts " + acknowledged + " " + copied + " " + readCount());
+            System.out.println("counts " + acknowledged + " " + copied + " " + readCount() + " " + overtaken);
             sleep(500);
         }
     }
@@ -326,8 +351,8 @@ public final class Clients {
         isProducing = false;
         producing.join(200_000);
         long deadline = System.currentTimeMillis() + LIMIT_MS;
-        while (readCount() < acknowledged.get() && System.currentTimeMillis() < deadline) sleep(100);
-        if (readCount() < acknowledged.get()) logState();
+        while (hasCopiers && readCount() < acknowledged.get() && System.currentTimeMillis() < deadline) sleep(100);
+        if (hasCopiers && readCount() < acknowledged.get()) logState();
         isRunning = false;
         for (Thread thread : threads) thread.join(TimeUnit.SECONDS.toMillis(30));
         settle();
@@ -353,6 +378,7 @@ public final class Clients {
         check("the idempotent producer writes every record", failed.get() == 0, failed + " of " + (failed.get() + acknowledged.get()) + " failed");
         long found = verifyTopic("events");
         if (withoutOffset == 0) check("every record has the offset that was acknowledged", found == positionHashes, "at least one has another offset");
+        if (!hasCopiers) return;
         verifyTopic("copies");
         check("the group with the consumer protocol reads every copy", readCount() == acknowledged.get(), readCount() + " of " + acknowledged);
     }

@@ -7,6 +7,7 @@ import { compiledJava } from '../toolchain.ts';
 
 type Command =
   | 'create'
+  | 'create-producer'
   | 'settle'
   | 'pause'
   | 'resume'
@@ -29,11 +30,13 @@ export interface Counts {
   readonly acknowledged: number;
   readonly copied: number;
   readonly read: number;
+  /** Acknowledged after a later record of their partition. */
+  readonly overtaken: number;
 }
 
 /** Runs the program `Clients.java` and sends it commands. */
 export class Clients {
-  counts: Counts = { acknowledged: 0, copied: 0, read: 0 };
+  counts: Counts = { acknowledged: 0, copied: 0, read: 0, overtaken: 0 };
   readonly #child: ChildProcess;
   #pending: PendingCommand | undefined;
 
@@ -66,8 +69,8 @@ export class Clients {
   #onLine(line: string): void {
     const [word, ...numbers] = line.split(' ');
     if (word === 'counts') {
-      const [acknowledged = 0, copied = 0, read = 0] = numbers.map(Number);
-      this.counts = { acknowledged, copied, read };
+      const [acknowledged = 0, copied = 0, read = 0, overtaken = 0] = numbers.map(Number);
+      this.counts = { acknowledged, copied, read, overtaken };
     } else if (word === 'log') console.log(`   ${line.slice(4, 400)}`);
     else if (line === 'done') this.#pending?.answer(this.#pending.lines);
     else if (word === 'failed') this.#pending?.fail(new Error(line));

@@ -11,6 +11,7 @@ import { Tally } from '../tally.ts';
 import { FIRST_MS, untilProgress, verify } from './checks.ts';
 import { Clients } from './clients.ts';
 import { Cluster, type ClusterNode } from './cluster.ts';
+import { freezeLeaders } from './frozen-leader.ts';
 
 const BROKERS = 3;
 const SUSPENDED_MS = 9_000;
@@ -111,6 +112,8 @@ const { values: options } = parseArgs({
     ottla: { type: 'string', default: '0' },
     controller: { type: 'string', default: 'apache' },
     exchange: { type: 'boolean', default: false },
+    freeze: { type: 'boolean', default: false },
+    strict: { type: 'boolean', default: false },
     older: { type: 'boolean', default: false },
     rounds: { type: 'string', default: process.env['OTTLA_CLUSTER_ROUNDS'] ?? '1' },
   },
@@ -120,20 +123,31 @@ if (
   !(ottlaCount >= 0 && ottlaCount <= BROKERS) ||
   (options.controller !== 'ottla' && options.controller !== 'apache')
 ) {
-  console.error('usage: cluster/run [--ottla 0..3] [--controller ottla|apache] [--exchange] [--older] [--rounds N]');
+  console.error(
+    'usage: cluster/run [--ottla 0..3] [--controller ottla|apache] [--exchange | --freeze] [--strict] [--older] [--rounds N]',
+  );
   process.exit(2);
 }
 const brokers = Array.from({ length: BROKERS }, (_, i): BrokerKind => (i < ottlaCount ? 'ottla' : 'apache'));
 let cluster: Cluster | undefined;
 const started = Date.now();
 try {
-  cluster = await Cluster.start({ brokers, controller: options.controller, hasOlderBroker: options.older });
+  cluster = await Cluster.start({
+    brokers,
+    controller: options.controller,
+    hasOlderBroker: options.older,
+    configs: options.strict ? ['ottla.strict=true'] : [],
+  });
   console.log(`   brokers ${brokers.join(', ')}, controller ${options.controller}: started in ${seconds()} s`);
   const clients = await Clients.start(cluster.addresses);
-  await clients.run('create');
-  await untilProgress(clients, 'at the start', FIRST_MS);
-  if (options.exchange) await exchange(cluster, clients);
-  else for (let round = 0; round < Number(options.rounds); round++) await disturb(cluster, clients, round);
+  const rounds = Number(options.rounds);
+  if (options.freeze) await freezeLeaders(tally, cluster, clients, rounds);
+  else {
+    await clients.run('create');
+    await untilProgress(clients, 'at the start', FIRST_MS);
+    if (options.exchange) await exchange(cluster, clients);
+    else for (let round = 0; round < rounds; round++) await disturb(cluster, clients, round);
+  }
   await verify(tally, cluster, clients);
   console.log(`   ${JSON.stringify(clients.counts)} in ${seconds()} s`);
 } catch (error) {
