@@ -139,14 +139,14 @@ export class InSyncReplicas {
     return ErrorCode.NONE;
   }
 
-  /**
-   * Must be called when an in-sync follower has all records: each request of its session then counts as a fetch of this
-   * partition. Returns false for a follower outside the ISR, because each of its fetches must be checked: it may join the ISR.
-   */
-  setCaughtUp(brokerId: number, session: FollowerSession): boolean {
-    if (!this.#isr.includes(brokerId)) return false;
+  /** The fetch offset of the follower's request that arrived last; -1 without one. */
+  endOffsetOf(brokerId: number): number {
+    return this.#followers.get(brokerId)?.endOffset ?? -1;
+  }
+
+  /** Must be called when an in-sync follower has all records: each request of its session then counts as a fetch of this partition. */
+  setCaughtUp(brokerId: number, session: FollowerSession): void {
     this.#followers.get(brokerId)?.setCaughtUp(session);
-    return true;
   }
 
   /** Must be called when the leader's log has grown. */

@@ -123,7 +123,10 @@ export class PartitionLeader implements Replica {
 
   /** The followers and the ISR; undefined if this broker has the only replica. */
   get replicas():
-    | Pick<InSyncReplicas, 'hasFollower' | 'inSyncWith' | 'isr' | 'lowWatermark' | 'removeLagging' | 'setCaughtUp'>
+    | Pick<
+        InSyncReplicas,
+        'endOffsetOf' | 'hasFollower' | 'inSyncWith' | 'isr' | 'lowWatermark' | 'removeLagging' | 'setCaughtUp'
+      >
     | undefined {
     return this.#replicas;
   }
@@ -175,8 +178,11 @@ export class PartitionLeader implements Replica {
   /** Records the position of a follower from its Fetch request. Returns a Kafka error code for the response. */
   followerFetched(fetch: FollowerFetch): number {
     if (this.#ended !== ErrorCode.NONE) return this.#ended;
+    const isBehind = fetch.offset < (this.#replicas?.endOffsetOf(fetch.brokerId) ?? -1);
     const errorCode = this.#replicas?.fetched(fetch) ?? ErrorCode.UNKNOWN_LEADER_EPOCH;
     if (errorCode !== ErrorCode.NONE) return errorCode;
+    // The request may be a late one from a closed connection. An idle session must then report the real position again.
+    if (isBehind) this.#appended?.notify();
     this.#advance();
     this.#deleting?.reached(this.lowWatermark, ErrorCode.NONE);
     return errorCode;

@@ -42,7 +42,10 @@ export function markIdleForFollower(
   session: FollowerSession,
 ): boolean {
   const { highWatermark, logStartOffset, replicas } = leader;
+  // Each fetch of a follower outside the ISR must be checked, because it may join.
   if (replicas?.isr.includes(brokerId) !== true) return false;
+  // A late request has moved the position back. Only a partition that is not idle corrects it with the next request.
+  if (replicas.endOffsetOf(brokerId) < leader.endFor('log end')) return false;
   const isIdle = markIdle({
     highWatermark,
     logStartOffset,
@@ -51,5 +54,6 @@ export function markIdleForFollower(
       return () => stops.forEach((stop) => stop());
     },
   });
-  return isIdle && replicas.setCaughtUp(brokerId, session);
+  if (isIdle) replicas.setCaughtUp(brokerId, session);
+  return isIdle;
 }

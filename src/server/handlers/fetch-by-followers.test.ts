@@ -161,6 +161,31 @@ describe('Fetch by a follower', () => {
     expect(stage.fixture.proposals[0]?.change.isr.map(({ brokerId }) => brokerId)).toEqual([1, 2]);
   });
 
+  test.each([
+    ['is idle in its session', 2],
+    ['waits in its session', 0],
+  ])('commits its records although an older request arrives late, while it %s', async (_, earlierRequests) => {
+    const stage = new Stage();
+    stage.fixture.write(2);
+    const { sessionId } = await stage.follow(2, { fetchOffset: 0 }, { sessionEpoch: 0 });
+    let sessionEpoch = 1;
+    const inSession = (maxWaitMs = 0) =>
+      stage.follow(2, sessionEpoch === 1 ? { fetchOffset: 2 } : undefined, {
+        sessionId,
+        sessionEpoch: sessionEpoch++,
+        maxWaitMs,
+      });
+    for (let left = earlierRequests; left > 0; left--) await inSession();
+    const waiting = inSession(500);
+    await stage.follow(2, { fetchOffset: 0 });
+    stage.clock.advance(500);
+    stage.fixture.endTurn();
+    await waiting;
+    await stage.follow(3, { fetchOffset: 2 });
+    await inSession();
+    expect(stage.fixture.leader.highWatermark).toBe(2);
+  });
+
   test('that waits examines its partitions at most twice when many of them change in one turn', async () => {
     const stage = new Stage();
     const count = 60;
