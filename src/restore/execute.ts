@@ -1,4 +1,12 @@
-import { assert, randomUuid, silentLogger, type Clock, type FileSystem, type Random } from '../base/index.ts';
+import {
+  assert,
+  makeDurableDirectory,
+  randomUuid,
+  silentLogger,
+  type Clock,
+  type FileSystem,
+  type Random,
+} from '../base/index.ts';
 import { writeFirstLog } from '../metadata/rebuild/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../replication/index.ts';
@@ -66,7 +74,7 @@ export async function executeRestore(plan: RestorePlan, target: RestoreTarget): 
   // All replicas get the same bytes.
   const content = { plan, topics, clusterId, now: clock.now() };
   const directories = new Map(brokers.map((broker) => [broker.nodeId, writeBroker(broker, content, target)]));
-  fs.makeDirectory(controller.folder);
+  makeDurableDirectory(fs, controller.folder);
   checkMetaProperties(fs, random, controller.folder, { nodeId: controller.nodeId, clusterId });
   const metadataTopicId = topics.find(({ name }) => name === REMOTE_METADATA_TOPIC)?.id ?? '';
   if (claimed !== undefined) valueOf(await claimed.put(CLAIM_KEY, jsonBytes({ clusterId, metadataTopicId })));

@@ -1,5 +1,5 @@
 import { basename, dirname, join, resolve } from 'node:path';
-import { diskFileSystem, isFileError, type FileSystem } from '../../base/index.ts';
+import { diskFileSystem, isFileError, makeDurableDirectory, type FileSystem } from '../../base/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
 import { agreedVoters, METADATA_FOLDER } from '../../metadata/index.ts';
 import { identityOf, LogDirectoryError } from '../../storage/index.ts';
@@ -32,7 +32,7 @@ const LOCK = '.lock';
  * @throws FileError, or LogDirectoryError if a broker uses the folder
  */
 export function clusterFolders(fs: FileSystem, folder: string, count: number): ClusterFolders {
-  fs.makeDirectory(folder);
+  makeDurableDirectory(fs, folder);
   if (isSingleNode(fs, folder)) adoptSingleNode(fs, folder);
   for (const path of pathsOf(newClusterFolders(folder, count))) refuseFile(fs, path);
   // Any broker shows the ids, also if the folder of the first one was lost.
@@ -165,9 +165,9 @@ function adoptSingleNode(fs: FileSystem, folder: string): void {
   try {
     const [controller, first] = [join(folder, CONTROLLER), join(folder, brokerFolder(1))];
     const metadata = join(folder, METADATA_FOLDER);
-    fs.makeDirectory(first);
+    makeDurableDirectory(fs, first);
     if (fs.info(metadata) !== undefined) {
-      fs.makeDirectory(controller);
+      makeDurableDirectory(fs, controller);
       fs.rename(metadata, join(controller, METADATA_FOLDER));
       fs.syncDirectory(controller);
     }
