@@ -13,6 +13,8 @@ const classes = {
   'delete-records': 'org.apache.kafka.tools.DeleteRecordsCommand',
   'log-dirs': 'org.apache.kafka.tools.LogDirsCommand',
   'reassign-partitions': 'org.apache.kafka.tools.reassign.ReassignPartitionsCommand',
+  'streams-application-reset': 'org.apache.kafka.tools.StreamsResetter',
+  'dump-log': 'org.apache.kafka.tools.DumpLogSegments',
   'leader-election': 'org.apache.kafka.tools.LeaderElectionCommand',
   'broker-api-versions': 'org.apache.kafka.tools.BrokerApiVersionsCommand',
   features: 'org.apache.kafka.tools.FeatureCommand',

@@ -1,4 +1,4 @@
-import { cases, type Case } from './case.ts';
+import { cases, MARKS, type Case } from './case.ts';
 
 const LONG_NAME = 'a-name-of-more-than-24-characters';
 const TOPIC_ID = /(?<=TopicId: )\S+/g;
@@ -16,6 +16,11 @@ export const preparations: readonly Case[] = [
     orders --partitions 12 --config retention.ms=86400000 --config segment.bytes=10000000 --config max.message.bytes=99999 --config cleanup.policy=delete --config flush.ms=5000 --config segment.ms=9999999
     payments --partitions 3
     numbers
+    times --config retention.ms=-1
+    ledger --partitions 3
+    ${Object.values(MARKS)
+      .map((mark) => `ledger${mark} --partitions 2`)
+      .join('\n')}
     ${LONG_NAME}`,
   ),
   ...cases('console-producer', `--topic orders ${KEYS}`, { input: keyed }),

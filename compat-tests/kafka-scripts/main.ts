@@ -5,12 +5,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { startCluster } from '../../src/testing/index.ts';
+import { until } from '../../test/kit/until.ts';
 import { Broker, freePort, PORT, type BrokerKind } from '../brokers.ts';
 import { Tally } from '../tally.ts';
+import { adminCases, clusterCases } from './admin-cases.ts';
 import { brokerCases, members, preparations } from './broker-cases.ts';
 import { MARKS, type Case } from './case.ts';
+import { groupCases } from './group-cases.ts';
 import { offlineCases } from './offline-cases.ts';
+import { prepareOverWire } from './preparing.ts';
 import { originalCall, runOriginal, runOurs, startHost, type Places, type Result } from './scripts.ts';
+import { spellingCases } from './spelling-cases.ts';
 
 /** How long a broker may take to show a change, ms. */
 const SETTLE_MS = 8_000;
@@ -30,7 +36,7 @@ function comparable({ code, stdout, output }: Result, { ignored, isUnordered, sa
 }
 
 async function compare(each: Case, places: Places): Promise<void> {
-  const deadline = Date.now() + (/describe|--list|get-offsets/.test(each.line) ? SETTLE_MS : 0);
+  const deadline = Date.now() + (/describe|--list|get-offsets|--verify/.test(each.line) ? SETTLE_MS : 0);
   for (;;) {
     const [original, ours] = await Promise.all([runOriginal(host, each, places), runOurs(each, places)]);
     if (options.show) console.log(ours.output);
@@ -50,6 +56,10 @@ async function startBroker(kind: BrokerKind, controller: string): Promise<Broker
     listeners: `PLAINTEXT://127.0.0.1:${PORT},CONTROLLER://${controller}`,
     'controller.quorum.bootstrap.servers': controller,
     'offsets.topic.num.partitions': '2',
+    'share.coordinator.state.topic.num.partitions': '2',
+    'transaction.state.log.num.partitions': '2',
+    'transaction.partition.verification.enable': 'false',
+    'group.streams.initial.rebalance.delay.ms': '0',
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'super.users': 'User:ANONYMOUS',
   };
@@ -77,10 +87,33 @@ async function prepare(places: Places): Promise<string> {
   for (const [name, property] of Object.entries(members)) {
     const line = `console-consumer --topic payments --group ${name} --command-property ${property}`;
     await host.ask('start', { name, ...originalCall({ line }, places) });
-    while (!(await printed({ line: `consumer-groups --describe --group ${name}` })).includes('payments'))
-      await sleep(200);
+    await until(async () =>
+      (await printed({ line: `consumer-groups --describe --group ${name}` })).includes('payments'),
+    );
   }
+  await host.ask('start', {
+    name: 'workers',
+    ...originalCall({ line: 'console-share-consumer --topic payments --group workers' }, places),
+  });
+  await until(async () => /payments +2 +0/.test(await printed({ line: 'share-groups --describe --group workers' })));
   return /TopicId: (\S+)/.exec(await printed({ line: 'topics --describe --topic payments' }))?.[1] ?? '';
+}
+
+async function compareAll(name: string, all: readonly Case[], places: Places): Promise<void> {
+  for (const each of all.filter(({ line }) => new RegExp(options.only).test(line)))
+    await tally.check(`${name}: ${each.line}`, () => compare(each, places), 70_000);
+}
+
+async function runAgainstCluster(): Promise<void> {
+  const cluster = await startCluster();
+  try {
+    const places = { FOLDER: folder, SERVER: cluster.bootstrapServers };
+    await compare({ line: 'topics --create --topic m~ --replica-assignment 1:2,2:1' }, places);
+    cluster.cut(3, [1, 2]);
+    await compareAll('cluster', clusterCases, places);
+  } finally {
+    await cluster.stop();
+  }
 }
 
 async function runAgainst(kind: BrokerKind): Promise<void> {
@@ -89,10 +122,17 @@ async function runAgainst(kind: BrokerKind): Promise<void> {
   try {
     const places = { FOLDER: folder, SERVER: broker.address, CONTROLLER: controller, TOPIC_ID: '' };
     places.TOPIC_ID = await prepare(places);
-    for (const each of kind === 'ottla' ? [...offlineCases, ...brokerCases] : brokerCases)
-      if (each.line.includes(options.only))
-        await tally.check(`${kind}: ${each.line}`, () => compare(each, places), 70_000);
-    for (const name of Object.keys(members)) await host.ask('stop', { name });
+    const endHeartbeats = await prepareOverWire(broker.port);
+    const all = [
+      ...(kind === 'ottla' ? offlineCases : []),
+      ...brokerCases,
+      ...spellingCases,
+      ...groupCases,
+      ...adminCases,
+    ];
+    await compareAll(kind, all, places);
+    endHeartbeats();
+    for (const name of [...Object.keys(members), 'workers']) await host.ask('stop', { name });
   } finally {
     broker.abandon();
   }
@@ -105,6 +145,7 @@ for (const kind of ['ottla', 'apache'] as const)
       () => runAgainst(kind),
       700_000,
     );
+if (options.broker !== 'apache') await tally.check('cluster: runs all cases', runAgainstCluster, 200_000);
 await host.close();
 rmSync(folder, { recursive: true, force: true });
 tally.close();

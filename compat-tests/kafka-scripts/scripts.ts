@@ -1,6 +1,11 @@
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { PassThrough, Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import type { Terminal } from '../../src/commands/index.ts';
+import type * as Scripts from '../../src/kafka-scripts/index.ts';
 import { classOf, type Tool } from '../apache-tools/commands.ts';
 import { Driver } from '../behaviours/clients/driver.ts';
 import { repository } from '../brokers.ts';
@@ -42,7 +47,9 @@ function prepared({ line, file }: Case, places: Places, mark: string): [string, 
   const filled = (text: string): string =>
     text.replaceAll('~', mark).replace(/FOLDER|(?<= )[A-Z_]{6,}/g, (word) => places[word] ?? word);
   if (file !== undefined) writeFileSync(filled('FOLDER/file~'), filled(file));
-  const whole = /^storage|SERVER|CONTROLLER/.test(line) ? line : line.replace(/^\S+/, '$& --bootstrap-server SERVER');
+  const whole = /^(storage|dump-log)|SERVER|CONTROLLER/.test(line)
+    ? line
+    : line.replace(/^\S+/, '$& --bootstrap-server SERVER');
   const [script = '', ...args] = filled(whole).split(' ');
   return [script, args];
 }
@@ -58,11 +65,35 @@ export const runOriginal = async (host: Driver, each: Case, places: Places): Pro
 
 export function runOurs(each: Case, places: Places): Promise<Result> {
   const [script, args] = prepared(each, places, MARKS.ours);
+  return script.startsWith('console-') ? runAsProcess(script, args, each.input) : runInProcess(script, args);
+}
+
+/** Much faster than a process. */
+async function runInProcess(script: string, args: readonly string[]): Promise<Result> {
+  const { runScript } = createRequire(import.meta.url)(
+    join(repository, 'dist/cli/kafka-scripts.cjs'),
+  ) as typeof Scripts;
+  const streams = { stdout: new PassThrough(), stderr: new PassThrough() };
+  const printed = Promise.all([text(streams.stdout), text(streams.stderr)]);
+  const terminal: Terminal = {
+    ...streams,
+    stdin: Readable.from([]),
+    env: {},
+    cwd: () => process.cwd(),
+    once: () => {},
+  };
+  await runScript(`kafka-${script}`, args, terminal);
+  for (const stream of Object.values(streams)) stream.end();
+  const [stdout, stderr] = await printed;
+  return { code: Number(terminal.exitCode ?? 0), stdout, output: stdout + stderr };
+}
+
+function runAsProcess(script: string, args: readonly string[], input: string | undefined): Promise<Result> {
   return new Promise((ended) => {
     const command = [join(repository, 'dist/cli/main.js'), `kafka-${script}`, ...args];
     const child = execFile(process.execPath, command, { timeout: 60_000 }, (_, stdout, stderr) =>
       ended({ code: child.exitCode, stdout, output: stdout + stderr }),
     );
-    child.stdin?.on('error', () => {}).end(each.input);
+    child.stdin?.on('error', () => {}).end(input);
   });
 }

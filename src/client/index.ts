@@ -22,7 +22,9 @@ export {
 } from './admin/configs.ts';
 export { missingCoordinators } from './admin/coordinators.ts';
 export { emptyTopic } from './admin/emptying.ts';
-export { describeFeatures, upgradeFeatures } from './admin/features.ts';
+export { describeFeatures, updateFeatures, type FeatureUpdate } from './admin/features.ts';
+export { abortInPartition, hangingTransactions, type ProducerInPartition } from './admin/hanging-transactions.ts';
+export { describeStreamsGroup, type StreamsGroupDetails } from './admin/streams-groups.ts';
 export { examineHealth, isUnderReplicated, type Health } from './admin/health.ts';
 export { readLayout, type BrokerLoad, type Layout } from './admin/layout.ts';
 export { eligibleReplicas, type EligibleReplicas } from './admin/eligible-replicas.ts';
@@ -37,11 +39,18 @@ export {
   deleteGroups,
   describeGroups,
   listGroups,
+  removeMembers,
   type GroupDescription,
   type ListedGroup,
   type MemberDescription,
 } from './admin/groups.ts';
-export { alterShareOffsets, deleteShareOffsets, shareOffsets, type ShareOffset } from './admin/share-groups.ts';
+export {
+  alterShareOffsets,
+  deleteShareOffsets,
+  shareOffsets,
+  sharePartitions,
+  type ShareOffset,
+} from './admin/share-groups.ts';
 export {
   allGroupLags,
   groupLags,
@@ -93,11 +102,14 @@ export {
 } from './admin/users.ts';
 export { addVoter, removeVoter, unregisterController } from './admin/voters.ts';
 export {
+  electLeaders,
   electPreferredLeaders,
   listReassignments,
+  moveReplicas,
   reassign,
   unregisterBroker,
   type Reassignment,
+  type ReplicaDirectory,
 } from './admin/reassignments.ts';
 export {
   abortTransaction,

@@ -20,9 +20,10 @@ export function connect(
   options: OptionsOf<typeof BROKER_FLAGS>,
   session: Session,
   defaults?: ClientDefaults,
+  file = options.value('command-config'),
 ): Promise<Client> {
   const servers = options.required('bootstrap-server');
-  return session.client(withServers(session.clientProperties(options.value('command-config')), servers), defaults);
+  return session.client(withServers(session.clientProperties(file), servers), defaults);
 }
 
 /** Creates a client for the flags in NODE_FLAGS. */

@@ -35,6 +35,7 @@ export const scriptWithCommands =
   async (name, args, session) => {
     const before = parseAsArgparse(args, syntax);
     if (before.given.some((flag) => flag.name === 'help')) return session.print(helpText(name, syntax, commands));
+    if (before.given.some((flag) => flag.name === 'version')) return session.print(RELEASE);
     const names = Object.keys(commands);
     const [word = misuse(`A command is required: ${names.join(', ')}`), ...words] = before.rest;
     const chosen = completed(word, names) ?? misuse(`${word} is not one of the commands ${names.join(', ')}`);

@@ -67,3 +67,4 @@ export { untilKnown } from './until-known.ts';
 export { writeBootstrapFiles } from './bootstrap.ts';
 export { agreedVoters, hasQuorumState, isOfController, refuseForVoter, storeAgreedVoters } from './voter-folder.ts';
 export { CORDONED_DIRECTORIES_LEVEL, type MetadataRecord } from './record.ts';
+export { StripedPlacement } from './controller/striped-placement.ts';

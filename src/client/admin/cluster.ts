@@ -76,15 +76,19 @@ export interface LogDirDescription extends Outcome {
   })[];
 }
 
-/** The log directories of all active brokers, with their replicas of the given partitions or of all. */
+/**
+ * The log directories of brokers, with their replicas of the given partitions or of all.
+ * @param nodeIds by default all active brokers
+ */
 export async function describeLogDirs(
   client: Client,
   partitions?: readonly TopicPartition[],
+  nodeIds?: readonly number[],
 ): Promise<LogDirDescription[]> {
   const topics =
     partitions &&
     byTopic(partitions, ({ partition }) => partition).map(({ name, partitions }) => ({ topic: name, partitions }));
-  const ofBrokers = await askEachBroker(client, async (nodeId, options) => {
+  const ask = async (nodeId: number, options?: CallOptions): Promise<LogDirDescription[]> => {
     const { results } = checked(await client.toBroker(nodeId, DescribeLogDirs, { topics: topics ?? null }, options));
     return results.map(({ logDir: path, totalBytes, usableBytes, ...directory }) => {
       const replicas = partitionsIn(directory.topics)
@@ -105,8 +109,10 @@ export async function describeLogDirs(
         error: errorIn(directory, `${path} of broker ${nodeId}`),
       };
     });
-  });
-  return ofBrokers.flat();
+  };
+  return (
+    await (nodeIds === undefined ? askEachBroker(client, ask) : Promise.all(nodeIds.map((id) => ask(id))))
+  ).flat();
 }
 
 /**

@@ -1,34 +1,63 @@
 import { ApiVersions, UpdateFeatures } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
-import { checked } from '../kafka-error.ts';
+import { checked, errorIn, type Outcome } from '../kafka-error.ts';
+import type { ChangeOptions } from './topics.ts';
 
 interface FeatureDescription {
   readonly name: string;
   /** The finalized level; 0 if the feature is off. */
   readonly level: number;
-  /** The levels that the answering broker supports. */
+  /** These three are of the answering node. */
+  readonly isSupported: boolean;
   readonly min: number;
   readonly max: number;
 }
 
-/** The features that one of the brokers supports or that the cluster has finalized (KIP-584), sorted by name. */
-export async function describeFeatures(client: Client): Promise<FeatureDescription[]> {
+/**
+ * The features that a node supports or that the cluster has finalized (KIP-584), sorted by name. The epoch is -1 if it is unknown.
+ * @param nodeId by default any node
+ */
+export async function describeFeatures(
+  client: Client,
+  nodeId?: number,
+): Promise<{ features: FeatureDescription[]; epoch: number }> {
   const software = { clientSoftwareName: 'ottla-client', clientSoftwareVersion: '1' };
-  const { supportedFeatures, finalizedFeatures } = checked(await client.toAny(ApiVersions, software), 'features');
+  const response = await (nodeId === undefined
+    ? client.toAny(ApiVersions, software)
+    : client.toBroker(nodeId, ApiVersions, software));
+  const { supportedFeatures, finalizedFeatures, finalizedFeaturesEpoch } = checked(response, 'features');
   const names = new Set([...supportedFeatures, ...finalizedFeatures].map(({ name }) => name));
-  return [...names].sort().map((name) => {
-    const { minVersion: min = 0, maxVersion: max = 0 } = supportedFeatures.find((each) => each.name === name) ?? {};
-    return { name, level: finalizedFeatures.find((each) => each.name === name)?.maxVersionLevel ?? 0, min, max };
+  const features = [...names].sort().map((name) => {
+    const supported = supportedFeatures.find((each) => each.name === name);
+    const level = finalizedFeatures.find((each) => each.name === name)?.maxVersionLevel ?? 0;
+    const { minVersion: min = 0, maxVersion: max = 0 } = supported ?? {};
+    return { name, level, isSupported: supported !== undefined, min, max };
   });
+  return { features, epoch: finalizedFeaturesEpoch };
 }
 
-/** Raises the levels of features. Throws KafkaError if the controller refuses one. */
-export async function upgradeFeatures(
+const UPDATE_TYPES = { upgrade: 1, downgrade: 2, 'unsafe downgrade': 3 } as const;
+
+export interface FeatureUpdate extends Pick<FeatureDescription, 'name' | 'level'> {
+  readonly type: keyof typeof UPDATE_TYPES;
+}
+
+/** Changes the levels of features. Since Apache Kafka 4.0, all succeed or fail together. */
+export async function updateFeatures(
   client: Client,
-  levels: readonly Pick<FeatureDescription, 'name' | 'level'>[],
-  validateOnly: boolean,
-): Promise<void> {
-  const featureUpdates = levels.map(({ name, level }) => ({ feature: name, maxVersionLevel: level }));
-  const { results } = checked(await client.toAny(UpdateFeatures, { featureUpdates, validateOnly }), 'features');
-  for (const result of results) checked(result, result.feature);
+  updates: readonly FeatureUpdate[],
+  { validateOnly = false }: ChangeOptions = {},
+): Promise<(FeatureUpdate & Outcome)[]> {
+  const response = await client.toAny(UpdateFeatures, (version) => ({
+    featureUpdates: updates.map(({ name, level, type }) => ({
+      feature: name,
+      maxVersionLevel: level,
+      ...(version === 0 ? { allowDowngrade: type !== 'upgrade' } : { upgradeType: UPDATE_TYPES[type] }),
+    })),
+    validateOnly,
+  }));
+  return updates.map((update) => {
+    const result = response.results.find(({ feature }) => feature === update.name);
+    return { ...update, error: errorIn(response, 'features') ?? (result && errorIn(result, update.name)) };
+  });
 }

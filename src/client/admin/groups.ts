@@ -5,6 +5,7 @@ import {
   ConsumerProtocolSubscription,
   DeleteGroups,
   DescribeGroups,
+  LeaveGroup,
   ListGroups,
   type ConsumerGroupDescribeResponse,
   type DescribeGroupsResponse,
@@ -46,10 +47,19 @@ export async function listGroups(
     .sort((one, other) => compareNames(one.groupId, other.groupId));
 }
 
-/** Describes groups of all kinds, in the given order. A missing group has the error GROUP_ID_NOT_FOUND. */
-export async function describeGroups(client: Client, groupIds: readonly string[]): Promise<GroupDescription[]> {
+/**
+ * Describes groups of all kinds, in the given order. A missing group has the error GROUP_ID_NOT_FOUND.
+ * @param only treats groups of other types as missing
+ */
+export async function describeGroups(
+  client: Client,
+  groupIds: readonly string[],
+  only?: 'share' | 'streams',
+): Promise<GroupDescription[]> {
+  const describe =
+    only === undefined ? describeAtCoordinator : { share: describeShareGroups, streams: describeStreamsGroups }[only];
   const results = await client.toCoordinators('group', groupIds, async (send, share, { nodeId, host, port }) =>
-    (await describeAtCoordinator(send, share, client)).map((each) =>
+    (await describe(send, share, client)).map((each) =>
       isKafkaError(each) ? each : { ...each, coordinator: { nodeId, host, port }, error: undefined },
     ),
   );
@@ -159,6 +169,16 @@ export async function deleteGroups(
     groupId: groupIds[index] ?? '',
     error: isKafkaError(each) ? each : undefined,
   }));
+}
+
+/** Ends the membership of all members of a classic or consumer group. Those that still run join again. */
+export async function removeMembers(client: Client, { groupId, members }: GroupDescription): Promise<void> {
+  const leaving = members.map(({ memberId, instanceId }) =>
+    instanceId === null ? { memberId } : { memberId: '', groupInstanceId: instanceId },
+  );
+  const response = await client.toCoordinator('group', groupId, LeaveGroup, { groupId, members: leaving });
+  for (const member of checked(response, `group ${groupId}`).members)
+    if (member.errorCode !== ErrorCode.UNKNOWN_MEMBER_ID) checked(member, `group ${groupId}`);
 }
 
 /** Returns a function that finds the part of a response for a group, or its error. */

@@ -56,11 +56,12 @@ export async function resetOffsets(
  */
 export async function planOffsetReset(
   client: Client,
-  { groupId, type }: Pick<GroupDescription, 'groupId' | 'type'>,
+  { groupId, type, error }: GroupDescription,
   strategy: ResetStrategy,
   partitions?: readonly TopicPartition[],
 ): Promise<PlannedOffset[]> {
-  const shared = type === 'share' ? allSucceeded(await shareOffsets(client, groupId)) : undefined;
+  const shared =
+    type === 'share' && error === undefined ? allSucceeded(await shareOffsets(client, groupId)) : undefined;
   const committed: readonly PartitionOffset[] =
     shared ?? allSucceeded(await committedOffsets(client, [groupId])).flatMap(({ offsets }) => offsets);
   const chosen = partitions ?? (strategy.to === 'offsets' ? strategy.offsets : committed);

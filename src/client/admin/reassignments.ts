@@ -1,6 +1,7 @@
 import { ErrorCode } from '../../wire/index.ts';
 import {
   AlterPartitionReassignments,
+  AlterReplicaLogDirs,
   ElectLeaders,
   ListPartitionReassignments,
   UnregisterBroker,
@@ -11,6 +12,7 @@ import {
   byPartition,
   byTopic,
   comparePartitions,
+  groupBy,
   partitionName,
   partitionsIn,
   type TopicPartition,
@@ -36,13 +38,19 @@ export async function listReassignments(client: Client): Promise<Reassignment[]>
     .sort(comparePartitions);
 }
 
-/** Starts reassignments. The replicas null cancel one. */
+/**
+ * Starts reassignments. The replicas null cancel one.
+ * @param options.keepsFactor whether the controller refuses another number of replicas
+ */
 export async function reassign(
   client: Client,
   targets: readonly (TopicPartition & { readonly replicas: readonly number[] | null })[],
+  { keepsFactor = false }: { readonly keepsFactor?: boolean } = {},
 ): Promise<(TopicPartition & Outcome)[]> {
   const topics = byTopic(targets, ({ partition, replicas }) => ({ partitionIndex: partition, replicas }));
-  const { responses } = checked(await client.toAny(AlterPartitionReassignments, { topics }));
+  const { responses } = checked(
+    await client.toAny(AlterPartitionReassignments, { topics, allowReplicationFactorChange: !keepsFactor }),
+  );
   const partOf = byPartition(partitionsIn(responses));
   return targets.map((each) => ({
     topic: each.topic,
@@ -51,25 +59,59 @@ export async function reassign(
   }));
 }
 
+const ELECTION_TYPES = { preferred: 0, unclean: 1 } as const;
+
+/** @param partitions null for all that need an election; others get the error ELECTION_NOT_NEEDED */
+export async function electLeaders(
+  client: Client,
+  type: keyof typeof ELECTION_TYPES,
+  partitions: readonly TopicPartition[] | null,
+): Promise<(TopicPartition & Outcome)[]> {
+  const topicPartitions =
+    partitions &&
+    byTopic(partitions, ({ partition }) => partition).map(({ name, partitions }) => ({ topic: name, partitions }));
+  const response = await client.toAny(ElectLeaders, { electionType: ELECTION_TYPES[type], topicPartitions });
+  return checked(response).replicaElectionResults.flatMap(({ topic, partitionResult }) =>
+    partitionResult.map(({ partitionId: partition, ...result }) => ({
+      topic,
+      partition,
+      error: errorIn(result, partitionName({ topic, partition })),
+    })),
+  );
+}
+
 /** Makes the first replica of each partition its leader. Leaves out the partitions where it is the leader already. */
 export async function electPreferredLeaders(
   client: Client,
   partitions: readonly TopicPartition[],
 ): Promise<(TopicPartition & Outcome)[]> {
-  const topicPartitions = byTopic(partitions, ({ partition }) => partition).map(({ name, partitions }) => ({
-    topic: name,
-    partitions,
-  }));
-  const { replicaElectionResults } = checked(await client.toAny(ElectLeaders, { electionType: 0, topicPartitions }));
-  return replicaElectionResults.flatMap(({ topic, partitionResult }) =>
-    partitionResult
-      .filter(({ errorCode }) => errorCode !== ErrorCode.ELECTION_NOT_NEEDED)
-      .map(({ partitionId: partition, ...result }) => ({
-        topic,
-        partition,
-        error: errorIn(result, partitionName({ topic, partition })),
-      })),
-  );
+  const results = await electLeaders(client, 'preferred', partitions);
+  return results.filter(({ error }) => error?.code !== ErrorCode.ELECTION_NOT_NEEDED);
+}
+
+export interface ReplicaDirectory extends TopicPartition {
+  readonly nodeId: number;
+  readonly path: string;
+}
+
+/** Starts to move replicas to other log directories of their brokers. Returns the results by broker. */
+export async function moveReplicas(
+  client: Client,
+  moves: readonly ReplicaDirectory[],
+): Promise<(ReplicaDirectory & Outcome)[]> {
+  const ofBrokers = [...groupBy(moves, ({ nodeId }) => nodeId)].map(async ([nodeId, share]) => {
+    const dirs = [...groupBy(share, ({ path }) => path)].map(([path, all]) => ({
+      path,
+      topics: byTopic(all, ({ partition }) => partition),
+    }));
+    const { results } = await client.toBroker(nodeId, AlterReplicaLogDirs, { dirs });
+    const partOf = byPartition(partitionsIn(results.map(({ topicName: name, partitions }) => ({ name, partitions }))));
+    return share.map((each) => ({
+      ...each,
+      error: errorIn(partOf(each), `${partitionName(each)} on broker ${nodeId}`),
+    }));
+  });
+  return (await Promise.all(ofBrokers)).flat();
 }
 
 export async function unregisterBroker(client: Client, brokerId: number): Promise<void> {

@@ -53,6 +53,8 @@ function described(group: ShareGroupDescribeResponse['groups'][number]): Describ
 export interface ShareOffset extends PartitionOffset, Outcome {
   /** The number of offsets that are neither accepted nor given up; undefined if the broker does not know it. */
   readonly lag: number | undefined;
+  /** -1 if it is unknown. */
+  readonly leaderEpoch: number;
 }
 
 const named = <P>({ topicName, partitions }: { readonly topicName: string; readonly partitions: readonly P[] }) => ({
@@ -61,7 +63,11 @@ const named = <P>({ topicName, partitions }: { readonly topicName: string; reado
 });
 
 /** The start offsets of a share group, sorted, and the partitions with an error. Rejects with an error of the whole group. */
-export async function shareOffsets(client: Client, groupId: string): Promise<ShareOffset[]> {
+export const shareOffsets = async (client: Client, groupId: string): Promise<ShareOffset[]> =>
+  (await sharePartitions(client, groupId)).filter(({ offset, error }) => offset >= 0 || error !== undefined);
+
+/** Like `shareOffsets`, with the offset -1 for the partitions that no member has fetched from yet. */
+export async function sharePartitions(client: Client, groupId: string): Promise<ShareOffset[]> {
   const { groups } = await client.toCoordinator(
     'group',
     groupId,
@@ -71,11 +77,10 @@ export async function shareOffsets(client: Client, groupId: string): Promise<Sha
   );
   return partitionsIn(checked(groups[0], `group ${groupId}`).topics.map(named))
     .map((each) => {
-      const { topic, partition, startOffset, lag } = each;
+      const { topic, partition, startOffset, leaderEpoch, lag } = each;
       const error = errorIn(each, `group ${groupId}, ${partitionName(each)}`);
-      return { topic, partition, offset: error ? -1 : startOffset, lag: lag < 0 ? undefined : lag, error };
+      return { topic, partition, offset: error ? -1 : startOffset, lag: lag < 0 ? undefined : lag, leaderEpoch, error };
     })
-    .filter(({ offset, error }) => offset >= 0 || error !== undefined)
     .sort(comparePartitions);
 }
 

@@ -1,13 +1,13 @@
 /** Describes streams groups (KIP-1071). A member's partitions are the inputs of its active tasks. */
 import { StreamsGroupDescribe, type StreamsGroupDescribeResponse } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
-import { asValue, isKafkaError, partOrError } from '../kafka-error.ts';
+import { asValue, checked, isKafkaError, partOrError } from '../kafka-error.ts';
 import { comparePartitions, type TopicPartition } from '../partitions.ts';
 import type { Described, DescribeKind } from './group-description.ts';
 import { partitionsOf } from './topics.ts';
 
-type Group = StreamsGroupDescribeResponse['groups'][number];
-type Tasks = Group['members'][number]['assignment']['activeTasks'];
+export type StreamsGroupDetails = StreamsGroupDescribeResponse['groups'][number];
+type Tasks = StreamsGroupDetails['members'][number]['assignment']['activeTasks'];
 
 export const describeStreamsGroups: DescribeKind = async (send, groupIds, client) => {
   const { groups } = await send(StreamsGroupDescribe, { groupIds, includeAuthorizedOperations: false });
@@ -20,10 +20,26 @@ export const describeStreamsGroups: DescribeKind = async (send, groupIds, client
   );
 };
 
+/** A streams group as its coordinator describes it. Rejects if there is none. */
+export async function describeStreamsGroup(
+  client: Client,
+  groupId: string,
+  { withTopology = false }: { readonly withTopology?: boolean } = {},
+): Promise<StreamsGroupDetails> {
+  const { groups } = await client.toCoordinator(
+    'group',
+    groupId,
+    StreamsGroupDescribe,
+    { groupIds: [groupId], includeAuthorizedOperations: false, includeTopologyDescription: withTopology },
+    { errorCodeOf: (response) => response.groups[0]?.errorCode },
+  );
+  return checked(groups[0], `group ${groupId}`);
+}
+
 const namesOf = (tasks: Tasks): string[] =>
   tasks.flatMap(({ subtopologyId, partitions }) => partitions.map((partition) => `${subtopologyId}_${partition}`));
 
-async function described(client: Client, group: Group): Promise<Described> {
+async function described(client: Client, group: StreamsGroupDetails): Promise<Described> {
   const inputs = new Map(
     (group.topology?.subtopologies ?? []).map(({ subtopologyId, sourceTopics, repartitionSourceTopics }) => [
       subtopologyId,

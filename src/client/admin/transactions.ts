@@ -8,7 +8,7 @@ import {
   type ListTransactionsRequest,
   type ListTransactionsResponse,
 } from '../../wire/messages/index.ts';
-import type { Client } from '../client.ts';
+import type { AskBroker, Client } from '../client.ts';
 import { checked, isKafkaError, KafkaError, partOrError, type Outcome } from '../kafka-error.ts';
 import { byTopic, compareNames, comparePartitions, partitionsIn, type TopicPartition } from '../partitions.ts';
 import { askEachBroker } from './cluster.ts';
@@ -63,6 +63,7 @@ export async function allTransactions(
 
 export interface TransactionDescription {
   readonly transactionalId: string;
+  readonly coordinatorId: number;
   readonly state: string;
   readonly producerId: number;
   readonly producerEpoch: number;
@@ -76,7 +77,7 @@ export function describeTransactions(
   client: Client,
   ids: readonly string[],
 ): Promise<(TransactionDescription | KafkaError)[]> {
-  return client.toCoordinators('transaction', ids, async (send, share) => {
+  return client.toCoordinators('transaction', ids, async (send, share, { nodeId }) => {
     const { transactionStates } = await send(DescribeTransactions, { transactionalIds: share });
     const parts = new Map(transactionStates.map((part) => [part.transactionalId, part]));
     return share.map((transactionalId) => {
@@ -84,6 +85,7 @@ export function describeTransactions(
       if (isKafkaError(part)) return part;
       return {
         transactionalId,
+        coordinatorId: nodeId,
         state: part.transactionState,
         producerId: part.producerId,
         producerEpoch: part.producerEpoch,
@@ -122,22 +124,31 @@ export async function abortTransaction(
   return transaction;
 }
 
+type ProducersPart = DescribeProducersResponse['topics'][number]['partitions'][number];
+
 export interface PartitionProducers extends TopicPartition, Outcome {
-  readonly producers: DescribeProducersResponse['topics'][number]['partitions'][number]['activeProducers'];
+  readonly producers: ProducersPart['activeProducers'];
 }
 
-/** The idempotent and transactional producers that each partition knows (KIP-664). */
+/**
+ * The idempotent and transactional producers that each partition knows (KIP-664).
+ * @param nodeId asks the replicas on this broker instead of the leaders
+ */
 export async function describeProducers(
   client: Client,
   partitions: readonly TopicPartition[],
+  nodeId?: number,
 ): Promise<PartitionProducers[]> {
-  const results = await client.toLeaders(partitions, async (send, share) => {
+  const ask: AskBroker<TopicPartition, ProducersPart> = async (send, share) => {
     const topics = byTopic(share, ({ partition }) => partition).map(({ name, partitions }) => ({
       name,
       partitionIndexes: partitions,
     }));
     return resultsFor(share, partitionsIn((await send(DescribeProducers, { topics })).topics));
-  });
+  };
+  const results = await (nodeId === undefined
+    ? client.toLeaders(partitions, ask)
+    : ask((api, body) => client.toBroker(nodeId, api, body), partitions));
   return results.map((result, index) => ({
     ...(partitions[index] as TopicPartition),
     ...(isKafkaError(result)

@@ -1,5 +1,6 @@
 import { Command, InvalidArgumentError } from 'commander';
-import { RegistryRequestError } from '../../serde/index.ts';
+import { isError } from '../../base/index.ts';
+import type { RegistryRequestError } from '../../serde/index.ts';
 import { counted } from '../output/text.ts';
 import { defaultCommand, type Define } from '../session/action.ts';
 import { oneOf, repeated, UsageError, wholeNumber } from '../session/arguments.ts';
@@ -175,7 +176,8 @@ async function remove(
   // The registry deletes permanently only what is soft-deleted.
   if (permanent)
     await registry.request('DELETE', path).catch((error: unknown) => {
-      if (!(error instanceof RegistryRequestError && SOFT_DELETED.includes(error.code))) throw error;
+      if (!(isError<RegistryRequestError>(error, 'RegistryRequestError') && SOFT_DELETED.includes(error.code)))
+        throw error;
     });
   const deleted = [await registry.request<number | number[]>('DELETE', `${path}?permanent=${permanent}`)].flat();
   await session.output.result(

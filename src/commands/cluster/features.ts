@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { describeFeatures, upgradeFeatures } from '../../client/index.ts';
+import { allSucceeded, describeFeatures, updateFeatures } from '../../client/index.ts';
 import { defaultCommand, PREVIEW, type Define } from '../session/action.ts';
 import { assignment, repeated, UsageError, wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
@@ -32,8 +32,9 @@ function wantedLevel(text: string): Wanted {
 }
 
 async function list(session: Session): Promise<void> {
-  const features = await describeFeatures(await session.client());
-  await session.output.list(features, (each) => ({ ...each }), 'The cluster has no features.');
+  const { features } = await describeFeatures(await session.client());
+  const rows = features.map(({ name, level, min, max }) => ({ name, level, min, max }));
+  await session.output.list(rows, (row) => row, 'The cluster has no features.');
 }
 
 async function upgrade(
@@ -42,7 +43,7 @@ async function upgrade(
   { execute = false }: { readonly execute?: boolean },
 ): Promise<void> {
   const client = await session.client();
-  const features = await describeFeatures(client);
+  const { features } = await describeFeatures(client);
   // A higher kraft.version needs other configs on all nodes (KIP-853).
   const raisable = features.filter(({ name, level, max }) => level < max && name !== 'kraft.version');
   const wanted: readonly Wanted[] = named.length > 0 ? named : raisable.map(({ name }) => ({ name }));
@@ -56,7 +57,8 @@ async function upgrade(
       return { name, before: feature.level, level: level ?? Math.max(feature.level, feature.max) };
     })
     .filter(({ before, level }) => before !== level);
-  if (changes.length > 0) await upgradeFeatures(client, changes, !execute);
+  const updates = changes.map((each) => ({ ...each, type: 'upgrade' as const }));
+  if (updates.length > 0) allSucceeded(await updateFeatures(client, updates, { validateOnly: !execute }));
   await session.output.list(changes, (each) => each, 'There is no level to raise.');
   if (changes.length > 0 && !execute) session.output.note(PREVIEW);
 }

@@ -1,5 +1,6 @@
+import { isError } from '../../base/index.ts';
 import { isKafkaError } from '../../client/index.ts';
-import { RegistryRequestError } from '../../serde/index.ts';
+import type { RegistryRequestError } from '../../serde/index.ts';
 import { ErrorCode, errorName, isRetriable } from '../../wire/index.ts';
 import type { Failure } from '../api.ts';
 
@@ -39,7 +40,7 @@ export function failureOf(error: Error): Failure {
 
 function kindOf(error: Error): Failure['kind'] {
   if (error instanceof Refusal) return error.kind;
-  if (error instanceof RegistryRequestError) {
+  if (isError<RegistryRequestError>(error, 'RegistryRequestError')) {
     if (error.status === 401 || error.status === 403) return 'denied';
     return error.status === 404 ? 'missing' : error.status < 500 ? 'invalid' : 'gone';
   }

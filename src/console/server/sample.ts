@@ -1,4 +1,5 @@
 /** Measures a cluster through Kafka's APIs, so that it works with any broker and shows only what the user may see. */
+import { isError } from '../../base/index.ts';
 import {
   byPartition,
   describeLogDirs,
@@ -68,7 +69,7 @@ export async function measureTopics(
   }));
 }
 
-export const groupsIn = ({ groups }: Sample): readonly GroupLag[] => (groups instanceof Error ? [] : groups.groups);
+export const groupsIn = ({ groups }: Sample): readonly GroupLag[] => (isError(groups) ? [] : groups.groups);
 
 /** Topics of the broker and of the schema registry. */
 export const isInternal = ({ name, isInternal }: Pick<TopicDescription, 'name' | 'isInternal'>): boolean =>

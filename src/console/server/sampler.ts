@@ -1,4 +1,4 @@
-import type { Timer } from '../../base/index.ts';
+import { isError, type Timer } from '../../base/index.ts';
 import { byPartition, examineHealth, totalLag, type Client, type Health, type Lane } from '../../client/index.ts';
 import type { History } from '../api.ts';
 import { groupsIn, isInternal, takeSample, type Sample } from './sample.ts';
@@ -104,7 +104,7 @@ export class Sampler {
   #add(sample: Sample): void {
     const before = this.#last !== undefined && sample.atMs > this.#last.atMs ? this.#last : undefined;
     this.#last = sample;
-    const listed = sample.groups instanceof Error ? undefined : sample.groups;
+    const listed = isError(sample.groups) ? undefined : sample.groups;
     const totals = groupsIn(sample).map(({ groupId, total }) => ({ groupId, ...total }));
     const lags = listed && withoutZeros(totals.map(({ groupId, lag = 0, error }) => [groupId, error ? null : lag]));
     const rates = before && producedBetween(before, sample);

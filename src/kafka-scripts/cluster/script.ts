@@ -13,6 +13,7 @@ import { spellingOf } from '../options/deprecation.ts';
 import type { OptionsOf } from '../options/options.ts';
 import { scriptWithCommands, type Command } from '../script.ts';
 import type { Session } from '../session.ts';
+import { activeBrokers } from './active-brokers.ts';
 import { printApiVersions } from './api-versions.ts';
 
 const flags = { ...NODE_FLAGS, 'config <file>': 'older spelling of --command-config' } as const;
@@ -49,8 +50,7 @@ const apiVersions: Command = {
   aliases,
   async run(options, session) {
     const client = await connect(options, session);
-    const active = (await describeCluster(client)).brokers.filter(({ isFenced }) => !isFenced);
-    await printApiVersions(client, active, session);
+    await printApiVersions(client, await activeBrokers(client), session);
   },
 };
 

@@ -1,7 +1,6 @@
 import {
   asValue,
   compareNames,
-  deleteGroups,
   deleteOffsets,
   describeTopics,
   isKafkaError,
@@ -13,25 +12,27 @@ import { exceptionText, messageOf } from '../java/exceptions.ts';
 import { inNameOrder, inPartitionOrder } from '../java/order.ts';
 import { table } from '../java/table.ts';
 import type { Session } from '../session.ts';
-import { topicsIn, type GroupOptions } from './flags.ts';
+import { topicsIn, type GroupOptions, type NamedTopics } from './flags.ts';
 import { selectedGroups } from './listing.ts';
+import { deleteChecked, printDeletions } from './one-type.ts';
 
 /** `kafka-consumer-groups --delete` */
 export async function deleteSelectedGroups(client: Client, options: GroupOptions, session: Session): Promise<void> {
-  const results = await deleteGroups(client, inNameOrder(await selectedGroups(client, options), String));
-  const deleted = results.flatMap(({ groupId, error }) => (error ? [] : `'${groupId}'`)).join(', ');
-  const failures = results.flatMap(({ groupId, error }) =>
-    error ? `* Group '${groupId}' could not be deleted due to: ${exceptionText(error)}` : [],
-  );
-  if (failures.length === 0) return session.print(`Deletion of requested consumer groups (${deleted}) was successful.`);
-  session.printAll(['\nError: Deletion of some consumer groups failed:', ...failures]);
-  if (deleted !== '') session.print(`\nThese consumer groups were deleted successfully: ${deleted}`);
+  const ids = inNameOrder(await selectedGroups(client, options, session), String);
+  const unchecked = ids.map((groupId) => ({ groupId, failure: undefined }));
+  printDeletions('consumer', await deleteChecked(client, unchecked), session);
 }
 
 /** `kafka-consumer-groups --delete-offsets` */
-export async function deleteSelectedOffsets(client: Client, options: GroupOptions, session: Session): Promise<void> {
-  const groupId = options.required('group');
-  const named = topicsIn(options);
+export const deleteSelectedOffsets = (client: Client, options: GroupOptions, session: Session): Promise<void> =>
+  deleteOffsetsOf(client, options.required('group'), topicsIn(options.values('topic')), session);
+
+export async function deleteOffsetsOf(
+  client: Client,
+  groupId: string,
+  named: NamedTopics,
+  session: Session,
+): Promise<void> {
   const topics = await describeTopics(client, named.topics);
   const partitions = inPartitionOrder([...named.partitions, ...topics.flatMap((topic) => topic.partitions)]);
   const answer = await deleteOffsets(client, groupId, partitions).catch(asValue);

@@ -19,7 +19,7 @@ const NAME = { atLeast: 15 };
 
 /** `kafka-consumer-groups --describe` */
 export async function describe(client: Client, options: GroupOptions, session: Session): Promise<void> {
-  const ids = (await selectedGroups(client, options)).sort();
+  const ids = (await selectedGroups(client, options, session)).sort();
   const print = <G extends GroupDescription>(
     groups: G[],
     linesOf: (group: G, isVerbose: boolean) => string[],
@@ -89,7 +89,7 @@ function memberLines({ groupId, members, assignmentEpoch }: GroupDescription, is
   ]);
 }
 
-const assignmentText = (assignment: readonly TopicPartition[]): string | undefined =>
+export const assignmentText = (assignment: readonly TopicPartition[]): string | undefined =>
   byTopic(assignment, ({ partition }) => partition)
     .map(({ name, partitions }) => `${name}:${partitions.join()}`)
     .sort()

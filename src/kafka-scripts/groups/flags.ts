@@ -3,6 +3,7 @@ import { BROKER_FLAGS } from '../connecting.ts';
 import { misuse } from '../failures.ts';
 import { parseInteger, split } from '../java/text.ts';
 import type { OptionsOf } from '../options/options.ts';
+import type { FlagName, Flags } from '../options/syntax.ts';
 
 export const flags = {
   ...BROKER_FLAGS,
@@ -38,33 +39,47 @@ export const flags = {
 
 export type GroupOptions = OptionsOf<typeof flags>;
 
+/** Some of these flags, for the script of another type of group. */
+export const pickFlags = (...names: readonly FlagName<typeof flags>[]): Pick<Flags, never> =>
+  Object.fromEntries(Object.entries(flags).filter(([key]) => names.some((name) => key.split(' ')[0] === name)));
+
 const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets', 'validate-regex'] as const;
 
 export function checkedAction(options: GroupOptions): (typeof ACTIONS)[number] {
   const action = options.exactlyOne(...ACTIONS);
-  for (const flag of ['describe', 'delete', 'reset-offsets'] as const) options.needs(flag, 'group', 'all-groups');
-  for (const flag of ['members', 'offsets', 'verbose'] as const) options.needs(flag, 'describe');
-  options.needs('state', 'describe', 'list');
+  checkSelection(options);
   options.needs('type', 'list');
-  options.atMostOne('members', 'offsets', 'state');
-  if (action === 'describe' && options.value('state') !== undefined) misuse('With --describe, --state takes no value');
-  options.needs('delete-offsets', 'group');
   options.needs('delete-offsets', 'topic');
   options.needs('reset-offsets', 'topic', 'all-topics', 'from-file');
-  options.excludes('dry-run', 'execute');
-  options.excludes('group', 'all-groups', 'list');
   options.excludes('topic', 'list', 'describe', 'delete');
   return action;
 }
 
+/** The rules that the scripts for all types of groups share. */
+export function checkSelection(options: GroupOptions): void {
+  for (const flag of ['describe', 'delete', 'reset-offsets'] as const) options.needs(flag, 'group', 'all-groups');
+  for (const flag of ['members', 'offsets', 'verbose'] as const) options.needs(flag, 'describe');
+  options.needs('state', 'describe', 'list');
+  options.atMostOne('members', 'offsets', 'state');
+  if (options.has('describe') && options.value('state') !== undefined)
+    misuse('With --describe, --state takes no value');
+  options.needs('delete-offsets', 'group');
+  options.excludes('dry-run', 'execute');
+  options.excludes('group', 'all-groups', 'list');
+}
+
+export interface NamedTopics {
+  readonly topics: readonly string[];
+  readonly partitions: readonly TopicPartition[];
+}
+
 /** The values of `--topic`: whole topics, and single partitions. */
-export function topicsIn(options: GroupOptions): { topics: string[]; partitions: TopicPartition[] } {
-  const values = options.values('topic');
+export function topicsIn(values: readonly string[]): NamedTopics {
   const partitions = values
     .filter((text) => text.includes(':'))
     .flatMap((text) => {
       const at = text.indexOf(':');
-      return split(text.slice(at + 1), ',').map((id) => ({
+      return split(text.slice(at + 1).replace(/:+$/, ''), ',').map((id) => ({
         topic: text.slice(0, at),
         partition: parseInteger(id) ?? misuse(`--topic ${text}: expected partitions as in orders:0,1`),
       }));

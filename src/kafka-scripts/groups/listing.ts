@@ -1,4 +1,11 @@
-import { KafkaError, listGroups, type Client, type GroupDescription, type ListedGroup } from '../../client/index.ts';
+import {
+  KafkaError,
+  listGroups,
+  missingCoordinators,
+  type Client,
+  type GroupDescription,
+  type ListedGroup,
+} from '../../client/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { misuse } from '../failures.ts';
 import { inNameOrder } from '../java/order.ts';
@@ -12,15 +19,30 @@ const CHOICES = {
   type: ['Classic', 'Consumer'],
 };
 
-const choiceFor = (flag: 'state' | 'type', text: string): string | undefined =>
-  CHOICES[flag].find((choice) => choice.toLowerCase() === text.trim().toLowerCase());
+const choiceFor = (choices: readonly string[], text: string): string | undefined =>
+  choices.find((choice) => choice.toLowerCase() === text.trim().toLowerCase());
 
-function chosen(options: GroupOptions, flag: 'state' | 'type'): string[] {
+export function choicesIn(
+  options: GroupOptions,
+  flag: 'state' | 'type',
+  choices: readonly string[] = CHOICES[flag],
+): string[] {
   const list = options.value(flag) ?? '';
   if (list === '') return [];
   return split(list, ',').map(
-    (text) => choiceFor(flag, text) ?? misuse(`--${flag} ${text}: expected one of ${CHOICES[flag].join(', ')}`),
+    (text) => choiceFor(choices, text) ?? misuse(`--${flag} ${text}: expected one of ${choices.join(', ')}`),
   );
+}
+
+/** In the order of the originals. Warns if the list can lack groups. */
+export async function listedGroups(
+  client: Client,
+  session: Session,
+  filters?: Parameters<typeof listGroups>[1],
+): Promise<ListedGroup[]> {
+  const [groups, gap] = await Promise.all([listGroups(client, filters), missingCoordinators(client, 'group')]);
+  if (gap !== undefined) session.warn(`WARN: ${gap.message}`);
+  return inNameOrder(groups, ({ groupId }) => groupId);
 }
 
 /** A group without a protocol only stores offsets. */
@@ -36,21 +58,24 @@ export function asConsumerGroup<G extends GroupDescription>(group: G): G {
 }
 
 /** The groups of `--group` or `--all-groups`. */
-export async function selectedGroups(client: Client, options: GroupOptions): Promise<string[]> {
+export async function selectedGroups(client: Client, options: GroupOptions, session: Session): Promise<string[]> {
   if (!options.has('all-groups')) return [...new Set(options.values('group'))];
-  return (await listGroups(client)).filter(isConsumerGroup).map(({ groupId }) => groupId);
+  return (await listedGroups(client, session)).filter(isConsumerGroup).map(({ groupId }) => groupId);
 }
 
 /** `kafka-consumer-groups --list` */
 export async function list(client: Client, options: GroupOptions, session: Session): Promise<void> {
-  const all = await listGroups(client, { states: chosen(options, 'state'), types: chosen(options, 'type') });
+  const all = await listedGroups(client, session, {
+    states: choicesIn(options, 'state'),
+    types: choicesIn(options, 'type'),
+  });
   const groups = inNameOrder(all.filter(isConsumerGroup), ({ groupId }) => groupId);
   if (!options.has('state', 'type')) return session.printAll(groups.map(({ groupId }) => groupId));
   const longest = groups.reduce((most, { groupId }) => Math.max(most, groupId.length), 15);
   session.printAll(
     table(groups, [
       ['GROUP', longest + 10, ({ groupId }) => groupId],
-      options.has('type') && ['TYPE', 20, ({ type }) => choiceFor('type', type) ?? 'Unknown'],
+      options.has('type') && ['TYPE', 20, ({ type }) => choiceFor(CHOICES.type, type) ?? 'Unknown'],
       options.has('state') && ['STATE', 20, ({ state }) => state || 'Unknown'],
     ]),
   );

@@ -37,24 +37,32 @@ const STRATEGY_FLAGS = [
 export async function resetSelectedGroups(client: Client, options: GroupOptions, session: Session): Promise<void> {
   const strategyOf = await strategiesIn(options, session);
   if (!options.has('dry-run', 'execute')) session.warn('WARN: This is a dry run. --execute commits the offsets.');
-  const ids = inNameOrder(await selectedGroups(client, options), String);
+  const ids = inNameOrder(await selectedGroups(client, options, session), String);
   const plans: GroupOffset[][] = [];
   for (const group of (await describeGroups(client, ids)).map(asConsumerGroup)) {
-    const { groupId, state } = group;
+    const { groupId } = group;
     const strategy = strategyOf(groupId);
-    if (isActive(group))
-      session.print(
-        `\nError: Assignments can only be reset if the group '${groupId}' is inactive, but the current state is ${state}.`,
-      );
-    else if (strategy === undefined) session.print(`\nError: No reset plan for group ${groupId} found.`);
+    if (refusesActive(group, session)) continue;
+    if (strategy === undefined) session.print(`\nError: No reset plan for group ${groupId} found.`);
     else {
-      const plan = await planFor(client, group, strategy, options);
-      for (const each of plan) reportFallback(each, strategy, session);
+      const scope = options.has('all-topics', 'from-file')
+        ? undefined
+        : await namedPartitions(client, options.values('topic'));
+      const plan = await planFor(client, group, strategy, scope);
+      reportFallbacks(plan, strategy, session);
       if (options.has('execute')) allSucceeded(await resetOffsets(client, group, plan));
       plans.push(plan.map((each) => ({ ...each, groupId })));
     }
   }
-  const rows = plans.flat();
+  printPlan(ids, plans.flat(), options, session);
+}
+
+export function printPlan(
+  ids: readonly string[],
+  rows: readonly GroupOffset[],
+  options: GroupOptions,
+  session: Session,
+): void {
   if (options.has('export'))
     session.printAll([...rows.map((row) => csvLine(row, onlyGroupIn(options) === undefined)), '']);
   else session.printAll(['', ...(ids.length === 0 ? [] : planLines(ids, rows))]);
@@ -63,13 +71,19 @@ export async function resetSelectedGroups(client: Client, options: GroupOptions,
 const onlyGroupIn = (options: GroupOptions): string | undefined =>
   options.values('group').length === 1 ? options.value('group') : undefined;
 
-function isActive(group: GroupDescription): boolean {
-  if (group.error !== undefined && group.error.code !== ErrorCode.GROUP_ID_NOT_FOUND) throw group.error;
-  return resetObstacle(group) !== undefined;
+/** Prints an error if the group has members, and returns whether it did. */
+export function refusesActive(group: GroupDescription, session: Session): boolean {
+  const { groupId, state, error } = group;
+  if (error !== undefined && error.code !== ErrorCode.GROUP_ID_NOT_FOUND) throw error;
+  if (resetObstacle(group) === undefined) return false;
+  session.print(
+    `\nError: Assignments can only be reset if the group '${groupId}' is inactive, but the current state is ${state}.`,
+  );
+  return true;
 }
 
 /** Returns the strategy for each group; undefined for a group that the file omits. */
-async function strategiesIn(
+export async function strategiesIn(
   options: GroupOptions,
   session: Session,
 ): Promise<(groupId: string) => ResetStrategy | undefined> {
@@ -86,7 +100,11 @@ async function strategiesIn(
   };
 }
 
-function strategyOfFlag(flag: (typeof STRATEGY_FLAGS)[number], options: GroupOptions, now: number): ResetStrategy {
+export function strategyOfFlag(
+  flag: (typeof STRATEGY_FLAGS)[number],
+  options: GroupOptions,
+  now: number,
+): ResetStrategy {
   switch (flag) {
     case 'to-earliest':
       return { to: 'earliest' };
@@ -105,13 +123,12 @@ function strategyOfFlag(flag: (typeof STRATEGY_FLAGS)[number], options: GroupOpt
   }
 }
 
-async function planFor(
+export async function planFor(
   client: Client,
   group: GroupDescription,
   strategy: ResetStrategy,
-  options: GroupOptions,
+  scope: readonly TopicPartition[] | undefined,
 ): Promise<PlannedOffset[]> {
-  const scope = options.has('all-topics', 'from-file') ? undefined : await namedPartitions(client, options);
   const plan = await planOffsetReset(client, group, strategy, scope).catch(
     onCodes(strategy.to === 'shift' ? [ErrorCode.INVALID_REQUEST] : [], undefined),
   );
@@ -120,20 +137,20 @@ async function planFor(
   );
 }
 
-async function namedPartitions(client: Client, options: GroupOptions): Promise<TopicPartition[]> {
-  const { topics, partitions } = topicsIn(options);
+export async function namedPartitions(client: Client, values: readonly string[]): Promise<TopicPartition[]> {
+  const { topics, partitions } = topicsIn(values);
   return [...partitions, ...inNameOrder(await partitionsOf(client, topics), ({ topic }) => topic)];
 }
 
-function reportFallback(
-  { topic, partition, requested, offset }: PlannedOffset,
-  { to }: ResetStrategy,
-  session: Session,
-): void {
-  if (requested === undefined && to === 'time')
-    session.print(`\nWarn: Partition ${partition} from topic ${topic} is empty. Falling back to latest known offset.`);
-  if (requested !== undefined && requested !== offset)
-    session.warn(`WARN: ${topic}-${partition} has no offset ${requested}; the nearest is ${offset}.`);
+export function reportFallbacks(plan: readonly PlannedOffset[], { to }: ResetStrategy, session: Session): void {
+  for (const { topic, partition, requested, offset } of plan) {
+    if (requested === undefined && to === 'time')
+      session.print(
+        `\nWarn: Partition ${partition} from topic ${topic} is empty. Falling back to latest known offset.`,
+      );
+    if (requested !== undefined && requested !== offset)
+      session.warn(`WARN: ${topic}-${partition} has no offset ${requested}; the nearest is ${offset}.`);
+  }
 }
 
 const planLines = (ids: readonly string[], rows: readonly GroupOffset[]): string[] =>

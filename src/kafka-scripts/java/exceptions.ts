@@ -1,7 +1,8 @@
 /** Kafka's exceptions by error code (Kafka's Errors). Shell scripts search the output for their names and messages. */
+import { isError } from '../../base/index.ts';
 import { isKafkaError } from '../../client/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
-import { ScriptError } from '../failures.ts';
+import type { ScriptError } from '../failures.ts';
 
 /** Classes whose names do not follow from the names of their codes. */
 const IRREGULAR: Readonly<Record<number, string>> = {
@@ -20,6 +21,9 @@ const IRREGULAR: Readonly<Record<number, string>> = {
 /** The messages that the originals print on stdout for responses without a message. */
 const MESSAGES: Readonly<Record<number, string>> = {
   [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]: 'This server does not host this topic-partition.',
+  [ErrorCode.OFFSET_OUT_OF_RANGE]: 'The requested offset is not within the range of offsets maintained by the server.',
+  [ErrorCode.POLICY_VIOLATION]: 'Request parameters do not satisfy the configured policy.',
+  [ErrorCode.INVALID_TOPIC_EXCEPTION]: 'The request attempted to perform an operation on an invalid topic.',
   [ErrorCode.INVALID_GROUP_ID]: 'The group id is invalid.',
   [ErrorCode.TOPIC_AUTHORIZATION_FAILED]: 'Topic authorization failed.',
   [ErrorCode.GROUP_AUTHORIZATION_FAILED]: 'Group authorization failed.',
@@ -45,7 +49,7 @@ export const messageOf = (error: Error): string =>
 /** `Throwable.toString`, the first line of a stack trace. Only the message, for a failure without a class. */
 export function exceptionText(error: Error): string {
   if (isKafkaError(error)) return `${exceptionClass(error.code)}: ${messageOf(error)}`;
-  return error instanceof ScriptError && error.exception !== undefined
+  return isError<ScriptError>(error, 'ScriptError') && error.exception !== undefined
     ? `${error.exception}: ${error.message}`
     : error.message;
 }

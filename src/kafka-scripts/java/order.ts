@@ -13,6 +13,9 @@ export const hashOf = (...fields: readonly (number | string)[]): number =>
 export const inNameOrder = <T>(items: Iterable<T>, nameOf: (item: T) => string, capacity?: number): T[] =>
   inHashMapOrder(items, (item) => javaHashCode(nameOf(item)), capacity);
 
+/** The order of a `HashSet<Integer>`. */
+export const inNumberOrder = (numbers: readonly number[]): number[] => inHashMapOrder(new Set(numbers), Number);
+
 /** Of several items for one partition, the last counts. */
 export const inPartitionOrder = <T extends TopicPartition>(items: readonly T[]): T[] =>
   inHashMapOrder(new Map(items.map((item) => [partitionName(item), item])).values(), ({ topic, partition }) =>

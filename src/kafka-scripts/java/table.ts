@@ -16,3 +16,12 @@ export function table<Row>(rows: readonly Row[], columns: readonly (Column<Row> 
     });
   return Array.from({ length: rows.length + 1 }, (_, line) => padded.map((cells) => cells[line]).join(gap));
 }
+
+/** A table whose cells end with a tab (Kafka's ToolsUtils). @param cells by the titles of the columns */
+export function tabTable<Row>(
+  rows: readonly Row[],
+  cells: Readonly<Record<string, (row: Row) => string | number>>,
+): string[] {
+  const columns = Object.entries(cells).map(([title, cell]): Column<Row> => [title, { atLeast: title.length }, cell]);
+  return table(rows, columns, '\t').map((line) => `${line}\t`);
+}

@@ -35,3 +35,6 @@ export const constantName = (name: string): string => name.replace(/(?<=[a-z])(?
 /** The key that has this code in a table of codes. */
 export const nameOfCode = (codes: Readonly<Record<string, number>>, code: number): string =>
   Object.keys(codes).find((name) => codes[name] === code) ?? 'unknown';
+
+/** The ending of a noun for these items. */
+export const plural = (items: readonly unknown[]): string => (items.length === 1 ? '' : 's');

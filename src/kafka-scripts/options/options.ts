@@ -47,7 +47,7 @@ export class Options<in Name extends string = string> {
     misuse(`Missing required argument "[${name}]"`);
   }
 
-  integer(name: Name, bits: 32 | 64 = 32): number | undefined {
+  integer(name: Name, bits: 16 | 32 | 64 = 32): number | undefined {
     const text = this.value(name);
     if (text === undefined) return undefined;
     return parseInteger(text, bits) ?? fail(`Cannot parse argument '${text}' of option ${name}`);

@@ -38,8 +38,10 @@ const ENABLED_FROM: ReadonlyMap<string, readonly number[]> = new Map([
 ]);
 
 /** Such as `4.3-IV0`. */
+export const knownReleaseName = (level: number): string | undefined => NAMES[level - FIRST_LEVEL];
+
 export const releaseName = (level: number): string =>
-  NAMES[level - FIRST_LEVEL] ?? fail(`Unknown metadata.version ${level}`);
+  knownReleaseName(level) ?? fail(`Unknown metadata.version ${level}`);
 
 /** The level of `4.1-IV0`, or the last stable level of `4.1` and `4.1.2`. */
 export function releaseLevel(text: string): number {
@@ -62,11 +64,17 @@ export const defaultLevels = (release: number): Map<string, number> =>
 export const neededRelease = (feature: string, level: number): number | undefined =>
   level === 0 ? undefined : SERVED_FEATURES.find(({ name }) => name === feature)?.needs?.[METADATA_VERSION];
 
-/** Reads the value of `--feature`, and checks that the level exists. */
-export function parseFeature(text: string): [name: string, level: number] {
+/** Reads the value of `--feature`. */
+export function nameAndLevel(text: string): [name: string, level: number] {
   const [name = '', value = ''] = nameAndValue(text).map((part) => part?.trim());
   const level =
     parseInteger(value, 16) ?? fail(`--feature ${text}: expected a name and a level, such as group.version=1`);
+  return [name, level];
+}
+
+/** Like `nameAndLevel`, and checks that the level exists. */
+export function parseFeature(text: string): [name: string, level: number] {
+  const [name, level] = nameAndLevel(text);
   if (name === METADATA_VERSION) releaseName(level);
   else if (level > highestLevel(name) || level < 0) fail(`The feature ${name} has no level ${level}`);
   return [name, level];

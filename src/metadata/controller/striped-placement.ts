@@ -1,6 +1,8 @@
 import type { Random } from '../../base/index.ts';
 import type { Broker } from '../brokers.ts';
 
+type Candidate = Pick<Broker, 'id' | 'rack' | 'fenced'>;
+
 /**
  * Places replicas as Kafka's StripedReplicaPlacer does: round-robin over the racks, and over the brokers of each rack.
  * Racks get equally many leaders, brokers equally many replicas, and the replicas of a partition are in as many racks
@@ -15,9 +17,9 @@ export class StripedPlacement {
   #firstRack: number;
 
   /** At least one broker must be unfenced. */
-  constructor(brokers: readonly Broker[], random: Random) {
+  constructor(brokers: readonly Candidate[], random: Random) {
     this.#random = random;
-    const byRack = new Map<string | null, Broker[]>();
+    const byRack = new Map<string | null, Candidate[]>();
     for (const broker of brokers) byRack.set(broker.rack, [...(byRack.get(broker.rack) ?? []), broker]);
     this.#racks = [...byRack]
       .sort(([a], [b]) => compare(a ?? '', b ?? ''))
@@ -80,7 +82,7 @@ class Rack {
   readonly unfenced: Ring;
   readonly fenced: Ring;
 
-  constructor(brokers: readonly Broker[], random: Random) {
+  constructor(brokers: readonly Candidate[], random: Random) {
     const ring = (wanted: boolean): Ring =>
       new Ring(
         brokers.filter(({ fenced }) => fenced === wanted).map(({ id }) => id),

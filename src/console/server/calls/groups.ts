@@ -1,3 +1,4 @@
+import { isError } from '../../../base/index.ts';
 import {
   deleteGroups,
   groupToReset,
@@ -26,7 +27,7 @@ function strategyIn(input: Fields): ResetStrategy {
 export const groupCalls: Handlers<'groups' | 'groupsGap' | 'group' | 'planReset' | 'reset' | 'deleteGroup'> = {
   async groups({ sampler }) {
     const { groups } = await sampler.current();
-    if (groups instanceof Error) throw groups;
+    if (isError(groups)) throw groups;
     return groups.groups.map((group) => ({
       ...groupRow(group),
       trend: sampler.lagHistory(group.groupId, TREND).values,

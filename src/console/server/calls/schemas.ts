@@ -1,5 +1,5 @@
+import { isError } from '../../../base/index.ts';
 import { compareNames } from '../../../client/index.ts';
-import { RegistryRequestError } from '../../../serde/index.ts';
 import type { SchemaVersion, SubjectRow } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import type { Fields } from '../fields.ts';
@@ -50,7 +50,7 @@ export const schemaCalls: Handlers<
     const config = await registry
       .request<{ readonly compatibilityLevel?: string }>('GET', `/config/${subject}?defaultToGlobal=true`)
       .catch((error: unknown) => {
-        if (!(error instanceof RegistryRequestError)) throw error;
+        if (!isError(error, 'RegistryRequestError')) throw error;
       });
     return { versions, compatibility: config?.compatibilityLevel ?? null };
   },
