@@ -55,7 +55,6 @@ const listings = cases(
   topics --describe --topic nothing --if-exists
   topics --describe --topic-id TOPIC_ID
   topics --describe --topic-id MkU3OEVBNTcwNTJENDM2Qg
-  configs --describe --entity-type topics
   configs --describe --topic orders --all
   configs --describe --topic nothing
   configs --describe --topic nothing --all
@@ -165,7 +164,7 @@ const configs: Case[] = [
     { file: 'segment.ms = 7777777\n' },
   ),
   ...cases('configs', '--alter --topic t.~ --add-config retention.ms=x', { says: 'InvalidConfigurationException' }),
-  ...cases('configs --describe --entity-type', 'users\ngroups\nclient-metrics', { isUnordered: true }),
+  ...cases('configs --describe --entity-type', 'topics\nusers\ngroups\nclient-metrics', { isUnordered: true }),
 ];
 
 const acls: Case[] = [

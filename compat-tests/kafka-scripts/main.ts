@@ -12,6 +12,7 @@ import { Tally } from '../tally.ts';
 import { adminCases, clusterCases } from './admin-cases.ts';
 import { brokerCases, members, preparations } from './broker-cases.ts';
 import { MARKS, type Case } from './case.ts';
+import { dumpCases } from './dump-cases.ts';
 import { groupCases } from './group-cases.ts';
 import { offlineCases } from './offline-cases.ts';
 import { prepareOverWire } from './preparing.ts';
@@ -95,7 +96,7 @@ async function prepare(places: Places): Promise<string> {
     name: 'workers',
     ...originalCall({ line: 'console-share-consumer --topic payments --group workers' }, places),
   });
-  await until(async () => /payments +2 +0/.test(await printed({ line: 'share-groups --describe --group workers' })));
+  await until(async () => /payments +2/.test(await printed({ line: 'share-groups --describe --group workers' })));
   return /TopicId: (\S+)/.exec(await printed({ line: 'topics --describe --topic payments' }))?.[1] ?? '';
 }
 
@@ -133,6 +134,8 @@ async function runAgainst(kind: BrokerKind): Promise<void> {
     await compareAll(kind, all, places);
     endHeartbeats();
     for (const name of [...Object.keys(members), 'workers']) await host.ask('stop', { name });
+    await broker.down();
+    await compareAll(kind, dumpCases(broker.dataFolder, folder), places);
   } finally {
     broker.abandon();
   }

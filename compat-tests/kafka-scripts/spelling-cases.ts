@@ -1,5 +1,5 @@
 /** Odd spellings of the values that the scripts parse. */
-import { cases, type Case } from './case.ts';
+import { type Case } from './case.ts';
 
 const REASON = /(?<=(due to|command :) ).*/g;
 const RESET = 'consumer-groups --reset-offsets --group idle --topic times';

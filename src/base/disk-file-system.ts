@@ -233,7 +233,8 @@ export const diskFileSystem: FileSystem = {
   // On ext4, appending to a file blocks while the system allocates disk blocks for its earlier writes.
   isWritingBack: () => writeback.isActive(),
   open(path, options = {}) {
-    const flags = fs.constants.O_RDWR | (options.create === true ? fs.constants.O_CREAT : 0);
+    const access = options.isReadOnly === true ? fs.constants.O_RDONLY : fs.constants.O_RDWR;
+    const flags = access | (options.create === true ? fs.constants.O_CREAT : 0);
     return new DiskFile(
       path,
       attempt('open', path, () => fs.openSync(path, flags, 0o644)),

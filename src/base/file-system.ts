@@ -65,8 +65,8 @@ export interface FileSystem {
    * overwriting does not; at other times, a slow write probably has another cause. Undefined if this is not known.
    */
   isWritingBack(): boolean | undefined;
-  /** Opens a file for reading and writing. Without `create`, a missing file is ENOENT. */
-  open(path: string, options?: { readonly create?: boolean }): File;
+  /** Opens a file for reading and writing; `isReadOnly` needs no right to write. Without `create`, a missing file is ENOENT. */
+  open(path: string, options?: { readonly create?: boolean; readonly isReadOnly?: boolean }): File;
   readFile(path: string): Buffer;
   /** Replaces the whole file atomically and syncs it: after a crash it has either the old or the new content. */
   replaceFile(path: string, content: Uint8Array | string): void;

@@ -34,6 +34,7 @@ export { occurrences } from './occurrences.ts';
 export { PausableClock } from './pausable-clock.ts';
 export { writePrivateFiles } from './private-files.ts';
 export { processStatus } from './process-status.ts';
+export { systemProcesses, type Processes, type RunningProcess } from './processes.ts';
 export { Progress } from './progress.ts';
 export { Queue } from './queue.ts';
 export { SimulatedClock } from './simulated-clock.ts';

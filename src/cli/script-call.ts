@@ -5,12 +5,33 @@ import type * as Scripts from '../kafka-scripts/index.ts';
 /** `require` starts faster than `import`, and health checks run the scripts every few seconds. */
 const scripts = (): typeof Scripts => createRequire(import.meta.url)('./kafka-scripts.cjs') as typeof Scripts;
 
-/** Starts one of Apache Kafka's scripts if the name of this program or its first argument asks for it. Returns whether it did. */
+const SERVER_START = /^kafka-server-start(\.sh)?$/;
+
+/** The arguments of `ottla start` for a script that runs a broker in the foreground; undefined for all others. */
+function startArguments(name: string, args: readonly string[]): string[] | undefined {
+  const ofClass =
+    /^kafka-run-class(\.sh)?$/.test(name) && !args.includes('-daemon') ? args.indexOf('kafka.Kafka') + 1 : 0;
+  const [file, ...rest] = args.slice(ofClass);
+  if ((ofClass === 0 && !SERVER_START.test(name)) || file === undefined || file.startsWith('-')) return undefined;
+  return ['start', '--properties', file, ...rest.map((word) => word.replace(/^--override(?==|$)/, '--config'))];
+}
+
+/**
+ * Starts one of Apache Kafka's scripts if the name of this program or its first argument asks for it. Returns whether it did. For a
+ * script that starts a broker, it only changes the arguments of this process.
+ */
 export function startScript(): boolean {
   const [, path = '', ...words] = process.argv;
   const link = basename(path);
-  const [name = '', ...args] = link.startsWith('kafka-') && scripts().isScript(link) ? [link, ...words] : words;
+  // With -daemon, a link calls itself with the name of the script.
+  const isLink =
+    link.startsWith('kafka-') &&
+    words[0] !== 'kafka-server-start' &&
+    (SERVER_START.test(link) || scripts().isScript(link));
+  const [name = '', ...args] = isLink ? [link, ...words] : words;
   if (!name.startsWith('kafka-')) return false;
-  void scripts().runScript(name, args, process);
-  return true;
+  const ofStart = startArguments(name, args);
+  if (ofStart === undefined) void scripts().runScript(name, args, process);
+  else process.argv.splice(2, Infinity, ...ofStart);
+  return ofStart === undefined;
 }

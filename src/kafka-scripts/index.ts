@@ -2,7 +2,7 @@
  * Apache Kafka's scripts, with the flags, the stdout and the exit codes of the originals
  * (docs/reference/kafka-scripts.md).
  */
-import { diskFileSystem, holdProcess, isError, systemClock, systemRandom } from '../base/index.ts';
+import { diskFileSystem, holdProcess, isError, systemClock, systemProcesses, systemRandom } from '../base/index.ts';
 import type { Terminal } from '../commands/index.ts';
 import { kafkaAcls } from './acls/script.ts';
 import { kafkaBrokerApiVersions } from './cluster/api-versions.ts';
@@ -13,6 +13,7 @@ import { kafkaConfigs } from './configs/script.ts';
 import { kafkaConsoleConsumer } from './console/consumer.ts';
 import { kafkaConsoleProducer } from './console/producer.ts';
 import { kafkaConsoleShareConsumer } from './console/share-consumer.ts';
+import { kafkaDumpLog } from './dump/script.ts';
 import { fail, isFailure } from './failures.ts';
 import { kafkaGroups } from './groups/all-kinds.ts';
 import { kafkaConsumerGroups } from './groups/script.ts';
@@ -25,6 +26,8 @@ import { kafkaProducerPerfTest } from './perf/producer.ts';
 import { kafkaReassignPartitions } from './reassigning/script.ts';
 import { kafkaRunClass } from './run-class.ts';
 import type { Script } from './script.ts';
+import { kafkaServerStart } from './server/start.ts';
+import { kafkaServerStop } from './server/stop.ts';
 import { Session } from './session.ts';
 import { kafkaShareGroups } from './share/script.ts';
 import { kafkaStorage } from './storage/script.ts';
@@ -45,6 +48,7 @@ const SCRIPTS: ReadonlyMap<string, Script> = new Map([
   ['kafka-consumer-groups', kafkaConsumerGroups],
   ['kafka-consumer-perf-test', kafkaConsumerPerfTest],
   ['kafka-delete-records', kafkaDeleteRecords],
+  ['kafka-dump-log', kafkaDumpLog],
   ['kafka-features', kafkaFeatures],
   ['kafka-get-offsets', kafkaGetOffsets],
   ['kafka-groups', kafkaGroups],
@@ -54,6 +58,8 @@ const SCRIPTS: ReadonlyMap<string, Script> = new Map([
   ['kafka-producer-perf-test', kafkaProducerPerfTest],
   ['kafka-reassign-partitions', kafkaReassignPartitions],
   ['kafka-run-class', kafkaRunClass((name) => SCRIPTS.get(name))],
+  ['kafka-server-start', kafkaServerStart(systemProcesses)],
+  ['kafka-server-stop', kafkaServerStop(systemProcesses)],
   ['kafka-share-groups', kafkaShareGroups],
   ['kafka-storage', kafkaStorage],
   ['kafka-streams-application-reset', kafkaStreamsApplicationReset],

@@ -34,7 +34,7 @@ const CLASSES: Readonly<Record<string, readonly [present: string, ...formerPacka
   transactions: [`${TOOLS}.TransactionsCommand`],
 };
 
-const USAGE = 'USAGE: kafka-run-class [-daemon] [-name servicename] [-loggc] classname [opts]';
+const USAGE = 'usage: kafka-run-class [-daemon] [-name servicename] [-loggc] classname [opts]';
 
 function scriptOfClass(name: string): string | undefined {
   const found = Object.entries(CLASSES).find(([, [present, ...formerPackages]]) => {
@@ -58,6 +58,7 @@ export const kafkaRunClass =
           .map(([name]) => name)
           .join(', ')}`,
       );
+    if (className.startsWith('-')) misuse(`${className} is not a recognized option: there is no JVM\n${USAGE}`);
     const name = scriptOfClass(className) ?? '';
     const script =
       scriptNamed(name) ??

@@ -41,6 +41,7 @@ export { decodeEpochs, encodeEpochs } from './checkpoint-file.ts';
 export type { EpochStart } from './leader-epochs.ts';
 export type { ClosedSegment, LogPrefix, SegmentIndexFiles } from './log-tiers.ts';
 export { OffsetIndex } from './segments/offset-index.ts';
+export { SegmentScan } from './segments/segment-scan.ts';
 export { TimeIndex } from './segments/time-index.ts';
 export { TransactionIndex } from './segments/transaction-index.ts';
 export { firstRecord } from './timestamp-search.ts';

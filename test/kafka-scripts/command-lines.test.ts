@@ -25,16 +25,42 @@ describe('the program', () => {
   }, 60_000);
 
   test('names a script that it does not have', () => {
-    const { status, stderr } = spawnSync(process.execPath, [COMMAND, 'kafka-dump-log'], { encoding: 'utf8' });
-    expect([status, stderr]).toEqual([1, expect.stringContaining('does not have the script kafka-dump-log')]);
+    const { status, stderr } = spawnSync(process.execPath, [COMMAND, 'kafka-jmx'], { encoding: 'utf8' });
+    expect([status, stderr]).toEqual([1, expect.stringContaining('does not have the script kafka-jmx')]);
   }, 60_000);
+});
+
+test('kafka-run-class runs a script by the present and the former name of its class', async () => {
+  const { bootstrapServers } = await broker({ records: { orders: ['a', 'b'] } });
+  const run = (start: string) =>
+    script(`run-class ${start} --broker-list ${bootstrapServers} --topic orders --time -1`);
+  for (const start of ['org.apache.kafka.tools.GetOffsetShell', '-name x -loggc kafka.tools.GetOffsetShell'])
+    expect(await run(start)).toMatchObject({ code: 0, out: 'orders:0:2\n' });
+  expect(await run('com.example.GetOffsetShell')).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('Could not find'),
+  });
+});
+
+test.each([
+  ['2025-03-04T12:00:00.654321', /ParseException/],
+  ['2025-02-30T12:00:00.000', /ParseException/],
+  ['2025-3-4T12:0:0.654', /orders +0 +1\n/],
+])('kafka-consumer-groups refuses or reads the time %s as the original does', async (time, printed) => {
+  const orders = [0, 1, 20].map((minute) => ({ value: 'x', timestamp: Date.UTC(2025, 2, 4, 12, minute) }));
+  const run = scriptsFor(
+    await broker({ topics: [{ name: 'orders', config: { 'retention.ms': -1 } }], records: { orders } }),
+  );
+  const { out } = await run(`consumer-groups --reset-offsets --group g --topic orders --to-datetime ${time}`);
+  expect(out).toMatch(printed);
 });
 
 describe('flags', () => {
   test('every script has a help text, and refuses an unknown flag by name', async () => {
     const names = (await script('scripts')).out.match(/(?<=^kafka-).*/gm) ?? [];
     expect(names).toHaveLength(11);
-    for (const name of names) {
+    // A wrong check of its flags would stop the brokers of other tests.
+    for (const name of names.filter((each) => each !== 'server-stop')) {
       const { out, err } = await script(`${name} --help`);
       expect(out + err).toContain(`usage: kafka-${name} `);
       expect(await script(`${name} --nonsense`)).toEqual({

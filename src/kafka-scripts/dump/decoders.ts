@@ -1,0 +1,116 @@
+/** The text of keys and values. */
+import { messageOf } from '../../base/index.ts';
+import { decodeCompatible, decodeMessage, type Message } from '../../wire/index.ts';
+import { ConsumerProtocolAssignment, ConsumerProtocolSubscription } from '../../wire/messages/index.ts';
+import * as logs from '../../wire/messages/logs/index.ts';
+import { controlRecordTypeOf, coordinatorEpochOf, type Record } from '../../wire/records/index.ts';
+import type { CoordinatorMessages } from '../console/coordinator-formatters.ts';
+import { fail } from '../failures.ts';
+import { messageJson } from '../java/message-json.ts';
+import { constantName } from '../java/text.ts';
+import type { DumpOptions } from './flags.ts';
+
+export type Decoder = (record: Record) => { readonly key?: string | undefined; readonly payload?: string | undefined };
+
+/** Undefined if the flags do not ask for keys and values. */
+export function decoderIn(options: DumpOptions): Decoder | undefined {
+  if (options.has('offsets-decoder')) return coordinatorDecoder(logs.consumerOffsetsLog, withConsumerProtocol);
+  if (options.has('transaction-log-decoder')) return coordinatorDecoder(logs.transactionStateLog, withStateName);
+  if (options.has('cluster-metadata-decoder')) return metadataDecoder;
+  if (options.has('share-group-state-decoder')) return coordinatorDecoder(logs.shareGroupStateLog, String);
+  if (!options.has('print-data-log', 'key-decoder-class', 'value-decoder-class')) return undefined;
+  const keyText = textOfClass(options.value('key-decoder-class'));
+  const valueText = textOfClass(options.value('value-decoder-class'));
+  return ({ key, value }) => ({
+    key: key === null ? undefined : keyText(key),
+    payload: value === null ? undefined : valueText(value),
+  });
+}
+
+function textOfClass(name = 'org.apache.kafka.tools.api.StringDecoder'): (bytes: Buffer) => string {
+  const type = /^(?:org\.apache\.kafka\.tools\.api|kafka\.serializer)\.(String|Integer|Long)Decoder$/.exec(name)?.[1];
+  if (type === undefined)
+    fail(`Ottla cannot load the class ${name}. It has StringDecoder, IntegerDecoder and LongDecoder.`);
+  if (type === 'String') return String;
+  return (bytes) => {
+    if (bytes.length < (type === 'Long' ? 8 : 4)) fail(`${bytes.length} bytes are too few for ${name}`);
+    return String(type === 'Long' ? bytes.readBigInt64BE() : bytes.readInt32BE());
+  };
+}
+
+/** @param readable replaces parts of the JSON of a value */
+const coordinatorDecoder =
+  (log: CoordinatorMessages, readable: (json: string) => string): Decoder =>
+  ({ key, value, offset }) => {
+    if (key === null)
+      fail(`Failed to decode message at offset ${offset} using the specified decoder (message had a missing key)`);
+    try {
+      const record = log.decode(key, value);
+      if (!('key' in record)) return { key: `Unknown record type ${record.recordType} at offset ${offset}, skipping.` };
+      const [keyMessage, valueMessage] = log.pair(record.type);
+      const data =
+        record.value === null ? undefined : readable(messageJson(valueMessage, record.version, record.value));
+      return {
+        key: `{"type":"${keyMessage.apiKey}","data":${messageJson(keyMessage, 0, record.key)}}`,
+        payload: data === undefined ? '<DELETE>' : `{"version":"${record.version}","data":${data}}`,
+      };
+    } catch (error) {
+      return { key: `Error at offset ${offset}, skipping. ${messageOf(error)}` };
+    }
+  };
+
+/** Decodes the subscriptions and assignments of a classic group of consumers. */
+function withConsumerProtocol(json: string): string {
+  if (!json.startsWith('{"protocolType":"consumer"')) return json;
+  return json.replace(/"(subscription|assignment)":"([^"]+)"/g, (whole, name: string, base64: string) => {
+    const message: Message = name === 'subscription' ? ConsumerProtocolSubscription : ConsumerProtocolAssignment;
+    const bytes = Buffer.from(base64, 'base64');
+    const decoded = decodeCompatible(message, bytes);
+    return decoded === undefined ? whole : `"${name}":${messageJson(message, bytes.readInt16BE(), decoded)}`;
+  });
+}
+
+/** By their ids (Kafka's TransactionState). */
+const TRANSACTION_STATES = [
+  'Empty',
+  'Ongoing',
+  'PrepareCommit',
+  'PrepareAbort',
+  'CompleteCommit',
+  'CompleteAbort',
+  'Dead',
+  'PrepareEpochFence',
+];
+
+const withStateName = (json: string): string =>
+  json.replace(/(?<="transactionStatus":)-?\d+/, (id) => `"${TRANSACTION_STATES[Number(id)] ?? id}"`);
+
+const metadataDecoder: Decoder = ({ value, offset }) => {
+  try {
+    const { type, version, value: data } = logs.decodeMetadataRecord(value ?? Buffer.alloc(0));
+    return {
+      payload: `{"type":"${constantName(type)}","version":${version},"data":${messageJson(logs[type], version, data)}}`,
+    };
+  } catch (error) {
+    return { payload: `Error at ${offset}, skipping. ${messageOf(error)}` };
+  }
+};
+
+const KRAFT_RECORDS = {
+  LEADER_CHANGE: ['LeaderChange:', logs.LeaderChangeMessage],
+  SNAPSHOT_HEADER: ['SnapshotHeader', logs.SnapshotHeaderRecord],
+  SNAPSHOT_FOOTER: ['SnapshotFooter', logs.SnapshotFooterRecord],
+  KRAFT_VERSION: ['KRaftVersion', logs.KRaftVersionRecord],
+  KRAFT_VOTERS: ['KRaftVoters', logs.VotersRecord],
+} as const;
+
+export function controlText({ key, value }: Record): string {
+  const type = controlRecordTypeOf(key);
+  if (type === 'ABORT' || type === 'COMMIT')
+    return `endTxnMarker: ${type} coordinatorEpoch: ${coordinatorEpochOf(value)}`;
+  if (type === 'UNKNOWN' || value === null || value.length < 2) return `controlType: ${type}(${key?.readInt16BE(2)})`;
+  const [title, message] = KRAFT_RECORDS[type];
+  // The version is the first field of the message.
+  const version = value.readInt16BE();
+  return `${title} ${messageJson(message, version, decodeMessage<Message>(message, version, value))}`;
+}

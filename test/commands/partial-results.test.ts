@@ -1,0 +1,60 @@
+/** Exit code 0 means that all of the work was done. test/client/front-ends.test.ts has the cases that other front ends share. */
+import { afterEach, expect, test } from '@jest/globals';
+import { startCluster, type TestCluster } from '../../src/testing/index.ts';
+import { broker } from '../kit/broker.ts';
+import { commandsFor } from '../kit/client-command.ts';
+import { until } from '../kit/until.ts';
+
+let cluster: TestCluster | undefined;
+afterEach(() => cluster?.stop());
+
+const failure = (message: RegExp) => ({ code: 1, err: expect.stringMatching(message) });
+
+test('health lists a partition without a leader before many under-replicated ones, and describe names it', async () => {
+  cluster = await startCluster();
+  const { run, json } = commandsFor(cluster.bootstrapServers);
+  await json('topics create clicks -p 30');
+  await json('topics create orders -r 1');
+  await (await cluster.leader('orders')).stop();
+  expect((await run('cluster health')).out).toMatch(/PROBLEM\norders +0 .* without a leader\nclicks /);
+  expect(await run('topics describe orders')).toMatchObject(failure(/offsets of orders-0 are unknown/));
+});
+
+test('a drain also moves a topic that is created while it runs', async () => {
+  cluster = await startCluster({ brokers: 2, config: { 'default.replication.factor': 1, 'num.partitions': 4 } });
+  const { run, json } = commandsFor(cluster.bootstrapServers);
+  await cluster.createTopics('early');
+  const waiting = cluster.addFault({ api: 'AlterPartitionReassignments', error: 'NOT_CONTROLLER' });
+  const draining = run('cluster drain 2 --execute');
+  await until(() => waiting.count > 0);
+  await cluster.createTopics('late');
+  waiting.remove();
+  expect(await draining).toMatchObject({ code: 0, out: expect.stringContaining('Done: 4 reassignments') });
+  expect(await json('cluster')).toMatchObject({ brokers: [{ replicas: 8 }, { replicas: 0 }] });
+});
+
+const AUTHORIZER = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'allow.everyone.if.no.acl.found': true,
+};
+
+test('a drain fails if the user cannot see all topics of the broker', async () => {
+  cluster = await startCluster({ brokers: 2, config: { ...AUTHORIZER, 'default.replication.factor': 1 } });
+  const { run, json } = commandsFor(cluster.bootstrapServers);
+  await json('topics create secret -p 2');
+  await json('acls create -u other -o read -t secret');
+  await until(async () => (await run('topics')).out === '');
+  expect(await run('cluster drain 2 --execute')).toMatchObject(failure(/these replicas stay.*secret-\d/));
+}, 60_000);
+
+test('checks and configs that an ACL denies are named, and do not count as healthy or as none', async () => {
+  const { run, json } = commandsFor((await broker({ config: AUTHORIZER, topics: ['orders'] })).bootstrapServers);
+  await json('acls create -u ANONYMOUS -o describe -t orders');
+  expect(await run('topics describe orders')).toMatchObject(failure(/configs are not shown/));
+  await json('acls create -u other -o describe --cluster');
+  const health = await run('cluster health --wait');
+  expect(health).toMatchObject(
+    failure(/not checked: the controller.*\n.*not checked: the log directories of broker 1/),
+  );
+  expect(health.out).not.toContain('is healthy');
+});
