@@ -29,7 +29,7 @@ const records: Case[] = [
     json({ version: 2, partitions: [] }),
     '{}',
     '[',
-  ]),
+  ]).map((each) => ({ ...each, isUnordered: true })),
   ...cases('get-offsets', '--topic d~ --time -2'),
   ...cases(
     'log-dirs',
@@ -138,10 +138,10 @@ const features = cases(
 );
 
 const transactions: Case[] = [
+  ...cases('transactions', 'list', { isUnordered: true }),
   ...cases(
     'transactions',
     `
-    list
     list --duration-filter 3600000
     list --transactional-id-pattern op.*n
     list --transactional-id-pattern (

@@ -10,8 +10,8 @@ import { choicesIn, listedGroups } from './listing.ts';
 export interface GroupType {
   readonly name: 'share' | 'streams';
   readonly states: readonly string[];
-  /** The reason why a group that the list lacks is not deleted. */
-  readonly ifMissing: string;
+  /** Java's exception for the deletion of a group that the list lacks. */
+  readonly ifMissing: (groupId: string) => string;
 }
 
 /** The groups of `--group` or `--all-groups`. */
@@ -61,7 +61,7 @@ export async function checkDeletions(
   const listed = await listedGroups(client, session, { types: [name] });
   const states = new Map(listed.map(({ groupId, state }) => [groupId, state]));
   const failureOf = (groupId: string): string | undefined => {
-    if (!states.has(groupId)) return `java.lang.IllegalArgumentException: Group '${groupId}' ${ifMissing}.`;
+    if (!states.has(groupId)) return ifMissing(groupId);
     if (states.get(groupId) === 'Empty') return undefined;
     const title = name === 'share' ? 'Share' : 'Streams';
     return `org.apache.kafka.common.errors.GroupNotEmptyException: ${title} group '${groupId}' is not EMPTY.`;

@@ -3,7 +3,6 @@ import { deleteRecords, partitionName } from '../../client/index.ts';
 import { BROKER_FLAGS, connect } from '../connecting.ts';
 import { exceptionText } from '../java/exceptions.ts';
 import { distinctPartitions, readVersionedJson } from '../java/json-file.ts';
-import { inPartitionOrder } from '../java/order.ts';
 import type { OptionsOf } from '../options/options.ts';
 import { scriptWithFlags } from '../script.ts';
 
@@ -24,7 +23,7 @@ export const kafkaDeleteRecords = scriptWithFlags({
       .map((each) => ({ ...each.partition(), offset: each.field('offset').integer(64) }));
     distinctPartitions(before, path);
     session.print('Executing records delete operation');
-    const results = await deleteRecords(client, inPartitionOrder(before));
+    const results = await deleteRecords(client, before);
     session.print('Records delete operation completed:');
     // The original exits with 0 after these errors.
     for (const { error, offset, ...each } of results)

@@ -15,7 +15,7 @@ import type { Session } from '../session.ts';
 export const SHARE: GroupType = {
   name: 'share',
   states: ['Stable', 'Dead', 'Empty'],
-  ifMissing: 'is not a share group',
+  ifMissing: (id) => `org.apache.kafka.common.errors.GroupIdNotFoundException: Group '${id}' is not a share group.`,
 };
 
 const NAME = { atLeast: 15 };

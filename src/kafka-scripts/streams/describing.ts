@@ -19,7 +19,7 @@ import { topologyLines } from './topology-text.ts';
 export const STREAMS: GroupType = {
   name: 'streams',
   states: ['Stable', 'Dead', 'Empty', 'Assigning', 'Reconciling', 'NotReady'],
-  ifMissing: 'does not exist or is not a streams group',
+  ifMissing: (id) => `java.lang.IllegalArgumentException: Group '${id}' does not exist or is not a streams group.`,
 };
 
 const NAME = { atLeast: 15 };

@@ -16,7 +16,7 @@ import {
 } from '../../client/index.ts';
 import { BROKER_FLAGS, connect } from '../connecting.ts';
 import { fail, misuse } from '../failures.ts';
-import { inNameOrder, inPartitionOrder } from '../java/order.ts';
+import { inPartitionOrder } from '../java/order.ts';
 import { tabTable } from '../java/table.ts';
 import type { Options } from '../options/options.ts';
 import { scriptWithCommands, type Command } from '../script.ts';
@@ -42,10 +42,9 @@ const list: Command = {
     const listed = await listTransactions(client, { durationFilter, transactionalIdPattern });
     const gap = await missingCoordinators(client, 'transaction');
     if (gap !== undefined) session.warn(`WARN: ${gap.message}`);
-    const rows = inNameOrder(listed, ({ transactionalId }) => transactionalId);
     session.printAll(
       tabTable(
-        rows.sort((one, other) => one.coordinatorId - other.coordinatorId),
+        listed.sort((one, other) => one.coordinatorId - other.coordinatorId),
         {
           TransactionalId: (each) => each.transactionalId,
           Coordinator: (each) => each.coordinatorId,
