@@ -56,7 +56,7 @@ function scripts(kafka: TestBroker): Partial<FrontEnd> {
   return {
     async lag() {
       const { out } = await run('consumer-groups --describe --group billing --timeout 2000');
-      const lags = out.match(/(?<=^billing( +\S+){4} +)\S+/gm) ?? [];
+      const lags: string[] = out.match(/(?<=^billing( +\S+){4} +)\S+/gm) ?? [];
       return lags.includes('-') ? 'unknown' : lags.reduce((sum, lag) => sum + Number(lag), 0);
     },
     isListComplete: async () => (await run('groups --list')).err === '',

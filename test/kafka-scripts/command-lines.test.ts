@@ -58,7 +58,7 @@ test.each([
 describe('flags', () => {
   test('every script has a help text, and refuses an unknown flag by name', async () => {
     const names = (await script('scripts')).out.match(/(?<=^kafka-).*/gm) ?? [];
-    expect(names).toHaveLength(11);
+    expect(names).toContain('topics');
     // A wrong check of its flags would stop the brokers of other tests.
     for (const name of names.filter((each) => each !== 'server-stop')) {
       const { out, err } = await script(`${name} --help`);

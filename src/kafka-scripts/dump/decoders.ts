@@ -4,7 +4,6 @@ import { decodeCompatible, decodeMessage, type Message } from '../../wire/index.
 import { ConsumerProtocolAssignment, ConsumerProtocolSubscription } from '../../wire/messages/index.ts';
 import * as logs from '../../wire/messages/logs/index.ts';
 import { controlRecordTypeOf, coordinatorEpochOf, type Record } from '../../wire/records/index.ts';
-import type { CoordinatorMessages } from '../console/coordinator-formatters.ts';
 import { fail } from '../failures.ts';
 import { messageJson } from '../java/message-json.ts';
 import { constantName } from '../java/text.ts';
@@ -38,9 +37,11 @@ function textOfClass(name = 'org.apache.kafka.tools.api.StringDecoder'): (bytes:
   };
 }
 
+type Log = Pick<logs.CoordinatorLog<Readonly<{ [type: string]: readonly [Message, Message] }>>, 'decode' | 'pair'>;
+
 /** @param readable replaces parts of the JSON of a value */
 const coordinatorDecoder =
-  (log: CoordinatorMessages, readable: (json: string) => string): Decoder =>
+  (log: Log, readable: (json: string) => string): Decoder =>
   ({ key, value, offset }) => {
     if (key === null)
       fail(`Failed to decode message at offset ${offset} using the specified decoder (message had a missing key)`);
