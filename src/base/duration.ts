@@ -35,7 +35,7 @@ export function milliseconds(duration: string | number): number {
 }
 
 const ISO_DURATION =
-  /^([+-]?)P(?!$)(?:([+-]?\d+)D)?(?:T(?!$)(?:([+-]?\d+)H)?(?:([+-]?\d+)M)?(?:([+-]?\d+(?:\.\d*)?)S)?)?$/i;
+  /^([+-]?)P(?!$)(?:([+-]?\d+)D)?(?:T(?!$)(?:([+-]?\d+)H)?(?:([+-]?\d+)M)?(?:([+-]?\d+(?:\.\d{0,9})?)S)?)?$/i;
 const ISO_UNITS_MS = [86_400_000, 3_600_000, 60_000, 1_000];
 
 /** Reads a text such as `P1DT2H30M` as Java's `Duration.parse` does. Returns undefined for other text. */
