@@ -1,6 +1,8 @@
 /** The rules of client/admin, through each front end that offers the operation. */
 import { afterEach, expect, test } from '@jest/globals';
+import { silentLogger } from '../../src/base/index.ts';
 import type { AllCalls } from '../../src/console/api.ts';
+import { openConsole } from '../../src/console/index.ts';
 import { startCluster, type TestBroker, type TestCluster } from '../../src/testing/index.ts';
 import { broker, client } from '../kit/broker.ts';
 import { commandsFor } from '../kit/client-command.ts';
@@ -22,6 +24,11 @@ interface FrontEnd {
   abort(): Change;
   deleteUser(): Change;
 }
+
+const cleanups: (() => Promise<unknown>)[] = [];
+afterEach(async () => {
+  for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
+});
 
 const outcome = (isDone: boolean) => (isDone ? 'done' : 'refused');
 
@@ -55,14 +62,15 @@ function scripts(kafka: TestBroker): Partial<FrontEnd> {
   const ends = fileWith('{"partitions":[{"topic":"orders","partition":0,"offset":-1}]}');
   return {
     async lag() {
-      const { out } = await run('consumer-groups --describe --group billing --timeout 2000');
+      const { out } = await run('consumer-groups --describe --group billing');
       const lags: string[] = out.match(/(?<=^billing( +\S+){4} +)\S+/gm) ?? [];
+      expect(lags).not.toEqual([]);
       return lags.includes('-') ? 'unknown' : lags.reduce((sum, lag) => sum + Number(lag), 0);
     },
     isListComplete: async () => (await run('groups --list')).err === '',
     resetToStart: (type) =>
       change(`${type}-groups --reset-offsets --group billing --all-topics --to-earliest --execute`),
-    shiftBack: () => change('consumer-groups --reset-offsets --group billing --all-topics --shift-by -1 --execute'),
+    shiftBack: () => change('consumer-groups --reset-offsets --group billing --topic orders --shift-by -1 --execute'),
     empty: () => change(`delete-records --offset-json-file ${ends}`),
     abort: () => change('transactions forceTerminateTransaction --transactionalId pay'),
     async deleteUser() {
@@ -73,9 +81,12 @@ function scripts(kafka: TestBroker): Partial<FrontEnd> {
 }
 
 function webConsole(kafka: TestBroker): FrontEnd {
-  const url = kafka.openConsole();
+  const properties = new Map([['bootstrap.servers', kafka.bootstrapServers]]);
+  const target = () => ({ properties, mechanisms: undefined, registry: undefined });
+  const opening = openConsole({ host: '127.0.0.1', port: 0, target, logger: silentLogger });
+  cleanups.push(async () => (await opening).close());
   async function call<Name extends keyof AllCalls>(name: Name, input: AllCalls[Name]['input']) {
-    const response = await fetch(`${await url}/api/${name}`, { method: 'POST', body: JSON.stringify(input) });
+    const response = await fetch(`${(await opening).url}/api/${name}`, { method: 'POST', body: JSON.stringify(input) });
     if (!response.ok) throw new Error(String(response.status));
     return (await response.json()) as AllCalls[Name]['output'];
   }
@@ -121,9 +132,6 @@ const testKit = (kafka: TestBroker): Partial<FrontEnd> => ({
 
 const FRONT_ENDS = { commands, scripts, console: webConsole, 'test kit': testKit };
 
-const clusters: TestCluster[] = [];
-afterEach(() => Promise.all(clusters.splice(0).map((cluster) => cluster.stop())));
-
 /** Each of three brokers has the only replica of a partition with ten records. */
 async function spread(committed: number, config = {}): Promise<TestCluster> {
   const cluster = await startCluster({
@@ -132,7 +140,7 @@ async function spread(committed: number, config = {}): Promise<TestCluster> {
     records: { orders: Array.from({ length: 30 }, (_, at) => ({ partition: at % 3, value: 'x' })) },
     groups: { billing: { orders: committed } },
   });
-  clusters.push(cluster);
+  cleanups.push(() => cluster.stop());
   return cluster;
 }
 
