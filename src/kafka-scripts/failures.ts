@@ -1,3 +1,5 @@
+import { isError } from '../base/index.ts';
+
 /** A failure that the original reports as a Java exception. */
 export class ScriptError extends Error {
   override readonly name = 'ScriptError';
@@ -25,17 +27,17 @@ export function misuse(message: string): never {
   throw new UsageError(message);
 }
 
-const FAILURES = new Set([
+const FAILURES = [
   'ScriptError',
   'KafkaError',
   'ClientPropertiesError',
   'FileError',
   'InputError',
   'PatternTimeoutError',
-]);
+] as const;
 
 /** Whether the input or the cluster caused an error. UsageError does not count. */
-export const isFailure = (error: unknown): error is Error => FAILURES.has((error as Error).name);
+export const isFailure = (error: unknown): error is Error => isError(error, ...FAILURES);
 
 /** Resolves to the failure of `work`, for a script that reports it in its own way. */
 export async function failureIn(work: Promise<void>): Promise<Error | undefined> {

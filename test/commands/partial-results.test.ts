@@ -24,7 +24,7 @@ test('a drain also moves a topic that is created while it runs', async () => {
   cluster = await startCluster({ brokers: 2, config: { 'default.replication.factor': 1, 'num.partitions': 4 } });
   const { run, json } = commandsFor(cluster.bootstrapServers);
   await cluster.createTopics('early');
-  const waiting = cluster.addFault({ api: 'AlterPartitionReassignments', error: 'NOT_CONTROLLER' });
+  const waiting = cluster.addFault({ api: 'AlterPartitionReassignments', close: 'before' });
   const draining = run('cluster drain 2 --execute');
   await until(() => waiting.count > 0);
   await cluster.createTopics('late');
