@@ -47,6 +47,8 @@ export class ConnectWorker {
       ['consumer.heartbeat.interval.ms', '500'],
       ['producer.transaction.timeout.ms', '10000'],
       ['listeners', url],
+      // By default, each start also scans all classes for plug-ins.
+      ['plugin.discovery', 'service_load'],
       ...(pluginPath === undefined ? [] : [['plugin.path', pluginPath]]),
     ]) as Record<string, string>;
     mkdirSync(folder, { recursive: true });

@@ -18,13 +18,13 @@ import { delimiter, join } from 'node:path';
 import { platform, version } from '../scripts/artifacts/checkout.ts';
 import { repository } from './brokers.ts';
 import { killAtExit } from './children.ts';
+import { cache } from './toolchain.ts';
 
 export const LIMIT_MS = Number(process.env['OTTLA_COMPAT_STEP_SECONDS'] ?? 300) * 1000;
 const PYTHON_TOOLS = ['confluent-kafka==2.16.1', 'pytest==9.2.0', 'pytest-xdist==3.9.0', 'ruff==0.17.8', 'mypy==2.5.0'];
 const INPUTS = ['dist', 'packages', 'scripts/artifacts', 'package.json', 'package-lock.json'];
 const NODE_COMMANDS = ['node', 'nodejs', 'npm', 'npx', 'ottla'];
 
-const cache = process.env['OTTLA_COMPAT_CACHE'] ?? join(homedir(), '.cache/ottla-compat');
 /** One for each checkout. */
 const home = join(cache, `installed-${createHash('sha256').update(repository).digest('hex').slice(0, 8)}`);
 const artifacts = join(home, 'artifacts');

@@ -16,7 +16,7 @@ import { promisify } from 'node:util';
 import { reference, repository } from './brokers.ts';
 
 const run = promisify(execFile);
-const cache = process.env['OTTLA_COMPAT_CACHE'] ?? join(homedir(), '.cache/ottla-compat');
+export const cache = process.env['OTTLA_COMPAT_CACHE'] ?? join(homedir(), '.cache/ottla-compat');
 
 /** Error for a missing tool. The message names what to install. */
 export class MissingTool extends Error {
@@ -125,10 +125,20 @@ export async function compiledJava(sources: readonly string[], libraries?: strin
     if (!existsSync(classes)) {
       const fresh = `${classes}.${process.pid}.${basename(sources[0] ?? '')}`;
       mkdirSync(fresh, { recursive: true });
-      await run('javac', ['-d', fresh, '-cp', libs, ...sources]);
+      await run('javac', [
+        '-J-XX:+UseSerialGC',
+        '-J-XX:TieredStopAtLevel=1',
+        '-proc:none',
+        '-d',
+        fresh,
+        '-cp',
+        libs,
+        ...sources,
+      ]);
       moveInPlace(fresh, classes);
     }
-    return `${classes}:${libs}`;
+    // The jars come first, so that the JVM can use the archive of runner/light-java.ts.
+    return `${libs}:${classes}`;
   });
 }
 
@@ -206,7 +216,7 @@ export const confluentJavascript = once(() =>
         replaceIn(
           join(home, 'util/configure.js'),
           "opts = '';",
-          "opts = '--disable-optimization --disable-curl --disable-gssapi';",
+          "opts = '--disable-optimization --disable-debug-symbols --disable-curl --disable-gssapi';",
         );
         const headers = dirname(dirname(process.execPath));
         const env = {
@@ -242,6 +252,9 @@ async function nodePackage(
   }
   return { folder, version };
 }
+
+/** The release from which a cluster is upgraded. */
+export const RELEASED_COMMIT = '504a129';
 
 /** Builds a commit of this repository, once. Returns the path of its command. */
 export function releasedOttla(commit: string): Promise<string> {
@@ -322,22 +335,28 @@ export const postgresPrograms = once(() =>
   }),
 );
 
-const MINIO_VERSION = '2025.01.20.14.49.07';
+/** Installs a package of conda-forge with micromamba, once. Returns the path of one of its programs. */
+async function condaProgram(name: string, version: string, program: string): Promise<string> {
+  const home = join(cache, `${program}-${version}`);
+  if (!existsSync(home)) {
+    const fresh = `${home}.${process.pid}`;
+    const from = ['--override-channels', '-c', 'conda-forge'];
+    await run('micromamba', ['create', '-y', '-q', '-p', fresh, ...from, `${name}=${version}`]);
+    moveInPlace(fresh, home);
+  }
+  return join(home, 'bin', program);
+}
 
-/** Path of MinIO's server: `MINIO`, or that of conda-forge, which is installed with micromamba. */
+/** Path of MinIO's server: `MINIO`, or that of conda-forge. */
 export const minioProgram = once(() =>
-  orMissing('MinIO (micromamba with conda-forge, or set MINIO)', async () => {
-    const given = process.env['MINIO'];
-    if (given !== undefined) return given;
-    const home = join(cache, `minio-${MINIO_VERSION}`);
-    if (!existsSync(home)) {
-      const fresh = `${home}.${process.pid}`;
-      const from = ['--override-channels', '-c', 'conda-forge'];
-      await run('micromamba', ['create', '-y', '-q', '-p', fresh, ...from, `minio-server=${MINIO_VERSION}`]);
-      moveInPlace(fresh, home);
-    }
-    return join(home, 'bin/minio');
-  }),
+  orMissing(
+    'MinIO (micromamba with conda-forge, or set MINIO)',
+    async () => process.env['MINIO'] ?? condaProgram('minio-server', '2025.01.20.14.49.07', 'minio'),
+  ),
+);
+
+export const actionlint = once(() =>
+  orMissing('actionlint (micromamba with conda-forge)', () => condaProgram('actionlint', '1.7.12', 'actionlint')),
 );
 
 /** Builds a program of a Go module and caches it by the module's content. Returns its path. */
@@ -376,7 +395,7 @@ async function builtOnce(label: string, folder: string, build: (place: string) =
 }
 
 /** Moves a new build to its place in the cache. Deletes it if another process has put one there. */
-function moveInPlace(fresh: string, place: string): void {
+export function moveInPlace(fresh: string, place: string): void {
   try {
     renameSync(fresh, place);
   } catch (error) {

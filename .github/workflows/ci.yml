@@ -34,21 +34,6 @@ jobs:
         with:
           # A suite builds an earlier release.
           fetch-depth: 0
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 20
-          cache: npm
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
-      - uses: actions/setup-python@v6
-        with:
-          python-version: '3.11'
-      - uses: actions/setup-go@v6
-        with:
-          go-version: '1.26'
-          cache: false
-      - run: sudo apt-get update && sudo apt-get install -y kcat postgresql libssl-dev zlib1g-dev libzstd-dev
+      - uses: ./.github/actions/compat-tools
       # As root, because the image's checks make namespaces and mounts.
       - run: sudo --preserve-env env "PATH=$PATH" .ci/run

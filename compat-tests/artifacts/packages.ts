@@ -4,11 +4,10 @@ import { cpSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { repository } from '../brokers.ts';
 import { installed, run, withoutNode } from '../installed.ts';
+import { actionlint } from '../toolchain.ts';
 
 /** Each check gets an empty folder. */
 export type Checks = Readonly<Record<string, (folder: string) => Promise<void>>>;
-
-const ACTIONLINT = 'github.com/rhysd/actionlint/cmd/actionlint@v1.7.12';
 
 const copy = (path: string, folder: string): void => cpSync(join(repository, path), folder, { recursive: true });
 const python = withoutNode(installed.pythonBin);
@@ -36,6 +35,6 @@ export const packageChecks: Checks = {
   'actionlint accepts the workflows': async (folder) => {
     const workflows = join(repository, '.github/workflows');
     const files = readdirSync(workflows).map((name) => join(workflows, name));
-    await run(['go', 'run', ACTIONLINT, ...files, join(repository, 'docs/examples/github-actions.yml')], folder);
+    await run([await actionlint(), ...files, join(repository, 'docs/examples/github-actions.yml')], folder);
   },
 };

@@ -10,8 +10,8 @@ import { compareValues } from './values.ts';
 
 /**
  * Sends the requests of scenarios.json to running brokers, and compares their responses with src/config/reference-4.4.json:
- *   run                both brokers
- *   run apache|ottla   one of them
+ *   run                Ottla
+ *   run apache ottla   also Apache Kafka, which shows whether the file is right
  *   run --write        writes the responses of Apache Kafka to that file
  * Then compares how Kafka and Ottla parse config values (values.ts).
  */
@@ -67,7 +67,7 @@ function compare(tally: Tally, title: string, expected: Step, actual: Step, isRe
 
 const isWriting = process.argv.includes('--write');
 const named = (['apache', 'ottla'] as const).filter((kind) => process.argv.includes(kind));
-const kinds: readonly BrokerKind[] = isWriting ? ['apache'] : named.length > 0 ? named : ['apache', 'ottla'];
+const kinds: readonly BrokerKind[] = isWriting ? ['apache'] : named.length > 0 ? named : ['ottla'];
 const tally = new Tally('config');
 const classPath = await compiledJava([join(here, 'Ask.java')]);
 

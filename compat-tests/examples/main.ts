@@ -18,7 +18,8 @@ interface Example {
   readonly test: (folder: string) => Promise<unknown>;
 }
 
-const maven: Example['test'] = (folder) => run(['mvn', '-q', '-B', 'test', ...installJars()], folder, withoutNode());
+const maven: Example['test'] = (folder) =>
+  run(['mvn', '-q', '-B', 'test', `-DargLine=${withoutNode()['MAVEN_OPTS']}`, ...installJars()], folder, withoutNode());
 
 /** The slowest ones come first, because two run at a time. */
 const allExamples: readonly Example[] = [

@@ -143,6 +143,8 @@ async function startMirrorMaker(
       `${alias}.scheduled.rebalance.max.delay.ms=0`,
     ]),
     'reconnect.backoff.max.ms=200',
+    // By default, each start also scans all classes for plug-ins.
+    'plugin.discovery=service_load',
     'dedicated.mode.enable.internal.rest=true',
     'listeners=http://127.0.0.1:0',
   ];

@@ -11,13 +11,12 @@ import { FIRST_MS, untilProgress, verify } from '../cluster/checks.ts';
 import { Clients } from '../cluster/clients.ts';
 import { Cluster, OTTLA } from '../cluster/cluster.ts';
 import { Tally } from '../tally.ts';
-import { releasedOttla } from '../toolchain.ts';
+import { RELEASED_COMMIT, releasedOttla } from '../toolchain.ts';
 import { addBroker, repairLog, replaceBroker, replaceDisk, retireBroker } from './brokers.ts';
 import { moveToApacheControllers, replaceController } from './controllers.ts';
 import { Operator } from './operator.ts';
 import { backUpAndRestore, raiseFeatureLevels, upgrade } from './whole-cluster.ts';
 
-const RELEASED = '504a129';
 const STEP_MS = 400_000;
 
 /** By the headings of the page. */
@@ -44,7 +43,7 @@ await tally.check('each section of the page has a step', () => {
 let cluster: Cluster | undefined;
 try {
   assert.ok(steps.length > 0, `no step has "${only}" in its name`);
-  const ottla = steps.some(([, step]) => step === upgrade) ? await releasedOttla(RELEASED) : OTTLA;
+  const ottla = steps.some(([, step]) => step === upgrade) ? await releasedOttla(RELEASED_COMMIT) : OTTLA;
   cluster = await Cluster.start({ brokers: ['ottla', 'ottla', 'ottla'], controller: 'ottla', ottla });
   const clients = await Clients.start(cluster.addresses);
   await clients.run('create');

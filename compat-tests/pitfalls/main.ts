@@ -1,11 +1,11 @@
-/** Runs every row of test/pitfalls with Ottla and with Apache Kafka, which must pass too: a row expects what Apache Kafka does. */
+/** Runs every row of test/pitfalls with Ottla. A row expects what Apache Kafka does, which `--broker both` confirms. */
 import { parseArgs } from 'node:util';
 import { brokerConfig, rows, Stage } from '../../test/pitfalls/index.ts';
 import { Broker, type BrokerKind } from '../brokers.ts';
 import { Tally } from '../tally.ts';
 
 const { values: options } = parseArgs({
-  options: { broker: { type: 'string', default: 'both' }, only: { type: 'string', default: '' } },
+  options: { broker: { type: 'string', default: 'ottla' }, only: { type: 'string', default: '' } },
 });
 const kinds: readonly BrokerKind[] = (['apache', 'ottla'] as const).filter(
   (kind) => options.broker === 'both' || options.broker === kind,

@@ -1,0 +1,50 @@
+# The long forms of the simulations and of the compat suites, once a week.
+name: Long
+on:
+  schedule:
+    - cron: '17 2 * * 6'
+  workflow_dispatch:
+permissions:
+  contents: read
+
+jobs:
+  simulations:
+    runs-on: ubuntu-latest
+    timeout-minutes: 300
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+          cache: npm
+      - run: npm ci
+      # CONTRIBUTING.md describes the variables.
+      - run: npm test
+        env:
+          OTTLA_SEED: ${{ github.run_number }}
+          OTTLA_POWER_LOSS_SEEDS: 1-20
+          OTTLA_FLIPS: 40
+          OTTLA_TRANSACTIONS_SEEDS: 1000
+          OTTLA_CLUSTER_SEEDS: 1000
+          OTTLA_TIERED_SEEDS: 200
+          OTTLA_REPLICATION_SEEDS: 200
+          OTTLA_SHARE_SEEDS: 1000
+
+  compat:
+    runs-on: ubuntu-latest
+    timeout-minutes: 350
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # A suite builds an earlier release.
+          fetch-depth: 0
+      - uses: ./.github/actions/compat-tools
+      - run: npm ci
+      # As root, because the image's checks make namespaces and mounts.
+      - run: sudo --preserve-env env "PATH=$PATH" compat-tests/run --long
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: compat-logs
+          path: compat-tests/.cache/logs
+          include-hidden-files: true

@@ -1,0 +1,53 @@
+/** Downloads and compiles what the suites need. Everything is cached, so a second run takes seconds. */
+import { join } from 'node:path';
+import { repository } from '../brokers.ts';
+import { install } from '../installed.ts';
+import * as toolchain from '../toolchain.ts';
+import { lightJava } from './light-java.ts';
+
+type Steps = Readonly<Record<string, () => Promise<unknown>>>;
+
+const clients = join(repository, 'compat-tests/behaviours/clients');
+
+/** The lanes run at the same time, the steps of each in order. */
+const LANES: readonly Steps[] = [
+  {
+    '@confluentinc/kafka-javascript': toolchain.confluentJavascript,
+    kafrust: () => toolchain.compiledRust(join(clients, 'rust'), 'rust-client'),
+  },
+  {
+    'Apache Kafka': lightJava,
+    'the older Apache Kafka': toolchain.olderKafkaClassPath,
+    'franz-go': () => toolchain.compiledGo(join(clients, 'go'), 'franz'),
+    sarama: () => toolchain.compiledGo(join(clients, 'go'), 'sarama'),
+    'the released Ottla': () => toolchain.releasedOttla(toolchain.RELEASED_COMMIT),
+    'the artifacts': install,
+  },
+  {
+    kcat: toolchain.kcat,
+    Chromium: toolchain.chromium,
+    PostgreSQL: toolchain.postgresPrograms,
+    BusyBox: toolchain.busybox,
+    MinIO: toolchain.minioProgram,
+    'confluent-kafka': toolchain.confluentPython,
+    'the serializers of confluent-kafka': toolchain.confluentRegistryPython,
+    '@confluentinc/schemaregistry': toolchain.confluentSchemaRegistry,
+    '@platformatic/kafka': toolchain.platformaticKafka,
+  },
+];
+
+/** Only prints a failure, because the suites that need the tool fail with the same reason. */
+export async function prepare(): Promise<void> {
+  await Promise.all(
+    LANES.map(async (steps) => {
+      for (const [name, step] of Object.entries(steps)) {
+        const startedMs = performance.now();
+        const outcome = await step().then(
+          () => `${Math.round((performance.now() - startedMs) / 1000)} s`,
+          (error: unknown) => `failed: ${String(error).slice(0, 300)}`,
+        );
+        console.log(`   prepared ${name} (${outcome})`);
+      }
+    }),
+  );
+}

@@ -1,0 +1,48 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { repository } from '../brokers.ts';
+import type { Suite } from './run-suites.ts';
+
+/** These start first, so that no long suite runs alone at the end. Suites that mostly wait alternate with those that compute. */
+const LONGEST = [
+  ...['cluster', 'operations', 'behaviours-ottla', 'behaviours-apache', 'kafka-scripts', 'answers', 'streams'],
+  ...['apache-tests', 'exactly-once', 'examples', 'apache-tools', 'artifacts', 'share', 'console', 'interchange'],
+  ...['tiered', 'package', 'mirror-maker', 'image', 'debezium', 'robustness', 'connect', 'security', 'crash'],
+];
+
+/** The options of the long forms. */
+const LONG: Readonly<Record<string, readonly string[]>> = {
+  'apache-tests': ['admin', 'requests', 'groups', 'rights'],
+  cluster: ['--all'],
+  config: ['apache', 'ottla'],
+  console: ['--long'],
+  crash: ['--kills', '200'],
+  'exactly-once': ['--long'],
+  package: ['--long'],
+  pitfalls: ['--broker', 'both'],
+  robustness: ['--frames', '2000000'],
+  share: ['--rounds', '5'],
+  streams: ['--long'],
+  tiered: ['--long'],
+};
+
+/** Runs no code of Ottla. It shows that the checks are right, and is needed only when they change. */
+export const ONLY_APACHE = 'behaviours-apache';
+
+/** One suite for each folder with a file `run`, the longest first. */
+export function allSuites(isLong: boolean): Suite[] {
+  const home = join(repository, 'compat-tests');
+  const suite = (name: string, folder: string, args: readonly string[]): Suite => ({
+    name,
+    command: ['bash', join(home, folder, 'run'), ...args],
+  });
+  const rank = ({ name }: Suite): number => (LONGEST.includes(name) ? LONGEST.indexOf(name) : LONGEST.length);
+  return readdirSync(home)
+    .filter((folder) => existsSync(join(home, folder, 'run')))
+    .flatMap((folder) =>
+      folder === 'behaviours'
+        ? ['ottla', 'apache'].map((broker) => suite(`${folder}-${broker}`, folder, ['--broker', broker]))
+        : [suite(folder, folder, (isLong ? LONG[folder] : undefined) ?? [])],
+    )
+    .sort((one, other) => rank(one) - rank(other));
+}
