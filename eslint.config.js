@@ -1,5 +1,18 @@
 import tseslint from 'typescript-eslint';
 
+/** Functions and methods that assert. Name a new one `expect…`, `assert…` or `check…`. */
+const ASSERTING = [
+  ...['(expect|assert|check|verify|toHave).*', 'fails', 'judge', 'until', 'compareWithModel', 'runSeed', 'runAs'],
+  ...['underLoad', 'afterRestart', 'copiesAfter', 'consumeDuring'],
+];
+const call = (paths, names) =>
+  `CallExpression:matches(${paths.map((path) => `[${path}.name=/^(${names.join('|')})$/]`)})`;
+const TEST = call(['callee', 'callee.object', 'callee.callee.object'], ['test', 'it']);
+const ASSERTION = call(['callee', 'callee.property'], ASSERTING);
+/** A row of a table of checks that the compat suites share. */
+const SHARED_CHECK = `${call(['callee', 'callee.property'], ['run'])}[arguments.0.name='stage']`;
+const TEST_WITHOUT_ASSERTION = `${TEST} > :function:not(:has(${ASSERTION}, ${SHARED_CHECK}))`;
+
 export default tseslint.config(
   {
     ignores: [
@@ -27,6 +40,12 @@ export default tseslint.config(
       'no-constant-binary-expression': 'error',
       eqeqeq: 'error',
       'no-restricted-imports': ['error', { name: 'fast-check', message: 'test/kit/fast-check.ts fixes the seed.' }],
+    },
+  },
+  {
+    files: ['{src,test}/**/*.test.ts'],
+    rules: {
+      'no-restricted-syntax': ['error', { selector: TEST_WITHOUT_ASSERTION, message: 'This test has no assertion.' }],
     },
   },
   { files: ['test/kit/fast-check.ts'], rules: { 'no-restricted-imports': 'off' } },

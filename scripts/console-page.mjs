@@ -5,8 +5,8 @@ import { build } from 'esbuild';
 
 const PAGE = 'src/console/page';
 
-/** Returns the text of each file by its path in dist/, and the metafile of esbuild. */
-export async function consolePage(root) {
+/** Returns the text of each file by its path in dist/, and the metafile of esbuild. `options` are those of esbuild. */
+export async function consolePage(root, options = {}) {
   const { outputFiles, metafile } = await build({
     absWorkingDir: root,
     entryPoints: { page: `${PAGE}/main.tsx` },
@@ -18,6 +18,7 @@ export async function consolePage(root) {
     logLevel: 'warning',
     metafile: true,
     write: false,
+    ...options,
   });
   const files = [
     ...outputFiles.map(({ path, text }) => [basename(path), text]),

@@ -29,6 +29,9 @@ jobs:
           OTTLA_TIERED_SEEDS: 200
           OTTLA_REPLICATION_SEEDS: 200
           OTTLA_SHARE_SEEDS: 1000
+          OTTLA_COMMANDS_SEEDS: 20
+          OTTLA_RANDOM_USE_SEEDS: 1000
+          OTTLA_REPLICAS_SEEDS: 20
 
   compat:
     runs-on: ubuntu-latest

@@ -1,9 +1,10 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
+import { until } from '../../test/kit/until.ts';
 import { lockDirectory } from './directory-lock.ts';
 import { nativeFileLocks, sqliteFileLocks, type FileLocks } from './file-locks.ts';
 import { FileError } from './index.ts';
@@ -117,22 +118,22 @@ if (process.platform === 'linux') {
     });
 
     test('holds no lock', async () => {
-      // `sleep` replaces the shell and, unlike a shell, never waits for its child.
-      parent = spawn('sh', ['-c', 'sleep 60 & echo $!; exec sleep 60'], {
+      // Node replaces the shell and, unlike a shell, never waits for its child.
+      const idle = `"$0" --eval 'setTimeout(() => {}, 60_000)'`;
+      parent = spawn('/bin/sh', ['-c', `${idle} & echo $!; exec ${idle}`, process.execPath], {
         stdio: ['ignore', 'pipe', 'ignore'],
         detached: true,
       });
       const [line] = (await once(parent.stdout as NodeJS.ReadableStream, 'data')) as [Buffer];
       const pid = Number(line.toString());
-      while (readFileSync(`/proc/${parent.pid}/comm`, 'utf8') !== 'sleep\n')
-        await new Promise((done) => setImmediate(done));
+      await until(() => readlinkSync(`/proc/${parent.pid}/exe`) === process.execPath);
       const stat = (): string => readFileSync(`/proc/${pid}/stat`, 'utf8');
-      // Read once, because the name before the last `)` changes when the child starts `sleep`.
+      // Read once, because the name before the last `)` changes when the child starts Node.
       const started = stat().split(') ').at(-1)?.split(' ')[19];
       writeFileSync(lockFile, `${pid} ${started}\n`);
       expect(isLocked(null)).toBe(true);
       process.kill(pid, 'SIGKILL');
-      while (!stat().includes(') Z ')) await new Promise((done) => setImmediate(done));
+      await until(() => stat().includes(') Z '));
       expect(isLocked(null)).toBe(false);
     });
   });

@@ -3,6 +3,7 @@ import { get } from 'node:http';
 import { connect } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { afterEach, describe, expect, test } from '@jest/globals';
+import { until } from '../../test/kit/until.ts';
 import { RecordingLogger, SimulatedClock } from '../base/index.ts';
 import { health } from './health.ts';
 import { MetricsListener, type MetricsListenerOptions } from './metrics-listener.ts';
@@ -102,10 +103,9 @@ describe('the metrics listener', () => {
     await once(waiting, 'connect');
     waiting.on('error', () => {});
     await getPage(port, '/health');
-    const closed = once(waiting, 'close');
     await listener.close();
     await listener.close();
-    await closed;
+    await until(() => waiting.closed, 'the waiting connection is closed');
   });
 });
 

@@ -8,6 +8,7 @@ import { AlterClientQuotas, ApiVersions, IncrementalAlterConfigs } from '../../s
 import { client } from '../kit/broker.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
 import { controller } from '../kit/quorum.ts';
+import { until } from '../kit/until.ts';
 import type { WireClient } from '../kit/wire-client.ts';
 
 type Configs = Readonly<Record<string, string>>;
@@ -97,7 +98,7 @@ describe.each<[string, string, (clock: SimulatedClock, configs: Configs) => Prom
     const refused = await client({ port });
     await apiVersions(first);
     clock.advance(1_000);
-    await refused.closed;
+    await expect(refused.closed).resolves.toBeUndefined();
   });
 
   test('accepts no more than max.connections', async () => {
@@ -126,7 +127,7 @@ describe('a broker with its controller', () => {
   test('applies max.connections to each of them separately', async () => {
     const portOf = await portsOf(simulatedClock(), { ...bothRoles, 'max.connections': '1' });
     const both = [await accepted(portOf('PLAINTEXT')), await accepted(portOf('CONTROLLER'))];
-    await Promise.all(both.map(apiVersions));
+    expect(await Promise.all(both.map(apiVersions))).toMatchObject([{ errorCode: 0 }, { errorCode: 0 }]);
   });
 
   test('applies one max.connection.creation.rate to both', async () => {
@@ -179,10 +180,9 @@ describe('a broker accepts connections of other brokers beyond max.connections',
       'max.connections': '2',
     });
     const silent = connect(portOf('CLIENTS'), '127.0.0.1');
-    const closed = new Promise((done) => silent.once('close', done));
     await new Promise((done) => silent.once('connect', done));
     await accepted(portOf('BROKERS'));
     await accepted(portOf('BROKERS'));
-    await closed;
+    await until(() => silent.closed, 'the connection without a handshake is closed');
   });
 });

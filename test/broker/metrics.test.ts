@@ -10,6 +10,7 @@ import { CreateTopics, FindCoordinator, InitProducerId, OffsetCommit } from '../
 import { batchOf, broker, client, createTopic, deleteTopic, fetchFrom, produceTo } from '../kit/broker.ts';
 import { getPage, figure, parsePage, type PageFamily } from '../kit/metrics-page.ts';
 import { controller, member } from '../kit/quorum.ts';
+import { until } from '../kit/until.ts';
 
 jest.setTimeout(30_000);
 
@@ -369,9 +370,8 @@ describe('malformed HTTP requests', () => {
     });
     await turnedAway;
     for (const socket of sockets) socket.destroy();
-    for (;;) {
-      const answer = await getPage(started.metricsPort, '/health').catch(() => undefined);
-      if (answer?.status === 200) return;
-    }
+    const isHealthy = async (): Promise<boolean> =>
+      (await getPage(started.metricsPort, '/health').catch(() => undefined))?.status === 200;
+    await until(isHealthy, 'the listener accepts connections again');
   });
 });

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { endAll, ottla, ready } from '../kit/command.ts';
+import { endAll, ottla, ready, SHELL } from '../kit/command.ts';
 
 let folder: string;
 let args: string[];
@@ -52,10 +52,10 @@ test('a disk that fails while it stops results in exit code 1', async () => {
   expect(run.output()).toContain('ottla: the broker did not stop cleanly: ');
 });
 
-test('it stops cleanly when the npm command that runs it is killed', async () => {
+(existsSync(SHELL) ? test : test.skip)('it stops cleanly when the npm command that runs it is killed', async () => {
   // npm runs the command in a shell, and sets this variable to the command.
   const env = { npm_lifecycle_script: 'ottla start' };
-  const run = ottla(args, { env, through: ['sh', '-c', '"$0" "$@"; exit $?'] });
+  const run = ottla(args, { env, through: [SHELL, '-c', '"$0" "$@"; exit $?'] });
   await ready(run);
   run.process.kill('SIGKILL');
   await run.ended;

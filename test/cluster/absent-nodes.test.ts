@@ -112,7 +112,9 @@ test('a broker keeps the configured address of a controller whose advertised add
   const active = await controller({ listeners: 'CONTROLLER://:0' });
   const connect: Connect = (to, events) =>
     to.host === 'localhost' ? Promise.reject(new Error('ECONNREFUSED')) : connectTcp(to, events);
-  await create(await member(1, active, { connect }), 'orders', 1);
+  const broker = await member(1, active, { connect });
+  await create(broker, 'orders', 1);
+  expect(partitionOf(broker, 'orders')?.leader).toBe(1);
 });
 
 test.each([

@@ -52,6 +52,9 @@ const runs: Run[] = [];
  */
 export const AS_PROCESS_1 = ['unshare', '--user', '--map-root-user', '--pid', '--fork', '--kill-child', '--mount-proc'];
 
+/** The shell with which Node and npm run commands. Tests that need it are skipped on Windows. */
+export const SHELL = '/bin/sh';
+
 export interface RunOptions {
   /** The user id of the process; only root can set it. */
   readonly as?: number;

@@ -1,6 +1,5 @@
 /** `ottla start` keeps the configured security with every other flag, and says what is open. */
-import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -56,8 +55,8 @@ test('--brokers with --secure and an authorizer replicates, and git ignores the 
   expect(config.brokers).toEqual(brokers);
   await produce(config);
   await expect(produce({ brokers, ssl: config.ssl }, 0)).rejects.toThrow();
-  execFileSync('git', ['init', '--quiet'], { cwd: folder });
-  expect(execFileSync('git', ['status', '--porcelain'], { cwd: folder, encoding: 'utf8' })).toBe('');
+  const ignored = readFileSync(join(folder, '.gitignore'), 'utf8').split('\n');
+  expect(readdirSync(folder).filter((name) => !ignored.includes(`/${name}`))).toEqual([]);
 });
 
 test('--brokers keeps the listeners of a file, and its restart command works without showing a password', async () => {

@@ -1,10 +1,10 @@
 /** A broker that needs more files than `ulimit -n` allows. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { batchOf, createTopic, fetchFrom, produceTo } from '../kit/broker.ts';
-import { endAll, ottla, ready } from '../kit/command.ts';
+import { endAll, ottla, ready, SHELL } from '../kit/command.ts';
 import { WireClient } from '../kit/wire-client.ts';
 
 const LIMIT = 128;
@@ -19,29 +19,34 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('it stops with one line that explains the solution, and starts again with the same limit', async () => {
-  const args = ['start', '--port', '0', '--no-metrics', '--data-dir', join(folder, 'data')];
-  const through = ['sh', '-c', `ulimit -n ${LIMIT}; exec "$0" "$@"`];
-  const first = ottla(args, { through });
-  const wire = await WireClient.connect(await ready(first));
-  await createTopic(wire, 'wide', PARTITIONS);
-  const fill = async (): Promise<void> => {
-    for (let partition = 0; partition < PARTITIONS; partition++) {
-      const { errorCode } = await produceTo(wire, 'wide', batchOf(['x']), { partition });
-      if (errorCode !== 0) return;
-    }
-  };
-  await fill().catch(() => {});
-  expect(await first.ended).toBe(1);
-  const [, ...lines] = first.output().slice(first.output().indexOf('Ottla is ready')).trimEnd().split('\n');
-  expect(lines.filter((line) => line.includes('EMFILE'))).toEqual([
-    expect.stringMatching(/^ottla: the broker cannot go on: .*too many files are open; raise the limit \(ulimit -n\)$/),
-  ]);
+(existsSync(SHELL) ? test : test.skip)(
+  'it stops with one line that explains the solution, and starts again with the same limit',
+  async () => {
+    const args = ['start', '--port', '0', '--no-metrics', '--data-dir', join(folder, 'data')];
+    const through = [SHELL, '-c', `ulimit -n ${LIMIT}; exec "$0" "$@"`];
+    const first = ottla(args, { through });
+    const wire = await WireClient.connect(await ready(first));
+    await createTopic(wire, 'wide', PARTITIONS);
+    const fill = async (): Promise<void> => {
+      for (let partition = 0; partition < PARTITIONS; partition++) {
+        const { errorCode } = await produceTo(wire, 'wide', batchOf(['x']), { partition });
+        if (errorCode !== 0) return;
+      }
+    };
+    await fill().catch(() => {});
+    expect(await first.ended).toBe(1);
+    const [, ...lines] = first.output().slice(first.output().indexOf('Ottla is ready')).trimEnd().split('\n');
+    expect(lines.filter((line) => line.includes('EMFILE'))).toEqual([
+      expect.stringMatching(
+        /^ottla: the broker cannot go on: .*too many files are open; raise the limit \(ulimit -n\)$/,
+      ),
+    ]);
 
-  const second = ottla(args, { through });
-  const again = await WireClient.connect(await ready(second));
-  expect((await fetchFrom(again, 'wide', 0)).highWatermark).toBe(1);
-  second.process.kill('SIGTERM');
-  expect(await second.ended).toBe(0);
-  expect(second.output()).not.toContain('EMFILE');
-});
+    const second = ottla(args, { through });
+    const again = await WireClient.connect(await ready(second));
+    expect((await fetchFrom(again, 'wide', 0)).highWatermark).toBe(1);
+    second.process.kill('SIGTERM');
+    expect(await second.ended).toBe(0);
+    expect(second.output()).not.toContain('EMFILE');
+  },
+);

@@ -27,6 +27,7 @@ interface PageFile {
   readonly plain: Buffer;
   readonly compressed: Buffer;
   readonly etag: string;
+  readonly modifiedMs: number | undefined;
 }
 
 /** The built page, which is in dist/console, beside the folder of this bundle. */
@@ -36,7 +37,7 @@ export class PageFiles {
   async answer({ url, headers: given }: Request): Promise<Response> {
     const name = new URL(url).pathname.slice(1) || 'index.html';
     if (!Object.hasOwn(TYPES, name)) return new Response('not found', { status: 404, headers: SAFETY_HEADERS });
-    const file = this.#files.get(name) ?? (await read(name));
+    const file = await read(name, this.#files.get(name));
     this.#files.set(name, file);
     const { etag } = file;
     const headers = { ...SAFETY_HEADERS, etag, 'cache-control': 'no-cache', vary: 'accept-encoding' };
@@ -48,8 +49,12 @@ export class PageFiles {
   }
 }
 
-async function read(name: string): Promise<PageFile> {
-  const plain = diskFileSystem.readFile(fileURLToPath(new URL(`../console/${name}`, import.meta.url)));
+/** Reads a file again only if it has changed, as it does with `npm run console:watch`. */
+async function read(name: string, known: PageFile | undefined): Promise<PageFile> {
+  const path = fileURLToPath(new URL(`../console/${name}`, import.meta.url));
+  const modifiedMs = diskFileSystem.info(path)?.modifiedMs ?? known?.modifiedMs;
+  if (known !== undefined && known.modifiedMs === modifiedMs) return known;
+  const plain = diskFileSystem.readFile(path);
   const etag = `W/"${createHash('sha256').update(plain).digest('base64url')}"`;
-  return { plain, compressed: await promisify(gzip)(plain), etag };
+  return { plain, compressed: await promisify(gzip)(plain), etag, modifiedMs };
 }

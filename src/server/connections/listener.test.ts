@@ -159,9 +159,8 @@ describe('connections', () => {
     const started = await broker({
       config: { 'connections.max.idle.ms': '50', 'connection.failed.authentication.delay.ms': '10' },
     });
-    await (
-      await client(started)
-    ).closed;
+    const idle = await client(started);
+    await expect(idle.closed).resolves.toBeUndefined();
   });
 
   test('connections.max.idle.ms=-1: idle connections stay open', async () => {
