@@ -1,7 +1,7 @@
 /**
  * Follows the tutorial in a new folder. A block `sh` is run, a block `text` has lines that the block before it must
  * print, and a block `js` is saved under the name in its first line. Two things differ from a reader's run: all ports
- * are free ones, and links to this checkout replace the section "Install", which the suite `package` tests.
+ * are free ones, and links to this checkout replace the section "Install", which would build the package again.
  */
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
