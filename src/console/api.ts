@@ -374,7 +374,11 @@ export interface Calls {
     }
   >;
   record: Call<RecordPlace, RecordDetail>;
-  exportRecords: Call<RecordQuery, RecordStep & { readonly text: string; readonly count: number }>;
+  /** `gaps` are the reasons why records can be missing. */
+  exportRecords: Call<
+    RecordQuery,
+    RecordStep & { readonly text: string; readonly count: number; readonly gaps: readonly string[] }
+  >;
   produce: Call<NewRecord, RecordPlace>;
   groups: Call<Nothing, readonly (GroupRow & { readonly trend: History['values'] })[]>;
   /** The reason why `groups` can lack some. */

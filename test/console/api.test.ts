@@ -128,6 +128,14 @@ test('bad input is refused by the name of its field, and creates no topic', asyn
   expect(await call('topics', {})).toEqual([]);
 });
 
+test('an export names the records that were deleted between two of its steps', async () => {
+  await start({ records: { orders: ['a', 'b'] } });
+  expect(await call('exportRecords', { topic: 'orders' })).toMatchObject({ count: 2, gaps: [] });
+  await call('emptyTopic', { topic: 'orders' });
+  const step = await call('exportRecords', { topic: 'orders', rest: [{ partition: 0, offset: 1, end: 2 }] });
+  expect(step).toMatchObject({ count: 0, gaps: [expect.stringContaining('before offset 2')] });
+});
+
 test('a compacted topic that cannot be emptied names the config', async () => {
   await start({});
   await call('createTopic', { topic: 'prices', configs: { 'cleanup.policy': 'compact' } });

@@ -20,6 +20,7 @@ function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
   const run = async (): Promise<string> => {
     // The browser can move blobs to its disk.
     const parts: Blob[] = [];
+    const gaps = new Set<string>();
     let [count, total] = [0, 0];
     let incarnation: string | undefined;
     for (let rest: readonly Range[] | undefined; rest?.length !== 0;) {
@@ -28,11 +29,14 @@ function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
         throw new Error('The topic was replaced during the export.');
       parts.push(new Blob([step.text]));
       count += step.count;
+      for (const gap of step.gaps) gaps.add(gap);
       total ||= offsetsIn(step.ranges);
       rest = step.rest;
       setShare(1 - offsetsIn(rest) / Math.max(1, total));
     }
     saveFile(`${query.topic}.jsonl`, parts);
+    if (gaps.size > 0)
+      throw new Error(`The file has ${counted(count, 'record')}, and is incomplete. ${[...gaps].join('. ')}.`);
     return `Exported ${counted(count, 'record')}.`;
   };
   return (

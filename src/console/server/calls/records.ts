@@ -6,6 +6,7 @@ import {
   readRanges,
   type Client,
   type ConsumedRecord,
+  type Incident,
   type OffsetRange,
   type Position,
 } from '../../../client/index.ts';
@@ -28,6 +29,8 @@ const MAX_LIMIT = 500;
 const EXPORT_STEP_LENGTH = 2 * 1024 * 1024;
 
 interface Scan extends Pick<RecordSource, 'read' | 'select'> {
+  /** The reasons why records can be missing. */
+  readonly gaps: string[];
   readonly ranges: readonly OffsetRange[];
   /** The last stable offset of a partition. */
   readonly stableEnd: (partition: number) => number;
@@ -57,9 +60,8 @@ async function scanOf(session: Session, input: Fields, client = session.client):
   const wanted = all.filter(({ partition }) => partition === (only ?? partition));
   const partitions = wanted.filter(({ leader }) => leader >= 0).map(({ partition }) => ({ topic, partition }));
   const offline = wanted.filter(({ leader }) => leader < 0).map(({ partition }) => partition);
-  const notes = new Set(
-    offline.length === 0 ? [] : [`Partitions without a leader are left out: ${offline.join(', ')}`],
-  );
+  const gaps = offline.length === 0 ? [] : [`Partitions without a leader are left out: ${offline.join(', ')}`];
+  const notes = new Set(gaps);
   const from: Position = input.has('timeMs') ? { timestampMs: input.whole('timeMs') } : 'earliest';
   const [starts, ends] = await Promise.all([
     offsetsAt(client, partitions, from, undefined),
@@ -74,11 +76,14 @@ async function scanOf(session: Session, input: Fields, client = session.client):
   const ranges = partitions.map(({ partition }, at): OffsetRange => {
     const end = Math.min(ends[at] ?? 0, rest === undefined ? Infinity : (rest.get(partition)?.end ?? 0));
     const given = rest?.get(partition)?.offset ?? after?.get(partition)?.end ?? lowest;
+    if (rest !== undefined && given < Math.min(end, starts[at] ?? 0))
+      gaps.push(`Partition ${partition} has lost its records before offset ${starts[at]} meanwhile`);
     return { topic, partition, offset: Math.min(end, Math.max(starts[at] ?? 0, given)), end };
   });
   const [decode, pace] = [selection({}, session.schemas(notes)), pacing()];
   return {
     ranges,
+    gaps,
     stableEnd,
     read: (some) => readAll(client, some, stableEnd),
     select: async (records) => {
@@ -144,8 +149,10 @@ export const recordCalls: Handlers<'records' | 'record' | 'exportRecords'> = {
     const scan = await scanOf(session, input, client);
     const ranges = scan.ranges.map((each) => ({ ...each, end: Math.min(each.end, scan.stableEnd(each.partition)) }));
     const [stop, next] = [stopOf(client), new Map<number, number>()];
+    const { gaps } = scan;
+    const onIncident = ({ message }: Incident): void => void gaps.push(message);
     let [text, count] = ['', 0];
-    for await (const records of readRanges(client, ranges, { isolation: 'read_committed' })) {
+    for await (const records of readRanges(client, ranges, { isolation: 'read_committed', onIncident })) {
       for (const record of await scan.select(records)) {
         text += `${jsonOf(record)}\n`;
         count++;
@@ -153,8 +160,8 @@ export const recordCalls: Handlers<'records' | 'record' | 'exportRecords'> = {
       for (const { partition, offset } of records.slice(-1)) next.set(partition, offset + 1);
       if (text.length < EXPORT_STEP_LENGTH && !stop.aborted) continue;
       const rest = ranges.map((each) => ({ ...each, offset: next.get(each.partition) ?? each.offset }));
-      return { ...scan.step(rest.filter(({ offset, end }) => offset < end)), text, count };
+      return { ...scan.step(rest.filter(({ offset, end }) => offset < end)), text, count, gaps };
     }
-    return { ...scan.step([]), text, count };
+    return { ...scan.step([]), text, count, gaps };
   },
 };
