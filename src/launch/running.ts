@@ -4,6 +4,7 @@ import type { Broker, Controller, Environment } from '../broker/index.ts';
 import type { BrokerAccess, NewTopic, Transport } from '../client/index.ts';
 import type { ConsoleTarget } from '../console/index.ts';
 import type { HttpEndpoint, HttpSecurity } from '../http/index.ts';
+import type { MetadataImage } from '../metadata/index.ts';
 import type { Plan } from './plan/plan.ts';
 import type { ControlEndpoint } from './plan/start-options.ts';
 import type { Stoppable, Stopping } from './process/stopping.ts';
@@ -51,7 +52,8 @@ export interface ControlledPlan extends Plan {
 }
 
 /** A broker or cluster, with all rights. */
-export interface ContentsTarget extends Pick<Broker, 'image' | 'schemaRegistry'> {
+export interface ContentsTarget extends Pick<Broker, 'schemaRegistry'> {
+  readonly image: () => MetadataImage;
   readonly access: BrokerAccess | Transport;
 }
 

@@ -1,6 +1,7 @@
 import { systemClock, type Clock } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
-import { Client, type Transport } from '../../client/index.ts';
+import { brokerTransport, Client, type Transport } from '../../client/index.ts';
+import type { ContentsTarget } from '../../launch/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 
 /** Longer than a failover, shorter than the timeouts of clients. */
@@ -23,3 +24,15 @@ export interface TestTarget {
 
 export const helperClient = (transport: Transport, timeoutMs = TIMEOUT_MS): Client =>
   new Client({ transport, clock: systemClock, timeoutMs });
+
+/** Works on a broker or a local cluster of the command, which no test controls. */
+export async function withTargetOf(
+  running: ContentsTarget,
+  work: (target: TestTarget) => Promise<void>,
+  timeoutMs?: number,
+): Promise<void> {
+  const { access, schemaRegistry, image } = running;
+  const client = helperClient('local' in access ? brokerTransport(access) : access, timeoutMs);
+  const target = { client, schemaRegistry, image, clock: systemClock, brokers: () => [], ready: async () => {} };
+  await work(target).finally(() => client.close());
+}

@@ -9,16 +9,17 @@ import {
   setPasswords,
   type PartitionOffset,
 } from '../../client/index.ts';
+import type { ContentsTarget } from '../../launch/index.ts';
 import type { Acl } from '../../metadata/index.ts';
 import { appendRecords, type RecordToAppend } from '../access/appending.ts';
 import { offsetsOfGroup } from '../access/groups.ts';
-import type { TestTarget } from '../access/target.ts';
+import { withTargetOf, type TestTarget } from '../access/target.ts';
 import { createMissingTopics, newTopic } from '../access/topics.ts';
 import type { Contents, OffsetsToCommit, TopicToCreate } from '../api/index.ts';
 import { checkValues, checkWholeNumber } from '../input/checks.ts';
 import { encodeRecords } from '../records/producing.ts';
 import { aclsOf } from './acls.ts';
-import { ContentsError } from './contents-input.ts';
+import { ContentsError, readContents } from './contents-input.ts';
 import { addSchemas, type Undo } from './schemas.ts';
 
 /**
@@ -45,6 +46,9 @@ export async function fill(target: TestTarget, all: readonly Contents[]): Promis
     throw new ContentsError(reasons.join('\n'), { cause });
   }
 }
+
+export const fillFromFiles = (running: ContentsTarget, files: readonly string[]): Promise<void> =>
+  withTargetOf(running, (target) => fill(target, files.map(readContents)));
 
 export const usersOf = (all: readonly Contents[]): Readonly<Record<string, string>> =>
   Object.fromEntries(all.flatMap(({ users = {} }) => Object.entries(users)));

@@ -1,34 +1,21 @@
 /** The command loads this file as a bundle of its own, without the rest of the test kit. */
-import { systemClock, systemRandom, type Logger } from '../../base/index.ts';
-import { alterUsers, brokerTransport, isKafkaError } from '../../client/index.ts';
+import { systemRandom, type Logger } from '../../base/index.ts';
+import { alterUsers, isKafkaError } from '../../client/index.ts';
 import type { ContentsTarget, InitialContents } from '../../launch/index.ts';
 import { ScramMechanism } from '../../metadata/index.ts';
-import { helperClient, type TestTarget } from '../access/target.ts';
+import { withTargetOf, type TestTarget } from '../access/target.ts';
 import { createMissingTopics } from '../access/topics.ts';
-import { readContents } from './contents-input.ts';
-import { fill } from './fill.ts';
 
 /** How long the contents of variables wait for the other nodes of a cluster. */
 const CLUSTER_TIMEOUT_MS = 60_000;
 
 /** Adds the initial contents to a running broker or cluster. Rejects with ContentsError for those of a file. */
 export async function loadContents(running: ContentsTarget, contents: InitialContents, logger: Logger): Promise<void> {
-  const { access, schemaRegistry } = running;
-  const transport = 'local' in access ? brokerTransport(access) : access;
-  const target: TestTarget = {
-    client: helperClient(transport, contents.isOfCluster ? CLUSTER_TIMEOUT_MS : undefined),
-    schemaRegistry,
-    clock: systemClock,
-    brokers: () => [],
-    image: () => running.image(),
-    ready: async () => {},
-  };
-  try {
-    await fill(target, contents.files.map(readContents));
-    await addFromVariables(target, contents, logger);
-  } finally {
-    target.client.close();
-  }
+  const { files, topics, users } = contents;
+  // A further bundle, because the code for records and schemas would slow the start of a container.
+  if (files.length > 0) await (await import('./fill.ts')).fillFromFiles(running, files);
+  if (topics.length + users.length > 0)
+    await withTargetOf(running, (target) => addFromVariables(target, contents, logger), CLUSTER_TIMEOUT_MS);
 }
 
 /** As in other container images, existing users keep their passwords, and the broker runs on after a failure. */
