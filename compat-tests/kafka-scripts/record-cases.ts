@@ -6,7 +6,7 @@ const PRINTS = '--formatter-property print.delivery=true --formatter-property pr
 /** The digits after the point are compared, because programs parse these lines. */
 const RATES = /\d+(?=\.\d+ (records|MB|ms))|(?<=\.)\d{6}(?= records)|(?<=\.)\d\d(?= (MB|ms))|\d+(?= ms [\d.]+th)/g;
 const TIMES_AND_RATES =
-  /\d{4}-\d\d-\d\d \d\d:\d\d:\d\d:\d{3}|(?<=, [\d.]+, )\d+\.\d{4}(?=, \d+, )|\d+\.\d{4}, \d+, \d+, \d+\.\d{4}, \d+\.\d{4}$/gm;
+  /\d{4}-\d\d-\d\d \d\d:\d\d:\d\d:\d{3}|\d+\.\d{4}(?=, \d+, \d+\.)|\d+\.\d{4}, \d+, \d+, \d+\.\d{4}, \d+\.\d{4}$/gm;
 
 const producer: Case[] = [
   ...cases('topics --create --partitions 1 --topic', 'perf~\nsized~'),

@@ -21,7 +21,7 @@ interface Log {
 }
 
 const formatterOf =
-  (log: Log, types: RegExp): Formatter =>
+  (log: Log, types: RegExp, reworded = (json: string): string => json): Formatter =>
   ({ key, value, offset }, pieces) => {
     if (key === null) return;
     const record = decoded(log, key, value, offset);
@@ -32,7 +32,7 @@ const formatterOf =
       record.value === null
         ? 'null'
         : `{"version":${record.version},"data":${messageJson(valueMessage, record.version, record.value)}}`;
-    pieces.push(Buffer.from(`{"key":${keyJson},"value":${valueJson}}`));
+    pieces.push(Buffer.from(`{"key":${keyJson},"value":${reworded(valueJson)}}`));
   };
 
 function decoded(log: Log, key: Buffer, value: Buffer | null, offset: number): ReturnType<Log['decode']> {
@@ -44,9 +44,23 @@ function decoded(log: Log, key: Buffer, value: Buffer | null, offset: number): R
   }
 }
 
+/** By their codes in the log. */
+const TRANSACTION_STATES = [
+  'Empty',
+  'Ongoing',
+  'PrepareCommit',
+  'PrepareAbort',
+  'CompleteCommit',
+  'CompleteAbort',
+  'Dead',
+  'PrepareEpochFence',
+];
+
 const offsets = formatterOf(consumerOffsetsLog, /OffsetCommit$/);
 const groups = formatterOf(consumerOffsetsLog, /^GroupMetadata$/);
-const transactions = formatterOf(transactionStateLog, /^/);
+const transactions = formatterOf(transactionStateLog, /^/, (json) =>
+  json.replace(/(?<="transactionStatus":)-?\d+/, (code) => `"${TRANSACTION_STATES[Number(code)] ?? 'Unknown'}"`),
+);
 
 const PACKAGE = 'org.apache.kafka.tools.consumer';
 
