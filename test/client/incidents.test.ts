@@ -15,7 +15,7 @@ import {
   type Incident,
 } from '../../src/client/index.ts';
 import { connectTcp } from '../../src/network/index.ts';
-import { startCluster, type TestBroker } from '../../src/testing/index.ts';
+import { startCluster, type FaultRequest, type TestBroker } from '../../src/testing/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { broker } from '../kit/broker.ts';
 import { commandsFor } from '../kit/client-command.ts';
@@ -154,21 +154,22 @@ describe('the last commit', () => {
     await onStage(kafka, async (stage) => {
       await stage.createTopic({ partitions: 1 });
       await kafka.produce(stage.name, 'a');
-      // The first commit finds no coordinator until the last one is on its way, as after the death of a broker.
-      let isClosing = false;
+      // The first commit finds no coordinator for a while, as after the death of a broker.
+      let refusals = Infinity;
+      const when = ({ body }: FaultRequest): boolean => JSON.stringify(body).includes('"committedOffset":0');
       const loading = kafka.addFault({
         api: 'OffsetCommit',
         error: 'COORDINATOR_LOAD_IN_PROGRESS',
-        when: () => !isClosing,
+        when: (request) => when(request) && refusals-- > 0,
       });
-      kafka.addFault({ api: 'OffsetCommit', delay: 300, times: 1 });
+      const accepted = kafka.addFault({ api: 'OffsetCommit', when, delay: 0 });
       kafka.addFault({ api: 'LeaveGroup', answer: {} });
       const consumer = stage.consumer({ group: { groupId: 'g' } });
-      consumer.processed((await take(consumer, 1))[0] as ConsumedRecord);
       await loading.wait(1, { timeout: '1 min' });
-      isClosing = true;
+      consumer.processed((await take(consumer, 1))[0] as ConsumedRecord);
+      refusals = 3;
       await consumer.close();
-      await committedOffsets(stage.client, ['g']);
+      await accepted.wait(1, { timeout: '1 min' });
       expect(await committedOffsets(stage.client, ['g'])).toMatchObject([{ offsets: [{ offset: 1 }] }]);
     });
   });

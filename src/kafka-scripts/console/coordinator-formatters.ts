@@ -1,5 +1,6 @@
 /** Print the records of the internal topics as JSON, without line ends (Kafka's CoordinatorRecordMessageFormatter). */
 import { isError } from '../../base/index.ts';
+import { TRANSACTION_STATUSES } from '../../transactions/index.ts';
 import type { Message } from '../../wire/index.ts';
 import {
   consumerOffsetsLog,
@@ -44,22 +45,10 @@ function decoded(log: Log, key: Buffer, value: Buffer | null, offset: number): R
   }
 }
 
-/** By their codes in the log. */
-const TRANSACTION_STATES = [
-  'Empty',
-  'Ongoing',
-  'PrepareCommit',
-  'PrepareAbort',
-  'CompleteCommit',
-  'CompleteAbort',
-  'Dead',
-  'PrepareEpochFence',
-];
-
 const offsets = formatterOf(consumerOffsetsLog, /OffsetCommit$/);
 const groups = formatterOf(consumerOffsetsLog, /^GroupMetadata$/);
 const transactions = formatterOf(transactionStateLog, /^/, (json) =>
-  json.replace(/(?<="transactionStatus":)-?\d+/, (code) => `"${TRANSACTION_STATES[Number(code)] ?? 'Unknown'}"`),
+  json.replace(/(?<="transactionStatus":)-?\d+/, (code) => `"${TRANSACTION_STATUSES[Number(code)] ?? 'Unknown'}"`),
 );
 
 const PACKAGE = 'org.apache.kafka.tools.consumer';
