@@ -24,6 +24,8 @@ const classes = {
   acls: 'org.apache.kafka.tools.AclCommand',
   storage: 'kafka.tools.StorageTool',
   transactions: 'org.apache.kafka.tools.TransactionsCommand',
+  'producer-perf-test': 'org.apache.kafka.tools.ProducerPerformance',
+  'consumer-perf-test': 'org.apache.kafka.tools.ConsumerPerformance',
   'console-producer': 'org.apache.kafka.tools.ConsoleProducer',
   'console-consumer': 'org.apache.kafka.tools.consumer.ConsoleConsumer',
   'console-share-consumer': 'org.apache.kafka.tools.consumer.ConsoleShareConsumer',

@@ -16,6 +16,7 @@ import { dumpCases } from './dump-cases.ts';
 import { groupCases } from './group-cases.ts';
 import { offlineCases } from './offline-cases.ts';
 import { prepareOverWire } from './preparing.ts';
+import { recordCases } from './record-cases.ts';
 import { originalCall, runOriginal, runOurs, startHost, type Places, type Result } from './scripts.ts';
 import { spellingCases } from './spelling-cases.ts';
 
@@ -37,7 +38,7 @@ function comparable({ code, stdout, output }: Result, { ignored, isUnordered, sa
 }
 
 async function compare(each: Case, places: Places): Promise<void> {
-  const deadline = Date.now() + (/describe|--list|get-offsets|--verify/.test(each.line) ? SETTLE_MS : 0);
+  const deadline = Date.now() + (/describe|--list|get-offsets|--verify|--topic __/.test(each.line) ? SETTLE_MS : 0);
   for (;;) {
     const [original, ours] = await Promise.all([runOriginal(host, each, places), runOurs(each, places)]);
     if (options.show) console.log(ours.output);
@@ -130,6 +131,7 @@ async function runAgainst(kind: BrokerKind): Promise<void> {
       ...spellingCases,
       ...groupCases,
       ...adminCases,
+      ...recordCases,
     ];
     await compareAll(kind, all, places);
     endHeartbeats();

@@ -1,6 +1,7 @@
 import { deepEqual, equal, rejects } from 'node:assert/strict';
 import {
   checked,
+  commitOffsets,
   createPartitions,
   deleteTopics,
   describeGroups,
@@ -213,6 +214,21 @@ export const recordChecks: readonly Check[] = [
       deepEqual(sortedValues(await take(tail, 30)), numbers(30));
       const between = stage.consumer({ start: { timestampMs: 10 }, end: { timestampMs: 29 } });
       deepEqual(sortedValues(await take(between, Infinity)), numbers(19, 10));
+    },
+  ],
+  [
+    'the leader names the end of an epoch that a committed offset exceeds',
+    async (stage) => {
+      const { client, name: topic } = stage;
+      await stage.createTopic();
+      await new Producer(client).send(stage.numbered(9));
+      await commitOffsets(client, topic, [{ topic, partition: 0, offset: 99, leaderEpoch: 0 }]);
+      const messages: string[] = [];
+      const onIncident = ({ message }: { readonly message: string }): number => messages.push(message);
+      await take(stage.consumer({ group: { groupId: topic }, end: 'latest', onIncident }), Infinity);
+      deepEqual(messages, [
+        `${topic}-0: the log was truncated: it no longer has the records that were read at offsets 3 to 98; reading continues at offset 3`,
+      ]);
     },
   ],
   ...groupChecks('classic'),
