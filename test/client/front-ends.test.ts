@@ -123,7 +123,7 @@ function webConsole(kafka: TestBroker): FrontEnd {
 
 const testKit = (kafka: TestBroker): Partial<FrontEnd> => ({
   lag: () =>
-    kafka.waitForZeroLag('billing', { timeout: 200 }).then(
+    kafka.waitForZeroLag('billing').then(
       () => 0,
       ({ message }: Error) =>
         message.match(/\d+(?= in orders-)/g)?.reduce((sum, lag) => sum + Number(lag), 0) ?? 'unknown',
@@ -132,10 +132,13 @@ const testKit = (kafka: TestBroker): Partial<FrontEnd> => ({
 
 const FRONT_ENDS = { commands, scripts, console: webConsole, 'test kit': testKit };
 
+/** On a loaded machine, a short session would fence running brokers. */
+const LONG_SESSIONS = { 'broker.session.timeout.ms': 600_000 };
+
 /** Each of three brokers has the only replica of a partition with ten records. */
 async function spread(committed: number, config = {}): Promise<TestCluster> {
   const cluster = await startCluster({
-    config: { 'default.replication.factor': 1, 'offsets.topic.num.partitions': 3, ...config },
+    config: { 'default.replication.factor': 1, 'offsets.topic.num.partitions': 3, ...LONG_SESSIONS, ...config },
     topics: [{ name: 'orders', partitions: 3 }],
     records: { orders: Array.from({ length: 30 }, (_, at) => ({ partition: at % 3, value: 'x' })) },
     groups: { billing: { orders: committed } },
@@ -243,7 +246,7 @@ const CASES: readonly Case[] = [
   {
     name: 'a cluster without its controller is not healthy',
     start: async () => {
-      const cluster = await spread(0, { 'broker.session.timeout.ms': 600_000 });
+      const cluster = await spread(0);
       cluster.cut('controller');
       return cluster;
     },

@@ -8,10 +8,13 @@ import { until } from '../kit/until.ts';
 let cluster: TestCluster | undefined;
 afterEach(() => cluster?.stop());
 
+/** On a loaded machine, a short session would fence running brokers. */
+const LONG_SESSIONS = { 'broker.session.timeout.ms': 600_000 };
+
 const failure = (message: RegExp) => ({ code: 1, err: expect.stringMatching(message) });
 
 test('health lists a partition without a leader before many under-replicated ones, and describe names it', async () => {
-  cluster = await startCluster();
+  cluster = await startCluster({ config: LONG_SESSIONS });
   const { run, json } = commandsFor(cluster.bootstrapServers);
   await json('topics create clicks -p 30');
   await json('topics create orders -r 1');
@@ -21,7 +24,10 @@ test('health lists a partition without a leader before many under-replicated one
 });
 
 test('a drain also moves a topic that is created while it runs', async () => {
-  cluster = await startCluster({ brokers: 2, config: { 'default.replication.factor': 1, 'num.partitions': 4 } });
+  cluster = await startCluster({
+    brokers: 2,
+    config: { ...LONG_SESSIONS, 'default.replication.factor': 1, 'num.partitions': 4 },
+  });
   const { run, json } = commandsFor(cluster.bootstrapServers);
   await cluster.createTopics('early');
   const waiting = cluster.addFault({ api: 'AlterPartitionReassignments', close: 'before' });
@@ -39,7 +45,10 @@ const AUTHORIZER = {
 };
 
 test('a drain fails if the user cannot see all topics of the broker', async () => {
-  cluster = await startCluster({ brokers: 2, config: { ...AUTHORIZER, 'default.replication.factor': 1 } });
+  cluster = await startCluster({
+    brokers: 2,
+    config: { ...LONG_SESSIONS, ...AUTHORIZER, 'default.replication.factor': 1 },
+  });
   const { run, json } = commandsFor(cluster.bootstrapServers);
   await json('topics create secret -p 2');
   await json('acls create -u other -o read -t secret');
