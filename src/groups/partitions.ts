@@ -36,3 +36,9 @@ export function isSamePartitions(a: DeepReadonly<TopicPartitions>, b: DeepReadon
   }
   return true;
 }
+
+export function addPartition(partitions: TopicPartitions, topicId: string, partition: number): void {
+  const before = partitions.get(topicId);
+  if (before === undefined) partitions.set(topicId, new Set([partition]));
+  else before.add(partition);
+}

@@ -88,6 +88,7 @@ describe('a directory whose metadata log contains the voters (kraft.version 1)',
       /the nodes 1, 2, and this node 1 must be the only/,
     ],
     ['another voter', { kraftVersion: 1, voters: [voter(3)] }, /the nodes 3, /],
+    ['no voters', { kraftVersion: 1, voters: [] }, /formatted with --no-initial-controllers/],
     ['a later kraft.version', { kraftVersion: 2, voters: [voter(1)] }, /kraft.version is 2; the latest supported is 1/],
   ])('is refused with %s', async (_what, others, message) => {
     await expect(open(formatted(others))).rejects.toThrow(message);

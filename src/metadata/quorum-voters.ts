@@ -47,9 +47,14 @@ export function checkOnlyVoter(directory: string, { kraftVersion, voters }: Quor
     throw new MetadataLogError(`${directory}: ${message}: use the release that wrote it, or another directory`);
   }
   if (voters.length === 1 && voters[0]?.voterId === nodeId) return;
+  if (voters.length === 0)
+    throw new MetadataLogError(
+      `${directory} is formatted with --no-initial-controllers to join a quorum, and a controller of Ottla is always the only one: ` +
+        'format it with --standalone, or set process.roles=broker',
+    );
   const ids = voters.map(({ voterId }) => voterId).join(', ');
   throw new MetadataLogError(
-    `${directory}: the voters of the metadata quorum are the nodes ${ids || '(none)'}, and this node ${nodeId} must be the only one: ` +
+    `${directory}: the voters of the metadata quorum are the nodes ${ids}, and this node ${nodeId} must be the only one: ` +
       'remove the others with kafka-metadata-quorum.sh while Apache Kafka runs, or use another directory',
   );
 }

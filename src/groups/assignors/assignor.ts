@@ -25,9 +25,3 @@ export type Assignment = Map<string, TopicPartitions>;
 
 /** A pure function: the same input gives the same assignment. */
 export type Assignor = (input: AssignorInput) => Assignment;
-
-export function addPartition(partitions: TopicPartitions, topicId: string, partition: number): void {
-  const before = partitions.get(topicId);
-  if (before === undefined) partitions.set(topicId, new Set([partition]));
-  else before.add(partition);
-}

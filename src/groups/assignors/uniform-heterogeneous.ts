@@ -4,8 +4,8 @@
  * to the least loaded members until the balance no longer improves. All other partitions keep their owner.
  */
 import { compareUuids } from '../consumer/uuid-order.ts';
-import type { TopicPartitions } from '../partitions.ts';
-import { addPartition, type Assignment, type AssignorInput } from './assignor.ts';
+import { addPartition, type TopicPartitions } from '../partitions.ts';
+import type { Assignment, AssignorInput } from './assignor.ts';
 
 /** More rounds over all topics hardly improve the balance. */
 const MAX_ROUNDS = 16;

@@ -4,8 +4,8 @@
  */
 import { inHashMapOrder } from '../../coordinator/index.ts';
 import { uuidHashCode } from '../consumer/uuid-order.ts';
-import { sorted, type TopicPartitions } from '../partitions.ts';
-import { addPartition, type Assignment, type AssignorInput } from './assignor.ts';
+import { addPartition, sorted, type TopicPartitions } from '../partitions.ts';
+import type { Assignment, AssignorInput } from './assignor.ts';
 import { uniformHeterogeneous } from './uniform-heterogeneous.ts';
 
 export function uniform(input: AssignorInput): Assignment {

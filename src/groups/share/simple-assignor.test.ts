@@ -45,3 +45,21 @@ test('members with different subscriptions get only their topics', () => {
   const members = [['t0'], ['t0', 't1']].map((topicIds, i) => ({ memberId: `m${i}`, topicIds, previous: NOTHING }));
   expect([...assignShared(members, topicsOf([2, 1])).values()].map(names)).toEqual([['t0-0'], ['t0-1', 't1-0']]);
 });
+
+test('with different subscriptions, the work grows with the number of topics and not with its square', () => {
+  const reads = (topicCount: number): number => {
+    const topics = topicsOf(Array.from({ length: topicCount }, () => 1));
+    let count = 0;
+    class Counted extends Set<number> {
+      override [Symbol.iterator](): SetIterator<number> {
+        count++;
+        return this.values();
+      }
+    }
+    const previous = new Map([...topics.keys()].map((topicId) => [topicId, new Counted([0])]));
+    const members = [0, 1].map((i) => ({ memberId: `m${i}`, topicIds: [...topics.keys()].slice(i), previous }));
+    assignShared(members, topics);
+    return count;
+  };
+  expect(reads(100)).toBeLessThan(11 * reads(10));
+});

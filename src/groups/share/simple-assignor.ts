@@ -1,5 +1,5 @@
 /** The assignor of share groups, with the goals of Kafka's SimpleAssignor. */
-import type { TopicPartitions } from '../partitions.ts';
+import { addPartition, type TopicPartitions } from '../partitions.ts';
 import type { Assignment } from './share-group.ts';
 
 export interface Subscriber {
@@ -40,6 +40,15 @@ interface Slot {
   free: number;
 }
 
+interface Taker {
+  readonly previous: readonly Slot[];
+  readonly assignment: TopicPartitions;
+  /** The number of partitions that it still needs. */
+  free: number;
+}
+
+type Slots = ReadonlyMap<string, ReadonlyMap<number, Slot>>;
+
 function balance(members: readonly Subscriber[], topics: Assignment, result: Map<string, TopicPartitions>): void {
   const count = [...topics.values()].reduce((sum, { size }) => sum + size, 0);
   if (count === 0) return;
@@ -47,31 +56,43 @@ function balance(members: readonly Subscriber[], topics: Assignment, result: Map
   const slots = new Map<string, Map<number, Slot>>();
   for (const [topicId, partitions] of topics)
     slots.set(topicId, new Map([...partitions].map((partition) => [partition, { topicId, partition, free: sharing }])));
-  const kept = (member: Subscriber): Slot[] =>
-    [...member.previous].flatMap(([topicId, ids]) => [...ids].flatMap((id) => slots.get(topicId)?.get(id) ?? []));
-  // The members that had the most get the larger quotas.
   const places = sharing * count;
-  const takers = members
-    .map((member) => ({ previous: kept(member), assignment: result.get(member.memberId) as TopicPartitions }))
-    .sort((one, other) => other.previous.length - one.previous.length)
-    .map((taker, i) => ({ ...taker, free: Math.floor(places / members.length) + Number(i < places % members.length) }));
-  const give = (taker: (typeof takers)[number], slot: Slot): void => {
-    const { assignment } = taker;
-    if (taker.free === 0 || slot.free === 0 || assignment.get(slot.topicId)?.has(slot.partition) === true) return;
-    assignment.set(slot.topicId, (assignment.get(slot.topicId) ?? new Set<number>()).add(slot.partition));
-    taker.free--;
-    slot.free--;
-  };
+  const takers = members.map(({ memberId, previous }): Taker => ({
+    previous: slotsIn(previous, slots),
+    assignment: result.get(memberId) as TopicPartitions,
+    free: Math.floor(places / members.length),
+  }));
+  // The members that had the most get the larger quotas.
+  takers.sort((one, other) => other.previous.length - one.previous.length);
+  for (const taker of takers.slice(0, places % members.length)) taker.free++;
   for (const taker of takers) for (const slot of taker.previous) give(taker, slot);
-  const open = new Set(takers.filter(({ free }) => free > 0));
-  for (const slot of [...slots.values()].flatMap((ofTopic) => [...ofTopic.values()])) {
-    const served = [];
-    for (const taker of open) {
-      if (slot.free === 0) break;
-      give(taker, slot);
-      served.push(taker);
+  const queue = takers.filter(({ free }) => free > 0);
+  let next = 0;
+  for (const ofTopic of slots.values())
+    for (const slot of ofTopic.values())
+      for (const end = queue.length; slot.free > 0 && next < end;) {
+        const taker = queue[next++] as Taker;
+        give(taker, slot);
+        // It goes to the end of the queue, so that the partitions of a topic are spread over the members.
+        if (taker.free > 0) queue.push(taker);
+      }
+}
+
+/** Goes through the shorter list of topics: with different subscriptions, there is a call for each topic and member. */
+function slotsIn(assignment: Assignment, slots: Slots): Slot[] {
+  const found: Slot[] = [];
+  for (const topicId of (slots.size < assignment.size ? slots : assignment).keys())
+    for (const partition of assignment.get(topicId) ?? []) {
+      const slot = slots.get(topicId)?.get(partition);
+      if (slot !== undefined) found.push(slot);
     }
-    // They go to the end of the queue, so that the partitions of a topic are spread over the members.
-    for (const taker of served) if (open.delete(taker) && taker.free > 0) open.add(taker);
-  }
+  return found;
+}
+
+function give(taker: Taker, slot: Slot): void {
+  const { topicId, partition } = slot;
+  if (taker.free === 0 || slot.free === 0 || taker.assignment.get(topicId)?.has(partition) === true) return;
+  addPartition(taker.assignment, topicId, partition);
+  taker.free--;
+  slot.free--;
 }

@@ -17,7 +17,7 @@ type Request = StreamsGroupHeartbeatRequest;
 export const UNCHANGED_TIMEOUT = -1;
 /** Deciding the partition counts may take a round for each subtopology. */
 const MAX_SUBTOPOLOGIES = 2_000;
-/** The name of each task contains the id. Kafka Streams numbers its subtopologies. */
+/** The key of each task can contain the id. Kafka Streams numbers its subtopologies. */
 const MAX_ID_LENGTH = 255;
 
 export const TOO_LARGE = malformed('The member metadata or the topology is too large to be stored.');

@@ -54,7 +54,8 @@ function mayRunAny(reported: Reported, tasks: Assignment): boolean {
     const running = new Map(
       reported[role].map(({ subtopologyId, partitions }) => [subtopologyId, new Set(partitions)]),
     );
-    return [...tasks[role].keys()].some((task) => running.get(subtopologyOf(task))?.has(partitionOf(task)));
+    for (const task of tasks[role].keys()) if (running.get(subtopologyOf(task))?.has(partitionOf(task))) return true;
+    return false;
   });
 }
 
@@ -97,8 +98,9 @@ function divide(assigned: Assignment, target: Assignment): Record<'kept' | 'revo
   const kept = byRole(() => new Map<Task, number>());
   const revoking = byRole(() => new Map<Task, number>());
   for (const role of ROLES)
-    for (const [task, since] of assigned[role])
-      (target[role].has(task) || target.active.has(task) ? kept : revoking)[role].set(task, since);
+    assigned[role].forEach((since, task) =>
+      (target[role].has(task) || target.active.has(task) ? kept : revoking)[role].set(task, since),
+    );
   return { kept, revoking };
 }
 

@@ -4,7 +4,8 @@
  */
 import { inBucketOrder, inHashMapOrder, javaHashCode } from '../../coordinator/index.ts';
 import { LeastLoaded } from './least-loaded.ts';
-import { byRole, taskOf, type Assignment, type ByRole, type Task } from './tasks.ts';
+import { Placements, type AssignedSubtopology, type TaskIndex } from './placements.ts';
+import { byRole, partitionOf, subtopologyOf, taskOf, type Assignment, type ByRole, type Task } from './tasks.ts';
 
 /** The sums of the changelog offsets of a member's local state, by subtopology id and partition. */
 export type TaskOffsets = ReadonlyMap<string, ReadonlyMap<number, number>>;
@@ -17,13 +18,14 @@ export interface AssignorInput {
     readonly offsets: TaskOffsets | undefined;
   }[];
   /** Sorted by id. */
-  readonly subtopologies: readonly { readonly id: string; readonly taskCount: number; readonly isStateful: boolean }[];
+  readonly subtopologies: readonly AssignedSubtopology[];
   readonly standbyReplicas: number;
 }
 
 interface Process {
+  readonly number: number;
   readonly threads: Thread[];
-  readonly tasks: Set<Task>;
+  taskCount: number;
   /** Undefined after a task was given to a particular thread. */
   byLoad: LeastLoaded<Thread> | undefined;
 }
@@ -31,21 +33,26 @@ interface Process {
 interface Thread {
   readonly member: AssignorInput['members'][number];
   readonly process: Process;
-  readonly tasks: ByRole<Map<Task, number>>;
+  readonly tasks: ByRole<Task[]>;
+  taskCount: number;
 }
 
-interface Placement {
-  readonly task: Task;
-  readonly partition: number;
-  readonly isStateful: boolean;
-  /** The thread that runs the task now. */
-  owner: Thread | undefined;
+interface Copy {
+  readonly thread: Thread;
+  readonly isStandby: boolean;
+  readonly offset: number;
+}
+
+/** What the members have now, by the index of the task. */
+interface Holders {
+  /** The thread that runs the task. */
+  readonly owners: readonly (Thread | undefined)[];
   /** Threads with a copy of the task's state: standbys first, then the most advanced. */
-  readonly copies: { readonly thread: Thread; readonly isStandby: boolean; readonly offset: number }[];
+  readonly copies: readonly (readonly Copy[] | undefined)[];
 }
 
-const countOf = ({ tasks }: Thread): number => tasks.active.size + tasks.standby.size;
-const loadOf = ({ tasks, threads }: Process): number => tasks.size / threads.length;
+const countOf = ({ taskCount }: Thread): number => taskCount;
+const loadOf = ({ taskCount, threads }: Process): number => taskCount / threads.length;
 
 /** The number of tasks that a thread may get. It falls when threads have reached it. */
 class Quota {
@@ -68,79 +75,85 @@ class Quota {
   }
 }
 
-/** Returns the target assignment of each member. */
-export function assignSticky(input: AssignorInput): Map<string, Assignment> {
+/** Returns the target tasks of each member. */
+export function assignSticky(input: AssignorInput): Map<string, ByRole<readonly Task[]>> {
   const { threads, processes } = threadsOf(input);
-  const placements = placementsOf(input, threads);
-  const stateful = placements.filter(({ isStateful }) => isStateful);
-  const all = new Quota(placements.length + stateful.length * input.standbyReplicas, threads.length);
-  const placer = { processes, quotas: { active: new Quota(placements.length, threads.length), all } };
-  placeActive(placer, placements);
-  if (input.standbyReplicas > 0) placeStandby(placer, stateful, input.standbyReplicas);
+  const { standbyReplicas } = input;
+  const placements = new Placements(input.subtopologies, Math.min(1 + standbyReplicas, processes.length));
+  const count = placements.tasks.length;
+  const stateful = input.subtopologies.reduce((sum, each) => sum + (each.isStateful ? each.taskCount : 0), 0);
+  const quotas = {
+    active: new Quota(count, threads.length),
+    all: new Quota(count + stateful * standbyReplicas, threads.length),
+  };
+  const placer = { processes, placements, quotas, ...holdersOf(placements, threads) };
+  placeActive(placer);
+  if (standbyReplicas > 0 && processes.length > 1) placeStandby(placer, standbyReplicas);
   return new Map(threads.map(({ member, tasks }) => [member.memberId, tasks]));
 }
 
-interface Placer {
+interface Placer extends Holders {
   readonly processes: readonly Process[];
+  readonly placements: Placements;
   readonly quotas: { readonly active: Quota; readonly all: Quota };
 }
 
-function placeActive(placer: Placer, placements: readonly Placement[]): void {
-  const open = new Set(placements);
-  const offer = (placement: Placement, thread: Thread | undefined): void => {
-    if (thread === undefined || countOf(thread) >= placer.quotas.active.limit) return;
-    giveToThread(placer, thread, placement.task, 'active');
-    open.delete(placement);
+function placeActive(placer: Placer): void {
+  const { placements, owners, quotas } = placer;
+  const { bySubtopology, byPartition } = placements.inBothOrders('all');
+  const offer = (index: TaskIndex, thread: Thread | undefined): void => {
+    if (thread !== undefined && countOf(thread) < quotas.active.limit) giveToThread(placer, thread, index, 'active');
   };
   // Partition by partition, so that a thread keeps tasks of all subtopologies.
-  const byPartition = placements.toSorted((a, b) => a.partition - b.partition);
-  for (const each of byPartition) offer(each, each.owner);
-  for (const each of byPartition) if (open.has(each)) offer(each, bestCopy(each));
+  for (const index of byPartition) offer(index, owners[index]);
+  for (const index of byPartition) if (placements.count(index) === 0) offer(index, bestCopy(placer, index));
   const byLoad = new LeastLoaded(placer.processes, loadOf);
-  for (const { task } of open) giveToLeastLoaded(placer, byLoad, task, 'active');
+  for (const index of bySubtopology)
+    if (placements.count(index) === 0) giveToLeastLoaded(placer, byLoad, index, 'active');
 }
 
-function placeStandby(placer: Placer, placements: readonly Placement[], replicas: number): void {
-  const fits = (thread: Thread | undefined, task: Task): thread is Thread =>
-    thread !== undefined && !thread.process.tasks.has(task) && countOf(thread) < placer.quotas.all.limit;
-  const open = new Map<Placement, number>();
-  for (const placement of placements.toSorted((a, b) => a.partition - b.partition).reverse()) {
-    const { task, owner } = placement;
-    let left = replicas;
-    for (; left > 0; left--) {
-      const thread = fits(owner, task) ? owner : bestCopy(placement);
-      if (!fits(thread, task)) break;
-      giveToThread(placer, thread, task, 'standby');
+function placeStandby(placer: Placer, replicas: number): void {
+  const { placements, owners, quotas } = placer;
+  const { bySubtopology, byPartition } = placements.inBothOrders('stateful');
+  const fits = (thread: Thread | undefined, index: TaskIndex): thread is Thread =>
+    thread !== undefined && !placements.has(index, thread.process.number) && countOf(thread) < quotas.all.limit;
+  for (const index of byPartition.reverse()) {
+    while (placements.count(index) <= replicas) {
+      const thread = fits(owners[index], index) ? owners[index] : bestCopy(placer, index);
+      if (!fits(thread, index)) break;
+      giveToThread(placer, thread, index, 'standby');
     }
-    open.set(placement, left);
   }
   const byLoad = new LeastLoaded(placer.processes, loadOf);
-  for (const placement of placements.toReversed()) {
-    let left = open.get(placement) ?? 0;
-    while (left > 0 && giveToLeastLoaded(placer, byLoad, placement.task, 'standby')) left--;
+  for (const index of bySubtopology.reverse()) {
+    while (placements.count(index) <= replicas) if (!giveToLeastLoaded(placer, byLoad, index, 'standby')) break;
   }
 }
 
 /** The first thread with a copy whose process does not have the task yet, unless a later one has less load. */
-function bestCopy({ task, copies }: Placement): Thread | undefined {
+function bestCopy({ placements, copies }: Placer, index: TaskIndex): Thread | undefined {
+  const candidates = copies[index];
+  if (candidates === undefined) return undefined;
   let best: Thread | undefined;
-  for (const { thread } of copies) {
-    if (thread.process.tasks.has(task)) continue;
+  for (const { thread } of candidates) {
+    if (placements.has(index, thread.process.number)) continue;
     if (best === undefined || (loadOf(thread.process) < loadOf(best.process) && countOf(thread) < countOf(best)))
       best = thread;
   }
   return best;
 }
 
-function give({ quotas }: Placer, thread: Thread, task: Task, role: 'active' | 'standby'): void {
-  thread.tasks[role].set(task, 0);
-  thread.process.tasks.add(task);
+function give({ placements, quotas }: Placer, thread: Thread, index: TaskIndex, role: 'active' | 'standby'): void {
+  (role === 'active' ? thread.tasks.active : thread.tasks.standby).push(placements.tasks[index] as Task);
+  thread.taskCount++;
+  thread.process.taskCount++;
+  placements.add(index, thread.process.number);
   if (role === 'active') quotas.active.note(thread);
   quotas.all.note(thread);
 }
 
-function giveToThread(placer: Placer, thread: Thread, task: Task, role: 'active' | 'standby'): void {
-  give(placer, thread, task, role);
+function giveToThread(placer: Placer, thread: Thread, index: TaskIndex, role: 'active' | 'standby'): void {
+  give(placer, thread, index, role);
   thread.process.byLoad = undefined;
 }
 
@@ -148,20 +161,21 @@ function giveToThread(placer: Placer, thread: Thread, task: Task, role: 'active'
 function giveToLeastLoaded(
   placer: Placer,
   byLoad: LeastLoaded<Process>,
-  task: Task,
+  index: TaskIndex,
   role: 'active' | 'standby',
 ): boolean {
   const skipped: Process[] = [];
   let process = byLoad.take();
-  for (; process?.tasks.has(task) === true; process = byLoad.take()) skipped.push(process);
+  for (; process !== undefined && placer.placements.has(index, process.number); process = byLoad.take())
+    skipped.push(process);
   if (process !== undefined) {
     process.byLoad ??= new LeastLoaded(inHashMapOrder(process.threads, hashOfThread), countOf);
     const thread = process.byLoad.take() as Thread;
-    give(placer, thread, task, role);
+    give(placer, thread, index, role);
     process.byLoad.add(thread);
     byLoad.add(process);
   }
-  for (const each of skipped.reverse()) byLoad.add(each);
+  for (let each = skipped.pop(); each !== undefined; each = skipped.pop()) byLoad.add(each);
   return process !== undefined;
 }
 
@@ -174,9 +188,9 @@ function threadsOf({ members }: AssignorInput): { threads: Thread[]; processes: 
   const threads = inHashMapOrder(members, ({ memberId }) => javaHashCode(memberId)).map((member) => {
     // `computeIfAbsent` grows the table before it inserts, and inserts at the head of a bucket.
     if (byId.size > buckets * 0.75) buckets *= 2;
-    const process = byId.get(member.processId) ?? { threads: [], tasks: new Set(), byLoad: undefined };
+    const process = byId.get(member.processId) ?? { number: byId.size, threads: [], taskCount: 0, byLoad: undefined };
     byId.set(member.processId, process);
-    const thread: Thread = { member, process, tasks: byRole(() => new Map<Task, number>()) };
+    const thread: Thread = { member, process, tasks: byRole(() => []), taskCount: 0 };
     process.threads.push(thread);
     return thread;
   });
@@ -184,33 +198,34 @@ function threadsOf({ members }: AssignorInput): { threads: Thread[]; processes: 
   return { threads, processes: ordered.map(([, process]) => process) };
 }
 
-/** Sorted by subtopology and partition. */
-function placementsOf({ subtopologies }: AssignorInput, threads: readonly Thread[]): Placement[] {
-  const bySubtopology = new Map<string, Placement[]>();
-  for (const { id, taskCount, isStateful } of subtopologies) {
-    const placement = (_: unknown, partition: number): Placement => ({
-      task: taskOf(id, partition),
-      partition,
-      isStateful,
-      owner: undefined,
-      copies: [],
-    });
-    bySubtopology.set(id, Array.from({ length: taskCount }, placement));
-  }
-  const byTask = new Map([...bySubtopology.values()].flat().map((each) => [each.task, each]));
+function holdersOf(placements: Placements, threads: readonly Thread[]): Holders {
+  const owners = new Array<Thread | undefined>(placements.tasks.length).fill(undefined);
+  const copies = new Array<Copy[] | undefined>(placements.tasks.length).fill(undefined);
+  const several: Copy[][] = [];
+  /** @param alone a list with only the copy, which tasks share while they have no other */
+  const addCopy = (task: Task, alone: [Copy]): void => {
+    const index = placements.indexOf(task);
+    if (index === undefined) return;
+    const known = copies[index];
+    if (known === undefined) copies[index] = alone;
+    else if (known.length === 1) several.push((copies[index] = [...known, ...alone]));
+    else known.push(alone[0]);
+  };
   for (const thread of threads) {
-    const { assigned, offsets = [] } = thread.member;
-    const copies = new Map([...assigned.standby.keys()].map((task) => [byTask.get(task), 0]));
-    for (const [id, partitions] of offsets)
-      for (const [partition, offset] of partitions) copies.set(bySubtopology.get(id)?.[partition], offset);
-    for (const [placement, offset] of copies)
-      placement?.copies.push({ thread, isStandby: assigned.standby.has(placement.task), offset });
+    const { assigned, offsets } = thread.member;
+    const withoutOffset: [Copy] = [{ thread, isStandby: true, offset: 0 }];
+    for (const task of assigned.standby.keys())
+      if (offsets?.get(subtopologyOf(task))?.has(partitionOf(task)) !== true) addCopy(task, withoutOffset);
+    for (const [id, partitions] of offsets ?? [])
+      for (const [partition, offset] of partitions) {
+        const task = taskOf(id, partition);
+        addCopy(task, [{ thread, isStandby: assigned.standby.has(task), offset }]);
+      }
     for (const task of assigned.active.keys()) {
-      const placement = byTask.get(task);
-      if (placement !== undefined) placement.owner = thread;
+      const index = placements.indexOf(task);
+      if (index !== undefined) owners[index] = thread;
     }
   }
-  for (const { copies } of byTask.values())
-    copies.sort((a, b) => Number(b.isStandby) - Number(a.isStandby) || b.offset - a.offset);
-  return [...byTask.values()];
+  for (const each of several) each.sort((a, b) => Number(b.isStandby) - Number(a.isStandby) || b.offset - a.offset);
+  return { owners, copies };
 }

@@ -6,7 +6,7 @@ import type { Transition } from '../group-kind.ts';
 import type { ModernGroup } from '../modern/modern-group.ts';
 import { isReconciledTo, LEAVE_EPOCH, newMember, type Member } from './streams-member.ts';
 import type { StreamsRecord } from './streams-records.ts';
-import { byRole, NO_TASKS, ROLES, tasksIn, type Assignment, type Task } from './tasks.ts';
+import { byRole, NO_TASKS, ROLES, tasksIn, type Assignment, type Task, type Tasks } from './tasks.ts';
 import { subtopologiesBySource, type Topology } from './topology.ts';
 
 /** Kafka's names of the states. */
@@ -26,7 +26,7 @@ export interface StreamsGroup extends ModernGroup {
   /** Derived: member ids by group instance id. */
   readonly staticMembers: Map<string, string>;
   /** Derived: the members that have a task in any role, including those that have not revoked it yet. */
-  readonly holders: Map<Task, Set<string>>;
+  readonly holders: Map<Task, readonly string[]>;
   /** Derived: the id of the subtopology that reads a topic. */
   sources: ReadonlyMap<string, string>;
 }
@@ -66,6 +66,15 @@ export function stateOf(group: Group, members: Iterable<Member> = group.members.
   return state;
 }
 
+const NO_LISTED_TASKS = {
+  activeTasks: [],
+  standbyTasks: [],
+  warmupTasks: [],
+  activeTasksPendingRevocation: [],
+  standbyTasksPendingRevocation: [],
+  warmupTasksPendingRevocation: [],
+};
+
 /** Copies only the members that change: a group may have thousands of members, and each member writes records. */
 export function transitionOf(group: Group, records: readonly StreamsRecord[]): Transition {
   const { groupEpoch, assignmentEpoch, facts, topology } = group;
@@ -73,9 +82,14 @@ export function transitionOf(group: Group, records: readonly StreamsRecord[]): T
   const changedIds = new Set(records.flatMap((record) => ('memberId' in record ? record.memberId : [])));
   for (const memberId of changedIds) {
     const member = group.members.get(memberId);
-    if (member !== undefined) after.members.set(memberId, member);
+    if (member !== undefined) after.members.set(memberId, { ...member, assigned: NO_TASKS, revoking: NO_TASKS });
   }
-  for (const record of records) if (record.type !== 'streamsGroupMemberTarget') replayStreamsRecord(after, record);
+  for (const record of records) {
+    // The state does not depend on tasks, and reading them would be most of the work.
+    if (record.type === 'streamsGroupMemberAssignment')
+      replayAssignment(after, { ...record, value: record.value && { ...record.value, ...NO_LISTED_TASKS } });
+    else if (record.type !== 'streamsGroupMemberTarget') replayStreamsRecord(after, record);
+  }
   function* members(): Generator<Member> {
     yield* after.members.values();
     for (const member of group.members.values()) if (!changedIds.has(member.memberId)) yield member;
@@ -145,19 +159,34 @@ function replayAssignment(
 function replaceMember(group: StreamsGroup, memberId: string, after: Member | undefined): void {
   const { members, staticMembers, holders } = group;
   const before = members.get(memberId);
-  if (before !== undefined) {
-    const { instanceId } = before.metadata;
-    if (instanceId !== null && staticMembers.get(instanceId) === memberId) staticMembers.delete(instanceId);
-    for (const task of heldBy(before)) {
-      const ids = holders.get(task);
-      if (ids?.delete(memberId) === true && ids.size === 0) holders.delete(task);
-    }
-  }
+  const instanceId = before?.metadata.instanceId ?? null;
+  if (instanceId !== null && staticMembers.get(instanceId) === memberId) staticMembers.delete(instanceId);
+  if (before?.assigned !== after?.assigned || before?.revoking !== after?.revoking)
+    updateHolders(holders, memberId, heldBy(before), heldBy(after));
   if (after === undefined) return void members.delete(memberId);
   members.set(memberId, after);
   if (after.metadata.instanceId !== null) staticMembers.set(after.metadata.instanceId, memberId);
-  for (const task of heldBy(after)) holders.set(task, (holders.get(task) ?? new Set<string>()).add(memberId));
 }
 
-const heldBy = ({ assigned, revoking }: Member): Task[] =>
-  ROLES.flatMap((role) => [...assigned[role].keys(), ...revoking[role].keys()]);
+const heldBy = (member: Member | undefined): Tasks[] =>
+  member === undefined
+    ? []
+    : ROLES.flatMap((role) => [member.assigned[role], member.revoking[role]]).filter(({ size }) => size > 0);
+
+function updateHolders(holders: StreamsGroup['holders'], memberId: string, before: Tasks[], after: Tasks[]): void {
+  for (const tasks of before)
+    for (const task of tasks.keys()) {
+      if (after.some((each) => each.has(task))) continue;
+      const others = holders.get(task)?.filter((id) => id !== memberId) ?? [];
+      if (others.length === 0) holders.delete(task);
+      else holders.set(task, others);
+    }
+  // All tasks without another holder share this list.
+  const alone = [memberId];
+  for (const tasks of after)
+    for (const task of tasks.keys()) {
+      const ids = holders.get(task);
+      if (ids === undefined) holders.set(task, alone);
+      else if (!ids.includes(memberId)) holders.set(task, ids.concat(alone));
+    }
+}

@@ -18,7 +18,7 @@ import { JOINING_EPOCH, MemberState, type Member } from './streams-member.ts';
 import { memberAssignmentRecord, memberRecord, memberTargetRecord, memberTombstones } from './streams-records.ts';
 import { StreamsStatus, type Status } from './streams-requests.ts';
 import { assignmentConfigs, assignTasks, initialDelay } from './target-assignment.ts';
-import { isSameAssignment, listAssignment, NO_TASKS } from './tasks.ts';
+import { assignmentOf, isSameAssignment, listAssignment, NO_TASKS } from './tasks.ts';
 
 type Response = GroupApis['streamsGroupHeartbeat']['response'];
 
@@ -84,7 +84,7 @@ function writeMember(step: Step, change: GroupChange, heartbeat: Heartbeat): Mem
     change.write(
       ...memberTombstones(groupId, replacedId),
       memberRecord(groupId, member),
-      memberTargetRecord(groupId, memberId, group.targets.get(replacedId) ?? NO_TASKS),
+      memberTargetRecord(groupId, memberId, listAssignment(group.targets.get(replacedId) ?? NO_TASKS)),
       memberAssignmentRecord(groupId, member),
     );
     change.onApply(() => {
@@ -170,7 +170,7 @@ function updateTarget(
     offsets: new Map(memory.offsets).set(memberId, heartbeat.offsets),
   });
   for (const record of records) change.write(record);
-  return { epoch: epoch.groupEpoch, tasks: targets.get(memberId) ?? NO_TASKS };
+  return { epoch: epoch.groupEpoch, tasks: assignmentOf(targets.get(memberId)) };
 }
 
 /** The takeover has overwritten the stored target of this member id, so the new one must be written in any case. */

@@ -15,7 +15,7 @@ import {
 } from '../../wire/messages/logs/index.ts';
 import { recordFormat, type RecordOf } from '../modern/record-format.ts';
 import type { Member } from './streams-member.ts';
-import { listAssignment, listTasks, taskOf, type Assignment, type Role } from './tasks.ts';
+import { listTasks, taskOf, type Assignment, type ListedAssignment, type Role } from './tasks.ts';
 
 const MESSAGES = {
   streamsGroup: [StreamsGroupMetadataKey, StreamsGroupMetadataValue],
@@ -61,8 +61,8 @@ export function targetRecord(groupId: string, assignmentEpoch: number, assignmen
   return { type: 'streamsGroupTarget', groupId, value: { assignmentEpoch, assignmentTimestamp } };
 }
 
-export function memberTargetRecord(groupId: string, memberId: string, target: Assignment): StreamsRecord {
-  return { type: 'streamsGroupMemberTarget', groupId, memberId, value: listAssignment(target) };
+export function memberTargetRecord(groupId: string, memberId: string, value: ListedAssignment): StreamsRecord {
+  return { type: 'streamsGroupMemberTarget', groupId, memberId, value };
 }
 
 /** Apache Kafka's replay requires this order. */

@@ -7,7 +7,7 @@ import { loadKindOfApi } from '../kinds.ts';
 import { GROUP, HOUR, MINUTE, SimulatedGroups } from '../simulated-groups.check.ts';
 import { assignSticky } from './sticky-assignor.ts';
 import { stateOf, type StreamsGroup } from './streams-group.ts';
-import { listAssignment, NO_TASKS, tasksIn, type Assignment } from './tasks.ts';
+import { assignmentOf, listAssignment, NO_TASKS, tasksIn, type Assignment, type Task } from './tasks.ts';
 
 type Request = StreamsGroupHeartbeatRequest;
 type Response = GroupApis['streamsGroupHeartbeat']['response'];
@@ -229,8 +229,8 @@ test.each<[string, Subtopology[], Partial<Request>, RegExp]>([
 });
 
 test('the assignor moves only the tasks that a new member needs, and gives a lost task to its standby', () => {
-  const assign = (before: ReadonlyMap<string, Assignment>, ids: readonly string[]): Map<string, Assignment> =>
-    assignSticky({
+  const assign = (before: ReadonlyMap<string, Assignment>, ids: readonly string[]): Map<string, Assignment> => {
+    const targets = assignSticky({
       members: ids.map((id) => ({
         memberId: id,
         processId: id,
@@ -240,9 +240,11 @@ test('the assignor moves only the tasks that a new member needs, and gives a los
       subtopologies: [{ id: '0', taskCount: 12, isStateful: true }],
       standbyReplicas: 1,
     });
+    return new Map(ids.map((id) => [id, assignmentOf(targets.get(id))]));
+  };
   const two = assign(new Map(), ['a', 'b']);
   const three = assign(two, ['a', 'b', 'c']);
-  const gained = (id: string, from: typeof two, to: typeof two): string[] =>
+  const gained = (id: string, from: typeof two, to: typeof two): Task[] =>
     [...(to.get(id)?.active.keys() ?? [])].filter((task) => from.get(id)?.active.has(task) !== true);
   expect(['a', 'b', 'c'].map((id) => gained(id, two, three).length)).toEqual([0, 0, 4]);
   const warm = gained('a', three, assign(three, ['a', 'b'])).map((task) => three.get('a')?.standby.has(task));

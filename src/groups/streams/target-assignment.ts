@@ -8,7 +8,7 @@ import type { EpochFacts, Group } from './streams-group.ts';
 import type { Member } from './streams-member.ts';
 import { memoryOf, type StreamsMemory } from './streams-memory.ts';
 import { memberTargetRecord, targetRecord, type StreamsRecord } from './streams-records.ts';
-import { isSameAssignment, type Assignment } from './tasks.ts';
+import { listTasks, ROLES, type Assignment, type ByRole, type Task } from './tasks.ts';
 
 const STANDBY_REPLICAS = 'num.standby.replicas';
 
@@ -36,7 +36,7 @@ interface Assigning {
 export function assignTasks(
   step: Step,
   { groupId, group, members, topology, offsets }: Assigning,
-): { readonly targets: ReadonlyMap<string, Assignment>; readonly records: readonly StreamsRecord[] } {
+): { readonly targets: ReadonlyMap<string, ByRole<readonly Task[]>>; readonly records: readonly StreamsRecord[] } {
   const targets = assignSticky({
     members: members.map(({ memberId, metadata: { processId }, assigned }) => ({
       memberId,
@@ -54,12 +54,26 @@ export function assignTasks(
   const records: StreamsRecord[] = [];
   for (const [memberId, target] of targets) {
     const before = group.targets.get(memberId);
-    if (before === undefined || !isSameAssignment(before, target))
-      records.push(memberTargetRecord(groupId, memberId, target));
+    if (before === undefined || !hasExactly(before, target)) {
+      const { active, standby } = target;
+      records.push(
+        memberTargetRecord(groupId, memberId, {
+          activeTasks: listTasks(active),
+          standbyTasks: listTasks(standby),
+          warmupTasks: [],
+        }),
+      );
+    }
   }
   records.push(targetRecord(groupId, group.groupEpoch, step.now));
   return { targets, records };
 }
+
+const hasExactly = (assignment: Assignment, tasks: ByRole<readonly Task[]>): boolean =>
+  ROLES.every((role) => {
+    const known = assignment[role];
+    return known.size === tasks[role].length && tasks[role].every((task) => known.has(task));
+  });
 
 /** Assigns tasks to the members that have joined during the initial rebalance delay. */
 export function initialDelayPassed(step: Step, groupId: string): void {
