@@ -85,13 +85,14 @@ test('a controller follows its own configs at its next start, with min.insync.re
   const first = await controller({}, { fs });
   const configs = { ...SMALL, ...Object.fromEntries(clusterProperties(1)) };
   const { port } = await member(1, first, { configs });
-  await createTopics(port, first.image);
+  await createTopics(port, () => first.image());
   for (const id of [2, 3]) await member(id, first, { configs });
   expect(INTERNAL.map((name) => replicasOf(first.image(), name)?.[0])).toEqual(['1', '1', '1', '1', '1']);
   await first.close();
 
   const listeners = `CONTROLLER://127.0.0.1:${first.port}`;
-  const { image } = await controller({ ...Object.fromEntries(clusterProperties(3)), listeners }, { fs });
+  const second = await controller({ ...Object.fromEntries(clusterProperties(3)), listeners }, { fs });
+  const image = () => second.image();
   await until(() => INTERNAL.every((name) => inSync(image(), name) === 3));
   await until(() => INTERNAL.slice(1, 4).every((name) => minIsr(image(), name) === '2'));
   expect(replicasOf(image(), '__share_group_state')).toEqual(['1,2,3', '1,2,3']);
