@@ -1,6 +1,16 @@
 import { createHash } from 'node:crypto';
 import { dirname, join, resolve } from 'node:path';
-import { assert, type Clock, type DirectoryLock, type FileSystem, type Random } from '../base/index.ts';
+import {
+  assert,
+  isFileError,
+  isError,
+  sleep,
+  type Clock,
+  type DirectoryLock,
+  type FileInfo,
+  type FileSystem,
+  type Random,
+} from '../base/index.ts';
 import { holds, versionOf } from './content-version.ts';
 import {
   absent,
@@ -46,14 +56,12 @@ const CAUSES: Readonly<Record<string, readonly [FailureKind, string]>> = {
   ELOCKED: ['slow', 'stays locked by another process'],
 };
 
-/** The code of a FileError. Each bundle has its own copy of that class, so `instanceof` does not work. */
-function codeOf(error: unknown): string | undefined {
-  const { name, code } = error as { readonly name?: string; readonly code?: string };
-  return name === 'FileError' ? code : undefined;
-}
+const codeOf = (error: unknown): string | undefined => (isFileError(error) ? error.code : undefined);
 
 /** Wraps the error of a source, which is no failure of the store. */
-class SourceError extends Error {}
+class SourceError extends Error {
+  override name = 'SourceError';
+}
 
 /** Objects as files below a folder, which several processes may share. The first write creates the folder. */
 export class FolderStore implements ObjectStore {
@@ -114,16 +122,20 @@ export class FolderStore implements ObjectStore {
     });
   }
 
-  async *list(prefix: string): AsyncIterable<Outcome<readonly ObjectInfo[]>> {
+  async *list(prefix: string, after = ''): AsyncIterable<Outcome<readonly ObjectInfo[]>> {
     const objects = this.#walk(prefix.slice(0, prefix.lastIndexOf('/') + 1), prefix);
-    for (;;) {
+    for (let hasEnded = false; ;) {
       const page = await this.#attempt(() => {
         const found: ObjectInfo[] = [];
-        for (let next; found.length < PAGE_OBJECTS && (next = objects.next()).done !== true;) found.push(next.value);
+        for (let steps = 0; steps < PAGE_OBJECTS && !hasEnded; steps++) {
+          const { done = false, value } = objects.next();
+          if (value !== undefined && value.key > after) found.push(value);
+          hasEnded = done;
+        }
         return success(found);
       });
       yield page;
-      if (!page.ok || page.value.length < PAGE_OBJECTS) return;
+      if (!page.ok || hasEnded) return;
       await new Promise<void>((done) => this.#clock.endOfTurn(done));
     }
   }
@@ -217,21 +229,25 @@ export class FolderStore implements ObjectStore {
         return this.#fs.lock(this.#uploads);
       } catch (error) {
         if (codeOf(error) !== 'ELOCKED' || tries === LOCK_TRIES) throw error;
-        await new Promise<void>((done) => this.#clock.after(LOCK_RETRY_MS, done));
+        await sleep(this.#clock, LOCK_RETRY_MS);
       }
     }
   }
 
-  /** @param folder empty, or a key that ends with `/` */
-  *#walk(folder: string, prefix: string): Generator<ObjectInfo, undefined> {
-    const entries = this.#names(join(this.#root, folder))
-      .map((name) => folder + name)
-      .filter((key) => key !== UPLOADS && key.startsWith(prefix))
-      .flatMap((key) => {
-        const info = this.#fs.info(join(this.#root, key));
-        return info === undefined ? [] : [{ ...info, key: info.isDirectory ? `${key}/` : key }];
-      })
-      .sort((a, b) => (a.key < b.key ? -1 : 1));
+  /**
+   * Yields undefined after each look at a file, so that a large folder does not block the event loop.
+   * @param folder empty, or a key that ends with `/`
+   */
+  *#walk(folder: string, prefix: string): Generator<ObjectInfo | undefined, undefined> {
+    const entries: (FileInfo & { readonly key: string })[] = [];
+    for (const name of this.#names(join(this.#root, folder))) {
+      const key = folder + name;
+      if (key === UPLOADS || !key.startsWith(prefix)) continue;
+      const info = this.#fs.info(join(this.#root, key));
+      if (info !== undefined) entries.push({ key: info.isDirectory ? `${key}/` : key, ...info });
+      yield;
+    }
+    entries.sort((a, b) => (a.key < b.key ? -1 : 1));
     for (const { key, size, modifiedMs, isDirectory } of entries) {
       if (isDirectory) yield* this.#walk(key, prefix);
       else yield { key, size, modifiedMs };
@@ -264,7 +280,7 @@ export class FolderStore implements ObjectStore {
       this.#hasExisted ||= root !== undefined;
       return await action();
     } catch (error) {
-      if (error instanceof SourceError) throw error.cause;
+      if (isError(error, 'SourceError')) throw error.cause;
       const code = codeOf(error);
       if (code === undefined) throw error;
       const [kind, cause] = CAUSES[code] ?? ['unreachable', 'cannot be used'];

@@ -16,4 +16,5 @@ export {
   type StoreFailure,
 } from './object-store.ts';
 export { openStore } from './open-store.ts';
+export { withRetries } from './retrying-store.ts';
 export type { S3Location, StoreLocation } from './store-location.ts';

@@ -1,4 +1,4 @@
-import type { Clock } from '../base/index.ts';
+import { sleep, type Clock } from '../base/index.ts';
 import { holds, versionOf } from './content-version.ts';
 import {
   absent,
@@ -106,8 +106,8 @@ export class MemoryStore implements ObjectStore {
     });
   }
 
-  async *list(prefix: string): AsyncIterable<Outcome<readonly ObjectInfo[]>> {
-    const keys = [...this.objects.keys()].filter((key) => key.startsWith(prefix)).sort();
+  async *list(prefix: string, after = ''): AsyncIterable<Outcome<readonly ObjectInfo[]>> {
+    const keys = [...this.objects.keys()].filter((key) => key.startsWith(prefix) && key > after).sort();
     for (let at = 0; at === 0 || at < keys.length; at += PAGE_OBJECTS) {
       const page = await this.#run({ name: 'list', key: prefix }, () =>
         success(this.#infos(keys.slice(at, at + PAGE_OBJECTS))),
@@ -142,7 +142,7 @@ export class MemoryStore implements ObjectStore {
 
   async #run<T>(operation: StoreOperation, effect: () => Outcome<T>): Promise<Outcome<T>> {
     const { delayMs, fail, hasEffect } = this.fault?.(operation) ?? {};
-    if (delayMs !== undefined) await new Promise<void>((done) => this.#clock.after(delayMs, done));
+    if (delayMs !== undefined) await sleep(this.#clock, delayMs);
     if (fail === undefined) return effect();
     if (hasEffect === true) effect();
     return failure(fail, `${this.name} ${CAUSES[fail]}`);

@@ -41,7 +41,7 @@ export interface StoredObject {
   readonly version: string;
 }
 
-/** `version` is from `get` or `put`. Some S3 servers, such as Garage and rclone, ignore conditions. */
+/** `version` is from `get` or `put`. Conditions have no effect on some S3 servers, such as Garage, rclone and Backblaze B2. */
 export type PutCondition = 'absent' | { readonly version: string };
 
 /** Objects by key. Keys are paths with `/`. An object appears whole or not at all, and is durable when its write succeeds. */
@@ -57,8 +57,11 @@ export interface ObjectStore {
   /** Fills `targets` in order with the bytes from `position`. An object that ends before is `damaged`. */
   read(key: string, position: number, targets: readonly Buffer[]): Promise<Outcome>;
   head(key: string): Promise<Outcome<ObjectInfo>>;
-  /** The objects whose keys start with `prefix`, in pages, in the order of their keys. A failure is the last page. */
-  list(prefix: string): AsyncIterable<Outcome<readonly ObjectInfo[]>>;
+  /**
+   * The objects whose keys start with `prefix`, in pages, in the order of their keys. A failure is the last page.
+   * @param after the key after which the listing starts
+   */
+  list(prefix: string, after?: string): AsyncIterable<Outcome<readonly ObjectInfo[]>>;
   /** Succeeds also if the object is absent. */
   delete(key: string): Promise<Outcome>;
   /** Removes what unfinished writes of this key have left, which `list` does not show. */

@@ -13,8 +13,8 @@ export function withPrefix(store: ObjectStore, prefix: string): ObjectStore {
       const info = await store.head(prefix + key);
       return info.ok ? success({ ...info.value, key }) : info;
     },
-    async *list(start) {
-      for await (const page of store.list(prefix + start))
+    async *list(start, after = '') {
+      for await (const page of store.list(prefix + start, after && prefix + after))
         yield page.ok ? success(page.value.map((info) => ({ ...info, key: info.key.slice(prefix.length) }))) : page;
     },
     delete: (key) => store.delete(prefix + key),

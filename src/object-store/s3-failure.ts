@@ -32,6 +32,7 @@ const BY_STATUS: Readonly<Record<number, Cause>> = {
   401: DENIED,
   403: DENIED,
   429: ['slow', 'limits the rate of requests'],
+  503: ['slow', 'is overloaded'],
   504: SLOW,
   507: FULL,
 };

@@ -62,6 +62,8 @@ class S3Store implements ObjectStore {
   readonly #partBytes: number;
   readonly #parts: PartBuffers;
   readonly #calls = new Set<AbortController>();
+  /** Some servers, such as Backblaze B2, refuse a write with a condition. They then get writes without one. */
+  #refusesConditions = false;
   #isClosed = false;
 
   constructor(client: S3Client, location: S3Location, clock: Clock) {
@@ -74,21 +76,25 @@ class S3Store implements ObjectStore {
   }
 
   async put(key: string, bytes: Uint8Array, condition?: PutCondition): Promise<Outcome<string>> {
+    const sent = this.#refusesConditions ? undefined : condition;
     const command = new PutObjectCommand({
       ...this.#object(key),
       Body: bytes,
       ContentMD5: await this.#md5(bytes),
-      ...(condition === 'absent' ? { IfNoneMatch: '*' } : condition && { IfMatch: condition.version }),
+      ...(sent === 'absent' ? { IfNoneMatch: '*' } : sent && { IfMatch: sent.version }),
     });
     let wasRepeated = false;
     const written = await this.#call(
       async (call) => (await this.#client.send(command, call)).ETag ?? '',
       ({ name, $metadata }) => {
         wasRepeated = ($metadata?.attempts ?? 1) > 1;
+        if (sent !== undefined && (name === 'NotImplemented' || $metadata?.httpStatusCode === 501))
+          this.#refusesConditions = true;
         const isConflict = /^(PreconditionFailed|ConditionalRequestConflict|NoSuchKey)$/.test(name ?? '');
         return isConflict ? conflict(this.name, key) : undefined;
       },
     );
+    if (!written.ok && sent !== undefined && this.#refusesConditions) return this.put(key, bytes);
     if (written.ok || written.kind !== 'conflict' || !wasRepeated) return written;
     // The other writer may be the first attempt of this call, whose response was lost.
     const current = await this.get(key);
@@ -165,24 +171,30 @@ class S3Store implements ObjectStore {
     );
   }
 
-  async *list(prefix: string): AsyncIterable<Outcome<readonly ObjectInfo[]>> {
+  async *list(prefix: string, after = ''): AsyncIterable<Outcome<readonly ObjectInfo[]>> {
     let token: string | undefined;
     do {
       const command = new ListObjectsV2Command({
         Bucket: this.#location.bucket,
         Prefix: prefix,
         ContinuationToken: token,
+        StartAfter: token === undefined && after !== '' ? after : undefined,
       });
-      token = undefined;
-      yield await this.#call(async (call) => {
-        const { Contents = [], IsTruncated, NextContinuationToken } = await this.#client.send(command, call);
-        if (IsTruncated === true) token = NextContinuationToken;
-        return Contents.map(({ Key = '', Size = 0, LastModified }) => ({
+      const page = await this.#call((call) => this.#client.send(command, call));
+      if (!page.ok) return yield page;
+      const { Contents = [], IsTruncated, NextContinuationToken } = page.value;
+      const next = IsTruncated === true ? NextContinuationToken : undefined;
+      // The SDK reads a response without a listing, such as the page of a proxy, as an empty one.
+      if (IsTruncated !== false && (!next || next === token))
+        return yield failure('unreachable', `${this.name} returns a listing that may be incomplete`);
+      token = next;
+      yield success(
+        Contents.map(({ Key = '', Size = 0, LastModified }) => ({
           key: Key,
           size: Size,
           modifiedMs: LastModified?.getTime() ?? 0,
-        }));
-      });
+        })),
+      );
     } while (token !== undefined);
   }
 

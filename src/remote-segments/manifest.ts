@@ -2,6 +2,7 @@
  * The object `.rsm-manifest`, version 1 of Aiven's plug-in. That format has no checksums, and the plug-in refuses unknown
  * fields, except in `remoteLogSegmentMetadata`, which it does not read. So the checksums are there.
  */
+import { isError } from '../base/index.ts';
 import { crc32c } from '../wire/records/index.ts';
 import {
   INDEX_KINDS,
@@ -64,7 +65,12 @@ export function encodeManifest(
 
 export const checksumOf = (bytes: Uint8Array): number => crc32c(bytes);
 
-class Unusable extends Error {}
+/** With a `key.prefix` that ends without a slash, the rest of a longer prefix looks like the start of a topic's name. */
+export const OF_NEIGHBOUR = 'belongs to another prefix';
+
+class Unusable extends Error {
+  override name = 'Unusable';
+}
 
 type Fields = Record<string, unknown>;
 
@@ -79,6 +85,9 @@ function integer(value: unknown, name: string, min = 0, max = Infinity): number 
   return value;
 }
 
+/** Release 0.1.0 stored the file time, with its fraction, for a segment without timestamps. */
+const whole = (value: unknown): unknown => (typeof value === 'number' ? Math.floor(value) : value);
+
 const MAX_INT32 = 2 ** 31 - 1;
 
 /** Returns the manifest, or the end of a sentence about the object that says why it cannot be used. */
@@ -86,7 +95,7 @@ export function decodeManifest(bytes: Buffer, name: SegmentName): Manifest | str
   try {
     return manifestOf(fields(JSON.parse(bytes.toString()), 'fields'), name);
   } catch (error) {
-    if (error instanceof Unusable) return error.message;
+    if (isError(error, 'Unusable')) return error.message;
     return 'is damaged: it is not JSON';
   }
 }
@@ -94,11 +103,13 @@ export function decodeManifest(bytes: Buffer, name: SegmentName): Manifest | str
 function manifestOf(json: Fields, name: SegmentName): Manifest {
   const metadata = fields(json['remoteLogSegmentMetadata'], 'remoteLogSegmentMetadata');
   const checksums = checksumsOf(json, metadata);
+  const { id, topicIdPartition } = fields(metadata['remoteLogSegmentId'], 'remoteLogSegmentId');
+  const topic = (topicIdPartition as { topicPartition?: Fields } | undefined)?.topicPartition?.['topic'];
+  if (typeof topic === 'string' && topic !== name.topic) throw new Unusable(OF_NEIGHBOUR);
   if (json['version'] !== '1') throw new Unusable('has another version than 1');
   for (const option of ['compression', 'encryption'])
     if ((json[option] ?? false) !== false)
       throw new Unusable(`was written with rsm.config.${option}.enabled=true, which Ottla does not support`);
-  const id = fields(metadata['remoteLogSegmentId'], 'remoteLogSegmentId')['id'];
   if (id !== name.id || metadata['startOffset'] !== name.startOffset)
     throw new Unusable('is damaged: it describes another segment');
 
@@ -117,7 +128,7 @@ function manifestOf(json: Fields, name: SegmentName): Manifest {
     id: name.id,
     startOffset: name.startOffset,
     endOffset: integer(metadata['endOffset'], 'endOffset', name.startOffset),
-    maxTimestampMs: integer(metadata['maxTimestampMs'], 'maxTimestampMs', -Infinity),
+    maxTimestampMs: integer(whole(metadata['maxTimestampMs']), 'maxTimestampMs', -Infinity),
     brokerId: integer(metadata['brokerId'], 'brokerId', -1, MAX_INT32),
     eventTimestampMs: integer(metadata['eventTimestampMs'], 'eventTimestampMs', -1),
     leaderEpochs: epochs

@@ -290,3 +290,20 @@ test('copies share the upload rate', async () => {
   await bucket.finish(Promise.all([bucket.add(3 * MIB), bucket.add(3 * MIB)]));
   expect(bucket.clock.elapsed() - start).toBe(5000);
 });
+
+describe('a manifest', () => {
+  test('with a fraction in its time, as release 0.1.0 wrote for records without one, is read', async () => {
+    const bucket = new Bucket();
+    const segment = { ...bucket.segment(10), maxTimestampMs: 5.25 };
+    valueOf(await bucket.copy(segment));
+    expect(valueOf(await bucket.segments.describe(segment)).maxTimestampMs).toBe(5);
+  });
+
+  test('of a longer prefix is no segment of this one, although its key looks so', async () => {
+    const bucket = new Bucket();
+    const segment = await bucket.add(10);
+    const seen = { ...segment, topic: `2${segment.topic}` };
+    await bucket.store.put(keyOf(seen, 'rsm-manifest'), bucket.object(segment, 'rsm-manifest').bytes);
+    expect(kindOf(await bucket.segments.describe(seen))).toBe('conflict');
+  });
+});

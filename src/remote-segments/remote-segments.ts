@@ -1,12 +1,11 @@
-import { assert, type Clock } from '../base/index.ts';
+import { assert, sleep, TokenBucket, type Clock } from '../base/index.ts';
 import type { SegmentOptions } from '../config/index.ts';
 import { DONE, failure, success, type ObjectStore, type Outcome, type StoreFailure } from '../object-store/index.ts';
 import { BlockCache } from './block-cache.ts';
 import { ChecksummedSource } from './checksummed-source.ts';
 import { LoadingCache } from './loading-cache.ts';
-import { BLOCK_BYTES, checksumOf, decodeManifest, encodeManifest, type Manifest } from './manifest.ts';
+import { BLOCK_BYTES, checksumOf, decodeManifest, encodeManifest, OF_NEIGHBOUR, type Manifest } from './manifest.ts';
 import { keyOf, parseKey } from './object-keys.ts';
-import { pacer } from './pacer.ts';
 import {
   INDEX_KINDS,
   type IndexKind,
@@ -40,7 +39,13 @@ export class RemoteSegments {
   constructor(store: ObjectStore, clock: Clock, options: SegmentOptions = {}) {
     this.store = store;
     this.#chunkBytes = options.chunkBytes ?? 4 * MIB;
-    this.#pace = pacer(clock, options.uploadBytesPerSecond ?? Infinity);
+    const { uploadBytesPerSecond = Infinity } = options;
+    const uploads = new TokenBucket(0);
+    this.#pace = async (bytes) => {
+      const waitMs = uploads.excessMs(uploadBytesPerSecond, clock.elapsed());
+      uploads.take(bytes, uploadBytesPerSecond, clock.elapsed());
+      if (waitMs > 0) await sleep(clock, waitMs);
+    };
     this.#blocks = new BlockCache(
       { size: 64 * MIB, retentionMs: MINUTE_MS, ...options.blockCache },
       options.readAheadBytes ?? 56 * MIB,
@@ -115,7 +120,7 @@ export class RemoteSegments {
     });
   }
 
-  /** The metadata in a segment's manifest. */
+  /** The metadata in a segment's manifest. Fails with `conflict` if the segment belongs to a neighbouring prefix. */
   async describe(name: SegmentName): Promise<Outcome<RemoteSegment>> {
     const manifest = await this.#manifest(name);
     return manifest.ok ? success(manifest.value.segment) : manifest;
@@ -174,6 +179,7 @@ export class RemoteSegments {
       const object = await this.store.get(key);
       if (!object.ok) return object;
       const manifest = decodeManifest(object.value.bytes, name);
+      if (manifest === OF_NEIGHBOUR) return failure('conflict', `${key} in ${this.store.name} ${manifest}`);
       return typeof manifest === 'string' ? this.#damaged(key, manifest) : success(manifest);
     });
   }

@@ -52,7 +52,7 @@ export function logStartAfterRetention(
 /** The time compared with `retention.ms`: the maximum timestamp, or the file's modification time if there is none. */
 export function retentionTimestamp(segment: Segment): number {
   const { timestampMs } = segment.largestTimestamp();
-  return timestampMs >= 0 ? timestampMs : segment.modifiedMs;
+  return timestampMs >= 0 ? timestampMs : Math.floor(segment.modifiedMs);
 }
 
 function countTooOld(log: RetainedLog, segments: readonly Segment[], now: number, retentionMs: number): number {

@@ -51,8 +51,20 @@ export class PluginConfigs {
     );
   }
 
+  /** A config with another value stays unread. */
+  isUnsetOr(name: string, value: string): boolean {
+    return !this.#unread.has(name) || (this.#unread.get(name) === value && this.#unread.delete(name));
+  }
+
   refuse(name: string, problem: string): undefined {
     this.problems.push({ name: this.fullName(name), message: `${this.fullName(name)} ${problem}` });
+  }
+
+  /** Takes the unread configs whose names match, and returns their full names. */
+  ignore(names: RegExp): string[] {
+    const ignored = [...this.#unread.keys()].filter((name) => names.test(name));
+    for (const name of ignored) this.#unread.delete(name);
+    return ignored.map((name) => this.fullName(name));
   }
 
   /** Refuses all configs that were not read. Their values may be secret. */

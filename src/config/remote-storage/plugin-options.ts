@@ -29,12 +29,23 @@ const MAX_INT = 2 ** 31 - 1;
 /** Options that Ottla lacks, with the value that is accepted because it changes nothing. */
 const ONLY_VALUE = {
   'compression.enabled': 'false',
-  'compression.heuristic.enabled': 'false',
   'encryption.enabled': 'false',
-  'key.prefix.mask': 'false',
   'segment.format': 'kafka',
-  'fetch.chunk.cache.class': `${AIVEN}.fetch.cache.MemoryChunkCache`,
 };
+
+/** Options that change neither objects nor responses: caches, thread pools, metrics, logging, and details of disabled features. */
+export const WITHOUT_EFFECT =
+  /^(fetch|custom\.metadata|metrics?|compression|encryption|structure\.provider|iceberg)\.|^key\.prefix\.mask$/;
+
+/** The default chain of the AWS SDK includes the sources of these providers. */
+const CREDENTIALS_PROVIDERS = [
+  'Default',
+  'EnvironmentVariable',
+  'Profile',
+  'WebIdentityTokenFile',
+  'Container',
+  'InstanceProfile',
+].map((source) => `software.amazon.awssdk.auth.credentials.${source}CredentialsProvider`);
 
 /** The classes from which S3 serves an object at once. */
 const STORAGE_CLASSES = [
@@ -48,11 +59,13 @@ const STORAGE_CLASSES = [
 
 export function segmentOptions(configs: PluginConfigs): SegmentOptions {
   for (const [name, value] of Object.entries(ONLY_VALUE)) configs.oneOf(name, [value]);
+  // The size of a cache on disk would be too much for the cache in memory.
+  const isInMemory = configs.isUnsetOr('fetch.chunk.cache.class', `${AIVEN}.fetch.cache.MemoryChunkCache`);
   return {
     chunkBytes: configs.integer('chunk.size', 1, 2 ** 30 - 1),
     readAheadBytes: configs.integer('fetch.chunk.cache.prefetch.max.size', 0, MAX_INT),
     uploadBytesPerSecond: configs.integer('upload.rate.limit.bytes.per.second', MIB, 1e9),
-    blockCache: cacheOptions(configs, 'fetch.chunk.cache'),
+    blockCache: isInMemory ? cacheOptions(configs, 'fetch.chunk.cache') : {},
     indexCache: cacheOptions(configs, 'fetch.indexes.cache'),
     manifestCache: cacheOptions(configs, 'fetch.manifest.cache'),
   };
@@ -71,9 +84,7 @@ export function s3Options(configs: PluginConfigs): Omit<S3Location, 'kind' | 'bu
   // Every write has a Content-MD5, and every read is checked.
   configs.boolean('storage.aws.checksum.check.enabled');
   configs.boolean('storage.s3.legacy.md5.plugin.enabled');
-  configs.oneOf('storage.aws.credentials.provider.class', [
-    'software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider',
-  ]);
+  configs.oneOf('storage.aws.credentials.provider.class', CREDENTIALS_PROVIDERS);
   return {
     endpoint: endpointOf(configs),
     region: regionOf(configs),

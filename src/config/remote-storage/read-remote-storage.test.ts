@@ -84,8 +84,6 @@ describe('the configs of plug-ins', () => {
     ['compression.enabled', 'true'],
     ['encryption.enabled', 'true'],
     ['segment.format', 'iceberg'],
-    ['custom.metadata.fields.include', 'OBJECT_KEY'],
-    ['fetch.chunk.cache.class', 'io.aiven.kafka.tieredstorage.fetch.cache.DiskChunkCache'],
     ['storage.backend.class', 'io.aiven.kafka.tieredstorage.storage.gcs.GcsStorage'],
     ['storage.backend.class', ''],
     ['storage.s3.bucket.name', ''],
@@ -99,6 +97,26 @@ describe('the configs of plug-ins', () => {
     const { settings, problems } = read({ ...aiven, [`rsm.config.${name}`]: value });
     expect([settings, problems.map((each) => each.name)]).toEqual([undefined, [`rsm.config.${name}`]]);
     expect(problems[0]?.message).not.toContain('hunter2');
+  });
+
+  test.each([
+    ['custom.metadata.fields.include', 'OBJECT_KEY'],
+    ['fetch.chunk.cache.thread.pool.size', '8'],
+    ['key.prefix.mask', 'true'],
+    ['compression.heuristic.enabled', 'true'],
+    ['encryption.key.pair.id', 'first'],
+  ])('%s=%s changes neither objects nor responses, and gets a warning', (name, value) => {
+    const { settings, notes } = read({ ...aiven, [`rsm.config.${name}`]: value });
+    expect([settings, notes]).toEqual([read(aiven).settings, [`these configs have no effect: rsm.config.${name}`]]);
+  });
+
+  test('the size of a cache on disk does not apply to the cache in memory', () => {
+    const { settings, notes } = read({
+      ...aiven,
+      'rsm.config.fetch.chunk.cache.class': 'io.aiven.kafka.tieredstorage.fetch.cache.DiskChunkCache',
+      'rsm.config.fetch.chunk.cache.size': '17179869184',
+    });
+    expect([settings?.blockCache, notes]).toEqual([{}, [expect.stringContaining('fetch.chunk.cache.size')]]);
   });
 
   test('LocalTieredStorage is a folder, also with another prefix of its configs', () => {

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import type { StoreLocation } from '../../object-store/index.ts';
 import type { ConfigProblem, Properties } from '../definitions/definition.ts';
 import { PluginConfigs } from './plugin-configs.ts';
-import { AIVEN, s3Options, segmentOptions, type SegmentOptions } from './plugin-options.ts';
+import { AIVEN, s3Options, segmentOptions, WITHOUT_EFFECT, type SegmentOptions } from './plugin-options.ts';
 
 /** The config that `--remote-storage` sets: `s3://bucket/prefix`, a folder, or `memory`. */
 export const REMOTE_STORAGE = 'ottla.remote.storage';
@@ -79,19 +79,19 @@ export function readRemoteStorage(given: Properties): {
   if (location === undefined) return { ...none, problems: configs.problems };
   const settings = { location, ...segmentOptions(configs) };
   const place = { s3: 'S3', folder: 'a folder', memory: 'memory' }[location.kind];
+  const ignored = [...configs.ignore(WITHOUT_EFFECT), ...unusedMetadataOptions(given)];
   configs.refuseUnread(`is not supported for remote storage in ${place}: remove it (docs/operating/remote-storage.md)`);
   return configs.problems.length > 0
     ? { ...none, problems: configs.problems }
-    : { ...none, settings, notes: metadataNotes(given) };
+    : { ...none, settings, notes: ignored.length === 0 ? [] : [`these configs have no effect: ${ignored.join(', ')}`] };
 }
 
 /** The brokers reach `__remote_log_metadata` as they reach each other, so options for its clients are harmless. */
-function metadataNotes(given: Properties): string[] {
+function unusedMetadataOptions(given: Properties): string[] {
   const prefix = metadataPrefix(given);
-  const unused = [...given.keys()].filter(
+  return [...given.keys()].filter(
     (name) => name.startsWith(prefix) && !OF_METADATA_TOPIC.test(name.slice(prefix.length)),
   );
-  return unused.length === 0 ? [] : [`these configs have no effect: ${unused.join(', ')}`];
 }
 
 /** Without `dir`, LocalTieredStorage uses a temporary folder. This one outlasts a restart. */
