@@ -57,11 +57,11 @@ export class LogSegments {
    * Like `delete`, but the thread pool syncs the folder: that can take as long as the sync of another segment. A power failure
    * before its end may restore the segments, which is harmless only at the start of a log. @throws FileError
    */
-  deleteOldest(segments: readonly Segment[]): void {
+  deleteOldest(segments: readonly Segment[]): Promise<void> {
     const { context, onFailed } = this.#options;
     this.#markDeleted(segments);
     this.#unsyncedDeletions++;
-    context.entries.syncLater().then(() => this.#unsyncedDeletions--, onFailed);
+    return context.entries.syncLater().then(() => void this.#unsyncedDeletions--, onFailed);
   }
 
   #markDeleted(segments: readonly Segment[]): void {

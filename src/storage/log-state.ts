@@ -192,11 +192,11 @@ export class LogState {
     this.segments.delete(segments);
   }
 
-  /** Removes the first `count` segments and deletes their files, without waiting for the disk. @throws FileError */
-  deleteOldestSegments(count: number): void {
+  /** Removes the first `count` segments and deletes their files. Resolves when that is durable. @throws FileError */
+  deleteOldestSegments(count: number): Promise<void> {
     const oldest = this.segments.all.splice(0, count);
     this.flusher.deleted(oldest);
-    this.segments.deleteOldest(oldest);
+    return this.segments.deleteOldest(oldest);
   }
 
   closeFiles(): void {

@@ -8,7 +8,7 @@ import { retentionTimestamp } from './retention.ts';
 import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 import { SUFFIX } from './segments/file-names.ts';
 import type { Segment } from './segments/segment.ts';
-import { startAfter } from './truncating.ts';
+import { deleteCopied, startAfter } from './truncating.ts';
 
 /** A segment that no longer grows. */
 export interface ClosedSegment {
@@ -71,6 +71,17 @@ export class LogTiers {
       const nextOffset = all[index + 1]?.baseOffset;
       return nextOffset === undefined || nextOffset <= from ? [] : [this.#closed(segment, nextOffset)];
     });
+  }
+
+  /** Applies the local retention, one segment in each step. A caller that awaits each step does not block the event loop. */
+  *deleteCopied(now: number): Generator<Promise<void>, void, undefined> {
+    const log = this.#log;
+    const steps = deleteCopied(log, now);
+    while (!log.isUnavailable) {
+      const step = log.disk.attempt(() => steps.next());
+      if (step?.done !== false) return;
+      yield step.value;
+    }
   }
 
   /** Resolves when the closed segments and the leader epochs are durable, or the disk has failed. */

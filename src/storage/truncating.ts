@@ -20,37 +20,40 @@ export function raiseLogStart(log: LogState, offset: number): void {
 
 /** Implements `PartitionLog.deleteOldSegments`. @throws FileError */
 export function deleteOldSegments(log: LogState, now: number): number {
-  return deleteExpired(log, now) + deleteCopied(log, now);
-}
-
-function deleteExpired(log: LogState, now: number): number {
   const { segments } = log;
   const count = segmentsPastRetention(log, segments.all, now);
   if (count === segments.all.length) roll(log);
   if (count === 0 || log.disk.hasFailed) return 0;
   // If only an empty segment remains, its name alone preserves the log end offset, and must be durable at once.
   if (segments.all[count]?.size === 0) log.deleteSegments(segments.all.splice(0, count));
-  else log.deleteOldestSegments(count);
+  else void log.deleteOldestSegments(count);
   if (segments.first.baseOffset > log.logStartOffset) raiseLogStart(log, segments.first.baseOffset);
   return count;
 }
 
-/** Applies the local retention of a tiered log to the segments that are in remote storage. The log start offset stays. */
-function deleteCopied(log: LogState, now: number): number {
-  const { segments, snapshots } = log;
+/**
+ * Applies the local retention of a tiered log to the segments that are in remote storage. The log start offset stays. Each step
+ * deletes one segment and yields the sync of its folder. The next step blocks until that is done, so that no power failure leaves a
+ * gap between local segments. @throws FileError
+ */
+export function* deleteCopied(log: LogState, now: number): Generator<Promise<void>, void, undefined> {
+  const { segments, snapshots, compaction } = log;
   const past = segmentsPastLocalRetention(log, segments.all, now);
   const copied = (): number => floorSegment(segments.all, log.copiedEndOffset);
   // The active segment can be copied only after a roll.
   if (past === segments.all.length && copied() === past - 1) roll(log);
   const count = Math.min(past, copied());
   const localStart = segments.all[count]?.baseOffset;
-  if (count === 0 || localStart === undefined || log.disk.hasFailed) return 0;
+  if (count === 0 || localStart === undefined || log.disk.hasFailed) return;
   log.flusher.syncEpochs();
   snapshots.store(producerStateAt(segments.all, snapshots, localStart));
-  // Each deletion is synced, so that no power failure leaves a gap between local segments.
-  for (let i = 0; i < count; i++) log.deleteSegments(segments.all.splice(0, 1));
+  const { truncations } = compaction;
+  while (segments.first.baseOffset < localStart) {
+    yield log.deleteOldestSegments(1);
+    if (log.isUnavailable || truncations !== compaction.truncations || log.copiedEndOffset < localStart) return;
+  }
+  log.context.entries.sync();
   snapshots.deleteBefore(localStart);
-  return count;
 }
 
 /** Implements `PartitionLog.truncateTo`. @throws FileError */

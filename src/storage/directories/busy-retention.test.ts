@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { MemoryFileSystem, SeededRandom, silentLogger, SimulatedClock } from '../../base/index.ts';
 import { append, LogFixture } from '../log-fixture.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { defaultLogConfig } from '../segments/log-config.ts';
+import { defaultLogConfig, defaultTiering } from '../segments/log-config.ts';
 import { LogDirectory } from './log-directory.ts';
 
 const SEGMENTS = 6;
@@ -132,4 +132,16 @@ describe('retention on a busy disk', () => {
     expect(disk.directory.retiredSegments).toBe(0);
     expect(disk.rangesAfterPowerLoss()).toEqual(['3-6']);
   });
+});
+
+test('the local retention of a tiered log deletes a segment when the deletion before it is durable', async () => {
+  const disk = new BusyDisk();
+  disk.log.config = { ...config, tiering: { ...defaultTiering, localRetentionBytes: 1 } };
+  disk.log.tiers.copiedEndOffset = SEGMENTS - 1;
+  const deleted = disk.expire(0);
+  await turn();
+  expect(disk.log.localStartOffset).toBe(1);
+  await disk.becomeIdle();
+  await deleted;
+  expect([disk.log.logStartOffset, disk.log.localStartOffset]).toEqual([0, SEGMENTS - 1]);
 });

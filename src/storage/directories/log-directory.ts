@@ -89,6 +89,7 @@ export class LogDirectory {
   readonly #deleted: DeletedFolders;
   readonly #failedListeners: ((error: Error) => void)[] = [];
   #retiredSegments = 0;
+  #isDeletingCopied = false;
   #isOffline = false;
   #isClosed = false;
 
@@ -418,6 +419,11 @@ export class LogDirectory {
 
   /** Deletes expired segments and expired producer state. Segments of compacted logs are deleted by the log cleaner. */
   enforceRetention(now: number): void {
+    this.#deleteExpired(now);
+    for (const _ of this.#deleteCopied(now));
+  }
+
+  #deleteExpired(now: number): void {
     const logs = this.#uncompactedLogs();
     const wasPlanned = this.#checkpoints.plannedStarts.size > 0;
     this.#checkpoints.plannedStarts.clear();
@@ -439,7 +445,21 @@ export class LogDirectory {
       if (start !== undefined) plannedStarts.set(log, start);
     }
     if (plannedStarts.size > 0) await this.checkpointLogStartsLater();
-    this.enforceRetention(now);
+    this.#deleteExpired(now);
+    if (this.#isDeletingCopied) return;
+    this.#isDeletingCopied = true;
+    for (const synced of this.#deleteCopied(now)) await synced;
+    this.#isDeletingCopied = false;
+  }
+
+  *#deleteCopied(now: number): Generator<Promise<void>, void, undefined> {
+    for (const log of this.#uncompactedLogs()) {
+      if (log.config.tiering === undefined) continue;
+      for (const synced of log.tiers.deleteCopied(now)) {
+        this.#retiredSegments++;
+        yield synced;
+      }
+    }
   }
 
   #uncompactedLogs(): PartitionLog[] {
