@@ -1,7 +1,7 @@
 /** The built broker with its remote storage in MinIO. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { rmSync } from 'node:fs';
+import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { deleteTopic } from '../../test/kit/requests.ts';
@@ -49,6 +49,11 @@ async function withBroker(configs: Configs, use: (broker: Broker, topic: TieredT
   } finally {
     await broker.dispose();
   }
+}
+
+function restore({ prefix }: Stage, folder: string, ...flags: string[]): Promise<unknown> {
+  const from = ['--remote-storage', `s3://${BUCKET}/${prefix}`, '--data-dir', folder];
+  return run(process.execPath, [join(repository, 'dist/cli/main.js'), 'restore', ...from, '--execute', ...flags]);
 }
 
 const linesOf = ({ lastOutput }: Broker, pattern: RegExp): string[] =>
@@ -139,12 +144,35 @@ export const brokerChecks: Readonly<Record<string, Check>> = {
       assert.equal((await stage.minio.keys(stage.prefix + TOPIC)).length, 9);
       await broker.down();
       rmSync(broker.dataFolder, { recursive: true });
-      const from = ['--remote-storage', `s3://${BUCKET}/${stage.prefix}`, '--data-dir', broker.dataFolder];
-      await run(process.execPath, [join(repository, 'dist/cli/main.js'), 'restore', ...from, '--execute']);
+      await restore(stage, broker.dataFolder);
       await broker.up();
       await topic.untilReady();
       topic.end = 30;
       await topic.produce(11);
+      await topic.untilRemote(40);
+      await topic.assertReadable();
+    }),
+
+  'a rehearsal beside the running cluster, from a restore or from a copied folder, deletes nothing': (stage) =>
+    withBroker({ ...byAddress(stage), 'remote.log.manager.task.interval.ms': '2000' }, async (broker, topic) => {
+      await topic.create();
+      await topic.produce(31);
+      await topic.untilRemote(30);
+      const rehearse = (fill: (folder: string) => unknown, refusal: RegExp): Promise<void> =>
+        withBroker(byAddress(stage), async (second, same) => {
+          await second.down();
+          rmSync(second.dataFolder, { recursive: true });
+          await fill(second.dataFolder);
+          await second.up();
+          same.end = 30;
+          await same.untilReady();
+          await same.assertReadable();
+          await same.withWire((wire) => deleteTopic(wire, TOPIC));
+          await untilLogged(second, refusal);
+        });
+      await rehearse((folder) => restore(stage, folder, '--read-only'), /restored with --read-only/);
+      await rehearse((folder) => cpSync(broker.dataFolder, folder, { recursive: true }), /this data folder is a copy/);
+      await topic.produce(10);
       await topic.untilRemote(40);
       await topic.assertReadable();
     }),

@@ -252,7 +252,10 @@ export const diskFileSystem: FileSystem = {
   list: (path) => attempt('list', path, () => fs.readdirSync(path).sort()),
   info(path): FileInfo | undefined {
     const stat = attempt('stat', path, () => fs.statSync(path, { throwIfNoEntry: false }));
-    return stat && { size: stat.size, modifiedMs: stat.mtimeMs, isDirectory: stat.isDirectory() };
+    if (stat === undefined) return undefined;
+    // Some file systems have no time of creation, and some give other inode numbers after a mount.
+    const identity = String(stat.birthtimeMs || stat.ino);
+    return { size: stat.size, modifiedMs: stat.mtimeMs, identity, isDirectory: stat.isDirectory() };
   },
   setModified: (path, modifiedMs) =>
     attempt('set time of', path, () => fs.utimesSync(path, modifiedMs / 1000, modifiedMs / 1000)),

@@ -30,7 +30,15 @@ export async function loadPartitions(
   const watched = { ...controls, onGroupEvent: rebalances.add };
   const partitions = openPartitions(context, { ...joined, directories, hasRemoteStorage, controls: watched });
   const { replicas } = partitions;
-  const tiers = await openTieredStorage(context, { remoteStorage, objectStore, cluster, replicas, connect, pool });
+  const tiers = await openTieredStorage(context, {
+    remoteStorage,
+    objectStore,
+    cluster,
+    replicas,
+    connect,
+    pool,
+    fs: environment.fs,
+  });
   reportFailures(cluster, directories, environment);
   await followMetadata(context, cluster, partitions, ({ isOfThisBroker }) => {
     joined.listening.limitsChanged();

@@ -63,7 +63,7 @@ async function start(
   const { cluster, storage, security, endpoints, replicas, tiers, access, pipeline } = serving;
   const { directories } = storage;
   const image = (): MetadataImage => cluster.image();
-  const { tiered, claimed: store } = tiers ?? {};
+  const tiered = tiers?.tiered;
 
   scheduleLogWork(directories, context);
   const cleaner = startCleaner(directories, context);
@@ -82,8 +82,7 @@ async function start(
 
   let handsOver = true;
   cleanups.add(() => (handsOver && staticConfig.get('controlled.shutdown.enable') ? serving.leave() : undefined));
-  const snapshots =
-    tiered && store && (await startSnapshots(context, { store, image, access, onSnapshot: tiered.onSnapshot }));
+  const snapshots = tiers && (await startSnapshots(context, tiers, { cluster, access }));
 
   let closing: Promise<void> | undefined;
   const metricsPort = await metrics.show(nodeId, serving, {

@@ -1,8 +1,10 @@
 /** Connects tiered storage (KIP-405). A broker without remote storage loads none of its modules. */
-import { diskFileSystem } from '../base/index.ts';
+import { hostname } from 'node:os';
+import { diskFileSystem, type FileSystem } from '../base/index.ts';
 import { readListeners, topicConfig } from '../config/index.ts';
 import { ConfigResourceType, type Cluster, type MetadataImage } from '../metadata/index.ts';
 import type { Connect } from '../network/index.ts';
+import type { RemoteSegments } from '../remote-segments/index.ts';
 import { REMOTE_METADATA_TOPIC, type Replicas } from '../replication/index.ts';
 import type { ClaimedStore, SnapshotWriter, SnapshotWriterOptions } from '../restore/saving/index.ts';
 import type { BufferPool } from '../server/index.ts';
@@ -33,10 +35,13 @@ export interface TieredOptions extends Pick<BrokerExtras, 'remoteStorage' | 'obj
   readonly replicas: Replicas;
   readonly connect: Connect;
   readonly pool: BufferPool;
+  /** Of the log directories. */
+  readonly fs: FileSystem;
 }
 
 export interface OpenedTiers {
   readonly tiered: TieredStorage;
+  readonly remote: RemoteSegments;
   /** Undefined for a store in memory, which no other cluster can use. */
   readonly claimed: ClaimedStore | undefined;
 }
@@ -44,46 +49,68 @@ export interface OpenedTiers {
 /** Undefined without remote storage. Rejects with UnusableConfigError. */
 export async function openTieredStorage(
   { nodeId, staticConfig, current, clock, networkClock, random, levels, cleanups }: BrokerContext,
-  { remoteStorage, objectStore, cluster, replicas, connect, pool }: TieredOptions,
+  { remoteStorage, objectStore, cluster, replicas, connect, pool, fs }: TieredOptions,
 ): Promise<OpenedTiers | undefined> {
   if (remoteStorage === undefined) return undefined;
-  const { metadataTopicOf, openRemoteStorage, openStore, TieredStorage } = await import('../tiered/index.ts');
+  const { metadataTopicOf, openRemoteStorage, openStore, SOLE_OWNER, TieredStorage } =
+    await import('../tiered/index.ts');
   const metadataTopic = metadataTopicOf(staticConfig);
   if ('message' in metadataTopic) throw new UnusableConfigError([metadataTopic]);
   const interBrokerListener = readListeners(staticConfig).listeners.interBrokerName;
   // A folder is on the disk also if the broker's own data is in memory.
   const environment = { fs: diskFileSystem, clock: networkClock, random };
   const store = objectStore ?? (await openStore(remoteStorage.location, environment));
-  const claimed =
-    remoteStorage.location.kind === 'memory'
-      ? undefined
-      : (await import('../restore/saving/index.ts')).claimedStore(
-          store,
-          networkClock,
-          () => cluster.image(),
-          () => tiered.recordedKeys(),
-        );
+  const logger = levels.logger(LOGGERS.storage);
+  const advertised =
+    cluster
+      .image()
+      .brokers.get(nodeId)
+      ?.endpoints.map(({ host }) => host) ?? [];
+  const saving = remoteStorage.location.kind === 'memory' ? undefined : await import('../restore/saving/index.ts');
+  const claimed: ClaimedStore | undefined = saving?.claimedStore(
+    store,
+    new saving.StoreOwnership({
+      nodeId,
+      store,
+      remote: () => remote,
+      metadata: () => tiered.metadata,
+      cluster,
+      replicas,
+      origin: new saving.FolderOrigin(fs, staticConfig.get('metadata.log.dir'), [hostname(), ...advertised]),
+      clock: networkClock,
+      logger,
+    }),
+  );
+  const remote: RemoteSegments = await openRemoteStorage(remoteStorage, { ...environment, store: claimed ?? store });
   const tiered: TieredStorage = new TieredStorage({
-    ...{ nodeId, cluster, replicas, metadataTopic, clock, networkClock, random },
-    remote: await openRemoteStorage(remoteStorage, { ...environment, store: claimed ?? store }),
+    ...{ nodeId, cluster, replicas, metadataTopic, clock, networkClock, random, remote, logger },
+    ownership: claimed?.ownership ?? SOLE_OWNER,
     peersFor: peersOf({ cluster, interBrokerListener, connect, clock: networkClock }),
     buffers: pool,
     config: () => current.value,
-    logger: levels.logger(LOGGERS.storage),
   });
   replicas.remoteTier = tiered.reads;
+  replicas.resumeLog = (log, election) => tiered.resumption.resume(log, election);
   cleanups.add(() => tiered.close());
-  return { tiered, claimed };
+  return { tiered, claimed, remote };
 }
 
-/** Saves snapshots for `ottla restore` until the broker stops. Call it when the broker answers requests. */
+/** Saves snapshots for `ottla restore` until the broker stops. Call it when the broker answers requests. Undefined for a store in memory. */
 export async function startSnapshots(
   { nodeId, staticConfig, networkClock: clock, levels, cleanups }: BrokerContext,
-  options: Pick<SnapshotWriterOptions, 'store' | 'image' | 'access' | 'onSnapshot'>,
-): Promise<SnapshotWriter> {
+  { tiered, remote, claimed }: OpenedTiers,
+  { cluster, access }: { readonly cluster: Cluster } & Pick<SnapshotWriterOptions, 'access'>,
+): Promise<SnapshotWriter | undefined> {
+  if (claimed === undefined) return undefined;
   const { SnapshotWriter } = await import('../restore/saving/index.ts');
   const writer = new SnapshotWriter({
-    ...options,
+    store: claimed,
+    remote,
+    metadata: tiered.metadata,
+    image: () => cluster.image(),
+    subscribe: (listener) => cluster.subscribe(listener),
+    access,
+    onSnapshot: tiered.onSnapshot,
     nodeId,
     staticConfig,
     clock,

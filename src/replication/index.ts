@@ -11,6 +11,8 @@ export { ReplicationThrottle, ReplicationThrottles } from './replication-throttl
 export type { BrokerTraffic, TopicTraffic } from './topic-traffic.ts';
 export {
   REMOTE_METADATA_TOPIC,
+  type Election,
+  type ResumeLog,
   type RemoteRead,
   type RemoteRecords,
   type RemoteStart,

@@ -48,6 +48,26 @@ export interface RemoteTier {
   ): Promise<TimestampOffset | undefined | number>;
   /** The highest offset in remote storage; -1 if none is known. */
   lastCopiedOffset(log: PartitionLog): number;
-  /** The ends of copied segments from `offset` on, lowest first. They may belong to other histories than the leader's. */
-  startsFrom(log: PartitionLog, offset: number): RemoteStart[];
+  /**
+   * The ends of copied segments: those from `offset` on, lowest first, and then the earlier ones, highest first. They may belong to
+   * other histories than the leader's.
+   */
+  startsNear(log: PartitionLog, offset: number): RemoteStart[];
+  /**
+   * Whether a follower must fetch these remote records from its leader, because no segment ends at a later offset of the log. That
+   * happens when an unclean election ends the log within a segment.
+   */
+  servesFollower(log: PartitionLog, offset: number): boolean;
 }
+
+export interface Election {
+  readonly leaderEpoch: number;
+  readonly isOnlyReplica: boolean;
+  /** Whether the log was found incomplete at the start, or its disk was replaced. */
+  readonly hasLostRecords: boolean;
+  /** False when the log must not be changed any more. */
+  readonly isCurrent: () => boolean;
+}
+
+/** Lets a log that has lost its local records continue after the remote ones. Returns undefined if it can lead at once. */
+export type ResumeLog = (log: PartitionLog, election: Election) => Promise<void> | undefined;

@@ -34,6 +34,8 @@ const MAX_PREFERRED = 100_000;
 /** Opens, configures and deletes the logs of this broker's replicas, according to the metadata. */
 export class ReplicaLogs {
   readonly withheld: WithheldReplicas;
+  /** The tiered logs that had lost records at the start, and have not led since. */
+  readonly incompleteTiered = new WeakSet<PartitionLog>();
   readonly #options: ReplicaLogsOptions;
   /** Replicas that are in another directory than the controller has recorded. */
   readonly #misplaced: Assignment[] = [];
@@ -132,7 +134,11 @@ export class ReplicaLogs {
 
   /** Compares the directory of an opened log with the one in the metadata. `finishUpdate` reports the difference. */
   checkDirectory(log: PartitionLog, partition: Partition, image: MetadataImage): void {
-    if (this.#isStarting) this.withheld.check(log, partition, image);
+    if (this.#isStarting) {
+      this.withheld.check(log, partition, image);
+      if (log.config.tiering !== undefined && this.withheld.knownLoss(log, partition) !== undefined)
+        this.incompleteTiered.add(log);
+    }
     const directoryId = this.withheld.has(log) ? LOST : this.#options.directories.directoryOf(log)?.directoryId;
     if (directoryId !== undefined && directoryId !== this.#assignedTo(partition))
       this.#misplaced.push({ topicId: log.topicId, partition: partition.index, directoryId });

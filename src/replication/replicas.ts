@@ -14,7 +14,7 @@ import type { PartitionFollower } from './following/follower.ts';
 import { Following, type FollowingOptions } from './following/following.ts';
 import type { LeaderContext } from './in-sync-replicas.ts';
 import { PartitionLeader, type LeaderTraffic } from './leader.ts';
-import type { RemoteTier } from './remote-tier.ts';
+import type { RemoteTier, ResumeLog } from './remote-tier.ts';
 import type { ReplicationThrottles } from './replication-throttle.ts';
 import { BrokerTraffic, TopicTraffic } from './topic-traffic.ts';
 import { ReplicaLogs, type ReplicaLogsOptions } from './replica-logs.ts';
@@ -49,6 +49,7 @@ export class Replicas {
   readonly traffic = new BrokerTraffic();
   /** Set if the broker has remote storage. */
   remoteTier: RemoteTier | undefined;
+  resumeLog: ResumeLog | undefined;
   readonly #nodeId: number;
   readonly #directories: LogDirectories;
   readonly #clock: Clock;
@@ -250,10 +251,32 @@ export class Replicas {
     if (former !== undefined) this.#end(former, ErrorCode.NOT_LEADER_OR_FOLLOWER);
     const log = this.#logs.open(topic, partition, image);
     if (typeof log === 'number') return this.#set(topic.name, partition.index, log);
-    const leader = new PartitionLeader(log, partition, this.#leaderContext, this.#trafficOf(topic.name));
-    this.#set(topic.name, partition.index, leader);
     this.#logs.checkDirectory(log, partition, image);
-    for (const listener of this.#listeners) listener.elected(topic.name, partition.index, leader);
+    const isCurrent = (): boolean =>
+      !this.#logs.isClosed &&
+      this.#image?.topics.byId(topic.id)?.partitions[partition.index]?.partitionEpoch === partition.partitionEpoch &&
+      this.replica(topic.name, partition.index) === ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    const resuming = this.resumeLog?.(log, {
+      leaderEpoch: partition.leaderEpoch,
+      isOnlyReplica: partition.replicas.length === 1,
+      hasLostRecords: this.#logs.incompleteTiered.has(log),
+      isCurrent,
+    });
+    if (resuming === undefined) return this.#startLeader(log, partition);
+    this.#set(topic.name, partition.index, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    void resuming.then(() => {
+      if (!isCurrent()) return;
+      // Its configs may have changed in the meantime.
+      this.#logs.configure(topic.name, this.#image ?? image, [{ log }]);
+      this.#startLeader(log, partition);
+    });
+  }
+
+  #startLeader(log: PartitionLog, partition: Partition): void {
+    const leader = new PartitionLeader(log, partition, this.#leaderContext, this.#trafficOf(log.topic));
+    this.#logs.incompleteTiered.delete(log);
+    this.#set(log.topic, partition.index, leader);
+    for (const listener of this.#listeners) listener.elected(log.topic, partition.index, leader);
     this.#moves.resume(leader);
   }
 
@@ -282,7 +305,7 @@ export class Replicas {
       log,
       partition,
       traffic: this.#trafficOf(topic.name),
-      onTruncated: () => this.#moves.truncated(follower),
+      onTruncated: (truncated) => this.#moves.truncated(truncated),
     });
     this.#set(topic.name, partition.index, follower);
     this.#logs.checkDirectory(log, partition, image);
@@ -361,6 +384,11 @@ export class Replicas {
   /** Writes the log start offsets, so that deleted records stay deleted after a crash. */
   checkpointLogStarts(): void {
     this.#directories.checkpointLogStarts();
+  }
+
+  /** Like `checkpointLogStarts`, without blocking the event loop. */
+  checkpointLogStartsLater(): Promise<void> {
+    return this.#directories.checkpointLogStartsLater();
   }
 
   /** Moves a replica to another log directory, given by its absolute path (AlterReplicaLogDirs). Returns a Kafka error code. */

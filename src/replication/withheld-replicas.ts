@@ -68,7 +68,8 @@ export class WithheldReplicas {
     return isCandidate && knowsDirectories(image, nodeId) && !allowsUncleanElection(topic, image);
   }
 
-  #signOfLoss(log: PartitionLog, partition: Partition): string | undefined {
+  /** The reason why the log is known to lack records that it had. Valid only at the start. */
+  knownLoss(log: PartitionLog, partition: Partition): string | undefined {
     const { nodeId, directories } = this.#options;
     const { online } = directories;
     if (online.some(({ incomplete }) => incomplete.offsetOf(log.topic, log.partition) !== undefined))
@@ -81,6 +82,13 @@ export class WithheldReplicas {
       !online.some(({ directoryId }) => directoryId === assigned)
     )
       return 'its log directory was replaced or removed';
+    return undefined;
+  }
+
+  #signOfLoss(log: PartitionLog, partition: Partition): string | undefined {
+    const { nodeId, directories } = this.#options;
+    const known = this.knownLoss(log, partition);
+    if (known !== undefined) return known;
     // After a clean shutdown a last leader stays eligible, unless files were lost or restored, or a directory is offline.
     const hasCleanMarker = (directories.directoryOf(log)?.previousBrokerEpoch ?? -1) >= 0;
     const isEligible = partition.isr.includes(nodeId) || partition.eligibleLeaderReplicas.includes(nodeId);

@@ -3,7 +3,10 @@ import { failure, success, type ObjectStore, type Outcome } from '../object-stor
 
 export const CLAIM_KEY = '_cluster/claim.json';
 export const HEARTBEAT_KEY = '_cluster/heartbeat.json';
+export const HOLD_KEY = '_cluster/hold.json';
 export const SNAPSHOT_KEY = '_cluster/snapshot.json.gz';
+/** Earlier snapshots, each named by the time of its replacement. */
+export const EARLIER_SNAPSHOTS = '_cluster/snapshots/';
 
 /** True on `__remote_log_metadata` after a restore with `--read-only`: a store of Apache Kafka has no claim that protects it. */
 export const READ_ONLY_CONFIG = 'remote.log.copy.disable';
@@ -13,27 +16,40 @@ export interface Claim {
   readonly clusterId: string;
   /** The id of `__remote_log_metadata`. It is random, whereas many clusters have a cluster id from the same example. */
   readonly metadataTopicId: string;
+  /** The incarnation id of the broker that has written the claim. A copy of the cluster has the same ids, but other processes. */
+  readonly holder?: string | undefined;
 }
 
-/** Shows that the cluster runs, and that its snapshot was current at this time. */
+/** Shows that the cluster runs. */
 export interface Heartbeat {
-  /** ms since the epoch */
+  /** When its snapshot was last known to be current, ms since the epoch. */
   readonly at: number;
   /** The time until the next one, ms; 0 if the cluster has stopped. */
   readonly nextInMs: number;
+  /** ms since the epoch. This field and the next are absent in what release 0.1.0 wrote. */
+  readonly sentAt?: number | undefined;
+  /** The incarnation id of the broker. */
+  readonly writer?: string | undefined;
 }
 
-export const isSameClaim = (one: Claim, other: Claim): boolean =>
-  one.clusterId === other.clusterId && one.metadataTopicId === other.metadataTopicId;
+/** Keeps all clusters from deleting objects, because a copy of the data folders may need them. */
+export interface Hold {
+  /** ms since the epoch */
+  readonly until: number;
+  readonly reason: string;
+}
 
-export const jsonBytes = (value: Claim | Heartbeat): Buffer => Buffer.from(`${JSON.stringify(value)}\n`);
+export const jsonBytes = (value: Claim | Heartbeat | Hold): Buffer => Buffer.from(`${JSON.stringify(value)}\n`);
 
-export async function readClaim(store: ObjectStore): Promise<Outcome<Claim>> {
+/** The value is undefined if the store has no claim. `version` is the condition for replacing it. */
+export async function readClaim(
+  store: ObjectStore,
+): Promise<Outcome<(Claim & { readonly version: string }) | undefined>> {
   const read = await store.get(CLAIM_KEY);
-  if (!read.ok) return read;
-  const { clusterId, metadataTopicId } = fieldsOf(read.value.bytes);
+  if (!read.ok) return read.kind === 'absent' ? success(undefined) : read;
+  const { clusterId, metadataTopicId, holder } = fieldsOf(read.value.bytes);
   return typeof clusterId === 'string' && typeof metadataTopicId === 'string'
-    ? success({ clusterId, metadataTopicId })
+    ? success({ clusterId, metadataTopicId, holder: textOf(holder), version: read.value.version })
     : failure('damaged', `${CLAIM_KEY} in ${store.name} is damaged; delete it if no other cluster uses this storage`);
 }
 
@@ -41,9 +57,23 @@ export async function readClaim(store: ObjectStore): Promise<Outcome<Claim>> {
 export async function readHeartbeat(store: ObjectStore): Promise<Outcome<Heartbeat | undefined>> {
   const read = await store.get(HEARTBEAT_KEY);
   if (!read.ok) return read.kind === 'absent' ? success(undefined) : read;
-  const { at, nextInMs } = fieldsOf(read.value.bytes);
-  return success(typeof at === 'number' && typeof nextInMs === 'number' ? { at, nextInMs } : undefined);
+  const { at, nextInMs, sentAt, writer } = fieldsOf(read.value.bytes);
+  if (typeof at !== 'number' || typeof nextInMs !== 'number') return success(undefined);
+  return success({ at, nextInMs, sentAt: typeof sentAt === 'number' ? sentAt : at, writer: textOf(writer) });
 }
+
+/** The value is undefined if the object is absent. A damaged one holds for ever. */
+export async function readHold(store: ObjectStore): Promise<Outcome<Hold | undefined>> {
+  const read = await store.get(HOLD_KEY);
+  if (!read.ok) return read.kind === 'absent' ? success(undefined) : read;
+  const { until, reason } = fieldsOf(read.value.bytes);
+  return success({
+    until: typeof until === 'number' ? until : Infinity,
+    reason: textOf(reason) ?? `${HOLD_KEY} exists`,
+  });
+}
+
+const textOf = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
 
 function fieldsOf(bytes: Buffer): Readonly<Record<string, unknown>> {
   try {

@@ -1,11 +1,13 @@
 import { promisify } from 'node:util';
-import { gunzip, gzip } from 'node:zlib';
+import { gunzip, gunzipSync, gzip, gzipSync } from 'node:zlib';
 import type { CommittedOffset } from '../client/index.ts';
 import type { MetadataRecord } from '../metadata/index.ts';
 
 const VERSION = 1;
 /** Below the longest string of V8. */
 const MAX_BYTES = 500 * 1024 * 1024;
+/** Less than this is compressed without the thread pool: it takes a fraction of a millisecond, and simulations stay repeatable. */
+const SMALL_BYTES = 8 * 1024;
 
 export interface SavedPartition {
   readonly leaderEpoch: number;
@@ -35,11 +37,31 @@ export interface SavedGroup {
   readonly offsets: readonly CommittedOffset[];
 }
 
+/** What a broker applies to topics without their own retention. -1 means no limit. */
+export interface Retention {
+  readonly ms: number;
+  readonly bytes: number;
+  /** Whether `cleanup.policy` includes `delete`. */
+  readonly deletes: boolean;
+}
+
+/** The topic configs that keep every record which one of the brokers would keep. Without brokers, they keep everything. */
+export function longestRetention(brokers: readonly Retention[]): Record<string, string> {
+  const longest = (limits: readonly number[]): string => String(limits.includes(-1) ? -1 : Math.max(-1, ...limits));
+  return {
+    'retention.ms': longest(brokers.map(({ ms }) => ms)),
+    'retention.bytes': longest(brokers.map(({ bytes }) => bytes)),
+    ...(brokers.some(({ deletes }) => !deletes) && { 'cleanup.policy': '' }),
+  };
+}
+
 /** What a restore needs besides the remote segments. It contains no secret. */
 export interface ClusterState {
   readonly topics: readonly SavedTopic[];
-  /** Retention that topics inherit from the static configs of the broker, if it differs from Kafka's default. */
-  readonly staticRetention: Readonly<Record<string, string>>;
+  /** By broker id. Absent in what release 0.1.0 wrote. */
+  readonly brokerRetention?: Readonly<Record<string, Retention>>;
+  /** The ids of segments in the store that belong to another history of the cluster. Absent in what release 0.1.0 wrote. */
+  readonly foreignSegments?: readonly string[];
   /** Features, ACLs, quotas, and the dynamic configs of the cluster and of groups. */
   readonly metadata: readonly MetadataRecord[];
   readonly nextProducerId: number;
@@ -56,12 +78,18 @@ export interface ClusterSnapshot extends ClusterState {
   readonly takenAt: number;
 }
 
-/** JSON in gzip, whose checksum shows damage. */
-export const encodeClusterSnapshot = (snapshot: ClusterSnapshot): Promise<Buffer> =>
-  promisify(gzip)(JSON.stringify({ version: VERSION, ...snapshot }));
+/** JSON in gzip, whose checksum shows damage. Release 0.1.0 reads `staticRetention`. */
+export function encodeClusterSnapshot(snapshot: ClusterSnapshot): Promise<Buffer> {
+  const staticRetention = longestRetention(Object.values(snapshot.brokerRetention ?? {}));
+  const text = JSON.stringify({ version: VERSION, ...snapshot, staticRetention });
+  return text.length < SMALL_BYTES ? Promise.resolve(gzipSync(text)) : promisify(gzip)(text);
+}
+
+const unzip = async (bytes: Buffer, options = { maxOutputLength: MAX_BYTES }): Promise<Buffer> =>
+  bytes.length < SMALL_BYTES ? gunzipSync(bytes, options) : promisify(gunzip)(bytes, options);
 
 export async function decodeClusterSnapshot(bytes: Buffer): Promise<ClusterSnapshot | 'damaged' | 'newer'> {
-  const decoded = await promisify(gunzip)(bytes, { maxOutputLength: MAX_BYTES })
+  const decoded = await unzip(bytes)
     .then((text) => JSON.parse(text.toString()) as (ClusterSnapshot & { readonly version: unknown }) | null)
     .catch(() => null);
   if (typeof decoded?.version !== 'number') return 'damaged';

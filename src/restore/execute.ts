@@ -8,7 +8,6 @@ import {
   type Random,
 } from '../base/index.ts';
 import { writeFirstLog } from '../metadata/rebuild/index.ts';
-import type { ObjectStore } from '../object-store/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../replication/index.ts';
 import {
   checkMetaProperties,
@@ -18,18 +17,13 @@ import {
   type LogConfig,
   type PartitionLog,
 } from '../storage/index.ts';
-import {
-  buildBatch,
-  controlRecordKey,
-  endTransactionMarker,
-  type BatchInput,
-  type RecordInput,
-} from '../wire/records/index.ts';
-import { CLAIM_KEY, jsonBytes, READ_ONLY_CONFIG } from './cluster-objects.ts';
+import { continueAfter } from '../tiered/index.ts';
+import { buildBatch, type RecordInput } from '../wire/records/index.ts';
+import { READ_ONLY_CONFIG } from './cluster-objects.ts';
 import { internalRecords } from './internal-records.ts';
 import { BROKER_EPOCH, metadataRecords, newTopics, type NewPartition, type NewTopic } from './new-cluster.ts';
 import type { RestorePlan } from './plan.ts';
-import { valueOf } from './restore-error.ts';
+import type { Takeover } from './takeover.ts';
 import { REWRITTEN_TOPICS } from './topic-names.ts';
 
 export interface NodeFolder {
@@ -44,8 +38,8 @@ export interface RestoreTarget {
   /** Empty folders. In a single node, the controller is the broker. */
   readonly brokers: readonly NodeFolder[];
   readonly controller: NodeFolder;
-  /** The store that the new cluster takes over; undefined if it only reads. */
-  readonly claimed: ObjectStore | undefined;
+  /** Undefined if the new cluster only reads the store. */
+  readonly takeOver: Takeover | undefined;
 }
 
 const LOG_CONFIG: LogConfig = {
@@ -60,14 +54,14 @@ const LOG_CONFIG: LogConfig = {
  * interrupted restore. Throws RestoreError, FileError or LogDirectoryError.
  */
 export async function executeRestore(plan: RestorePlan, target: RestoreTarget): Promise<string> {
-  const { fs, clock, random, brokers, controller, claimed } = target;
+  const { fs, clock, random, brokers, controller, takeOver } = target;
   const clusterId = randomUuid(random);
   const topics = newTopics(
     plan,
     brokers.map(({ nodeId }) => nodeId),
     random,
   ).map((topic) =>
-    claimed === undefined && topic.name === REMOTE_METADATA_TOPIC
+    takeOver === undefined && topic.name === REMOTE_METADATA_TOPIC
       ? { ...topic, configs: { ...topic.configs, [READ_ONLY_CONFIG]: 'true' } }
       : topic,
   );
@@ -77,7 +71,7 @@ export async function executeRestore(plan: RestorePlan, target: RestoreTarget): 
   makeDurableDirectory(fs, controller.folder);
   checkMetaProperties(fs, random, controller.folder, { nodeId: controller.nodeId, clusterId });
   const metadataTopicId = topics.find(({ name }) => name === REMOTE_METADATA_TOPIC)?.id ?? '';
-  if (claimed !== undefined) valueOf(await claimed.put(CLAIM_KEY, jsonBytes({ clusterId, metadataTopicId })));
+  await takeOver?.({ clusterId, metadataTopicId });
   writeFirstLog(fs, controller.folder, [...metadataRecords(plan, topics, directories, random)], content.now);
   return clusterId;
 }
@@ -106,13 +100,14 @@ function writeBroker(
         if (!partition.replicas.includes(nodeId) || failure !== undefined) continue;
         const log = directory.openLog({ topic: topic.name, topicId: topic.id, partition: index, config: LOG_CONFIG });
         continueLog(log, partition, now);
-        for (const record of records[index] ?? []) append(log, partition, { records: [record] });
+        for (const record of records[index] ?? []) append(log, partition, record);
         log.flush();
         log.setHighWatermark(log.logEndOffset);
       }
     }
   } finally {
-    directory.close({ brokerEpoch: BROKER_EPOCH });
+    // With the ids, a further log directory does not count as the replacement of a lost one.
+    directory.close({ brokerEpoch: BROKER_EPOCH, directoryIds: [directory.directoryId] });
   }
   if (failure !== undefined) throw failure;
   return directory.directoryId;
@@ -121,18 +116,12 @@ function writeBroker(
 /** Lets an empty log continue after its remote segments. */
 function continueLog(log: PartitionLog, partition: NewPartition, now: number): void {
   const { start = 0, end = 0, stored } = partition.planned ?? {};
-  if (stored?.end !== end) return end === 0 ? undefined : log.truncateFullyAndStartAt(end);
-  log.tiers.startAfter({ ...stored, offset: end, logStartOffset: start });
-  // The markers of these transactions are lost. Without new ones, read_committed would wait for ever.
-  for (const { producerId, producerEpoch, coordinatorEpoch, currentTransactionFirstOffset } of stored.producers) {
-    if (currentTransactionFirstOffset < 0) continue;
-    const value = endTransactionMarker(Math.max(0, coordinatorEpoch));
-    const records: RecordInput[] = [{ timestampMs: now, key: controlRecordKey('ABORT'), value }];
-    append(log, partition, { records, producerId, producerEpoch, isTransactional: true, isControl: true });
-  }
+  if (stored?.end === end)
+    continueAfter(log, { ...stored, offset: end, logStartOffset: start }, partition.leaderEpoch, now);
+  else if (end > 0) log.truncateFullyAndStartAt(end);
 }
 
-function append(log: PartitionLog, { leaderEpoch }: NewPartition, batch: Omit<BatchInput, 'baseOffset'>): void {
-  const outcome = log.append(buildBatch({ ...batch, baseOffset: 0 }), { leaderEpoch, origin: 'coordinator' });
+function append(log: PartitionLog, { leaderEpoch }: NewPartition, record: RecordInput): void {
+  const outcome = log.append(buildBatch({ records: [record], baseOffset: 0 }), { leaderEpoch, origin: 'coordinator' });
   assert(outcome.kind === 'appended' || log.isOffline, `${log.topic}-${log.partition} accepts the restored records`);
 }

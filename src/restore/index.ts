@@ -3,5 +3,5 @@ export { executeRestore, type RestoreTarget } from './execute.ts';
 export { planRestore } from './plan.ts';
 export { preview } from './preview.ts';
 export { RestoreError } from './restore-error.ts';
-export { refuseRunningCluster } from './running-cluster.ts';
 export { readStoreContents } from './store-contents.ts';
+export { prepareTakeover } from './takeover.ts';

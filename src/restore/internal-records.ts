@@ -1,7 +1,7 @@
 import { partitionFor } from '../coordinator/index.ts';
 import { groupRecordSerializer } from '../groups/index.ts';
 import { SCHEMAS_TOPIC } from '../registry/index.ts';
-import { encodeEvent, metadataPartitionOf } from '../tiered/index.ts';
+import { encodeEvent, eventsOfCopy, metadataPartitionOf } from '../tiered/index.ts';
 import type { RecordInput } from '../wire/records/index.ts';
 import type { NewTopic } from './new-cluster.ts';
 import type { RestorePlan } from './plan.ts';
@@ -36,20 +36,8 @@ function* offsets({ groups, topics }: RestorePlan, count: number, now: number): 
 
 function* segments({ topics }: RestorePlan, count: number, now: number): Generator<Placed> {
   const all = topics.flatMap(({ partitions }) => partitions).flatMap(({ stored }) => stored?.segments ?? []);
-  // Of two segments with the same start, the later upload counts, as it did in the old cluster.
-  for (const segment of all.sort((one, other) => one.eventTimestampMs - other.eventTimestampMs)) {
-    const { brokerId, eventTimestampMs } = segment;
-    for (const value of [
-      encodeEvent({ kind: 'added', segment, state: 'copy started', customMetadata: null }),
-      encodeEvent({
-        kind: 'update',
-        segment,
-        state: 'copy finished',
-        brokerId,
-        eventTimestampMs,
-        customMetadata: null,
-      }),
-    ])
-      yield [metadataPartitionOf(segment, count), { timestampMs: now, key: null, value }];
-  }
+  // In the order of the old cluster, which decides between two segments with the same offsets.
+  for (const segment of all.sort((one, other) => one.eventTimestampMs - other.eventTimestampMs))
+    for (const event of eventsOfCopy(segment))
+      yield [metadataPartitionOf(segment, count), { timestampMs: now, key: null, value: encodeEvent(event) }];
 }

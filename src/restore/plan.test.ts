@@ -20,7 +20,7 @@ const saved = (id: string, configs: SavedTopic['configs'], start = 0): SavedTopi
 const TIERED = { 'remote.storage.enable': 'true' };
 
 const snapshotOf = (topics: readonly SavedTopic[]): ClusterSnapshot => ({
-  ...{ clusterId: 'lost', takenAt: TAKEN_AT, topics, staticRetention: {}, nextProducerId: 0 },
+  ...{ clusterId: 'lost', takenAt: TAKEN_AT, topics, nextProducerId: 0 },
   ...{ metadata: [], schemas: [], users: [], shareGroups: [] },
   groups: [{ id: 'kitchen', offsets: [{ topic: 'orders', partition: 0, offset: 25, leaderEpoch: 0, metadata: '' }] }],
 });
@@ -32,14 +32,25 @@ function stored(topicId: string, eventTimestampMs: number, partition = 0): Store
     ...{ ...of, id: 'segment', startOffset: 0, endOffset: 19, maxTimestampMs: 0, brokerId: 1, eventTimestampMs },
     ...{ leaderEpochs: epochs, sizeInBytes: 1, isTransactionIndexEmpty: true },
   };
-  return { ...of, segments: [segment], end: 20, epochs, producers: [], producerSnapshot: Buffer.alloc(0) };
+  return {
+    ...of,
+    segments: [segment],
+    end: 20,
+    epochs,
+    producers: [],
+    openAtGaps: [],
+    producerSnapshot: Buffer.alloc(0),
+  };
 }
 
 const plan = (topics: readonly SavedTopic[], ...partitions: StoredPartition[]): RestorePlan =>
   planRestore({
     name: 'store',
     snapshot: snapshotOf(topics),
+    earlier: undefined,
+    earlierNames: [],
     heartbeat: undefined,
+    foreign: [],
     partitions,
     damage: [],
     unfinished: 0,
@@ -91,7 +102,7 @@ describe('the snapshot in the store', () => {
     await fc.assert(
       fc.asyncProperty(fc.nat(bytes.length - 1), fc.nat(255), async (at, value) => {
         const decoded = await decodeClusterSnapshot(Buffer.from(bytes).fill(value, at, at + 1));
-        expect([{ version: 1, ...snapshot }, 'damaged']).toContainEqual(decoded);
+        expect([expect.objectContaining({ version: 1, ...snapshot }), 'damaged']).toContainEqual(decoded);
       }),
     );
   });

@@ -1,12 +1,15 @@
 import { compareNames, groupBy } from '../client/index.ts';
-import { ConfigResourceType } from '../metadata/index.ts';
-import type { ClusterSnapshot, SavedGroup, SavedPartition, SavedTopic } from './cluster-snapshot.ts';
+import { Coverage, type Gap, type Span } from '../tiered/index.ts';
+import {
+  longestRetention,
+  type ClusterSnapshot,
+  type SavedGroup,
+  type SavedPartition,
+  type SavedTopic,
+} from './cluster-snapshot.ts';
 import { RestoreError } from './restore-error.ts';
 import type { StoreContents, StoredPartition } from './store-contents.ts';
 import { REWRITTEN_TOPICS } from './topic-names.ts';
-
-/** The offsets from the first to before the second. */
-export type Offsets = readonly [from: number, end: number];
 
 export interface PlannedPartition {
   readonly start: number;
@@ -16,14 +19,16 @@ export interface PlannedPartition {
   readonly leaderEpoch: number;
   readonly stored: StoredPartition | undefined;
   /** Offsets that the partition had, and the store lacks. */
-  readonly missing: readonly Offsets[];
+  readonly missing: readonly Gap[];
+  /** The records that the new cluster serves. */
+  readonly spans: readonly Span[];
 }
 
 export interface PlannedTopic extends Omit<SavedTopic, 'partitions'> {
   readonly partitions: readonly PlannedPartition[];
   /** Whether the snapshot lacks the topic, so that its configs and the number of its partitions are guessed. */
   readonly isGuessed: boolean;
-  /** Names of configs that the topic gets because it had them from the static configs of the broker. */
+  /** Names of configs that the topic gets because it had them from its brokers, or because they are unknown. */
   readonly pinned: readonly string[];
 }
 
@@ -35,6 +40,8 @@ export interface PlannedGroup extends SavedGroup {
 export interface RestorePlan {
   readonly contents: StoreContents;
   readonly snapshot: ClusterSnapshot | undefined;
+  /** Why the tiered topics keep all records; undefined if they have the retention of the old cluster. */
+  readonly keepsAll: 'asked' | 'outdated' | undefined;
   /** Without the topics of the broker and of the schema registry. */
   readonly topics: readonly PlannedTopic[];
   readonly groups: readonly PlannedGroup[];
@@ -48,8 +55,11 @@ const NEW_PARTITION: SavedPartition = { leaderEpoch: 0, start: 0, end: 0 };
 export const isTiered = ({ configs }: Pick<SavedTopic, 'configs'>): boolean =>
   configs[TIERED]?.trim().toLowerCase() === 'true';
 
-/** Decides what a new cluster gets. Throws RestoreError if there is nothing. */
-export function planRestore(contents: StoreContents): RestorePlan {
+/**
+ * Decides what a new cluster gets. Throws RestoreError if there is nothing.
+ * @param keepsRecords whether tiered topics get no limit of retention
+ */
+export function planRestore(contents: StoreContents, keepsRecords = false): RestorePlan {
   const snapshot = typeof contents.snapshot === 'object' ? contents.snapshot : undefined;
   if (snapshot === undefined && contents.partitions.length === 0) {
     const why =
@@ -69,18 +79,28 @@ export function planRestore(contents: StoreContents): RestorePlan {
     } else if (byName.get(topic.name)?.id === id && (isTiered(topic) || isNewer))
       byName.set(topic.name, planTopic(withTiering(topic), partitions, snapshot));
   }
+  // The retention may have been raised after an earlier snapshot.
+  const keepsAll = keepsRecords ? 'asked' : contents.earlier && 'outdated';
   const topics = [...byName.values()]
     .filter(({ name }) => !REWRITTEN_TOPICS.has(name))
+    .map((topic) => (keepsAll !== undefined && isTiered(topic) ? withoutLimits(topic) : topic))
     .sort((one, other) => compareNames(one.name, other.name));
   const restored = new Set(topics.filter(isTiered).map(({ id }) => id));
   return {
     contents,
     snapshot,
+    keepsAll,
     topics,
     groups: planGroups(snapshot?.groups ?? [], topics),
     leftOut: [...stored].flatMap(([id, [first]]) => (restored.has(id) ? [] : [{ name: first?.topic ?? '', id }])),
   };
 }
+
+const withoutLimits = (topic: PlannedTopic): PlannedTopic => ({
+  ...topic,
+  configs: { ...topic.configs, ...longestRetention([]) },
+  pinned: [],
+});
 
 function lastUploadOf(partitions: readonly StoredPartition[]): number {
   return partitions
@@ -108,10 +128,9 @@ function planTopic(
 ): PlannedTopic {
   const byIndex = new Map(stored.map((each) => [each.partition, each]));
   const count = stored.reduce((most, { partition }) => Math.max(most, partition + 1), topic.partitions.length);
-  // Otherwise a broker that starts with the default retention would delete the restored records.
-  const pinned = Object.entries(isTiered(topic) ? (snapshot?.staticRetention ?? {}) : {}).filter(
-    ([name]) => !(name in topic.configs) && !hasClusterDefault(snapshot, `log.${name}`),
-  );
+  // Otherwise the defaults of the new brokers would decide which of the restored records are deleted.
+  const inherited = longestRetention(Object.values(snapshot?.brokerRetention ?? {}));
+  const pinned = Object.entries(isTiered(topic) ? inherited : {}).filter(([name]) => !(name in topic.configs));
   return {
     ...topic,
     configs: { ...topic.configs, ...Object.fromEntries(pinned) },
@@ -121,24 +140,24 @@ function planTopic(
   };
 }
 
-const hasClusterDefault = (snapshot: ClusterSnapshot | undefined, name: string): boolean =>
-  snapshot?.metadata.some(
-    ({ type, value }) =>
-      type === 'ConfigRecord' && value.resourceType === ConfigResourceType.broker && value.name === name,
-  ) === true;
-
 function planPartition(saved: SavedPartition | undefined, stored: StoredPartition | undefined): PlannedPartition {
   const known = saved ?? { ...NEW_PARTITION, start: stored?.segments[0]?.startOffset ?? 0 };
   const start = Math.max(known.start, stored?.segments[0]?.startOffset ?? 0);
   const end = Math.max(start, stored?.end ?? 0);
-  const missing: Offsets[] = [];
-  let next = known.start;
-  for (const { startOffset, endOffset } of stored?.segments ?? []) {
-    if (next < startOffset && startOffset < end) missing.push([next, startOffset]);
-    next = Math.max(next, endOffset + 1);
-  }
+  const coverage = new Coverage(stored?.segments ?? [], stored?.epochs ?? [], known.start);
+  const missing = coverage.gapsBefore(end);
+  const spans = coverage.spans
+    .filter(({ from }) => from < end)
+    .map((span) => ({ ...span, to: Math.min(span.to, end) }));
   if (end < known.end) missing.push([end, known.end]);
-  return { start, end, leaderEpoch: Math.max(known.leaderEpoch, stored?.epochs.at(-1)?.epoch ?? 0), stored, missing };
+  return {
+    start,
+    end,
+    leaderEpoch: Math.max(known.leaderEpoch, stored?.epochs.at(-1)?.epoch ?? 0),
+    stored,
+    missing,
+    spans,
+  };
 }
 
 /** An offset beyond the end would make its consumer skip new records. */

@@ -1,6 +1,10 @@
 import { isoTime } from '../base/index.ts';
+import { groupBy } from '../client/index.ts';
+import type { RemoteSegment } from '../remote-segments/index.ts';
+import { divergesFrom, expiredSpans } from '../tiered/index.ts';
 import type { SavedRecord } from './cluster-snapshot.ts';
 import { isTiered, type PlannedTopic, type RestorePlan } from './plan.ts';
+import { openTransactions } from './store-contents.ts';
 
 /** A list shows this many items. */
 const MAX_ITEMS = 20;
@@ -16,8 +20,11 @@ const quoted = (names: readonly string[]): string => shortened(names.map((name) 
 
 const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 
-/** What a restore creates, and what it cannot. */
-export function preview(plan: RestorePlan, brokers: number): string[] {
+const section = (title: string, lines: readonly string[]): string[] =>
+  lines.length === 0 ? [] : ['', title, ...indented(lines)];
+
+/** What a restore creates, what it cannot, and what the new cluster deletes at its start. */
+export function preview(plan: RestorePlan, brokers: number, now: number): string[] {
   const { contents, snapshot, topics } = plan;
   const asOf = snapshot && isoTime(Math.max(snapshot.takenAt, contents.heartbeat?.at ?? 0));
   const missing = missingParts(plan, brokers);
@@ -27,27 +34,46 @@ export function preview(plan: RestorePlan, brokers: number): string[] {
       : `In ${contents.name}: cluster ${snapshot.clusterId}, as of ${asOf}`,
     '',
     'Restored:',
-    ...indented([...topics.map(describeTopic), ...otherParts(plan)]),
+    ...indented([...topics.map((topic) => describeTopic(topic, plan)), ...otherParts(plan)]),
     '',
     ...(missing.length === 0 ? ['Nothing is known to be missing.'] : ['Missing:', ...indented(missing)]),
+    ...section(
+      'Beyond their retention, and deleted when the new cluster starts (--keep-records prevents that):',
+      topics.flatMap((topic) => expiredOfTopic(topic, now)),
+    ),
+    ...section('Earlier snapshots (--snapshot):', shortened(contents.earlierNames.toReversed())),
   ];
 }
 
-function describeTopic(topic: PlannedTopic): string {
+function describeTopic(topic: PlannedTopic, { snapshot, keepsAll }: RestorePlan): string {
   const { name, partitions, pinned, configs } = topic;
-  const segments = partitions.flatMap(({ stored }) => stored?.segments ?? []);
-  const offsets = sum(
-    partitions.map(({ start, end, missing }) => {
-      const holes = missing.filter(([from]) => from >= start && from < end);
-      return end - start - sum(holes.map(([from, to]) => to - from));
-    }),
-  );
+  const spans = partitions.flatMap((partition) => partition.spans);
+  const segments = spans.map(({ segment }) => segment);
+  const offsets = sum(spans.map(({ from, to }) => to - from));
   const mebibytes = (sum(segments.map(({ sizeInBytes }) => sizeInBytes)) / 2 ** 20).toFixed(1);
   const records = isTiered(topic)
     ? `${counted(offsets, 'offset')} in ${counted(segments.length, 'segment')} (${mebibytes} MiB)`
     : 'empty';
-  const inherited = pinned.map((each) => `; gets ${each}=${configs[each]} from the configs of its broker`);
-  return `topic ${name}: ${counted(partitions.length, 'partition')}, ${records}${inherited.join('')}`;
+  const origin =
+    snapshot?.brokerRetention === undefined
+      ? ', because the snapshot lacks the configs of its brokers'
+      : ' from the configs of its brokers';
+  const inherited =
+    pinned.length === 0 ? '' : `; gets ${pinned.map((each) => `${each}=${configs[each]}`).join(' and ')}${origin}`;
+  const retention =
+    keepsAll !== undefined && isTiered(topic) ? '; gets retention.ms=-1 and retention.bytes=-1' : inherited;
+  return `topic ${name}: ${counted(partitions.length, 'partition')}, ${records}${retention}`;
+}
+
+function expiredOfTopic({ name, partitions, configs }: PlannedTopic, now: number): string[] {
+  if (configs['cleanup.policy']?.includes('delete') === false) return [];
+  const limits = { retentionMs: Number(configs['retention.ms']), retentionBytes: Number(configs['retention.bytes']) };
+  return shortened(
+    partitions.flatMap(({ spans, start }, index) => {
+      const last = [...expiredSpans(spans, limits, 0, now)].at(-1);
+      return last === undefined ? [] : `${name}-${index}: offsets ${start} to ${last.to - 1}`;
+    }),
+  );
 }
 
 function otherParts({ snapshot, groups }: RestorePlan): string[] {
@@ -77,7 +103,12 @@ function missingParts(plan: RestorePlan, brokers: number): string[] {
       snapshot === undefined,
       `configs, schemas, committed offsets and ACLs: the snapshot is ${contents.snapshot === 'absent' ? 'absent' : 'damaged'}`,
     ),
+    ...when(
+      contents.earlier !== undefined && contents.earlier.because !== 'chosen',
+      `changes after the snapshot ${contents.earlier?.name}: the current one is ${contents.earlier?.because}`,
+    ),
     ...topics.flatMap(missingOfTopic),
+    ...shortened(otherHistories(plan)),
     ...shortened(contents.damage.map((reason) => `a segment: ${reason}`)),
     ...shortened(
       groups
@@ -95,6 +126,23 @@ function missingParts(plan: RestorePlan, brokers: number): string[] {
   ];
 }
 
+/** Segments with records that the restored log does not have, although their offsets are not below its start. */
+function otherHistories({ contents, topics }: RestorePlan): string[] {
+  const unserved = topics
+    .flatMap(({ partitions }) => partitions)
+    .flatMap(({ stored, start, end }) => {
+      const isServed = (segment: RemoteSegment): boolean =>
+        segment.endOffset < start || (segment.endOffset < end && !divergesFrom(segment, stored?.epochs ?? [], start));
+      return stored?.segments.filter((segment) => !isServed(segment)) ?? [];
+    });
+  const byPartition = groupBy([...contents.foreign, ...unserved], ({ topic, partition }) => `${topic}-${partition}`);
+  return [...byPartition].map(([name, segments]) => {
+    const from = segments.reduce((lowest, { startOffset }) => Math.min(lowest, startOffset), Infinity);
+    const to = segments.reduce((highest, { endOffset }) => Math.max(highest, endOffset), 0);
+    return `${name}: ${counted(segments.length, 'segment')} with the offsets ${from} to ${to} of another history, such as that before a return to a backup or an unclean election`;
+  });
+}
+
 function missingOfTopic(topic: PlannedTopic): string[] {
   const { name, partitions, isGuessed } = topic;
   const lost = sum(partitions.flatMap(({ missing }) => missing).map(([from, end]) => end - from));
@@ -103,17 +151,17 @@ function missingOfTopic(topic: PlannedTopic): string[] {
       ? []
       : [`topic ${name}: all records (${counted(lost, 'offset')}), because it has no remote.storage.enable`];
   const lines = partitions.flatMap(({ missing, end: logEnd, stored }, index) => {
-    const open =
-      stored?.end === logEnd ? stored.producers.filter((each) => each.currentTransactionFirstOffset >= 0) : [];
+    const open = stored?.end === logEnd ? openTransactions(stored.producers) : [];
     return [
       ...missing.map(
         ([from, end]) =>
           `offsets ${from} to ${end - 1} ${from < logEnd ? 'are not in the storage' : 'were not uploaded'}`,
       ),
-      ...open.map(
-        (each) =>
-          `the end of the transaction from offset ${each.currentTransactionFirstOffset} was not uploaded; it is aborted`,
+      ...(stored?.openAtGaps ?? []).map(
+        (offset) =>
+          `the end of the transaction from offset ${offset} may be in the missing offsets; it is aborted there`,
       ),
+      ...open.map((offset) => `the end of the transaction from offset ${offset} was not uploaded; it is aborted`),
     ].map((line) => `${name}-${index}: ${line}`);
   });
   const guessed = `topic ${name}: its configs, and partitions without uploads; it gets retention.ms=-1`;

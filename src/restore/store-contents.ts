@@ -1,11 +1,15 @@
+import { isoTime } from '../base/index.ts';
 import { groupBy } from '../client/index.ts';
 import { isValidTopicName } from '../metadata/index.ts';
 import { failure, success, type ObjectStore, type Outcome } from '../object-store/index.ts';
 import { keyOf, type ListedSegment, type RemoteSegment, type RemoteSegments } from '../remote-segments/index.ts';
 import { decodeEpochs, decodeProducerSnapshot, type LogPrefix, type ProducerEntry } from '../storage/index.ts';
-import { readHeartbeat, SNAPSHOT_KEY, type Heartbeat } from './cluster-objects.ts';
-import { decodeClusterSnapshot, type ClusterSnapshot } from './cluster-snapshot.ts';
+import { compareSegments, Coverage, newestSegments } from '../tiered/index.ts';
+import { readHeartbeat, type Heartbeat } from './cluster-objects.ts';
+import type { ClusterSnapshot } from './cluster-snapshot.ts';
+import { undoneSegments } from './histories.ts';
 import { RestoreError, valueOf } from './restore-error.ts';
+import { earlierSnapshots, readLastEarlier, readSnapshot, replacedAt } from './stored-snapshots.ts';
 
 const PARALLEL_REQUESTS = 32;
 /** Kafka's limit for the partitions of one request to create topics. A higher number in a key is taken for damage. */
@@ -20,12 +24,20 @@ export interface StoredPartition extends Pick<LogPrefix, 'epochs' | 'producerSna
   readonly segments: readonly RemoteSegment[];
   readonly end: number;
   readonly producers: readonly ProducerEntry[];
+  /** The first offsets of transactions that are open where a segment is missing. */
+  readonly openAtGaps: readonly number[];
 }
 
 export interface StoreContents {
   readonly name: string;
   readonly snapshot: ClusterSnapshot | 'absent' | 'damaged';
+  /** Set if `snapshot` is an earlier one: it was chosen, or it stands in for a current one that is absent or damaged. */
+  readonly earlier: { readonly name: string; readonly because: 'chosen' | 'absent' | 'damaged' } | undefined;
+  /** The names of all earlier snapshots, oldest first. */
+  readonly earlierNames: readonly string[];
   readonly heartbeat: Heartbeat | undefined;
+  /** Segments that the cluster did not serve at the time of the snapshot. */
+  readonly foreign: readonly RemoteSegment[];
   readonly partitions: readonly StoredPartition[];
   /** A sentence for each segment that cannot be used. */
   readonly damage: readonly string[];
@@ -33,11 +45,19 @@ export interface StoreContents {
   readonly unfinished: number;
 }
 
-/** Reads the snapshot, all manifests, and two indexes of each partition, but no records. Throws RestoreError. */
-export async function readStoreContents(remote: RemoteSegments): Promise<StoreContents> {
+/**
+ * Reads the snapshot, all manifests, and two indexes of each partition, but no records. Throws RestoreError.
+ * @param chosen the name of an earlier snapshot; segments that were uploaded after its replacement are then foreign
+ */
+export async function readStoreContents(remote: RemoteSegments, chosen?: string): Promise<StoreContents> {
   const { store } = remote;
-  const heartbeat = valueOf(await readHeartbeat(store));
-  const snapshot = await readSnapshot(store);
+  const earlierNames = valueOf(await earlierSnapshots(store));
+  if (chosen !== undefined && !earlierNames.includes(chosen))
+    throw new RestoreError(
+      `${store.name} has no snapshot ${chosen}; it has ${earlierNames.join(', ') || 'no earlier ones'}`,
+    );
+  const { snapshot, earlier } = await findSnapshot(store, chosen);
+  const heartbeat = earlier === undefined ? valueOf(await readHeartbeat(store)) : undefined;
   const known = new Set(typeof snapshot === 'object' ? snapshot.topics.map(({ id }) => id) : []);
   const listed = valueOf(await remote.list('')).filter(
     ({ name }) => isValidTopicName(name.topic) && (name.partition < MAX_PARTITIONS || known.has(name.topicId)),
@@ -45,36 +65,89 @@ export async function readStoreContents(remote: RemoteSegments): Promise<StoreCo
   const damage: string[] = [];
   /** Throws if the store fails, because a restore must not take an outage for missing records. */
   const usable = <T>(outcome: Outcome<T>): T | undefined => {
+    if (!outcome.ok && outcome.kind === 'conflict') return undefined;
     if (outcome.ok || (outcome.kind !== 'damaged' && outcome.kind !== 'absent')) return valueOf(outcome);
     damage.push(outcome.message);
     return undefined;
   };
   const complete = listed.filter(({ isComplete }) => isComplete);
   const segments = await inParallel(complete, async (each) => usable(await describe(remote, each)));
-  const byPartition = groupBy(segments, ({ topicId, partition }) => `${topicId}/${partition}`);
+  const listedForeign = new Set(typeof snapshot === 'object' ? snapshot.foreignSegments : []);
+  const isForeign = ({ id, eventTimestampMs }: RemoteSegment): boolean =>
+    listedForeign.has(id) || (chosen !== undefined && isoTime(eventTimestampMs) > replacedAt(chosen));
+  const foreign = segments.filter(isForeign);
+  const byPartition = groupBy(
+    segments.filter((each) => !isForeign(each)),
+    ({ topicId, partition }) => `${topicId}/${partition}`,
+  );
   const partitions = await inParallel([...byPartition.values()], async (all) => {
-    // After an unclean election, the segment with the highest offsets may belong to a log that was truncated.
-    const left = [...all].sort((a, b) => lastEpochOf(a) - lastEpochOf(b) || a.endOffset - b.endOffset);
-    for (let last = left.at(-1); last !== undefined; left.pop(), last = left.at(-1)) {
-      const state = usable(await stateAfter(remote, last));
-      if (state !== undefined) return { ...state, segments: left.sort((a, b) => a.startOffset - b.startOffset) };
-    }
-    return undefined;
+    const undone = undoneSegments(all);
+    for (const each of undone) foreign.push(each);
+    return readPartition(
+      all.filter((each) => !undone.has(each)),
+      async (segment) => usable(await stateAfter(remote, segment)),
+    );
   });
   const unfinished = listed.length - complete.length;
-  return { name: store.name, snapshot, heartbeat, partitions, damage: damage.sort(), unfinished };
+  return {
+    name: store.name,
+    snapshot,
+    earlier,
+    earlierNames,
+    heartbeat,
+    foreign,
+    partitions,
+    damage: damage.sort(),
+    unfinished,
+  };
 }
 
-const lastEpochOf = ({ leaderEpochs }: RemoteSegment): number => leaderEpochs.at(-1)?.epoch ?? -1;
-
-async function readSnapshot(store: ObjectStore): Promise<StoreContents['snapshot']> {
-  const read = await store.get(SNAPSHOT_KEY);
-  if (!read.ok && read.kind === 'absent') return 'absent';
-  const snapshot = await decodeClusterSnapshot(valueOf(read).bytes);
+async function findSnapshot(
+  store: ObjectStore,
+  chosen: string | undefined,
+): Promise<Pick<StoreContents, 'snapshot' | 'earlier'>> {
+  const snapshot = valueOf(await readSnapshot(store, chosen));
   if (snapshot === 'newer')
-    throw new RestoreError(`${SNAPSHOT_KEY} in ${store.name} is from a later release of Ottla: restore with that one`);
-  return snapshot;
+    throw new RestoreError(`the snapshot in ${store.name} is from a later release of Ottla: restore with that one`);
+  if (typeof snapshot === 'object')
+    return { snapshot, earlier: chosen === undefined ? undefined : { name: chosen, because: 'chosen' } };
+  if (chosen !== undefined) throw new RestoreError(`the snapshot ${chosen} in ${store.name} is ${snapshot}`);
+  const last = valueOf(await readLastEarlier(store));
+  return last === undefined
+    ? { snapshot, earlier: undefined }
+    : { snapshot: last.snapshot, earlier: { name: last.name, because: snapshot } };
 }
+
+type StateAfter = Omit<StoredPartition, 'segments' | 'openAtGaps'>;
+
+/** Leaves out the segments whose producer state is needed and cannot be read. */
+async function readPartition(
+  all: readonly RemoteSegment[],
+  readState: (segment: RemoteSegment) => Promise<StateAfter | undefined>,
+): Promise<StoredPartition | undefined> {
+  const left = newestSegments(all);
+  let state: StateAfter | undefined;
+  while (left[0] !== undefined && (state = await readState(left[0])) === undefined) left.shift();
+  if (state === undefined) return undefined;
+  const segments = left.sort(compareSegments);
+  const openAtGaps: number[] = [];
+  for (let before = state.end; ;) {
+    const coverage = new Coverage(segments, state.epochs, segments[0]?.startOffset ?? 0);
+    const [gapStart] = coverage.gapsBefore(before).at(-1) ?? [];
+    const span = gapStart === undefined ? undefined : coverage.at(gapStart - 1);
+    if (span === undefined || span.to !== gapStart) return { ...state, segments, openAtGaps };
+    const atGap = await readState(span.segment);
+    if (atGap === undefined) segments.splice(segments.indexOf(span.segment), 1);
+    else {
+      openAtGaps.unshift(...openTransactions(atGap.producers).filter((offset) => offset < gapStart));
+      before = gapStart;
+    }
+  }
+}
+
+/** Their first offsets. */
+export const openTransactions = (producers: readonly ProducerEntry[]): number[] =>
+  producers.map(({ currentTransactionFirstOffset }) => currentTransactionFirstOffset).filter((offset) => offset >= 0);
 
 async function describe(remote: RemoteSegments, { name, sizeInBytes }: ListedSegment): Promise<Outcome<RemoteSegment>> {
   const segment = await remote.describe(name);
@@ -82,10 +155,7 @@ async function describe(remote: RemoteSegments, { name, sizeInBytes }: ListedSeg
   return failure('damaged', `${keyOf(name, 'log')} has ${sizeInBytes} bytes instead of ${segment.value.sizeInBytes}`);
 }
 
-async function stateAfter(
-  remote: RemoteSegments,
-  segment: RemoteSegment,
-): Promise<Outcome<Omit<StoredPartition, 'segments'>>> {
+async function stateAfter(remote: RemoteSegments, segment: RemoteSegment): Promise<Outcome<StateAfter>> {
   const ofEpochs = await remote.index(segment, 'leaderEpoch');
   if (!ofEpochs.ok) return ofEpochs;
   const ofProducers = await remote.index(segment, 'producerSnapshot');

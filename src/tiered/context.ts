@@ -1,14 +1,36 @@
 import { Rate, type Clock, type Logger, type Random } from '../base/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
+import { DONE, success, type Outcome } from '../object-store/index.ts';
 import type { RemoteSegments } from '../remote-segments/index.ts';
 import type { Coverages } from './coverage.ts';
 import type { MetadataLog } from './metadata/metadata-log.ts';
 import type { StoreStatus } from './store-status.ts';
 
+/** What this cluster may do with the store. `restore/saving/store-ownership.ts` decides it, and the store enforces it. */
+export interface Ownership {
+  /** Succeeds if this broker may write to the store. */
+  check(): Promise<Outcome>;
+  /** Whether the last check found the store to which this cluster's brokers upload. */
+  readonly isConfirmed: boolean;
+  /** Whether deletions wait, because a copy of this cluster may need the objects. */
+  isHeld(): Promise<boolean>;
+  /** The ids of segments that another writer has left. Fails if the location may be the wrong one. */
+  foreignSegments(): Promise<Outcome<ReadonlySet<string>>>;
+}
+
+/** For a store in memory, which no other cluster can use. */
+export const SOLE_OWNER: Ownership = {
+  check: () => Promise.resolve(DONE),
+  isConfirmed: true,
+  isHeld: () => Promise.resolve(false),
+  foreignSegments: () => Promise.resolve(success(new Set())),
+};
+
 /** What reading, copying and deleting share. */
 export interface TieredContext {
   readonly nodeId: number;
   readonly remote: RemoteSegments;
+  readonly ownership: Ownership;
   readonly metadata: MetadataLog;
   readonly coverages: Coverages;
   readonly status: StoreStatus;

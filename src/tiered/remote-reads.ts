@@ -1,3 +1,4 @@
+import { isError, sleep, Slots, within } from '../base/index.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 import type { RemoteRead, RemoteRecords, RemoteStart, RemoteTier } from '../replication/index.ts';
 import type { PartitionLog, TimestampOffset } from '../storage/index.ts';
@@ -5,10 +6,11 @@ import { ErrorCode } from '../wire/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import { quotaOf, type Quota, type TieredContext } from './context.ts';
 import { epochAt, readableSegments, type Span } from './coverage.ts';
-import { isLocalFailure, SegmentFailure } from './failures.ts';
+import { isLocalFailure, type SegmentFailure } from './failures.ts';
+import { countBefore } from './metadata/readable-segments.ts';
 import { keyOf } from './metadata/segment-catalog.ts';
+import type { SegmentFinder } from './segment-finder.ts';
 import { SegmentReader } from './segment-reader.ts';
-import { pause, Slots, within } from './waiting.ts';
 
 type Aborted = RemoteRecords['aborted'][number];
 
@@ -19,6 +21,7 @@ const noRecords = (from: number): RemoteRecords => ({ records: Buffer.alloc(0), 
 
 /** Serves the records that only remote storage has (the reading part of Kafka's RemoteLogManager). */
 export class RemoteReads implements RemoteTier {
+  readonly #finder: SegmentFinder;
   readonly #context: TieredContext;
   readonly #reader: SegmentReader;
   readonly #quota: Quota;
@@ -26,7 +29,8 @@ export class RemoteReads implements RemoteTier {
   /** Reads in progress. A request that is repeated after its timeout waits for the same read. */
   readonly #pending = new Map<string, { readonly result: Promise<RemoteRecords | number>; waiters: number }>();
 
-  constructor(context: TieredContext) {
+  constructor(context: TieredContext, finder: SegmentFinder) {
+    this.#finder = finder;
     this.#context = context;
     this.#reader = new SegmentReader(context.remote, context.buffers);
     this.#quota = quotaOf('fetch', context);
@@ -43,13 +47,15 @@ export class RemoteReads implements RemoteTier {
   async read(log: PartitionLog, request: RemoteRead): Promise<RemoteRecords | number> {
     const { metadata, networkClock, config } = this.#context;
     if (!metadata.isLoaded(log))
-      return pause(networkClock, FAILURE_DELAY_MS).then(() => ErrorCode.REPLICA_NOT_AVAILABLE);
+      return sleep(networkClock, FAILURE_DELAY_MS).then(() => ErrorCode.REPLICA_NOT_AVAILABLE);
     const { from, maxBytes, minOneBatch, needsAborted } = request;
     const upTo = Math.min(request.upTo, log.localStartOffset);
     const key = [keyOf(log), from, upTo, maxBytes, minOneBatch, needsAborted].join();
     let reading = this.#pending.get(key);
     if (reading === undefined) {
-      const result = this.#orErrorCode(() => this.#read(log, request)).finally(() => this.#pending.delete(key));
+      const result = this.#whenSettled(log, from, () => this.#read(log, request)).finally(() =>
+        this.#pending.delete(key),
+      );
       reading = { result, waiters: 0 };
       this.#pending.set(key, reading);
     }
@@ -70,7 +76,7 @@ export class RemoteReads implements RemoteTier {
     const { metadata, networkClock } = this.#context;
     if (log.logStartOffset === log.localStartOffset) return log.offsetForTimestamp(timestampMs);
     if (!metadata.isLoaded(log)) return ErrorCode.REPLICA_NOT_AVAILABLE;
-    const search = this.#orErrorCode(() => this.#search(log, timestampMs));
+    const search = this.#whenSettled(log, 0, () => this.#search(log, timestampMs));
     return within(networkClock, timeoutMs, search, ErrorCode.REQUEST_TIMED_OUT);
   }
 
@@ -80,20 +86,44 @@ export class RemoteReads implements RemoteTier {
     return Math.min(last?.to ?? 0, log.logEndOffset) - 1;
   }
 
-  startsFrom(log: PartitionLog, offset: number): RemoteStart[] {
+  servesFollower(log: PartitionLog, offset: number): boolean {
+    const { metadata, coverages } = this.#context;
+    if (!metadata.isLoaded(log)) return false;
+    const whole = coverages
+      .of(log)
+      .spans.findLast(({ segment, to }) => to > segment.endOffset && to <= log.logEndOffset);
+    return offset >= (whole?.to ?? log.logStartOffset);
+  }
+
+  startsNear(log: PartitionLog, offset: number): RemoteStart[] {
     const { metadata } = this.#context;
     if (!metadata.isLoaded(log)) return [];
-    return readableSegments(metadata.catalog.of(log))
-      .filter(({ endOffset }) => endOffset + 1 >= offset)
-      .sort((a, b) => a.endOffset - b.endOffset)
-      .map((segment) => ({
-        offset: segment.endOffset + 1,
-        leaderEpoch: epochAt(segment.leaderEpochs, segment.endOffset) ?? -1,
-        load: async () => {
-          const prefix = await this.#orErrorCode(() => this.#from(log, segment, () => this.#reader.prefix(segment)));
-          return typeof prefix === 'number' ? undefined : prefix;
-        },
-      }));
+    const byEnd = readableSegments(metadata.catalog.of(log)).toSorted((a, b) => a.endOffset - b.endOffset);
+    const earlier = byEnd.splice(
+      0,
+      countBefore(byEnd, ({ endOffset }) => endOffset + 1 < offset),
+    );
+    return [...byEnd, ...earlier.reverse()].map((segment) => ({
+      offset: segment.endOffset + 1,
+      leaderEpoch: epochAt(segment.leaderEpochs, segment.endOffset) ?? -1,
+      load: async () => {
+        const prefix = await this.#orErrorCode(() => this.#from(log, segment, () => this.#reader.prefix(segment)));
+        return typeof prefix === 'number' ? undefined : prefix;
+      },
+    }));
+  }
+
+  /** Offsets that the catalog lacks may still be in the store, so clients retry until it was searched. */
+  async #whenSettled<T>(log: PartitionLog, from: number, work: () => Promise<T>): Promise<T | number> {
+    const { networkClock } = this.#context;
+    if (!this.#finder.isSettled(log, from)) await this.#finder.settle(log);
+    if (this.#finder.isSettled(log, from)) {
+      const result = await this.#orErrorCode(work);
+      // The catalog may have lost segments during the work.
+      if (this.#finder.isSettled(log, from)) return result;
+    }
+    await sleep(networkClock, FAILURE_DELAY_MS);
+    return ErrorCode.REPLICA_NOT_AVAILABLE;
   }
 
   async #orErrorCode<T>(work: () => Promise<T>): Promise<T | number> {
@@ -101,8 +131,8 @@ export class RemoteReads implements RemoteTier {
       return await this.#slots.run(work);
     } catch (error) {
       if (isLocalFailure(error)) return ErrorCode.KAFKA_STORAGE_ERROR;
-      if (!(error instanceof SegmentFailure)) throw error;
-      await pause(this.#context.networkClock, FAILURE_DELAY_MS);
+      if (!isError(error, 'SegmentFailure')) throw error;
+      await sleep(this.#context.networkClock, FAILURE_DELAY_MS);
       return ErrorCode.UNKNOWN_SERVER_ERROR;
     }
   }
@@ -112,7 +142,7 @@ export class RemoteReads implements RemoteTier {
     try {
       return await work();
     } catch (error) {
-      if (!(error instanceof SegmentFailure)) throw error;
+      if (!isError<SegmentFailure>(error, 'SegmentFailure')) throw error;
       const { status, remote, metadata } = this.#context;
       if (metadata.catalog.of(log)?.entries.get(segment.id)?.state === 'copy finished')
         status.failed('fetch', segment, error.failure);
@@ -172,19 +202,32 @@ export class RemoteReads implements RemoteTier {
   async #aborted(log: PartitionLog, from: number, to: number): Promise<Aborted[]> {
     const found: Aborted[] = [];
     const sorted = (): Aborted[] => found.sort((a, b) => a.firstOffset - b.firstOffset);
+    const [gapStart = Infinity] =
+      this.#context.coverages
+        .of(log)
+        .gapsBefore(log.localStartOffset)
+        .find(([start]) => start > from) ?? [];
     let offset = from;
     // The spans are looked up one by one, because local segments may be deleted during the search.
     const next = (): Span | undefined => this.#spanFrom(log, offset, 'withAbortsAt');
-    for (let span = next(); span !== undefined; span = next()) {
+    for (let span = next(); span !== undefined && span.from < gapStart; span = next()) {
       const { segment } = span;
       offset = span.to;
       const index = await this.#from(log, segment, () => this.#reader.transactions(segment));
       for (let i = 0; i < index.count; i++) {
         const { producerId, firstOffset, lastOffset, lastStableOffset } = index.at(i);
-        if (lastOffset < span.from || lastOffset >= span.to) continue;
+        if (lastOffset < span.from || (lastOffset >= span.to && span.to !== gapStart)) continue;
         if (firstOffset < to) found.push({ producerId, firstOffset, lastOffset });
         if (lastStableOffset >= to) return sorted();
       }
+    }
+    const beforeGap = this.#spanFrom(log, gapStart - 1)?.segment;
+    if (beforeGap !== undefined) {
+      // The markers of these transactions may be lost with the gap, so they count as aborted.
+      const open = await this.#from(log, beforeGap, () => this.#reader.openTransactions(beforeGap));
+      for (const { producerId, currentTransactionFirstOffset: firstOffset } of open)
+        if (firstOffset < to) found.push({ producerId, firstOffset, lastOffset: gapStart });
+      return sorted();
     }
     for (const local of log.abortedTransactions(from, to)) if (local.lastOffset >= offset) found.push(local);
     return sorted();

@@ -1,22 +1,33 @@
 /** Decides which remote segments of a partition are deleted (Kafka's RLMExpirationTask). */
-import type { PartitionLog } from '../storage/index.ts';
-import type { Coverage } from './coverage.ts';
+import type { LogConfig, PartitionLog } from '../storage/index.ts';
+import type { Coverage, Span } from './coverage.ts';
 import type { CatalogEntry } from './metadata/segment-catalog.ts';
 
-/** The log start offset after `retention.ms` and `retention.bytes`, which cover both tiers. Only copied records expire. */
+/** The oldest spans that are beyond `retention.ms` or `retention.bytes`, in a log that has `otherBytes` after its spans. */
+export function* expiredSpans(
+  spans: readonly Span[],
+  { retentionMs, retentionBytes }: Pick<LogConfig, 'retentionMs' | 'retentionBytes'>,
+  otherBytes: number,
+  now: number,
+): Generator<Span, void, undefined> {
+  let bytes = spans.reduce((sum, { segment }) => sum + segment.sizeInBytes, otherBytes);
+  for (const span of spans) {
+    bytes -= span.segment.sizeInBytes;
+    const isTooOld = retentionMs >= 0 && now - span.segment.maxTimestampMs > retentionMs;
+    if (!isTooOld && !(retentionBytes >= 0 && bytes >= retentionBytes)) return;
+    yield span;
+  }
+}
+
+/** The log start offset after retention, which covers both tiers. Only copied records expire. */
 export function startAfterRetention(log: PartitionLog, { spans }: Coverage, now: number): number {
-  const { retentionMs, retentionBytes, cleanupPolicy } = log.config;
   let start = log.logStartOffset;
-  if (!cleanupPolicy.delete) return start;
+  if (!log.config.cleanupPolicy.delete) return start;
   const remoteEnd = spans.at(-1)?.to ?? start;
-  let bytes = spans.reduce((sum, { segment }) => sum + segment.sizeInBytes, 0);
-  for (const [baseOffset, size] of log.segmentSizes) if (baseOffset >= remoteEnd) bytes += size;
-  for (const { segment, from, to } of spans) {
-    bytes -= segment.sizeInBytes;
-    const isTooOld = retentionMs >= 0 && now - segment.maxTimestampMs > retentionMs;
-    const isTooMuch = retentionBytes >= 0 && bytes >= retentionBytes;
+  const localBytes = log.segmentSizes.reduce((sum, [base, size]) => (base >= remoteEnd ? sum + size : sum), 0);
+  for (const { from, to } of expiredSpans(spans, log.config, localBytes, now)) {
     const skipsLocalRecords = from > Math.max(start, log.localStartOffset);
-    if (!(isTooOld || isTooMuch) || to > log.highWatermark || skipsLocalRecords) break;
+    if (to > log.highWatermark || skipsLocalRecords) break;
     start = to;
   }
   return start;

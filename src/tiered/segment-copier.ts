@@ -1,12 +1,11 @@
-import { FileError, randomUuid } from '../base/index.ts';
+import { FileError, isError, randomUuid, sleep, Slots } from '../base/index.ts';
 import type { ByteSource } from '../object-store/index.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 import type { PartitionLeader } from '../replication/index.ts';
 import { encodeEpochs, type ClosedSegment, type PartitionLog, type SegmentIndexFiles } from '../storage/index.ts';
 import { BatchScan, nameOf } from './batch-scan.ts';
 import { quotaOf, type Quota, type TieredContext } from './context.ts';
-import { isLocalFailure, SegmentFailure } from './failures.ts';
-import { pause, Slots } from './waiting.ts';
+import { isLocalFailure, type SegmentFailure } from './failures.ts';
 
 /** A copy that has not finished. The next try reuses its segment id, so a failing store causes no further events or objects. */
 interface Attempt {
@@ -15,7 +14,9 @@ interface Attempt {
 }
 
 /** Ends an upload whose partition is no longer led or tiered. */
-class Cancelled extends Error {}
+class Cancelled extends Error {
+  override name = 'Cancelled';
+}
 
 /** Bytes verified in one turn of the event loop. */
 const SCAN_BYTES = 256 * 1024;
@@ -142,8 +143,8 @@ export class SegmentCopier {
       else if (goesOn()) status.failed('copy', segment, outcome);
       return outcome.ok;
     } catch (error) {
-      if (error instanceof Cancelled) return false;
-      if (!(error instanceof SegmentFailure) && !isLocalFailure(error)) throw error;
+      if (isError(error, 'Cancelled')) return false;
+      if (!isError<SegmentFailure>(error, 'SegmentFailure') && !isLocalFailure(error)) throw error;
       // DeleteRecords may have removed the segment.
       if (goesOn() && local.nextOffset > log.logStartOffset)
         status.unusable('copy', segment, `a local segment cannot be copied to remote storage: ${error.message}`);
@@ -166,7 +167,7 @@ export class SegmentCopier {
       size: segment.sizeInBytes,
       read: async (target) => {
         for (let waitMs = this.#quota.excessMs(); waitMs > 0 && goesOn(); waitMs = this.#quota.excessMs())
-          await pause(this.#context.networkClock, Math.min(waitMs, MAX_QUOTA_WAIT_MS));
+          await sleep(this.#context.networkClock, Math.min(waitMs, MAX_QUOTA_WAIT_MS));
         this.#quota.add(target.length);
         for (let filled = 0; filled < target.length;) {
           const next = verified.length > 0 ? verified : (await scan.next(SCAN_BYTES))?.bytes;

@@ -3,9 +3,8 @@ import { partitionPrefix, type RemoteSegment } from '../remote-segments/index.ts
 import { REMOTE_METADATA_TOPIC } from '../replication/index.ts';
 import type { PartitionLog } from '../storage/index.ts';
 import type { TieredContext } from './context.ts';
-import type { SegmentEvent } from './metadata/records.ts';
-
-type Gap = readonly [from: number, to: number];
+import type { Gap } from './coverage.ts';
+import { eventsOfCopy } from './metadata/records.ts';
 
 /** Segments whose events share one batch. */
 const BATCH_SEGMENTS = 100;
@@ -16,68 +15,78 @@ const BATCH_SEGMENTS = 100;
  */
 export class SegmentFinder {
   readonly #context: TieredContext;
+  readonly #leads: (log: PartitionLog) => boolean;
   /** The gaps for which the store had nothing. */
-  readonly #searched = new WeakMap<PartitionLog, string>();
+  readonly #searched = new WeakMap<PartitionLog, readonly Gap[]>();
+  readonly #searches = new WeakMap<PartitionLog, Promise<void>>();
   /** The logs whose last search has failed. */
   readonly #failing = new WeakSet<PartitionLog>();
 
-  constructor(context: TieredContext) {
+  constructor(context: TieredContext, leads: (log: PartitionLog) => boolean) {
     this.#context = context;
+    this.#leads = leads;
   }
 
-  /** Whether the catalog is known to have all segments that the store has for the gaps of the log. */
-  isSettled(log: PartitionLog): boolean {
+  /** Whether the catalog is known to have all segments that the store has for the gaps of the log from `offset` on. */
+  isSettled(log: PartitionLog, offset = 0): boolean {
+    const searched = this.#searched.get(log) ?? [];
+    return this.#gapsOf(log).every(
+      ([from, to]) => to <= offset || searched.some((each) => each[0] <= from && to <= each[1]),
+    );
+  }
+
+  /** Searches for the gaps of the log, or joins the search in progress. Only a leader records what it finds. */
+  settle(log: PartitionLog): Promise<void> {
+    const search = this.#searches.get(log) ?? this.#settle(log).finally(() => this.#searches.delete(log));
+    this.#searches.set(log, search);
+    return search;
+  }
+
+  async #settle(log: PartitionLog): Promise<void> {
+    if (this.isSettled(log) || !(await this.#context.metadata.catchUpAll()) || this.isSettled(log)) return;
     const gaps = this.#gapsOf(log);
-    return gaps.length === 0 || this.#searched.get(log) === gaps.join();
+    if ((await this.search(log, gaps, () => this.#leads(log))) === 0) this.#searched.set(log, gaps);
   }
 
-  async search(log: PartitionLog, mayAct: () => boolean): Promise<void> {
+  /** Records the segments with offsets in the gaps that the catalog lacks. Resolves to their number; undefined after a failure. */
+  async search(log: PartitionLog, gaps: readonly Gap[], mayRecord: () => boolean): Promise<number | undefined> {
     const { metadata, logger } = this.#context;
     const { topic, partition } = log;
-    const gaps = this.#gapsOf(log);
     const found = await this.#unrecorded(log, gaps);
-    if (!mayAct()) return;
     if (!found.ok) {
-      if (!this.#failing.has(log))
+      if (!this.#failing.has(log) && mayRecord())
         logger.warn(`remote storage cannot be searched for missing offsets: ${found.message}`, { topic, partition });
       this.#failing.add(log);
-      return;
+      return undefined;
     }
     this.#failing.delete(log);
     const segments = found.value;
-    if (segments.length === 0) {
-      this.#searched.set(log, gaps.join());
-      return;
-    }
     const fields = { topic, partition, segments: segments.length };
-    logger.warn(`recording remote segments again, because ${REMOTE_METADATA_TOPIC} has lost them`, fields);
+    if (segments.length > 0 && mayRecord())
+      logger.warn(`recording remote segments again, because ${REMOTE_METADATA_TOPIC} has lost them`, fields);
     for (let at = 0; at < segments.length; at += BATCH_SEGMENTS) {
       const events = segments.slice(at, at + BATCH_SEGMENTS).flatMap(eventsOfCopy);
-      if (!mayAct() || !(await metadata.append(metadata.partitionOf(log), events))) return;
+      if (!mayRecord() || !(await metadata.append(metadata.partitionOf(log), events))) return undefined;
     }
+    return segments.length;
   }
 
   #gapsOf(log: PartitionLog): Gap[] {
-    const { logStartOffset, localStartOffset } = log;
-    const gaps: Gap[] = [];
-    let next = logStartOffset;
-    for (const { from, to } of this.#context.coverages.of(log).spans) {
-      if (from >= localStartOffset) break;
-      if (next < from) gaps.push([next, from]);
-      next = to;
-    }
-    return next < localStartOffset ? [...gaps, [next, localStartOffset]] : gaps;
+    return this.#context.coverages.of(log).gapsBefore(log.localStartOffset);
   }
 
   async #unrecorded(log: PartitionLog, gaps: readonly Gap[]): Promise<Outcome<RemoteSegment[]>> {
-    const { metadata, remote } = this.#context;
+    const { metadata, remote, ownership } = this.#context;
+    const foreign = await ownership.foreignSegments();
+    if (!foreign.ok) return foreign;
     // A segment whose deletion finishes during the listing leaves the catalog.
     const known = new Set(metadata.catalog.of(log)?.entries.keys());
     const listed = await remote.list(partitionPrefix(log));
     if (!listed.ok) return listed;
     const segments: RemoteSegment[] = [];
     for (const { name, isComplete, sizeInBytes } of listed.value) {
-      if (!isComplete || known.has(name.id) || metadata.catalog.entryOf(name) !== undefined) continue;
+      if (!isComplete || known.has(name.id) || foreign.value.has(name.id)) continue;
+      if (metadata.catalog.entryOf(name) !== undefined) continue;
       const described = await remote.describe(name);
       if (!described.ok) {
         if (described.kind === 'absent' || described.kind === 'damaged') continue;
@@ -89,12 +98,4 @@ export class SegmentFinder {
     }
     return success(segments);
   }
-}
-
-function eventsOfCopy(segment: RemoteSegment): SegmentEvent[] {
-  const { brokerId, eventTimestampMs } = segment;
-  return [
-    { kind: 'added', segment, state: 'copy started', customMetadata: null },
-    { kind: 'update', segment, state: 'copy finished', brokerId, eventTimestampMs, customMetadata: null },
-  ];
 }

@@ -1,13 +1,16 @@
+import { isError } from '../base/index.ts';
 import { failure } from '../object-store/index.ts';
 import type { RemoteSegment, RemoteSegments } from '../remote-segments/index.ts';
 import {
   decodeEpochs,
   firstRecord,
+  decodeProducerSnapshot,
   isProducerSnapshot,
   OffsetIndex,
   TimeIndex,
   TransactionIndex,
   type LogPrefix,
+  type ProducerEntry,
   type TimestampOffset,
 } from '../storage/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
@@ -92,6 +95,13 @@ export class SegmentReader {
     return index;
   }
 
+  /** The producers with an open transaction at the end of the segment. */
+  async openTransactions(segment: RemoteSegment): Promise<ProducerEntry[]> {
+    const producers = decodeProducerSnapshot(valueOf(await this.#remote.index(segment, 'producerSnapshot')));
+    if (typeof producers === 'string') throw damaged(segment, 'producer snapshot');
+    return producers.filter(({ currentTransactionFirstOffset }) => currentTransactionFirstOffset >= 0);
+  }
+
   /** The leader epochs and the producer state at the end of the segment. */
   async prefix(segment: RemoteSegment): Promise<Omit<LogPrefix, 'logStartOffset'>> {
     const [epochBytes, snapshot] = await Promise.all([
@@ -142,7 +152,7 @@ export class SegmentReader {
       const first = (await new BatchScan(segment, read, position).next(0))?.batches[0];
       return first !== undefined && first.lastOffset < offset ? position : 0;
     } catch (error) {
-      if (error instanceof SegmentFailure && error.failure.kind === 'damaged') return 0;
+      if (isError<SegmentFailure>(error, 'SegmentFailure') && error.failure.kind === 'damaged') return 0;
       throw error;
     }
   }

@@ -1,14 +1,14 @@
-import { every } from '../base/index.ts';
+import { every, Slots, within } from '../base/index.ts';
 import type { Cluster, MetadataDelta, MetadataImage } from '../metadata/index.ts';
-import type { Peers } from '../network/index.ts';
+import { unlessUnavailable, type Peers } from '../network/index.ts';
 import type { StoreFailure } from '../object-store/index.ts';
-import { keyOf as objectKeyOf } from '../remote-segments/index.ts';
 import { REMOTE_METADATA_TOPIC, type PartitionLeader, type RemoteTier, type Replicas } from '../replication/index.ts';
 import type { PartitionLog } from '../storage/index.ts';
 import { ErrorCode, errorName } from '../wire/index.ts';
 import type { TieredContext } from './context.ts';
 import { Coverages, hasDiverged, readableSegments } from './coverage.ts';
-import { isLocalFailure, unlessUnavailable } from './failures.ts';
+import { isLocalFailure } from './failures.ts';
+import { LogResumption } from './log-resumption.ts';
 import { MetadataLog } from './metadata/metadata-log.ts';
 import type { MetadataTopic } from './metadata/metadata-topic.ts';
 import { keyOf, type CatalogEntry, type CatalogPartition, type PartitionId } from './metadata/segment-catalog.ts';
@@ -18,11 +18,13 @@ import { SegmentCopier } from './segment-copier.ts';
 import { SegmentFinder } from './segment-finder.ts';
 import { SegmentRemover } from './segment-remover.ts';
 import { noCounts, StoreStatus, type TopicCounts } from './store-status.ts';
-import { pause, Slots } from './waiting.ts';
 
 export interface TieredStorageOptions extends Omit<TieredContext, 'metadata' | 'coverages' | 'status'> {
   readonly cluster: Pick<Cluster, 'image' | 'subscribe' | 'request' | 'brokerEpoch'>;
-  readonly replicas: Pick<Replicas, 'leader' | 'leaders' | 'replica' | 'logs' | 'onLeadership' | 'checkpointLogStarts'>;
+  readonly replicas: Pick<
+    Replicas,
+    'leader' | 'leaders' | 'replica' | 'logs' | 'onLeadership' | 'checkpointLogStarts' | 'checkpointLogStartsLater'
+  >;
   readonly peersFor: (clientId: string) => Peers;
   readonly metadataTopic: MetadataTopic;
 }
@@ -43,15 +45,15 @@ export interface TieredFigures {
 }
 
 const CREATE_TIMEOUT_MS = 30_000;
-const LOAD_TIMEOUT_MS = 30_000;
-const LOAD_POLL_MS = 20;
-const MAX_RECORDED_KEYS = 10;
+/** The start waits this long for empty logs, so that their first clients need no retry, ms. */
+const RESUME_WAIT_MS = 1_000;
 /** No partition has this epoch, so the controller refuses an AlterPartition request with it. */
 const NO_PARTITION_EPOCH = -1;
 
 /** Tiered storage on one broker (KIP-405, Kafka's RemoteLogManager): schedules copies and deletions, and serves remote reads. */
 export class TieredStorage {
   readonly reads: RemoteTier;
+  readonly resumption: LogResumption;
   readonly #options: TieredStorageOptions;
   readonly #context: TieredContext;
   readonly #copier: SegmentCopier;
@@ -82,10 +84,14 @@ export class TieredStorage {
     });
     const status = new StoreStatus(options.networkClock, options.logger);
     const context = (this.#context = { ...options, metadata, coverages: new Coverages(metadata.catalog), status });
-    this.reads = new RemoteReads(context);
+    this.#finder = new SegmentFinder(context, (log) => {
+      const leader = options.replicas.leader(log.topic, log.partition);
+      return typeof leader !== 'number' && leader.log === log && this.#isLeading(leader);
+    });
+    this.reads = new RemoteReads(context, this.#finder);
+    this.resumption = new LogResumption(context, this.#finder, () => options.replicas.checkpointLogStarts());
     this.#copier = new SegmentCopier(context);
     this.#remover = new SegmentRemover(context);
-    this.#finder = new SegmentFinder(context);
     this.#expirySlots = new Slots(() => options.config().get('remote.log.manager.expiration.thread.pool.size'));
   }
 
@@ -97,6 +103,7 @@ export class TieredStorage {
       every(clock, config().get('remote.log.manager.task.interval.ms'), () => void this.#round()),
     ];
     await this.#createEarly();
+    await within(this.#options.networkClock, RESUME_WAIT_MS, this.resumption.settled(), undefined);
   }
 
   /** Waits for enough running brokers: those that are still starting would not be in the topic's in-sync replicas. */
@@ -127,19 +134,8 @@ export class TieredStorage {
   /** Takes the outcome of the snapshot for a restore, so that an outage of the store gets one log line. */
   readonly onSnapshot = (failure: StoreFailure | undefined): void => this.#context.status.ofSnapshot(failure);
 
-  /** The keys of the newest segments of a few partitions. Undefined if `__remote_log_metadata` cannot be read. */
-  async recordedKeys(): Promise<string[] | undefined> {
-    const { metadata, networkClock } = this.#context;
-    const deadline = networkClock.elapsed() + LOAD_TIMEOUT_MS;
-    while (!metadata.isComplete) {
-      if (this.#isClosed || networkClock.elapsed() >= deadline) return undefined;
-      await pause(networkClock, LOAD_POLL_MS);
-    }
-    return metadata.catalog
-      .partitions()
-      .flatMap((partition) => readableSegments(partition).slice(-1))
-      .slice(0, MAX_RECORDED_KEYS)
-      .map((segment) => objectKeyOf(segment, 'log'));
+  get metadata(): MetadataLog {
+    return this.#context.metadata;
   }
 
   get figures(): TieredFigures {
@@ -220,21 +216,27 @@ export class TieredStorage {
   /** Tells a log which segments its local retention may delete. */
   #markCopied(log: PartitionLog): void {
     if (log.config.tiering === undefined) return;
-    const { metadata, coverages } = this.#context;
-    log.tiers.copiedEndOffset = metadata.isLoaded(log) ? coverages.copiedEndOf(log) : 0;
+    const { metadata, coverages, ownership } = this.#context;
+    // A broker with another location than the uploading one could not read the segments back.
+    log.tiers.copiedEndOffset = metadata.isLoaded(log) && ownership.isConfirmed ? coverages.copiedEndOf(log) : 0;
   }
 
   async #round(): Promise<void> {
     await this.#task('create', () => this.#createTopic());
     if (this.#isClosed) return;
-    for (const log of this.#options.replicas.logs()) this.#markCopied(log);
     const tasks = this.#leaders().flatMap((leader) => [
       this.#task(`copy ${keyOf(leader.log)}`, async () => {
         if (await this.#isInformed(leader)) await this.#copier.copy(leader, () => this.#isLeading(leader));
       }),
       this.#expireTask(leader),
     ]);
-    await Promise.all([...tasks, this.#sweepDeletedTopics()]);
+    await Promise.all([...tasks, this.#task('mark', () => this.#markAllCopied()), this.#sweepDeletedTopics()]);
+  }
+
+  async #markAllCopied(): Promise<void> {
+    const { metadata, ownership } = this.#context;
+    if (!ownership.isConfirmed && metadata.catalog.partitions().length > 0) await ownership.check();
+    for (const log of this.#options.replicas.logs()) this.#markCopied(log);
   }
 
   async #isInformed(leader: PartitionLeader): Promise<boolean> {
@@ -251,7 +253,7 @@ export class TieredStorage {
     const diverged = readableSegments(metadata.catalog.of(log)).filter((segment) => hasDiverged(segment, log));
     if (diverged.length === 0) return;
     logger.warn(
-      'remote storage has records that this log lost with a disk or in an unclean election; they are not served, and new records take their offsets',
+      'remote storage has records that this log lost in an unclean election; they are not served, and new records take their offsets',
       { topic: log.topic, partition: log.partition, segments: diverged.length },
     );
   }
@@ -263,7 +265,7 @@ export class TieredStorage {
   }
 
   async #expire(leader: PartitionLeader): Promise<void> {
-    const { metadata, coverages, clock, logger } = this.#context;
+    const { metadata, coverages, ownership, clock, logger } = this.#context;
     const mayAct = (): boolean => this.#isLeading(leader) && metadata.isLoaded(leader.log);
     const entries = (): CatalogEntry[] => [...(metadata.catalog.of(leader.log)?.entries.values() ?? [])];
     const wantedStart = ({ log } = leader): number => {
@@ -271,12 +273,15 @@ export class TieredStorage {
       const stored = metadata.isComplete && this.#finder.isSettled(log) ? firstStoredOffset(log, entries()) : 0;
       return Math.max(stored, startAfterRetention(log, coverages.of(log), clock.now()));
     };
-    const obsolete = (known: readonly CatalogEntry[], { log } = leader): CatalogEntry[] =>
-      this.#removable(known).filter((entry) => isObsolete(log, coverages.of(log), entry, clock.now()));
-    if (mayAct() && metadata.isComplete && !this.#finder.isSettled(leader.log))
-      await this.#finder.search(leader.log, mayAct);
+    const obsolete = (known: readonly CatalogEntry[], { log } = leader): CatalogEntry[] => {
+      const [coverage, now] = [coverages.of(log), clock.now()];
+      return this.#removable(known).filter((entry) => isObsolete(log, coverage, entry, now));
+    };
+    if (mayAct() && metadata.isComplete) await this.#finder.settle(leader.log);
     const known = entries();
     if (!mayAct() || (wantedStart() <= leader.logStartOffset && obsolete(known).length === 0)) return;
+    const isHeld = await ownership.isHeld();
+    if (isHeld && wantedStart() <= leader.logStartOffset) return;
     // A broker that has lost the partition without knowing it would decide with outdated configs and epochs.
     if ((await this.#askController(leader.log, leader.leaderEpoch)) !== ErrorCode.INVALID_UPDATE_VERSION || !mayAct())
       return;
@@ -286,8 +291,10 @@ export class TieredStorage {
       log.deleteRecordsBefore(logStartOffset);
       logger.info('moved the start of a tiered log', { topic: log.topic, partition: log.partition, logStartOffset });
     }
-    this.#options.replicas.checkpointLogStarts();
-    const removing = this.#remover.remove(obsolete(known));
+    const removed = isHeld ? [] : obsolete(known);
+    await this.#options.replicas.checkpointLogStartsLater();
+    if (!mayAct()) return;
+    const removing = this.#remover.remove(obsolete(removed));
     this.#markCopied(log);
     await removing;
   }
@@ -309,9 +316,9 @@ export class TieredStorage {
       typeof replicas.leader(REMOTE_METADATA_TOPIC, metadata.partitionOf(partition)) !== 'number';
     const sweep = async (partition: CatalogPartition): Promise<void> => {
       const entries = this.#removable(partition.entries.values());
+      if (entries.length === 0 || (await this.#context.ownership.isHeld())) return;
       // This broker's metadata may be older than the topic.
-      if (entries.length > 0 && (await this.#askController(partition, 0)) === ErrorCode.UNKNOWN_TOPIC_ID)
-        await this.#remover.remove(entries);
+      if ((await this.#askController(partition, 0)) === ErrorCode.UNKNOWN_TOPIC_ID) await this.#remover.remove(entries);
     };
     const own = metadata.catalog.partitions().filter(isOwn);
     await Promise.all(

@@ -1,78 +1,37 @@
 /** `ottla restore` after all data folders are lost, with remote storage in a folder. */
-import {
-  cpSync,
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { RecordingLogger } from '../../src/base/index.ts';
-import { startBroker, startCluster, type TestBroker, type TestBrokerOptions } from '../../src/testing/index.ts';
+import { startCluster } from '../../src/testing/index.ts';
 import { commandsFor } from '../kit/client-command.ts';
-import { endAll, ottla, ready } from '../kit/command.ts';
+import { ottla, ready } from '../kit/command.ts';
 import { Clients, disconnectAll, PATIENT, send } from '../kit/kafkajs-clients.ts';
+import { until } from '../kit/until.ts';
+import {
+  append,
+  FAST,
+  filesIn,
+  newFolder,
+  objectsOf,
+  restore,
+  restored,
+  running,
+  savedAt,
+  start,
+  TIERED,
+  valueAt,
+  valuesAt,
+  valuesOf,
+  warnings,
+} from './stage.ts';
 
 jest.setTimeout(180_000);
 
-const root = mkdtempSync(join(tmpdir(), 'ottla-restore-'));
-let folders = 0;
-const newFolder = (): string => join(root, String(++folders));
-
-/** Each batch gets its own segment. */
-const TIERED = { 'remote.storage.enable': true, 'internal.segment.bytes': 150, 'local.retention.bytes': 1 };
-const FAST = { 'remote.log.manager.task.interval.ms': 50, 'rlmm.config.remote.log.metadata.topic.num.partitions': 2 };
 const AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
-const valueAt = (offset: number): string => `record ${offset}`.padEnd(40, '.');
-const valuesAt = (...offsets: number[]): string[] => offsets.map(valueAt);
-
-const running: TestBroker[] = [];
-afterEach(async () => {
-  await disconnectAll();
-  await Promise.all([endAll(), ...running.splice(0).map((broker) => broker.stop())]);
-});
-afterAll(() => rmSync(root, { recursive: true, force: true }));
-
-async function start(remoteStorage: string, options: TestBrokerOptions = {}): Promise<TestBroker> {
-  const broker = await startBroker({ ...options, remoteStorage, config: { ...FAST, ...options.config } });
-  running.push(broker);
-  return broker;
-}
-
-async function until(isTrue: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await isTrue())) await sleep(20);
-}
-
-const filesIn = (folder: string): string[] =>
-  existsSync(folder) ? readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort() : [];
-const objectsOf = (store: string, topic: string, suffix = '.rsm-manifest'): string[] =>
-  filesIn(store).filter((name) => name.startsWith(`${topic}-`) && name.endsWith(suffix));
-
-async function append(broker: TestBroker, topic: string, offsets: readonly number[]): Promise<void> {
-  for (const offset of offsets) await broker.produce(topic, { value: valueAt(offset), partition: 0 });
-}
-
-const valuesOf = async (broker: TestBroker, topic: string): Promise<unknown[]> =>
-  (await broker.records(topic)).map(({ value }) => value);
-
-async function restore(store: string, dataDir: string, ...flags: string[]): Promise<{ code: unknown; output: string }> {
-  const run = ottla(['restore', '--remote-storage', store, '--data-dir', dataDir, ...flags]);
-  return { code: await run.ended, output: run.output() };
-}
-
-/** Returns the new data folder and the preview. */
-async function restored(store: string, ...flags: string[]): Promise<{ dataDir: string; output: string }> {
-  const dataDir = newFolder();
-  const { code, output } = await restore(store, dataDir, '--execute', ...flags);
-  expect({ code, output }).toMatchObject({ code: 0, output: expect.stringContaining('Restored cluster') });
-  return { dataDir, output };
-}
+const DAY_MS = 24 * 3600_000;
+const SNAPSHOT = '_cluster/snapshot.json.gz';
 
 const original = newFolder();
 
@@ -105,11 +64,6 @@ beforeAll(async () => {
   await broker.stop();
 });
 
-function savedAt(store: string): number {
-  const name = '_cluster/heartbeat.json';
-  return filesIn(store).includes(name) ? (JSON.parse(readFileSync(join(store, name), 'utf8')) as { at: number }).at : 0;
-}
-
 describe('the preview', () => {
   test('says what is restored and what is missing, and changes nothing', async () => {
     const [store, dataDir] = [lostStore(), newFolder()];
@@ -119,7 +73,7 @@ describe('the preview', () => {
       '',
       'Restored:',
       '  topic local: 1 partition, empty',
-      '  topic orders: 2 partitions, 4 offsets in 4 segments (0.0 MiB); gets retention.ms=-1 from the configs of its broker',
+      '  topic orders: 2 partitions, 4 offsets in 4 segments (0.0 MiB); gets retention.ms=-1 and retention.bytes=-1 from the configs of its brokers',
       '  2 schema versions, the offsets of 2 groups, 0 ACLs, 1 quota',
       '',
       'Missing:',
@@ -220,7 +174,7 @@ describe('a restored broker', () => {
   test.each(['absent', 'damaged'])('has the records and keeps them for ever if the snapshot is %s', async (how) => {
     const store = lostStore();
     if (how === 'absent') rmSync(join(store, '_cluster'), { recursive: true });
-    else truncateSync(join(store, '_cluster/snapshot.json.gz'), 100);
+    else truncateSync(join(store, SNAPSHOT), 100);
     const { dataDir, output } = await restored(store);
     expect(output).toContain(`configs, schemas, committed offsets and ACLs: the snapshot is ${how}`);
     const broker = await start(store, { dataDir });
@@ -238,6 +192,112 @@ describe('a restored broker', () => {
     await broker.stop();
     const next = await start(store, { dataDir: (await restored(store)).dataDir, config });
     expect(await commandsFor(next.bootstrapServers).json('acls')).toMatchObject([{ principal: 'User:alice' }]);
+  });
+});
+
+describe('retention after a restore', () => {
+  /** The store of a broker that kept three records of 30 days by a dynamic config. Two of them were uploaded. */
+  async function storeWithOldRecords(): Promise<string> {
+    const store = newFolder();
+    const broker = await start(store, { topics: [{ name: 'orders', config: TIERED }] });
+    await commandsFor(broker.bootstrapServers).json(`configs set --broker 1 log.retention.ms=${40 * DAY_MS}`);
+    for (const offset of [0, 1, 2])
+      await broker.produce('orders', { value: valueAt(offset), timestamp: Date.now() - 30 * DAY_MS });
+    await until(() => objectsOf(store, 'orders').length === 2);
+    await broker.stop();
+    return store;
+  }
+
+  function changeSnapshot(store: string, change: object): void {
+    const snapshot = JSON.parse(gunzipSync(readFileSync(join(store, SNAPSHOT))).toString()) as object;
+    writeFileSync(join(store, SNAPSHOT), gzipSync(JSON.stringify({ ...snapshot, ...change })));
+  }
+
+  async function valuesAfterRetention(store: string, dataDir: string): Promise<unknown[]> {
+    const broker = await start(store, { dataDir, config: { 'log.retention.hours': 1 } });
+    await broker.clock.advance('10 min');
+    return valuesOf(broker, 'orders');
+  }
+
+  test('is that of the old brokers, whatever its source and the defaults of the new ones', async () => {
+    const store = await storeWithOldRecords();
+    const { dataDir, output } = await restored(store);
+    expect(output).toContain(`gets retention.ms=${40 * DAY_MS}`);
+    expect(await valuesAfterRetention(store, dataDir)).toEqual(valuesAt(0, 1));
+  });
+
+  test('has no limit if the snapshot is of release 0.1.0, which lacks the configs of single brokers', async () => {
+    const store = await storeWithOldRecords();
+    changeSnapshot(store, { brokerRetention: undefined, foreignSegments: undefined });
+    expect(await valuesAfterRetention(store, (await restored(store)).dataDir)).toEqual(valuesAt(0, 1));
+  });
+
+  test('is named in the preview if it deletes records at once, and --keep-records keeps them', async () => {
+    const store = await storeWithOldRecords();
+    changeSnapshot(store, { brokerRetention: { 1: { ms: DAY_MS, bytes: -1, deletes: true } } });
+    expect((await restore(store, newFolder())).output).toMatch(
+      /deleted when the new cluster starts.*\n {2}orders-0: offsets 0 to 1\n/,
+    );
+    const { dataDir, output } = await restored(store, '--keep-records');
+    expect(output).not.toContain('deleted when');
+    expect(await valuesAfterRetention(store, dataDir)).toEqual(valuesAt(0, 1));
+  });
+});
+
+test('records of a transaction whose marker was in a lost segment stay hidden, and the preview says so', async () => {
+  const store = newFolder();
+  const broker = await start(store, { topics: [{ name: 'paid', config: TIERED }] });
+  const producer = await new Clients(broker).producer({ transactionalId: 'till', idempotent: true });
+  for (const [offset, end] of [
+    [0, 'abort'],
+    [2, 'commit'],
+  ] as const) {
+    const transaction = await producer.transaction();
+    await send(transaction, 'paid', valueAt(offset));
+    await transaction[end]();
+  }
+  await until(() => objectsOf(store, 'paid').length === 3);
+  await append(broker, 'paid', [4]);
+  await until(() => objectsOf(store, 'paid').length === 4);
+  await disconnectAll();
+  await broker.stop();
+  rmSync(join(store, objectsOf(store, 'paid', '.log')[1] ?? ''));
+  const { dataDir, output } = await restored(store);
+  expect(output).toContain('paid-0: the end of the transaction from offset 0 may be in the missing offsets');
+  expect(await valuesOf(await start(store, { dataDir }), 'paid')).toEqual(valuesAt(2));
+});
+
+describe('an earlier snapshot', () => {
+  /** A second cluster has continued the store with offsets 5 and 6, and deleted the topic `local`. */
+  async function continuedStore(): Promise<string> {
+    const store = lostStore();
+    rmSync(join(store, '_cluster/snapshots'), { recursive: true, force: true });
+    const broker = await start(store, { dataDir: (await restored(store)).dataDir });
+    await until(() => existsSync(join(store, '_cluster/snapshots')));
+    await (await new Clients(broker).admin()).deleteTopics({ topics: ['local'] });
+    await append(broker, 'orders', [5, 6, 7]);
+    await until(() => objectsOf(store, 'orders').length === 6);
+    await broker.stop();
+    return store;
+  }
+
+  test('is listed in the preview, and --snapshot restores it without later uploads', async () => {
+    const store = await continuedStore();
+    const name = /\(--snapshot\):\n {2}(\S+)/.exec((await restore(store, newFolder())).output)?.[1] ?? '';
+    const { dataDir, output } = await restored(store, '--snapshot', name);
+    expect(output).toContain('topic local: 1 partition');
+    expect(output).toContain('orders-0: 2 segments with the offsets 5 to 6 of another history');
+    expect(await valuesOf(await start(store, { dataDir }), 'orders')).toEqual(valuesAt(1, 2, 3, 4));
+    const refused = await restore(store, newFolder(), '--snapshot', 'yesterday');
+    expect(refused).toEqual({ code: 1, output: expect.stringContaining(`has no snapshot yesterday; it has ${name}`) });
+  });
+
+  test('stands in for a damaged one, with all uploads and without a limit of retention', async () => {
+    const store = await continuedStore();
+    truncateSync(join(store, SNAPSHOT), 100);
+    const { output } = await restore(store, newFolder());
+    expect(output).toContain('6 offsets in 6 segments (0.0 MiB); gets retention.ms=-1 and retention.bytes=-1\n');
+    expect(output).toMatch(/the offsets of 2 groups[^]*the current one is damaged/);
   });
 });
 
@@ -260,8 +320,6 @@ test('a cluster of three is restored with its replicas, and serves after the los
 });
 
 describe('two clusters and one storage', () => {
-  const warnings = (logger: RecordingLogger): string => logger.lines.map(({ message }) => message).join('\n');
-
   test('a second cluster writes nothing, says why, and keeps its records', async () => {
     const [store, logger] = [lostStore(), new RecordingLogger()];
     const broker = await start(store, { logger, topics: [{ name: 'other', config: TIERED }] });

@@ -14,6 +14,7 @@ import {
 import { batchesOf, recordsOf } from '../../src/wire/records/index.ts';
 import { batchOf, deleteTopic, fetchFrom, findCoordinator } from '../kit/requests.ts';
 import { configureGroup, ShareSession } from '../kit/share-member.ts';
+import { until } from '../kit/until.ts';
 import { WireClient } from '../kit/wire-client.ts';
 import { TieredStage, TOPIC, valuesOf } from './stage.ts';
 
@@ -30,10 +31,6 @@ async function tiered(...configs: Parameters<typeof TieredStage.start>): Promise
   await stage.broker.cleanLogs();
   expect(await stage.offset(EARLIEST_LOCAL)).toBe(3);
   return stage;
-}
-
-async function until(isTrue: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await isTrue())) await new Promise((done) => setTimeout(done, 5));
 }
 
 describe('a tiered partition', () => {
@@ -197,15 +194,31 @@ describe('a tiered partition', () => {
     expect(await stage.offset(EARLIEST_LOCAL)).toBe(4);
   });
 
-  test('that has lost its only replica is reported', async () => {
+  test('that has lost its only replica continues after its remote records', async () => {
     const stage = await tiered();
     const replica = stage.broker.replicas.replica(TOPIC, 0);
     if (typeof replica === 'number') throw new Error('the broker has no replica');
     await stage.stop();
     await stage.fs.removeLater(replica.log.directory);
     await stage.up();
-    await until(() => stage.broker.cleanLogs().then(() => stage.complaints.join().includes('they are not served')));
-    expect(stage.copiedOffsets).toEqual([0, 1, 2]);
+    await until(async () => (await stage.listOffset(LATEST))?.errorCode === ErrorCode.NONE);
+    await stage.produce('new');
+    expect(await stage.values()).toEqual(['a', 'b', 'c', 'new']);
+    expect(stage.complaints).toContainEqual(expect.stringContaining('continues after its remote segments'));
+  });
+
+  test('that has lost its only replica and its metadata takes no record until the store can be searched', async () => {
+    const stage = await tiered();
+    await stage.stop();
+    for (const name of stage.fs.list('/data').filter((each) => /^(events|__remote)/.test(each)))
+      await stage.fs.removeLater(`/data/${name}`);
+    stage.store.fault = () => ({ fail: 'unreachable' });
+    await stage.up();
+    await until(() => stage.complaints.join().includes('cannot be searched'));
+    expect((await stage.listOffset(LATEST))?.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    stage.store.fault = undefined;
+    await until(async () => (await stage.listOffset(LATEST))?.errorCode === ErrorCode.NONE);
+    expect(await stage.values()).toEqual(['a', 'b', 'c']);
   });
 
   test('keeps a broker without remote storage from starting', async () => {
@@ -330,6 +343,8 @@ describe('segments that __remote_log_metadata has lost', () => {
       expect(await stage.offset(EARLIEST)).toBe(0);
       return stage.complaints.join().includes('cannot be searched');
     });
+    expect((await stage.fetch(0)).errorCode).toBe(ErrorCode.REPLICA_NOT_AVAILABLE);
+    expect((await stage.listOffset(0))?.errorCode).toBe(ErrorCode.REPLICA_NOT_AVAILABLE);
     stage.store.fault = undefined;
     await untilRecordedAgain(stage);
     expect(await stage.values()).toEqual(VALUES);

@@ -13,6 +13,8 @@ export function restoreCommand(): Command {
     .option('--properties <file>', 'a server.properties file with the configs of the remote storage')
     .option('-c, --config <name=value...>', 'a config of the remote storage; may be repeated', parseConfigs)
     .option('--read-only', 'leave the storage to its cluster: the new one reads it, and never changes it')
+    .option('--keep-records', 'give tiered topics no limit of retention, so that no restored record expires')
+    .option('--snapshot <name>', 'restore an earlier snapshot, without later uploads; the preview lists the names')
     .option('--execute', 'write the folder; otherwise only show what it would contain')
     .action(async (options: RestoreOptions) => {
       const { runRestore } = await import('./run-restore.ts');

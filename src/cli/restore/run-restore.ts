@@ -1,13 +1,20 @@
-import { diskFileSystem as fs, holdProcess, systemClock as clock, systemRandom as random } from '../../base/index.ts';
+import {
+  diskFileSystem as fs,
+  holdProcess,
+  isError,
+  systemClock as clock,
+  systemRandom as random,
+} from '../../base/index.ts';
 import { UnusableConfigError } from '../../broker/index.ts';
 import { readRemoteStorage, resolveVariables, type Properties } from '../../config/index.ts';
-import { openRemoteStorage, type RemoteSegments } from '../../remote-segments/index.ts';
+import { openStore, withRetries } from '../../object-store/index.ts';
+import { RemoteSegments } from '../../remote-segments/index.ts';
 import {
   executeRestore,
   planRestore,
+  prepareTakeover,
   preview,
   readStoreContents,
-  refuseRunningCluster,
   RestoreError,
   type RestoreTarget,
 } from '../../restore/index.ts';
@@ -23,12 +30,12 @@ import {
 } from '../../launch/index.ts';
 
 const EXIT = { failed: 1, misused: 2 } as const;
-/** Checked by name, because the S3 client is a separate bundle. */
-const USER_ERRORS = ['UnusableConfigError', 'RestoreError', 'LogDirectoryError', 'FileError'];
 
 export interface RestoreOptions extends Pick<StartOptions, 'remoteStorage' | 'dataDir' | 'properties' | 'config'> {
   readonly brokers?: number;
   readonly readOnly?: true;
+  readonly keepRecords?: true;
+  readonly snapshot?: string;
   readonly execute?: true;
 }
 
@@ -45,12 +52,16 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
     if (settings.location.kind === 'memory') misused('remote storage in memory ends with its broker');
     const target = chooseTarget(options, variables.properties);
     refuseRemoteStorage(settings, [target.folder]);
-    const remote = await openRemoteStorage(settings, { fs, clock, random });
+    const remote = new RemoteSegments(
+      withRetries(await openStore(settings.location, { fs, clock, random }), clock),
+      clock,
+      settings,
+    );
     await holdProcess(restore(remote, options, target)).finally(() => remote.close());
   } catch (error) {
-    if (!(error instanceof Error && USER_ERRORS.includes(error.name))) throw error;
+    if (!isError(error, 'UnusableConfigError', 'RestoreError', 'LogDirectoryError', 'FileError')) throw error;
     printError(error);
-    process.exitCode = error instanceof UnusableConfigError ? EXIT.misused : EXIT.failed;
+    process.exitCode = isError(error, 'UnusableConfigError') ? EXIT.misused : EXIT.failed;
   }
 }
 
@@ -80,16 +91,14 @@ async function restore(remote: RemoteSegments, options: RestoreOptions, target: 
   const { store } = remote;
   const { brokers, readOnly, execute } = options;
   if (execute === true) refuseUsedFolder(target.folder);
-  if (execute === true && readOnly !== true)
-    await refuseRunningCluster(store, clock, (ms) =>
-      print([`The cluster ran recently. Checking for up to ${Math.ceil(ms / 1000)} s that it has stopped.`]),
-    );
-  const plan = planRestore(await readStoreContents(remote));
-  print([...preview(plan, brokers ?? 1), '']);
+  const onWait = (ms: number): void =>
+    print([`The cluster ran recently. Checking for up to ${Math.ceil(ms / 1000)} s that it has stopped.`]);
+  const takeOver = execute === true && readOnly !== true ? await prepareTakeover(store, clock, onWait) : undefined;
+  const plan = planRestore(await readStoreContents(remote, options.snapshot), options.keepRecords);
+  print([...preview(plan, brokers ?? 1, clock.now()), '']);
   if (execute !== true) return print([`Nothing was changed. Add --execute to write ${target.folder}.`]);
   refuseUsedFolder(target.folder);
-  const claimed = readOnly === true ? undefined : store;
-  const clusterId = await executeRestore(plan, { fs, clock, random, claimed, ...nodesOf(target, brokers) }).catch(
+  const clusterId = await executeRestore(plan, { fs, clock, random, takeOver, ...nodesOf(target, brokers) }).catch(
     async (error: unknown) => {
       // The folder was empty, so all of its content is from this attempt.
       for (const name of contentOf(target.folder)) await fs.removeLater(`${target.folder}/${name}`);

@@ -28,8 +28,8 @@ export interface FollowerOptions {
   readonly partition: Partition;
   readonly clock: Pick<Clock, 'endOfTurn'>;
   readonly traffic: LeaderTraffic;
-  /** Called after the log was truncated. */
-  readonly onTruncated: () => void;
+  /** Called after the log was truncated, possibly during the construction. */
+  readonly onTruncated: (follower: PartitionFollower) => void;
 }
 
 /**
@@ -41,7 +41,7 @@ export class PartitionFollower implements Replica {
   #leader: number;
   #leaderEpoch: number;
   readonly #traffic: LeaderTraffic;
-  readonly #onTruncated: () => void;
+  readonly #onTruncated: FollowerOptions['onTruncated'];
   readonly #advanced: TurnListeners;
   readonly #writing = new OffsetWaiters();
   #unfollowLog: () => void = () => undefined;
@@ -254,7 +254,7 @@ export class PartitionFollower implements Replica {
 
   #truncate(truncate: () => void): void {
     truncate();
-    this.#onTruncated();
+    this.#onTruncated(this);
     this.onMoved();
     this.#advanced.notify();
   }

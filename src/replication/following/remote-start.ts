@@ -16,7 +16,7 @@ export interface FoundStart {
 
 /**
  * Asks the leader for its offsets, and finds for each follower the first remote segment that reaches the leader's local records
- * and belongs to its log. Leaves out followers for which there is none yet. Rejects with NodeUnavailableError.
+ * and belongs to its log, or else the last one before them. Leaves out followers for which there is none yet. Rejects with NodeUnavailableError.
  * @param options.skipsCopied whether an empty follower starts after the last copied segment (KIP-1023)
  */
 export async function findRemoteStarts(
@@ -42,8 +42,9 @@ export async function findRemoteStarts(
     const [logStartOffset, localStart] = [logStarts.get(follower), localStarts.get(follower)];
     if (logStartOffset === undefined || localStart === undefined || follower.log.config.tiering === undefined) continue;
     const epochEnds = new Map<number, number>();
-    for (const start of tier.startsFrom(follower.log, Math.max(localStart, uncopied.get(follower) ?? -1))) {
+    for (const start of tier.startsNear(follower.log, Math.max(localStart, uncopied.get(follower) ?? -1))) {
       const { leaderEpoch } = start;
+      if (start.offset <= Math.max(position.fetchOffset, logStartOffset)) break;
       if (!epochEnds.has(leaderEpoch)) epochEnds.set(leaderEpoch, await endOfEpoch(follower, leaderEpoch, options));
       if (start.offset > (epochEnds.get(leaderEpoch) ?? -1)) continue;
       found.push({ follower, position, start, logStartOffset });

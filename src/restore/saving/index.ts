@@ -1,3 +1,5 @@
-/** What a broker with remote storage does for a later restore. Bundled into a separate file: see scripts/bundles.mjs. */
+/** What a broker with remote storage does to own it, and for a later restore. Bundled into a separate file: see scripts/bundles.mjs. */
 export { claimedStore, type ClaimedStore } from './claimed-store.ts';
+export { FolderOrigin } from './folder-origin.ts';
 export { SnapshotWriter, type SnapshotWriterOptions } from './snapshot-writer.ts';
+export { StoreOwnership } from './store-ownership.ts';

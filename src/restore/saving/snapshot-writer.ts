@@ -1,13 +1,15 @@
 import { createHash } from 'node:crypto';
-import type { Clock, Logger, Timer } from '../../base/index.ts';
-import { brokerTransport, Client, type BrokerAccess } from '../../client/index.ts';
+import { within, type Clock, type Logger, type Timer } from '../../base/index.ts';
+import { asValue, brokerTransport, Client, type BrokerAccess } from '../../client/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
-import type { MetadataImage } from '../../metadata/index.ts';
-import { DONE, type Outcome, type StoreFailure } from '../../object-store/index.ts';
+import type { Cluster } from '../../metadata/index.ts';
+import { DONE, success, type Outcome, type StoreFailure } from '../../object-store/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../../replication/index.ts';
 import type { ClaimedStore } from './claimed-store.ts';
 import { HEARTBEAT_KEY, jsonBytes, SNAPSHOT_KEY } from '../cluster-objects.ts';
 import { decodeClusterSnapshot, encodeClusterSnapshot, type ClusterState } from '../cluster-snapshot.ts';
+import { keepEarlier } from '../stored-snapshots.ts';
+import { surveyForeignSegments, type SurveyOptions } from './foreign-segments.ts';
 import { readClusterState } from './state-reader.ts';
 
 /** Limit of one call to the cluster, ms. */
@@ -21,11 +23,17 @@ const FIRST_MS = 200;
 const MAX_INTERVAL_MS = 30_000;
 /** After a snapshot, uploads start no other for this multiple of its duration. */
 const PAUSE_FACTOR = 9;
+/** A snapshot waits this long for the survey of a large store, ms. Later snapshots have its result. */
+const SURVEY_MS = 1_000;
+/** A replaced snapshot is kept at most this often, unless another broker has written it, ms. */
+const KEEP_EVERY_MS = 3600_000;
+/** An unchanged snapshot is written again at this age, so that no lifecycle rule of the bucket removes it, ms. */
+const MAX_AGE_MS = 12 * 3600_000;
 
-export interface SnapshotWriterOptions {
+export interface SnapshotWriterOptions extends SurveyOptions {
   readonly nodeId: number;
   readonly store: ClaimedStore;
-  readonly image: () => MetadataImage;
+  readonly subscribe: Cluster['subscribe'];
   readonly staticConfig: BrokerConfig;
   readonly access: BrokerAccess;
   readonly clock: Clock;
@@ -34,7 +42,21 @@ export interface SnapshotWriterOptions {
   readonly onSnapshot: (failure: StoreFailure | undefined) => void;
 }
 
-/** Keeps the snapshot of the cluster in the store current while this broker leads partition 0 of `__remote_log_metadata`. */
+/** The snapshot in the store. */
+interface Stored {
+  readonly state: ClusterState;
+  readonly bytes: Buffer;
+  /** Of `state`; empty if this broker has not written it. */
+  readonly hash: string;
+  /** Size and time of the object, which change when it is removed or replaced. */
+  readonly mark: string;
+  readonly writtenAt: number;
+}
+
+/**
+ * Keeps the snapshot of the cluster in the store current while this broker leads partition 0 of `__remote_log_metadata`. On the
+ * other brokers, it only checks the claim.
+ */
 export class SnapshotWriter {
   readonly #options: SnapshotWriterOptions;
   readonly #client: Client;
@@ -44,8 +66,16 @@ export class SnapshotWriter {
   /** Infinity while a snapshot is in progress. */
   #pausedUntil = 0;
   #phase: 'open' | 'closing' | 'closed' = 'open';
-  /** The content of the store, as long as no other broker can have written it. */
-  #stored: { readonly leaderEpoch: number; readonly state: ClusterState; readonly hash: string } | undefined;
+  #stored: Stored | undefined;
+  /** The leader epoch in which `#stored` was read. */
+  #loadedIn: number | undefined;
+  #keptAt = -Infinity;
+  #foreign = new Set<string>();
+  /** Undefined if the store must be surveyed. */
+  #survey: Promise<void> | undefined;
+  /** The time in the heartbeat: when any broker last knew the snapshot to be current. */
+  #currentAt = 0;
+  readonly #unsubscribe: () => void;
   #savedAt: number | undefined;
   /** Whether the last attempt could not read the state of the cluster. */
   #isUnreadable = false;
@@ -59,6 +89,11 @@ export class SnapshotWriter {
     // So a restore has the schemas of the uploaded records, and the offsets that were committed before.
     options.store.beforeUpload = () => (clock.elapsed() < this.#pausedUntil ? this.#running : this.#refresh());
     this.#timer = this.#schedule(FIRST_MS);
+    // A restore must not apply a retention that was raised since.
+    this.#unsubscribe = options.subscribe(({ configs }) => {
+      if (configs.changed.length > 0 && this.#savedAt !== undefined)
+        clock.endOfTurn(() => void this.#running.then(() => this.#refresh()));
+    });
   }
 
   /** When the snapshot was last known to be current, ms since the epoch. Only on the broker that writes it. */
@@ -70,11 +105,13 @@ export class SnapshotWriter {
   async close(): Promise<void> {
     const { clock, image, nodeId } = this.#options;
     this.#timer.cancel();
+    this.#unsubscribe();
     this.#phase = 'closing';
     const isLast = [...image().brokers.values()].every(({ id, fenced }) => id === nodeId || fenced);
-    const saved = this.#running.then(() => this.#run(isLast ? 0 : this.#intervalMs));
-    await Promise.race([saved, new Promise<void>((done) => (this.#timer = clock.after(CLOSE_MS, done)))]);
-    this.#timer.cancel();
+    if (this.#leaderEpoch !== undefined) {
+      const saved = this.#running.then(() => this.#run(isLast ? 0 : this.#intervalMs));
+      await within(clock, CLOSE_MS, saved, undefined);
+    }
     this.#phase = 'closed';
     this.#client.close();
   }
@@ -108,48 +145,92 @@ export class SnapshotWriter {
   }
 
   async #run(nextInMs: number): Promise<void> {
-    const { logger, onSnapshot } = this.#options;
+    const { logger, onSnapshot, store, image } = this.#options;
+    const hasLeader = (image().topics.partition(REMOTE_METADATA_TOPIC, 0)?.leader ?? -1) >= 0;
+    let outcome: Outcome | string = hasLeader ? await store.ownership.check() : DONE;
     const leaderEpoch = this.#leaderEpoch;
-    if (leaderEpoch === undefined) return this.#phase === 'open' ? onSnapshot(undefined) : undefined;
-    const outcome = await this.#save(leaderEpoch, nextInMs).catch((error: Error) => error.message);
+    if (outcome.ok && hasLeader && leaderEpoch !== undefined) outcome = await this.#saveAndBeat(leaderEpoch, nextInMs);
     if (this.#phase === 'closed') return;
     if (typeof outcome !== 'string') onSnapshot(outcome.ok ? undefined : outcome);
     else if (!this.#isUnreadable) logger.warn(`the snapshot for \`ottla restore\` is not saved: ${outcome}`);
     this.#isUnreadable = typeof outcome === 'string';
   }
 
-  async #save(leaderEpoch: number, nextInMs: number): Promise<Outcome> {
-    const { store, clock, staticConfig } = this.#options;
-    const claimed = await store.checkClaim();
-    if (!claimed.ok) return claimed;
-    if (this.#stored?.leaderEpoch !== leaderEpoch) {
-      const loaded = await this.#load(leaderEpoch);
-      if (!loaded.ok) return loaded;
-    }
-    const [takenAt, image] = [clock.now(), this.#options.image()];
-    const state = await readClusterState(this.#client, { image, staticConfig }, this.#stored?.state);
-    const hash = createHash('sha256').update(JSON.stringify(state)).digest('base64');
-    if (hash !== this.#stored?.hash) {
-      const bytes = await encodeClusterSnapshot({ clusterId: image.clusterId, takenAt, ...state });
-      if (this.#leaderEpoch !== leaderEpoch) return DONE;
-      // After a failure, it is unknown which snapshot the store has.
-      this.#stored = { leaderEpoch, state, hash: '' };
-      const written = await store.put(SNAPSHOT_KEY, bytes);
-      if (!written.ok) return written;
-      this.#stored = { leaderEpoch, state, hash };
-    }
+  /** A string is the reason why the state of the cluster cannot be read. */
+  async #saveAndBeat(leaderEpoch: number, nextInMs: number): Promise<Outcome | string> {
+    const { store, clock } = this.#options;
+    const takenAt = clock.now();
+    const saved = await this.#save(leaderEpoch, takenAt).catch((error: Error) => error.message);
     if (this.#leaderEpoch !== leaderEpoch) return DONE;
-    const beat = await store.put(HEARTBEAT_KEY, jsonBytes({ at: takenAt, nextInMs }));
+    const isSaved = typeof saved !== 'string' && saved.ok;
+    if (isSaved) this.#currentAt = takenAt;
+    // Also without a snapshot, because a cluster without heartbeats counts as ended.
+    const heartbeat = { at: this.#currentAt, nextInMs, sentAt: clock.now(), writer: store.ownership.incarnationId };
+    const beat = await store.put(HEARTBEAT_KEY, jsonBytes(heartbeat));
+    if (!isSaved) return saved;
     if (!beat.ok) return beat;
     this.#savedAt = takenAt;
     return DONE;
   }
 
-  async #load(leaderEpoch: number): Promise<Outcome> {
+  async #save(leaderEpoch: number, takenAt: number): Promise<Outcome> {
+    const { store, clock, metadata } = this.#options;
+    const mark = await this.#mark();
+    if (!mark.ok) return mark;
+    if (this.#loadedIn !== leaderEpoch || mark.value !== (this.#stored?.mark ?? '')) {
+      const loaded = await this.#load(mark.value);
+      if (!loaded.ok) return loaded;
+      this.#loadedIn = leaderEpoch;
+    }
+    await within(clock, SURVEY_MS, (this.#survey ??= this.#surveyStore()), undefined);
+    if (this.#foreign.size > 0)
+      for (const { entries } of metadata.catalog.partitions())
+        for (const id of this.#foreign) if (entries.has(id)) this.#foreign.delete(id);
+    const [image, stored] = [this.#options.image(), this.#stored];
+    const state = {
+      ...(await readClusterState(this.#client, image, stored?.state)),
+      foreignSegments: [...this.#foreign],
+    };
+    const hash = createHash('sha256').update(JSON.stringify(state)).digest('base64');
+    if (hash === stored?.hash && clock.elapsed() - stored.writtenAt < MAX_AGE_MS) return DONE;
+    const bytes = await encodeClusterSnapshot({ clusterId: image.clusterId, takenAt, ...state });
+    if (stored !== undefined && (stored.hash === '' || clock.elapsed() - this.#keptAt >= KEEP_EVERY_MS)) {
+      const kept = await keepEarlier(store, stored.bytes, clock.now());
+      if (!kept.ok) return kept;
+      this.#keptAt = clock.elapsed();
+    }
+    if (this.#leaderEpoch !== leaderEpoch) return DONE;
+    const written = await store.put(SNAPSHOT_KEY, bytes);
+    const after = written.ok ? await this.#mark() : written;
+    if (!after.ok) return after;
+    if (stored === undefined) this.#keptAt = clock.elapsed();
+    this.#stored = { state, bytes, hash, mark: after.value, writtenAt: clock.elapsed() };
+    return DONE;
+  }
+
+  /** Empty if the store has no snapshot. */
+  async #mark(): Promise<Outcome<string>> {
+    const info = await this.#options.store.head(SNAPSHOT_KEY);
+    if (!info.ok) return info.kind === 'absent' ? success('') : info;
+    return success(`${info.value.size}/${info.value.modifiedMs}`);
+  }
+
+  /** Reads what another writer has left. The last known state stays if the snapshot is absent or damaged. */
+  async #load(mark: string): Promise<Outcome> {
     const read = await this.#options.store.get(SNAPSHOT_KEY);
     if (!read.ok && read.kind !== 'absent') return read;
     const state = read.ok ? await decodeClusterSnapshot(read.value.bytes) : undefined;
-    this.#stored = typeof state === 'object' ? { leaderEpoch, state, hash: '' } : undefined;
+    if (read.ok && typeof state === 'object') {
+      this.#stored = { state, bytes: read.value.bytes, hash: '', mark, writtenAt: 0 };
+      for (const id of state.foreignSegments ?? []) this.#foreign.add(id);
+    } else this.#stored &&= { ...this.#stored, hash: '', mark };
+    this.#survey = undefined;
     return DONE;
+  }
+
+  async #surveyStore(): Promise<void> {
+    const found = await surveyForeignSegments(this.#options, this.#client, this.#foreign).catch(asValue);
+    if (Array.isArray(found)) this.#foreign = new Set(found);
+    else this.#survey = undefined;
   }
 }

@@ -10,11 +10,12 @@ import {
   type Client,
   type TopicPartition,
 } from '../../client/index.ts';
-import { isSecretConfig, topicConfig, topicConfigs, type BrokerConfig } from '../../config/index.ts';
+import { isSecretConfig } from '../../config/index.ts';
 import { ConfigResourceType, NO_LEADER, type MetadataImage, type MetadataRecord } from '../../metadata/index.ts';
 import { recordsOfImage } from '../../metadata/rebuild/index.ts';
 import { SCHEMAS_TOPIC } from '../../registry/index.ts';
-import type { ClusterState, SavedRecord, SavedTopic } from '../cluster-snapshot.ts';
+import { DescribeConfigs } from '../../wire/messages/index.ts';
+import type { ClusterState, Retention, SavedRecord, SavedTopic } from '../cluster-snapshot.ts';
 import { GROUPS_TOPIC, REWRITTEN_TOPICS, UNSAVED_TOPICS } from '../topic-names.ts';
 
 /**
@@ -23,7 +24,7 @@ import { GROUPS_TOPIC, REWRITTEN_TOPICS, UNSAVED_TOPICS } from '../topic-names.t
  */
 export async function readClusterState(
   client: Client,
-  { image, staticConfig }: { readonly image: MetadataImage; readonly staticConfig: BrokerConfig },
+  image: MetadataImage,
   before: ClusterState | undefined,
 ): Promise<ClusterState> {
   // In this order, no committed offset is beyond the end of its log, and no record is newer than the schemas.
@@ -32,7 +33,7 @@ export async function readClusterState(
   const schemas = await readSchemas(client, topics, before);
   return {
     topics,
-    staticRetention: staticRetention(staticConfig),
+    brokerRetention: await readRetention(client, image, before),
     metadata: [...recordsOfImage(image)].filter(isSaved),
     nextProducerId: image.producerIds.next,
     schemas,
@@ -48,14 +49,37 @@ function isSaved({ type, value }: MetadataRecord): boolean {
   return value.resourceName === '' && !isSecretConfig(value.name);
 }
 
-function staticRetention(config: BrokerConfig): Record<string, string> {
-  const inherited = topicConfig(config, new Map());
-  return Object.fromEntries(
-    (['retention.ms', 'retention.bytes'] as const)
-      // The largest long has no exact number, and means the same as -1.
-      .map((name) => [name, Number.isSafeInteger(inherited.get(name)) ? String(inherited.get(name)) : '-1'] as const)
-      .filter(([name, value]) => value !== topicConfigs.get(name)?.defaultValue),
-  );
+const RETENTION_MS = { 'log.retention.ms': 1, 'log.retention.minutes': 60_000, 'log.retention.hours': 3600_000 };
+const KEEPS_ALL: Retention = { ms: -1, bytes: -1, deletes: true };
+
+/** Asks each broker, because its static and dynamic configs may differ from those of the others. */
+async function readRetention(
+  client: Client,
+  { brokers }: MetadataImage,
+  before: ClusterState | undefined,
+): Promise<Record<string, Retention>> {
+  const configurationKeys = [...Object.keys(RETENTION_MS), 'log.retention.bytes', 'log.cleanup.policy'];
+  const describe = async (id: number): Promise<Retention | undefined> => {
+    const resources = [{ resourceType: ConfigResourceType.broker, resourceName: String(id), configurationKeys }];
+    const response = await client.toBroker(id, DescribeConfigs, { resources }).catch(asValue);
+    const [result] = isKafkaError(response) ? [] : response.results;
+    if (result?.errorCode !== 0) return undefined;
+    const valueOf = (name: string): string | undefined =>
+      result.configs.find((each) => each.name === name)?.value ?? undefined;
+    const [ms = -1] = Object.entries(RETENTION_MS).flatMap(([name, unit]) =>
+      valueOf(name) === undefined ? [] : Number(valueOf(name)) * unit,
+    );
+    // The largest long has no exact number, and means the same as -1.
+    const limit = (value: number): number => (Number.isSafeInteger(value) && value >= 0 ? value : -1);
+    const deletes = valueOf('log.cleanup.policy')?.includes('delete') === true;
+    return { ms: limit(ms), bytes: limit(Number(valueOf('log.retention.bytes'))), deletes };
+  };
+  const retentions = [...brokers.values()].map(async ({ id, fenced }) => {
+    const known = before?.brokerRetention?.[id];
+    const retention = fenced ? known : ((await describe(id)) ?? known ?? KEEPS_ALL);
+    return retention === undefined ? [] : [[id, retention] as const];
+  });
+  return Object.fromEntries((await Promise.all(retentions)).flat());
 }
 
 async function readTopics(

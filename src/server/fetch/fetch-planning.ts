@@ -210,7 +210,8 @@ function planRemote(
   range: Pick<RemoteRead, 'from' | 'maxBytes' | 'minOneBatch'>,
 ): Outcome {
   const tier = services.replicas.remoteTier;
-  if (follower !== undefined || tier === undefined) return { kind: 'moved', target, replica };
+  if (tier === undefined || (follower !== undefined && !tier.servesFollower(replica.log, range.from)))
+    return { kind: 'moved', target, replica };
   const upTo = replica.endFor(isolation);
   if (range.maxBytes <= 0 || range.from >= upTo || !tier.acceptsReads) {
     const plan = { kind: 'plan', sizeInBytes: 0, endOffset: range.from, truncations: 0, parts: [] } as const;

@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '../../base/index.ts';
+import { sleep, within, type Clock, type Logger } from '../../base/index.ts';
 import { NO_LEADER } from '../../metadata/index.ts';
 import { REMOTE_METADATA_TOPIC as TOPIC, type PartitionLeader, type Replicas } from '../../replication/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
@@ -11,7 +11,6 @@ import {
   type RecordBatch,
 } from '../../wire/records/index.ts';
 import { isLocalFailure } from '../failures.ts';
-import { pause, within } from '../waiting.ts';
 import { FETCH_BYTES, MetadataLeaders, REQUEST_TIMEOUT_MS, type MetadataLeadersOptions } from './metadata-leaders.ts';
 import { metadataPartitionOf } from './metadata-topic.ts';
 import { decodeEvent, encodeEvent, type SegmentEvent } from './records.ts';
@@ -24,7 +23,7 @@ export interface MetadataLogOptions extends MetadataLeadersOptions {
   readonly networkClock: Clock;
   readonly logger: Logger;
   /** Called when the catalog has changed for these partitions, or has become complete for them. */
-  readonly onChanged: (partitions: Iterable<Omit<CatalogPartition, 'entries' | 'version'>>) => void;
+  readonly onChanged: (partitions: Iterable<Omit<CatalogPartition, 'entries' | 'readable'>>) => void;
 }
 
 /** How far a partition of `__remote_log_metadata` is applied. It is replaced when the partition must be read again. */
@@ -37,6 +36,7 @@ interface Position {
 }
 
 const RETRY_MS = 250;
+const HOLDERS_PARTITION = 0;
 
 /**
  * Writes events to `__remote_log_metadata`, and applies the committed events of all its partitions to the catalog (Kafka's
@@ -44,6 +44,8 @@ const RETRY_MS = 250;
  */
 export class MetadataLog {
   readonly catalog = new SegmentCatalog();
+  /** The processes of this cluster that have claimed the store, by incarnation id, the latest last. */
+  readonly #holders: string[] = [];
   readonly #options: MetadataLogOptions;
   readonly #leaders: MetadataLeaders;
   #topicId: string | undefined;
@@ -107,6 +109,38 @@ export class MetadataLog {
     return position !== undefined && this.#report(position, await this.#catchUp(position));
   }
 
+  /** Like `catchUp`, for all partitions. */
+  async catchUpAll(): Promise<boolean> {
+    return this.exists && (await Promise.all(this.#positions.map((each) => this.#catchUp(each)))).every(Boolean);
+  }
+
+  /** Undefined until their partition is loaded. */
+  get holders(): readonly string[] | undefined {
+    return this.#positions[HOLDERS_PARTITION]?.isLoaded === true ? this.#holders : undefined;
+  }
+
+  /** Like `catchUp`, for `holders`. */
+  async catchUpHolders(): Promise<boolean> {
+    const position = this.#positions[HOLDERS_PARTITION];
+    return position !== undefined && (await this.#catchUp(position));
+  }
+
+  /** The record is the deletion of a segment that never existed, which Apache Kafka's brokers ignore. Resolves as `append` does. */
+  addHolder(incarnationId: string): Promise<boolean> {
+    const { nodeId: brokerId, clock } = this.#options;
+    const segment = { topic: TOPIC, topicId: this.#topicId ?? '', partition: HOLDERS_PARTITION, id: incarnationId };
+    return this.append(HOLDERS_PARTITION, [
+      {
+        kind: 'update',
+        segment,
+        state: 'delete finished',
+        brokerId,
+        eventTimestampMs: clock.now(),
+        customMetadata: null,
+      },
+    ]);
+  }
+
   /** Resolves to whether the events are committed and applied. If not, they may still be stored. */
   async append(metadataPartition: number, events: readonly SegmentEvent[]): Promise<boolean> {
     const { clock, networkClock } = this.#options;
@@ -153,12 +187,13 @@ export class MetadataLog {
   #forget(index: number): void {
     const before = this.catalog.partitions();
     this.catalog.forget(index);
+    if (index === HOLDERS_PARTITION) this.#holders.length = 0;
     this.#options.onChanged(before);
   }
 
   async #load(position: Position): Promise<void> {
     while (this.#isCurrent(position) && !(await this.#catchUp(position)))
-      await pause(this.#options.networkClock, RETRY_MS);
+      await sleep(this.#options.networkClock, RETRY_MS);
   }
 
   async #catchUp(position: Position): Promise<boolean> {
@@ -192,7 +227,7 @@ export class MetadataLog {
       const position = this.#positions[leader.log.partition] as Position;
       const isAtEnd = position.offset >= leader.highWatermark && position.offset <= leader.log.logEndOffset;
       if (isAtEnd) await new Promise<void>((done) => (wake = done));
-      else if (!(await this.#readOnce(leader, position))) await pause(this.#options.networkClock, RETRY_MS);
+      else if (!(await this.#readOnce(leader, position))) await sleep(this.#options.networkClock, RETRY_MS);
     }
     stop();
     this.#reading.delete(leader);
@@ -228,7 +263,7 @@ export class MetadataLog {
         if (errorCode === ErrorCode.NONE) await this.#apply(position, records);
         else if (!(await this.#failed(position, errorCode))) hasFailed = true;
       }
-      if (hasFailed) await pause(networkClock, RETRY_MS);
+      if (hasFailed) await sleep(networkClock, RETRY_MS);
     }
     this.#fetching.delete(leaderId);
   }
@@ -256,7 +291,8 @@ export class MetadataLog {
       if (!this.#isCurrent(position)) break;
       if (batch.lastOffset < position.offset) continue;
       for (const event of this.#eventsOf(batch, position.index)) {
-        this.catalog.apply(event, position.index);
+        if (event.segment.topic === TOPIC) this.#holders.push(event.segment.id);
+        else this.catalog.apply(event, position.index);
         changed.set(keyOf(event.segment), event.segment);
       }
       this.#advance(position, batch.nextOffset);

@@ -1,4 +1,5 @@
 /** The records of `__remote_log_metadata` (Kafka's RemoteLogMetadataSerde). */
+import { isError } from '../../base/index.ts';
 import { isValidTopicName } from '../../metadata/index.ts';
 import type { RemoteSegment, SegmentName } from '../../remote-segments/index.ts';
 import {
@@ -14,7 +15,6 @@ import {
   string,
   struct,
   uuid,
-  WireError,
 } from '../../wire/index.ts';
 
 /** Kafka's RemoteLogSegmentState, in the order of its ids. A segment's state only moves forward. */
@@ -39,6 +39,15 @@ export interface SegmentUpdate {
 }
 
 export type SegmentEvent = SegmentAdded | SegmentUpdate;
+
+/** The events that record a segment whose objects exist already. */
+export function eventsOfCopy(segment: RemoteSegment): SegmentEvent[] {
+  const { brokerId, eventTimestampMs } = segment;
+  return [
+    { kind: 'added', segment, state: 'copy started', customMetadata: null },
+    { kind: 'update', segment, state: 'copy finished', brokerId, eventTimestampMs, customMetadata: null },
+  ];
+}
 
 const FRAME_VERSION = 1;
 const ADDED = 0;
@@ -110,7 +119,7 @@ export function decodeEvent(value: Buffer): SegmentEvent | undefined {
   try {
     return eventOf(type, value);
   } catch (error) {
-    if (error instanceof WireError) return undefined;
+    if (isError(error, 'WireError')) return undefined;
     throw error;
   }
 }

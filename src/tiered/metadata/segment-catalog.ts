@@ -1,4 +1,5 @@
 import type { RemoteSegment } from '../../remote-segments/index.ts';
+import { ReadableSegments } from './readable-segments.ts';
 import { SEGMENT_STATES, type SegmentEvent, type SegmentState } from './records.ts';
 
 export interface PartitionId {
@@ -26,13 +27,12 @@ export interface CatalogPartition extends PartitionId {
   readonly topic: string;
   /** By segment id. */
   readonly entries: Map<string, CatalogEntry>;
-  /** Increases when the readable segments may have changed. */
-  version: number;
+  readonly readable: ReadableSegments;
 }
 
 export const keyOf = ({ topicId, partition }: PartitionId): string => `${topicId}/${partition}`;
 
-export const isReadable = ({ state, isCondemned }: CatalogEntry): boolean => state === 'copy finished' && !isCondemned;
+const isReadable = ({ state, isCondemned }: CatalogEntry): boolean => state === 'copy finished' && !isCondemned;
 
 /** The state that the events of `__remote_log_metadata` result in (Kafka's RemoteLogMetadataCache). */
 export class SegmentCatalog {
@@ -63,12 +63,12 @@ export class SegmentCatalog {
         topicId,
         partition,
         entries: new Map<string, CatalogEntry>(),
-        version: 0,
+        readable: new ReadableSegments(),
       };
       this.#partitions.set(keyOf(of), of);
       const flags = { wasCopied: state === 'copy finished', isCondemned: false };
       of.entries.set(id, { segment: event.segment, metadataPartition, state, changedMs, customMetadata, ...flags });
-      if (flags.wasCopied) of.version++;
+      if (flags.wasCopied) of.readable.add(event.segment);
     } else if (known !== undefined && SEGMENT_STATES.indexOf(state) > SEGMENT_STATES.indexOf(known.state)) {
       known.state = state;
       known.changedMs = event.eventTimestampMs;
@@ -90,10 +90,12 @@ export class SegmentCatalog {
         if (entry.metadataPartition === metadataPartition) this.#changed(entry, true);
   }
 
-  #changed({ segment }: CatalogEntry, isGone: boolean): void {
+  #changed(entry: CatalogEntry, isGone: boolean): void {
+    const { segment } = entry;
     const of = this.of(segment);
     if (of === undefined) return;
-    of.version++;
+    if (isReadable(entry) && !isGone) of.readable.add(segment);
+    else of.readable.remove(segment);
     if (isGone) of.entries.delete(segment.id);
     if (of.entries.size === 0) this.#partitions.delete(keyOf(of));
   }

@@ -36,12 +36,16 @@ const CONFIGS = {
 export interface ClusterOptions {
   readonly seed: number;
   readonly configs?: Readonly<Record<string, string>>;
+  /** The identity of the files on the disks, by which a broker tells a copied folder. */
+  readonly filesId?: string;
 }
 
 export interface Machine {
   readonly nodeId: number;
   readonly host: string;
   fs: MemoryFileSystem;
+  /** Set for a broker with another location than the cluster's. */
+  store?: MemoryStore;
   running?: { readonly process: Process; readonly node: Broker | Controller } | undefined;
   /** The reason why its last process stopped by itself. */
   failure?: Error | undefined;
@@ -63,24 +67,40 @@ export async function simulate(
   }
 }
 
+function withFilesId(fs: MemoryFileSystem, identity: string | undefined): MemoryFileSystem {
+  if (identity === undefined) return fs;
+  return Object.assign(fs, {
+    info(path: string) {
+      const info = MemoryFileSystem.prototype.info.call(fs, path);
+      return info && { ...info, identity };
+    },
+  });
+}
+
 /** Three brokers and their controller in one process, with simulated time, network and disks. The seed determines all events. */
 export class SimulatedCluster {
-  readonly time = new SimulatedTime();
+  readonly time: SimulatedTime;
   /** Used if the configs set `ottla.remote.storage`. */
-  readonly store = new MemoryStore(this.time.clock);
+  readonly store: MemoryStore;
   readonly random: SeededRandom;
   readonly network: SimulatedNetwork;
   readonly controller: Machine;
   readonly brokers: [Machine, Machine, Machine];
   /** The messages of all nodes, and the steps of the scenario. */
-  readonly log: string[] = [];
+  readonly log: string[];
   readonly #options: ClusterOptions;
   readonly #machines: Machine[] = [];
+  readonly #neighbours: SimulatedCluster[] = [];
   /** Killed nodes whose sockets are still closing. */
   readonly #ending: Promise<unknown>[] = [];
 
-  constructor(options: ClusterOptions) {
+  /** @param beside a cluster on another network, with which this one shares time, store and log, and ends */
+  constructor(options: ClusterOptions, beside?: SimulatedCluster) {
     this.#options = options;
+    this.time = beside?.time ?? new SimulatedTime();
+    this.store = beside?.store ?? new MemoryStore(this.time.clock);
+    this.log = beside?.log ?? [];
+    if (beside !== undefined) beside.#neighbours.push(this);
     this.random = new SeededRandom(options.seed);
     this.network = new SimulatedNetwork(this.time.clock, this.random);
     this.controller = this.newMachine(CONTROLLER_ID);
@@ -102,7 +122,7 @@ export class SimulatedCluster {
 
   async end(): Promise<void> {
     for (const machine of this.#machines) this.kill(machine);
-    await Promise.all(this.#ending);
+    await Promise.all([...this.#ending, ...this.#neighbours.map((each) => each.end())]);
   }
 
   /** The metadata of the controller. */
@@ -130,7 +150,8 @@ export class SimulatedCluster {
 
   /** Starts a node on its disks. */
   async up(machine: Machine): Promise<void> {
-    const { nodeId, host, fs } = machine;
+    const { nodeId, host } = machine;
+    const fs = withFilesId(machine.fs, this.#options.filesId);
     const isBroker = machine !== this.controller;
     const listener = isBroker ? 'PLAINTEXT' : 'CONTROLLER';
     const given = {
@@ -151,7 +172,7 @@ export class SimulatedCluster {
     const node = await (isBroker
       ? startBroker(config, listeners, environment, undefined, {
           remoteStorage,
-          objectStore: storeFor(process, this.store),
+          objectStore: storeFor(process, machine.store ?? this.store),
         })
       : startController(config, controllerListeners, environment));
     machine.running = { process, node };

@@ -106,7 +106,11 @@ export class SimulatedProducer {
     const answer = await client.retry(async (isFirst) => {
       if (!isFirst)
         this.#coordinator = this.#kind === 'idempotent' ? client.anyBroker() : await client.coordinatorOf(this.#kind);
-      return send(this.#coordinator);
+      const id = this.#coordinator;
+      const response = await send(id);
+      // A fenced broker that is cut off refuses a commit because of its outdated state. It changes nothing by that.
+      const isFenced = this.#cluster.brokers.some(({ running }) => running?.node.image().brokers.get(id)?.fenced);
+      return isFenced && response?.errorCode === ErrorCode.INVALID_TXN_STATE ? undefined : response;
     });
     assert(
       answer.errorCode === ErrorCode.NONE,

@@ -1,60 +1,18 @@
 import assert from 'node:assert/strict';
+import { dirname } from 'node:path';
 import { describe, expect, jest, test } from '@jest/globals';
-import { ZERO_UUID } from '../../../src/base/index.ts';
-import type { StoreOperation } from '../../../src/object-store/index.ts';
-import { DeleteTopics } from '../../../src/wire/messages/index.ts';
-import { Accidents } from './accidents.ts';
+import { MemoryStore, type StoreOperation } from '../../../src/object-store/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
 import { simulate, type Machine, type SimulatedCluster } from './cluster.ts';
-import { Workload } from './workload.ts';
+import { logOf, TIERED_BROKER as BROKER } from './remote-store.ts';
+import { DISASTERS, runDisasters } from './tiered-disasters.ts';
+import { deleteTopic, hasSegments, recordedSegments, runUnderLoad, TIERED, untilNoOrphans } from './tiered-load.ts';
 
 jest.setTimeout(300_000);
 
 /** Each seed is another run; set a higher number for a long search. */
 const SEEDS = Number(process.env['OTTLA_TIERED_SEEDS'] ?? 1);
 const FIRST_SEED = Number(process.env['OTTLA_TIERED_FIRST_SEED'] ?? 1);
-
-const BROKER = {
-  'ottla.remote.storage': 'memory',
-  'remote.log.manager.task.interval.ms': '1000',
-  'log.retention.check.interval.ms': '700',
-  'rlmm.config.remote.log.metadata.topic.num.partitions': '2',
-};
-const TIERED = { 'remote.storage.enable': 'true', 'retention.ms': '-1', 'local.retention.bytes': '1' };
-const OBJECTS_PER_SEGMENT = 3;
-
-function logOf({ running }: Machine, partition = 0) {
-  const replica =
-    running !== undefined && 'replicas' in running.node ? running.node.replicas.replica(TOPIC, partition) : -1;
-  return typeof replica === 'number' ? undefined : replica.log;
-}
-
-/** The number of segments that the leaders know to be in remote storage. */
-const recordedSegments = ({ brokers }: SimulatedCluster): number =>
-  brokers.reduce(
-    (sum, { running }) =>
-      sum +
-      (running !== undefined && 'tiered' in running.node
-        ? (running.node.tiered?.figures.topics.get(TOPIC)?.remoteSegments ?? 0)
-        : 0),
-    0,
-  );
-
-const hasSegments = ({ store }: SimulatedCluster, count: number): boolean =>
-  store.unfinishedUploads.size === 0 &&
-  [...store.objects.keys()].filter((key) => key.startsWith(TOPIC)).length === OBJECTS_PER_SEGMENT * count;
-
-const untilNoOrphans = (cluster: SimulatedCluster): Promise<void> =>
-  cluster.time.until('the store has only recorded segments', () => hasSegments(cluster, recordedSegments(cluster)));
-
-async function deleteTopic(cluster: SimulatedCluster): Promise<void> {
-  const client = new SimulatedClient(cluster);
-  const request = { topics: [{ name: TOPIC, topicId: ZERO_UUID }], topicNames: [], timeoutMs: 1_000 };
-  while (cluster.image.topics.byName(TOPIC) !== undefined) {
-    await client.send(client.anyBroker(), DeleteTopics, request, 6);
-    await cluster.time.sleep(200);
-  }
-}
 
 /** One partition, with a segment for each record. */
 class Stage {
@@ -178,6 +136,58 @@ test('after an unclean election, no replica serves the remote records that the n
     { 'unclean.leader.election.interval.ms': '1000' },
   ));
 
+test('after an unclean election within a remote segment, a follower gets in sync with a leader that has no local record', () =>
+  staged(
+    async (stage, one, two) => {
+      const { cluster } = stage;
+      const unclean = { 'unclean.leader.election.enable': 'true', 'min.insync.replicas': '1' };
+      await stage.create({ ...unclean, 'segment.index.bytes': '1200', 'local.retention.ms': '5000' }, [1, 2]);
+      await stage.produce(2);
+      await cluster.down(two);
+      await stage.produce(3);
+      await cluster.time.until('one segment has all records', () => logOf(one)?.localStartOffset === 5);
+      await cluster.down(one);
+      stage.sent.length = 2;
+      await cluster.up(two);
+      await cluster.time.until('the new leader has no local record', () => logOf(two)?.localStartOffset === 2);
+      await cluster.up(one);
+      await cluster.untilInSync();
+      await stage.expectAllRecords([one, two]);
+    },
+    { 'unclean.leader.election.interval.ms': '1000' },
+  ));
+
+test('a follower without local records that has lost its leader epochs and its high watermark gets in sync again', () =>
+  staged(async (stage, _, two) => {
+    const { cluster } = stage;
+    await stage.create({ 'local.retention.ms': '1000' });
+    await stage.produce();
+    await cluster.time.until('the follower has no local record', () => logOf(two)?.localStartOffset === 3);
+    const folder = logOf(two)?.directory ?? '';
+    await cluster.down(two);
+    for (const file of [`${folder}/leader-epoch-checkpoint`, `${dirname(folder)}/replication-offset-checkpoint`])
+      two.fs.remove(file);
+    await cluster.up(two);
+    await cluster.untilInSync();
+    await stage.expectAllRecords();
+  }));
+
+test('a broker with another location neither uploads nor deletes its local segments, and says why', () =>
+  staged(async (stage, one, two, three) => {
+    const { cluster, client } = stage;
+    await cluster.time.sleep(2_000);
+    await cluster.down(three);
+    three.store = new MemoryStore(cluster.time.clock);
+    await cluster.up(three);
+    await stage.create({}, [3, 1, 2]);
+    await stage.produce();
+    await cluster.time.until('broker 3 warns', () => cluster.log.join().includes('give all brokers the same location'));
+    expect([three.store.objects.size, logOf(one)?.localStartOffset]).toEqual([0, 0]);
+    await client.moveLeadersTo(one.nodeId);
+    await stage.untilTiered([one, two]);
+    await stage.expectAllRecords();
+  }));
+
 const MISHAPS = ['the store fails', 'the response is lost', 'the leader is killed', 'the leader stalls'] as const;
 const COPY_STEPS = ['upload .log', 'put .indexes', 'put .rsm-manifest'];
 const DELETE_STEPS = ['delete .rsm-manifest', 'delete .indexes', 'delete .log', 'abortUploads .log'];
@@ -254,36 +264,15 @@ test('an upload that ends after its topic was deleted and its broker killed leav
 describe('a tiered topic under load, with a failing store and one accident after another', () => {
   test.each(Array.from({ length: SEEDS }, (_, index) => FIRST_SEED + index))(
     'keeps exactly the acknowledged records, and leaves no object (seed %i)',
-    (seed) =>
-      simulate({ seed, configs: BROKER }, async (cluster) => {
-        const { store, random, time } = cluster;
-        const failSometimes = (): void => {
-          store.fault = () => ({
-            delayMs: random.chance(5) ? random.below(5_000) : random.below(30),
-            ...(random.chance(10) && { fail: 'unreachable', hasEffect: random.chance(50) }),
-          });
-        };
-        const workload = new Workload(cluster);
-        failSometimes();
-        await workload.start(TIERED);
-        const accidents = new Accidents(cluster, workload, { seed, minIsr: 2 });
-        for (let left = 6; left > 0; left--) await accidents.any();
-        await cluster.untilInSync();
-        store.fault = undefined;
-        await time.until('all replicas have records that are only remote', () =>
-          cluster.brokers.every((broker) =>
-            [0, 1].every((partition) => (logOf(broker, partition)?.localStartOffset ?? 0) > 0),
-          ),
-        );
-        await time.sleep(6_000);
-        await workload.verify();
-        await untilNoOrphans(cluster);
-        failSometimes();
-        await deleteTopic(cluster);
-        const broker = random.pick(cluster.brokers);
-        cluster.kill(broker, { powerLoss: true });
-        await cluster.up(broker);
-        await time.until('the store is empty', () => hasSegments(cluster, 0));
-      }),
+    (seed) => expect(runUnderLoad(seed)).resolves.toBeUndefined(),
   );
+});
+
+describe('a tiered topic with restores, copied folders, backups, unclean elections and lost replicas', () => {
+  test.each(Array.from({ length: SEEDS }, (_, index) => FIRST_SEED + index))(
+    'serves every record that survives them, and no undone or aborted one (seed %i)',
+    (seed) => expect(runDisasters(seed)).resolves.toBeUndefined(),
+  );
+
+  test('does so after each of them in turn', () => expect(runDisasters(0, DISASTERS)).resolves.toBeUndefined());
 });

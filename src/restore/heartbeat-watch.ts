@@ -1,0 +1,34 @@
+import type { Clock } from '../base/index.ts';
+import type { Heartbeat } from './cluster-objects.ts';
+
+/** A heartbeat may be this much later than announced, ms: the snapshot before it takes time. */
+const LATE_MS = 3_000;
+/** The clocks of two machines differ by less than this, also with a wrong time zone, ms. */
+const MAX_SKEW_MS = 24 * 3600_000;
+
+/** The time after which a cluster without a new heartbeat has ended, ms. */
+export const silenceMsOf = ({ nextInMs }: Heartbeat): number => nextInMs * 1.5 + LATE_MS;
+
+/** Tells from repeated looks at the heartbeat whether its cluster runs. The clocks of two machines need not agree for that. */
+export class HeartbeatWatch {
+  readonly #clock: Clock;
+  #last: { readonly sentAt: number; readonly seenAt: number; readonly hasChanged: boolean } | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** `unknown` until the heartbeat changes or is overdue. */
+  look(heartbeat: Heartbeat | undefined): 'running' | 'ended' | 'unknown' {
+    if (heartbeat === undefined || heartbeat.nextInMs === 0) {
+      this.#last = undefined;
+      return 'ended';
+    }
+    const [sentAt, now] = [heartbeat.sentAt ?? heartbeat.at, this.#clock.elapsed()];
+    if (sentAt !== this.#last?.sentAt) this.#last = { sentAt, seenAt: now, hasChanged: this.#last !== undefined };
+    const { seenAt, hasChanged } = this.#last;
+    if (now - seenAt >= silenceMsOf(heartbeat)) return 'ended';
+    if (hasChanged) return 'running';
+    return this.#clock.now() - sentAt > MAX_SKEW_MS ? 'ended' : 'unknown';
+  }
+}

@@ -1,0 +1,70 @@
+import { join, resolve } from 'node:path';
+import { isFileError, type FileSystem } from '../../base/index.ts';
+
+const FILE = 'remote-storage-origin';
+/** A broker writes this file once, so its identity is that of the folder. */
+const MARK = 'meta.properties';
+/** Addresses, and the names that Docker and a Deployment of Kubernetes give, change when a container is replaced. */
+const CHANGING_HOST = /^[\d.]+$|:|^[0-9a-f]{12}$|-[0-9a-z]{6,10}-[0-9a-z]{5}$/;
+const BESIDE_ORIGINAL = 'a copy that has run beside its original';
+
+/**
+ * Tells a copied data folder from its original. A file has the identity and the path that the folder had when it last used the store.
+ * The files on a snapshot of a whole disk keep their identities, so the names of the host count too.
+ */
+export class FolderOrigin {
+  readonly #fs: FileSystem;
+  readonly #path: string;
+  /** The content of the file in an original; undefined in memory. */
+  readonly #own: string | undefined;
+  #recorded: string | undefined;
+  #isCopy = false;
+
+  /** @throws FileError */
+  constructor(fs: FileSystem, folder: string, hosts: readonly string[]) {
+    this.#fs = fs;
+    this.#path = join(folder, FILE);
+    const ofFile = fs.info(join(folder, MARK))?.identity;
+    if (ofFile === undefined) return;
+    const identity = [ofFile, ...new Set(hosts.filter((host) => !CHANGING_HOST.test(host)).sort())].join(' ');
+    this.#own = `${identity}\n${resolve(folder)}\n`;
+    if (fs.info(this.#path) === undefined) {
+      this.adopt();
+      return;
+    }
+    this.#recorded = fs.readFile(this.#path).toString();
+    const [earlier, path = ''] = this.#recorded.split('\n');
+    this.#isCopy = earlier !== identity || (this.#recorded !== this.#own && fs.info(join(path, FILE)) !== undefined);
+  }
+
+  /** False for a renamed folder. */
+  get isCopy(): boolean {
+    return this.#isCopy;
+  }
+
+  /** Whether this is a copy that has run beside its original. */
+  get isRehearsal(): boolean {
+    return this.#recorded === BESIDE_ORIGINAL;
+  }
+
+  sawOriginal(): void {
+    this.#record(BESIDE_ORIGINAL);
+  }
+
+  /** Makes this folder the original. */
+  adopt(): void {
+    this.#isCopy = false;
+    if (this.#own !== undefined) this.#record(this.#own);
+  }
+
+  #record(text: string): void {
+    if (text === this.#recorded) return;
+    this.#recorded = text;
+    try {
+      this.#fs.replaceFile(this.#path, text);
+    } catch (error) {
+      // The log directory reports a failing disk.
+      if (!isFileError(error)) throw error;
+    }
+  }
+}

@@ -1,0 +1,56 @@
+import { byPartition, listOffsets, type Client } from '../../client/index.ts';
+import type { MetadataImage } from '../../metadata/index.ts';
+import { parseKey, type RemoteSegments, type SegmentName } from '../../remote-segments/index.ts';
+import type { MetadataLog } from '../../tiered/index.ts';
+
+export interface SurveyOptions {
+  readonly remote: RemoteSegments;
+  readonly metadata: Pick<MetadataLog, 'catalog' | 'catchUpAll'>;
+  readonly image: () => MetadataImage;
+}
+
+/**
+ * The ids of segments that lie among this cluster's, but belong to another history: a copy of the cluster has uploaded them, or the
+ * cluster itself before it returned to a backup. Their offsets and leader epochs do not show that, so a restore needs this list.
+ * Undefined if the store or a partition is unavailable.
+ * @param known the result of an earlier survey
+ */
+export async function surveyForeignSegments(
+  { remote, metadata, image }: SurveyOptions,
+  client: Client,
+  known: ReadonlySet<string>,
+): Promise<string[] | undefined> {
+  const isUnrecorded = (name: SegmentName): boolean =>
+    image().topics.byId(name.topicId)?.name === name.topic && metadata.catalog.entryOf(name) === undefined;
+  const listed: SegmentName[] = [];
+  if (!(await metadata.catchUpAll())) return undefined;
+  for await (const page of remote.store.list('')) {
+    if (!page.ok) return undefined;
+    for (const { name, kind } of page.value.flatMap(({ key }) => parseKey(key) ?? []))
+      if (kind === 'rsm-manifest' && isUnrecorded(name)) listed.push(name);
+  }
+  if (listed.length > 0 && !(await metadata.catchUpAll())) return undefined;
+  const unrecorded = listed.filter(isUnrecorded);
+  const exists = ({ topic, partition }: SegmentName): boolean =>
+    image().topics.partition(topic, partition) !== undefined;
+  const undecided = unrecorded.filter((name) => !known.has(name.id) && exists(name));
+  const startOf = byPartition(await listOffsets(client, undecided, 'earliest'));
+  const localStartOf = byPartition(await listOffsets(client, undecided, 'earliest-local'));
+  const lost = new Set<SegmentName>();
+  for (const name of undecided) {
+    const [start, localStart] = [startOf(name), localStartOf(name)];
+    if (start === undefined || localStart === undefined || (start.error ?? localStart.error) !== undefined)
+      return undefined;
+    const ownStart = Math.min(
+      localStart.offset,
+      metadata.catalog.of(name)?.readable.sorted[0]?.startOffset ?? Infinity,
+    );
+    if (name.startOffset >= ownStart) continue;
+    const segment = await remote.describe(name);
+    if (!segment.ok && segment.kind !== 'absent' && segment.kind !== 'damaged') return undefined;
+    // The cluster has no other copy of these offsets, so its metadata may have lost the segment.
+    if (segment.ok && Math.max(name.startOffset, start.offset) < Math.min(segment.value.endOffset + 1, ownStart))
+      lost.add(name);
+  }
+  return unrecorded.filter((name) => !lost.has(name)).map(({ id }) => id);
+}

@@ -1,0 +1,99 @@
+/** Tells from the objects in a store whether a cluster may claim it. */
+import type { MetadataImage } from '../../metadata/index.ts';
+import { DONE, failure, success, type Outcome, type StoreFailure } from '../../object-store/index.ts';
+import { keyOf, parseKey, type RemoteSegments } from '../../remote-segments/index.ts';
+import { REMOTE_METADATA_TOPIC } from '../../replication/index.ts';
+import type { MetadataLog } from '../../tiered/index.ts';
+import { readLastEarlier, readSnapshot } from '../stored-snapshots.ts';
+
+/** The number of partitions whose newest segment is looked for. */
+const SAMPLED_PARTITIONS = 10;
+
+export interface ClusterView {
+  readonly remote: RemoteSegments;
+  readonly image: MetadataImage;
+  readonly metadata: Pick<MetadataLog, 'catalog' | 'catchUpAll'>;
+  /** Whether a log on this broker starts before its first local segment. */
+  readonly hasRemoteRecords: boolean;
+}
+
+export function ofOtherCluster(
+  { remote, image }: Pick<ClusterView, 'remote' | 'image'>,
+  clusterId?: string,
+): StoreFailure {
+  const which = clusterId === undefined ? '' : clusterId === image.clusterId ? ' with the same id' : ` (${clusterId})`;
+  return failure(
+    'conflict',
+    `${remote.store.name} belongs to another cluster${which}, so this one does not change it: use another prefix, or continue that cluster with \`ottla restore\``,
+  );
+}
+
+/**
+ * Succeeds if the store has no other cluster's objects, and does not lack those of this one.
+ * @param claimedBy the cluster id in a claim that may be another cluster's; the store must then have objects of this one
+ */
+export async function checkContent(view: ClusterView, claimedBy?: string): Promise<Outcome> {
+  const hasOwnSnapshot = await checkSnapshot(view);
+  if (!hasOwnSnapshot.ok) return hasOwnSnapshot;
+  const hasSegments = await checkSegments(view);
+  if (!hasSegments.ok) return hasSegments;
+  return hasOwnSnapshot.value || hasSegments.value ? DONE : checkListing(view, claimedBy);
+}
+
+/** The value is false if there is no snapshot. Many clusters have an id from the same example, but topic ids are random. */
+async function checkSnapshot(view: ClusterView): Promise<Outcome<boolean>> {
+  const { remote, image } = view;
+  const current = await readSnapshot(remote.store);
+  if (!current.ok) return current;
+  if (current.value === 'newer') return ofOtherCluster(view);
+  const found =
+    typeof current.value === 'object' ? success({ snapshot: current.value }) : await readLastEarlier(remote.store);
+  if (!found.ok) return found;
+  if (found.value === undefined) return success(false);
+  const { clusterId, topics } = found.value.snapshot;
+  const isOwn = clusterId === image.clusterId && topics.some(({ id }) => image.topics.byId(id) !== undefined);
+  return isOwn ? success(true) : ofOtherCluster(view, clusterId);
+}
+
+/** Fails if the store lacks the recorded segments, as a wrong location does. The value is false if none is recorded. */
+export async function checkSegments(view: ClusterView): Promise<Outcome<boolean>> {
+  const { remote, metadata } = view;
+  if (!(await metadata.catchUpAll()))
+    return failure(
+      'unreachable',
+      `${remote.store.name} is not claimed before all of ${REMOTE_METADATA_TOPIC} can be read`,
+    );
+  const newest = metadata.catalog.partitions().flatMap(({ readable }) => readable.sorted.slice(-1));
+  const keys = newest.slice(0, SAMPLED_PARTITIONS).map((segment) => keyOf(segment, 'log'));
+  for (const key of keys) {
+    const found = await remote.store.head(key);
+    if (found.ok) return success(true);
+    if (found.kind !== 'absent') return found;
+  }
+  return keys.length === 0 ? success(false) : lacksSegments(view, `, such as ${keys[0]}`);
+}
+
+async function checkListing(view: ClusterView, claimedBy: string | undefined): Promise<Outcome> {
+  const { remote, image, metadata, hasRemoteRecords } = view;
+  const neighbours = new Set<string>();
+  let isUsed = claimedBy !== undefined;
+  for await (const page of remote.store.list('')) {
+    if (!page.ok) return page;
+    for (const { name, kind } of page.value.flatMap(({ key }) => parseKey(key) ?? [])) {
+      if (image.topics.byId(name.topicId) !== undefined || metadata.catalog.of(name) !== undefined) return DONE;
+      if (isUsed || kind !== 'rsm-manifest' || neighbours.has(name.topicId)) continue;
+      const described = await remote.describe(name);
+      if (described.ok || described.kind === 'damaged') isUsed = true;
+      else if (described.kind === 'conflict') neighbours.add(name.topicId);
+      else if (described.kind !== 'absent') return described;
+    }
+  }
+  if (isUsed) return ofOtherCluster(view, claimedBy);
+  return hasRemoteRecords ? lacksSegments(view, '') : DONE;
+}
+
+const lacksSegments = ({ remote }: ClusterView, example: string): StoreFailure =>
+  failure(
+    'conflict',
+    `${remote.store.name} lacks the segments that this cluster has uploaded${example}, so nothing is written there: correct the location or mount it. If they are lost, delete their offsets with \`ottla topics empty --before\``,
+  );

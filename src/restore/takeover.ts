@@ -1,0 +1,48 @@
+import { sleep, type Clock } from '../base/index.ts';
+import type { ObjectStore } from '../object-store/index.ts';
+import { CLAIM_KEY, HEARTBEAT_KEY, jsonBytes, readHeartbeat, type Claim } from './cluster-objects.ts';
+import { HeartbeatWatch, silenceMsOf } from './heartbeat-watch.ts';
+import { RestoreError, valueOf } from './restore-error.ts';
+
+const POLL_MS = 250;
+
+/** Gives the store to a restored cluster. Throws RestoreError if the old cluster has run since `prepareTakeover`. */
+export type Takeover = (claim: Claim) => Promise<void>;
+
+/**
+ * Throws RestoreError if the cluster of the store still runs. After a recent crash, it waits until the next heartbeat is overdue.
+ * @param onWait called with the longest time of that wait, ms
+ */
+export async function prepareTakeover(
+  store: ObjectStore,
+  clock: Clock,
+  onWait: (limitMs: number) => void,
+): Promise<Takeover> {
+  const running = (): RestoreError =>
+    new RestoreError(
+      `a cluster still writes to ${store.name}: stop it first, or make a copy that only reads with --read-only`,
+    );
+  const versionOfClaim = async (): Promise<string | undefined> => {
+    const read = await store.get(CLAIM_KEY);
+    return !read.ok && read.kind === 'absent' ? undefined : valueOf(read).version;
+  };
+  const version = await versionOfClaim();
+  const watch = new HeartbeatWatch(clock);
+  let heartbeat = valueOf(await readHeartbeat(store));
+  if (heartbeat !== undefined && watch.look(heartbeat) === 'unknown') onWait(silenceMsOf(heartbeat));
+  while (watch.look(heartbeat) === 'unknown') {
+    await sleep(clock, POLL_MS);
+    heartbeat = valueOf(await readHeartbeat(store));
+  }
+  if (watch.look(heartbeat) === 'running') throw running();
+  return async (claim) => {
+    // Conditions have no effect on some S3 servers, and release 0.1.0 does not write the claim at a start.
+    if (valueOf(await readHeartbeat(store))?.sentAt !== heartbeat?.sentAt || (await versionOfClaim()) !== version)
+      throw running();
+    const written = await store.put(CLAIM_KEY, jsonBytes(claim), version === undefined ? 'absent' : { version });
+    if (!written.ok && written.kind === 'conflict') throw running();
+    valueOf(written);
+    // Otherwise the new cluster would wait for this heartbeat again.
+    if (heartbeat !== undefined) valueOf(await store.put(HEARTBEAT_KEY, jsonBytes({ at: heartbeat.at, nextInMs: 0 })));
+  };
+}

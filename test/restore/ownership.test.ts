@@ -1,0 +1,157 @@
+/** Which cluster may write to a store and delete there. The simulation of tiered storage does the same with three brokers. */
+import { cpSync, existsSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, jest, test } from '@jest/globals';
+import { RecordingLogger } from '../../src/base/index.ts';
+import { startBroker, type TestBroker } from '../../src/testing/index.ts';
+import { Clients } from '../kit/kafkajs-clients.ts';
+import { until } from '../kit/until.ts';
+import {
+  append,
+  FAST,
+  filesIn,
+  newFolder,
+  objectsOf,
+  restore,
+  running,
+  savedAt,
+  start,
+  TIERED,
+  valuesAt,
+  valuesOf,
+  warnings,
+} from './stage.ts';
+
+jest.setTimeout(180_000);
+
+const topics = [{ name: 'orders', config: TIERED }];
+/** A copy takes the store after 1.5 intervals and 3 s without a heartbeat, which a loaded machine must not cause. */
+const STEADY = { 'remote.log.manager.task.interval.ms': 5_000 };
+
+/** A stopped broker with the offsets 0 to 2, of which 2 is local. */
+async function stopped(): Promise<{ store: string; dataDir: string }> {
+  const [store, dataDir] = [newFolder(), newFolder()];
+  const broker = await start(store, { dataDir, topics });
+  await append(broker, 'orders', [0, 1, 2]);
+  await broker.clock.advance('10 min');
+  await until(() => objectsOf(store, 'orders').length === 2);
+  await broker.stop();
+  return { store, dataDir };
+}
+
+function copyOf(folder: string): string {
+  const copy = newFolder();
+  cpSync(folder, copy, { recursive: true, preserveTimestamps: true });
+  return copy;
+}
+
+async function deleteOrders(broker: TestBroker): Promise<void> {
+  await (await new Clients(broker).admin()).deleteTopics({ topics: ['orders'] });
+  await broker.clock.advance('1 min');
+}
+
+describe('a copy of a data folder', () => {
+  test('changes nothing beside its original, nor after that has stopped', async () => {
+    const [{ store, dataDir }, logger] = [await stopped(), new RecordingLogger()];
+    const [copyDir, before] = [copyOf(dataDir), savedAt(store)];
+    const original = await start(store, { dataDir, config: STEADY });
+    await until(() => savedAt(store) > before);
+    const copy = await start(store, { dataDir: copyDir, logger });
+    await until(() => warnings(logger).includes('of which this data folder is a copy'));
+    await deleteOrders(copy);
+    expect(await valuesOf(original, 'orders')).toEqual(valuesAt(0, 1, 2));
+    await Promise.all([copy.stop(), original.stop()]);
+    const [files, at] = [filesIn(store), savedAt(store)];
+    await (await start(store, { dataDir: copyDir })).clock.advance('1 min');
+    expect([filesIn(store), savedAt(store)]).toEqual([files, at]);
+    expect(existsSync(join(store, '_cluster/hold.json'))).toBe(false);
+  });
+
+  test('uploads while its original is stopped, but deletes nothing that the original needs', async () => {
+    const [{ store, dataDir }, logger] = [await stopped(), new RecordingLogger()];
+    const copy = await start(store, { dataDir: copyOf(dataDir), logger });
+    await append(copy, 'orders', [30, 40]);
+    await until(() => objectsOf(store, 'orders').length === 4);
+    await deleteOrders(copy);
+    await until(() => warnings(logger).includes('because the data folder of this cluster is a copy'));
+    await copy.stop();
+    const original = await start(store, { dataDir });
+    await append(original, 'orders', [3, 4]);
+    await until(() => objectsOf(store, 'orders').length === 6);
+    expect(await valuesOf(original, 'orders')).toEqual(valuesAt(0, 1, 2, 3, 4));
+    await original.stop();
+    const { output } = await restore(store, newFolder());
+    expect(output).toMatch(
+      /4 offsets in 4 segments[^]*orders-0: 2 segments with the offsets 2 to 3 of another history/,
+    );
+  });
+
+  test('deletes when the operator has removed the hold', async () => {
+    const { store, dataDir } = await stopped();
+    const copy = await start(store, { dataDir: copyOf(dataDir) });
+    await deleteOrders(copy);
+    await until(() => existsSync(join(store, '_cluster/hold.json')));
+    expect(objectsOf(store, 'orders')).toHaveLength(2);
+    rmSync(join(store, '_cluster/hold.json'));
+    await until(() => objectsOf(store, 'orders', '').length <= 2);
+    expect(objectsOf(store, 'orders')).toEqual([]);
+  });
+});
+
+test('a renamed data folder uploads and deletes as before', async () => {
+  const [{ store, dataDir }, moved] = [await stopped(), newFolder()];
+  renameSync(dataDir, moved);
+  const broker = await start(store, { dataDir: moved });
+  await append(broker, 'orders', [3]);
+  await until(() => objectsOf(store, 'orders').length === 3);
+  await deleteOrders(broker);
+  await until(() => objectsOf(store, 'orders').length === 0);
+  expect(existsSync(join(store, '_cluster/hold.json'))).toBe(false);
+});
+
+test.each(['_cluster/claim.json', '_cluster'])(
+  'an empty cluster does not take a used store that lacks %s',
+  async (lost) => {
+    const [{ store }, logger] = [await stopped(), new RecordingLogger()];
+    rmSync(join(store, lost), { recursive: true });
+    const files = filesIn(store);
+    await start(store, { logger });
+    await until(() => warnings(logger).includes('belongs to another cluster'));
+    expect(filesIn(store)).toEqual(files);
+  },
+);
+
+test('a running cluster writes its claim and its snapshot again if they are removed', async () => {
+  const { store, dataDir } = await stopped();
+  const [keys, before] = [
+    ['claim.json', 'snapshot.json.gz'].map((name) => join(store, '_cluster', name)),
+    savedAt(store),
+  ];
+  const broker = await start(store, { dataDir });
+  await until(() => savedAt(store) > before);
+  for (const key of keys) rmSync(key);
+  await until(() => keys.every((key) => existsSync(key)));
+  await broker.stop();
+  expect((await restore(store, newFolder())).output).toContain('from the configs of its brokers');
+});
+
+test('clusters whose prefixes start alike do not take each other for their own', async () => {
+  const root = newFolder();
+  const plugin = (prefix: string): Record<string, string> => ({
+    'remote.log.storage.system.enable': 'true',
+    'remote.log.storage.manager.class.name': 'io.aiven.kafka.tieredstorage.RemoteStorageManager',
+    'rsm.config.storage.backend.class': 'io.aiven.kafka.tieredstorage.storage.filesystem.FileSystemStorage',
+    'rsm.config.storage.root': root,
+    'rsm.config.key.prefix': prefix,
+  });
+  for (const prefix of ['eu', '']) {
+    const broker = await startBroker({ topics, config: { ...FAST, ...plugin(prefix) } });
+    running.push(broker);
+    await append(broker, 'orders', [0, 1]);
+    await until(() => objectsOf(root, `${prefix}orders`).length === 1);
+    await broker.stop();
+  }
+  rmSync(join(root, '_cluster'), { recursive: true });
+  const { output } = await restore(root, newFolder());
+  expect(output.match(/topic \w+: \d/g)).toEqual(['topic orders: 1']);
+});
