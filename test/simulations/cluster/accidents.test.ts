@@ -9,7 +9,7 @@ async function freezeEachBroker(accidents: Accidents): Promise<void> {
 }
 
 test("with Apache Kafka's window of five batches, the retry of a batch from a frozen leader is refused", async () => {
-  const run = underLoad({ seed: 1, minIsr: 2, configs: { 'ottla.strict': 'true' } }, freezeEachBroker);
+  const run = underLoad({ seed: 1, minIsr: 2, overtakes: true, configs: { 'ottla.strict': 'true' } }, freezeEachBroker);
   await expect(run).rejects.toThrow(/^seed 1: .* got OUT_OF_ORDER_SEQUENCE_NUMBER/);
 });
 
@@ -25,7 +25,7 @@ describe('under load, no acknowledged record is lost', () => {
     underLoad({ seed: 1, minIsr: 2 }, (accidents) => accidents.lostControllerFolder()));
 
   test('when a leader freezes, and producers continue with the next one', () =>
-    underLoad({ seed: 1, minIsr: 2 }, freezeEachBroker));
+    underLoad({ seed: 1, minIsr: 2, overtakes: true }, freezeEachBroker));
 
   test.each(['the leader moves and returns', 'the connection breaks'] as const)(
     'when transaction markers are late, and meanwhile %s',

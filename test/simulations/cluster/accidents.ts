@@ -28,6 +28,8 @@ export const damagesAfter = (outage: Outage): Damage[] =>
 interface Options {
   readonly seed: number;
   readonly minIsr: number;
+  /** See Workload. */
+  readonly overtakes?: boolean;
   readonly configs?: Readonly<Record<string, string>>;
 }
 
@@ -36,7 +38,7 @@ export function underLoad(options: Options, scenario: (accidents: Accidents) => 
   return simulate(
     { seed: options.seed, configs: { 'min.insync.replicas': String(options.minIsr), ...options.configs } },
     async (cluster) => {
-      const workload = new Workload(cluster, { overtakes: true });
+      const workload = new Workload(cluster, options);
       await workload.start();
       await scenario(new Accidents(cluster, workload, options));
       await cluster.untilInSync();
@@ -47,7 +49,7 @@ export function underLoad(options: Options, scenario: (accidents: Accidents) => 
 
 /** Runs the accidents of a seed. */
 export function runSeed(seed: number): Promise<void> {
-  return underLoad({ seed, minIsr: seed % 4 === 0 ? 1 : 2 }, async (accidents) => {
+  return underLoad({ seed, minIsr: seed % 4 === 0 ? 1 : 2, overtakes: true }, async (accidents) => {
     for (let left = 6; left > 0; left--) await accidents.any();
   });
 }
