@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until as waitUntil } from '../test/kit/until.ts';
 import kafkajs, { type Admin, type ITopicConfig } from 'kafkajs';
 
 /** A connected admin client, and the address of its broker. */
@@ -88,10 +88,5 @@ async function untilGroupsAreReadable({ admin }: AdminConnection): Promise<void>
 }
 
 /** Calls `isTrue` until it returns true. Throws after `limitMs`. */
-export async function until(isTrue: () => Promise<boolean>, limitMs = 20_000): Promise<void> {
-  const deadline = Date.now() + limitMs;
-  while (!(await isTrue())) {
-    if (Date.now() > deadline) throw new Error(`the broker did not apply the change within ${limitMs} ms`);
-    await sleep(20);
-  }
-}
+export const until = (isTrue: () => Promise<boolean>, limitMs = 20_000): Promise<void> =>
+  waitUntil(isTrue, `the broker has applied the change: ${String(isTrue)}`, limitMs);

@@ -141,6 +141,7 @@ async function startMirrorMaker(
       `${alias}.session.timeout.ms=6000`,
       `${alias}.heartbeat.interval.ms=500`,
       `${alias}.scheduled.rebalance.max.delay.ms=0`,
+      `${alias}.plugin.discovery=service_load`,
     ]),
     'reconnect.backoff.max.ms=200',
     // By default, each start also scans all classes for plug-ins.

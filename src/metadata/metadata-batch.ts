@@ -1,4 +1,4 @@
-import { WireError } from '../wire/index.ts';
+import { isError } from '../base/index.ts';
 import { decodeMetadataRecord } from '../wire/messages/index.ts';
 import { controlRecordTypeOf, recordsOf, type RecordBatch } from '../wire/records/index.ts';
 import { MetadataLogError } from './metadata-log-error.ts';
@@ -39,7 +39,7 @@ function decodeRecord(directory: string, value: Buffer, offset: number): Metadat
   try {
     return decodeMetadataRecord(value);
   } catch (cause) {
-    if (!(cause instanceof WireError)) throw cause;
+    if (!isError(cause, 'WireError')) throw cause;
     throw new MetadataLogError(
       `${directory}: the record at ${offset} is damaged, or was written by a later release (${cause.message}): ` +
         'use the release that wrote it, or another directory',

@@ -82,7 +82,7 @@ export class Serde {
       return { schemaId, type: schema.type, value, json, message, normalize };
     } catch (cause) {
       const message = `the bytes do not fit schema ${schemaId}: ${(cause as Error).message}`;
-      throw Object.assign(new Error(message, { cause }), { name: 'DecodeError' });
+      throw new DecodeError(message, { cause });
     }
   }
 
@@ -158,4 +158,9 @@ export class Serde {
     await add(root);
     return texts;
   }
+}
+
+/** The bytes of a key or value do not fit their schema. */
+class DecodeError extends Error {
+  override name = 'DecodeError';
 }

@@ -1,4 +1,4 @@
-import type { Clock, Random } from '../../base/index.ts';
+import { isError, type Clock, type Random } from '../../base/index.ts';
 import type { Properties } from '../../config/index.ts';
 import { connectTcp, type Address, type Connect } from '../../network/index.ts';
 import { Client, type ClientOptions } from '../client.ts';
@@ -65,6 +65,6 @@ export async function connectOf(properties: Properties, environment: ClientEnvir
       login: protocol.startsWith('SASL') ? authentication.readClientLogin(properties, environment) : undefined,
     });
   } catch (error) {
-    throw error instanceof authentication.SecuritySettingsError ? new ClientPropertiesError(error.message) : error;
+    throw isError(error, 'SecuritySettingsError') ? new ClientPropertiesError(error.message) : error;
   }
 }

@@ -39,7 +39,7 @@ export function failureOf(error: Error): Failure {
 }
 
 function kindOf(error: Error): Failure['kind'] {
-  if (error instanceof Refusal) return error.kind;
+  if (isError<Refusal>(error, 'Refusal')) return error.kind;
   if (isError<RegistryRequestError>(error, 'RegistryRequestError')) {
     if (error.status === 401 || error.status === 403) return 'denied';
     return error.status === 404 ? 'missing' : error.status < 500 ? 'invalid' : 'gone';

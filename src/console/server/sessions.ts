@@ -1,4 +1,4 @@
-import { systemClock, systemRandom } from '../../base/index.ts';
+import { isError, systemClock, systemRandom } from '../../base/index.ts';
 import type { ConsoleTarget } from '../target.ts';
 import { Refusal } from './refusal.ts';
 import { checkPassword, Session, VIEW_MS } from './session.ts';
@@ -57,7 +57,7 @@ export class Sessions {
       entry.checkedMs = now;
       // A broker that does not answer is no reason to end the session.
       entry.checking = checkPassword(this.#target, user, password, VIEW_MS).catch((error: unknown) => {
-        if (error instanceof Refusal && error.kind === 'signIn') this.#end(key);
+        if (isError<Refusal>(error, 'Refusal') && error.kind === 'signIn') this.#end(key);
       });
     }
     await entry.checking;

@@ -1,4 +1,5 @@
-import { decodeMessage, WireError } from '../../wire/index.ts';
+import { isError } from '../../base/index.ts';
+import { decodeMessage } from '../../wire/index.ts';
 import { ConsumerProtocolSubscription } from '../../wire/messages/index.ts';
 
 /** The protocol type of consumers, the only one whose metadata the coordinator decodes. */
@@ -13,7 +14,7 @@ export function subscribedTopics(metadata: Buffer): readonly string[] | undefine
   try {
     return decodeMessage(ConsumerProtocolSubscription, 0, metadata, 2).topics;
   } catch (error) {
-    if (error instanceof WireError) return undefined;
+    if (isError(error, 'WireError')) return undefined;
     throw error;
   }
 }

@@ -1,5 +1,5 @@
 /** Validates a heartbeat against its group and works out what it changes, without changing anything. */
-import { WireError } from '../../wire/index.ts';
+import { isError } from '../../base/index.ts';
 import type { StreamsGroupHeartbeatRequest } from '../../wire/messages/index.ts';
 import type { GroupChange } from '../group-change.ts';
 import type { RequestContext } from '../group-requests.ts';
@@ -78,7 +78,7 @@ function fits({ config }: Step, record: StreamsRecord): boolean {
     return OVERHEAD_BYTES + key.length + (value?.length ?? 0) <= config.maxRecordBytes;
   } catch (error) {
     // Decoding replaces each invalid byte by three bytes, so a string of a request can be too long for a record.
-    if (error instanceof WireError) return false;
+    if (isError(error, 'WireError')) return false;
     throw error;
   }
 }

@@ -1,9 +1,9 @@
-import { every, type Clock, type Logger } from '../../base/index.ts';
+import { every, isError, type Clock, type Logger } from '../../base/index.ts';
 import {
-  CommitTimeoutError,
-  CoordinatorLoadInProgressError,
-  NotCoordinatorError,
   ShardSet,
+  type CommitTimeoutError,
+  type CoordinatorLoadInProgressError,
+  type NotCoordinatorError,
 } from '../../coordinator/index.ts';
 import type { PartitionLeader } from '../../replication/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
@@ -139,10 +139,12 @@ export class ShareCoordinator {
     try {
       return await this.#shards.request(partition, request);
     } catch (error) {
-      const isExpected =
-        error instanceof NotCoordinatorError ||
-        error instanceof CoordinatorLoadInProgressError ||
-        error instanceof CommitTimeoutError;
+      const isExpected = isError<NotCoordinatorError | CoordinatorLoadInProgressError | CommitTimeoutError>(
+        error,
+        'NotCoordinatorError',
+        'CoordinatorLoadInProgressError',
+        'CommitTimeoutError',
+      );
       if (!isExpected) throw error;
       return failedResult(failure(error.code));
     }

@@ -1,5 +1,6 @@
 /** Decodes stored records, and converts them to the form that tests get. */
 import { isUtf8 } from 'node:buffer';
+import { isError } from '../../base/index.ts';
 import { SCHEMAS_TOPIC } from '../../registry/index.ts';
 import { hasSchemaId, schemaHeaderOf, Serde, type Decoded } from '../../serde/index.ts';
 import type { StoredRecord } from '../access/reading.ts';
@@ -52,7 +53,7 @@ function decoder(target: TestTarget): (record: StoredRecord) => Promise<ReadReco
           versionsById.set(id, await registry.request('GET', `/schemas/ids/${id}/versions?deleted=true`));
         decoded[side] = { schemaId: id, type, value, message, normalize, versions: versionsById.get(id) ?? [] };
       } catch (error) {
-        if ((error as Error).name !== 'DecodeError') throw error;
+        if (!isError(error, 'DecodeError')) throw error;
         decoded.error = `${side}: ${(error as Error).message}`;
       }
     }
