@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import ts from 'typescript';
+import { BASICS_RULES, ownWaitsIn } from './basics-rules.ts';
+import { noFile, noNode, type Check, type Rule } from './rules.ts';
 import { at, isGlobal, isProperty, moduleOf, parse, type Import, type Source } from './sources.ts';
 
 const root = fileURLToPath(new URL('../../src', import.meta.url));
@@ -65,26 +67,6 @@ const BUILTINS: Readonly<Record<string, readonly string[]>> = {
 /** Functions of node:crypto, Web Crypto and node:process. They are found by name, however they are imported. */
 const FUNCTIONS_OF_BASE = /^(random(Bytes|Int|UUID|Fill|FillSync)|getRandomValues|hrtime)$/;
 
-/** Returns the places that break a rule. */
-type Check = (sources: readonly Source[]) => string[];
-
-interface Rule {
-  readonly name: string;
-  readonly check: Check;
-  /** Each is the text of a file in the module `groups`, or several files by path. */
-  readonly violations: readonly (string | Readonly<Record<string, string>>)[];
-}
-
-const noFile =
-  (isWrong: (source: Source) => boolean): Check =>
-  (sources) =>
-    sources.filter(isWrong).map(({ path }) => path);
-
-const noNode =
-  (isWrong: (node: ts.Node, source: Source) => boolean): Check =>
-  (sources) =>
-    sources.flatMap((source) => source.nodes.filter((node) => isWrong(node, source)).map((node) => at(source, node)));
-
 const noImport =
   (isWrong: (each: Import, module: string) => boolean): Check =>
   (sources) =>
@@ -115,6 +97,7 @@ function handlersWithoutRoute(sources: readonly Source[]): string[] {
 }
 
 const RULES: readonly Rule[] = [
+  ...BASICS_RULES,
   {
     name: 'every folder is a module with a layer',
     check: noFile(({ module }) => LAYERS[module] === undefined),
@@ -215,6 +198,28 @@ describe.each(RULES)('$name', ({ check, violations }) => {
     });
     expect(missed).toEqual([]);
   });
+});
+
+describe('tests wait with test/kit/until.ts', () => {
+  test('holds in src and test', () => {
+    const inTest = readdirSync(join(root, '../test'), { recursive: true, encoding: 'utf8' }).map(
+      (path) => `../test/${path}`,
+    );
+    const tests = [
+      ...paths.filter((path) => path.endsWith('.test.ts')),
+      ...inTest.filter((path) => path.endsWith('.ts')),
+    ];
+    const copies = tests
+      .filter((path) => !/test.(kit.until\.ts|project.)/.test(path))
+      .flatMap((path) => ownWaitsIn(readFileSync(join(root, path), 'utf8')).map((line) => `${path}: ${line}`));
+    expect(copies).toEqual([]);
+  });
+
+  test.each([
+    'async function until(holds) {',
+    'while (!isDone()) await sleep(5);',
+    'while (a)\n  await new Promise(b);',
+  ])('finds %j', (text) => expect(ownWaitsIn(text)).toHaveLength(1));
 });
 
 describe('the files and folders that a page names exist', () => {
