@@ -5,7 +5,6 @@ import type { Session } from '../session/session.ts';
 
 /** The warning must not delay a command whose registry does not answer, ms. */
 const LOOKUP_MS = 3_000;
-const PARTS = ['key', 'value'] as const;
 
 /** Warns if `produce` sends a key or value without a schema id to a topic that has a schema: its consumers would stop there. */
 export class SchemaWarning {
@@ -18,18 +17,20 @@ export class SchemaWarning {
     this.#topic = topic;
   }
 
-  check(record: ProducerRecord): void {
-    for (const part of PARTS) {
-      const bytes = record[part];
-      if (bytes === null || this.#lookups[part] !== undefined) continue;
-      // Without a registry or a subject there is nothing to warn of.
-      if (!hasSchemaId(bytes, schemaHeaderOf(record.headers ?? [], part)))
-        this.#lookups[part] = this.#lookUp(part).catch(() => undefined);
-    }
+  /** Runs for every record. */
+  check({ key, value, headers }: ProducerRecord): void {
+    if (key !== null && this.#lookups.key === undefined) this.#checkPart('key', key, headers);
+    if (value !== null && this.#lookups.value === undefined) this.#checkPart('value', value, headers);
   }
 
   async finish(): Promise<void> {
     await Promise.all(Object.values(this.#lookups));
+  }
+
+  #checkPart(part: Part, bytes: Buffer, headers: ProducerRecord['headers'] = []): void {
+    if (hasSchemaId(bytes, schemaHeaderOf(headers, part))) return;
+    // Without a registry or a subject there is nothing to warn of.
+    this.#lookups[part] = this.#lookUp(part).catch(() => undefined);
   }
 
   async #lookUp(part: Part): Promise<void> {
