@@ -22,11 +22,6 @@ export interface RequestContext {
   readonly rights?: Rights;
 }
 
-export const api = <Q extends Message, P extends Message>(request: Q, response: P): MessagePair<Q, P> => ({
-  request,
-  response,
-});
-
 /** Returned by a handler that sends no response: Produce with acks=0. */
 export const noReply: unique symbol = Symbol('no reply');
 
