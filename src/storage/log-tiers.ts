@@ -64,6 +64,13 @@ export class LogTiers {
     return this.#log.epochs.entries;
   }
 
+  /** Whether the log cannot tell which transactions are open at its local start, so that it would not index their abort markers. */
+  get lacksProducerState(): boolean {
+    const { logStartOffset, segments, snapshots } = this.#log;
+    const { baseOffset } = segments.first;
+    return logStartOffset < baseOffset && !snapshots.offsets.includes(baseOffset);
+  }
+
   /** The closed segments that have offsets from `from` on. */
   closedSegments(from: number): ClosedSegment[] {
     const { all } = this.#log.segments;

@@ -245,6 +245,8 @@ export class LogDirectory {
     const log = this.#open(name, options, { folder: name, cleanShutdown: this.wasCleanShutdown });
     if (log.logEndOffset < Math.max(recoveryPoint, highWatermark))
       this.incomplete.add(name, log.logEndOffset, 'it ends before its last checkpoint');
+    if (options.config.tiering !== undefined && log.tiers.lacksProducerState)
+      this.incomplete.add(name, log.logStartOffset, 'the producer snapshot at its first local offset is missing');
     this.#listedSegments.delete(name);
     this.#logs.set(name, log);
     this.unopened.opened(name);

@@ -11,7 +11,6 @@ import { IncompleteLogs } from '../directories/incomplete-logs.ts';
 import { parsePartitionDirectoryName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
 import { defaultLogConfig, defaultTiering } from '../segments/log-config.ts';
 import { PartitionLog } from '../partition-log.ts';
-import { EPOCH_CHECKPOINT } from '../epoch-checkpoint.ts';
 import type { Finding } from './finding.ts';
 import { survivingBatches } from './surviving-batches.ts';
 import { segmentsOf } from './verify-partition.ts';
@@ -119,10 +118,12 @@ function recoverPartition(directory: string, damaged: ReadonlySet<string>, optio
   const name = parsePartitionDirectoryName(basename(directory));
   if (name === undefined) return;
   if ([...damaged].some((path) => dirname(path) === directory)) {
-    for (const file of fs.list(directory)) {
-      const isDerived =
-        /\.(?:index|timeindex|txnindex|txnindex\.crc|snapshot)$/.test(file) || file === EPOCH_CHECKPOINT;
-      if (isDerived) fs.remove(join(directory, file));
+    const files = fs.list(directory);
+    // The first snapshot and the earlier leader epochs describe records that may be in remote storage. Recovery renews later epochs.
+    const [localStart = 0] = segmentsOf(files);
+    for (const file of files) {
+      const isIndex = /\.(?:index|timeindex|txnindex|txnindex\.crc)$/.test(file);
+      if (isIndex || (offsetOfFileName(file, SUFFIX.snapshot) ?? -1) > localStart) fs.remove(join(directory, file));
     }
   }
   PartitionLog.open({

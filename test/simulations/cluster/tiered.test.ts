@@ -4,6 +4,7 @@ import { describe, expect, jest, test } from '@jest/globals';
 import { MemoryStore, type StoreOperation } from '../../../src/object-store/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
 import { simulate, type Machine, type SimulatedCluster } from './cluster.ts';
+import { inflict } from './damage.ts';
 import { logOf, TIERED_BROKER as BROKER } from './remote-store.ts';
 import { DISASTERS, runDisasters } from './tiered-disasters.ts';
 import { deleteTopic, hasSegments, recordedSegments, runUnderLoad, TIERED, untilNoOrphans } from './tiered-load.ts';
@@ -171,6 +172,27 @@ test('a follower without local records that has lost its leader epochs and its h
     await cluster.untilInSync();
     await stage.expectAllRecords();
   }));
+
+test.each(['a repaired log', 'deleted producer snapshots'] as const)(
+  'a follower with %s knows the producers and leader epochs of its remote records again',
+  (damage) =>
+    staged(async (stage, one, two) => {
+      const { cluster, client } = stage;
+      await stage.create();
+      await client.produce(0, 'once', { producerId: 7, producerEpoch: 0, baseSequence: 0 });
+      stage.sent.push('once');
+      await stage.produce();
+      await stage.untilTiered();
+      const folder = logOf(two)?.directory ?? '';
+      await cluster.down(two);
+      if (damage === 'a repaired log') inflict(damage, cluster, two.fs);
+      else for (const name of two.fs.list(folder)) if (name.endsWith('.snapshot')) two.fs.remove(`${folder}/${name}`);
+      await cluster.up(two);
+      await cluster.untilInSync();
+      expect(logOf(two)?.producers).toMatchObject([{ producerId: 7 }]);
+      expect(logOf(two)?.tiers.epochs).toEqual(logOf(one)?.tiers.epochs);
+    }),
+);
 
 test('a broker with another location neither uploads nor deletes its local segments, and says why', () =>
   staged(async (stage, one, two, three) => {
