@@ -88,10 +88,16 @@ export class SimulatedProducer {
   async #send(partition: number, sender: Sender): Promise<AcknowledgedRecord | undefined> {
     const value = `${this.#kind} ${this.#values++}`;
     const baseSequence = this.#sequences.get(partition) ?? 0;
-    const { errorCode, baseOffset } = await this.#client.produce(partition, value, {
-      ...sender,
-      ...this.#identity,
-      baseSequence,
+    const sendTo = this.#client.produceAttempt(partition, value, { ...sender, ...this.#identity, baseSequence });
+    const { errorCode, baseOffset } = await this.#client.retry(async () => {
+      const id = this.#client.leaderOf(partition);
+      const response = await sendTo(id);
+      // A former leader that wakes up refuses the epoch because of its outdated coordinator. It stores nothing.
+      const isFormer = this.#cluster.brokers.some(
+        ({ running }) =>
+          running !== undefined && running.node.image().topics.partition(TOPIC, partition)?.leader !== id,
+      );
+      return isFormer && response?.errorCode === ErrorCode.INVALID_PRODUCER_EPOCH ? undefined : response;
     });
     if (errorCode === ErrorCode.INVALID_TXN_STATE) return undefined;
     assert(errorCode === ErrorCode.NONE, `${value} got ${errorName(errorCode)}`);
