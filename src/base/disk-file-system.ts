@@ -255,7 +255,13 @@ export const diskFileSystem: FileSystem = {
     if (stat === undefined) return undefined;
     // Some file systems have no time of creation, and some give other inode numbers after a mount.
     const identity = String(stat.birthtimeMs || stat.ino);
-    return { size: stat.size, modifiedMs: stat.mtimeMs, identity, isDirectory: stat.isDirectory() };
+    return {
+      size: stat.size,
+      modifiedMs: stat.mtimeMs,
+      createdMs: stat.birthtimeMs,
+      identity,
+      isDirectory: stat.isDirectory(),
+    };
   },
   setModified: (path, modifiedMs) =>
     attempt('set time of', path, () => fs.utimesSync(path, modifiedMs / 1000, modifiedMs / 1000)),

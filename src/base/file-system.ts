@@ -48,6 +48,8 @@ export interface FileInfo {
   readonly size: number;
   /** Modification time, ms since the epoch. */
   readonly modifiedMs: number;
+  /** ms since the epoch; 0 or undefined if the file system does not tell it. */
+  readonly createdMs?: number;
   /** Stays the same when the file is renamed, and differs in a copy of it. Undefined in memory. */
   readonly identity?: string;
   readonly isDirectory: boolean;

@@ -77,6 +77,7 @@ export async function openTieredStorage(
       cluster,
       replicas,
       origin: new saving.FolderOrigin(fs, staticConfig.get('metadata.log.dir'), [hostname(), ...advertised]),
+      sessionMs: staticConfig.get('broker.session.timeout.ms'),
       clock: networkClock,
       logger,
     }),

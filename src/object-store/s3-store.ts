@@ -181,12 +181,17 @@ class S3Store implements ObjectStore {
         StartAfter: token === undefined && after !== '' ? after : undefined,
       });
       const page = await this.#call((call) => this.#client.send(command, call));
-      if (!page.ok) return yield page;
+      if (!page.ok) {
+        yield page;
+        return;
+      }
       const { Contents = [], IsTruncated, NextContinuationToken } = page.value;
       const next = IsTruncated === true ? NextContinuationToken : undefined;
       // The SDK reads a response without a listing, such as the page of a proxy, as an empty one.
-      if (IsTruncated !== false && (!next || next === token))
-        return yield failure('unreachable', `${this.name} returns a listing that may be incomplete`);
+      if (IsTruncated !== false && (!next || next === token)) {
+        yield failure('unreachable', `${this.name} returns a listing that may be incomplete`);
+        return;
+      }
       token = next;
       yield success(
         Contents.map(({ Key = '', Size = 0, LastModified }) => ({

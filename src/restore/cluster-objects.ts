@@ -18,7 +18,12 @@ export interface Claim {
   readonly metadataTopicId: string;
   /** The incarnation id of the broker that has written the claim. A copy of the cluster has the same ids, but other processes. */
   readonly holder?: string | undefined;
+  /** When it did so, ms since the epoch. */
+  readonly since?: number | undefined;
 }
+
+/** The longest time between two heartbeats, ms. A start or a restore after a crash waits for longer than this. */
+export const MAX_HEARTBEAT_MS = 30_000;
 
 /** Shows that the cluster runs. */
 export interface Heartbeat {
@@ -47,9 +52,10 @@ export async function readClaim(
 ): Promise<Outcome<(Claim & { readonly version: string }) | undefined>> {
   const read = await store.get(CLAIM_KEY);
   if (!read.ok) return read.kind === 'absent' ? success(undefined) : read;
-  const { clusterId, metadataTopicId, holder } = fieldsOf(read.value.bytes);
+  const { clusterId, metadataTopicId, holder, since } = fieldsOf(read.value.bytes);
+  const ofBroker = { holder: textOf(holder), since: typeof since === 'number' ? since : undefined };
   return typeof clusterId === 'string' && typeof metadataTopicId === 'string'
-    ? success({ clusterId, metadataTopicId, holder: textOf(holder), version: read.value.version })
+    ? success({ clusterId, metadataTopicId, ...ofBroker, version: read.value.version })
     : failure('damaged', `${CLAIM_KEY} in ${store.name} is damaged; delete it if no other cluster uses this storage`);
 }
 

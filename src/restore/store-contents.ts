@@ -74,7 +74,7 @@ export async function readStoreContents(remote: RemoteSegments, chosen?: string)
   const segments = await inParallel(complete, async (each) => usable(await describe(remote, each)));
   const listedForeign = new Set(typeof snapshot === 'object' ? snapshot.foreignSegments : []);
   const isForeign = ({ id, eventTimestampMs }: RemoteSegment): boolean =>
-    listedForeign.has(id) || (chosen !== undefined && isoTime(eventTimestampMs) > replacedAt(chosen));
+    listedForeign.has(id) || (chosen !== undefined && isoTime(eventTimestampMs) >= replacedAt(chosen));
   const foreign = segments.filter(isForeign);
   const byPartition = groupBy(
     segments.filter((each) => !isForeign(each)),

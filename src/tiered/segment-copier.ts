@@ -68,7 +68,14 @@ export class SegmentCopier {
   }
 
   async #copyOne(leader: PartitionLeader, local: ClosedSegment, isWanted: () => boolean): Promise<boolean> {
-    const { metadata, nodeId: brokerId, clock, remote } = this.#context;
+    const { metadata, nodeId: brokerId, clock, remote, ownership, status } = this.#context;
+    // First, because a restore of an earlier snapshot compares the time of a segment with that of the claim.
+    const claimed = await ownership.check();
+    if (!isWanted()) return false;
+    if (!claimed.ok) {
+      status.refused('copy', leader.log.topic, claimed);
+      return false;
+    }
     const indexes = local.indexes();
     const attempt = this.#attemptFor(leader, local, indexes);
     const { segment } = attempt;

@@ -62,7 +62,12 @@ export class StoreStatus {
   failed(work: StoreWork, segment: RemoteSegment, failure: StoreFailure): void {
     if (work === 'fetch' && (failure.kind === 'damaged' || failure.kind === 'absent'))
       return this.unusable(work, segment, `remote records cannot be served: ${failure.message}`);
-    this.#count(work, segment.topic).errors++;
+    this.refused(work, segment.topic, failure);
+  }
+
+  /** A failure of the store, or of the claim on it. */
+  refused(work: StoreWork, topic: string, failure: StoreFailure): void {
+    this.#count(work, topic).errors++;
     this.#fails(work, failure);
   }
 

@@ -36,7 +36,12 @@ describe('a compat suite', () => {
 
   test.each([
     ['prints no result', '', 'status 0', '0 passed, 1 failed'],
-    ['crashes at its end', `console.log('one: 2 passed, 0 failed'); process.exitCode = 3`, 'status 3', '2 passed, 1 failed'],
+    [
+      'crashes at its end',
+      `console.log('one: 2 passed, 0 failed'); process.exitCode = 3`,
+      'status 3',
+      '2 passed, 1 failed',
+    ],
   ])('that %s fails', async (_, script, end, total) => {
     const lines = await printedBy(script);
     expect([lines[0], lines.at(-1)]).toEqual([`FAIL one ended with ${end}`, total]);

@@ -13,6 +13,7 @@ import {
   newFolder,
   objectsOf,
   restore,
+  restored,
   running,
   savedAt,
   start,
@@ -96,6 +97,28 @@ describe('a copy of a data folder', () => {
     await until(() => objectsOf(store, 'orders', '').length <= 2);
     expect(objectsOf(store, 'orders')).toEqual([]);
   });
+});
+
+test('a copy of a restored folder that has never run deletes nothing', async () => {
+  const { store } = await stopped();
+  const copy = await start(store, { dataDir: copyOf((await restored(store)).dataDir) });
+  await deleteOrders(copy);
+  await until(() => existsSync(join(store, '_cluster/hold.json')));
+  expect(objectsOf(store, 'orders')).toHaveLength(2);
+});
+
+test('a backup starts after the segments that were deleted since', async () => {
+  const { store, dataDir } = await stopped();
+  const backup = copyOf(dataDir);
+  const original = await start(store, { dataDir });
+  const partitions = [{ partition: 0, offset: '1' }];
+  await (await new Clients(original).admin()).deleteTopicRecords({ topic: 'orders', partitions });
+  await until(() => objectsOf(store, 'orders', '.log').length === 1);
+  await original.stop();
+  const logger = new RecordingLogger();
+  const returned = await start(store, { dataDir: backup, logger });
+  await until(() => warnings(logger).includes('deleted after its backup'));
+  expect(await valuesOf(returned, 'orders')).toEqual(valuesAt(1, 2));
 });
 
 test('a renamed data folder uploads and deletes as before', async () => {

@@ -13,6 +13,8 @@ const BESIDE_ORIGINAL = 'a copy that has run beside its original';
  * The files on a snapshot of a whole disk keep their identities, so the names of the host count too.
  */
 export class FolderOrigin {
+  /** When the folder was created or copied, ms since the epoch; 0 if that is unknown. */
+  readonly createdMs: number;
   readonly #fs: FileSystem;
   readonly #path: string;
   /** The content of the file in an original; undefined in memory. */
@@ -24,7 +26,8 @@ export class FolderOrigin {
   constructor(fs: FileSystem, folder: string, hosts: readonly string[]) {
     this.#fs = fs;
     this.#path = join(folder, FILE);
-    const ofFile = fs.info(join(folder, MARK))?.identity;
+    const { identity: ofFile, createdMs = 0 } = fs.info(join(folder, MARK)) ?? {};
+    this.createdMs = createdMs;
     if (ofFile === undefined) return;
     const identity = [ofFile, ...new Set(hosts.filter((host) => !CHANGING_HOST.test(host)).sort())].join(' ');
     this.#own = `${identity}\n${resolve(folder)}\n`;

@@ -6,9 +6,10 @@ import type { Cluster } from '../../metadata/index.ts';
 import { DONE, success, type Outcome, type StoreFailure } from '../../object-store/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../../replication/index.ts';
 import type { ClaimedStore } from './claimed-store.ts';
-import { HEARTBEAT_KEY, jsonBytes, SNAPSHOT_KEY } from '../cluster-objects.ts';
+import { HEARTBEAT_KEY, jsonBytes, MAX_HEARTBEAT_MS, SNAPSHOT_KEY } from '../cluster-objects.ts';
 import { decodeClusterSnapshot, encodeClusterSnapshot, type ClusterState } from '../cluster-snapshot.ts';
 import { keepEarlier } from '../stored-snapshots.ts';
+import { skipDeletedSegments } from './deleted-segments.ts';
 import { surveyForeignSegments, type SurveyOptions } from './foreign-segments.ts';
 import { readClusterState } from './state-reader.ts';
 
@@ -19,8 +20,6 @@ const CLOSE_MS = 3_000;
 /** Until this broker knows whether it may write, it checks at this interval, ms. */
 const FIRST_MS = 200;
 
-/** A restore after a crash waits for longer than this, ms. */
-const MAX_INTERVAL_MS = 30_000;
 /** After a snapshot, uploads start no other for this multiple of its duration. */
 const PAUSE_FACTOR = 9;
 /** A snapshot waits this long for the survey of a large store, ms. Later snapshots have its result. */
@@ -51,6 +50,8 @@ interface Stored {
   /** Size and time of the object, which change when it is removed or replaced. */
   readonly mark: string;
   readonly writtenAt: number;
+  /** ms since the epoch */
+  readonly takenAt: number;
 }
 
 /**
@@ -71,6 +72,8 @@ export class SnapshotWriter {
   #loadedIn: number | undefined;
   #keptAt = -Infinity;
   #foreign = new Set<string>();
+  /** The topics in the snapshot of another writer, until the store is surveyed. */
+  #inherited: ClusterState['topics'] = [];
   /** Undefined if the store must be surveyed. */
   #survey: Promise<void> | undefined;
   /** The time in the heartbeat: when any broker last knew the snapshot to be current. */
@@ -85,7 +88,7 @@ export class SnapshotWriter {
     this.#options = options;
     const transport = brokerTransport(access);
     this.#client = new Client({ transport, clock, clientId: 'ottla-snapshot', timeoutMs: CALL_MS });
-    this.#intervalMs = Math.min(MAX_INTERVAL_MS, staticConfig.get('remote.log.manager.task.interval.ms'));
+    this.#intervalMs = Math.min(MAX_HEARTBEAT_MS, staticConfig.get('remote.log.manager.task.interval.ms'));
     // So a restore has the schemas of the uploaded records, and the offsets that were committed before.
     options.store.beforeUpload = () => (clock.elapsed() < this.#pausedUntil ? this.#running : this.#refresh());
     this.#timer = this.#schedule(FIRST_MS);
@@ -124,13 +127,17 @@ export class SnapshotWriter {
   }
 
   #schedule(delayMs: number): Timer {
-    const { clock, image } = this.#options;
+    const { clock, store } = this.#options;
     return clock.after(delayMs, () => {
-      const leader = image().topics.partition(REMOTE_METADATA_TOPIC, 0)?.leader ?? -1;
+      const isStarting = !this.#hasLeader && !store.ownership.isConfirmed;
       void this.#refresh().then(() => {
-        if (this.#phase === 'open') this.#timer = this.#schedule(leader < 0 ? FIRST_MS : this.#intervalMs);
+        if (this.#phase === 'open') this.#timer = this.#schedule(isStarting ? FIRST_MS : this.#intervalMs);
       });
     });
+  }
+
+  get #hasLeader(): boolean {
+    return (this.#options.image().topics.partition(REMOTE_METADATA_TOPIC, 0)?.leader ?? -1) >= 0;
   }
 
   /** Joins the snapshot in progress, if there is one. */
@@ -145,11 +152,14 @@ export class SnapshotWriter {
   }
 
   async #run(nextInMs: number): Promise<void> {
-    const { logger, onSnapshot, store, image } = this.#options;
-    const hasLeader = (image().topics.partition(REMOTE_METADATA_TOPIC, 0)?.leader ?? -1) >= 0;
-    let outcome: Outcome | string = hasLeader ? await store.ownership.check() : DONE;
-    const leaderEpoch = this.#leaderEpoch;
-    if (outcome.ok && hasLeader && leaderEpoch !== undefined) outcome = await this.#saveAndBeat(leaderEpoch, nextInMs);
+    const { logger, onSnapshot, store } = this.#options;
+    const { ownership } = store;
+    let outcome: Outcome | string = DONE;
+    if (this.#hasLeader) {
+      outcome = await ownership.check();
+      const leaderEpoch = this.#leaderEpoch;
+      if (outcome.ok && leaderEpoch !== undefined) outcome = await this.#saveAndBeat(leaderEpoch, nextInMs);
+    } else if (ownership.isConfirmed) outcome = await this.#beat(nextInMs);
     if (this.#phase === 'closed') return;
     if (typeof outcome !== 'string') onSnapshot(outcome.ok ? undefined : outcome);
     else if (!this.#isUnreadable) logger.warn(`the snapshot for \`ottla restore\` is not saved: ${outcome}`);
@@ -158,19 +168,24 @@ export class SnapshotWriter {
 
   /** A string is the reason why the state of the cluster cannot be read. */
   async #saveAndBeat(leaderEpoch: number, nextInMs: number): Promise<Outcome | string> {
-    const { store, clock } = this.#options;
-    const takenAt = clock.now();
+    const takenAt = this.#options.clock.now();
     const saved = await this.#save(leaderEpoch, takenAt).catch((error: Error) => error.message);
     if (this.#leaderEpoch !== leaderEpoch) return DONE;
     const isSaved = typeof saved !== 'string' && saved.ok;
     if (isSaved) this.#currentAt = takenAt;
-    // Also without a snapshot, because a cluster without heartbeats counts as ended.
-    const heartbeat = { at: this.#currentAt, nextInMs, sentAt: clock.now(), writer: store.ownership.incarnationId };
-    const beat = await store.put(HEARTBEAT_KEY, jsonBytes(heartbeat));
+    const beat = await this.#beat(nextInMs);
     if (!isSaved) return saved;
     if (!beat.ok) return beat;
     this.#savedAt = takenAt;
     return DONE;
+  }
+
+  /** Also without a snapshot, and from each broker if none saves snapshots: a cluster without heartbeats counts as ended. */
+  async #beat(nextInMs: number): Promise<Outcome> {
+    const { store, clock } = this.#options;
+    const heartbeat = { at: this.#currentAt, nextInMs, sentAt: clock.now(), writer: store.ownership.incarnationId };
+    const written = await store.put(HEARTBEAT_KEY, jsonBytes(heartbeat));
+    return written.ok ? DONE : written;
   }
 
   async #save(leaderEpoch: number, takenAt: number): Promise<Outcome> {
@@ -195,7 +210,9 @@ export class SnapshotWriter {
     if (hash === stored?.hash && clock.elapsed() - stored.writtenAt < MAX_AGE_MS) return DONE;
     const bytes = await encodeClusterSnapshot({ clusterId: image.clusterId, takenAt, ...state });
     if (stored !== undefined && (stored.hash === '' || clock.elapsed() - this.#keptAt >= KEEP_EVERY_MS)) {
-      const kept = await keepEarlier(store, stored.bytes, clock.now());
+      // A snapshot from before the claim may be that of another history, which has ended with the claim.
+      const { claimedAt = 0 } = store.ownership;
+      const kept = await keepEarlier(store, stored.bytes, claimedAt > stored.takenAt ? claimedAt : clock.now());
       if (!kept.ok) return kept;
       this.#keptAt = clock.elapsed();
     }
@@ -204,7 +221,7 @@ export class SnapshotWriter {
     const after = written.ok ? await this.#mark() : written;
     if (!after.ok) return after;
     if (stored === undefined) this.#keptAt = clock.elapsed();
-    this.#stored = { state, bytes, hash, mark: after.value, writtenAt: clock.elapsed() };
+    this.#stored = { state, bytes, hash, takenAt, mark: after.value, writtenAt: clock.elapsed() };
     return DONE;
   }
 
@@ -221,7 +238,8 @@ export class SnapshotWriter {
     if (!read.ok && read.kind !== 'absent') return read;
     const state = read.ok ? await decodeClusterSnapshot(read.value.bytes) : undefined;
     if (read.ok && typeof state === 'object') {
-      this.#stored = { state, bytes: read.value.bytes, hash: '', mark, writtenAt: 0 };
+      this.#stored = { state, bytes: read.value.bytes, hash: '', mark, writtenAt: 0, takenAt: state.takenAt };
+      this.#inherited = state.topics;
       for (const id of state.foreignSegments ?? []) this.#foreign.add(id);
     } else this.#stored &&= { ...this.#stored, hash: '', mark };
     this.#survey = undefined;
@@ -231,6 +249,11 @@ export class SnapshotWriter {
   async #surveyStore(): Promise<void> {
     const found = await surveyForeignSegments(this.#options, this.#client, this.#foreign).catch(asValue);
     if (Array.isArray(found)) this.#foreign = new Set(found);
+    if (
+      Array.isArray(found) &&
+      (await skipDeletedSegments(this.#options, this.#client, this.#inherited).catch(asValue)) === true
+    )
+      this.#inherited = [];
     else this.#survey = undefined;
   }
 }

@@ -2,8 +2,8 @@
  * Decides what a broker may do with its store.
  *
  * - A cluster owns the segments in its `__remote_log_metadata`, and deletes no others.
- * - It writes while the claim names a running broker of its own. A copy of the cluster has the same ids, but other processes.
- * - When that broker has ended, another one takes the claim, unless a broker outside of this cluster writes heartbeats.
+ * - It writes while the claim names a broker that it has seen running. A copy of the cluster has the same ids, but other processes.
+ * - A broker that has not seen that one takes the claim, unless a broker outside of this cluster writes heartbeats.
  * - After a sign that the cluster exists twice, a hold keeps both from deleting: either of them may be the one that counts.
  */
 import { Backoff, isoTime, sleep, type Clock, type Logger } from '../../base/index.ts';
@@ -14,8 +14,10 @@ import { REMOTE_METADATA_TOPIC, type Replicas } from '../../replication/index.ts
 import type { MetadataLog, Ownership } from '../../tiered/index.ts';
 import {
   CLAIM_KEY,
+  HEARTBEAT_KEY,
   HOLD_KEY,
   jsonBytes,
+  MAX_HEARTBEAT_MS,
   readClaim,
   readHeartbeat,
   readHold,
@@ -47,6 +49,8 @@ export interface StoreOwnershipOptions {
   readonly cluster: Pick<Cluster, 'image' | 'brokerEpoch'>;
   readonly replicas: Pick<Replicas, 'logs'>;
   readonly origin: FolderOrigin;
+  /** `broker.session.timeout.ms` */
+  readonly sessionMs: number;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -62,7 +66,7 @@ export class StoreOwnership implements Ownership {
   readonly #siblings = new Set<string>();
   #watch: HeartbeatWatch;
   #checking: Promise<Outcome> | undefined;
-  #confirmed: { readonly holder: string; readonly at: number } | undefined;
+  #confirmed: { readonly claim: Claim; readonly at: number } | undefined;
   #notHeldAt = -Infinity;
   #pendingSince: number | undefined;
   /** The version of the claim for whose replacement this process is recorded as the holder. */
@@ -84,7 +88,12 @@ export class StoreOwnership implements Ownership {
   }
 
   get isConfirmed(): boolean {
-    return this.#confirmed !== undefined && this.#confirmed.holder === this.#options.metadata().holders?.at(-1);
+    return this.#confirmed !== undefined && this.#confirmed.claim.holder === this.#options.metadata().holders?.at(-1);
+  }
+
+  /** When this cluster last took the claim, ms since the epoch. */
+  get claimedAt(): number | undefined {
+    return this.#confirmed?.claim.since;
   }
 
   check(): Promise<Outcome> {
@@ -145,7 +154,7 @@ export class StoreOwnership implements Ownership {
   }
 
   async #step(): Promise<Step> {
-    const { store, cluster, clock, origin } = this.#options;
+    const { store, clock, origin } = this.#options;
     const metadata = this.#options.metadata();
     if (this.#isReadOnly)
       return failure('denied', `this cluster was restored with --read-only, so it does not change ${store.name}`);
@@ -154,23 +163,20 @@ export class StoreOwnership implements Ownership {
     const read = await readClaim(store);
     if (!read.ok) return read;
     const claim = read.value;
-    const running = new Map<string | undefined, number>([[this.incarnationId ?? '', this.#options.nodeId]]);
-    for (const { id, incarnationId, fenced } of cluster.image().brokers.values()) {
-      if (fenced) continue;
-      running.set(incarnationId, id);
-      this.#siblings.add(incarnationId);
-    }
-    const isHeldHere = (): boolean => running.has(claim?.holder) && claim?.holder === metadata.holders?.at(-1);
+    const running = this.#runningBrokers();
+    const isOwn = (holder = ''): boolean => running.has(holder) || this.#siblings.has(holder);
+    if (origin.isCopy && [...running.keys()].some((each) => !this.#siblings.has(each))) return 'watching';
+    const isHeldHere = (): boolean => isOwn(claim?.holder) && claim?.holder === metadata.holders?.at(-1);
     const isCurrent = isHeldHere() || (await metadata.catchUpHolders());
-    if (isHeldHere()) {
-      this.#confirmed = { holder: claim?.holder ?? '', at: startedAt };
+    if (claim !== undefined && isHeldHere()) {
+      this.#confirmed = { claim, at: startedAt };
       this.#watch = new HeartbeatWatch(clock);
       origin.adopt();
       return DONE;
     }
     this.#confirmed = undefined;
     if (!isCurrent) return { pending: this.#withoutMetadata() };
-    const holderId = running.get(metadata.holders?.at(-1)) ?? this.#options.nodeId;
+    const holderId = running.get(metadata.holders?.at(-1) ?? '') ?? this.#options.nodeId;
     if (holderId === this.#options.nodeId) return this.#take(claim);
     return {
       pending: failure(
@@ -180,9 +186,23 @@ export class StoreOwnership implements Ownership {
     };
   }
 
+  /** The ids of the unfenced brokers and of this one, by incarnation id. Adds those that certainly run to the siblings. */
+  #runningBrokers(): Map<string, number> {
+    const { cluster, clock, sessionMs } = this.#options;
+    // The copy of a running cluster has the registrations of the original's brokers, until their sessions end.
+    const hasOutlastedSessions = clock.elapsed() - this.#startedAt > sessionMs;
+    const running = new Map<string, number>();
+    for (const { id, incarnationId, epoch, fenced } of cluster.image().brokers.values()) {
+      if (fenced && incarnationId !== this.incarnationId) continue;
+      running.set(incarnationId, id);
+      if (hasOutlastedSessions || epoch >= cluster.brokerEpoch) this.#siblings.add(incarnationId);
+    }
+    return running;
+  }
+
   /** Claims the store, for which no other running broker of this cluster is responsible. */
   async #take(claim: StoredClaim | undefined): Promise<Step> {
-    const { store, cluster, origin } = this.#options;
+    const { store, cluster, clock } = this.#options;
     const [metadata, holder, image] = [this.#options.metadata(), this.incarnationId, cluster.image()];
     const metadataTopicId = image.topics.byName(REMOTE_METADATA_TOPIC)?.id;
     if (holder === undefined || metadataTopicId === undefined) return { pending: this.#withoutMetadata() };
@@ -192,27 +212,43 @@ export class StoreOwnership implements Ownership {
     if (!location.ok) return location;
     const alone = await this.#checkOthers(claim);
     if (alone !== DONE) return alone;
-    const isStale =
-      claim?.holder !== undefined &&
-      !this.#siblings.has(claim.holder) &&
-      metadata.holders?.includes(claim.holder) !== true;
+    const doubt = await this.#signOfCopy(claim);
+    if (!doubt.ok) return doubt;
     // A broker that is cut off from its cluster cannot commit this record.
     if (metadata.holders?.at(-1) !== holder || this.#recordedFor !== (claim?.version ?? '')) {
-      if (!(await metadata.addHolder(holder))) return { pending: this.#withoutMetadata() };
+      if (!(await metadata.addHolder(holder))) {
+        // This cluster still serves clients, so a restore must not take it for ended.
+        const heartbeat = { at: 0, nextInMs: MAX_HEARTBEAT_MS, sentAt: clock.now(), writer: holder };
+        if (claim !== undefined) await store.put(HEARTBEAT_KEY, jsonBytes(heartbeat));
+        return { pending: this.#withoutMetadata() };
+      }
       this.#recordedFor = claim?.version ?? '';
     }
     const again = { pending: failure('conflict', `another writer has changed ${CLAIM_KEY} in ${store.name}`) };
     if (metadata.holders?.at(-1) !== holder) return again;
-    if (isStale || origin.isCopy) {
-      const held = await this.#hold(
-        isStale ? 'another copy of this cluster has used it' : 'the data folder of this cluster is a copy',
-      );
-      if (!held.ok) return held;
-    }
-    const bytes = jsonBytes({ clusterId: image.clusterId, metadataTopicId, holder });
+    const held = doubt.value === undefined ? DONE : await this.#hold(doubt.value);
+    if (!held.ok) return held;
+    const bytes = jsonBytes({ clusterId: image.clusterId, metadataTopicId, holder, since: clock.now() });
     const written = await store.put(CLAIM_KEY, bytes, claim === undefined ? 'absent' : { version: claim.version });
     // Conditions have no effect on some S3 servers, so the next step reads who has the claim.
     return written.ok || written.kind === 'conflict' ? again : written;
+  }
+
+  /** The reason to think that this cluster exists twice; undefined if there is none. */
+  async #signOfCopy(claim: Claim | undefined): Promise<Outcome<string | undefined>> {
+    const { store, origin } = this.#options;
+    const copied = 'the data folder of this cluster is a copy';
+    if (origin.isCopy) return success(copied);
+    if (claim === undefined) return success(undefined);
+    if (claim.holder !== undefined) {
+      const isKnown = this.#siblings.has(claim.holder) || this.#options.metadata().holders?.includes(claim.holder);
+      return success(isKnown === true ? undefined : 'another copy of this cluster has used it');
+    }
+    // A restore or release 0.1.0 has written the claim, after the original folder was created. S3 tells the time in whole seconds.
+    const info = await store.head(CLAIM_KEY);
+    if (!info.ok) return info;
+    const { modifiedMs } = info.value;
+    return success(origin.createdMs > modifiedMs + (modifiedMs % 1000 === 0 ? 1000 : 0) ? copied : undefined);
   }
 
   /** If the brokers have different locations, the segments must go where the snapshots go. */
@@ -250,7 +286,10 @@ export class StoreOwnership implements Ownership {
     const read = await readHeartbeat(store);
     if (!read.ok) return read;
     const writer = read.value?.writer;
-    const state = this.#siblings.has(writer ?? '') ? 'ended' : this.#watch.look(read.value);
+    const state =
+      this.#runningBrokers().has(writer ?? '') || this.#siblings.has(writer ?? '')
+        ? 'ended'
+        : this.#watch.look(read.value);
     if (state !== 'running') return state === 'ended' ? DONE : 'watching';
     if (writer === undefined && cluster.image().topics.partition(REMOTE_METADATA_TOPIC, 0)?.leader !== nodeId)
       return failure('conflict', `a broker of release 0.1.0 has ${store.name}, so uploads wait for its upgrade`);

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
 import { describe, expect, jest, test } from '@jest/globals';
 import { MemoryStore, type StoreOperation } from '../../../src/object-store/index.ts';
+import { RemoteSegments } from '../../../src/remote-segments/index.ts';
+import { prepareTakeover, readStoreContents } from '../../../src/restore/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
 import { simulate, type Machine, type SimulatedCluster } from './cluster.ts';
 import { inflict } from './damage.ts';
@@ -193,6 +195,46 @@ test.each(['a repaired log', 'deleted producer snapshots'] as const)(
       expect(logOf(two)?.tiers.epochs).toEqual(logOf(one)?.tiers.epochs);
     }),
 );
+
+test.each([false, true])(
+  'a restore refuses the store of a cluster with one broker left (restarted: %s)',
+  (isRestarted) =>
+    staged(async ({ cluster }, one, two, three) => {
+      const { store, time } = cluster;
+      await time.sleep(6_000);
+      const holder = cluster.image.topics.partition('__remote_log_metadata', 0)?.leader;
+      const last = [one, two, three].find(({ nodeId }) => nodeId !== holder);
+      assert(last !== undefined);
+      for (const broker of [one, two, three]) if (broker !== last) await cluster.down(broker);
+      if (isRestarted) await cluster.down(last).then(() => cluster.up(last));
+      await time.sleep(2_000);
+      await expect(prepareTakeover(store, time.clock, () => undefined)).rejects.toThrow('a cluster still writes');
+    }),
+);
+
+test('the snapshot that a mistaken start of a backup has replaced restores the records of the original', () =>
+  staged(async (stage) => {
+    const { cluster } = stage;
+    const { store, time } = cluster;
+    const machines = [...cluster.brokers, cluster.controller];
+    await stage.create();
+    await stage.produce();
+    await stage.untilTiered();
+    const backup = machines.map(({ fs }) => fs.copy());
+    await stage.produce(5);
+    await stage.untilTiered();
+    for (const machine of machines) cluster.kill(machine);
+    for (const [index, machine] of machines.entries()) machine.fs = backup[index] ?? machine.fs;
+    await cluster.start();
+    stage.sent.length = 3;
+    await stage.client.produce(0, 'a mistake', { timestampMs: 1 });
+    await stage.produce();
+    await stage.untilTiered();
+    const name = /"since":(\d+)/.exec(String(store.objects.get('_cluster/claim.json')?.bytes))?.[1];
+    const chosen = new Date(Number(name)).toISOString().replaceAll(':', '-');
+    const { partitions } = await readStoreContents(new RemoteSegments(store, time.clock), chosen);
+    expect(partitions).toMatchObject([{ end: 7, epochs: [{ epoch: 0 }], segments: { length: 7 } }]);
+  }));
 
 test('a broker with another location neither uploads nor deletes its local segments, and says why', () =>
   staged(async (stage, one, two, three) => {
