@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, jest, test } from '@jest/globals';
 import { RecordingLogger } from '../../src/base/index.ts';
 import { startBroker, type TestBroker } from '../../src/testing/index.ts';
+import { commandsFor } from '../kit/client-command.ts';
 import { Clients } from '../kit/kafkajs-clients.ts';
 import { until } from '../kit/until.ts';
 import {
@@ -111,8 +112,7 @@ test('a backup starts after the segments that were deleted since', async () => {
   const { store, dataDir } = await stopped();
   const backup = copyOf(dataDir);
   const original = await start(store, { dataDir });
-  const partitions = [{ partition: 0, offset: '1' }];
-  await (await new Clients(original).admin()).deleteTopicRecords({ topic: 'orders', partitions });
+  await commandsFor(original.bootstrapServers).json('topics empty orders --partition 0 --before 1');
   await until(() => objectsOf(store, 'orders', '.log').length === 1);
   await original.stop();
   const logger = new RecordingLogger();
