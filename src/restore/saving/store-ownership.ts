@@ -293,6 +293,10 @@ export class StoreOwnership implements Ownership {
     if (state !== 'running') return state === 'ended' ? DONE : 'watching';
     if (writer === undefined && cluster.image().topics.partition(REMOTE_METADATA_TOPIC, 0)?.leader !== nodeId)
       return failure('conflict', `a broker of release 0.1.0 has ${store.name}, so uploads wait for its upgrade`);
+    // A broker of this cluster that is stopping or cut off is no sign of a copy.
+    const fenced = [...cluster.image().brokers.values()].find(({ incarnationId }) => incarnationId === writer);
+    if (fenced !== undefined && !origin.isCopy)
+      return { pending: failure('conflict', `broker ${fenced.id} is fenced, but still writes to ${store.name}`) };
     if (origin.isCopy) {
       origin.sawOriginal();
       return ofOriginal;
