@@ -32,7 +32,8 @@ const BY_STATUS: Readonly<Record<number, Cause>> = {
   401: DENIED,
   403: DENIED,
   429: ['slow', 'limits the rate of requests'],
-  503: ['slow', 'is overloaded'],
+  // The response to HEAD has no body, and so no code that tells SlowDown from another cause.
+  503: ['slow', 'limits the rate of requests or is overloaded'],
   504: SLOW,
   507: FULL,
 };
