@@ -64,6 +64,19 @@ describe('a properties file', () => {
     ]);
   });
 
+  test('has the TLS and SASL properties named that have no effect', () => {
+    const text = 'security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nssl.crl.location=a\nssl.trustore.location=b';
+    expect(unusedProperties(read(text))).toEqual([
+      'ssl.crl.location',
+      'ssl.trustore.location (did you mean ssl.truststore.location?)',
+    ]);
+  });
+
+  test('has controllers named if brokers are used instead', () =>
+    expect(unusedProperties(read('bootstrap.servers=a\nbootstrap.controllers=b'))).toEqual([
+      'bootstrap.controllers (bootstrap.servers is used)',
+    ]));
+
   test('of librdkafka signs in over TLS; a wrong password or an unknown authority is not retried', async () => {
     const { bootstrapServers, security } = await broker({ security: true });
     const file = (mechanism: string, user = security?.username, password = security?.password): string =>

@@ -68,3 +68,26 @@ test('a profile needs brokers, and a damaged file is named without its content',
   const { code, err } = await run('profiles');
   expect([code, err.includes(file()), err.includes('s3cret')]).toEqual([2, true, false]);
 });
+
+test.each([
+  ['ssl.ca.pem=old', 'ssl.ca.location=/new'],
+  ['partitioner.class=old', 'partitioner=random'],
+  ['metadata.broker.list=old', 'Bootstrap.Servers=new'],
+])('%s in a profile gives way to a later %s', async (earlier, later) => {
+  await run(`profiles set p -b localhost`);
+  await run(`profiles set p -X ${earlier}`);
+  await run(`profiles set p -X ${later}`);
+  const { properties } = JSON.parse((await run('profiles show p --json')).out) as { properties: object };
+  expect(Object.keys(properties)).not.toContain(earlier.split('=')[0]);
+});
+
+test('profiles set refuses --profile, which it would not copy', async () =>
+  expect(await run('profiles set copy --profile prod -b localhost')).toMatchObject({ code: 2 }));
+
+test('ssl.ca.location can name a file in UTF-16', async () => {
+  const { bootstrapServers, security } = await broker({ security: true });
+  writeFileSync(join(home, 'ca.pem'), `\ufeff${security?.ca.replaceAll('\n', '\r\n')}`, 'utf16le');
+  const login = `-X sasl.mechanism=PLAIN -X sasl.username=${security?.username} -X sasl.password=${security?.password}`;
+  const tls = `-X security.protocol=SASL_SSL -X ssl.ca.location=${join(home, 'ca.pem')}`;
+  expect(await run(`topics -b ${bootstrapServers} ${tls} ${login}`)).toMatchObject({ code: 0 });
+});

@@ -1,5 +1,5 @@
 /** Translates the properties of librdkafka and kcat into those of Kafka's Java client. */
-import type { FileSystem } from '../../base/index.ts';
+import { decodeTextFile, type FileSystem } from '../../base/index.ts';
 import type { Properties } from '../../config/index.ts';
 import { booleanIn, ClientPropertiesError } from './values.ts';
 
@@ -34,8 +34,10 @@ export const isForLibrdkafka = (properties: Properties): boolean =>
     properties.has(name),
   );
 
-/** The names of librdkafka, each with the name of Java that it replaces. */
-const REPLACES: readonly (readonly [name: string, java: string])[] = [
+/** Pairs of names for one setting. Within a layer, the first counts. */
+const REPLACES: readonly (readonly [name: string, other: string])[] = [
+  ['partitioner.class', 'partitioner'],
+  ...PEM.map(([name]) => [`${name}.pem`, `${name}.location`] as const),
   ...RENAMED,
   ...PEM.flatMap(([name, java]) => [[`${name}.location`, java] as const, [`${name}.pem`, java] as const]),
   ...['username', 'password', 'oauthbearer.method', 'oauthbearer.config', 'oauthbearer.extensions'].map(
@@ -47,7 +49,7 @@ const REPLACES: readonly (readonly [name: string, java: string])[] = [
 export function mergeLayers(...layers: readonly Properties[]): Properties {
   const merged = new Map<string, string>();
   for (const layer of layers) {
-    for (const [name, java] of REPLACES) if (layer.has(java)) merged.delete(name);
+    for (const [name, other] of REPLACES) if (layer.has(other)) merged.delete(name);
     for (const [name, value] of layer) merged.set(name, value);
   }
   return merged;
@@ -83,7 +85,7 @@ type PemFiles = Pick<FileSystem, 'readFile' | 'info' | 'list'>;
 
 /** `ssl.ca.location` can name a folder of certificates. */
 function readPem(fs: PemFiles, path: string, prefix: string): string {
-  if (fs.info(path)?.isDirectory !== true) return readFile(fs, path, prefix).toString();
+  if (fs.info(path)?.isDirectory !== true) return decodeTextFile(readFile(fs, path, prefix));
   const files = fs.list(path).map((name) => `${path}/${name}`);
   const texts = files
     .filter((file) => fs.info(file)?.isDirectory === false)

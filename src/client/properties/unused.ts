@@ -13,6 +13,19 @@ const OF_CLIENT = [
   'config.providers',
 ];
 
+/** The TLS and SASL properties of a client, in Java's spelling. */
+const OF_SECURITY = [
+  ...['type', 'location', 'password', 'certificates'].map((end) => `ssl.truststore.${end}`),
+  ...['type', 'location', 'password', 'key', 'certificate.chain'].map((end) => `ssl.keystore.${end}`),
+  ...['key.password', 'cipher.suites', 'enabled.protocols', 'endpoint.identification.algorithm'].map(
+    (end) => `ssl.${end}`,
+  ),
+  ...['mechanism', 'jaas.config', 'client.callback.handler.class'].map((end) => `sasl.${end}`),
+  ...['class', 'callback.handler.class', 'read.timeout.ms'].map((end) => `sasl.login.${end}`),
+  ...['token.endpoint.url', 'scope', 'header.urlencode', 'jwt.retriever.class'].map((end) => `sasl.oauthbearer.${end}`),
+  ...['id', 'secret'].map((end) => `sasl.oauthbearer.client.credentials.client.${end}`),
+];
+
 /** Properties of Java or librdkafka that resemble a used one, or have no dot. They are not misspelt. */
 const WITHOUT_EFFECT = [
   'retries',
@@ -23,6 +36,8 @@ const WITHOUT_EFFECT = [
   'group.protocol.type',
   'compression.level',
   'enable.auto.offset.store',
+  'sasl.oauthbearer.jwt.validator.class',
+  'sasl.oauthbearer.jwks.endpoint.url',
 ];
 
 /** Collects the names that are looked up. */
@@ -40,17 +55,19 @@ export function unusedProperties(properties: Properties): string[] {
   const lookups = new Lookups([['group.id', 'any']]);
   producerOptions(lookups);
   consumerOptions(lookups);
-  const known = [...OF_CLIENT, ...lookups.names];
+  const known = [...OF_CLIENT, ...OF_SECURITY, ...lookups.names];
   const protocol = properties.get('security.protocol')?.toUpperCase() ?? 'PLAINTEXT';
   const reasons = [...properties.keys()].flatMap((name) => {
+    const [, layer] = /^(sasl|ssl)\./.exec(name) ?? [];
+    if (layer !== undefined && !protocol.includes(layer.toUpperCase()))
+      return [`${name} (security.protocol is ${protocol})`];
+    if (name === 'bootstrap.controllers' && properties.has('bootstrap.servers'))
+      return [`${name} (bootstrap.servers is used)`];
     if (known.includes(name)) return [];
     if (WITHOUT_EFFECT.includes(name)) return [name];
     // Its use would fence the application that owns the id.
     if (name === 'transactional.id') return [`${name} (records are sent without a transaction)`];
     if (name.startsWith('config.providers.')) return [];
-    const [, layer] = /^(sasl|ssl)\./.exec(name) ?? [];
-    if (layer !== undefined)
-      return protocol.includes(layer.toUpperCase()) ? [] : [`${name} (security.protocol is ${protocol})`];
     const similar = known.find((each) => editDistance(name.slice(0, 100), each) <= each.length / 6);
     // A line without a dot may be the rest of a password.
     if (similar === undefined)

@@ -115,7 +115,7 @@ const defined = (properties: Readonly<Record<string, string | number | undefined
 
 const ofFlags = ({ property = [], bootstrapServer, schemaRegistry, timeout }: ConnectionOptions): Properties =>
   mergeLayers(
-    new Map(property),
+    new Map(property.map(([name, value]) => [name.toLowerCase(), value])),
     new Map(
       defined({
         [BOOTSTRAP]: bootstrapServer,

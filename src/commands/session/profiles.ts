@@ -46,6 +46,8 @@ async function set(
   options: ConnectionOptions,
 ): Promise<void> {
   if (!/^\w[\w.-]{0,99}$/.test(name)) throw new UsageError('the name of a profile has letters, digits, _, . and -');
+  if (options.profile !== undefined)
+    throw new UsageError('`profiles set` copies no other profile: leave out --profile');
   const { current, all } = readProfiles(environment);
   // The profile is used in other folders too.
   const given = [...propertiesOfFlags(options, environment, terminal.cwd())].map(([property, value]) => {
