@@ -174,6 +174,14 @@ test.each([
   expect(run.output()).toContain(message);
 });
 
+test('the ports for metrics begin at the one in OTTLA_METRICS_LISTENER', async () => {
+  const run = ottla(['start', '--brokers', '2', '--memory', '--port', '0'], {
+    env: { OTTLA_METRICS_LISTENER: ':65535' },
+  });
+  expect(await run.ended).toBe(2);
+  expect(run.output()).toContain('2 brokers need the ports up to 65536');
+});
+
 test('a port in use is refused in one line, before any broker starts', async () => {
   const other = createServer().listen(0, '127.0.0.1');
   await once(other, 'listening');

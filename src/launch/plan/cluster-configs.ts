@@ -6,7 +6,6 @@ import {
   REMOTE_STORAGE,
   type Properties,
 } from '../../config/index.ts';
-import { withPort } from '../../http/index.ts';
 import { metricsConfigs } from '../../metrics/index.ts';
 import { registryConfigs } from '../../registry/index.ts';
 import { MEMORY_FOLDER } from './folders.ts';
@@ -15,7 +14,7 @@ import { brokerOfCluster } from './plan.ts';
 import { BY_NODE, refuseForCluster } from './refusals.ts';
 import { refuseRemoteStorage } from './remote-storage.ts';
 import { refusePlainListeners, secureFolder, type SecureFolder } from './secure-folder.ts';
-import { DEFAULT_DATA_DIR, DEFAULT_METRICS_PORT, type StartOptions } from './start-options.ts';
+import { DEFAULT_DATA_DIR, type StartOptions } from './start-options.ts';
 import {
   chooseRegistryListener,
   gatherConfigs,
@@ -87,11 +86,10 @@ function configuredFolder(given: Properties): string {
 
 /** The addresses of the first broker. */
 function addressConfigs(options: StartOptions, given: Properties, { listeners }: ClusterLayout): Properties {
-  const metrics = metricsListener(given, options).trim();
   return new Map([
     ['listeners', listeners.map(endpointText).join(',')],
     ['advertised.listeners', listeners.map((each) => endpointText({ ...each, host: each.advertisedHost })).join(',')],
-    [metricsConfigs.listener, metrics && withPort(metrics, options.metricsPort ?? DEFAULT_METRICS_PORT)],
+    [metricsConfigs.listener, metricsListener(given, options).trim()],
   ]);
 }
 

@@ -5,9 +5,10 @@ import type { ConfigProblem, Properties } from '../../config/index.ts';
 import { metricsConfigs } from '../../metrics/index.ts';
 import { registryConfigs } from '../../registry/index.ts';
 import { ListenError } from '../../server/index.ts';
-import { DEFAULT_METRICS_PORT, DEFAULT_REGISTRY_PORT, type StartOptions } from './start-options.ts';
+import { DEFAULT_REGISTRY_PORT, type StartOptions } from './start-options.ts';
 import type { ClusterListener } from './listeners.ts';
 import { CONFIGS_OF_ONE_NODE } from './plan.ts';
+import { metricsListener } from './start-settings.ts';
 
 /** Configs that must differ between the nodes. They are refused only in --config, because properties files often set them. */
 export const BY_NODE: readonly string[] = [...Object.values(CONFIGS_OF_ONE_NODE).flat(), metricsConfigs.listener];
@@ -45,7 +46,7 @@ export function refuseForCluster(
       name,
       message: `${name} is ${given.get(name)}, and the cluster has ${count} brokers: start it with --brokers ${given.get(name)}`,
     })),
-    ...portProblems(options, listeners, count, given.has(registryConfigs.listener)),
+    ...portProblems(options, listeners, count, given),
   ];
   if (problems.length > 0) throw new UnusableConfigError(problems);
 }
@@ -63,21 +64,17 @@ export async function refuseBusyPorts(listeners: readonly ClusterListener[], cou
 }
 
 function portProblems(
-  {
-    control,
-    metrics,
-    metricsPort = DEFAULT_METRICS_PORT,
-    schemaRegistry,
-    schemaRegistryPort = DEFAULT_REGISTRY_PORT,
-  }: StartOptions,
+  options: StartOptions,
   listeners: readonly ClusterListener[],
   count: number,
-  hasRegistryListener: boolean,
+  given: Properties,
 ): ConfigProblem[] {
+  const { control, schemaRegistry, schemaRegistryPort = DEFAULT_REGISTRY_PORT } = options;
+  const [, metricsPort = 0] = /:(\d+)\/?$/.exec(metricsListener(given, options).trim()) ?? [];
   const wanted: Ports[] = [
     ...listeners.map(({ name, port }, at) => ({ flag: at === 0 ? '--port' : `listener ${name}`, first: port, count })),
-    ...(metrics ? [{ flag: '--metrics-port', first: metricsPort, count }] : []),
-    ...(schemaRegistry && !hasRegistryListener
+    { flag: '--metrics-port', first: Number(metricsPort), count },
+    ...(schemaRegistry && !given.has(registryConfigs.listener)
       ? [{ flag: '--schema-registry-port', first: schemaRegistryPort, count: 1 }]
       : []),
     ...(control === undefined ? [] : [{ flag: '--control', first: control.port, count: 1 }]),
