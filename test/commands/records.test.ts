@@ -325,3 +325,7 @@ describe('with a schema', () => {
     expect(await consumed('copy --last 1')).toBe(value.replace('740993', '740995'));
   });
 });
+
+test('consume --idle fails for a topic that does not exist by its end', async () => {
+  expect(await run('consume misspelt --idle 10ms')).toMatchObject({ code: 1 });
+});

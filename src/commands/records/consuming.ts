@@ -92,6 +92,10 @@ export class Consuming {
     const start = last === undefined ? this.#reading.start : await this.#printLast(partitions, last, stop);
     if (last === undefined || this.#follows) await this.#printFrom(partitions, topics, start, stop);
     if (!this.#follows) this.#session.reportInterruption();
+    // A topic that never came into being is not an empty one.
+    const awaited = topics.filter((name) => !partitions.some(({ topic }) => topic === name));
+    if (awaited.length > 0 && this.#left > 0 && !stop.aborted)
+      allSucceeded(await describeTopics(this.#client, awaited));
     if (this.#printed > 0 || this.#follows || this.#session.terminal.stderr.isTTY !== true) return;
     this.#warn(
       'end',
