@@ -12,10 +12,16 @@ export const silenceMsOf = ({ nextInMs }: Heartbeat): number => nextInMs * 1.5 +
 /** Tells from repeated looks at the heartbeat whether its cluster runs. The clocks of two machines need not agree for that. */
 export class HeartbeatWatch {
   readonly #clock: Clock;
-  #last: { readonly sentAt: number; readonly seenAt: number; readonly hasChanged: boolean } | undefined;
+  #last: { readonly sentAt: number; readonly seenAt: number; readonly changes: number } | undefined;
+  #lookedAt = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
+  }
+
+  /** The number of new heartbeats that were seen in a row. */
+  get changes(): number {
+    return this.#last?.changes ?? 0;
   }
 
   /** `unknown` until the heartbeat changes or is overdue. */
@@ -25,10 +31,13 @@ export class HeartbeatWatch {
       return 'ended';
     }
     const [sentAt, now] = [heartbeat.sentAt ?? heartbeat.at, this.#clock.elapsed()];
-    if (sentAt !== this.#last?.sentAt) this.#last = { sentAt, seenAt: now, hasChanged: this.#last !== undefined };
-    const { seenAt, hasChanged } = this.#last;
+    // A change since a look long ago may be the last one of a cluster that has ended since.
+    const isWatched = this.#last !== undefined && now - this.#lookedAt < silenceMsOf(heartbeat);
+    this.#lookedAt = now;
+    if (sentAt !== this.#last?.sentAt) this.#last = { sentAt, seenAt: now, changes: isWatched ? this.changes + 1 : 0 };
+    const { seenAt, changes } = this.#last;
     if (now - seenAt >= silenceMsOf(heartbeat)) return 'ended';
-    if (hasChanged) return 'running';
+    if (changes > 0) return 'running';
     return this.#clock.now() - sentAt > MAX_SKEW_MS ? 'ended' : 'unknown';
   }
 }

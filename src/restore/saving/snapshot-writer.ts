@@ -183,7 +183,10 @@ export class SnapshotWriter {
   /** Also without a snapshot, and from each broker if none saves snapshots: a cluster without heartbeats counts as ended. */
   async #beat(nextInMs: number): Promise<Outcome> {
     const { store, clock } = this.#options;
-    const heartbeat = { at: this.#currentAt, nextInMs, sentAt: clock.now(), writer: store.ownership.incarnationId };
+    const writer = store.ownership.incarnationId;
+    // The heartbeats of a replaced process would look like those of another cluster.
+    if (writer === undefined) return DONE;
+    const heartbeat = { at: this.#currentAt, nextInMs, sentAt: clock.now(), writer };
     const written = await store.put(HEARTBEAT_KEY, jsonBytes(heartbeat));
     return written.ok ? DONE : written;
   }
