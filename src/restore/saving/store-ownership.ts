@@ -36,7 +36,7 @@ const POLL_MS = { first: 10, max: 1_000 } as const;
 const PATIENCE_MS = 15_000;
 /** For this long after its start, a broker leaves a new store to the broker that saves the snapshots, ms. */
 const DEFERENCE_MS = 60_000;
-/** This many heartbeats of a replaced process may still arrive. */
+/** A replaced process and its replacement may see this many heartbeats of each other. */
 const LATE_HEARTBEATS = 2;
 const HOLD_MS = 7 * 24 * 3600_000;
 /** A hold is written again when it is this old, ms. */
@@ -303,8 +303,7 @@ export class StoreOwnership implements Ownership {
       origin.sawOriginal();
       return ofOriginal;
     }
-    const isPredecessor = this.#options.metadata().holders?.includes(writer ?? '') === true;
-    if (isPredecessor && this.#watch.changes <= LATE_HEARTBEATS) return 'watching';
+    if (this.#watch.changes <= LATE_HEARTBEATS) return 'watching';
     const held = await this.#hold('two copies of this cluster have run at the same time');
     if (!held.ok && held.kind !== 'denied') return held;
     return failure(
