@@ -17,6 +17,7 @@ const LAYERS: Readonly<Record<string, number>> = {
   http: 1,
   regex: 1,
   'object-store': 1,
+  'quorum-store': 1,
   'remote-segments': 3,
   config: 2,
   storage: 2,
