@@ -42,6 +42,7 @@ const apart = {
   'streams-groups': { entry: 'src/groups/streams/streams-kind.ts', imported: /\/streams-kind\.ts$/ },
   // Only the ES modules of the AWS SDK let esbuild drop the commands that are not used.
   s3: { entry: 'src/object-store/s3-store.ts', imported: /\/s3-store\.ts$/, mainFields: ['module', 'main'] },
+  'etcd-store': { entry: 'src/quorum-store/etcd-store.ts', imported: /\/etcd-store\.ts$/ },
   codecs: { entry: 'src/serde/codecs/codec-of.ts', imported: /\/codec-of\.ts$/ },
   console: { entry: 'src/console/server/console-app.ts', imported: /\/console-app\.ts$/ },
 };

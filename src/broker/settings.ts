@@ -1,11 +1,13 @@
 import { diskFileSystem } from '../base/index.ts';
 import {
   BrokerConfig,
+  isControllerStoreConfig,
   isRemoteStorageConfig,
   listenerProtocol,
   memberProperties,
   mergeProperties,
   NODE_LISTENER,
+  readControllerStore,
   readListeners,
   readRemoteStorage,
   remoteStorageDefaults,
@@ -15,6 +17,7 @@ import {
   unsupportedConfigs,
   withJaasFile,
   type ConfigProblem,
+  type ControllerStoreSettings,
   type Listener,
   type Properties,
   type RemoteStorageSettings,
@@ -63,6 +66,8 @@ export interface NodeSettings {
   readonly schemaRegistry: HttpEndpoint | undefined;
   /** Undefined without tiered storage. */
   readonly remoteStorage: RemoteStorageSettings | undefined;
+  /** Undefined if one controller keeps the metadata log in its folder. */
+  readonly controllerStore: ControllerStoreSettings | undefined;
   /** Warnings about unknown configs, and about configs without effect. */
   readonly notes: readonly string[];
 }
@@ -84,7 +89,15 @@ export function readNodeSettings(texts: Properties, { wildcardHost }: { readonly
   const { problems: ofAuthorizer } = readAuthorizerSettings(given);
   const { settings: imitation, problems: ofImitation } = readImitation(given);
   const remote = readRemoteStorage(given);
-  const unreadable = [...ofMetrics, ...ofRegistry, ...ofAuthorizer, ...ofImitation, ...remote.problems];
+  const store = readControllerStore(given);
+  const unreadable = [
+    ...ofMetrics,
+    ...ofRegistry,
+    ...ofAuthorizer,
+    ...ofImitation,
+    ...remote.problems,
+    ...store.problems,
+  ];
   if (unreadable.length > 0) throw new UnusableConfigError(unreadable);
   const ofKafka = new Map([...given].filter(([name]) => !isMetricsConfig(name) && !isRegistryConfig(name)));
   const isMember = given.get('process.roles')?.trim() === 'broker';
@@ -108,6 +121,7 @@ export function readNodeSettings(texts: Properties, { wildcardHost }: { readonly
       .map((name) => `${name} has no effect, as in Apache Kafka: write the name of the listener in lower case`),
     ...unknown
       .filter((name) => !isAuthorizerConfig(name) && !isImitationConfig(name) && !isRemoteStorageConfig(name, given))
+      .filter((name) => !isControllerStoreConfig(name))
       .map(unknownConfigMessage),
   ];
   if (ignored.length > 0) notes.push(`these configs have no effect yet: ${ignored.join(', ')}`);
@@ -118,6 +132,7 @@ export function readNodeSettings(texts: Properties, { wildcardHost }: { readonly
     metrics,
     schemaRegistry: registry && { ...likeBroker(config), ...registry },
     remoteStorage: remote.settings,
+    controllerStore: store.settings,
     notes,
   };
 }

@@ -89,3 +89,10 @@ export {
 } from './sources/voters.ts';
 export { withCurrentNames } from './sources/older-names.ts';
 export { isConfigVariable } from './sources/environment.ts';
+export {
+  controllerStoreConfigs,
+  isControllerStoreConfig,
+  readControllerStore,
+  type ControllerStoreSettings,
+  type EtcdSettings,
+} from './sources/controller-store.ts';

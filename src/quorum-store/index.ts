@@ -12,3 +12,5 @@ export {
   type Write,
   type WriteResult,
 } from './quorum-store.ts';
+export { EtcdGateway } from './etcd-gateway.ts';
+export { openEtcd, type EtcdOptions } from './open-etcd.ts';

@@ -4,7 +4,7 @@ import { definitionOf } from './brokers.ts';
 export const HIDDEN = '[hidden]';
 
 /** Configs outside of the table of broker configs that have no secret. */
-const PUBLIC = /^(ottla\..+|super\.users|allow\.everyone\.if\.no\.acl\.found)$/;
+const PUBLIC = /^(ottla\..+(?<!\.password)|super\.users|allow\.everyone\.if\.no\.acl\.found)$/;
 
 /**
  * Whether the value of a broker config must stay out of logs, command lines and recordings: its type is PASSWORD, or unknown

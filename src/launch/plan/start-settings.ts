@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import { diskFileSystem, isFileError } from '../../base/index.ts';
 import {
+  controllerStoreConfigs,
   listenersForAdvertised,
   mergeProperties,
   moveListener,
@@ -37,7 +38,9 @@ import {
 } from './start-options.ts';
 
 export const ZOOKEEPER = 'zookeeper.connect';
-const OWN_CONFIGS = [metricsConfigs, registryConfigs, imitationConfigs].flatMap((each) => Object.values<string>(each));
+const OWN_CONFIGS = [metricsConfigs, registryConfigs, imitationConfigs, controllerStoreConfigs].flatMap((each) =>
+  Object.values<string>(each),
+);
 
 export interface StartSettings extends NodeSettings {
   /** The cluster id of a new data directory; random if undefined. */
