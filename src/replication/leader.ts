@@ -12,9 +12,13 @@ import type {
 import { ErrorCode } from '../wire/index.ts';
 import type { FollowerFetch } from './follower-state.ts';
 import { InSyncReplicas, type LeaderContext } from './in-sync-replicas.ts';
+import type { RemoteTier } from './remote-tier.ts';
 import type { PlanRequest, Replica } from './replica.ts';
 import { BrokerTraffic, TopicTraffic } from './topic-traffic.ts';
 import { OffsetWaiters, TurnListeners } from './waiting.ts';
+
+/** The size of a read from remote storage in the search for an old retry. */
+const SEARCH_BYTES = 256 * 1024;
 
 /** Counters of appended and fetched data. */
 export interface LeaderTraffic {
@@ -230,13 +234,27 @@ export class PartitionLeader implements Replica {
   }
 
   /** The final outcome of a refused append: that of the original batch, if it is an old retry. */
-  async recognizeRetry(refusal: AppendRefused): Promise<Appended | AppendRefused> {
+  async recognizeRetry(refusal: AppendRefused, tier?: RemoteTier): Promise<Appended | AppendRefused> {
     const { log } = this;
-    const original = refusal.outOfOrder && (await log.findOriginal(refusal.outOfOrder));
+    const readRemote = async (from: number): Promise<Buffer | undefined> => {
+      const read = await tier?.read(log, {
+        from,
+        maxBytes: SEARCH_BYTES,
+        upTo: Infinity,
+        minOneBatch: true,
+        needsAborted: false,
+      });
+      return typeof read === 'object' ? read.records : undefined;
+    };
+    const isTiered = log.config.tiering !== undefined;
+    const original =
+      refusal.outOfOrder && (await log.findOriginal(refusal.outOfOrder, isTiered ? readRemote : undefined));
     // After OUT_OF_ORDER_SEQUENCE_NUMBER the client writes the batch again, so an interrupted search needs a retriable error.
     if (this.#ended !== ErrorCode.NONE) return { ...refusal, errorCode: this.#ended };
     if (log.isOffline || log !== this.log) return { ...refusal, errorCode: ErrorCode.KAFKA_STORAGE_ERROR };
-    return original ?? refusal;
+    if (original === undefined) return refusal;
+    if (original === 'unknown') return { ...refusal, errorCode: ErrorCode.REQUEST_TIMED_OUT };
+    return original;
   }
 
   /** Counts data read by clients. */

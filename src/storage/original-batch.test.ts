@@ -16,10 +16,13 @@ function producing(fs?: MemoryFileSystem) {
   return { kit, batch, send };
 }
 
-/** The base offset that a retry gets: -1 if it is stored at an unknown offset, undefined if it is refused. */
+/** The base offset that a retry gets: -1 if it is stored at an unknown offset, undefined if it is refused, NaN if the search fails. */
 async function retry(log: PartitionLog, records: Buffer): Promise<number | undefined> {
   const outcome = log.append(records, { leaderEpoch: 0, origin: 'client' });
-  if (outcome.kind === 'refused') return outcome.outOfOrder && (await log.findOriginal(outcome.outOfOrder))?.baseOffset;
+  if (outcome.kind === 'refused') {
+    const original = outcome.outOfOrder && (await log.findOriginal(outcome.outOfOrder));
+    return original === 'unknown' ? NaN : original?.baseOffset;
+  }
   expect(outcome.isDuplicate).toBe(true);
   return outcome.baseOffset;
 }

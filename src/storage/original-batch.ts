@@ -3,7 +3,7 @@
  * connection, so it sends any number of batches to a new leader while a stored batch waits at a frozen one.
  */
 import { inSlices, isError, isFileError } from '../base/index.ts';
-import type { RecordBatch } from '../wire/records/index.ts';
+import { batchesOf, type RecordBatch } from '../wire/records/index.ts';
 import type { LogState } from './log-state.ts';
 import { sequenceDistance } from './producers/sequences.ts';
 import { floorSegment } from './read-plan.ts';
@@ -18,9 +18,18 @@ const MAX_DISTANCE = 2 ** 30;
 const MAX_HEADERS = 1_000_000;
 /** Headers that are read without a chance to yield to the event loop. */
 const HEADERS_PER_STEP = 64;
+/** A read from remote storage takes about as long as this many local headers. */
+const HEADERS_PER_REMOTE_READ = 2_000;
+
+/** Resolves to whole batches from the one with `offset` on; undefined if remote storage does not deliver them now. */
+export type ReadRemote = (offset: number) => Promise<Buffer | undefined>;
 
 /** Implements `PartitionLog.findOriginal`. */
-export async function findOriginal(log: LogState, retry: RecordBatch): Promise<Appended | undefined> {
+export async function findOriginal(
+  log: LogState,
+  retry: RecordBatch,
+  readRemote: ReadRemote | undefined,
+): Promise<Appended | 'unknown' | undefined> {
   const entry = log.producers.entry(retry.producerId);
   const latest = entry?.batches.at(-1);
   if (entry?.producerEpoch !== retry.producerEpoch || latest === undefined || retry.baseSequence < 0) return undefined;
@@ -29,10 +38,10 @@ export async function findOriginal(log: LogState, retry: RecordBatch): Promise<A
   const areSequencesStored = distance + retry.lastOffsetDelta < entry.consecutiveSequences;
   // Each later sequence number of the producer has taken an offset.
   const highestOffset = latest.lastOffset - distance;
-  const search = new SequenceSearch(log, retry);
+  const search = new SequenceSearch(log, retry, readRemote);
   try {
     log.writer.writeAll(false);
-    await inSlices(log.context.clock, search.between(entry.epochStartOffset, highestOffset + 1));
+    await search.between(entry.epochStartOffset, highestOffset + 1);
   } catch (error) {
     if (isFileError(error)) log.disk.report(error);
     else if (isError<CorruptSegmentError>(error, 'CorruptSegmentError'))
@@ -40,7 +49,8 @@ export async function findOriginal(log: LogState, retry: RecordBatch): Promise<A
     else throw error;
   }
   const { found } = search;
-  if (found === undefined ? !areSequencesStored : !isSameBatch(found, retry)) return undefined;
+  if (found === undefined && !areSequencesStored) return search.isComplete ? undefined : 'unknown';
+  if (found !== undefined && !isSameBatch(found, retry)) return undefined;
   return {
     kind: 'appended',
     baseOffset: found?.baseOffset ?? -1,
@@ -65,21 +75,28 @@ function isSameBatch(stored: RecordBatch, retry: RecordBatch): boolean {
  */
 class SequenceSearch {
   found: RecordBatch | undefined;
+  /** False if the search has failed or has reached its limit, so that the batch may be stored although it was not found. */
+  isComplete = false;
   readonly #log: LogState;
   readonly #retry: RecordBatch;
+  readonly #readRemote: ReadRemote | undefined;
   #headersLeft = MAX_HEADERS;
 
-  constructor(log: LogState, retry: RecordBatch) {
+  constructor(log: LogState, retry: RecordBatch, readRemote: ReadRemote | undefined) {
     this.#log = log;
     this.#retry = retry;
+    this.#readRemote = readRemote;
   }
 
   /** Searches the offsets from `low` on and below `high`. */
-  *between(low: number, high: number): Generator<void, void, undefined> {
-    low = Math.max(low, this.#log.segments.first.baseOffset);
+  async between(low: number, high: number): Promise<void> {
+    low = Math.max(
+      low,
+      this.#readRemote === undefined ? this.#localStart : Math.min(this.#localStart, this.#log.logStartOffset),
+    );
     for (let step = 1; low < high && this.#canContinue; step *= 2) {
       const from = Math.max(high - step, Math.floor((low + high) / 2));
-      const batch = yield* this.#firstOfProducer(from, high);
+      const batch = await this.#firstOfProducer(from, high);
       if (batch === undefined) {
         high = from;
         continue;
@@ -91,8 +108,12 @@ class SequenceSearch {
         this.found = batch;
         return;
       }
-      yield;
     }
+    this.isComplete = this.#canContinue;
+  }
+
+  get #localStart(): number {
+    return this.#log.segments.first.baseOffset;
   }
 
   get #canContinue(): boolean {
@@ -100,27 +121,60 @@ class SequenceSearch {
   }
 
   /** The producer's first batch of records that has an offset from `from` on, and begins below `to`. */
-  *#firstOfProducer(from: number, to: number): Generator<void, RecordBatch | undefined, undefined> {
-    for (let offset = from; offset < to && this.#canContinue;) {
+  async #firstOfProducer(from: number, to: number): Promise<RecordBatch | undefined> {
+    const cursor: Cursor = { offset: from, to, batch: undefined };
+    while (this.#isOpen(cursor))
+      await (this.#isRemote(cursor)
+        ? this.#scanRemote(cursor)
+        : inSlices(this.#log.context.clock, this.#scanLocal(cursor)));
+    return cursor.batch;
+  }
+
+  #isOpen({ offset, to, batch }: Cursor): boolean {
+    return batch === undefined && offset < to && this.#canContinue;
+  }
+
+  #isRemote({ offset }: Cursor): boolean {
+    return this.#readRemote !== undefined && offset < this.#localStart;
+  }
+
+  /** Moves the cursor past the batch, and returns whether it is the one that the cursor looks for. */
+  #passes(cursor: Cursor, header: RecordBatch): boolean {
+    this.#headersLeft--;
+    cursor.offset = Math.max(cursor.offset + 1, header.nextOffset);
+    return header.baseOffset < cursor.to && header.producerId === this.#retry.producerId && !header.isControl;
+  }
+
+  async #scanRemote(cursor: Cursor): Promise<void> {
+    const records = await this.#readRemote?.(cursor.offset);
+    this.#headersLeft = records === undefined || records.length === 0 ? 0 : this.#headersLeft - HEADERS_PER_REMOTE_READ;
+    for (const batch of batchesOf(records ?? Buffer.alloc(0)))
+      if (this.#isOpen(cursor) && this.#passes(cursor, batch)) cursor.batch = batch;
+  }
+
+  *#scanLocal(cursor: Cursor): Generator<void, void, undefined> {
+    while (this.#isOpen(cursor) && !this.#isRemote(cursor)) {
       const segments = this.#log.segments.all;
-      const index = floorSegment(segments, offset);
+      const index = floorSegment(segments, cursor.offset);
       const segment = segments[index] as Segment;
-      const scan = new HeaderScan(segment.file(), segment.positionOf(offset, segment.end), segment.end);
-      for (let left = HEADERS_PER_STEP; left > 0; left--) {
+      const scan = new HeaderScan(segment.file(), segment.positionOf(cursor.offset, segment.end), segment.end);
+      for (let left = HEADERS_PER_STEP; left > 0 && this.#isOpen(cursor); left--) {
         const header = scan.next();
         if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
         if (header === undefined) {
-          offset = segments[index + 1]?.baseOffset ?? to;
+          cursor.offset = segments[index + 1]?.baseOffset ?? cursor.to;
           break;
         }
-        this.#headersLeft--;
-        if (header.baseOffset >= to) return undefined;
-        if (header.producerId === this.#retry.producerId && !header.isControl)
-          return segment.scan(scan.position, scan.end).next();
-        offset = Math.max(offset + 1, header.nextOffset);
+        if (this.#passes(cursor, header)) cursor.batch = segment.scan(scan.position, scan.end).next();
       }
       yield;
     }
-    return undefined;
   }
+}
+
+/** A scan for the producer's next batch below `to`. */
+interface Cursor {
+  offset: number;
+  readonly to: number;
+  batch: RecordBatch | undefined;
 }

@@ -5,7 +5,7 @@ import { append, roll, rulesFor } from './appending.ts';
 import type { LogCompaction } from './compaction/log-compaction.ts';
 import { LogState } from './log-state.ts';
 import { LogTiers } from './log-tiers.ts';
-import { findOriginal } from './original-batch.ts';
+import { findOriginal, type ReadRemote } from './original-batch.ts';
 import type { LogConfig } from './segments/log-config.ts';
 import type {
   AbortedTransaction,
@@ -181,11 +181,12 @@ export class PartitionLog {
   }
 
   /**
-   * Searches the stored batch that `retry` repeats, after `append` has refused it as out of order. Resolves to undefined unless
-   * the log or the producer's state shows that it was stored. The bytes of `retry` must not change meanwhile.
+   * Searches the stored batch that `retry` repeats, after `append` has refused it as out of order. Resolves to undefined if
+   * neither the log nor the producer's state has it, and to `unknown` if the search could not finish. The bytes of `retry` must not
+   * change meanwhile.
    */
-  findOriginal(retry: RecordBatch): Promise<Appended | undefined> {
-    return findOriginal(this.#state, retry);
+  findOriginal(retry: RecordBatch, readRemote?: ReadRemote): Promise<Appended | 'unknown' | undefined> {
+    return findOriginal(this.#state, retry, readRemote);
   }
 
   /**

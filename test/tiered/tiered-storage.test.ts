@@ -12,7 +12,7 @@ import {
   Produce,
 } from '../../src/wire/messages/index.ts';
 import { batchesOf, recordsOf } from '../../src/wire/records/index.ts';
-import { batchOf, deleteTopic, fetchFrom, findCoordinator } from '../kit/requests.ts';
+import { batchOf, deleteTopic, fetchFrom, findCoordinator, produceTo } from '../kit/requests.ts';
 import { configureGroup, ShareSession } from '../kit/share-member.ts';
 import { until } from '../kit/until.ts';
 import { WireClient } from '../kit/wire-client.ts';
@@ -117,6 +117,32 @@ describe('a tiered partition', () => {
       expect((await stage.fetch(offset, { isolationLevel: 1 })).abortedTransactions).toEqual([
         { producerId, firstOffset },
       ]);
+  });
+
+  test('recognizes the retry of a batch that only remote storage has, and is retriable while that fails', async () => {
+    const stage = await TieredStage.start();
+    const timestampMs = stage.clock.now();
+    const batch = (baseSequence: number, value = 'v'): Buffer =>
+      batchOf([], {
+        producerId: 7,
+        producerEpoch: 0,
+        baseSequence,
+        records: [{ timestampMs, key: null, value: Buffer.from(value) }],
+      });
+    for (let sequence = 0; sequence < 10; sequence++) await produceTo(stage.wire, TOPIC, batch(sequence));
+    await stage.broker.cleanLogs();
+    await stage.stop();
+    await stage.up();
+    await until(async () => (await stage.listOffset(EARLIEST_LOCAL))?.offset === 9);
+    stage.store.fault = () => ({ fail: 'unreachable' });
+    expect(await produceTo(stage.wire, TOPIC, batch(2))).toMatchObject({ errorCode: ErrorCode.REQUEST_TIMED_OUT });
+    stage.store.fault = undefined;
+    await until(async () => (await stage.fetch(0)).errorCode === 0);
+    expect(await produceTo(stage.wire, TOPIC, batch(2))).toMatchObject({ errorCode: 0, baseOffset: 2 });
+    expect(await produceTo(stage.wire, TOPIC, batch(2, 'other'))).toMatchObject({
+      errorCode: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+    });
+    expect(await stage.offset(LATEST)).toBe(10);
   });
 
   test('delivers remote records to a share group', async () => {

@@ -120,7 +120,7 @@ function append(
   permit: WritePermit | undefined,
   acks: number,
   { version, clientId }: RequestContext,
-  { isStrict }: ProduceServices,
+  { isStrict, replicas }: ProduceServices,
 ): PartitionResult | Promise<PartitionResult> {
   if (leader === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return failedPartition(index, leader);
   if (acks < -1 || acks > 1) return failedPartition(index, ErrorCode.INVALID_REQUIRED_ACKS);
@@ -140,7 +140,7 @@ function append(
     acks === -1 ? leader.appendForAll(records, 'client', transaction) : leader.append(records, 'client', transaction);
   if (outcome.kind === 'appended' || outcome.outOfOrder === undefined || isStrict || acks === 0)
     return resultOf(index, leader, outcome);
-  return leader.recognizeRetry(outcome).then((recognized) => resultOf(index, leader, recognized));
+  return leader.recognizeRetry(outcome, replicas.remoteTier).then((recognized) => resultOf(index, leader, recognized));
 }
 
 /**
