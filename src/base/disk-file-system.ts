@@ -260,6 +260,7 @@ export const diskFileSystem: FileSystem = {
       modifiedMs: stat.mtimeMs,
       createdMs: stat.birthtimeMs,
       identity,
+      device: stat.dev,
       isDirectory: stat.isDirectory(),
     };
   },

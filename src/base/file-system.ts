@@ -52,6 +52,8 @@ export interface FileInfo {
   readonly createdMs?: number;
   /** Stays the same when the file is renamed, and differs in a copy of it. Undefined in memory. */
   readonly identity?: string;
+  /** The number of the device, which may change with each mount. Undefined in memory. */
+  readonly device?: number;
   readonly isDirectory: boolean;
 }
 

@@ -21,6 +21,7 @@ export {
   type FileSystem,
 } from './file-system.ts';
 export { awaitInSlices, inSlices, mapInSlices } from './in-slices.ts';
+export { bootId } from './boot-id.ts';
 export { holdProcess } from './hold-process.ts';
 export { Histogram } from './histogram.ts';
 export { nodeCrypto, nodeZlib } from './lazy-modules.ts';

@@ -1,6 +1,6 @@
 /** Connects tiered storage (KIP-405). A broker without remote storage loads none of its modules. */
 import { hostname } from 'node:os';
-import { diskFileSystem, type FileSystem } from '../base/index.ts';
+import { bootId, diskFileSystem, type FileSystem } from '../base/index.ts';
 import { readListeners, topicConfig } from '../config/index.ts';
 import { ConfigResourceType, type Cluster, type MetadataImage } from '../metadata/index.ts';
 import type { Connect } from '../network/index.ts';
@@ -76,7 +76,7 @@ export async function openTieredStorage(
       metadata: () => tiered.metadata,
       cluster,
       replicas,
-      origin: new saving.FolderOrigin(fs, staticConfig.get('metadata.log.dir'), [hostname(), ...advertised]),
+      origin: new saving.FolderOrigin(fs, staticConfig.get('metadata.log.dir'), [hostname(), ...advertised], bootId()),
       sessionMs: staticConfig.get('broker.session.timeout.ms'),
       clock: networkClock,
       logger,

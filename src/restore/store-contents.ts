@@ -4,7 +4,7 @@ import { isValidTopicName } from '../metadata/index.ts';
 import { failure, success, type ObjectStore, type Outcome } from '../object-store/index.ts';
 import { keyOf, type ListedSegment, type RemoteSegment, type RemoteSegments } from '../remote-segments/index.ts';
 import { decodeEpochs, decodeProducerSnapshot, type LogPrefix, type ProducerEntry } from '../storage/index.ts';
-import { compareSegments, Coverage, newestSegments } from '../tiered/index.ts';
+import { compareSegments, Coverage, hasTransactionIndexes, newestSegments, openAtGap } from '../tiered/index.ts';
 import { readHeartbeat, type Heartbeat } from './cluster-objects.ts';
 import type { ClusterSnapshot } from './cluster-snapshot.ts';
 import { undoneSegments } from './histories.ts';
@@ -24,7 +24,7 @@ export interface StoredPartition extends Pick<LogPrefix, 'epochs' | 'producerSna
   readonly segments: readonly RemoteSegment[];
   readonly end: number;
   readonly producers: readonly ProducerEntry[];
-  /** The first offsets of transactions that are open where a segment is missing. */
+  /** The first offsets of transactions whose outcome is lost with a missing segment. */
   readonly openAtGaps: readonly number[];
 }
 
@@ -76,15 +76,29 @@ export async function readStoreContents(remote: RemoteSegments, chosen?: string)
   const isForeign = ({ id, eventTimestampMs }: RemoteSegment): boolean =>
     listedForeign.has(id) || (chosen !== undefined && isoTime(eventTimestampMs) >= replacedAt(chosen));
   const foreign = segments.filter(isForeign);
+  const described = new Set(segments.map(({ id }) => id));
+  const remnants = await inParallel(
+    listed.filter(({ name }) => !described.has(name.id)),
+    async ({ name }) => {
+      const segment = await remote.describe(name);
+      if (!segment.ok) return ['absent', 'damaged', 'conflict'].includes(segment.kind) ? undefined : valueOf(segment);
+      return !isForeign(segment.value) && valueOf(await hasTransactionIndexes(remote, segment.value))
+        ? segment.value
+        : undefined;
+    },
+  );
+  const partitionOf = ({ topicId, partition }: RemoteSegment): string => `${topicId}/${partition}`;
   const byPartition = groupBy(
     segments.filter((each) => !isForeign(each)),
-    ({ topicId, partition }) => `${topicId}/${partition}`,
+    partitionOf,
   );
-  const partitions = await inParallel([...byPartition.values()], async (all) => {
+  const remnantsOf = groupBy(remnants, partitionOf);
+  const partitions = await inParallel([...byPartition], async ([key, all]) => {
     const undone = undoneSegments(all);
     for (const each of undone) foreign.push(each);
     return readPartition(
       all.filter((each) => !undone.has(each)),
+      remnantsOf.get(key) ?? [],
       async (segment) => usable(await stateAfter(remote, segment)),
     );
   });
@@ -120,9 +134,13 @@ async function findSnapshot(
 
 type StateAfter = Omit<StoredPartition, 'segments' | 'openAtGaps'>;
 
-/** Leaves out the segments whose producer state is needed and cannot be read. */
+/**
+ * Leaves out the segments whose producer state is needed and cannot be read.
+ * @param remnants segments that have lost their records, but not their indexes
+ */
 async function readPartition(
   all: readonly RemoteSegment[],
+  remnants: readonly RemoteSegment[],
   readState: (segment: RemoteSegment) => Promise<StateAfter | undefined>,
 ): Promise<StoredPartition | undefined> {
   const left = newestSegments(all);
@@ -130,19 +148,25 @@ async function readPartition(
   while (left[0] !== undefined && (state = await readState(left[0])) === undefined) left.shift();
   if (state === undefined) return undefined;
   const segments = left.sort(compareSegments);
-  const openAtGaps: number[] = [];
-  for (let before = state.end; ;) {
-    const coverage = new Coverage(segments, state.epochs, segments[0]?.startOffset ?? 0);
-    const [gapStart] = coverage.gapsBefore(before).at(-1) ?? [];
-    const span = gapStart === undefined ? undefined : coverage.at(gapStart - 1);
-    if (span === undefined || span.to !== gapStart) return { ...state, segments, openAtGaps };
-    const atGap = await readState(span.segment);
-    if (atGap === undefined) segments.splice(segments.indexOf(span.segment), 1);
-    else {
-      openAtGaps.unshift(...openTransactions(atGap.producers).filter((offset) => offset < gapStart));
-      before = gapStart;
-    }
-  }
+  const unreadable = new Set<RemoteSegment>();
+  const producersAfter = async (segment: RemoteSegment): Promise<readonly ProducerEntry[]> => {
+    const read = await readState(segment);
+    if (read === undefined) unreadable.add(segment);
+    return read?.producers ?? [];
+  };
+  const indexed = new Coverage(
+    [...segments, ...remnants].sort(compareSegments),
+    state.epochs,
+    segments[0]?.startOffset ?? 0,
+  );
+  const openAtGaps = new Set<number>();
+  for (const gap of indexed.gapsBefore(state.end))
+    for (const offset of openTransactions((await openAtGap(indexed, gap, producersAfter)).undecided))
+      openAtGaps.add(offset);
+  const isReadable = (segment: RemoteSegment): boolean => !unreadable.has(segment);
+  return unreadable.size === 0
+    ? { ...state, segments, openAtGaps: [...openAtGaps] }
+    : readPartition(segments.filter(isReadable), remnants.filter(isReadable), readState);
 }
 
 /** Their first offsets. */

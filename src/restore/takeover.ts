@@ -1,7 +1,8 @@
-import { sleep, type Clock } from '../base/index.ts';
+import { silentLogger, sleep, type Clock } from '../base/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { CLAIM_KEY, HEARTBEAT_KEY, jsonBytes, readHeartbeat, type Claim } from './cluster-objects.ts';
 import { HeartbeatWatch, silenceMsOf } from './heartbeat-watch.ts';
+import { Holds } from './holds.ts';
 import { RestoreError, valueOf } from './restore-error.ts';
 
 const POLL_MS = 250;
@@ -39,6 +40,13 @@ export async function prepareTakeover(
     // Conditions have no effect on some S3 servers, and release 0.1.0 does not write the claim at a start.
     if (valueOf(await readHeartbeat(store))?.sentAt !== heartbeat?.sentAt || (await versionOfClaim()) !== version)
       throw running();
+    // The old cluster may only be stopped.
+    valueOf(
+      await new Holds(store, clock, silentLogger).place(
+        'delay',
+        'the cluster was restored, and the old one may return',
+      ),
+    );
     const written = await store.put(CLAIM_KEY, jsonBytes(claim), version === undefined ? 'absent' : { version });
     if (!written.ok && written.kind === 'conflict') throw running();
     valueOf(written);

@@ -14,6 +14,8 @@ export interface Ownership {
   readonly isConfirmed: boolean;
   /** Whether deletions wait, because a copy of this cluster may need the objects. */
   isHeld(): Promise<boolean>;
+  /** The time from the start of a segment's deletion until its objects may be deleted, ms. */
+  deletionDelayMs(): Promise<Outcome<number>>;
   /** The ids of segments that another writer has left. Fails if the location may be the wrong one. */
   foreignSegments(): Promise<Outcome<ReadonlySet<string>>>;
 }
@@ -23,6 +25,7 @@ export const SOLE_OWNER: Ownership = {
   check: () => Promise.resolve(DONE),
   isConfirmed: true,
   isHeld: () => Promise.resolve(false),
+  deletionDelayMs: () => Promise.resolve(success(0)),
   foreignSegments: () => Promise.resolve(success(new Set())),
 };
 

@@ -1,6 +1,7 @@
 export { SOLE_OWNER, type Ownership } from './context.ts';
 export { Coverage, divergesFrom, newestSegments, type Gap, type Span } from './coverage.ts';
 export { continueAfter } from './log-resumption.ts';
+export { hasTransactionIndexes, openAtGap } from './lost-markers.ts';
 export type { MetadataLog } from './metadata/metadata-log.ts';
 export { metadataPartitionOf, metadataTopicOf, type MetadataTopic } from './metadata/metadata-topic.ts';
 export { compareSegments } from './metadata/readable-segments.ts';

@@ -5,8 +5,9 @@ import type { PartitionLog, TimestampOffset } from '../storage/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import { quotaOf, type Quota, type TieredContext } from './context.ts';
-import { epochAt, readableSegments, type Span } from './coverage.ts';
+import { epochAt, readableSegments, type Coverage, type Gap, type Span } from './coverage.ts';
 import { isLocalFailure, type SegmentFailure } from './failures.ts';
+import { openAtGap } from './lost-markers.ts';
 import { countBefore } from './metadata/readable-segments.ts';
 import { keyOf } from './metadata/segment-catalog.ts';
 import type { SegmentFinder } from './segment-finder.ts';
@@ -16,6 +17,8 @@ type Aborted = RemoteRecords['aborted'][number];
 
 /** Clients repeat a failed Fetch at once. Without this delay, each repetition would be a request to the store. */
 const FAILURE_DELAY_MS = 200;
+
+const NO_GAP: Gap = [Infinity, Infinity];
 
 const noRecords = (from: number): RemoteRecords => ({ records: Buffer.alloc(0), endOffset: from, aborted: [] });
 
@@ -152,8 +155,7 @@ export class RemoteReads implements RemoteTier {
   }
 
   /** The remote records from `offset` on, up to the end of their segment; undefined if the next records are local. */
-  #spanFrom(log: PartitionLog, offset: number, among: 'at' | 'withAbortsAt' = 'at'): Span | undefined {
-    const span = this.#context.coverages.of(log)[among](offset);
+  #spanFrom(log: PartitionLog, offset: number, span = this.#context.coverages.of(log).at(offset)): Span | undefined {
     const from = Math.max(span?.from ?? Infinity, offset);
     return span !== undefined && from < log.localStartOffset ? { ...span, from } : undefined;
   }
@@ -202,32 +204,31 @@ export class RemoteReads implements RemoteTier {
   async #aborted(log: PartitionLog, from: number, to: number): Promise<Aborted[]> {
     const found: Aborted[] = [];
     const sorted = (): Aborted[] => found.sort((a, b) => a.firstOffset - b.firstOffset);
-    const [gapStart = Infinity] =
-      this.#context.coverages
-        .of(log)
-        .gapsBefore(log.localStartOffset)
-        .find(([start]) => start > from) ?? [];
+    const indexed = (): Coverage => this.#finder.indexedCoverage(log);
+    const producersAfter = (segment: RemoteSegment) => this.#from(log, segment, () => this.#reader.producers(segment));
+    const gaps = indexed()
+      .gapsBefore(log.localStartOffset)
+      .filter(([start]) => start > from);
     let offset = from;
     // The spans are looked up one by one, because local segments may be deleted during the search.
-    const next = (): Span | undefined => this.#spanFrom(log, offset, 'withAbortsAt');
-    for (let span = next(); span !== undefined && span.from < gapStart; span = next()) {
-      const { segment } = span;
-      offset = span.to;
-      const index = await this.#from(log, segment, () => this.#reader.transactions(segment));
-      for (let i = 0; i < index.count; i++) {
-        const { producerId, firstOffset, lastOffset, lastStableOffset } = index.at(i);
-        if (lastOffset < span.from || (lastOffset >= span.to && span.to !== gapStart)) continue;
-        if (firstOffset < to) found.push({ producerId, firstOffset, lastOffset });
-        if (lastStableOffset >= to) return sorted();
+    const next = (): Span | undefined => this.#spanFrom(log, offset, indexed().withAbortsAt(offset));
+    for (const gap of [...gaps, NO_GAP]) {
+      for (let span = next(); span !== undefined && span.from < gap[0]; span = next()) {
+        const { segment } = span;
+        offset = span.to;
+        const index = await this.#from(log, segment, () => this.#reader.transactions(segment));
+        for (let i = 0; i < index.count; i++) {
+          const { producerId, firstOffset, lastOffset, lastStableOffset } = index.at(i);
+          if (lastOffset < span.from || (lastOffset >= span.to && span.to !== gap[0])) continue;
+          if (firstOffset < to) found.push({ producerId, firstOffset, lastOffset });
+          if (lastStableOffset >= to) return sorted();
+        }
       }
-    }
-    const beforeGap = this.#spanFrom(log, gapStart - 1)?.segment;
-    if (beforeGap !== undefined) {
-      // The markers of these transactions may be lost with the gap, so they count as aborted.
-      const open = await this.#from(log, beforeGap, () => this.#reader.openTransactions(beforeGap));
-      for (const { producerId, currentTransactionFirstOffset: firstOffset } of open)
-        if (firstOffset < to) found.push({ producerId, firstOffset, lastOffset: gapStart });
-      return sorted();
+      if (gap === NO_GAP) break;
+      const { undecided, continued } = await openAtGap(indexed(), gap, producersAfter);
+      for (const { producerId, currentTransactionFirstOffset: firstOffset } of undecided)
+        if (firstOffset < to) found.push({ producerId, firstOffset, lastOffset: gap[0] });
+      if (continued.every(({ currentTransactionFirstOffset }) => currentTransactionFirstOffset >= to)) return sorted();
     }
     for (const local of log.abortedTransactions(from, to)) if (local.lastOffset >= offset) found.push(local);
     return sorted();

@@ -3,11 +3,19 @@ import { partitionPrefix, type RemoteSegment } from '../remote-segments/index.ts
 import { REMOTE_METADATA_TOPIC } from '../replication/index.ts';
 import type { PartitionLog } from '../storage/index.ts';
 import type { TieredContext } from './context.ts';
-import type { Gap } from './coverage.ts';
+import { Coverage, readableSegments, type Gap } from './coverage.ts';
+import { hasTransactionIndexes } from './lost-markers.ts';
+import { compareSegments } from './metadata/readable-segments.ts';
 import { eventsOfCopy } from './metadata/records.ts';
 
 /** Segments whose events share one batch. */
 const BATCH_SEGMENTS = 100;
+
+/** Segments in the gaps of a log that have lost their records, but not their indexes. */
+interface Remnants {
+  readonly segments: readonly RemoteSegment[];
+  cached?: { readonly state: string; readonly coverage: Coverage };
+}
 
 /**
  * Searches the store for offsets that neither the disk nor the catalog has. Usually an earlier leader has deleted them. If
@@ -19,6 +27,7 @@ export class SegmentFinder {
   /** The gaps for which the store had nothing. */
   readonly #searched = new WeakMap<PartitionLog, readonly Gap[]>();
   readonly #searches = new WeakMap<PartitionLog, Promise<void>>();
+  readonly #remnants = new WeakMap<PartitionLog, Remnants>();
   /** The logs whose last search has failed. */
   readonly #failing = new WeakSet<PartitionLog>();
 
@@ -33,6 +42,20 @@ export class SegmentFinder {
     return this.#gapsOf(log).every(
       ([from, to]) => to <= offset || searched.some((each) => each[0] <= from && to <= each[1]),
     );
+  }
+
+  /** The segments whose indexes can be read: those of the catalog, and the remnants that the last search has found. */
+  indexedCoverage(log: PartitionLog): Coverage {
+    const { coverages, metadata } = this.#context;
+    const remnants = this.#remnants.get(log);
+    if (remnants === undefined || remnants.segments.length === 0) return coverages.of(log);
+    const partition = metadata.catalog.of(log);
+    const state = [partition?.readable.version, log.logStartOffset, log.tiers.epochs.at(-1)?.epoch].join();
+    if (remnants.cached?.state !== state) {
+      const segments = [...readableSegments(partition), ...remnants.segments].sort(compareSegments);
+      remnants.cached = { state, coverage: new Coverage(segments, log.tiers.epochs, log.logStartOffset) };
+    }
+    return remnants.cached.coverage;
   }
 
   /** Searches for the gaps of the log, or joins the search in progress. Only a leader records what it finds. */
@@ -84,8 +107,9 @@ export class SegmentFinder {
     const listed = await remote.list(partitionPrefix(log));
     if (!listed.ok) return listed;
     const segments: RemoteSegment[] = [];
+    const remnants: RemoteSegment[] = [];
     for (const { name, isComplete, sizeInBytes } of listed.value) {
-      if (!isComplete || known.has(name.id) || foreign.value.has(name.id)) continue;
+      if (known.has(name.id) || foreign.value.has(name.id)) continue;
       if (metadata.catalog.entryOf(name) !== undefined) continue;
       const described = await remote.describe(name);
       if (!described.ok) {
@@ -93,9 +117,16 @@ export class SegmentFinder {
         return described;
       }
       const segment = described.value;
-      const fillsGap = gaps.some(([from, to]) => segment.startOffset < to && segment.endOffset >= from);
-      if (fillsGap && segment.sizeInBytes === sizeInBytes) segments.push(segment);
+      if (!gaps.some(([from, to]) => segment.startOffset < to && segment.endOffset >= from)) continue;
+      if (isComplete && segment.sizeInBytes === sizeInBytes) {
+        segments.push(segment);
+        continue;
+      }
+      const hasIndexes = await hasTransactionIndexes(remote, segment);
+      if (!hasIndexes.ok) return hasIndexes;
+      if (hasIndexes.value) remnants.push(segment);
     }
+    this.#remnants.set(log, { segments: remnants });
     return success(segments);
   }
 }

@@ -95,11 +95,11 @@ export class SegmentReader {
     return index;
   }
 
-  /** The producers with an open transaction at the end of the segment. */
-  async openTransactions(segment: RemoteSegment): Promise<ProducerEntry[]> {
+  /** The state of the producers at the end of the segment. */
+  async producers(segment: RemoteSegment): Promise<ProducerEntry[]> {
     const producers = decodeProducerSnapshot(valueOf(await this.#remote.index(segment, 'producerSnapshot')));
     if (typeof producers === 'string') throw damaged(segment, 'producer snapshot');
-    return producers.filter(({ currentTransactionFirstOffset }) => currentTransactionFirstOffset >= 0);
+    return producers;
   }
 
   /** The leader epochs and the producer state at the end of the segment. */

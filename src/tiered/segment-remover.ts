@@ -36,15 +36,22 @@ export class SegmentRemover {
   }
 
   async #removeBatch(metadataPartition: number, entries: readonly CatalogEntry[]): Promise<boolean> {
-    const { remote, status } = this.#context;
+    const { remote, status, ownership, clock } = this.#context;
     const unstarted = entries.filter(({ state }) => state === 'copy started' || state === 'copy finished');
     if (!(await this.#record(metadataPartition, unstarted, 'delete started'))) return false;
     const finished: CatalogEntry[] = [];
     let hasFailed = false;
+    const delay = await ownership.deletionDelayMs();
     for (const entry of entries) {
       const { segment } = entry;
+      if (
+        delay.ok &&
+        delay.value > 0 &&
+        (entry.state !== 'delete started' || clock.now() - entry.changedMs < delay.value)
+      )
+        continue;
       const isSettled = this.#isSettled(entry);
-      const outcome = await remote.delete(segment);
+      const outcome = delay.ok ? await remote.delete(segment) : delay;
       if (!outcome.ok) {
         status.failed('delete', segment, outcome);
         hasFailed = true;

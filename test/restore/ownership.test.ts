@@ -1,5 +1,5 @@
 /** Which cluster may write to a store and delete there. The simulation of tiered storage does the same with three brokers. */
-import { cpSync, existsSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, jest, test } from '@jest/globals';
 import { RecordingLogger } from '../../src/base/index.ts';
@@ -100,11 +100,55 @@ describe('a copy of a data folder', () => {
   });
 });
 
+describe('a data folder in another boot of the machine, as the snapshot of a disk is', () => {
+  /** Starts the folder in its place, deletes its topic, and returns when the deletion of the objects is put off. */
+  async function rebooted(store: string, dataDir: string): Promise<TestBroker> {
+    const [origin, logger] = [join(dataDir, 'remote-storage-origin'), new RecordingLogger()];
+    writeFileSync(origin, readFileSync(origin, 'utf8').replace(/.*\n$/, 'another boot\n'));
+    const broker = await start(store, { dataDir, logger });
+    await deleteOrders(broker);
+    await until(() => warnings(logger).includes('wait up to 3 days'));
+    await broker.clock.advance('1 h');
+    return broker;
+  }
+
+  test('leaves the objects of a deleted topic to its stopped original', async () => {
+    const { store, dataDir } = await stopped();
+    const original = copyOf(dataDir);
+    await (await rebooted(store, dataDir)).stop();
+    expect(await valuesOf(await start(store, { dataDir: original }), 'orders')).toEqual(valuesAt(0, 1, 2));
+  });
+
+  test('deletes them three days later', async () => {
+    const { store, dataDir } = await stopped();
+    const broker = await rebooted(store, dataDir);
+    expect(objectsOf(store, 'orders')).toHaveLength(2);
+    await broker.clock.advance('72 h');
+    await until(() => objectsOf(store, 'orders').length === 0);
+  });
+});
+
+test('a stopped cluster returns after a mistaken restore, whose cluster has deleted its topic', async () => {
+  const [{ store, dataDir }, logger] = [await stopped(), new RecordingLogger()];
+  const mistaken = await start(store, { dataDir: (await restored(store)).dataDir, logger });
+  await append(mistaken, 'orders', [20, 30]);
+  await until(() => objectsOf(store, 'orders').length === 3);
+  await deleteOrders(mistaken);
+  await until(() => warnings(logger).includes('the old one may return'));
+  await mistaken.stop();
+  rmSync(join(store, '_cluster'), { recursive: true });
+  const original = await start(store, { dataDir });
+  await append(original, 'orders', [3]);
+  await until(() => objectsOf(store, 'orders').length === 4);
+  expect(await valuesOf(original, 'orders')).toEqual(valuesAt(0, 1, 2, 3));
+});
+
 test('a copy of a restored folder that has never run deletes nothing', async () => {
   const { store } = await stopped();
-  const copy = await start(store, { dataDir: copyOf((await restored(store)).dataDir) });
+  const logger = new RecordingLogger();
+  const copy = await start(store, { dataDir: copyOf((await restored(store)).dataDir), logger });
   await deleteOrders(copy);
-  await until(() => existsSync(join(store, '_cluster/hold.json')));
+  await until(() => warnings(logger).includes('nothing is deleted'));
   expect(objectsOf(store, 'orders')).toHaveLength(2);
 });
 

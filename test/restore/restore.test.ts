@@ -244,27 +244,44 @@ describe('retention after a restore', () => {
   });
 });
 
-test('records of a transaction whose marker was in a lost segment stay hidden, and the preview says so', async () => {
-  const store = newFolder();
-  const broker = await start(store, { topics: [{ name: 'paid', config: TIERED }] });
-  const producer = await new Clients(broker).producer({ transactionalId: 'till', idempotent: true });
-  for (const [offset, end] of [
-    [0, 'abort'],
-    [2, 'commit'],
-  ] as const) {
+describe('a transaction before a lost segment', () => {
+  const UNDECIDED = 'paid-0: the end of the transaction from offset 0 may be in the missing offsets';
+
+  /** Each offset has a segment: the transaction has the records 0 to 2 and the marker 3, and 4 is a plain record. */
+  async function storeWith(end: 'abort' | 'commit'): Promise<string> {
+    const store = newFolder();
+    const broker = await start(store, { topics: [{ name: 'paid', config: TIERED }] });
+    const producer = await new Clients(broker).producer({ transactionalId: 'till', idempotent: true });
     const transaction = await producer.transaction();
-    await send(transaction, 'paid', valueAt(offset));
+    for (const offset of [0, 1, 2]) await send(transaction, 'paid', valueAt(offset));
     await transaction[end]();
+    await until(() => objectsOf(store, 'paid').length === 3);
+    await append(broker, 'paid', [4, 5]);
+    await until(() => objectsOf(store, 'paid').length === 5);
+    await disconnectAll();
+    await broker.stop();
+    return store;
   }
-  await until(() => objectsOf(store, 'paid').length === 3);
-  await append(broker, 'paid', [4]);
-  await until(() => objectsOf(store, 'paid').length === 4);
-  await disconnectAll();
-  await broker.stop();
-  rmSync(join(store, objectsOf(store, 'paid', '.log')[1] ?? ''));
-  const { dataDir, output } = await restored(store);
-  expect(output).toContain('paid-0: the end of the transaction from offset 0 may be in the missing offsets');
-  expect(await valuesOf(await start(store, { dataDir }), 'paid')).toEqual(valuesAt(2));
+
+  test.each([
+    ['is served if the index of its lost marker shows no abort', 'commit', 3, ['.log'], [0, 1, 2, 4], false],
+    ['stays hidden if that index shows its abort', 'abort', 3, ['.log'], [4], false],
+    ['is served if it is committed after the gap', 'commit', 1, ['.log', '.indexes'], [0, 2, 4], false],
+    ['stays hidden if it is aborted after the gap', 'abort', 1, ['.log', '.indexes'], [4], false],
+    ['stays hidden if nothing tells its end, and the preview says so', 'abort', 3, ['.log', '.indexes'], [4], true],
+  ] as const)('%s', async (_, end, lost, suffixes, served, isNamed) => {
+    const store = await storeWith(end);
+    for (const suffix of suffixes) rmSync(join(store, objectsOf(store, 'paid', suffix)[lost] ?? ''));
+    const { dataDir, output } = await restored(store);
+    expect(output.includes(UNDECIDED)).toBe(isNamed);
+    // The second start reads the snapshot that the first has written.
+    for (const _start of [1, 2]) {
+      const [broker, startedAt] = [await start(store, { dataDir }), Date.now()];
+      await until(() => savedAt(store) > startedAt);
+      expect(await valuesOf(broker, 'paid')).toEqual(valuesAt(...served));
+      await broker.stop();
+    }
+  });
 });
 
 describe('an earlier snapshot', () => {
@@ -349,11 +366,12 @@ describe('two clusters and one storage', () => {
     const [store, logger] = [lostStore(), new RecordingLogger()];
     const { dataDir } = await restored(store);
     await restored(store);
+    const files = filesIn(store);
     const old = await start(store, { dataDir, logger });
     await (await new Clients(old).admin()).deleteTopics({ topics: ['orders'] });
     await old.clock.advance('1 min');
     await until(() => warnings(logger).includes('belongs to another cluster'));
-    expect(filesIn(store)).toEqual(filesIn(original));
+    expect(filesIn(store)).toEqual(files);
   });
 
   test('the storage of a running cluster is not taken over, but --read-only reads it', async () => {

@@ -14,7 +14,7 @@ function usedDisk(): MemoryFileSystem {
   };
   fs.makeDirectory('/data');
   fs.replaceFile('/data/meta.properties', '');
-  new FolderOrigin(fs, '/data', HOSTS).adopt();
+  new FolderOrigin(fs, '/data', HOSTS, 'boot').adopt();
   return fs;
 }
 
@@ -26,14 +26,14 @@ test.each([
   ],
   ['under another advertised name is a copy', ['kafka-0', 'kafka-0.kafka.staging.svc'], true],
 ])('a folder %s', (_, hosts, isCopy) => {
-  expect(new FolderOrigin(usedDisk(), '/data', hosts).isCopy).toBe(isCopy);
+  expect(new FolderOrigin(usedDisk(), '/data', hosts, 'boot').isCopy).toBe(isCopy);
 });
 
 test('a snapshot that is mounted beside its original is a copy, until the original is gone', () => {
   const fs = usedDisk();
   fs.makeDirectory('/snapshot');
   for (const name of fs.list('/data')) fs.replaceFile(`/snapshot/${name}`, fs.readFile(`/data/${name}`));
-  expect(new FolderOrigin(fs, '/snapshot', HOSTS).isCopy).toBe(true);
+  expect(new FolderOrigin(fs, '/snapshot', HOSTS, 'boot').isCopy).toBe(true);
   fs.removeTree('/data');
-  expect(new FolderOrigin(fs, '/snapshot', HOSTS).isCopy).toBe(false);
+  expect(new FolderOrigin(fs, '/snapshot', HOSTS, 'boot').isCopy).toBe(false);
 });

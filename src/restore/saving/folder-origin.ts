@@ -10,7 +10,8 @@ const BESIDE_ORIGINAL = 'a copy that has run beside its original';
 
 /**
  * Tells a copied data folder from its original. A file has the identity and the path that the folder had when it last used the store.
- * The files on a snapshot of a whole disk keep their identities, so the names of the host count too.
+ * The files on a snapshot of a whole disk keep their identities, so the names of the host count too. If those are the same
+ * as well, only the boot of the machine and the device differ, as they may for the original.
  */
 export class FolderOrigin {
   /** When the folder was created or copied, ms since the epoch; 0 if that is unknown. */
@@ -21,23 +22,31 @@ export class FolderOrigin {
   readonly #own: string | undefined;
   #recorded: string | undefined;
   #isCopy = false;
+  #hasMoved = false;
 
   /** @throws FileError */
-  constructor(fs: FileSystem, folder: string, hosts: readonly string[]) {
+  constructor(fs: FileSystem, folder: string, hosts: readonly string[], bootId: string) {
     this.#fs = fs;
     this.#path = join(folder, FILE);
-    const { identity: ofFile, createdMs = 0 } = fs.info(join(folder, MARK)) ?? {};
+    const { identity: ofFile, createdMs = 0, device } = fs.info(join(folder, MARK)) ?? {};
     this.createdMs = createdMs;
     if (ofFile === undefined) return;
     const identity = [ofFile, ...new Set(hosts.filter((host) => !CHANGING_HOST.test(host)).sort())].join(' ');
-    this.#own = `${identity}\n${resolve(folder)}\n`;
+    const place = `${bootId} ${device}`;
+    this.#own = `${identity}\n${resolve(folder)}\n${place}\n`;
     if (fs.info(this.#path) === undefined) {
       this.adopt();
       return;
     }
     this.#recorded = fs.readFile(this.#path).toString();
-    const [earlier, path = ''] = this.#recorded.split('\n');
-    this.#isCopy = earlier !== identity || (this.#recorded !== this.#own && fs.info(join(path, FILE)) !== undefined);
+    const [earlier, path = '', earlierPlace] = this.#recorded.split('\n');
+    this.#isCopy = earlier !== identity || (path !== resolve(folder) && fs.info(join(path, FILE)) !== undefined);
+    this.#hasMoved = earlierPlace !== place;
+  }
+
+  /** Whether the folder last used the store in another boot of the machine, or on another device. */
+  get hasMoved(): boolean {
+    return this.#hasMoved;
   }
 
   /** False for a renamed folder. */
@@ -56,7 +65,7 @@ export class FolderOrigin {
 
   /** Makes this folder the original. */
   adopt(): void {
-    this.#isCopy = false;
+    this.#isCopy = this.#hasMoved = false;
     if (this.#own !== undefined) this.#record(this.#own);
   }
 

@@ -23,11 +23,16 @@ export async function surveyForeignSegments(
   const isUnrecorded = (name: SegmentName): boolean =>
     image().topics.byId(name.topicId)?.name === name.topic && metadata.catalog.entryOf(name) === undefined;
   const listed: SegmentName[] = [];
+  const sizes = new Map<string, number>();
   if (!(await metadata.catchUpAll())) return undefined;
   for await (const page of remote.store.list('')) {
     if (!page.ok) return undefined;
-    for (const { name, kind } of page.value.flatMap(({ key }) => parseKey(key) ?? []))
-      if (kind === 'rsm-manifest' && isUnrecorded(name)) listed.push(name);
+    for (const { key, size } of page.value) {
+      const { name, kind } = parseKey(key) ?? {};
+      if (name === undefined || !isUnrecorded(name)) continue;
+      if (kind === 'rsm-manifest') listed.push(name);
+      else if (kind === 'log') sizes.set(name.id, size);
+    }
   }
   if (listed.length > 0 && !(await metadata.catchUpAll())) return undefined;
   const unrecorded = listed.filter(isUnrecorded);
@@ -45,9 +50,10 @@ export async function surveyForeignSegments(
       localStart.offset,
       metadata.catalog.of(name)?.readable.sorted[0]?.startOffset ?? Infinity,
     );
-    if (name.startOffset >= ownStart) continue;
     const segment = await remote.describe(name);
     if (!segment.ok && segment.kind !== 'absent' && segment.kind !== 'damaged') return undefined;
+    // Its records are lost, and its indexes may decide the transactions before it.
+    if (segment.ok && segment.value.sizeInBytes !== sizes.get(name.id)) lost.add(name);
     // The cluster has no other copy of these offsets, so its metadata may have lost the segment.
     if (segment.ok && Math.max(name.startOffset, start.offset) < Math.min(segment.value.endOffset + 1, ownStart))
       lost.add(name);

@@ -1,16 +1,15 @@
-import { createHash } from 'node:crypto';
 import { within, type Clock, type Logger, type Timer } from '../../base/index.ts';
 import { asValue, brokerTransport, Client, type BrokerAccess } from '../../client/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
 import type { Cluster } from '../../metadata/index.ts';
-import { DONE, success, type Outcome, type StoreFailure } from '../../object-store/index.ts';
+import { DONE, type Outcome, type StoreFailure } from '../../object-store/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../../replication/index.ts';
 import type { ClaimedStore } from './claimed-store.ts';
-import { HEARTBEAT_KEY, jsonBytes, MAX_HEARTBEAT_MS, SNAPSHOT_KEY } from '../cluster-objects.ts';
-import { decodeClusterSnapshot, encodeClusterSnapshot, type ClusterState } from '../cluster-snapshot.ts';
-import { keepEarlier } from '../stored-snapshots.ts';
+import { HEARTBEAT_KEY, jsonBytes, MAX_HEARTBEAT_MS } from '../cluster-objects.ts';
+import type { ClusterState } from '../cluster-snapshot.ts';
 import { skipDeletedSegments } from './deleted-segments.ts';
 import { surveyForeignSegments, type SurveyOptions } from './foreign-segments.ts';
+import { SnapshotObject } from './snapshot-object.ts';
 import { readClusterState } from './state-reader.ts';
 
 /** Limit of one call to the cluster, ms. */
@@ -24,10 +23,6 @@ const FIRST_MS = 200;
 const PAUSE_FACTOR = 9;
 /** A snapshot waits this long for the survey of a large store, ms. Later snapshots have its result. */
 const SURVEY_MS = 1_000;
-/** A replaced snapshot is kept at most this often, unless another broker has written it, ms. */
-const KEEP_EVERY_MS = 3600_000;
-/** An unchanged snapshot is written again at this age, so that no lifecycle rule of the bucket removes it, ms. */
-const MAX_AGE_MS = 12 * 3600_000;
 
 export interface SnapshotWriterOptions extends SurveyOptions {
   readonly nodeId: number;
@@ -39,19 +34,6 @@ export interface SnapshotWriterOptions extends SurveyOptions {
   readonly logger: Logger;
   /** Called with the failure of the store, and with undefined when there is none. */
   readonly onSnapshot: (failure: StoreFailure | undefined) => void;
-}
-
-/** The snapshot in the store. */
-interface Stored {
-  readonly state: ClusterState;
-  readonly bytes: Buffer;
-  /** Of `state`; empty if this broker has not written it. */
-  readonly hash: string;
-  /** Size and time of the object, which change when it is removed or replaced. */
-  readonly mark: string;
-  readonly writtenAt: number;
-  /** ms since the epoch */
-  readonly takenAt: number;
 }
 
 /**
@@ -67,10 +49,7 @@ export class SnapshotWriter {
   /** Infinity while a snapshot is in progress. */
   #pausedUntil = 0;
   #phase: 'open' | 'closing' | 'closed' = 'open';
-  #stored: Stored | undefined;
-  /** The leader epoch in which `#stored` was read. */
-  #loadedIn: number | undefined;
-  #keptAt = -Infinity;
+  readonly #object: SnapshotObject;
   #foreign = new Set<string>();
   /** The topics in the snapshot of another writer, until the store is surveyed. */
   #inherited: ClusterState['topics'] = [];
@@ -86,6 +65,7 @@ export class SnapshotWriter {
   constructor(options: SnapshotWriterOptions) {
     const { access, clock, staticConfig } = options;
     this.#options = options;
+    this.#object = new SnapshotObject(options.store, clock);
     const transport = brokerTransport(access);
     this.#client = new Client({ transport, clock, clientId: 'ottla-snapshot', timeoutMs: CALL_MS });
     this.#intervalMs = Math.min(MAX_HEARTBEAT_MS, staticConfig.get('remote.log.manager.task.interval.ms'));
@@ -192,61 +172,24 @@ export class SnapshotWriter {
   }
 
   async #save(leaderEpoch: number, takenAt: number): Promise<Outcome> {
-    const { store, clock, metadata } = this.#options;
-    const mark = await this.#mark();
-    if (!mark.ok) return mark;
-    if (this.#loadedIn !== leaderEpoch || mark.value !== (this.#stored?.mark ?? '')) {
-      const loaded = await this.#load(mark.value);
-      if (!loaded.ok) return loaded;
-      this.#loadedIn = leaderEpoch;
+    const { clock, metadata } = this.#options;
+    const found = await this.#object.refresh(leaderEpoch);
+    if (!found.ok) return found;
+    if (found.value !== 'unchanged') this.#survey = undefined;
+    if (typeof found.value === 'object') {
+      this.#inherited = found.value.topics;
+      for (const id of found.value.foreignSegments ?? []) this.#foreign.add(id);
     }
     await within(clock, SURVEY_MS, (this.#survey ??= this.#surveyStore()), undefined);
     if (this.#foreign.size > 0)
       for (const { entries } of metadata.catalog.partitions())
         for (const id of this.#foreign) if (entries.has(id)) this.#foreign.delete(id);
-    const [image, stored] = [this.#options.image(), this.#stored];
+    const image = this.#options.image();
     const state = {
-      ...(await readClusterState(this.#client, image, stored?.state)),
+      ...(await readClusterState(this.#client, image, this.#object.state)),
       foreignSegments: [...this.#foreign],
     };
-    const hash = createHash('sha256').update(JSON.stringify(state)).digest('base64');
-    if (hash === stored?.hash && clock.elapsed() - stored.writtenAt < MAX_AGE_MS) return DONE;
-    const bytes = await encodeClusterSnapshot({ clusterId: image.clusterId, takenAt, ...state });
-    if (stored !== undefined && (stored.hash === '' || clock.elapsed() - this.#keptAt >= KEEP_EVERY_MS)) {
-      // A snapshot from before the claim may be that of another history, which has ended with the claim.
-      const { claimedAt = 0 } = store.ownership;
-      const kept = await keepEarlier(store, stored.bytes, claimedAt > stored.takenAt ? claimedAt : clock.now());
-      if (!kept.ok) return kept;
-      this.#keptAt = clock.elapsed();
-    }
-    if (this.#leaderEpoch !== leaderEpoch) return DONE;
-    const written = await store.put(SNAPSHOT_KEY, bytes);
-    const after = written.ok ? await this.#mark() : written;
-    if (!after.ok) return after;
-    if (stored === undefined) this.#keptAt = clock.elapsed();
-    this.#stored = { state, bytes, hash, takenAt, mark: after.value, writtenAt: clock.elapsed() };
-    return DONE;
-  }
-
-  /** Empty if the store has no snapshot. */
-  async #mark(): Promise<Outcome<string>> {
-    const info = await this.#options.store.head(SNAPSHOT_KEY);
-    if (!info.ok) return info.kind === 'absent' ? success('') : info;
-    return success(`${info.value.size}/${info.value.modifiedMs}`);
-  }
-
-  /** Reads what another writer has left. The last known state stays if the snapshot is absent or damaged. */
-  async #load(mark: string): Promise<Outcome> {
-    const read = await this.#options.store.get(SNAPSHOT_KEY);
-    if (!read.ok && read.kind !== 'absent') return read;
-    const state = read.ok ? await decodeClusterSnapshot(read.value.bytes) : undefined;
-    if (read.ok && typeof state === 'object') {
-      this.#stored = { state, bytes: read.value.bytes, hash: '', mark, writtenAt: 0, takenAt: state.takenAt };
-      this.#inherited = state.topics;
-      for (const id of state.foreignSegments ?? []) this.#foreign.add(id);
-    } else this.#stored &&= { ...this.#stored, hash: '', mark };
-    this.#survey = undefined;
-    return DONE;
+    return this.#object.save(image.clusterId, takenAt, state, () => this.#leaderEpoch === leaderEpoch);
   }
 
   async #surveyStore(): Promise<void> {

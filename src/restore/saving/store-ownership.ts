@@ -5,9 +5,10 @@
  * - It writes while the claim names a broker that it has seen running. A copy of the cluster has the same ids, but other processes.
  * - A broker that has not seen that one takes the claim, unless a broker outside of this cluster writes heartbeats.
  * - After a sign that the cluster exists twice, a hold keeps both from deleting: either of them may be the one that counts.
+ * - The snapshot of a disk shows no such sign. So after a start on another machine or disk, a hold delays deletions.
  */
-import { Backoff, isoTime, sleep, type Clock, type Logger } from '../../base/index.ts';
-import { ConfigResourceType, type Cluster } from '../../metadata/index.ts';
+import { Backoff, sleep, type Logger } from '../../base/index.ts';
+import { ConfigResourceType } from '../../metadata/index.ts';
 import { DONE, failure, success, type ObjectStore, type Outcome, type StoreFailure } from '../../object-store/index.ts';
 import type { RemoteSegments } from '../../remote-segments/index.ts';
 import { REMOTE_METADATA_TOPIC, type Replicas } from '../../replication/index.ts';
@@ -20,13 +21,14 @@ import {
   MAX_HEARTBEAT_MS,
   readClaim,
   readHeartbeat,
-  readHold,
   READ_ONLY_CONFIG,
   type Claim,
 } from '../cluster-objects.ts';
 import { HeartbeatWatch } from '../heartbeat-watch.ts';
+import { DELAY_MS, Holds, type HoldKind } from '../holds.ts';
 import { readSnapshot } from '../stored-snapshots.ts';
 import type { FolderOrigin } from './folder-origin.ts';
+import { RunningBrokers, type RunningBrokersOptions } from './running-brokers.ts';
 import { checkContent, checkSegments, ofOtherCluster, type ClusterView } from './store-content.ts';
 
 /** For this long after a check, writes and deletions need no other, ms. */
@@ -38,22 +40,14 @@ const PATIENCE_MS = 15_000;
 const DEFERENCE_MS = 60_000;
 /** A replaced process and its replacement may see this many heartbeats of each other. */
 const LATE_HEARTBEATS = 2;
-const HOLD_MS = 7 * 24 * 3600_000;
-/** A hold is written again when it is this old, ms. */
-const RENEW_MS = 3600_000;
 
-export interface StoreOwnershipOptions {
-  readonly nodeId: number;
+export interface StoreOwnershipOptions extends RunningBrokersOptions {
   /** Without the guard of `claimedStore`. */
   readonly store: ObjectStore;
   readonly remote: () => RemoteSegments;
   readonly metadata: () => MetadataLog;
-  readonly cluster: Pick<Cluster, 'image' | 'brokerEpoch'>;
   readonly replicas: Pick<Replicas, 'logs'>;
   readonly origin: FolderOrigin;
-  /** `broker.session.timeout.ms` */
-  readonly sessionMs: number;
-  readonly clock: Clock;
   readonly logger: Logger;
 }
 
@@ -63,30 +57,26 @@ type Step = Outcome | { readonly pending: StoreFailure } | 'watching';
 
 export class StoreOwnership implements Ownership {
   readonly #options: StoreOwnershipOptions;
-  readonly #startedAt: number;
-  /** The processes that this one has seen running in its cluster. */
-  readonly #siblings = new Set<string>();
+  readonly #brokers: RunningBrokers;
+  readonly #holds: Holds;
   #watch: HeartbeatWatch;
   #checking: Promise<Outcome> | undefined;
   #confirmed: { readonly claim: Claim; readonly at: number } | undefined;
-  #notHeldAt = -Infinity;
   #pendingSince: number | undefined;
   /** The version of the claim for whose replacement this process is recorded as the holder. */
   #recordedFor: string | undefined;
-  #reportedHold: string | undefined;
   #isClosed = false;
 
   constructor(options: StoreOwnershipOptions) {
     this.#options = options;
-    this.#startedAt = options.clock.elapsed();
+    this.#brokers = new RunningBrokers(options);
+    this.#holds = new Holds(options.store, options.clock, options.logger);
     this.#watch = new HeartbeatWatch(options.clock);
   }
 
   /** The incarnation id of this process; undefined if another one has replaced it. */
   get incarnationId(): string | undefined {
-    const { cluster, nodeId } = this.#options;
-    const broker = cluster.image().brokers.get(nodeId);
-    return broker?.epoch === cluster.brokerEpoch ? broker.incarnationId : undefined;
+    return this.#brokers.own;
   }
 
   get isConfirmed(): boolean {
@@ -105,15 +95,26 @@ export class StoreOwnership implements Ownership {
 
   /** Succeeds if this broker may delete objects of its cluster. */
   async checkDeletion(): Promise<Outcome> {
-    const claimed = await this.check();
-    const isHeld = claimed.ok ? await this.#readHold() : claimed;
-    if (!isHeld.ok) return isHeld;
-    return isHeld.value ? failure('denied', `${HOLD_KEY} keeps the objects in ${this.#options.store.name}`) : DONE;
+    const hold = await this.#readHold();
+    if (!hold.ok) return hold;
+    return hold.value === 'full'
+      ? failure('denied', `${HOLD_KEY} keeps the objects in ${this.#options.store.name}`)
+      : DONE;
   }
 
   async isHeld(): Promise<boolean> {
-    const isHeld = (await this.check()).ok && (await this.#readHold());
-    return isHeld !== false && isHeld.ok && isHeld.value;
+    const hold = await this.#readHold();
+    return hold.ok && hold.value === 'full';
+  }
+
+  async deletionDelayMs(): Promise<Outcome<number>> {
+    const hold = await this.#readHold();
+    return hold.ok ? success(hold.value === undefined ? 0 : DELAY_MS) : hold;
+  }
+
+  async #readHold(): Promise<Outcome<HoldKind | undefined>> {
+    const claimed = await this.check();
+    return claimed.ok ? this.#holds.read() : claimed;
   }
 
   async foreignSegments(): Promise<Outcome<ReadonlySet<string>>> {
@@ -165,9 +166,9 @@ export class StoreOwnership implements Ownership {
     const read = await readClaim(store);
     if (!read.ok) return read;
     const claim = read.value;
-    const running = this.#runningBrokers();
-    const isOwn = (holder = ''): boolean => running.has(holder) || this.#siblings.has(holder);
-    if (origin.isCopy && [...running.keys()].some((each) => !this.#siblings.has(each))) return 'watching';
+    const running = this.#brokers.look();
+    const isOwn = (holder = ''): boolean => running.has(holder) || this.#brokers.wasSeen(holder);
+    if (origin.isCopy && [...running.keys()].some((each) => !this.#brokers.wasSeen(each))) return 'watching';
     const isHeldHere = (): boolean => isOwn(claim?.holder) && claim?.holder === metadata.holders?.at(-1);
     const isCurrent = isHeldHere() || (await metadata.catchUpHolders());
     if (claim !== undefined && isHeldHere()) {
@@ -186,20 +187,6 @@ export class StoreOwnership implements Ownership {
         `${store.name} does not have the claim that broker ${holderId} has written, so this broker neither changes it nor deletes local segments: give all brokers the same location`,
       ),
     };
-  }
-
-  /** The ids of the unfenced brokers and of this one, by incarnation id. Adds those that certainly run to the siblings. */
-  #runningBrokers(): Map<string, number> {
-    const { cluster, clock, sessionMs } = this.#options;
-    // The copy of a running cluster has the registrations of the original's brokers, until their sessions end.
-    const hasOutlastedSessions = clock.elapsed() - this.#startedAt > sessionMs;
-    const running = new Map<string, number>();
-    for (const { id, incarnationId, epoch, fenced } of cluster.image().brokers.values()) {
-      if (fenced && incarnationId !== this.incarnationId) continue;
-      running.set(incarnationId, id);
-      if (hasOutlastedSessions || epoch >= cluster.brokerEpoch) this.#siblings.add(incarnationId);
-    }
-    return running;
   }
 
   /** Claims the store, for which no other running broker of this cluster is responsible. */
@@ -228,7 +215,8 @@ export class StoreOwnership implements Ownership {
     }
     const again = { pending: failure('conflict', `another writer has changed ${CLAIM_KEY} in ${store.name}`) };
     if (metadata.holders?.at(-1) !== holder) return again;
-    const held = doubt.value === undefined ? DONE : await this.#hold(doubt.value);
+    const held =
+      doubt.value === undefined ? await this.#delayIfMoved(claim) : await this.#holds.place('full', doubt.value);
     if (!held.ok) return held;
     const bytes = jsonBytes({ clusterId: image.clusterId, metadataTopicId, holder, since: clock.now() });
     const written = await store.put(CLAIM_KEY, bytes, claim === undefined ? 'absent' : { version: claim.version });
@@ -243,7 +231,7 @@ export class StoreOwnership implements Ownership {
     if (origin.isCopy) return success(copied);
     if (claim === undefined) return success(undefined);
     if (claim.holder !== undefined) {
-      const isKnown = this.#siblings.has(claim.holder) || this.#options.metadata().holders?.includes(claim.holder);
+      const isKnown = this.#brokers.wasSeen(claim.holder) || this.#options.metadata().holders?.includes(claim.holder);
       return success(isKnown === true ? undefined : 'another copy of this cluster has used it');
     }
     // A restore or release 0.1.0 has written the claim, after the original folder was created. S3 tells the time in whole seconds.
@@ -253,12 +241,21 @@ export class StoreOwnership implements Ownership {
     return success(origin.createdMs > modifiedMs + (modifiedMs % 1000 === 0 ? 1000 : 0) ? copied : undefined);
   }
 
+  /** A broker that has seen the last holder running belongs to the original, wherever it runs. */
+  async #delayIfMoved(claim: Claim | undefined): Promise<Outcome<unknown>> {
+    if (claim === undefined || !this.#options.origin.hasMoved || this.#brokers.wasSeen(claim.holder)) return DONE;
+    return this.#holds.place(
+      'delay',
+      'the cluster has started after a reboot or on another disk, where it looks like its own snapshot',
+    );
+  }
+
   /** If the brokers have different locations, the segments must go where the snapshots go. */
   get #defers(): boolean {
-    const { clock, cluster, nodeId } = this.#options;
+    const { cluster, nodeId } = this.#options;
     const isWriter = cluster.image().topics.partition(REMOTE_METADATA_TOPIC, 0)?.leader === nodeId;
     const isHolder = this.#options.metadata().holders?.at(-1) === this.incarnationId;
-    return !isWriter && !isHolder && clock.elapsed() - this.#startedAt < DEFERENCE_MS;
+    return !isWriter && !isHolder && this.#brokers.uptime < DEFERENCE_MS;
   }
 
   async #checkLocation(claim: Claim | undefined, metadataTopicId: string): Promise<Outcome<unknown>> {
@@ -270,7 +267,7 @@ export class StoreOwnership implements Ownership {
     if (claim.clusterId !== view.image.clusterId) return ofOtherCluster(view, claim.clusterId);
     // `__remote_log_metadata` may have been deleted and created again.
     if (claim.metadataTopicId !== metadataTopicId)
-      return this.#siblings.has(claim.holder ?? '') ? DONE : checkContent(view, claim.clusterId);
+      return this.#brokers.wasSeen(claim.holder) ? DONE : checkContent(view, claim.clusterId);
     // A later holder may have had another location.
     const position = metadata.holders?.lastIndexOf(claim.holder ?? '') ?? -1;
     const later = position < 0 ? [] : (metadata.holders?.slice(position + 1) ?? []);
@@ -289,9 +286,7 @@ export class StoreOwnership implements Ownership {
     if (!read.ok) return read;
     const writer = read.value?.writer;
     const state =
-      this.#runningBrokers().has(writer ?? '') || this.#siblings.has(writer ?? '')
-        ? 'ended'
-        : this.#watch.look(read.value);
+      this.#brokers.look().has(writer ?? '') || this.#brokers.wasSeen(writer) ? 'ended' : this.#watch.look(read.value);
     if (state !== 'running') return state === 'ended' ? DONE : 'watching';
     if (writer === undefined && cluster.image().topics.partition(REMOTE_METADATA_TOPIC, 0)?.leader !== nodeId)
       return failure('conflict', `a broker of release 0.1.0 has ${store.name}, so uploads wait for its upgrade`);
@@ -304,40 +299,12 @@ export class StoreOwnership implements Ownership {
       return ofOriginal;
     }
     if (this.#watch.changes <= LATE_HEARTBEATS) return 'watching';
-    const held = await this.#hold('two copies of this cluster have run at the same time');
+    const held = await this.#holds.place('full', 'two copies of this cluster have run at the same time');
     if (!held.ok && held.kind !== 'denied') return held;
     return failure(
       'conflict',
       `${store.name} belongs to another cluster with the same id, which runs on a copy of the same data folders, so this one does not change it: stop one of them`,
     );
-  }
-
-  async #hold(reason: string): Promise<Outcome<unknown>> {
-    const { store, clock } = this.#options;
-    const until = clock.now() + HOLD_MS;
-    this.#notHeldAt = -Infinity;
-    const hold = await readHold(store);
-    if (!hold.ok || (hold.value?.until ?? 0) > until - RENEW_MS) return hold;
-    return store.put(HOLD_KEY, jsonBytes({ until, reason }));
-  }
-
-  async #readHold(): Promise<Outcome<boolean>> {
-    const { store, clock, logger } = this.#options;
-    const startedAt = clock.elapsed();
-    if (startedAt - this.#notHeldAt < VALID_MS) return success(false);
-    const hold = await readHold(store);
-    if (!hold.ok) return hold;
-    if (hold.value === undefined || hold.value.until <= clock.now()) {
-      [this.#notHeldAt, this.#reportedHold] = [startedAt, undefined];
-      return success(false);
-    }
-    const { until, reason } = hold.value;
-    if (reason !== this.#reportedHold)
-      logger.warn(
-        `nothing is deleted from ${store.name}${until === Infinity ? '' : ` before ${isoTime(until)}`}, because ${reason}. If no other copy is needed, delete ${HOLD_KEY}`,
-      );
-    this.#reportedHold = reason;
-    return success(true);
   }
 
   #withoutMetadata(): StoreFailure {
