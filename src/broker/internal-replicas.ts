@@ -46,7 +46,7 @@ export function replicateInternalTopics(
   config: BrokerConfig,
   logger: Logger,
 ): () => void {
-  /** The topics that got their last replicas from this process. Their `min.insync.replicas` follows when these are in sync. */
+  /** The topics that have got their last replicas. Their `min.insync.replicas` follows when these are in sync. */
   const catchingUp = new Map<string, Target>();
   let isStopped = false;
   let work = Promise.resolve();
@@ -63,6 +63,10 @@ export function replicateInternalTopics(
     const newest = cluster.image().position.offset > image.position.offset ? cluster.image() : image;
     const topic = newest.topics.byName(name);
     if (topic === undefined || target === undefined || isStopped) return;
+    // An earlier controller may have added the replicas.
+    const isGrowing = ({ replicas, addingReplicas, removingReplicas }: Partition): boolean =>
+      addingReplicas.length > 0 && removingReplicas.length === 0 && replicas.length === target.replicas;
+    if (topic.partitions.some(isGrowing)) catchingUp.set(name, target);
     const partitions = withMoreReplicas(topic, newest, target.replicas, minIsrOf(name, newest, config));
     if (partitions.length === 0) return;
     const { responses } = await cluster.request('alterPartitionReassignments', {

@@ -3,7 +3,7 @@ import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
 import type { Broker } from '../../src/broker/index.ts';
 import { clusterProperties, REMOTE_STORAGE } from '../../src/config/index.ts';
 import { ConfigResourceType, type MetadataImage } from '../../src/metadata/index.ts';
-import { FindCoordinator } from '../../src/wire/messages/index.ts';
+import { AlterPartitionReassignments, FindCoordinator } from '../../src/wire/messages/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
 import { controller, member } from '../kit/quorum.ts';
 import { createTopic } from '../kit/requests.ts';
@@ -96,4 +96,25 @@ test('a controller follows its own configs at its next start, with min.insync.re
   await until(() => INTERNAL.every((name) => inSync(image(), name) === 3));
   await until(() => INTERNAL.slice(1, 4).every((name) => minIsr(image(), name) === '2'));
   expect(replicasOf(image(), '__share_group_state')).toEqual(['1,2,3', '1,2,3']);
+}, 60_000);
+
+test('min.insync.replicas also follows replicas that were added before the controller started', async () => {
+  const [fs, name] = [new MemoryFileSystem(), '__transaction_state'];
+  const first = await controller({}, { fs });
+  const configs = { ...SMALL, ...Object.fromEntries(clusterProperties(1)) };
+  const { port } = await member(1, first, { configs });
+  await createTopics(port, () => first.image());
+  await member(2, first, { configs });
+  await (await member(3, first, { configs })).broker.close();
+  const wire = await WireClient.connect(port);
+  const partitions = [0, 1].map((partitionIndex) => ({ partitionIndex, replicas: [1, 2, 3] }));
+  await wire.request(AlterPartitionReassignments, 0, { timeoutMs: 60_000, topics: [{ name, partitions }] });
+  wire.close();
+  await until(() => inSync(first.image(), name) === 2);
+  await first.close();
+
+  const listeners = `CONTROLLER://127.0.0.1:${first.port}`;
+  const second = await controller({ ...Object.fromEntries(clusterProperties(3)), listeners }, { fs });
+  await member(3, second, { configs });
+  await until(() => minIsr(second.image(), name) === '2');
 }, 60_000);
