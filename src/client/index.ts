@@ -77,6 +77,8 @@ export {
   type PlannedOffset,
   type ResetStrategy,
 } from './admin/offset-reset.ts';
+export { executeMoves, previewMoves } from './admin/moves/move-execution.ts';
+export { planMoves, type MoveGoal, type SizedMove } from './admin/moves/move-plan.ts';
 export { alterQuotas, describeQuotas, type Quota, type QuotaEntity } from './admin/quotas.ts';
 export { describeTiers, hasTiers } from './admin/tiers.ts';
 export {

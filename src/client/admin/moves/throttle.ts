@@ -1,13 +1,8 @@
-import {
-  allSucceeded,
-  alterConfigs,
-  describeConfigs,
-  groupBy,
-  type Client,
-  type ConfigChange,
-  type ConfigResource,
-} from '../../client/index.ts';
-import { configSource } from '../../config/index.ts';
+import { configSource } from '../../../config/index.ts';
+import type { Client } from '../../client.ts';
+import { allSucceeded } from '../../kafka-error.ts';
+import { groupBy } from '../../partitions.ts';
+import { alterConfigs, describeConfigs, type ConfigChange, type ConfigResource } from '../configs.ts';
 import type { Move } from './placement.ts';
 
 const OWN_SOURCES: readonly number[] = [configSource.topic, configSource.dynamicBroker];

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { fc } from '../../../test/kit/fast-check.ts';
-import { byPartition } from '../../client/index.ts';
+import { fc } from '../../../../test/kit/fast-check.ts';
+import { byPartition } from '../../partitions.ts';
 import { planBalance, planDrain, type Move, type Placed } from './placement.ts';
 
 const BROKERS = [1, 2, 3, 4, 5, 6];

@@ -1,6 +1,6 @@
 /** Plans where replicas go. A plan uses as many racks as it can keep. */
-import { partitionName, type TopicPartition } from '../../client/index.ts';
-import { counted } from '../output/text.ts';
+import { counted } from '../../../base/index.ts';
+import { partitionName, type TopicPartition } from '../../partitions.ts';
 
 export interface Placed extends TopicPartition {
   /** The first is the preferred leader. */
