@@ -2,8 +2,10 @@ import { hostname } from 'node:os';
 import type { Clock, Logger, LogLevels, Random } from '../base/index.ts';
 import { readListeners, type BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType, type LocalController } from '../metadata/index.ts';
+import { connectTcp, type Connect } from '../network/index.ts';
 import { answerFrame, BufferPool, Listeners, authorizationOf, controllerRoutes, Pipeline } from '../server/index.ts';
 import { ConnectionRates, readAuthorizerSettings } from '../authorization/index.ts';
+import { BrokerWatch } from './broker-watch.ts';
 import { acceptLimits, connectionLimits, effectiveConfig, quotaWindows } from './effective-configs.ts';
 import { openSecurity } from './security.ts';
 import type { ListenerPlan } from './settings.ts';
@@ -22,6 +24,8 @@ export interface ControllerListenerOptions {
   readonly config: BrokerConfig;
   /** The rates of the broker on this node, if there is one, because both roles share the limits of the node and of addresses. */
   readonly rates?: ConnectionRates;
+  /** Replaces the network. */
+  readonly connect?: Connect | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -67,6 +71,7 @@ export async function openControllerListener(options: ControllerListenerOptions)
       clock,
     });
   const withoutHost = readListeners(config).listeners.advertisedControllers.filter(({ host }) => host === '');
+  const watch = new BrokerWatch({ nodeId, config, clock, connect: options.connect ?? connectTcp });
   const pipeline: Pipeline = new Pipeline(
     controllerRoutes({
       nodeId,
@@ -83,12 +88,14 @@ export async function openControllerListener(options: ControllerListenerOptions)
         const host = needsName ? hostname() : plan.advertised.host;
         return { host, port: port === 0 ? (openPorts.get(listener) ?? 0) : port };
       },
+      onHeartbeat: watch.heartbeat,
       authorization: authorization?.ofRoutes,
       answer: (frame, client) => answerFrame(pipeline, frame, client, clock),
     }),
     { logger, clock, metrics: undefined, maxReplyBytes: MAX_REPLY_BYTES, maxUnsentBytes: MAX_UNSENT_BYTES },
   );
   const unsubscribe = controller.publisher.subscribe((delta, image) => {
+    if (plans.length > 0) watch.update(image);
     if (delta.configs.changed.length === 0) return;
     const effective = effectiveConfig(config, image, nodeId);
     accept = acceptLimits(effective);
@@ -96,6 +103,7 @@ export async function openControllerListener(options: ControllerListenerOptions)
     if (delta.configs.changed.some(({ type, name }) => type === ConfigResourceType.broker && name === String(nodeId)))
       security.reload(effective);
   });
+  watch.lead(controller);
   const ofController = (): ConnectionRates =>
     new ConnectionRates(
       () => controller.publisher.image.clientQuotas,
@@ -108,6 +116,7 @@ export async function openControllerListener(options: ControllerListenerOptions)
     pipeline,
     close: () => {
       unsubscribe();
+      watch.close();
       return listening.close();
     },
   };

@@ -59,7 +59,7 @@ async function start(
   { newClusterId }: { readonly newClusterId?: string | undefined },
   cleanups: Cleanups,
 ): Promise<Controller> {
-  const { fs, clock, random } = environment;
+  const { fs, clock, random, connect } = environment;
   const levels = new LogLevels(environment.logger, Object.values(LOGGERS), environment.logLevel, clock);
   cleanups.add(() => levels.flush());
   const nodeId = config.get('node.id');
@@ -101,7 +101,17 @@ async function start(
   cleanups.add(() => controller.close());
   cleanups.add(removeExpiredTokens(controller, { image: () => controller.publisher.image, config, clock }));
   const logger = levels.logger(LOGGERS.network);
-  const listener = await openControllerListener({ nodeId, controller, plans, config, clock, random, logger, levels });
+  const listener = await openControllerListener({
+    nodeId,
+    controller,
+    plans,
+    config,
+    clock,
+    random,
+    logger,
+    levels,
+    connect,
+  });
   cleanups.add(() => listener.close());
   let closing: Promise<void> | undefined;
   const cluster: Pick<Controller, 'image' | 'subscribe' | 'request'> = {
@@ -117,16 +127,7 @@ async function start(
     port: listener.openPorts.get(plans[0]?.name ?? '') ?? 0,
     async brokerEnded(brokerId) {
       const broker = controller.publisher.image.brokers.get(brokerId);
-      if (broker === undefined || broker.fenced) return;
-      await controller.request('brokerHeartbeat', {
-        brokerId,
-        brokerEpoch: broker.epoch,
-        currentMetadataOffset: 0,
-        wantFence: true,
-        wantShutDown: true,
-        offlineLogDirs: [],
-        cordonedLogDirs: null,
-      });
+      if (broker !== undefined) await controller.request('brokerEnded', { brokerId, brokerEpoch: broker.epoch });
     },
     setClusterConfig: (name, value) => setClusterConfig(controller, name, value),
     answerFrame: (frame, client) => answerFrame(listener.pipeline, frame, client, clock),

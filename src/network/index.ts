@@ -5,3 +5,4 @@ export { NodeClient, type NodeClientOptions } from './node-client.ts';
 export { NodeUnavailableError, unlessUnavailable, type UnavailableReason } from './node-unavailable-error.ts';
 export { Peers, type PeersOptions } from './peers.ts';
 export { PortForwarder } from './port-forwarder.ts';
+export { portState } from './port-state.ts';

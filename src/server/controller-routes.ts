@@ -56,6 +56,8 @@ export interface ControllerServices {
   readonly address: (listener: string, clientAddress: string) => LeaderAddress | undefined;
   /** Answers a request frame without its size. Rejects if the client's connection must be closed. */
   readonly answer: (frame: Buffer, client: ConnectionContext) => Promise<Buffer>;
+  /** Called for each accepted heartbeat of a broker. */
+  readonly onHeartbeat: (brokerId: number, connection: ConnectionContext) => void;
   /** Undefined without an authorizer. */
   readonly authorization?: Authorization | undefined;
 }
@@ -106,7 +108,7 @@ export function controllerRoutes(services: ControllerServices): Route[] {
     fetchMetadata({ log, address }),
     fetchSnapshot({ log, address }),
     brokerRegistration({ cluster }),
-    brokerHeartbeat({ cluster }),
+    brokerHeartbeat({ cluster, onHeartbeat: services.onHeartbeat }),
     alterPartition({ cluster }),
     assignReplicasToDirs({ cluster }),
     allocateProducerIds({ cluster }),

@@ -11,7 +11,11 @@ afterEach(async () => {
 /** A controller in memory that is stopped at the end of the test. */
 export async function controller(
   configs: Readonly<Record<string, string>> = {},
-  { fs = new MemoryFileSystem(), clock = systemClock }: Partial<Pick<Environment, 'fs' | 'clock'>> = {},
+  {
+    fs = new MemoryFileSystem(),
+    clock = systemClock,
+    ...network
+  }: Partial<Pick<Environment, 'fs' | 'clock' | 'connect'>> = {},
 ): Promise<Controller> {
   const given = {
     'process.roles': 'controller',
@@ -23,7 +27,7 @@ export async function controller(
   const { config, controllerListeners } = readNodeSettings(new Map(Object.entries(given)), {
     wildcardHost: 'localhost',
   });
-  const environment = { fs, clock, random: systemRandom, logger: silentLogger };
+  const environment = { fs, clock, random: systemRandom, logger: silentLogger, ...network };
   const started = await startController(config, controllerListeners, environment);
   opened.push(() => started.close());
   return started;

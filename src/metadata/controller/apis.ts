@@ -106,6 +106,8 @@ export interface ControllerApis {
     response: Input<typeof AssignReplicasToDirsResponse>;
   };
   brokerHeartbeat: { request: BrokerHeartbeatRequest; response: Input<typeof BrokerHeartbeatResponse> };
+  /** Has no wire message: the controller's own node reports that the process of a broker has ended. */
+  brokerEnded: { request: { readonly brokerId: number; readonly brokerEpoch: number }; response: object };
   allocateProducerIds: { request: AllocateProducerIdsRequest; response: Input<typeof AllocateProducerIdsResponse> };
 }
 

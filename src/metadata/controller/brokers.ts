@@ -5,7 +5,7 @@ import { METADATA_VERSION } from '../features.ts';
 import type { MetadataImage } from '../image.ts';
 import type { MetadataRecord } from '../record.ts';
 import { NO_LEADER } from '../topics.ts';
-import type { Answer } from './apis.ts';
+import type { Answer, ControllerApis } from './apis.ts';
 import type { ControllerContext, Decision } from './context.ts';
 import { directoryOf, isReserved } from './directories.ts';
 import { electionAllowed } from './elections.ts';
@@ -178,6 +178,18 @@ function recordsFor(context: ControllerContext, broker: Broker, next: BrokerStat
   if (fenced) return [];
   if (!context.sessions.isOwn(id)) context.report(`broker ${id} is fenced at its own request`);
   return fence(context, broker);
+}
+
+/** Fences a broker whose process has ended, and ends its session, so that its next process can register at once. */
+export function brokerEnded(
+  context: ControllerContext,
+  { brokerId, brokerEpoch }: ControllerApis['brokerEnded']['request'],
+): Decision<Answer<'brokerEnded'>> {
+  const broker = context.image.brokers.get(brokerId);
+  if (broker?.epoch !== brokerEpoch || broker.fenced) return { records: [], response: {} };
+  context.sessions.ended(brokerId, { isStopped: true });
+  context.report(`broker ${brokerId} is fenced: its process has ended`);
+  return { records: fence(context, broker), response: {} };
 }
 
 /** Returns the records that fence a broker and elect other leaders for its partitions. */

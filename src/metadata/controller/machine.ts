@@ -8,7 +8,7 @@ import { alterPartitionReassignments } from './alter-partition-reassignments.ts'
 import { alterPartition } from './alter-partition.ts';
 import type { ControllerReply, ControllerRequest } from './apis.ts';
 import { assignReplicasToDirs } from './assign-replicas-to-dirs.ts';
-import { brokerHeartbeat, registerBroker } from './brokers.ts';
+import { brokerEnded, brokerHeartbeat, registerBroker } from './brokers.ts';
 import { PeriodicTasks, type TaskIntervals } from './periodic-tasks.ts';
 import { alterClientQuotas } from './client-quotas.ts';
 import { alterConfigs, incrementalAlterConfigs } from './configs.ts';
@@ -159,6 +159,8 @@ function decide(
       return assignReplicasToDirs(context, request);
     case 'brokerHeartbeat':
       return brokerHeartbeat(context, request);
+    case 'brokerEnded':
+      return brokerEnded(context, request);
     case 'allocateProducerIds':
       return allocateProducerIds(context, request);
   }

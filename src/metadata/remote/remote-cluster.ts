@@ -63,7 +63,7 @@ export function lacksDirectories({ brokers, features }: MetadataImage, nodeId: n
   return (features.get(METADATA_VERSION) ?? 0) >= DIRECTORIES_SINCE && brokers.get(nodeId)?.directories.length === 0;
 }
 
-const APIS: { readonly [Api in ControllerApi]: MessagePair } = {
+const APIS: { readonly [Api in ControllerApi]: MessagePair | undefined } = {
   createTopics: messages.CreateTopics,
   deleteTopics: messages.DeleteTopics,
   createPartitions: messages.CreatePartitions,
@@ -85,6 +85,7 @@ const APIS: { readonly [Api in ControllerApi]: MessagePair } = {
   registerBroker: messages.BrokerRegistration,
   assignReplicasToDirs: messages.AssignReplicasToDirs,
   brokerHeartbeat: messages.BrokerHeartbeat,
+  brokerEnded: undefined,
   allocateProducerIds: messages.AllocateProducerIds,
 };
 

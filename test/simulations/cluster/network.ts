@@ -61,7 +61,8 @@ export class SimulatedNetwork {
     return async ({ host }, events) => {
       await sleep(client.clock, this.#latency());
       const target = this.#listening.get(host);
-      if (target === undefined || target.server.hasEnded || client.hasEnded) throw new Error('connection refused');
+      if (target === undefined || target.server.hasEnded || client.hasEnded)
+        throw Object.assign(new Error('connection refused'), { code: 'ECONNREFUSED' });
       if (this.#separated.has(`${client.host} ${host}`)) throw new Error('host unreachable');
       return this.#open(client, events, target.server, target.accept);
     };

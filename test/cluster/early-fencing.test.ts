@@ -1,0 +1,122 @@
+/** A controller fences a broker whose process has ended, long before its session expires. */
+import { describe, expect, test } from '@jest/globals';
+import { SimulatedClock } from '../../src/base/index.ts';
+import { BrokerWatch } from '../../src/broker/broker-watch.ts';
+import { BrokerConfig, standaloneProperties } from '../../src/config/index.ts';
+import type { ControllerRequests, MetadataImage } from '../../src/metadata/index.ts';
+import { connectTcp, type Connect } from '../../src/network/index.ts';
+import { ConnectionContext } from '../../src/server/connections/connection-context.ts';
+import { controller, member } from '../kit/quorum.ts';
+import { until } from '../kit/until.ts';
+
+test('a broker that ends without a word is fenced, and its next process registers', async () => {
+  let isProbed = false;
+  const connect: Connect = (to, events) => connectTcp(to, events).then((link) => ((isProbed = true), link));
+  const active = await controller({ 'broker.session.timeout.ms': '3600000' }, { connect });
+  const { broker } = await member(1, active, { configs: { 'controlled.shutdown.enable': 'false' } });
+  await until(() => isProbed, 'the probe of the controller');
+  await broker.close();
+  await until(() => active.image().brokers.get(1)?.fenced === true, 'the fencing');
+  await member(1, active);
+  expect(active.image().brokers.get(1)?.fenced).toBe(false);
+});
+
+describe('the watch', () => {
+  type Port = 'open' | 'ECONNREFUSED' | 'EHOSTUNREACH' | 'silent';
+
+  function watching(first: Readonly<Record<string, Port>>, configs: Readonly<Record<string, string>> = {}) {
+    const ports = { ...first };
+    const clock = new SimulatedClock();
+    const connect: Connect = async ({ host }) => {
+      if (ports[host] === 'silent') await new Promise(() => {});
+      if (ports[host] !== 'open') throw Object.assign(new Error(), { code: ports[host] });
+      return { write: () => {}, close: () => {} };
+    };
+    const { config } = BrokerConfig.from(new Map([...standaloneProperties, ...Object.entries(configs)]));
+    const watch = new BrokerWatch({ nodeId: 100, config, connect, clock });
+    const reports: unknown[] = [];
+    const leader = { request: async (_, request) => reports.push(request) } as ControllerRequests;
+    const register = (epoch: number, fenced = false): void => {
+      const endpoints = Object.keys(ports).map((host) => ({ listener: host, host, port: 9092 }));
+      watch.update({ brokers: new Map([[1, { id: 1, epoch, fenced, endpoints }]]) } as unknown as MetadataImage);
+    };
+    const heartbeat = (): ConnectionContext => {
+      const connection = new ConnectionContext({ id: 1, listener: 'CONTROLLER', clientAddress: '' });
+      watch.heartbeat(1, connection);
+      return connection;
+    };
+    const pass = async (): Promise<void> => {
+      for (let step = 0; step < 20; step++) {
+        await new Promise(setImmediate);
+        clock.advance(250);
+      }
+    };
+    register(7);
+    return { ports, reports, register, heartbeat, pass, lead: () => watch.lead(leader) };
+  }
+
+  const REPORT = { brokerId: 1, brokerEpoch: 7 };
+
+  test.each<[string, Port, Port, boolean, number]>([
+    ['fences after a closed connection and a refused port', 'open', 'ECONNREFUSED', true, 1],
+    ['waits while the connection is open', 'open', 'ECONNREFUSED', false, 0],
+    ['waits while the port is open', 'open', 'open', true, 0],
+    ['waits while the port is silent', 'open', 'silent', true, 0],
+    ['waits while there is no route', 'open', 'EHOSTUNREACH', true, 0],
+    ['ignores a port that has always refused', 'ECONNREFUSED', 'ECONNREFUSED', true, 0],
+  ])('%s', async (_, before, after, closes, count) => {
+    const { ports, reports, heartbeat, pass, lead } = watching({ kafka: before });
+    lead();
+    const connection = heartbeat();
+    await pass();
+    ports['kafka'] = after;
+    if (closes) connection.closed();
+    await pass();
+    expect(reports).toEqual(Array(count).fill(REPORT));
+  });
+
+  test.each([
+    ['false', [REPORT]],
+    ['true', []],
+  ])('a new leader checks the ports that it has found open as a standby; ottla.strict=%s', async (strict, expected) => {
+    const { ports, reports, pass, lead } = watching(
+      { localhost: 'open', outside: 'ECONNREFUSED', kafka: 'open' },
+      { 'ottla.strict': strict },
+    );
+    await pass();
+    ports['kafka'] = 'ECONNREFUSED';
+    await pass();
+    expect(reports).toEqual([]);
+    lead();
+    await pass();
+    expect(reports).toEqual(expected);
+  });
+
+  test('only the connection of the latest heartbeat counts', async () => {
+    const { ports, reports, heartbeat, pass, lead } = watching({ kafka: 'open' });
+    lead();
+    const earlier = heartbeat();
+    heartbeat();
+    await pass();
+    ports['kafka'] = 'ECONNREFUSED';
+    earlier.closed();
+    await pass();
+    expect(reports).toEqual([]);
+  });
+
+  test('a broker that returns after its fencing is not fenced early again, but its next process is', async () => {
+    const { ports, reports, register, heartbeat, pass, lead } = watching({ kafka: 'open' });
+    lead();
+    for (const epoch of [7, 7, 8]) {
+      ports['kafka'] = 'open';
+      register(epoch);
+      const connection = heartbeat();
+      await pass();
+      ports['kafka'] = 'ECONNREFUSED';
+      connection.closed();
+      await pass();
+      register(epoch, true);
+    }
+    expect(reports).toEqual([REPORT, { brokerId: 1, brokerEpoch: 8 }]);
+  });
+});
