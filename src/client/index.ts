@@ -162,7 +162,9 @@ export {
   type Transport,
 } from './transport.ts';
 export { Consumer, type ConsumerOptions } from './consumer/consumer.ts';
-export type { ConsumedRecord, OffsetRange } from './consumer/fetched-records.ts';
+export { Cursor } from './consumer/cursor.ts';
+export { Fetcher } from './consumer/fetcher.ts';
+export type { ConsumedRecord, FetchedPartition, OffsetRange } from './consumer/fetched-records.ts';
 export { offsetsAt, type Position } from './consumer/positions.ts';
 export { readRanges, type ReaderOptions } from './consumer/reader.ts';
 export { ClassicMember } from './group/classic-member.ts';

@@ -1,9 +1,7 @@
-import { partitionFor } from '../coordinator/index.ts';
-import { groupRecordSerializer } from '../groups/index.ts';
+import { offsetRecords, type NewTopic } from '../new-cluster/index.ts';
 import { SCHEMAS_TOPIC } from '../registry/index.ts';
 import { encodeEvent, eventsOfCopy, metadataPartitionOf } from '../tiered/index.ts';
 import type { RecordInput } from '../wire/records/index.ts';
-import type { NewTopic } from './new-cluster.ts';
 import type { RestorePlan } from './plan.ts';
 import { GROUPS_TOPIC } from './topic-names.ts';
 
@@ -23,16 +21,8 @@ function* schemas({ snapshot }: RestorePlan): Generator<Placed> {
     yield [0, { timestampMs, key: bytes(key), value: bytes(value) }];
 }
 
-function* offsets({ groups, topics }: RestorePlan, count: number, now: number): Generator<Placed> {
-  const ids = new Map(topics.map(({ name, id }) => [name, id]));
-  for (const { id: groupId, offsets: committed } of groups)
-    for (const { topic, partition, offset, leaderEpoch, metadata } of committed) {
-      const topicId = ids.get(topic) ?? '';
-      const value = { offset, leaderEpoch, metadata, commitTimestamp: now, expireTimestamp: -1, topicId };
-      const written = groupRecordSerializer.toRecord({ type: 'offsetCommit', groupId, topic, partition, value });
-      yield [partitionFor(groupId, count), { timestampMs: now, key: written.key, value: written.value }];
-    }
-}
+const offsets = ({ groups, topics }: RestorePlan, partitions: number, now: number): Generator<Placed> =>
+  offsetRecords(groups, { partitions, topics, now });
 
 function* segments({ topics }: RestorePlan, count: number, now: number): Generator<Placed> {
   const all = topics.flatMap(({ partitions }) => partitions).flatMap(({ stored }) => stored?.segments ?? []);

@@ -33,6 +33,7 @@ const LAYERS: Readonly<Record<string, number>> = {
   registry: 6,
   share: 6,
   tiered: 6,
+  'new-cluster': 6,
   restore: 7,
   serde: 7,
   server: 7,
