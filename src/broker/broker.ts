@@ -11,6 +11,7 @@ import type { TieredStorage } from '../tiered/index.ts';
 import type { ConsoleAccess } from './console-access.ts';
 import type { RegistryListener } from './schema-registry.ts';
 import type { ListenerPlan } from './settings.ts';
+import type { CandidateNode } from './start-candidate.ts';
 
 /** The disk, clock, randomness and logger of a broker or controller; real or simulated. */
 export interface Environment {
@@ -87,6 +88,8 @@ export interface BrokerControls {
 export interface BrokerExtras {
   /** Listeners of this node's controller for other nodes. By default, there are none. */
   readonly controllerListeners?: readonly ListenerPlan[] | undefined;
+  /** The controller of a voter with a store. The broker waits for it, and closes it last. */
+  readonly candidate?: Pick<CandidateNode, 'ready' | 'problem' | 'failed' | 'close'> | undefined;
   readonly controls?: BrokerControls | undefined;
   /** Cluster id of new log directories; random by default. */
   readonly newClusterId?: string | undefined;

@@ -17,7 +17,7 @@ import {
 } from './schema-registry.ts';
 import { openSecurity } from './security.ts';
 import type { NodeSettings } from './settings.ts';
-import type { Controller } from './start-controller.ts';
+import type { Controller } from './controller.ts';
 
 export interface ClusterRegistry extends OpenRegistry {
   close(): Promise<void>;

@@ -3,6 +3,7 @@ import {
   findClusterId,
   RemoteCluster,
   LocalCluster,
+  refuseCandidateFolder,
   refuseMissingLog,
   type Cluster,
   type LocalController,
@@ -23,6 +24,8 @@ export interface OpenedCluster {
   readonly leave: () => Promise<void>;
   /** Sends a client's request to the active controller on another node; undefined if the controller is on this one. */
   readonly forward: Forward | undefined;
+  /** Why this broker has had no active controller for longer than an election takes; undefined if it has one. */
+  readonly controllerProblem: () => string | undefined;
 }
 
 /** Whether the controllers are other nodes: `process.roles=broker`. */
@@ -49,6 +52,7 @@ export async function clusterIdToJoin(
 export async function openCluster(options: RemoteClusterOptions): Promise<OpenedCluster> {
   const { config } = options;
   if (!hasRemoteController(config)) {
+    refuseCandidateFolder(options.fs, config.get('metadata.log.dir'));
     refuseMissingLog(options.fs, config.get('metadata.log.dir'), config.get('log.dirs'));
     const properties = new Map(config.layers.flatMap((layer) => [...layer.properties]));
     const cluster = await LocalCluster.open({
@@ -58,7 +62,14 @@ export async function openCluster(options: RemoteClusterOptions): Promise<Opened
       featureLimits: featureLimitsOf(properties),
     });
     const { controller } = cluster;
-    return { cluster, controller, serve: () => cluster.serve(), leave: () => cluster.leave(), forward: undefined };
+    return {
+      cluster,
+      controller,
+      serve: () => cluster.serve(),
+      leave: () => cluster.leave(),
+      forward: undefined,
+      controllerProblem: () => undefined,
+    };
   }
   const cluster = await RemoteCluster.open(options);
   return {
@@ -67,5 +78,6 @@ export async function openCluster(options: RemoteClusterOptions): Promise<Opened
     serve: () => cluster.serve(),
     leave: () => cluster.leave(),
     forward: (frame, client) => cluster.forward(frame, client),
+    controllerProblem: () => cluster.controllerProblem,
   };
 }

@@ -1,9 +1,17 @@
 import { hostname } from 'node:os';
 import type { Clock, Logger, LogLevels, Random } from '../base/index.ts';
 import { readListeners, type BrokerConfig } from '../config/index.ts';
-import { ConfigResourceType, type LocalController } from '../metadata/index.ts';
+import { ConfigResourceType, type ServedController } from '../metadata/index.ts';
 import { connectTcp, type Connect } from '../network/index.ts';
-import { answerFrame, BufferPool, Listeners, authorizationOf, controllerRoutes, Pipeline } from '../server/index.ts';
+import {
+  answerFrame,
+  BufferPool,
+  Listeners,
+  authorizationOf,
+  controllerRoutes,
+  Pipeline,
+  type Route,
+} from '../server/index.ts';
 import { ConnectionRates, readAuthorizerSettings } from '../authorization/index.ts';
 import { BrokerWatch } from './broker-watch.ts';
 import { acceptLimits, connectionLimits, effectiveConfig, quotaWindows } from './effective-configs.ts';
@@ -19,7 +27,9 @@ const LOOPBACK = /^(127\.|::1$)/;
 
 export interface ControllerListenerOptions {
   readonly nodeId: number;
-  readonly controller: LocalController;
+  readonly controller: ServedController;
+  /** Those of a candidate for the other voters. */
+  readonly voterRoutes?: readonly Route[];
   readonly plans: readonly ListenerPlan[];
   readonly config: BrokerConfig;
   /** The rates of the broker on this node, if there is one, because both roles share the limits of the node and of addresses. */
@@ -37,6 +47,8 @@ export interface ControllerListener {
   /** The opened ports by listener name. */
   readonly openPorts: ReadonlyMap<string, number>;
   readonly pipeline: Pipeline;
+  /** A candidate calls `lead` when it becomes the active controller. */
+  readonly watch: Pick<BrokerWatch, 'lead'>;
   close(): Promise<void>;
 }
 
@@ -76,6 +88,7 @@ export async function openControllerListener(options: ControllerListenerOptions)
     controllerRoutes({
       nodeId,
       controller,
+      voterRoutes: options.voterRoutes ?? [],
       clock,
       config: () => effectiveConfig(config, controller.publisher.image, nodeId),
       levels,
@@ -103,7 +116,7 @@ export async function openControllerListener(options: ControllerListenerOptions)
     if (delta.configs.changed.some(({ type, name }) => type === ConfigResourceType.broker && name === String(nodeId)))
       security.reload(effective);
   });
-  watch.lead(controller);
+  if (controller.election === undefined) watch.lead(controller);
   const ofController = (): ConnectionRates =>
     new ConnectionRates(
       () => controller.publisher.image.clientQuotas,
@@ -114,6 +127,7 @@ export async function openControllerListener(options: ControllerListenerOptions)
   return {
     openPorts,
     pipeline,
+    watch,
     close: () => {
       unsubscribe();
       watch.close();

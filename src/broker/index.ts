@@ -12,6 +12,8 @@ export {
 } from './settings.ts';
 export type { Address, Broker, BrokerControls, Environment } from './broker.ts';
 export { startBroker } from './start-broker.ts';
-export { startController, type Controller } from './start-controller.ts';
+export type { Controller } from './controller.ts';
+export { startController } from './start-controller.ts';
+export { startCandidate, type CandidateNode, type CandidateSettings } from './start-candidate.ts';
 export { joinVoters } from './voter-agreement.ts';
-export { readSettingsOfAnyNode, type VoterSettings } from './voter-settings.ts';
+export { readSettingsOfAnyNode, type SettingsOfAnyNode } from './voter-settings.ts';

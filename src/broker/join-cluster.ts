@@ -30,7 +30,7 @@ export async function joinCluster(
   context: BrokerContext,
   plans: readonly ListenerPlan[],
   { fs, connect }: Environment,
-  { newClusterId, controls, schemaRegistry }: BrokerExtras,
+  { newClusterId, controls, schemaRegistry, candidate }: BrokerExtras,
   metricsListener: HttpEndpoint | undefined,
 ): Promise<JoinedBroker> {
   const { nodeId, staticConfig: config, current, clock, networkClock, random, levels, cleanups } = context;
@@ -45,6 +45,7 @@ export async function joinCluster(
   const forCluster = { fs, config, connect: connect ?? toControllers, clock: clusterClock, logger };
   const storage = openDirectories(context, fs, newClusterId ?? (await clusterIdToJoin(forCluster)));
   const { directories } = storage;
+  void candidate?.failed.then(storage.metadataFailed);
   const listeners = await openListeners(context, plans, security.listeners, controls?.keptPorts);
   const { listening, openPorts, endpoints } = listeners;
   const opened = await openCluster({
@@ -58,6 +59,7 @@ export async function joinCluster(
     cordonedDirectoryIds: directories.cordonedIds,
     previousBrokerEpoch: directories.previousBrokerEpoch,
     endpoints,
+    isOfVoter: candidate !== undefined,
     onFailed: storage.metadataFailed,
   });
   const { cluster, controller } = opened;

@@ -52,7 +52,11 @@ async function start(
   extras: BrokerExtras,
 ): Promise<Broker> {
   const { nodeId, staticConfig, clock, networkClock, levels, cleanups } = context;
-  const { schemaRegistry } = extras;
+  const { schemaRegistry, candidate } = extras;
+  if (candidate !== undefined) {
+    cleanups.add(() => candidate.close());
+    await candidate.ready();
+  }
   const metrics = new BrokerMetrics(shown, { clock, logger: levels.logger(LOGGERS.metrics) });
   cleanups.add(() => metrics.close());
 

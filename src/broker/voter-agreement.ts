@@ -24,7 +24,7 @@ import {
 import { NodeClient, type Connect } from '../network/index.ts';
 import { ConnectionRates } from '../authorization/index.ts';
 import { BufferPool, Listeners, Pipeline, voterRoutes } from '../server/index.ts';
-import { DescribeVoter, type Infer } from '../wire/index.ts';
+import { DescribeCandidate, DescribeVoter, type Infer } from '../wire/index.ts';
 import { ApiVersions, BrokerRegistration, Vote } from '../wire/messages/index.ts';
 import type { Environment } from './broker.ts';
 import { acceptLimits, connectionLimits, quotaWindows } from './effective-configs.ts';
@@ -43,7 +43,7 @@ type Description = Infer<typeof DescribeVoter.response>;
 /** What answers at the address of a voter. */
 type Found =
   | { readonly kind: 'voter'; readonly description: Description }
-  | { readonly kind: 'controller' | 'Apache Kafka' }
+  | { readonly kind: 'controller' | 'candidate' | 'Apache Kafka' }
   | { readonly kind: 'nothing'; readonly reason: string };
 
 export interface JoinedVoters {
@@ -147,7 +147,7 @@ class Agreement {
   /** Returns the obstacle, if there is one. Throws MetadataLogError if this node must stop. */
   #judge(voter: Voter, found: Found): string | undefined {
     const { controller } = this.#settings;
-    if (voter === controller) this.#findsController = found.kind === 'controller';
+    if (voter === controller) this.#findsController = found.kind === 'controller' || found.kind === 'candidate';
     this.#ofOtherProcess.delete(voter.id);
     switch (found.kind) {
       case 'Apache Kafka':
@@ -161,6 +161,8 @@ class Agreement {
           `${nameOf(voter)} is a controller, but node ${controller.id} must be the only one: give all nodes the same ` +
             'controller.quorum.voters',
         );
+      case 'candidate':
+        return voter === controller ? undefined : 'it runs with ottla.controller.store; give that to all voters';
       case 'nothing':
         return found.reason;
       case 'voter':
@@ -210,6 +212,7 @@ async function ask(client: NodeClient): Promise<Found> {
     const { apiKeys } = await client.send(ApiVersions, software, { timeoutMs: TIMEOUT_MS, version: 0 });
     const serves = ({ apiKey }: { readonly apiKey: number }): boolean => apiKeys.some((each) => each.apiKey === apiKey);
     if (serves(Vote.request)) return { kind: 'Apache Kafka' };
+    if (serves(DescribeCandidate.request)) return { kind: 'candidate' };
     if (serves(BrokerRegistration.request)) return { kind: 'controller' };
     if (!serves(DescribeVoter.request))
       return {

@@ -80,6 +80,7 @@ export { editDistance, similarNames, unknownConfigMessage } from './sources/unkn
 export { unsupportedConfigs } from './sources/unsupported-configs.ts';
 export {
   asBrokerOf,
+  asBrokerOfCandidates,
   asOnlyController,
   interBrokerListenerOf,
   parseVoters,

@@ -21,6 +21,8 @@ export interface Quorum extends QuorumVoters {
   readonly leaderEpoch: number;
   readonly highWatermark: number;
   readonly logEndOffset: number;
+  /** The other voters. */
+  readonly standbys: readonly QuorumReplica[];
   readonly observers: readonly QuorumReplica[];
 }
 

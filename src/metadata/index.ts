@@ -53,7 +53,9 @@ export {
   type ServedFeature,
 } from './features.ts';
 export { emptyImage, type MetadataImage, type MetadataPosition } from './image.ts';
-export type { LeaderAddress, LogServer } from './log-server.ts';
+export type { LeaderAddress } from './log-server.ts';
+export type { Election, ServedController, ServedLog } from './served-controller.ts';
+export { hasCandidateFolder, refuseCandidateFolder } from './candidate-folder.ts';
 export { METADATA_FOLDER, metadataEndOffset, refuseMissingLog } from './log-files.ts';
 export { MetadataLogError } from './metadata-log-error.ts';
 export { ANONYMOUS, THIS_BROKER, principalText, type Principal } from './principal.ts';

@@ -28,7 +28,7 @@ import { readQuorumState, writeQuorumState } from './quorum-state.ts';
 import { checkOnlyVoter } from './quorum-voters.ts';
 import type { MetadataRecord } from './record.ts';
 import { featureRecords } from './snapshot-records.ts';
-import { untilKnown } from './until-known.ts';
+import { untilBrokersKnow } from './until-brokers-know.ts';
 import { refuseOtherControllers } from './voter-folder.ts';
 
 export interface LocalControllerOptions {
@@ -45,7 +45,7 @@ export interface LocalControllerOptions {
   /** The node's static configs by name: the defaults of topics and brokers. */
   readonly config: ReadonlyMap<string, string>;
   /** The highest levels with which features start in a new cluster. */
-  readonly featureLimits?: ReadonlyMap<string, number>;
+  readonly featureLimits?: ReadonlyMap<string, number> | undefined;
   /** Whether the node's previous run ended with a clean stop. If so, the log must be valid to its end. */
   readonly wasStoppedCleanly: boolean;
   /** Called if a write to the metadata log fails or the log has lost records, after which the node must stop. */
@@ -55,7 +55,7 @@ export interface LocalControllerOptions {
 /** Keeps a batch of users far below the largest that the log takes. */
 const MAX_RECORDS_PER_BATCH = 1000;
 
-type ControllerShard = Shard<
+export type ControllerShard = Shard<
   ControllerState,
   ControllerMemory,
   ControllerInput,
@@ -196,26 +196,17 @@ export class LocalController {
     }));
   }
 
-  /**
-   * Resolves when all unfenced brokers in other processes have fetched what is committed now, and none of them is in a
-   * controlled shutdown. A broker that has died delays this until it is fenced.
-   */
+  /** See `untilBrokersKnow`. */
   async untilBrokersKnow(): Promise<void> {
-    const { clock, config, ownBrokerId } = this.#options;
     const server = this.#server;
     if (server === undefined) return;
-    let offset = this.committedOffset;
-    let { brokers } = this.publisher.image;
-    const hasFetched = (id: number): boolean =>
-      server.observers.some((observer) => observer.id === id && observer.logEndOffset >= offset);
-    const isKnown = (): boolean => {
-      // The others also need the elections for a broker that is fenced meanwhile.
-      if (brokers !== this.publisher.image.brokers) offset = this.committedOffset;
-      brokers = this.publisher.image.brokers;
-      const others = [...brokers.values()].filter(({ id, fenced }) => id !== ownBrokerId && !fenced);
-      return !this.isActive || others.every(({ id, inControlledShutdown }) => !inControlledShutdown && hasFetched(id));
-    };
-    await untilKnown(clock, isKnown, 2 * BrokerConfig.from(config).config.get('broker.session.timeout.ms'));
+    const progress = () => ({
+      isActive: this.isActive,
+      image: this.publisher.image,
+      committedOffset: this.committedOffset,
+      observers: server.observers,
+    });
+    await untilBrokersKnow(progress, { ...this.#options, config: BrokerConfig.from(this.#options.config).config });
   }
 
   /** All records below this offset are committed. */
@@ -231,6 +222,7 @@ export class LocalController {
       leaderEpoch: this.#epoch,
       highWatermark: log.committedOffset,
       logEndOffset: log.endOffset,
+      standbys: [],
       observers: this.#server?.observers ?? [],
     };
   }

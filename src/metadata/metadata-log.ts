@@ -38,6 +38,13 @@ export interface MetadataLogOptions {
   readonly committedBy: 'sync' | 'leader';
 }
 
+/** The control record that starts an epoch. */
+export function leaderChangeRecord(leaderId: number, voterIds: readonly number[], timestampMs: number): RecordInput {
+  const voters = voterIds.map((voterId) => ({ voterId }));
+  const message = { version: 0, leaderId, voters, grantingVoters: [{ voterId: leaderId }] };
+  return { timestampMs, key: controlRecordKey('LEADER_CHANGE'), value: encodeMessage(LeaderChangeMessage, 0, message) };
+}
+
 /** The partition `__cluster_metadata-0` on disk. */
 export class MetadataLog {
   readonly #log: PartitionLog;
@@ -163,12 +170,9 @@ export class MetadataLog {
    */
   beginEpoch(leaderId: number, epoch: number): MetadataBatch {
     const timestampMs = this.#clock.now();
-    const voters = [{ voterId: leaderId }];
-    const value = encodeMessage(LeaderChangeMessage, 0, { version: 0, leaderId, voters, grantingVoters: voters });
-    const isFirst = this.endOffset === 0;
-    const controls = [['LEADER_CHANGE', value] as const, ...(isFirst ? votersControlRecords(this.voters) : [])];
+    const controls = this.endOffset === 0 ? votersControlRecords(this.voters) : [];
     const records = controls.map(([type, body]) => ({ timestampMs, key: controlRecordKey(type), value: body }));
-    const lastOffset = this.#write(records, epoch, true);
+    const lastOffset = this.#write([leaderChangeRecord(leaderId, [leaderId], timestampMs), ...records], epoch, true);
     return { records: [], epoch, timestampMs, lastOffset };
   }
 

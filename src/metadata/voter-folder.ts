@@ -1,7 +1,8 @@
 /** What a data folder says about the controller of its cluster. These checks keep a folder from making a second controller. */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { makeDurableDirectory, type FileSystem } from '../base/index.ts';
 import { withoutChecksum } from '../storage/index.ts';
+import { refuseCandidateFolder } from './candidate-folder.ts';
 import { METADATA_FOLDER, metadataEndOffset } from './log-files.ts';
 import { MetadataLogError } from './metadata-log-error.ts';
 import { decodeSnapshot, snapshotFileName } from './snapshot.ts';
@@ -52,12 +53,32 @@ export function refuseOtherControllers(fs: FileSystem, folder: string, controlle
       `${folder} belongs to a cluster whose controller is node ${agreed}, and node ${controllerId} would be a second one: ` +
         `set controller.quorum.voters to the nodes ${[agreed, ...others].join(', ')} again, or use an empty folder`,
     );
+  refuseKafkaQuorum(fs, folder);
+}
+
+function refuseKafkaQuorum(fs: FileSystem, folder: string): void {
   const voters = staticVoters(fs, folder);
   if (voters.length > 1)
     throw new MetadataLogError(
       `${folder} comes from a quorum of Apache Kafka with the voters ${voters.join(', ')}, which Ottla cannot continue: ` +
         'use an empty folder, and copy the topics with MirrorMaker 2',
     );
+}
+
+/** Whether the folder has the log of this node as its cluster's only controller. Throws MetadataLogError for one of several. */
+export function wasOnlyController(fs: FileSystem, folder: string, nodeId: number): boolean {
+  refuseKafkaQuorum(fs, folder);
+  const [voter = nodeId] = staticVoters(fs, folder);
+  return voter === nodeId && hasQuorumState(fs, folder) && metadataEndOffset(fs, folder) > 0;
+}
+
+/** A store has the metadata now, so the log in this folder is only a broker's copy. */
+export function forgetOnlyController(fs: FileSystem, folder: string): void {
+  for (const path of [quorumStatePath(folder), join(folder, FILE)]) {
+    if (fs.info(path) === undefined) continue;
+    fs.remove(path);
+    fs.syncDirectory(dirname(path));
+  }
 }
 
 /** Throws MetadataLogError unless the folder is new, or its cluster has always had this controller. */
@@ -73,6 +94,7 @@ export function refuseForVoter(fs: FileSystem, folder: string, nodeId: number, c
     if (hasQuorumState(fs, folder)) refuse('has the metadata of a controller, or of a node of Apache Kafka');
     return;
   }
+  refuseCandidateFolder(fs, folder);
   const [voter = nodeId] = staticVoters(fs, folder);
   if (voter !== nodeId) refuse(`belongs to a cluster whose controller is node ${voter}`);
   if (!hasQuorumState(fs, folder) && agreedVoters(fs, folder).length === 0 && metadataEndOffset(fs, folder) > 0)

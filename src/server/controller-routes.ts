@@ -4,8 +4,9 @@ import {
   SERVED_FEATURES,
   type ControllerRequests,
   type LeaderAddress,
-  type LocalController,
+  type ServedController,
 } from '../metadata/index.ts';
+import { ErrorCode, errorResponse } from '../wire/index.ts';
 import { AlterConfigs, IncrementalAlterConfigs } from '../wire/messages/index.ts';
 import type { ConnectionContext } from './connections/connection-context.ts';
 import { addRaftVoter } from './handlers/add-raft-voter.ts';
@@ -48,7 +49,7 @@ import type { Authorization } from './authorization.ts';
 /** The dependencies of the handlers on a controller's listener. */
 export interface ControllerServices {
   readonly nodeId: number;
-  readonly controller: LocalController;
+  readonly controller: ServedController;
   readonly clock: Clock;
   readonly config: () => BrokerConfig;
   readonly levels: LogLevels;
@@ -60,6 +61,8 @@ export interface ControllerServices {
   readonly onHeartbeat: (brokerId: number, connection: ConnectionContext) => void;
   /** Undefined without an authorizer. */
   readonly authorization?: Authorization | undefined;
+  /** Those of a candidate for the other voters. */
+  readonly voterRoutes: readonly Route[];
 }
 
 /** The routes of a controller's listener, for brokers and for admin tools with `--bootstrap-controller` (KIP-919). */
@@ -70,10 +73,22 @@ export function controllerRoutes(services: ControllerServices): Route[] {
   const cluster: ControllerRequests = {
     request: (api, request) =>
       controller.request(api, request).catch((error: unknown) => {
-        throw isError(error, 'NotCoordinatorError') ? new RefusedRequestError('the controller is stopping') : error;
+        throw isError(error, 'NotCoordinatorError')
+          ? new RefusedRequestError('the controller is no longer active')
+          : error;
       }),
   };
   const log = controller.serveLog();
+  const { election } = controller;
+  const isActive = (): boolean => election === undefined || election.activeId() === nodeId;
+  /** A standby returns an error, after which brokers and tools look for the active controller. */
+  const whenActive = (served: Route): Route => ({
+    ...served,
+    handle: (request, context, prepared) =>
+      isActive()
+        ? served.handle(request, context, prepared)
+        : errorResponse(served, context.version, request as Record<string, unknown>, ErrorCode.NOT_CONTROLLER),
+  });
   /** The APIs that brokers forward to the controller (`forwardable` in Kafka's ApiKeys). */
   const forwarded: Route[] = [
     createTopics({ cluster }),
@@ -94,7 +109,7 @@ export function controllerRoutes(services: ControllerServices): Route[] {
     updateFeatures({ cluster }),
     unregisterBroker({ cluster }),
     unregisterController({ cluster }),
-    describeQuorum({ nodeId, quorum: () => controller.quorum(), clock, config }),
+    describeQuorum({ nodeId, quorum: () => controller.quorum(), clock, config, election }),
     addRaftVoter({ image, config }),
     removeRaftVoter({ image }),
     createDelegationToken({ cluster, clock }),
@@ -103,21 +118,25 @@ export function controllerRoutes(services: ControllerServices): Route[] {
     createAcls({ cluster: authorization && cluster }),
     deleteAcls({ cluster: authorization && cluster }),
   ];
-  const list: Route[] = [
+  const ofActive: Route[] = [
     ...forwarded,
-    fetchMetadata({ log, address }),
-    fetchSnapshot({ log, address }),
     brokerRegistration({ cluster }),
     brokerHeartbeat({ cluster, onHeartbeat: services.onHeartbeat }),
     alterPartition({ cluster }),
     assignReplicasToDirs({ cluster }),
     allocateProducerIds({ cluster }),
     envelope({ forwardable: (apiKey) => forwarded.find((each) => each.apiKey === apiKey), answer }),
+  ];
+  const list: Route[] = [
+    ...ofActive.map(whenActive),
+    ...services.voterRoutes,
+    fetchMetadata({ log, address }),
+    fetchSnapshot({ log, address }),
     describeConfigs({ nodeId, image, config, levels, clock }),
     describeAcls({ acls: authorization && (() => image().acls) }),
     saslHandshake(),
     saslAuthenticate(),
-    describeControllers({ nodeId, image, address }),
+    describeControllers({ nodeId, image, address, election }),
     apiVersions({ routes: () => list, image, features: SERVED_FEATURES }),
   ];
   if (authorization === undefined) return list;

@@ -32,7 +32,7 @@ export { Pipeline, RefusedRequestError } from './pipeline.ts';
 export { RequestMetrics } from './request-metrics.ts';
 export { producerIdSource, type ProducerIdSource } from './coordinators/producer-ids.ts';
 export { unreachable } from './connections/reachable.ts';
-export type { Route } from './route.ts';
+export { route, type Route } from './route.ts';
 export { RequestQuotas } from './request-quotas.ts';
 export { routes, type Services } from './routes.ts';
 export { configPrefixOf, GROUPS_TOPIC, isInternalTopic, topicToCreate, TRANSACTIONS_TOPIC } from './internal-topics.ts';

@@ -14,6 +14,8 @@ export {
   type LogCleanerFigures,
   type LogCleanerOptions,
 } from './compaction/log-cleaner.ts';
+export { wasStoppedCleanly } from './directories/clean-shutdown.ts';
+export { asLogDirectoryError } from './directories/directory-claim.ts';
 export { LogDirectoryError } from './directories/log-directory-error.ts';
 export { checkMetaProperties, identityOf, readMetaFields, writeMetaProperties } from './directories/meta-properties.ts';
 export { LogDirectory, type LogDirectoryOptions, type OpenLogOptions } from './directories/log-directory.ts';

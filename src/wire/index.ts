@@ -40,4 +40,5 @@ export { compatibleVersion, decodeCompatible, decodeVersioned, encodeVersioned }
 export { WireError } from './wire-error.ts';
 export { Writer } from './writer.ts';
 export { entryErrors, errorResponse, isErrorCode } from './error-response.ts';
+export { DescribeCandidate } from './describe-candidate.ts';
 export { DescribeVoter } from './describe-voter.ts';

@@ -84,7 +84,9 @@ describe('several voters', () => {
     runs.push(node(3));
     const [port] = await Promise.all(runs.map(ready));
     for (const run of runs)
-      expect(run.output()).toMatch(/node 1 is the only controller .* does not outlive that node. Apache Kafka's/);
+      expect(run.output()).toMatch(
+        /node 1 is the only controller .* does not outlive that node.* ottla.controller.store/,
+      );
     const created = await script(
       `topics --bootstrap-server 127.0.0.1:${port} --create --topic orders --replication-factor 3`,
     );

@@ -6,6 +6,7 @@ import { parseEndpoint } from '../effective/listeners.ts';
 import { mergeProperties } from './merging.ts';
 
 const VOTERS = 'controller.quorum.voters';
+const BOOTSTRAP = 'controller.quorum.bootstrap.servers';
 const PROTOCOLS = 'listener.security.protocol.map';
 const DEFAULT_PROTOCOLS =
   'PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL';
@@ -94,11 +95,22 @@ export const asOnlyController = (given: Properties, { id, host, port }: Voter): 
 
 /** The configs with which a voter is only a broker of the controller. */
 export function asBrokerOf(given: Properties, controller: Voter): Properties {
+  const result = asOnlyBroker(asOnlyController(given, controller));
+  result.delete(BOOTSTRAP);
+  return result;
+}
+
+/** The configs of the broker of a voter that shares a store: it looks for the active controller as any broker does. */
+export function asBrokerOfCandidates(given: Properties, voters: readonly Voter[]): Properties {
+  const result = asOnlyBroker(given);
+  result.delete(VOTERS);
+  return result.set(BOOTSTRAP, voters.map(({ host, port }) => addressText(host, port)).join(','));
+}
+
+function asOnlyBroker(given: Properties): Map<string, string> {
   const isOfController = isAmong(controllerListenersOf(given));
-  const result = new Map(asOnlyController(given, controller)).set('process.roles', 'broker');
-  result.delete('controller.quorum.bootstrap.servers');
   const listeners = splitList(given.get('listeners') ?? '').filter((each) => !isOfController(each));
-  return result.set('listeners', listeners.join(','));
+  return new Map(given).set('process.roles', 'broker').set('listeners', listeners.join(','));
 }
 
 const addressText = (host: string, port: number): string => `${host.includes(':') ? `[${host}]` : host}:${port}`;

@@ -69,6 +69,7 @@ export async function readClusterConfigs(
     ...first,
     clusterId,
     voter: undefined,
+    candidate: undefined,
     schemaRegistry: first.schemaRegistry && { ...first.schemaRegistry, isOptional },
     notes: [...notes, ...quorumNotes(ofUser), ...layout.notes],
   };

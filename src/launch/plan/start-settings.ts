@@ -22,8 +22,7 @@ import {
   readSettingsOfAnyNode,
   UnusableConfigError,
   type RegistryListener,
-  type NodeSettings,
-  type VoterSettings,
+  type SettingsOfAnyNode,
 } from '../../broker/index.ts';
 import { adviceOn } from '../process/print-error.ts';
 import { isAccessible, MEMORY_FOLDER } from './folders.ts';
@@ -42,12 +41,10 @@ const OWN_CONFIGS = [metricsConfigs, registryConfigs, imitationConfigs, controll
   Object.values<string>(each),
 );
 
-export interface StartSettings extends NodeSettings {
+export interface StartSettings extends SettingsOfAnyNode {
   /** The cluster id of a new data directory; random if undefined. */
   readonly clusterId: string | undefined;
   readonly schemaRegistry: RegistryListener | undefined;
-  /** Undefined unless this node is one of several voters. */
-  readonly voter: VoterSettings | undefined;
 }
 
 /**
@@ -74,11 +71,13 @@ export function readStartSettings(
   const completed = new Map(withVoterRoles(given));
   completed.delete(ZOOKEEPER);
   const nodeSettings = readSettingsOfAnyNode(completed, { wildcardHost });
-  if (options.control !== undefined && nodeSettings.voter !== undefined) {
-    const message = '--control is for a single node: controller.quorum.voters must not name others';
+  const isVoter = nodeSettings.voter !== undefined || nodeSettings.candidate !== undefined;
+  if (options.control !== undefined && isVoter) {
+    const message =
+      '--control is for a single node: controller.quorum.voters must not name others, and it has no ottla.controller.store';
     throw new UnusableConfigError([{ name: 'controller.quorum.voters', message }]);
   }
-  if (options.secure !== undefined && nodeSettings.voter !== undefined) {
+  if (options.secure !== undefined && isVoter) {
     const message =
       '--secure makes keys that the other nodes of controller.quorum.voters do not trust: set the configs for TLS and SASL ' +
       'instead (docs/operating/security.md), or use --brokers';

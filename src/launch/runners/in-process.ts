@@ -1,4 +1,11 @@
-import { clusterTransport, joinVoters, startBroker, startController, type Broker } from '../../broker/index.ts';
+import {
+  clusterTransport,
+  joinVoters,
+  startBroker,
+  startCandidate,
+  startController,
+  type Broker,
+} from '../../broker/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
 import { ownTarget } from '../../console/index.ts';
 import { exitWith } from '../process/print-error.ts';
@@ -14,13 +21,14 @@ export async function runInProcess(plan: StartPlan, { environment, logger, stopp
     stopping.started({ close: () => Promise.resolve() });
     return { controllerPort: undefined };
   }
+  const candidate = settings.candidate && (await startCandidate(settings.candidate, environment, { newClusterId }));
   if (plan.brokers.length === 0) {
-    const controller = await startController(config, controllerListeners, environment, { newClusterId });
+    const controller = candidate ?? (await startController(config, controllerListeners, environment, { newClusterId }));
     stopping.started(controller);
     return { controllerPort: controller.port };
   }
   const extras = { newClusterId, schemaRegistry, controllerListeners, remoteStorage };
-  const broker = await startBroker(config, listeners, environment, metrics, extras);
+  const broker = await startBroker(config, listeners, environment, metrics, { ...extras, candidate });
   stopping.started(broker);
   const served = { brokers: [broker], registryPort: broker.schemaRegistryPort };
   return {

@@ -18,6 +18,8 @@ export interface BrokerSessionsOptions {
   readonly timeoutMs: number;
   /** The broker in the process of this controller. It has no session, because it runs as long as the controller. */
   readonly ownBrokerId: number | undefined;
+  /** By node id: for how long a voter has not answered when this controller takes over, ms. Its broker gets that much less time. */
+  readonly silentMs?: ReadonlyMap<number, number> | undefined;
 }
 
 /** The sessions of registered brokers, in the memory of the active controller (Kafka's BrokerHeartbeatManager). */
@@ -30,11 +32,13 @@ export class BrokerSessions {
   constructor(brokers: Brokers, elapsedMs: number, options: BrokerSessionsOptions) {
     this.#options = options;
     this.#lastCheckMs = elapsedMs;
+    // A broker that is alive still has half of its session to find this controller.
+    const creditOf = (id: number): number => Math.min(options.silentMs?.get(id) ?? 0, options.timeoutMs / 2);
     for (const { id, epoch, fenced } of brokers.values())
       if (!this.isOwn(id))
         this.#sessions.set(id, {
           epoch,
-          contactMs: fenced ? undefined : elapsedMs,
+          contactMs: fenced ? undefined : elapsedMs - creditOf(id),
           metadataOffset: -1,
           shutdownOffset: undefined,
         });

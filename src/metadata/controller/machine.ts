@@ -44,6 +44,8 @@ export interface ControllerOptions {
   readonly random: Random;
   /** The broker in the process of the controller, if there is one. */
   readonly ownBrokerId: number | undefined;
+  /** See BrokerSessionsOptions. */
+  readonly silentMs?: ReadonlyMap<number, number>;
 }
 
 /** The state that the active controller keeps only in memory. */
@@ -73,6 +75,7 @@ export function controllerMachine({
   config,
   random,
   ownBrokerId,
+  silentMs,
 }: ControllerOptions): ControllerMachine {
   let configs = new EffectiveConfigs(config, image);
   return {
@@ -80,7 +83,7 @@ export function controllerMachine({
     soft: (state, { elapsed }) => {
       const { brokers } = state.image as MetadataImage;
       const timeoutMs = config.get('broker.session.timeout.ms');
-      const sessions = new BrokerSessions(brokers, elapsed, { timeoutMs, ownBrokerId });
+      const sessions = new BrokerSessions(brokers, elapsed, { timeoutMs, ownBrokerId, silentMs });
       const periodicTasks = new PeriodicTasks(taskIntervals(config), sessions);
       return { sessions, periodicTasks, mutationQuotas: new MutationQuotas() };
     },

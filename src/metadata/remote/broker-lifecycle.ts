@@ -122,6 +122,11 @@ export class BrokerLifecycle {
     return this.#left.reached;
   }
 
+  /** Reports to a new active controller at once. */
+  controllerChanged(): void {
+    if (!this.#isRequestPending && this.#isRegistered) this.#next(0);
+  }
+
   /** Registers again under the same epoch, to add the fields that an earlier metadata.version did not have. */
   registerAgain(): void {
     this.#isRegistered = false;

@@ -47,6 +47,15 @@ export class ControllerChannel {
     return sent;
   }
 
+  /** Stops waiting for a controller that is no longer the active one, and sends its request to the new one. */
+  controllerChanged(): void {
+    const known = this.#client?.address;
+    const to = this.#options.activeController();
+    if (known?.host === to?.host && known?.port === to?.port) return;
+    this.#client?.close();
+    this.#client = undefined;
+  }
+
   /** Rejects the requests that have no response yet. */
   close(): void {
     this.#isClosed = true;

@@ -59,6 +59,7 @@ export class Observer {
   /** Why the last request got no response. */
   #connectionProblem: string | undefined;
   #nextBootstrap = 0;
+  #lastFailed: Address | undefined;
   readonly #backoff: Backoff;
   /** Time of the leader's last response, or of the start, by the monotonic clock. */
   #lastAnswerAt: number;
@@ -75,6 +76,12 @@ export class Observer {
   /** The reason why no controller sends the metadata; undefined if one does, or if no reason is known yet. */
   get problem(): string | undefined {
     return this.#problem?.message ?? this.#connectionProblem;
+  }
+
+  /** Why no controller has sent metadata for longer than an election takes; undefined if one has. */
+  get lastingProblem(): string | undefined {
+    if (this.#isFollowing || this.#options.clock.elapsed() - this.#lastAnswerAt < LOG_AFTER_MS) return undefined;
+    return this.problem ?? 'the controllers have no leader';
   }
 
   /** Whether the last fetch succeeded, which shows that the active controller has all metadata of this broker. */
@@ -102,9 +109,9 @@ export class Observer {
 
   /** Sends one request. Resolves to false if the next one must wait. */
   async #fetch(): Promise<boolean> {
-    const { leader, bootstrap, clock, limits } = this.#options;
+    const { leader, clock, limits } = this.#options;
     const knownLeader = this.#isLeaderLost ? undefined : leader.current;
-    const to = knownLeader ?? bootstrap[this.#nextBootstrap++ % bootstrap.length];
+    const to = knownLeader ?? this.#nextAddress();
     if (to === undefined) return false;
     let response: Infer<typeof Fetch.response>;
     try {
@@ -144,11 +151,23 @@ export class Observer {
       return true;
     }
     // The response only names the leader. If that leader is already known, another controller may know a newer one.
-    this.#isLeaderLost = now === undefined || now.nodeId === knownLeader?.nodeId;
+    this.#isLeaderLost =
+      now === undefined || now.nodeId === knownLeader?.nodeId || partition.currentLeader.leaderId < 0 || !isCurrent;
     return !this.#isLeaderLost;
   }
 
+  /** Skips the address that has failed last, because a frozen controller would cost another timeout. */
+  #nextAddress(): Address | undefined {
+    const { bootstrap } = this.#options;
+    const next = (): Address | undefined => bootstrap[this.#nextBootstrap++ % bootstrap.length];
+    const address = next();
+    const hasFailed = address?.host === this.#lastFailed?.host && address?.port === this.#lastFailed?.port;
+    this.#lastFailed = undefined;
+    return hasFailed ? next() : address;
+  }
+
   #failedAt(address: Address): void {
+    this.#lastFailed = address;
     this.#isLeaderLost = true;
     this.#isFollowing = false;
     this.#options.leader.failedAt(address);

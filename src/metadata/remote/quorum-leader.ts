@@ -13,6 +13,7 @@ interface NodeEndpoint extends Address {
 export class QuorumLeader {
   readonly #staticVoters: ReadonlyMap<number, Address>;
   #epoch: number;
+  #onElected = (): void => {};
   /** The leader with its advertised address. */
   #leader: ActiveController | undefined;
   /** Whether the advertised address has answered in this epoch; undefined before the first attempt. */
@@ -28,6 +29,11 @@ export class QuorumLeader {
   constructor(epoch: number, staticVoters: ReadonlyMap<number, Address>) {
     this.#epoch = epoch;
     this.#staticVoters = staticVoters;
+  }
+
+  /** Sets the callback for a leader that is new, or has a new epoch. Call it once. */
+  follow(onElected: () => void): void {
+    this.#onElected = onElected;
   }
 
   get epoch(): number {
@@ -61,7 +67,10 @@ export class QuorumLeader {
     if (leaderEpoch > this.#epoch) this.#leader = this.#substitute = this.#isReachable = undefined;
     this.#epoch = leaderEpoch;
     const address = endpoints.find(({ nodeId }) => nodeId === leaderId) ?? this.#staticVoters.get(leaderId);
-    if (address !== undefined) this.#leader = { nodeId: leaderId, host: address.host, port: address.port };
+    if (address === undefined) return true;
+    const isNew = this.#leader === undefined;
+    this.#leader = { nodeId: leaderId, host: address.host, port: address.port };
+    if (isNew) this.#onElected();
     return true;
   }
 }

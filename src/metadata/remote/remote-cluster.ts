@@ -1,4 +1,4 @@
-import type { Clock, FileSystem, Logger, Random } from '../../base/index.ts';
+import { every, type Clock, type FileSystem, type Logger, type Random } from '../../base/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
 import { NodeUnavailableError, type Connect } from '../../network/index.ts';
 import { ErrorCode, type Message, type MessagePair } from '../../wire/index.ts';
@@ -38,6 +38,8 @@ export interface RemoteClusterOptions {
   readonly previousBrokerEpoch: number | undefined;
   /** The advertised endpoints. */
   readonly endpoints: readonly Endpoint[];
+  /** The broker of a voter stops without a controller too, because the last voters of a cluster that stops have none. */
+  readonly isOfVoter?: boolean;
   /**
    * Called if the metadata log cannot be continued, or a failed log directory cannot be reported. The node must then
    * stop.
@@ -47,6 +49,8 @@ export interface RemoteClusterOptions {
 
 /** Time after which a request to the active controller is given up, ms. */
 const REQUEST_TIMEOUT_MS = 60_000;
+
+const LEAVE_CHECK_MS = 500;
 
 const NO_METADATA_VERSION =
   `the metadata log of the cluster has no ${METADATA_VERSION}, so this broker would serve without features and SCRAM users. This happens ` +
@@ -95,7 +99,7 @@ export class RemoteCluster implements Cluster {
   readonly #observer: Observer;
   readonly #lifecycle: BrokerLifecycle;
   readonly #channels: Readonly<Record<'heartbeats' | 'requests' | 'alterPartition' | 'assignments', ControllerChannel>>;
-  readonly #logger: Logger;
+  readonly #options: RemoteClusterOptions;
   #isClosed = false;
 
   /**
@@ -116,8 +120,8 @@ export class RemoteCluster implements Cluster {
   }
 
   private constructor(options: RemoteClusterOptions) {
-    const { nodeId, config, connect, clock, logger, onFailed } = options;
-    this.#logger = logger;
+    const { nodeId, config, connect, clock, onFailed } = options;
+    this.#options = options;
     const store = new MetadataStore({ ...options, committedBy: 'leader', wasStoppedCleanly: false });
     this.#store = store;
     const voters = quorumAddresses(config);
@@ -167,6 +171,10 @@ export class RemoteCluster implements Cluster {
       metadataOffset: () => this.image().position.offset,
       features: () => this.image().features,
     });
+    leader.follow(() => {
+      for (const each of Object.values(this.#channels)) each.controllerChanged();
+      this.#lifecycle.controllerChanged();
+    });
     let wasComplete = true;
     store.publisher.subscribe((_, image) => {
       const isComplete = !lacksDirectories(image, nodeId) || image.brokers.get(nodeId)?.epoch !== this.#lifecycle.epoch;
@@ -185,8 +193,21 @@ export class RemoteCluster implements Cluster {
    * Moves the leadership of this broker's partitions to other brokers. Until it resolves, this broker must continue to
    * serve its clients and followers.
    */
-  leave(): Promise<void> {
-    return this.#lifecycle.leave();
+  async leave(): Promise<void> {
+    const { isOfVoter, clock, logger } = this.#options;
+    const check = (): void => {
+      if (this.controllerProblem === undefined) return;
+      logger.warn('no controller is active; stopping although this broker may still lead partitions');
+      this.#lifecycle.close();
+    };
+    const stop = isOfVoter === true ? every(clock, LEAVE_CHECK_MS, check) : undefined;
+    await this.#lifecycle.leave();
+    stop?.();
+  }
+
+  /** Why no controller has been active for longer than an election takes; undefined if one is. */
+  get controllerProblem(): string | undefined {
+    return this.#observer.lastingProblem;
   }
 
   get brokerEpoch(): number {
@@ -235,7 +256,7 @@ export class RemoteCluster implements Cluster {
     const answer = await forward(this.#channels.requests, request, client);
     if ('reason' in answer) {
       const { name: user } = client.principal;
-      this.#logger.warn(`the request of a client failed: ${answer.reason}`, { address: client.address, user });
+      this.#options.logger.warn(`the request of a client failed: ${answer.reason}`, { address: client.address, user });
     }
     return answer;
   }

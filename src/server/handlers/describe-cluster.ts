@@ -4,7 +4,7 @@
  * - v1 has the type of endpoint; controller endpoints are refused on a broker listener (KIP-919).
  * - v2 may include fenced brokers (KIP-1073).
  */
-import type { MetadataImage } from '../../metadata/index.ts';
+import type { Election, MetadataImage } from '../../metadata/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { DescribeCluster } from '../../wire/messages/index.ts';
 import { ALL_OPERATIONS, OPERATIONS_NOT_REQUESTED } from '../authorized-operations.ts';
@@ -55,7 +55,7 @@ export function describeCluster(services: { readonly nodeId: number; readonly im
   );
 }
 
-/** DescribeCluster on a controller's listener: the controllers, of which this is the only one. */
+/** DescribeCluster on a controller's listener: the controllers, and which of them is active. */
 export function describeControllers(services: {
   readonly nodeId: number;
   readonly image: () => MetadataImage;
@@ -63,6 +63,7 @@ export function describeControllers(services: {
     listener: string,
     clientAddress: string,
   ) => { readonly host: string; readonly port: number } | undefined;
+  readonly election?: Election | undefined;
 }): Route {
   return route(DescribeCluster, {}, ({ endpointType, includeClusterAuthorizedOperations }, { connection }) => {
     if (endpointType !== CONTROLLERS) {
@@ -74,14 +75,20 @@ export function describeControllers(services: {
         brokers: [],
       };
     }
-    const { nodeId, image, address } = services;
+    const { nodeId, image, address, election } = services;
+    const { clusterId } = image();
+    if (clusterId === '') {
+      const errorMessage = 'this controller has not read the metadata from its store yet';
+      return { errorCode: ErrorCode.NOT_CONTROLLER, errorMessage, endpointType: CONTROLLERS, clusterId, brokers: [] };
+    }
     const reached = address(connection.listener, connection.clientAddress);
+    const voters = election?.voters ?? (reached === undefined ? [] : [{ id: nodeId, ...reached }]);
     return {
       errorCode: ErrorCode.NONE,
       endpointType: CONTROLLERS,
-      clusterId: image().clusterId,
-      controllerId: nodeId,
-      brokers: reached === undefined ? [] : [{ brokerId: nodeId, host: reached.host, port: reached.port, rack: null }],
+      clusterId,
+      controllerId: election === undefined ? nodeId : (election.activeId() ?? -1),
+      brokers: voters.map(({ id, host, port }) => ({ brokerId: id, host, port, rack: null })),
       clusterAuthorizedOperations: includeClusterAuthorizedOperations
         ? ALL_OPERATIONS.cluster
         : OPERATIONS_NOT_REQUESTED,

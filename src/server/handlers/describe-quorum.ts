@@ -1,13 +1,13 @@
 /**
  * DescribeQuorum v0-2: the leader, voters and observers of the metadata log, and their end offsets (KIP-595, KIP-836).
  *
- * - This node is the only voter and the leader. Brokers in other processes are the observers.
+ * - This node is the leader. Other voters exist only with `ottla.controller.store`. Brokers on other nodes are the observers.
  * - v2 has the directory id and endpoints of voters (KIP-853). With kraft.version 0, voters have no directory id, and their
  *   endpoints are those in `controller.quorum.voters`, if it is set.
  */
 import { ZERO_UUID, type Clock } from '../../base/index.ts';
-import type { BrokerConfig } from '../../config/index.ts';
-import { METADATA_TOPIC, type Quorum } from '../../metadata/index.ts';
+import { parseVoters, type BrokerConfig } from '../../config/index.ts';
+import { METADATA_TOPIC, type Election, type Quorum, type QuorumReplica } from '../../metadata/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
 import { DescribeQuorum, DescribeQuorumRequest, DescribeQuorumResponse } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
@@ -19,20 +19,24 @@ export function describeQuorum(services: {
   readonly quorum: () => Quorum;
   readonly clock: Clock;
   readonly config: () => BrokerConfig;
+  readonly election?: Election | undefined;
 }): Route {
   return route(DescribeQuorum, {}, (request, { version }) => {
     if (!isOfMetadata(request)) return refusal(request);
-    const { nodeId, quorum, clock, config } = services;
-    const { leaderEpoch, highWatermark, logEndOffset, voters, observers } = quorum();
+    const { nodeId, quorum, clock, config, election } = services;
+    const { leaderEpoch, highWatermark, logEndOffset, voters, standbys, observers } = quorum();
     const known = voters.find(({ voterId }) => voterId === nodeId);
     const now = clock.now();
-    const voter = {
-      replicaId: nodeId,
-      logEndOffset,
-      lastFetchTimestamp: now,
-      lastCaughtUpTimestamp: now,
-      ...(version >= FIRST_WITH_NODES && { replicaDirectoryId: known?.voterDirectoryId ?? ZERO_UUID }),
-    };
+    const directoryId = known?.voterDirectoryId ?? ZERO_UUID;
+    const all = [{ id: nodeId, directoryId, logEndOffset, lastFetchMs: now, lastCaughtUpMs: now }, ...standbys];
+    all.sort((one, other) => one.id - other.id);
+    const described = (replica: QuorumReplica) => ({
+      replicaId: replica.id,
+      logEndOffset: replica.logEndOffset,
+      lastFetchTimestamp: replica.lastFetchMs,
+      lastCaughtUpTimestamp: replica.lastCaughtUpMs,
+      ...(version >= FIRST_WITH_NODES && { replicaDirectoryId: replica.directoryId }),
+    });
     const partition = {
       partitionIndex: 0,
       errorCode: ErrorCode.NONE,
@@ -40,14 +44,8 @@ export function describeQuorum(services: {
       leaderId: nodeId,
       leaderEpoch,
       highWatermark,
-      currentVoters: [voter],
-      observers: observers.map(({ id, directoryId, logEndOffset: end, lastFetchMs, lastCaughtUpMs }) => ({
-        replicaId: id,
-        logEndOffset: end,
-        lastFetchTimestamp: lastFetchMs,
-        lastCaughtUpTimestamp: lastCaughtUpMs,
-        ...(version >= FIRST_WITH_NODES && { replicaDirectoryId: directoryId }),
-      })),
+      currentVoters: all.map(described),
+      observers: observers.map(described),
     };
     const topics = [{ topicName: METADATA_TOPIC, partitions: [partition] }];
     return {
@@ -55,19 +53,27 @@ export function describeQuorum(services: {
       errorMessage: '',
       topics,
       ...(version >= FIRST_WITH_NODES && {
-        nodes: [{ nodeId, listeners: known?.endpoints ?? voterListeners(config(), nodeId) }],
+        nodes: all.map(({ id }) => ({
+          nodeId: id,
+          listeners: known?.endpoints ?? voterListeners(config(), election, id),
+        })),
       }),
     };
   });
 }
 
-/** The endpoint of this voter in `controller.quorum.voters`; empty if it is not set. */
-function voterListeners(config: BrokerConfig, nodeId: number): { name: string; host: string; port: number }[] {
+/** The endpoint of a voter in `controller.quorum.voters`; empty if it is not set. */
+function voterListeners(
+  config: BrokerConfig,
+  election: Election | undefined,
+  nodeId: number,
+): { name: string; host: string; port: number }[] {
   const [name] = config.get('controller.listener.names');
-  const voter = config.get('controller.quorum.voters').find((each) => each.startsWith(`${nodeId}@`));
-  const [, host, port] = /^\d+@\[?(.*?)\]?:(\d+)$/.exec(voter ?? '') ?? [];
-  if (name === undefined || host === undefined) return [];
-  return [{ name: name.toUpperCase(), host, port: Number(port) }];
+  const voter = (election?.voters ?? parseVoters(config.get('controller.quorum.voters'))).find(
+    ({ id }) => id === nodeId,
+  );
+  if (name === undefined || voter === undefined) return [];
+  return [{ name: name.toUpperCase(), host: voter.host, port: voter.port }];
 }
 
 function isOfMetadata({ topics }: DescribeQuorumRequest): boolean {

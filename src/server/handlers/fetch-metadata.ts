@@ -3,12 +3,12 @@
  *
  * v17 has the directory id of the reader, and in the response the address of the leader (KIP-853); v18 the reader's high watermark.
  */
-import type { LeaderAddress, LogServer } from '../../metadata/index.ts';
+import type { LeaderAddress, ServedLog } from '../../metadata/index.ts';
 import { Fetch } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function fetchMetadata(services: {
-  readonly log: LogServer;
+  readonly log: ServedLog;
   readonly address: (listener: string, clientAddress: string) => LeaderAddress | undefined;
 }): Route {
   const { log, address } = services;

@@ -1,10 +1,10 @@
 /** FetchSnapshot v0-1: brokers read a snapshot of the metadata, piece by piece (KIP-630). v1 has the address of the leader. */
-import type { LeaderAddress, LogServer } from '../../metadata/index.ts';
+import type { LeaderAddress, ServedLog } from '../../metadata/index.ts';
 import { FetchSnapshot } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function fetchSnapshot(services: {
-  readonly log: LogServer;
+  readonly log: ServedLog;
   readonly address: (listener: string, clientAddress: string) => LeaderAddress | undefined;
 }): Route {
   const { log, address } = services;

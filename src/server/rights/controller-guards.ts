@@ -1,4 +1,4 @@
-import { errorResponse } from '../../wire/index.ts';
+import { DescribeCandidate, errorResponse } from '../../wire/index.ts';
 import {
   AllocateProducerIds,
   AlterPartition,
@@ -28,4 +28,5 @@ export const controllerGuards: readonly Guard[] = [
   needs('ClusterAction', AssignReplicasToDirs),
   needs('ClusterAction', AllocateProducerIds),
   needs('ClusterAction', Envelope),
+  needs('ClusterAction', DescribeCandidate),
 ];

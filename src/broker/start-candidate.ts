@@ -1,0 +1,185 @@
+import { assert, holdProcess, LogLevels, makeDurableDirectory, sleep, type DirectoryLock } from '../base/index.ts';
+import type { BrokerConfig, Voter } from '../config/index.ts';
+import { emptyImage, MetadataLogError } from '../metadata/index.ts';
+import type { QuorumStore } from '../quorum-store/index.ts';
+import { answerFrame, featureLimitsOf, route } from '../server/index.ts';
+import { asLogDirectoryError, checkMetaProperties, identityOf } from '../storage/index.ts';
+import { DescribeCandidate } from '../wire/index.ts';
+import type { Environment } from './broker.ts';
+import { Cleanups } from './cleanups.ts';
+import { openControllerListener } from './controller-listener.ts';
+import { openControllerStore, type ControllerStore } from './controller-store.ts';
+import { CONTROLLER_LOGGERS as LOGGERS, controllerAccess, type Controller } from './controller.ts';
+import { removeExpiredTokens } from './expired-tokens.ts';
+import { replicateInternalTopics } from './internal-replicas.ts';
+import { openSecurity } from './security.ts';
+import type { NodeSettings } from './settings.ts';
+
+const READY_CHECK_MS = 20;
+
+/** The controller of a voter with `ottla.controller.store`. */
+export interface CandidateSettings extends Pick<NodeSettings, 'config' | 'controllerListeners' | 'controllerStore'> {
+  /** In ascending order of their ids. */
+  readonly voters: readonly Voter[];
+}
+
+export interface CandidateNode extends Controller {
+  /** Whether it leads, and in which epoch. */
+  readonly activeEpoch: number | undefined;
+  /** Why it could not take over now; undefined if it leads or follows the store. */
+  problem(): string | undefined;
+  /**
+   * Resolves when the node has the cluster's id and knows an active controller. Its broker may then start in the same folder.
+   * Waits without a limit, as Apache Kafka's voters do, and rejects with the error of `failed`.
+   */
+  ready(): Promise<void>;
+}
+
+interface CandidateExtras {
+  readonly newClusterId?: string | undefined;
+  /** Replaces the store of the settings. */
+  readonly store?: QuorumStore | undefined;
+}
+
+/**
+ * Starts one of the controllers that share a store. Resolves when the other voters can connect. Rejects as `startController`
+ * does.
+ */
+export function startCandidate(
+  settings: CandidateSettings,
+  environment: Environment,
+  extras: CandidateExtras = {},
+): Promise<CandidateNode> {
+  const cleanups = new Cleanups();
+  return cleanups.runIfRejected(start(settings, environment, extras, cleanups));
+}
+
+async function start(
+  settings: CandidateSettings,
+  environment: Environment,
+  extras: CandidateExtras,
+  cleanups: Cleanups,
+): Promise<CandidateNode> {
+  const { config, controllerListeners: plans, voters } = settings;
+  const { fs, clock, random } = environment;
+  const levels = new LogLevels(environment.logger, Object.values(LOGGERS), environment.logLevel, clock);
+  cleanups.add(() => levels.flush());
+  const logger = levels.logger(LOGGERS.metadata);
+  const nodeId = config.get('node.id');
+  const { folder, clusterId, unlock } = lockFolder(config, environment);
+  cleanups.add(unlock);
+  const forNetwork = { clock, random, logger: levels.logger(LOGGERS.network) };
+  const connect =
+    environment.connect ??
+    (await openSecurity(config, plans, { ...forNetwork, image: () => emptyImage('') })).connect.controllers;
+  const opened = await storeOf(settings, extras, { config, voters, connect, clock, random, logger });
+  cleanups.add(() => opened.close());
+  let fail: (error: Error) => void = () => {};
+  const failed = new Promise<Error>((resolve) => (fail = resolve));
+  const { Candidate } = await import('../metadata/candidate/index.ts');
+  const properties = new Map(config.layers.flatMap((layer) => [...layer.properties]));
+  const candidate = new Candidate({
+    fs,
+    clock,
+    random,
+    logger,
+    connect,
+    store: opened.store,
+    folder,
+    nodeId,
+    clusterId: clusterId ?? extras.newClusterId,
+    voters,
+    properties,
+    dataFolders: config.get('log.dirs'),
+    featureLimits: featureLimitsOf(properties),
+    whileLeading: () => {
+      const stops = [
+        removeExpiredTokens(access, { ...access, config, clock }),
+        replicateInternalTopics(access, config, logger),
+        listener.watch.lead(access),
+      ];
+      return () => stops.forEach((stop) => stop());
+    },
+    onFailed: fail,
+  });
+  const access: ReturnType<typeof controllerAccess> = controllerAccess(candidate);
+  cleanups.add(() => candidate.close());
+  const voterRoutes = [route(DescribeCandidate, {}, () => candidate.describe()), ...opened.routes];
+  const listener = await openControllerListener({
+    ...forNetwork,
+    nodeId,
+    controller: candidate,
+    voterRoutes,
+    connect: environment.connect,
+    plans,
+    config,
+    levels,
+  });
+  cleanups.add(() => listener.close());
+  // A second time, because the resignation needs the store, and a managed store needs the listener.
+  cleanups.add(() => candidate.close().then(() => opened.close()));
+  candidate.start();
+  let closing: Promise<void> | undefined;
+  let failure: Error | undefined;
+  void failed.then((error) => (failure = error));
+  return {
+    ...access,
+    nodeId,
+    get clusterId() {
+      return access.image().clusterId;
+    },
+    get activeEpoch() {
+      return candidate.isActive ? candidate.describe().epoch : undefined;
+    },
+    port: listener.openPorts.get(plans[0]?.name ?? '') ?? 0,
+    problem: () => candidate.problem,
+    async ready() {
+      while (!candidate.isReady && failure === undefined && closing === undefined)
+        await holdProcess(sleep(clock, READY_CHECK_MS));
+      if (failure !== undefined) throw failure;
+      if (closing !== undefined) throw new MetadataLogError('the controller has stopped');
+      if (config.get('process.roles').includes('broker')) unlock();
+    },
+    answerFrame: (frame, client) => answerFrame(listener.pipeline, frame, client, clock),
+    failed,
+    close: () => (closing ??= cleanups.run()),
+  };
+}
+
+/** Its `close` may be called twice. */
+async function storeOf(
+  { controllerStore }: CandidateSettings,
+  { store }: CandidateExtras,
+  services: Parameters<typeof openControllerStore>[1],
+): Promise<ControllerStore> {
+  if (store !== undefined) return { store, routes: [], close: async () => store.close() };
+  assert(controllerStore !== undefined, 'a candidate has a store');
+  const opened = await openControllerStore(controllerStore, services);
+  let closing: Promise<void> | undefined;
+  return { ...opened, close: () => (closing ??= opened.close()) };
+}
+
+/** A new folder gets no `meta.properties` yet, because its cluster id comes from the store. Throws LogDirectoryError. */
+function lockFolder(
+  config: BrokerConfig,
+  { fs, random, logger }: Environment,
+): { readonly folder: string; readonly clusterId: string | undefined; readonly unlock: () => void } {
+  const folder = config.get('metadata.log.dir');
+  let lock: DirectoryLock | undefined;
+  const unlock = (): void => {
+    lock?.release();
+    lock = undefined;
+  };
+  try {
+    makeDurableDirectory(fs, folder);
+    lock = fs.lock(folder);
+    if (lock.warning !== undefined) logger.warn(lock.warning);
+    const paths = config.get('process.roles').includes('broker') ? [folder, ...config.get('log.dirs')] : [folder];
+    const clusterId = paths.map((path) => identityOf(fs, path)?.clusterId).find((id) => id !== undefined);
+    if (clusterId !== undefined) checkMetaProperties(fs, random, folder, { nodeId: config.get('node.id'), clusterId });
+    return { folder, clusterId, unlock };
+  } catch (error) {
+    unlock();
+    throw asLogDirectoryError(folder, error);
+  }
+}

@@ -1,0 +1,300 @@
+import { asError, assert, randomUuid, within, ZERO_UUID } from '../../base/index.ts';
+import { BrokerConfig } from '../../config/index.ts';
+import { NotCoordinatorError } from '../../coordinator/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
+import type { Quorum } from '../cluster.ts';
+import type { ControllerApi, ControllerApis } from '../controller/index.ts';
+import { STATIC_VOTERS } from '../quorum-voters.ts';
+import type { Election, ServedController, ServedLog } from '../served-controller.ts';
+import { untilBrokersKnow } from '../until-brokers-know.ts';
+import { ElectionTimer } from './election-timer.ts';
+import { fillStore, obstacleToFilling } from './fill-store.ts';
+import { HeadWriter } from './head-writer.ts';
+import { appendsBetween, encodeValue, epochKey, type Head } from './head.ts';
+import { Leadership } from './leadership.ts';
+import { LogCopy, type Position } from './log-copy.ts';
+import type { CandidateOptions } from './options.ts';
+import { OtherVoter, type Description } from './other-voter.ts';
+import { standbyLog, type KnownLeader } from './standby-log.ts';
+import { StoreReader, unusable, type StoredHead, type StoreProblem } from './store-reader.ts';
+
+/** The pause between two looks of a standby at the store. */
+const PAUSE_MS = 500;
+/** Nodes that start together, and elections, cause problems that last less long. */
+const LOG_AFTER_MS = 3_000;
+
+const IF_OLDER =
+  'is older than the metadata that %s has seen, or was restored from a backup: correct ottla.controller.store, or run ' +
+  '`ottla controller rebuild` (docs/operating/controllers.md)';
+
+/**
+ * One of the controllers that share a store. It copies the store's log, and takes over when the leader has ended. Each write
+ * compares the store's head, so a former leader can write nothing, whatever the clocks say.
+ */
+export class Candidate implements ServedController {
+  readonly publisher: LogCopy;
+  readonly election: Election;
+  readonly #options: CandidateOptions;
+  readonly #copy: LogCopy;
+  readonly #reader: StoreReader;
+  readonly #others: readonly OtherVoter[];
+  readonly #timer: ElectionTimer;
+  #leadership: Leadership | undefined;
+  /** The last epoch that this node has led or tried to. At the start, the last one that it has read. */
+  #ownEpochId: string;
+  #problem: { readonly reason: string; readonly sinceMs: number; logged: string | undefined } | undefined;
+  #wake = (): void => {};
+  #isClosed = false;
+
+  /** Throws FileError, and the errors of MetadataStore. */
+  constructor(options: CandidateOptions) {
+    const { store, clock, voters, nodeId } = options;
+    this.#options = options;
+    this.publisher = this.#copy = new LogCopy(options);
+    this.#ownEpochId = this.#copy.position.epochId;
+    this.#reader = new StoreReader(store, clock);
+    this.#others = voters.filter(({ id }) => id !== nodeId).map((voter) => new OtherVoter(voter, options));
+    this.#timer = new ElectionTimer(clock, (id) => this.#others.find((other) => other.id === id));
+    this.election = { voters, activeId: () => this.#known().leader?.id };
+  }
+
+  start(): void {
+    const watching = this.#others.map((other) =>
+      other.watch(
+        () => this.#copy.endOffset,
+        () => this.#changed(other),
+      ),
+    );
+    Promise.all([this.#run(), ...watching]).catch((error: unknown) => {
+      if (!this.#isClosed) this.#options.onFailed(asError(error));
+    });
+  }
+
+  get isActive(): boolean {
+    return this.#leadership?.isActive === true;
+  }
+
+  /** Why this node could not take over now; undefined if it leads or follows the store, and in the first seconds. */
+  get problem(): string | undefined {
+    return this.#problem?.logged === undefined ? undefined : this.#problem.reason;
+  }
+
+  /** Whether the node's broker may open the folder, and will probably find an active controller. */
+  get isReady(): boolean {
+    const { clusterId, epoch, folderEndOffset } = this.#copy.position;
+    if (this.#copy.wasOnlyController || clusterId === '' || (epoch === 0 && folderEndOffset === 0)) return false;
+    return this.election.activeId() !== undefined || this.#others.some(({ state }) => state === 'without store');
+  }
+
+  describe(): Description {
+    const isLeader = this.#leadership !== undefined;
+    return { errorCode: ErrorCode.NONE, nodeId: this.#options.nodeId, ...this.#copy.position, isLeader };
+  }
+
+  /** Rejects with NotCoordinatorError unless this node leads until the outcome is committed. */
+  async request<Api extends ControllerApi>(
+    api: Api,
+    request: ControllerApis[Api]['request'],
+  ): Promise<ControllerApis[Api]['response']> {
+    if (this.#leadership === undefined) throw new NotCoordinatorError('this node is not the active controller');
+    return await this.#leadership.request(api, request);
+  }
+
+  serveLog(): ServedLog {
+    const { voters, nodeId } = this.#options;
+    const address = voters.find(({ id }) => id === nodeId);
+    const logFor = (epoch = 0): ServedLog => {
+      const leadership = this.#leadership;
+      // A broker with a later epoch follows another leader. Its longer copy is no sign of lost metadata.
+      if (leadership?.isActive === true && epoch <= leadership.epoch) return leadership.server;
+      return standbyLog(this.#copy.position.clusterId, this.#known());
+    };
+    return {
+      fetch: (request, version) =>
+        logFor(request.topics[0]?.partitions[0]?.currentLeaderEpoch).fetch(request, version, address),
+      fetchSnapshot: (request, version) =>
+        logFor(request.topics[0]?.partitions[0]?.currentLeaderEpoch).fetchSnapshot(request, version, address),
+    };
+  }
+
+  quorum(): Quorum {
+    const leadership = this.#leadership;
+    assert(leadership !== undefined, 'only the leader describes the quorum');
+    const { nodeId, voters } = this.#options;
+    return {
+      ...STATIC_VOTERS,
+      leaderId: nodeId,
+      leaderEpoch: leadership.epoch,
+      highWatermark: this.#copy.endOffset,
+      logEndOffset: leadership.endOffset,
+      standbys: this.#others.map(({ id, last, answeredAt, lastCaughtUpMs }) => ({
+        id,
+        directoryId: ZERO_UUID,
+        logEndOffset: last?.endOffset ?? -1,
+        lastFetchMs: answeredAt?.nowMs ?? -1,
+        lastCaughtUpMs,
+      })),
+      // As in Apache Kafka, the broker of a voter is not listed a second time.
+      observers: leadership.server.observers.filter(({ id }) => !voters.some((voter) => voter.id === id)),
+    };
+  }
+
+  async untilBrokersKnow(): Promise<void> {
+    const leadership = this.#leadership;
+    if (leadership === undefined) return;
+    const progress = () => ({
+      isActive: leadership.isActive,
+      image: this.#copy.image,
+      committedOffset: this.#copy.endOffset,
+      observers: leadership.server.observers,
+    });
+    await untilBrokersKnow(progress, { ...this.#options, config: BrokerConfig.from(this.#options.properties).config });
+  }
+
+  /** Lets another candidate take over. */
+  async close(): Promise<void> {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#wake();
+    for (const other of this.#others) other.close();
+    await this.#leadership?.resign();
+    this.#copy.close();
+  }
+
+  #changed({ current }: OtherVoter): void {
+    const { clusterId, epoch } = this.#copy.position;
+    // A leader that is cut off from the store learns in this way that it was replaced.
+    if (current?.clusterId === clusterId && current.epoch > epoch) this.#leadership?.close();
+    this.#wake();
+  }
+
+  #known(): KnownLeader {
+    const { voters, nodeId } = this.#options;
+    const { clusterId, epoch } = this.#copy.position;
+    const withId = (leaderId: number | undefined) => voters.find(({ id }) => id === leaderId);
+    if (this.isActive) return { epoch, leader: withId(nodeId) };
+    // The responses of the voters also count, because this node may be the only one that cannot reach the store.
+    const claims = this.#others.flatMap(({ current }) =>
+      current?.isLeader === true && current.clusterId === clusterId ? [{ ...current, leaderId: current.nodeId }] : [],
+    );
+    const [newest] = [...claims, this.#timer.writing ?? []]
+      .flat()
+      .filter((claim) => claim.epoch >= epoch && claim.leaderId !== nodeId)
+      .sort((one, other) => other.epoch - one.epoch);
+    return { epoch: newest?.epoch ?? epoch, leader: withId(newest?.leaderId) };
+  }
+
+  async #run(): Promise<void> {
+    while (!this.#isClosed) {
+      const woken = new Promise<void>((wake) => (this.#wake = wake));
+      const problem = await this.#look();
+      this.#report(problem?.reason);
+      await within(this.#options.clock, PAUSE_MS, woken, undefined);
+    }
+  }
+
+  /** Follows the store once. If the leader has ended, takes over, and resolves when this node no longer leads. */
+  async #look(): Promise<StoreProblem | undefined> {
+    // Taken before the head is read, which must therefore contain them.
+    const seenByOthers = this.#others.map(({ name, state, last }) => ({ name, state, last }));
+    const found = await this.#reader.head();
+    if (this.#isClosed) return undefined;
+    const problem = found.kind === 'head' ? await this.#follow(found.head) : undefined;
+    this.#timer.looked(found.kind === 'head' && problem === undefined ? found.head : undefined);
+    if (found.kind === 'empty') return this.#fill();
+    if (found.kind !== 'head') return found;
+    if (problem !== undefined || this.#isClosed) return problem;
+    const { head } = found;
+    const isOwn = head.leaderId === this.#options.nodeId && head.epochId === this.#ownEpochId;
+    if ((!isOwn && !this.#timer.isDue) || seenByOthers.some(({ state }) => state === 'not asked')) return undefined;
+    // This node may have been wiped, or may have been down since the backup from which the store was restored.
+    for (const { name, last } of seenByOthers) {
+      const older = last?.clusterId === head.clusterId ? await this.#refuseOlder(head, last, name) : undefined;
+      if (older !== undefined) return older;
+    }
+    return this.#takeOver(found);
+  }
+
+  async #follow(head: Head): Promise<StoreProblem | undefined> {
+    const { store, folder } = this.#options;
+    const copy = this.#copy;
+    const own = copy.position;
+    if (own.clusterId !== '' && own.clusterId !== head.clusterId)
+      return unusable(
+        `${store.name} has the metadata of the cluster ${head.clusterId}, but this node belongs to the cluster ${own.clusterId}: ` +
+          `give each cluster a prefix of its own in ottla.controller.store, or use another folder than ${folder}`,
+      );
+    // The log of an only controller must end where the store began, or it has changes that the store lacks.
+    const seen = copy.wasOnlyController ? { ...own, endOffset: own.folderEndOffset } : own;
+    const older = await this.#refuseOlder(head, seen, 'this node');
+    if (older !== undefined || this.#isClosed) return older;
+    copy.accept(head);
+    return this.#reader.copy(head, copy, () => this.#isClosed);
+  }
+
+  async #refuseOlder(head: Head, seen: Position, who: string): Promise<StoreProblem | undefined> {
+    const contains = await this.#reader.contains(head, seen);
+    if (contains === false) return unusable(`${this.#options.store.name} ${IF_OLDER.replace('%s', who)}`);
+    return contains === true ? undefined : contains;
+  }
+
+  async #fill(): Promise<StoreProblem | undefined> {
+    const known = [this.#copy.position, ...this.#others.map(({ last }) => last)].find((seen) => seen?.clusterId);
+    const problem =
+      obstacleToFilling(this.#options, this.#copy, this.#others) ??
+      (await fillStore(this.#options, this.#copy, known?.clusterId, () => this.#isClosed));
+    if (problem !== undefined) return unusable(problem);
+    this.#wake();
+    return undefined;
+  }
+
+  async #takeOver({ head: before, version }: StoredHead): Promise<undefined> {
+    const { store, clock, random, logger, nodeId: leaderId } = this.#options;
+    const head = { ...before, epoch: before.epoch + 1, epochId: randomUuid(random), leaderId, writes: 0 };
+    const start = encodeValue({ startOffset: before.endOffset, previousEpochId: before.epochId });
+    const writer = new HeadWriter(store, clock, version);
+    this.#ownEpochId = head.epochId;
+    const puts = [{ key: epochKey(head.epoch), value: start }];
+    // The last leader may have written the first pieces of an append.
+    const problem = await writer.write(
+      { head, puts, deletions: [appendsBetween(before.endOffset)] },
+      () => this.#isClosed,
+    );
+    if (this.#isClosed) return undefined;
+    if (problem === undefined) {
+      this.#report(undefined);
+      this.#copy.accept(head);
+      this.#timer.looked(head);
+      const leadership = (this.#leadership = new Leadership(this.#options, this.#copy, writer, head));
+      const reason = await leadership.run(() => this.#silences());
+      this.#leadership = undefined;
+      if (!this.#isClosed)
+        logger.warn(`node ${leaderId} is no longer the active controller: ${reason}`, { epoch: head.epoch });
+    }
+    this.#wake();
+    return undefined;
+  }
+
+  /** For each voter that has stopped to answer: the time since its last response, ms. */
+  #silences(): ReadonlyMap<number, number> {
+    const nowMs = this.#options.clock.elapsed();
+    const silent = this.#others.filter(({ state }) => state === 'silent' || state === 'gone');
+    return new Map(silent.map(({ id, answeredAt }) => [id, nowMs - (answeredAt?.elapsedMs ?? nowMs)]));
+  }
+
+  /** Logs a problem that lasts, once for each text. */
+  #report(reason: string | undefined): void {
+    const { clock, logger, store } = this.#options;
+    const before = this.#problem;
+    if (this.#isClosed) return;
+    if (reason === undefined) {
+      if (before?.logged !== undefined) logger.info(`this node follows ${store.name}`);
+      this.#problem = undefined;
+      return;
+    }
+    this.#problem = { sinceMs: clock.elapsed(), logged: undefined, ...before, reason };
+    if (clock.elapsed() - this.#problem.sinceMs < LOG_AFTER_MS || reason === before?.logged) return;
+    this.#problem.logged = reason;
+    logger.warn(`this node cannot become the active controller: ${reason}`);
+  }
+}
