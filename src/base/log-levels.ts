@@ -1,3 +1,4 @@
+import { AuditLog } from './audit-log.ts';
 import { systemClock, type Clock } from './clock.ts';
 import type { LogFields, Logger, LogLevel } from './logger.ts';
 import { RepeatLimit } from './repeat-limit.ts';
@@ -19,6 +20,8 @@ const severity: Readonly<Record<LogLevel, number>> = {
 
 /** The named loggers of a broker, each with a level that can change at runtime. All write to one logger. */
 export class LogLevels {
+  /** Follows the level at the start, so that no client can turn it off. */
+  readonly audit: AuditLog;
   readonly #sink: Logger;
   readonly #repeats: RepeatLimit;
   readonly #own: Map<string, LoggerLevel>;
@@ -26,6 +29,7 @@ export class LogLevels {
 
   /** @param names the loggers besides the root */
   constructor(sink: Logger, names: readonly string[], rootLevel: LoggerLevel = 'INFO', clock: Clock = systemClock) {
+    this.audit = new AuditLog(LOG_LEVELS.indexOf(rootLevel) <= severity.info ? sink : undefined, clock);
     this.#repeats = new RepeatLimit(sink, clock);
     this.#sink = sink;
     this.#own = new Map([[ROOT_LOGGER, rootLevel]]);
@@ -54,6 +58,7 @@ export class LogLevels {
   /** Logs the number of repeated messages that were left out so far. */
   flush(): void {
     this.#repeats.flush();
+    this.audit.flush();
   }
 
   /**

@@ -78,7 +78,14 @@ export async function clientRequests(
   const pipeline = new Pipeline(
     routes({
       ...services,
-      autoTopics: autoTopics({ cluster, forward, config, clock: networkClock, logger: levels.logger(LOGGERS.broker) }),
+      autoTopics: autoTopics({
+        cluster,
+        forward,
+        config,
+        clock: networkClock,
+        logger: levels.logger(LOGGERS.broker),
+        audit: levels.audit,
+      }),
       sessions,
       telemetry,
       isStrict: imitationSettings.isStrict,

@@ -40,10 +40,11 @@ export async function startClusterRegistry(
   const nodeId = Math.min(...image().brokers.keys());
   const current = { value: effectiveConfig(config, image(), nodeId) };
   const context = { levels, cleanups: new Cleanups(), current, clock, networkClock: clock, random };
+  context.cleanups.add(() => levels.flush());
   const security = await openSecurity(
     config,
     listeners,
-    { clock, random, logger: levels.logger(LOGGERS.network), image },
+    { clock, random, logger: levels.logger(LOGGERS.network), levels, image },
     [listener],
   );
   const registry = await startSchemaRegistry(

@@ -35,7 +35,7 @@ export async function joinCluster(
 ): Promise<JoinedBroker> {
   const { nodeId, staticConfig: config, current, clock, networkClock, random, levels, cleanups } = context;
   const image = (): MetadataImage => cluster.image();
-  const forSecurity = { clock: networkClock, random, logger: levels.logger(LOGGERS.network), image, connect };
+  const forSecurity = { clock: networkClock, random, logger: levels.logger(LOGGERS.network), levels, image, connect };
   const httpEndpoints = [metricsListener, schemaRegistry].filter((endpoint) => endpoint !== undefined);
   const security = await openSecurity(config, plans, forSecurity, httpEndpoints);
   const { brokers: toBrokers, controllers: toControllers } = security.connect;

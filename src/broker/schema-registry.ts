@@ -70,7 +70,7 @@ export async function startSchemaRegistry(
 }
 
 function schemaRegistry(
-  { current, clock, networkClock, random }: RegistryContext,
+  { current, clock, networkClock, random, levels }: RegistryContext,
   listener: RegistryListener,
   options: BrokerRegistryOptions,
   logger: Logger,
@@ -84,6 +84,7 @@ function schemaRegistry(
     networkClock,
     random,
     logger,
+    audit: levels.audit,
     isAuthorized:
       topicRights &&
       (({ user, address }, right, topic, api) => {

@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import type * as Authentication from '../authentication/index.ts';
 import type {
   HttpSignIn,
@@ -6,7 +7,15 @@ import type {
   ScramName,
   TlsAcceptor,
 } from '../authentication/index.ts';
-import { diskFileSystem, isError, type Clock, type Logger, type Random } from '../base/index.ts';
+import {
+  diskFileSystem,
+  isError,
+  messageOf,
+  type Clock,
+  type Logger,
+  type LogLevels,
+  type Random,
+} from '../base/index.ts';
 import { listenerProtocol, readListeners, type BrokerConfig } from '../config/index.ts';
 import { httpSender, type HttpEndpoint, type HttpSecurity, type SendHttpRequest } from '../http/index.ts';
 import { ScramMechanism, tokenHmac, type MetadataImage } from '../metadata/index.ts';
@@ -23,6 +32,8 @@ interface Services {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  /** Its audit log gets the failed sign-ins. Undefined if no listener is opened. */
+  readonly levels?: Pick<LogLevels, 'audit'>;
   readonly image: () => MetadataImage;
   /** Replaces the connections to other nodes, which then need no keys and no login. */
   readonly connect?: Connect | undefined;
@@ -141,10 +152,11 @@ class IncomingSecurity {
       ? this.#authentication.readSaslSettings(this.#config, listener, this.#saslServices())
       : undefined;
     if (sasl !== undefined) this.#sasl.set(listener, sasl);
-    const { clock, logger } = this.#services;
+    const { clock, logger, levels } = this.#services;
+    const audit = levels?.audit;
     return {
-      secure: acceptor && ((socket) => acceptor.accept(socket)),
-      signIn: sasl && ((context, requests) => new SignIn(context, { requests, sasl, clock, logger })),
+      secure: acceptor && ((socket) => this.#accept(acceptor, socket, listener)),
+      signIn: sasl && ((context, requests) => new SignIn(context, { requests, sasl, clock, logger, audit })),
     };
   }
 
@@ -153,14 +165,26 @@ class IncomingSecurity {
     if (!hasTls && !hasUsers) return undefined;
     const listener = listenerForHttp(this.#config);
     const acceptor = hasTls ? this.#keys.acceptorOf(listener, 'HTTP with TLS') : undefined;
-    const secure = acceptor && ((socket: Parameters<TlsAcceptor['accept']>[0]) => acceptor.accept(socket));
+    const secure = acceptor && ((socket: Socket) => this.#accept(acceptor, socket, 'HTTPS'));
     if (!hasUsers) return { secure, signIn: undefined };
     this.#httpUsers ??= new this.#authentication.HttpSignIn(
       this.#sasl.get(listener) ?? this.#authentication.readPasswords(this.#config, listener, this.#saslServices()),
       this.#services.random,
     );
     const delayMs = this.#config.get('connection.failed.authentication.delay.ms');
-    return { secure, signIn: slowRefusals(this.#httpUsers, delayMs, this.#services.clock) };
+    return { secure, signIn: slowRefusals(this.#httpUsers, delayMs, this.#services) };
+  }
+
+  async #accept(acceptor: TlsAcceptor, socket: Socket, listener: string): ReturnType<TlsAcceptor['accept']> {
+    const address = (socket.remoteAddress ?? '').replace(/^::ffff:/, '');
+    try {
+      return await acceptor.accept(socket);
+    } catch (error) {
+      // Load balancers and port checks connect without sending anything.
+      if (socket.bytesRead > 0)
+        this.#services.levels?.audit.failedSignIn({ user: undefined, address, listener, reason: messageOf(error) });
+      throw error;
+    }
   }
 
   #saslServices() {

@@ -61,6 +61,7 @@ export function startCommand(): Command {
       '--secure [folder]',
       `require TLS and a password; write the keys and settings for clients to this folder (default ${DEFAULT_SECURE_FOLDER})`,
     )
+    .option('--acls', 'with --secure: users other than admin may do only what ACLs allow')
     .option('-c, --config <name=value...>', 'any broker config of Apache Kafka; may be repeated', parseConfigs)
     .option(
       '--contents <file...>',

@@ -1,4 +1,11 @@
-export { createAcls, deleteAcls, describeAcls, type AclFilter } from './admin/acls.ts';
+export {
+  createAcls,
+  deleteAcls,
+  describeAcls,
+  HOW_TO_ENABLE_ACLS,
+  unlimitedRightsWarning,
+  type AclFilter,
+} from './admin/acls.ts';
 export { apiVersionsOf, type SupportedApi } from './admin/api-versions.ts';
 export {
   askEachBroker,

@@ -151,7 +151,7 @@ export class HttpListener {
     const authorization = request.headers.get('authorization');
     if (authorization === null) return unauthorized();
     const { name, logger } = this.#options;
-    const result = await signIn(authorization);
+    const result = await signIn(authorization, { address, listener: name.replace(/^the /, '') });
     if ('user' in result) return handle(request, { address, user: result.user });
     logger.info(`${name}: ${result.reason}`, { address });
     return unauthorized();

@@ -16,7 +16,11 @@ export interface HttpSecurity {
    * Resolves to the user of an `Authorization` header, or to the reason for a rejection. Undefined if clients need not sign in.
    */
   readonly signIn:
-    ((authorization: string) => Promise<{ readonly user: string } | { readonly reason: string }>) | undefined;
+    | ((
+        authorization: string,
+        from: { readonly address: string; readonly listener: string },
+      ) => Promise<{ readonly user: string } | { readonly reason: string }>)
+    | undefined;
 }
 
 export const noHttpSecurity: HttpSecurity = { secure: undefined, signIn: undefined };

@@ -9,7 +9,7 @@ import { newClusterFolders, refuseUnusableFolders } from './plan/folders.ts';
 import { openClusterFolder } from './plan/open-cluster-folder.ts';
 import { clusterNodes, singleNode, type Plan } from './plan/plan.ts';
 import { refuseBusyPorts } from './plan/refusals.ts';
-import { refusePlainListeners, secureFolder, type SecureFolder } from './plan/secure-folder.ts';
+import { refuseUndoneSecurity, secureFolder, type SecureFolder } from './plan/secure-folder.ts';
 import type { LaunchOptions } from './plan/start-options.ts';
 import { readStartSettings, type StartSettings } from './plan/start-settings.ts';
 import { testClusterNodes, testDefaults } from './plan/test-nodes.ts';
@@ -56,7 +56,7 @@ async function planNode(
   const defaults = mergeProperties(ofTest, secure?.properties ?? new Map());
   const settings = container?.readSettings(defaults) ?? readStartSettings(options, process.env, defaults);
   const { config } = settings;
-  if (secure !== undefined) refusePlainListeners(settings);
+  if (secure !== undefined) refuseUndoneSecurity(settings, options);
   for (const note of settings.notes) logger.warn(note);
   refuseUnusableFolders(fs, config);
   refuseDynamicQuorum(fs, config, logger);

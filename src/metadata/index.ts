@@ -5,6 +5,7 @@ export {
   AclPattern,
   AclPermission,
   AclResource,
+  ANY_ACL_CODE,
   Acls,
   OPERATIONS_BY_RESOURCE,
   type Acl,

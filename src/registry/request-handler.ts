@@ -1,5 +1,5 @@
 /** Handles the requests to the schema registry. This module is bundled into a separate file: see scripts/bundles.mjs. */
-import type { Clock, Logger, Random } from '../base/index.ts';
+import type { AuditLog, Clock, Logger, Random } from '../base/index.ts';
 import { brokerTransport, Client, type BrokerAccess, type Transport } from '../client/index.ts';
 import type { RequestHandler, SendHttpRequest } from '../http/index.ts';
 import { Elections, GROUP_ID, type Identity, type OtherRegistries } from './election/index.ts';
@@ -26,6 +26,7 @@ export interface RequestHandlerOptions extends SchemasLogOptions, OtherRegistrie
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  readonly audit: AuditLog;
 }
 
 export interface Registry {

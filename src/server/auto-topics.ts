@@ -1,8 +1,10 @@
-import { isError, within, type Clock, type Logger } from '../base/index.ts';
+import { isError, within, type AuditLog, type Clock, type Logger } from '../base/index.ts';
 import { readListeners, type BrokerConfig } from '../config/index.ts';
 import { isValidTopicName, THIS_BROKER, untilKnown, type Cluster } from '../metadata/index.ts';
 import { ErrorCode, errorName, type Input } from '../wire/index.ts';
 import { CreateTopics, type CreateTopicsRequest } from '../wire/messages/index.ts';
+import { writeChange } from './audit/audited.ts';
+import { createdTopics } from './audit/topic-changes.ts';
 import { forwardToController, type Forward } from './forwarding/forwarded.ts';
 import { withinMutationQuota } from './forwarding/quota-client.ts';
 import type { RequestContext } from './route.ts';
@@ -49,17 +51,28 @@ export function autoTopics(services: {
   readonly config: () => BrokerConfig;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** Undefined if no client asks for topics. */
+  readonly audit?: AuditLog;
 }): TopicCreation {
-  const { cluster, forward, config, clock, logger } = services;
+  const { cluster, forward, config, clock, logger, audit } = services;
   /** The results of creations in progress, by topic name. */
   const underWay = new Map<string, Promise<number>>();
 
-  const request: TopicCreation['request'] = async (topics, client) => {
+  const send: TopicCreation['request'] = async (topics, client) => {
     const body = { topics, timeoutMs: TIMEOUT_MS, validateOnly: false };
     if (client === undefined || client.connection.principal === THIS_BROKER)
       return cluster.request('createTopics', body);
     if (forward === undefined) return cluster.request('createTopics', { ...body, ...withinMutationQuota(client, 0) });
     return forwardToController(CreateTopics, forward, body, { ...client, version: CreateTopics.request.versions[1] });
+  };
+
+  /** Logs only the topics that were created, because clients ask again and again for those that were not. */
+  const request: TopicCreation['request'] = async (topics, client) => {
+    const response = await send(topics, client);
+    if (client !== undefined && audit !== undefined)
+      for (const change of createdTopics.read({ topics }, response, cluster.image()))
+        if (change.errorCode === ErrorCode.NONE) writeChange(audit, 'AutoCreateTopics', change, client);
+    return response;
   };
 
   /** Whether the cluster may have other brokers. */

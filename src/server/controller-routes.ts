@@ -8,6 +8,7 @@ import {
 } from '../metadata/index.ts';
 import { ErrorCode, errorResponse } from '../wire/index.ts';
 import { AlterConfigs, IncrementalAlterConfigs } from '../wire/messages/index.ts';
+import { audited } from './audit/audited.ts';
 import type { ConnectionContext } from './connections/connection-context.ts';
 import { addRaftVoter } from './handlers/add-raft-voter.ts';
 import { allocateProducerIds } from './handlers/allocate-producer-ids.ts';
@@ -139,11 +140,11 @@ export function controllerRoutes(services: ControllerServices): Route[] {
     describeControllers({ nodeId, image, address, election }),
     apiVersions({ routes: () => list, image, features: SERVED_FEATURES }),
   ];
-  if (authorization === undefined) return list;
-  return authorization(list, {
+  const guarded = authorization?.(list, {
     image,
     createsMissing: () => false,
     deletesTopics: () => config().get('delete.topic.enable'),
     isController: true,
   });
+  return audited(guarded ?? list, { audit: levels.audit, image, clock });
 }

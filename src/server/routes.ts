@@ -1,4 +1,5 @@
 import type { Clock, LogLevels } from '../base/index.ts';
+import { audited } from './audit/audited.ts';
 import type { Authorization } from './authorization.ts';
 import type { BrokerConfig } from '../config/index.ts';
 import { brokerConfigProblem, type BrokerConfigCheck } from './configs/broker-config-check.ts';
@@ -289,7 +290,7 @@ export function routes(services: Services): Route[] {
     apiVersions({ routes: () => list, image, features: SERVED_FEATURES, brokerId: nodeId }),
   ];
   const list = forward === undefined ? own : own.map((each) => forwarded(each, forward));
-  return authorization === undefined
-    ? list
-    : authorization(list, { image, createsMissing, deletesTopics: () => config().get('delete.topic.enable') });
+  const deletesTopics = (): boolean => config().get('delete.topic.enable');
+  const guarded = authorization?.(list, { image, createsMissing, deletesTopics }) ?? list;
+  return audited(guarded, { audit: levels.audit, image, clock });
 }

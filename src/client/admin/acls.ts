@@ -1,7 +1,8 @@
 import type { Acl } from '../../metadata/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
 import { CreateAcls, DeleteAcls, DescribeAcls, type DescribeAclsRequest } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
-import { checked, errorIn, type Outcome } from '../kafka-error.ts';
+import { asValue, checked, isKafkaError, errorIn, type Outcome } from '../kafka-error.ts';
 
 /** An omitted field matches every ACL. The codes are in the module `metadata`. */
 export type AclFilter = { readonly [Field in keyof Acl]?: Acl[Field] | undefined };
@@ -13,9 +14,22 @@ export async function describeAcls(client: Client, filter: AclFilter = {}): Prom
   return resources.flatMap(({ acls, ...resource }) => acls.map((entry) => ({ ...resource, ...entry })));
 }
 
+/** For people who create a user or an ACL on brokers without an authorizer. */
+export const HOW_TO_ENABLE_ACLS =
+  'start the brokers with `--secure --acls`, or with authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer';
+
+/** A warning for the creator of a user if the brokers have no authorizer; undefined if they have one, or do not answer. */
+export async function unlimitedRightsWarning(client: Client, user: string): Promise<string | undefined> {
+  const acls = await describeAcls(client, { principal: `User:${user}` }).catch(asValue);
+  if (!isKafkaError(acls) || acls.code !== ErrorCode.SECURITY_DISABLED) return undefined;
+  return `The brokers have no authorizer, so ${user} may do everything: ${HOW_TO_ENABLE_ACLS}`;
+}
+
+/** Rejects if the brokers have no authorizer. */
 export async function createAcls(client: Client, acls: readonly Acl[]): Promise<(Acl & Outcome)[]> {
   const creations = acls.map((acl) => ({ ...acl, resourcePatternType: acl.patternType }));
   const { results } = await client.toAny(CreateAcls, { creations });
+  if (results[0]?.errorCode === ErrorCode.SECURITY_DISABLED) checked(results[0]);
   return acls.map((acl, index) => ({ ...acl, error: errorIn(results[index]) }));
 }
 

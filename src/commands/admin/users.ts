@@ -1,5 +1,12 @@
 import { Command } from 'commander';
-import { deleteUser, describeUsers, SCRAM_MECHANISMS, setPasswords, type ScramMechanism } from '../../client/index.ts';
+import {
+  deleteUser,
+  describeUsers,
+  SCRAM_MECHANISMS,
+  setPasswords,
+  unlimitedRightsWarning,
+  type ScramMechanism,
+} from '../../client/index.ts';
 import { defaultCommand, type Define } from '../session/action.ts';
 import { oneOf, UsageError, wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
@@ -50,11 +57,14 @@ async function set(session: Session, user: string, options: UserOptions): Promis
   const { random } = session.environment;
   const password = given ?? random.bytes(18).toString('base64url');
   const mechanisms = options.mechanism === undefined ? SCRAM_MECHANISMS : [options.mechanism];
-  await setPasswords(await session.client(), { [user]: password }, random, { mechanisms, iterations });
+  const client = await session.client();
+  await setPasswords(client, { [user]: password }, random, { mechanisms, iterations });
+  const warning = await unlimitedRightsWarning(client, user);
   await session.output.result(
-    { user, mechanisms, ...(given === undefined && { password }) },
+    { user, mechanisms, ...(warning && { warning }), ...(given === undefined && { password }) },
     `${user} can sign in with ${mechanisms.join(' and ')}.`,
     given === undefined ? { Password: password } : '',
+    warning ?? '',
   );
 }
 

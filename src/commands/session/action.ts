@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { holdProcess } from '../../base/index.ts';
-import { isKafkaError } from '../../client/index.ts';
+import { HOW_TO_ENABLE_ACLS, isKafkaError } from '../../client/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { Terminal } from '../output/terminal.ts';
 import { connectionOptions } from './connection.ts';
@@ -52,8 +52,7 @@ const ADVICE: Readonly<Record<number, string>> = {
   [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]: '`ottla topics` lists the topics, and `ottla topics create` adds one',
   [ErrorCode.GROUP_ID_NOT_FOUND]: '`ottla groups` lists the groups',
   [ErrorCode.TRANSACTIONAL_ID_NOT_FOUND]: '`ottla transactions` lists the transactional ids',
-  [ErrorCode.SECURITY_DISABLED]:
-    'start the brokers with authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  [ErrorCode.SECURITY_DISABLED]: HOW_TO_ENABLE_ACLS,
 };
 
 /** Adds the subcommand that also runs without its name. Another word in its place is reported as an unknown command. */

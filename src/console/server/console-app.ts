@@ -76,10 +76,10 @@ export class ConsoleApp {
     const token = request.headers.get('x-ottla-session') ?? '';
     if (name === 'signIn') {
       const input = await inputOf(request, MAX_SIGN_IN_BYTES);
-      return { token: await this.#sessions.signIn(input.text('user'), input.text('password')) };
+      return { token: await this.#sessions.signIn(input.text('user'), input.text('password'), client.address) };
     }
     if (name === 'signOut') return this.#sessions.signOut(token);
-    const session = await this.#sessions.find(token, client.user);
+    const session = await this.#sessions.find(token, client);
     if (name === 'status') return this.#status(session === undefined, session?.identity.user);
     if (session === undefined) throw new Refusal('signIn', 'Sign in first.');
     if (name === 'importRecords')

@@ -39,6 +39,8 @@ export interface Identity {
   readonly user: string | undefined;
   /** Undefined for a user with a certificate. */
   readonly password?: string;
+  /** The address of the browser. */
+  readonly address: string;
 }
 
 const hasCertificate = ({ user, password }: Identity): boolean => user !== undefined && password === undefined;
@@ -65,7 +67,11 @@ export class Session {
     this.identity = identity;
     const transport = transportOf(target, identity);
     this.client = new Client({ ...CLIENT, transport, timeoutMs: VIEW_MS });
-    this.actionClient = new Client({ ...CLIENT, transport, timeoutMs: ACTION_MS });
+    // Brokers see the address of the console, so the client id carries that of the browser into their audit logs.
+    const clientId = /^(127\.|::1$)/.test(identity.address)
+      ? CLIENT.clientId
+      : `${CLIENT.clientId}@${identity.address}`;
+    this.actionClient = new Client({ ...CLIENT, clientId, transport, timeoutMs: ACTION_MS });
     this.sampler = new Sampler(this.client);
   }
 
@@ -109,23 +115,22 @@ export class Session {
 }
 
 /** Rejects with a Refusal if the cluster does not accept the password. */
-export async function checkPassword(
-  target: ConsoleTarget,
-  user: string,
-  password: string,
-  timeoutMs = ACTION_MS,
-): Promise<void> {
+export async function checkPassword(target: ConsoleTarget, identity: Identity, timeoutMs = ACTION_MS): Promise<void> {
+  const { user, password, address } = identity;
   const wrong = new Refusal('signIn', 'The user is unknown or the password is wrong.');
   if (target.mechanisms?.length === 0)
     throw new Refusal('off', 'the listener takes no passwords: use `ottla console --command-config FILE`');
   if (target.local !== undefined) {
     const signIn = target.local.signIn();
     if (signIn === undefined) throw new Refusal('gone', 'no broker is running');
-    const result = await signIn(`Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`);
+    const result = await signIn(`Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`, {
+      address,
+      listener: 'console',
+    });
     if (!('user' in result) || result.user !== user) throw wrong;
     return;
   }
-  const client = new Client({ ...CLIENT, transport: transportOf(target, { user, password }), timeoutMs });
+  const client = new Client({ ...CLIENT, transport: transportOf(target, identity), timeoutMs });
   const answer = await client
     .metadata([])
     .catch(asValue)

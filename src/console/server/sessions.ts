@@ -1,4 +1,5 @@
 import { isError, systemClock, systemRandom } from '../../base/index.ts';
+import type { HttpClient } from '../../http/index.ts';
 import type { ConsoleTarget } from '../target.ts';
 import { Refusal } from './refusal.ts';
 import { checkPassword, Session, VIEW_MS } from './session.ts';
@@ -17,7 +18,7 @@ interface Entry {
   checking?: Promise<void>;
 }
 
-/** The sessions of a console: one for each sign-in, or without passwords one for each certificate. */
+/** The sessions of a console: one for each sign-in, or without passwords one for each certificate and address. */
 export class Sessions {
   readonly #target: ConsoleTarget;
   /** In the order of their last use. */
@@ -28,11 +29,11 @@ export class Sessions {
   }
 
   /** Resolves to the token of the new session. */
-  async signIn(user: string, password: string): Promise<string> {
+  async signIn(user: string, password: string, address: string): Promise<string> {
     if (this.#target.mechanisms === undefined) throw new Refusal('off', 'this console has no sign-in');
-    await checkPassword(this.#target, user, password);
+    await checkPassword(this.#target, { user, password, address });
     const token = systemRandom.bytes(32).toString('base64url');
-    this.#add(token, new Session(this.#target, { user, password }));
+    this.#add(token, new Session(this.#target, { user, password, address }));
     return token;
   }
 
@@ -40,15 +41,14 @@ export class Sessions {
     if (this.#target.mechanisms !== undefined) this.#end(token);
   }
 
-  /** @param certified the user of the browser's certificate */
-  async find(token: string, certified: string | undefined): Promise<Session | undefined> {
+  async find(token: string, { user: certified, address }: HttpClient): Promise<Session | undefined> {
     const hasPasswords = this.#target.mechanisms !== undefined;
-    const key = hasPasswords ? token : (certified ?? '');
+    const key = hasPasswords ? token : `${address} ${certified ?? ''}`;
     const now = systemClock.elapsed();
     for (const [old, { usedMs }] of this.#entries) if (now - usedMs > IDLE_MS) this.#end(old);
     const entry = this.#entries.get(key);
     if (entry === undefined)
-      return hasPasswords ? undefined : this.#add(key, new Session(this.#target, { user: certified }));
+      return hasPasswords ? undefined : this.#add(key, new Session(this.#target, { user: certified, address }));
     entry.usedMs = now;
     this.#entries.delete(key);
     this.#entries.set(key, entry);
@@ -56,7 +56,7 @@ export class Sessions {
     if (user !== undefined && password !== undefined && now - entry.checkedMs > RECHECK_MS) {
       entry.checkedMs = now;
       // A broker that does not answer is no reason to end the session.
-      entry.checking = checkPassword(this.#target, user, password, VIEW_MS).catch((error: unknown) => {
+      entry.checking = checkPassword(this.#target, entry.session.identity, VIEW_MS).catch((error: unknown) => {
         if (isError<Refusal>(error, 'Refusal') && error.kind === 'signIn') this.#end(key);
       });
     }

@@ -127,7 +127,12 @@ function secureLines(
     return ['No listener has both TLS and passwords, so --secure wrote no settings for clients'];
   const registry = openRegistry(settings, registryPort);
   const clients = secured.length === names.length ? 'Clients' : `Clients of listener ${listener}`;
-  return [folder.describe(bootstrapServers(brokers, listener), registry && formatUrl(registry), clients)];
+  return [
+    folder.describe(bootstrapServers(brokers, listener), registry && formatUrl(registry), clients),
+    settings.config.get('authorizer.class.name')
+      ? 'Users other than super.users may do only what ACLs allow: see `ottla acls create --help`'
+      : 'Every user may do everything; with --acls, users other than admin need ACLs',
+  ];
 }
 
 async function releaseLine(release: string, { request }: Single): Promise<string> {

@@ -13,7 +13,7 @@ import { clusterLayout, type ClusterLayout } from './layout.ts';
 import { brokerOfCluster } from './plan.ts';
 import { BY_NODE, refuseForCluster } from './refusals.ts';
 import { refuseRemoteStorage } from './remote-storage.ts';
-import { refusePlainListeners, secureFolder, type SecureFolder } from './secure-folder.ts';
+import { refuseUndoneSecurity, secureFolder, type SecureFolder } from './secure-folder.ts';
 import { DEFAULT_DATA_DIR, type StartOptions } from './start-options.ts';
 import {
   chooseRegistryListener,
@@ -57,7 +57,7 @@ export async function readClusterConfigs(
   const first = brokerOfCluster(common, { nodeId: 1, folder: MEMORY_FOLDER }, layout.controller);
   const path = options.memory === true ? undefined : (options.dataDir ?? configuredFolder(given));
   refuseRemoteStorage(first.remoteStorage, path === undefined ? [] : [path]);
-  if (secure !== undefined) refusePlainListeners(first);
+  if (secure !== undefined) refuseUndoneSecurity(first, options);
 
   const unset = [...defaults].filter(([name]) => !ofUser.has(name) && !BY_NODE.includes(name));
   const forChildren = new Map([...unset, ...outsideOfArguments(options), ...(options.config ?? []), ...layout.configs]);

@@ -1,5 +1,6 @@
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
+import { STANDARD_AUTHORIZER } from '../../authorization/index.ts';
 import { diskFileSystem, systemClock, systemRandom, writePrivateFiles } from '../../base/index.ts';
 import { UnusableConfigError, type NodeSettings } from '../../broker/index.ts';
 import { listenerProtocol, NODE_LISTENER, readPropertiesFile, type Properties } from '../../config/index.ts';
@@ -34,10 +35,22 @@ export interface SecureFolder {
   describe(bootstrapServers: string, registryUrl: string | undefined, clients?: string): string;
 }
 
-/** Undefined without `--secure`. */
-export async function secureFolder({ secure, host }: StartOptions): Promise<SecureFolder | undefined> {
-  if (secure === undefined) return undefined;
-  return openSecureFolder(secure === true ? DEFAULT_SECURE_FOLDER : secure, host);
+const WITH_ACLS = [
+  ['authorizer.class.name', STANDARD_AUTHORIZER],
+  ['super.users', `User:${USER}`],
+] as const;
+
+/** Undefined without `--secure`. Rejects with UnusableConfigError. */
+export async function secureFolder({ secure, acls, host }: StartOptions): Promise<SecureFolder | undefined> {
+  if (secure === undefined) {
+    if (acls !== true) return undefined;
+    const message = '--acls needs --secure, because clients without a password are all the same user';
+    throw new UnusableConfigError([{ name: '--acls', message }]);
+  }
+  const folder = await openSecureFolder(secure === true ? DEFAULT_SECURE_FOLDER : secure, host);
+  if (acls !== true) return folder;
+  // The super users of the folder's own file stay.
+  return { ...folder, properties: new Map([...WITH_ACLS, ...folder.properties]) };
 }
 
 /** Without the listener that the nodes of a local cluster have for each other. */
@@ -46,8 +59,12 @@ export const listenerNames = ({ listeners, controllerListeners }: NodeSettings):
     .map(({ name }) => name)
     .filter((name) => name !== NODE_LISTENER);
 
-/** Throws UnusableConfigError if no listener has TLS or SASL. */
-export function refusePlainListeners(settings: NodeSettings): void {
+/** Throws UnusableConfigError if other configs undo `--secure` or `--acls`. */
+export function refuseUndoneSecurity(settings: NodeSettings, { acls }: StartOptions): void {
+  if (acls === true && !settings.config.get('authorizer.class.name')) {
+    const message = '--acls would have no effect, because authorizer.class.name is set to nothing: remove that setting';
+    throw new UnusableConfigError([{ name: 'authorizer.class.name', message }]);
+  }
   const names = listenerNames(settings);
   if (names.some((name) => listenerProtocol(settings.config, name) !== 'PLAINTEXT')) return;
   const message =

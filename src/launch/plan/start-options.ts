@@ -38,6 +38,8 @@ export interface StartOptions extends ConsoleFlags {
   readonly schemaRegistry: boolean;
   /** A folder, or true for the default one. */
   readonly secure?: string | true;
+  /** Whether users other than that of `secure` need ACLs. */
+  readonly acls?: boolean;
   readonly config?: Properties;
   /** A properties file with the precedence of `config`. */
   readonly secrets?: string;

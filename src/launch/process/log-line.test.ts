@@ -5,6 +5,11 @@ import { jsonLine, textLine } from './log-line.ts';
 const now = Date.UTC(2026, 11, 18, 16, 22, 12, 52);
 const diskFull = new FileError('ENOSPC', 'write', '/data/orders-0/0.log', new Error('no space left'));
 
+test('a text line shows the control characters of a client as escapes', () => {
+  const fields = { user: 'a\x1b[2Jb', group: 'c\nd', details: { 'e\u202e': 'f\u2028' } };
+  expect(textLine(false)('info', 'audit', fields, now).slice(0, -1)).toMatch(/^[ -~]+$/);
+});
+
 describe('a JSON log line', () => {
   const parsed = (error: Error): unknown => JSON.parse(jsonLine('error', 'failed', { error }, now));
 

@@ -54,8 +54,12 @@ export function textLine(withColours: boolean): LogLine {
 }
 
 function plain(value: unknown): string {
-  if (typeof value === 'string' && /^[^\s"=]+$/.test(value)) return value;
-  return inspect(value, { breakLength: Infinity, compact: true });
+  if (typeof value === 'string' && /^[^\s"=\p{C}]+$/u.test(value)) return value;
+  // Clients choose parts of the values, and `inspect` keeps line separators and marks that reverse the text.
+  return inspect(value, { breakLength: Infinity, compact: true }).replace(
+    /[\p{Cf}\p{Zl}\p{Zp}]/gu,
+    (mark) => `\\u{${mark.codePointAt(0)?.toString(16)}}`,
+  );
 }
 
 function explained(error: Error): string {

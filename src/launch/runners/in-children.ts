@@ -1,4 +1,4 @@
-import { assert, systemClock } from '../../base/index.ts';
+import { assert, LogLevels, systemClock } from '../../base/index.ts';
 import {
   clusterTransport,
   openSecurity,
@@ -67,7 +67,8 @@ export async function runInChildren(
     throw error;
   }
   const image = () => controller.image();
-  const securityOfBroker = () => openSecurity(settings.config, settings.listeners, { ...environment, image });
+  const levels = new LogLevels(environment.logger, [], environment.logLevel);
+  const securityOfBroker = () => openSecurity(settings.config, settings.listeners, { ...environment, levels, image });
   const reached = () => children.flatMap(({ forConsole }) => forConsole ?? []);
   const activity = async () => (await Promise.all(reached().map((each) => each.activity()))).flat();
   const served = { brokers: ready.filter((each) => each !== undefined), registryPort: registry?.port };

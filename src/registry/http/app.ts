@@ -1,6 +1,6 @@
 /** The REST API of Confluent's Schema Registry. */
 import { Hono, type Context, type Next } from 'hono';
-import type { Clock, Logger } from '../../base/index.ts';
+import type { AuditLog, Clock, Logger } from '../../base/index.ts';
 import type { SendHttpRequest } from '../../http/index.ts';
 import type { Elections } from '../election/index.ts';
 import type { SchemaRegistry } from '../registry.ts';
@@ -8,6 +8,7 @@ import { asRegistryError } from '../registry-error.ts';
 import type { RunTask } from '../schema-process/index.ts';
 import { subjectInContextOf } from '../subject.ts';
 import { associationRoutes, guardAssociations } from './associations.ts';
+import { auditWrites } from './audit.ts';
 import { bodyOf, checkHeaders, failure, prepareBody, reply } from './exchange.ts';
 import { forwardWrites, isWrite } from './forwarding.ts';
 import { configUpdate, schemaRequest } from './json-body.ts';
@@ -30,11 +31,12 @@ export interface RegistryAppOptions {
   readonly runTask: RunTask;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly audit: AuditLog;
 }
 
 export function registryApp(
   registry: SchemaRegistry,
-  { clusterId, elections, groupId, httpRequest, isAuthorized, runTask, clock, logger }: RegistryAppOptions,
+  { clusterId, elections, groupId, httpRequest, isAuthorized, runTask, clock, logger, audit }: RegistryAppOptions,
 ): Hono {
   const api = new Hono();
   const rights = new Rights(isAuthorized);
@@ -73,6 +75,7 @@ export function registryApp(
   associationRoutes(api, registry, rights);
 
   const app = new Hono({ strict: false });
+  app.use(auditWrites(audit));
   app.use(async (context, next) => {
     checkHeaders(context);
     prepareBody(context, runTask);

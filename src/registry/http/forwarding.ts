@@ -6,7 +6,7 @@ import { RegistryError } from '../registry-error.ts';
 import { bytesOf } from './exchange.ts';
 
 /** Header of forwarded requests, as in Confluent's registry. */
-const FORWARDED = 'x-forward';
+export const FORWARDED = 'x-forward';
 const PASSED_ON = ['content-type', 'accept', 'authorization', 'x-request-id'] as const;
 const TIMEOUT_MS = 60_000;
 

@@ -1,4 +1,4 @@
-import { assert, isError, type Clock, type Logger } from '../../base/index.ts';
+import { assert, isError, type AuditLog, type Clock, type Logger } from '../../base/index.ts';
 import type { SaslExchange, SaslSettings, SaslStep, SignedIn, SignInRefused } from '../../authentication/index.ts';
 import { principalText, type Principal } from '../../metadata/index.ts';
 import {
@@ -47,6 +47,8 @@ export class SignIn implements Requests {
   readonly #sasl: SaslSettings;
   readonly #clock: Clock;
   readonly #logger: Logger;
+  /** Undefined once this sign-in is logged: OAUTHBEARER reports a failure in two steps. */
+  #audit: AuditLog | undefined;
   #state: State = { name: 'new' };
   #session: Session | undefined;
   #lastRestartMs: number | undefined;
@@ -58,13 +60,21 @@ export class SignIn implements Requests {
       sasl,
       clock,
       logger,
-    }: { readonly requests: Requests; readonly sasl: SaslSettings; readonly clock: Clock; readonly logger: Logger },
+      audit,
+    }: {
+      readonly requests: Requests;
+      readonly sasl: SaslSettings;
+      readonly clock: Clock;
+      readonly logger: Logger;
+      readonly audit?: AuditLog | undefined;
+    },
   ) {
     this.#context = context;
     this.#requests = requests;
     this.#sasl = sasl;
     this.#clock = clock;
     this.#logger = logger;
+    this.#audit = audit;
     context.maxRequestBytes = sasl.maxRequestBytes;
   }
 
@@ -192,8 +202,10 @@ export class SignIn implements Requests {
     if (step.kind === 'refused') return this.#refuse(step, header, mechanism);
     if (step.kind === 'continue') {
       const { clientAddress: address, listener } = this.#context;
-      if (step.problem !== undefined)
+      if (step.problem !== undefined) {
         this.#logger.info(`failed authentication: ${step.problem}`, { address, listener });
+        this.#auditFailure({ reason: step.problem });
+      }
       return begun(tokenFrame(step.answer, 0, header));
     }
     const principal: Principal = { type: 'User', name: step.user };
@@ -238,8 +250,15 @@ export class SignIn implements Requests {
     return this.#endAfter(answer, step);
   }
 
+  #auditFailure({ user, reason }: Pick<SignInRefused, 'user' | 'reason'>): void {
+    const { clientAddress: address, listener } = this.#context;
+    this.#audit?.failedSignIn({ user, address, listener, reason });
+    this.#audit = undefined;
+  }
+
   /** Sends the response after a delay, which slows down the guessing of passwords, and closes the connection. */
   #endAfter(answer: readonly Chunk[], refused: SignInRefused): BegunRequest {
+    this.#auditFailure(refused);
     const reply = new Promise<readonly Chunk[]>((done) => {
       this.#clock.after(this.#sasl.failureDelayMs, () => {
         this.#context.closeReason = failedAuthentication(refused);

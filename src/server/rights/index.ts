@@ -2,7 +2,7 @@ import { assert, type Clock, type Logger } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import type { Authorizer } from '../../authorization/index.ts';
 import type { Route } from '../route.ts';
-import { AuditLog } from './audit-log.ts';
+import { AuthorizerLog } from './authorizer-log.ts';
 import { clusterGuards } from './cluster-guards.ts';
 import { controllerGuards } from './controller-guards.ts';
 import { configGuards } from './config-guards.ts';
@@ -52,7 +52,7 @@ export interface AuthorizationServices {
 /** Adds authorization to the routes. Every API needs a guard here, or an entry in `UNGUARDED`. */
 export function authorized(routes: readonly Route[], services: AuthorizationServices): Route[] {
   const { authorizer } = services;
-  const audit = new AuditLog(services);
+  const audit = new AuthorizerLog(services);
   const guards = new Map(
     [
       ...clusterGuards,
@@ -77,7 +77,7 @@ export function topicRights(
   services: Pick<AuthorizationServices, 'authorizer' | 'clock' | 'logger' | 'logsAllowed'>,
 ): TopicRights {
   const { authorizer } = services;
-  const audit = new AuditLog(services);
+  const audit = new AuthorizerLog(services);
   return (connection, operation, topic, api) => {
     const rights = new Rights({ authorizer, audit, context: { version: 0, connection }, api: api ?? '' });
     return api === undefined ? rights.includes(operation, 'Topic', topic) : rights.allows(operation, 'Topic', topic);

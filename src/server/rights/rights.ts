@@ -1,6 +1,6 @@
 import { AclOperation, AclResource, THIS_BROKER } from '../../metadata/index.ts';
 import { constantName, type AuthorizableClient, type Authorizer } from '../../authorization/index.ts';
-import type { AuditLog } from './audit-log.ts';
+import type { AuthorizerLog } from './authorizer-log.ts';
 
 /** The name of the only resource of type Cluster. */
 const CLUSTER = 'kafka-cluster';
@@ -22,13 +22,13 @@ export interface RightsContext {
 export class Rights {
   readonly version: number;
   readonly #authorizer: Authorizer;
-  readonly #audit: AuditLog;
+  readonly #audit: AuthorizerLog;
   readonly #context: RightsContext;
   readonly #api: string;
 
   constructor(options: {
     readonly authorizer: Authorizer;
-    readonly audit: AuditLog;
+    readonly audit: AuthorizerLog;
     readonly context: RightsContext;
     readonly api: string;
   }) {

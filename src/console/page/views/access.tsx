@@ -37,10 +37,11 @@ export function AccessPage({ tab }: { readonly tab: string }): JSX.Element {
 function openUser(known?: { readonly name: string; readonly mechanisms: readonly string[] }): void {
   const save = async ({ text }: Values): Promise<string> => {
     const name = known?.name ?? text('name');
+    let warning: string | null = null;
     // All passwords of a user change, or the old one would still work.
     for (const mechanism of known?.mechanisms ?? [text('mechanism')])
-      await call('setUser', { name, mechanism, password: text('password') });
-    return `Saved ${name}.`;
+      ({ warning } = await call('setUser', { name, mechanism, password: text('password') }));
+    return known === undefined && warning !== null ? `Saved ${name}. ${warning}` : `Saved ${name}.`;
   };
   openDialog(
     known ? `Password of ${known.name}` : 'New user',

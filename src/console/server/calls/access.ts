@@ -11,6 +11,8 @@ import {
   isKafkaError,
   SCRAM_MECHANISMS,
   setPasswords,
+  HOW_TO_ENABLE_ACLS,
+  unlimitedRightsWarning,
 } from '../../../client/index.ts';
 import { AclOperation, AclPattern, AclPermission, AclResource, type Acl } from '../../../metadata/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
@@ -41,8 +43,7 @@ function aclIn(input: Fields): Acl {
 
 function withAdvice(error: Error): never {
   if (!isKafkaError(error) || error.code !== ErrorCode.SECURITY_DISABLED) throw error;
-  const config = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer';
-  throw new Refusal('off', `the brokers have no authorizer, so all users may do everything. ACLs need ${config}`);
+  throw new Refusal('off', `the brokers have no authorizer, so all users may do everything: ${HOW_TO_ENABLE_ACLS}`);
 }
 
 export const accessCalls: Handlers<
@@ -59,7 +60,7 @@ export const accessCalls: Handlers<
     const [user, password] = [input.text('name'), input.text('password')];
     if (password === '') throw new Refusal('invalid', 'the password is empty');
     await setPasswords(client, { [user]: password }, systemRandom, { mechanisms: [mechanism] });
-    return null;
+    return { warning: (await unlimitedRightsWarning(client, user)) ?? null };
   },
 
   async deleteUser({ actionClient: client }, input) {
@@ -77,7 +78,7 @@ export const accessCalls: Handlers<
     })),
 
   async createAcls({ actionClient: client }, input) {
-    allSucceeded(await createAcls(client, input.list('acls').map(aclIn)));
+    allSucceeded(await createAcls(client, input.list('acls').map(aclIn)).catch(withAdvice));
     return null;
   },
 

@@ -15,7 +15,7 @@ export interface Action {
 }
 
 /** Logs denied and allowed operations, in the format of Apache Kafka's `kafka.authorizer.logger`. */
-export class AuditLog {
+export class AuthorizerLog {
   readonly #logger: Logger;
   readonly #clock: Clock;
   /** Whether allowed operations are logged too, at level DEBUG. */
