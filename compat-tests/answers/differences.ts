@@ -68,7 +68,8 @@ export const differences: readonly Difference[] = [
     path: /errorCode$|baseOffset$|logAppendTimeMs$/,
     what: 'Produce: the retry of a stored batch before the last five of its producer',
     apache: 'OUT_OF_ORDER_SEQUENCE_NUMBER',
-    ottla: 'the original offset, or DUPLICATE_SEQUENCE_NUMBER if the batch is no longer on the broker’s disk',
+    ottla:
+      'the original offset, or DUPLICATE_SEQUENCE_NUMBER if the batch was deleted; REQUEST_TIMED_OUT while the search cannot finish',
     reason: 'after a leader was frozen, Java’s producer would write the records twice or report them as failed',
   },
   {
