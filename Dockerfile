@@ -12,6 +12,7 @@ RUN apk add --no-cache bash
 COPY --from=build /app/package.json /app/
 COPY --from=build /app/node_modules /app/node_modules
 COPY --from=build /app/dist /app/dist
+COPY LICENSE /app/
 COPY docker /app/docker
 RUN bash /app/docker/install
 USER node

@@ -11,9 +11,12 @@ export interface ContainerSpec {
   /** The names under which other containers find it. */
   readonly names: readonly string[];
   readonly hostname?: string | undefined;
+  /** Follows the host name in its canonical form. */
+  readonly domain?: string;
   readonly env?: Readonly<Record<string, string>>;
   readonly entrypoint?: readonly string[] | undefined;
   readonly command?: readonly string[] | undefined;
+  readonly hasReadOnlyRoot?: boolean;
   readonly user?: string | undefined;
   readonly workdir?: string | undefined;
   /** Host port 0 is any free one. */
@@ -69,6 +72,15 @@ export class Network {
     server.listen(port, address);
   }
 
+  /** Removes the names of a container that has ended. */
+  forget({ address }: Container): void {
+    const path = join(this.folder, 'hosts');
+    const lines = readFileSync(path, 'utf8').split('\n');
+    // A line of the same length keeps the file whole for containers that read it meanwhile.
+    const text = lines.map((line) => (line.startsWith(`${address} `) ? `#${line.slice(1)}` : line)).join('\n');
+    writeFileSync(path, text, { flag: 'r+' });
+  }
+
   logs(): string {
     return this.#containers.map(({ name, log }) => `[${name}] ${log}`).join('\n');
   }
@@ -81,6 +93,7 @@ export class Network {
 export class Container {
   readonly name: string;
   readonly hostname: string;
+  readonly address: string;
   /** The published ports by their number in the container. */
   readonly ports = new Map<number, number>();
   readonly ended: Promise<number | null>;
@@ -90,12 +103,11 @@ export class Container {
   readonly #spec: ContainerSpec;
   readonly #root: string;
   readonly #hosts: string;
-  readonly #address: string;
   readonly #process: ChildProcessWithoutNullStreams;
   readonly #servers: Server[] = [];
 
   constructor(image: Image, spec: ContainerSpec & { readonly hostname: string }, network: string, address: string) {
-    [this.#image, this.#spec, this.#address, this.hostname] = [image, spec, address, spec.hostname];
+    [this.#image, this.#spec, this.address, this.hostname] = [image, spec, address, spec.hostname];
     this.name = spec.names[0] ?? spec.hostname;
     const folder = mkdtempSync(join(network, 'container-'));
     const root = (this.#root = join(folder, 'root'));
@@ -105,6 +117,7 @@ export class Container {
     this.#hosts = join(network, 'hosts');
     for (const [source, target] of [[this.#hosts, '/etc/hosts'] as const, ...(spec.mounts ?? [])])
       bind(source, join(root, target));
+    if (spec.hasReadOnlyRoot === true) output('mount', '-o', 'remount,bind,ro', root);
     const setUp = `hostname ${spec.hostname}; mount -t proc proc ${root}/proc; mount -t tmpfs dev ${root}/dev
       mkdir -m 1777 ${root}/dev/shm; cp -a /dev/null /dev/urandom ${root}/dev; ln -s /proc/self/fd ${root}/dev/fd
       echo; read link; ip link set lo up; ip link set $link up; ip address add ${address}/24 dev $link
@@ -130,14 +143,15 @@ export class Container {
     await this.printed(/\n/);
     const peer = ['peer', 'name', 'eth0', 'netns', String(this.#process.pid)];
     output('ip', 'link', 'add', 'name', link, 'up', 'master', bridge, 'type', 'veth', ...peer);
-    appendFileSync(this.#hosts, `${this.#address} ${[this.hostname, ...this.#spec.names].join(' ')}\n`);
+    const canonical = this.#spec.domain === undefined ? [] : [`${this.hostname}.${this.#spec.domain}`];
+    appendFileSync(this.#hosts, `${this.address} ${[...canonical, this.hostname, ...this.#spec.names].join(' ')}\n`);
     for (const [host, port] of this.#spec.ports ?? []) await this.#publish(host, port);
     this.#process.stdin.end('eth0\n');
   }
 
   async #publish(host: number, port: number): Promise<void> {
     const server = createServer((outside) => {
-      const inside = connect(port, this.#address);
+      const inside = connect(port, this.address);
       outside.on('error', () => inside.destroy()).pipe(inside);
       inside.on('error', () => outside.destroy()).pipe(outside);
     });

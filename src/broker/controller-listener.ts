@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import type { Clock, Logger, LogLevels, Random } from '../base/index.ts';
 import { readListeners, type BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType, type ServedController } from '../metadata/index.ts';
-import { connectTcp, type Connect } from '../network/index.ts';
+import { canonicalHostName, connectTcp, type Connect } from '../network/index.ts';
 import {
   answerFrame,
   BufferPool,
@@ -84,6 +84,8 @@ export async function openControllerListener(options: ControllerListenerOptions)
     });
   const withoutHost = readListeners(config).listeners.advertisedControllers.filter(({ host }) => host === '');
   const watch = new BrokerWatch({ nodeId, config, clock, connect: options.connect ?? connectTcp });
+  let machine = hostname();
+  let lookup: Promise<void> | undefined;
   const pipeline: Pipeline = new Pipeline(
     controllerRoutes({
       nodeId,
@@ -98,7 +100,8 @@ export async function openControllerListener(options: ControllerListenerOptions)
         const { port } = plan.advertised;
         // The default, localhost, would send a broker on another machine to itself.
         const needsName = !LOOPBACK.test(clientAddress) && withoutHost.some(({ name }) => name === listener);
-        const host = needsName ? hostname() : plan.advertised.host;
+        if (needsName) lookup ??= canonicalHostName(clock).then((name) => void (machine = name));
+        const host = needsName ? machine : plan.advertised.host;
         return { host, port: port === 0 ? (openPorts.get(listener) ?? 0) : port };
       },
       onHeartbeat: watch.heartbeat,

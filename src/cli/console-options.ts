@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option } from 'commander';
+import { isServiceVariable } from '../config/index.ts';
 import { parseOrigin } from '../http/index.ts';
 import { DEFAULT_CONSOLE_PORT } from '../launch/index.ts';
-import { isServiceLink } from './unknown-variables.ts';
 
 export function parsePort(text: string): number {
   const value = Number(text);
@@ -20,9 +20,8 @@ function portOption(flags: string): Option {
     flags,
     `port for the web console (default ${DEFAULT_CONSOLE_PORT}, or a free one if that is busy)`,
   );
-  return (isServiceLink(process.env['OTTLA_CONSOLE_PORT']) ? option : option.env('OTTLA_CONSOLE_PORT')).argParser(
-    parsePort,
-  );
+  const variable = 'OTTLA_CONSOLE_PORT';
+  return (isServiceVariable(variable, process.env[variable]) ? option : option.env(variable)).argParser(parsePort);
 }
 
 /** @param prefix `console-` for `ottla start` */

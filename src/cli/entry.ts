@@ -47,6 +47,14 @@ function setFlagsOfStart(): void {
   systemClock.after(START_MS, () => flags.afterwards.forEach(setFlagsFromString));
 }
 
+// The first process of a container ignores each signal for which it has no handler.
+if (process.pid === 1)
+  for (const [signal, code] of [
+    ['SIGINT', 130],
+    ['SIGTERM', 143],
+  ] as const)
+    process.on(signal, () => process.listenerCount(signal) === 1 && process.exit(code));
+
 // A broker writes these warnings to its log.
 if (process.argv[2] !== 'start')
   for (const warning of unknownVariables(process.env)) console.error(`ottla: ${warning}`);

@@ -1,4 +1,4 @@
-import { editDistance } from '../config/index.ts';
+import { editDistance, isServiceVariable } from '../config/index.ts';
 
 const PREFIX = 'OTTLA_';
 
@@ -13,19 +13,16 @@ const OTHERS = [
   'CLIENT_.+',
   // Those of a local cluster, of the container image and of the project's tests.
   'BROKER_OF_CLUSTER|IMAGE_(STATE|PROPERTIES)|(.+_)?SEEDS?|(COMPAT|TEST)_.+|CLUSTER_(ROUNDS|LOG_LINES)|FLIPS|FLAGS',
-  // Kubernetes and the links of Docker set these for a service whose name starts with ottla.
-  '(.+_)?(SERVICE_(HOST|PORT(_.+)?)|PORT_\\d+_(TCP|UDP|SCTP).*)|NAME|ENV_.+',
+  // The links of Docker set these for a service named ottla.
+  'NAME|ENV_.+',
 ].join('|');
-
-/** For a Service with the name ottla-console, Kubernetes sets OTTLA_CONSOLE_PORT=tcp://10.0.0.1:9021 in every pod. */
-export const isServiceLink = (value = ''): boolean => /^(tcp|udp|sctp):\/\//.test(value);
 
 /** A warning for each variable that starts with OTTLA_ and has no effect. It never shows the value, which may be a secret. */
 export function unknownVariables(environment: Readonly<Record<string, string | undefined>>): string[] {
   return Object.keys(environment).flatMap((variable) => {
     const upper = variable.toUpperCase();
     const name = upper.slice(PREFIX.length);
-    if (!upper.startsWith(PREFIX) || isServiceLink(environment[variable])) return [];
+    if (!upper.startsWith(PREFIX) || isServiceVariable(upper, environment[variable])) return [];
     // Only on Windows does the upper-case name find a variable that is written otherwise.
     if (environment[upper] !== undefined && (FOR_USERS.includes(name) || new RegExp(`^(${OTHERS})$`).test(name)))
       return [];

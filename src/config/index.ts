@@ -90,6 +90,7 @@ export {
 } from './sources/voters.ts';
 export { withCurrentNames } from './sources/older-names.ts';
 export { isConfigVariable } from './sources/environment.ts';
+export { isServiceVariable } from './sources/service-variables.ts';
 export {
   controllerStoreConfigs,
   isControllerStoreConfig,

@@ -71,4 +71,5 @@ export interface ScramUser {
   readonly user: string;
   readonly password: string;
   readonly mechanism: 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
+  readonly iterations?: number | undefined;
 }

@@ -1,7 +1,9 @@
 /** Turns flags, files and variables into the plan of `ottla start`. */
+import { hostname } from 'node:os';
 import { resolve } from 'node:path';
-import { diskFileSystem, MemoryFileSystem, type FileSystem, type Logger } from '../base/index.ts';
+import { diskFileSystem, MemoryFileSystem, systemClock, type FileSystem, type Logger } from '../base/index.ts';
 import { mergeProperties } from '../config/index.ts';
+import { canonicalHostName } from '../network/index.ts';
 import type { ImageStart } from './container/image-start.ts';
 import { readClusterConfigs, type ClusterConfigs } from './plan/cluster-configs.ts';
 import { refuseDynamicQuorum } from './plan/dynamic-quorum.ts';
@@ -54,7 +56,12 @@ async function planNode(
   const secure = await secureFolder(options);
   const ofTest = options.control === undefined ? new Map() : testDefaults(options);
   const defaults = mergeProperties(ofTest, secure?.properties ?? new Map());
-  const settings = container?.readSettings(defaults) ?? readStartSettings(options, process.env, defaults);
+  const read = (machine: string): StartSettings =>
+    container?.readSettings(defaults, machine) ?? readStartSettings(options, process.env, defaults, machine);
+  let settings = read(hostname());
+  // The certificate of --secure has the plain name.
+  if (secure === undefined && settings.listeners.some(({ advertised }) => advertised?.host === hostname()))
+    settings = read(await canonicalHostName(systemClock));
   const { config } = settings;
   if (secure !== undefined) refuseUndoneSecurity(settings, options);
   for (const note of settings.notes) logger.warn(note);

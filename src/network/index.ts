@@ -1,3 +1,4 @@
+export { canonicalHostName } from './canonical-name.ts';
 export { connectTcp, type Address, type Connect, type Link, type LinkEvents } from './connect.ts';
 export { lookUpName } from './name-lookup.ts';
 export { Frames } from './frames.ts';

@@ -57,6 +57,7 @@ describe('the port and the advertised address', () => {
   test.each<[Variables, string]>([
     [{}, '9092 localhost:9092'],
     [{ KAFKA_NUM_PARTITIONS: '3', KAFKA_PORT: 'tcp://10.0.0.1:9092' }, '9092 localhost:9092'],
+    [{ KAFKA_ADVERTISED_PORT: 'tcp://10.0.0.1:9092', KAFKA_CFG_SERVICE_PORT_FILE: '1' }, '9092 localhost:9092'],
     [{ KAFKA_CFG_LISTENERS: 'PLAINTEXT://:9094' }, `9094 ${hostname()}:9094`],
     [{ KAFKA_CFG_ZOOKEEPER_CONNECT: 'zookeeper:2181' }, `9092 ${hostname()}:9092`],
     [{ KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://localhost:29092' }, '9092 localhost:29092'],

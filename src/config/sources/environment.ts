@@ -1,5 +1,6 @@
 import { definitionOf } from '../definitions/brokers.ts';
 import type { Properties } from '../definitions/definition.ts';
+import { isServiceVariable } from './service-variables.ts';
 import { isZooKeeperConfig, similarNames, zooKeeperMessage } from './unknown-names.ts';
 
 /** The broker settings found in environment variables. */
@@ -50,7 +51,7 @@ export function readEnvironment(environment: Readonly<Record<string, string | un
   const variables = Object.keys(environment).filter((variable) => variable.startsWith(PREFIX));
   for (const variable of [...variables.filter((each) => !isBitnami(each)), ...variables.filter(isBitnami)]) {
     const value = environment[variable];
-    if (value === undefined || IMAGE_VARIABLES.test(variable)) continue;
+    if (value === undefined || IMAGE_VARIABLES.test(variable) || isServiceVariable(variable, value)) continue;
     const name = configOf(variable);
     const definition = definitionOf(name);
     if (WITHOUT_DEFINITION.test(name)) {

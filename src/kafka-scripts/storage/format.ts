@@ -59,10 +59,10 @@ export const format: Command = {
 
 function formatDirectories(options: Options, session: Session): void {
   const { fs, clock, random } = session;
-  const clusterId = options.required('cluster-id');
-  if (!/^[!-[\]-~]+$/.test(clusterId))
-    fail(`"${clusterId}" is not a cluster id: get one from kafka-storage random-uuid`);
+  const givenId = options.required('cluster-id');
+  if (!/^[!-[\]-~]+$/.test(givenId)) fail(`"${givenId}" is not a cluster id: get one from kafka-storage random-uuid`);
   const config = readNodeConfig(session, options.required('config'));
+  const clusterId = keptClusterId(givenId, options, config, session);
   const nodeId = config.get('node.id');
   const voters = initialVoters(options, config, session);
   const { release, levels } = initialFeatures(options, config);
@@ -87,6 +87,17 @@ function formatDirectories(options: Options, session: Session): void {
     // Written last, because it marks the directory as formatted.
     writeMetaProperties(fs, path, { clusterId, nodeId, directoryId: self?.voterDirectoryId ?? randomUuid(random) });
   }
+}
+
+/** In the image, a folder keeps its id: start scripts for Confluent's image before 7.4 pass a random one at each start. */
+function keptClusterId(given: string, options: Options, config: BrokerConfig, session: Session): string {
+  if (session.environment['OTTLA_IMAGE_STATE'] === undefined || !options.has('ignore-formatted')) return given;
+  const [kept = given] = directoriesOf(config).flatMap(
+    (path) => readMetaFields(session.fs, path)?.get('cluster.id') ?? [],
+  );
+  if (kept !== given)
+    session.warn(`The data folder keeps its cluster id ${kept}; ${given} applies only to new folders.`);
+  return kept;
 }
 
 function isFormatted(

@@ -1,6 +1,6 @@
 /** What `ottla start` does in addition as the entry point of the image (docs/starting/docker.md). */
 import { hostname } from 'node:os';
-import { diskFileSystem, isFileError, systemClock, type FileSystem, type Logger } from '../../base/index.ts';
+import { diskFileSystem, systemClock, type FileSystem, type Logger } from '../../base/index.ts';
 import { UnusableConfigError, type Broker, type NodeSettings } from '../../broker/index.ts';
 import { mergeProperties, type Properties } from '../../config/index.ts';
 import { formatAddress } from '../../http/index.ts';
@@ -13,15 +13,15 @@ import { exitWith } from '../process/print-error.ts';
 import type { InitialContents } from '../running.ts';
 import { thisContainer } from './container.ts';
 import { containerNotes, isLoopback } from './container-notes.ts';
+import { PLAINTEXT, writeImageState } from './image-state.ts';
 import { advertisesHostName, listenerConfigs } from './listener-configs.ts';
 import { refuseOtherQuorum } from './other-quorum.ts';
+import { queuedUsers } from './queued-users.ts';
 import { securityConfigs } from './security-configs.ts';
 import { topicsToCreate } from './topics-variable.ts';
 import { isForBitnami, resolveVariables, variableNotes, type Container, type Variables } from './variables.ts';
 import { findNeighbours, type Neighbour } from './zookeeper-neighbours.ts';
 
-/** Kafka's number of the security protocol. */
-const PLAINTEXT = 0;
 /** The port in the advice for brokers that need voters; compose files seldom use it. */
 const ADVISED_PORT = 9190;
 
@@ -89,7 +89,8 @@ export class ImageStart {
     const ofVariables = gatherConfigs({ ...options, config: new Map() }, variables, listeners.configs).given;
     this.#advertisesHostName = advertisesHostName(file === undefined ? ofVariables : this.#given);
     const isOfCluster = ['voters', 'bootstrap.servers'].some((name) => this.#given.has(`controller.quorum.${name}`));
-    this.contents = { topics: topicsToCreate(variables), users: security.scramUsers, isOfCluster };
+    const users = [...security.scramUsers, ...queuedUsers(variables, container)];
+    this.contents = { topics: topicsToCreate(variables), users, isOfCluster };
     this.#notes = [...(file?.notes ?? []), ...listeners.notes, ...security.notes];
   }
 
@@ -112,9 +113,9 @@ export class ImageStart {
   }
 
   /** Throws UnusableConfigError. */
-  readSettings(defaults: Properties): StartSettings {
-    const host = this.#advertisesHostName ? hostname() : undefined;
-    const settings = readStartSettings(this.#options, this.#variables, mergeProperties(defaults, this.#defaults), host);
+  readSettings(defaults: Properties, machine = hostname()): StartSettings {
+    const merged = mergeProperties(defaults, this.#defaults);
+    const settings = readStartSettings(this.#options, this.#variables, merged, machine, this.#advertisesHostName);
     const ofContainer = containerNotes(settings, this.#container, this.#options.memory === true);
     return { ...settings, notes: [...this.#notes, ...settings.notes, ...ofContainer] };
   }
@@ -125,7 +126,7 @@ export class ImageStart {
    */
   started(settings: NodeSettings, broker: Broker | undefined): void {
     const id = settings.config.get('node.id');
-    this.#writeState(settings, broker);
+    writeImageState(this.#variables, settings, broker === undefined ? [] : [broker], this.#logger);
     process.stdout.write(
       `For tools that wait for the log of Apache Kafka: [KafkaServer id=${id}] started (kafka.server.KafkaServer); ` +
         'Transitioning from RECOVERY to RUNNING; Kafka Server started\n',
@@ -151,26 +152,5 @@ export class ImageStart {
       `${hasSameIds ? ', a KAFKA_BROKER_ID of their own' : ''} and the same ${name}, which lists each with its id, ` +
       `the name of its service and an unused port. The brokers seen so far: ${voters.join(',')}`;
     return new UnusableConfigError([{ name, message }]);
-  }
-
-  /** Two lines for the scripts of the image: the address of `/health`, and that of a PLAINTEXT listener. Each may be empty. */
-  #writeState({ metrics, listeners }: NodeSettings, broker: Broker | undefined): void {
-    const path = this.#variables['OTTLA_IMAGE_STATE'];
-    if (path === undefined) return;
-    const local = (host: string, port: number | undefined): string =>
-      port === undefined
-        ? ''
-        : formatAddress({ host: ['', '0.0.0.0', '::'].includes(host) ? 'localhost' : host, port });
-    const health = metrics.listener?.hasTls === false ? local(metrics.listener.host, broker?.metricsPort) : '';
-    const plain = listeners.filter(({ securityProtocol }) => securityProtocol === PLAINTEXT);
-    // The advertised port of another listener may exist only on the host.
-    const listener = plain.find(({ port, advertised }) => advertised?.port === port) ?? plain[0];
-    const bootstrap = listener === undefined ? '' : local(listener.host, broker?.openPorts.get(listener.name));
-    try {
-      diskFileSystem.replaceFile(path, `${health}\n${bootstrap}\n`);
-    } catch (error) {
-      if (!isFileError(error)) throw error;
-      this.#logger.debug(`the health check keeps its default: ${error.message}`);
-    }
   }
 }

@@ -17,8 +17,7 @@ export function listenerConfigs(
   const configs = new Map<string, string>();
   const notes: string[] = [];
   const listener = (host: string, port: number): string => endpointText({ name, host, port });
-  // Kubernetes sets KAFKA_PORT to a URL.
-  const port = variables['KAFKA_PORT']?.includes('://') ? undefined : portIn(variables, 'KAFKA_PORT');
+  const port = portIn(variables, 'KAFKA_PORT');
   const host = valueOf(variables, 'KAFKA_HOST_NAME');
   const advertised = splitList(given.get('advertised.listeners') ?? '').map((text) => parseEndpoint(text));
   const [only] = advertised.length === 1 ? advertised : [];

@@ -1,6 +1,6 @@
 /** The variables of the images of Apache Kafka, Confluent, Bitnami and wurstmeister that are more than a config. */
 import { UnusableConfigError } from '../../broker/index.ts';
-import { isConfigVariable } from '../../config/index.ts';
+import { isConfigVariable, isServiceVariable } from '../../config/index.ts';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -20,10 +20,14 @@ export function refuse(variable: string, problem: string): never {
 }
 
 /** Compose files pass an unset `${NAME:-}` as an empty value. */
-export const valueOf = (variables: Variables, name: string): string | undefined => variables[name]?.trim() || undefined;
+export const valueOf = (variables: Variables, name: string): string | undefined =>
+  isServiceVariable(name, variables[name]) ? undefined : variables[name]?.trim() || undefined;
 
 export const isForBitnami = (variables: Variables): boolean =>
-  Object.keys(variables).some((name) => /^(KAFKA_CFG_|ALLOW_PLAINTEXT_LISTENER$|KAFKA_CLIENT_USERS?$)/.test(name));
+  Object.entries(variables).some(
+    ([name, value]) =>
+      /^(KAFKA_CFG_|ALLOW_PLAINTEXT_LISTENER$|KAFKA_CLIENT_USERS?$)/.test(name) && !isServiceVariable(name, value),
+  );
 
 /** Variables with a command, and the variable that gets its output. */
 const COMMANDS: Readonly<Record<string, string>> = {
@@ -42,7 +46,7 @@ export const BITNAMI_CONFIG_FOLDERS = ['/bitnami/kafka/config', '/opt/bitnami/ka
 /** Returns the variables with the values that come from files and commands. Throws UnusableConfigError. */
 export function resolveVariables(given: Variables, container: Container): Variables {
   const entries = Object.entries(given).map(([name, value = '']): [string, string] =>
-    FROM_FILE.test(name) && value !== ''
+    FROM_FILE.test(name) && value !== '' && !isServiceVariable(name, value)
       ? [name.replace(/_FILE$/, ''), container.readText(value, name)]
       : [name, value],
   );
@@ -79,8 +83,6 @@ const OBEYED_OR_HARMLESS = anyOf(
   '(KRAFT_)?CLUSTER_ID|(BROKER_ID|NODE_ID|CONTROLLER_QUORUM_VOTERS)_COMMAND|OPTS',
   'VERSION|HOME|MODE|DEBUG|CLASSPATH|HEAP_OPTS|GC_LOG_OPTS|JVM_PERFORMANCE_OPTS|(TOOLS_)?LOG4J_.*|JMX_HOSTNAME',
   'ENABLE_KRAFT|KRAFT_(MODE|BOOTSTRAP_SCRAM_USERS)|SKIP_KRAFT_STORAGE_INIT|DATA_DIRS|CONFLUENT_.*',
-  // Kubernetes sets these for a service with the name kafka.
-  'SERVICE_(HOST|PORT.*)|PORT_\\d+_TCP.*',
 );
 
 const OF_JMX = /^(KAFKA_)?JMX_(PORT|OPTS)$/;

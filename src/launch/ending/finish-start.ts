@@ -2,6 +2,7 @@
 import { systemClock, type Logger } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
 import { unreachable } from '../../server/index.ts';
+import { writeImageState } from '../container/image-state.ts';
 import { warnOfLowerMinIsr } from '../runners/cluster-controller.ts';
 import type { Supervisor } from '../runners/supervisor.ts';
 import type { Host, Running, RunningBrokers } from '../running.ts';
@@ -39,7 +40,10 @@ export async function finishStart(
     await running.close();
     throw error;
   }
-  if (single === undefined) return;
+  if (single === undefined) {
+    if (plan.options.image !== undefined) writeImageState(process.env, settings, running.brokers, logger);
+    return;
+  }
   container?.started(settings, single);
   const { clusterId, config } = settings;
   if (clusterId !== undefined && clusterId !== single.clusterId)

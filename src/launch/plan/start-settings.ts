@@ -52,13 +52,15 @@ export interface StartSettings extends SettingsOfAnyNode {
  * UnusableConfigError.
  * @param environment process.env
  * @param defaults configs that all other sources override
- * @param wildcardHost what a listener on all interfaces advertises by default
+ * @param machine the name of this machine
+ * @param advertisesMachine whether a listener on all interfaces advertises that name by default, instead of localhost
  */
 export function readStartSettings(
   options: StartOptions,
   environment: Readonly<Record<string, string | undefined>>,
   defaults: Properties = new Map(),
-  wildcardHost = options.properties === undefined ? 'localhost' : hostname(),
+  machine = hostname(),
+  advertisesMachine = false,
 ): StartSettings {
   refuseContradictions(options);
   const { given, clusterId, notes } = gatherConfigs(options, environment, defaults);
@@ -70,6 +72,7 @@ export function readStartSettings(
     given.set('log.dirs', options.dataDir ?? DEFAULT_DATA_DIR);
   const completed = new Map(withVoterRoles(given));
   completed.delete(ZOOKEEPER);
+  const wildcardHost = advertisesMachine || options.properties !== undefined ? machine : 'localhost';
   const nodeSettings = readSettingsOfAnyNode(completed, { wildcardHost });
   const isVoter = nodeSettings.voter !== undefined || nodeSettings.candidate !== undefined;
   if (options.control !== undefined && isVoter) {

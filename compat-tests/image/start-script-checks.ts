@@ -1,0 +1,80 @@
+/** What start scripts, health checks and Kubernetes expect of the other images. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { sh, type Checks } from './compose-checks.ts';
+
+const ADVERTISED = { KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://localhost:9092' };
+const WITH_ZOOKEEPER = { ...ADVERTISED, KAFKA_BROKER_ID: '7', KAFKA_ZOOKEEPER_CONNECT: 'localhost:2181' };
+const bash = (script: string): string[] => ['bash', '-ec', script];
+
+export const startScriptChecks: Checks = {
+  async 'a pod advertises its name with the domain, whatever Services its namespace has'(network) {
+    const links = ['kafka', 'kafka_advertised', 'kafka_cfg', 'kafka_jmx', 'ottla_console']
+      .map((name) => name.toUpperCase())
+      .flatMap((name) => [
+        [`${name}_PORT`, 'tcp://192.0.2.9:1'],
+        [`${name}_SERVICE_HOST`, '192.0.2.9'],
+        [`${name}_PORT_1_TCP_PORT`, '1'],
+      ]);
+    const env = { ...(Object.fromEntries(links) as object), KAFKA_LISTENERS: 'PLAINTEXT://:9092' };
+    const kafka = await network.run({ names: ['kafka-0'], hostname: 'kafka-0', domain: 'kafka.shop.svc', env });
+    await kafka.healthy();
+    assert.match(
+      await sh(kafka, 'kafka-broker-api-versions --bootstrap-server localhost:9092'),
+      /^kafka-0.kafka.shop.svc:9092/,
+    );
+    assert.doesNotMatch(kafka.log, /_PORT|_SERVICE_/);
+  },
+
+  async "a folder keeps its cluster id when a script formats it again, and the image's own configs start it"(network) {
+    const file = '/opt/kafka/config/kraft/server.properties';
+    const command = bash(
+      `kafka-storage format -g -s -t $(kafka-storage random-uuid) -c ${file}; exec kafka-server-start ${file}`,
+    );
+    const spec = { names: [], command, mounts: [[join(network.folder, 'volume'), '/data']] as const };
+    const first = await network.run(spec);
+    await first.printed(/ready on localhost:9092, data in \/data /);
+    await first.stop('SIGTERM');
+    await (await network.run(spec)).printed(/keeps its cluster id[^]*Ottla is ready/);
+  },
+
+  async 'users that a script writes to ZooKeeper before the start exist, and zookeeper-shell finds the broker'(
+    network,
+  ) {
+    const add = `kafka-configs --zookeeper localhost:2181 --alter --entity-type users --entity-name ann --add-config 'SCRAM-SHA-256=[iterations=8192,password=a b],SCRAM-SHA-512=[password=c]'`;
+    const command = bash(`touch /opt/bitnami/kafka/config/certs/written; ${add}; exec /run.sh`);
+    const kafka = await network.run({ names: [], env: WITH_ZOOKEEPER, command });
+    await kafka.printed(/Kafka Server started/);
+    const users = await sh(kafka, 'kafka-configs --bootstrap-server localhost:9092 --describe --entity-type users');
+    assert.match(users, /'ann' are SCRAM-SHA-256=iterations=8192, SCRAM-SHA-512/);
+    assert.match(
+      await sh(kafka, 'zookeeper-shell localhost:2181 get /brokers/ids/7'),
+      /"host":"localhost","port":9092/,
+    );
+    assert.equal(await sh(kafka, 'echo ls /brokers/ids | zookeeper-shell localhost:2181'), '[7]\n');
+    assert.equal((await kafka.exec('zookeeper-shell', 'localhost:2181', 'get', '/brokers/ids/8')).code, 1);
+  },
+
+  async 'a cluster in one container is healthy with any port for metrics'(network) {
+    const kafka = await network.run({
+      names: [],
+      command: 'start --brokers 2 --memory --metrics-port 9500'.split(' '),
+    });
+    await kafka.printed(/Ottla is ready/);
+    await kafka.healthy();
+    assert.match(await sh(kafka, 'cat $OTTLA_IMAGE_STATE'), /^localhost:9500 localhost:\d+\n/);
+  },
+
+  async 'scripts that wait for a broker end on SIGTERM'(network) {
+    for (const line of [
+      'kafka-topics --bootstrap-server localhost:9092 --list',
+      'kafka-topics --zookeeper localhost --list',
+      'cub kafka-ready 1 600 -b localhost:9092',
+    ]) {
+      const container = await network.run({ names: [], command: line.split(' ') });
+      // A signal before the handler is lost, as with any program.
+      const signals = setInterval(() => void container.stop('SIGTERM'), 500);
+      assert.equal(await container.ended.finally(() => clearInterval(signals)), 143, line);
+    }
+  },
+};
