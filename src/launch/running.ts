@@ -44,6 +44,8 @@ export interface TestKit {
 export interface ControlledPlan extends Plan {
   readonly logger: Logger;
   readonly logLevel?: LoggerLevel | undefined;
+  /** The warnings about the settings, which are already in the log. */
+  readonly notes?: readonly string[];
   /**
    * Changes a cluster at its first start, before it gets its contents.
    * @param previousSize the number of its brokers before this start

@@ -10,6 +10,7 @@ import type { SavedNodes } from './nodes/nodes.ts';
 import { decoded } from './recording/recorder.ts';
 import { saveRecording, transcript } from './recording/recording-files.ts';
 import { recordMethods } from './records/record-methods.ts';
+import { withKnownGroups } from './waits/known-groups.ts';
 import { waitMethods } from './waits/waits.ts';
 
 /** The contents of snapshots, which users cannot see. They are freed together with the snapshot. */
@@ -33,7 +34,7 @@ export function testBroker(kit: Kit): TestBroker {
   const { nodes, activity, traffic } = kit;
   const { faults, history, recorder } = traffic;
   const addresses = nodes.brokerNodes.map((node) => formatAddress(addressOf(node)));
-  const clock = brokerClock(nodes, traffic.members, activity);
+  const clock = withKnownGroups(brokerClock(nodes, traffic.members, activity), kit);
   return {
     addresses,
     bootstrapServers: addresses.join(),
@@ -64,6 +65,7 @@ export function testBroker(kit: Kit): TestBroker {
     explain: (group) => history.explain(group).join('\n') || `nothing has happened to group ${group}`,
     requests: (last = Infinity) => recorder.last(last).flatMap((frames) => decoded(frames) ?? []),
     transcript: (last = 20) => transcript(recorder.last(last)),
+    clearRequests: () => recorder.clear(),
     saveRequests: (path) => saveRecording(path, recorder.frames),
     openConsole: (port = 0) => openTestConsole(kit, { clock }, port),
 

@@ -56,7 +56,9 @@ export async function readClusterConfigs(
   const isOptional = chooseRegistryListener(common, options);
   const first = brokerOfCluster(common, { nodeId: 1, folder: MEMORY_FOLDER }, layout.controller);
   const path = options.memory === true ? undefined : (options.dataDir ?? configuredFolder(given));
-  refuseRemoteStorage(first.remoteStorage, path === undefined ? [] : [path]);
+  // With the control API, all brokers are in this process and can share a store in memory.
+  const inMemory = options.control === undefined ? [] : undefined;
+  refuseRemoteStorage(first.remoteStorage, path === undefined ? inMemory : [path]);
   if (secure !== undefined) refuseUndoneSecurity(first, options);
 
   const unset = [...defaults].filter(([name]) => !ofUser.has(name) && !BY_NODE.includes(name));
@@ -65,13 +67,15 @@ export async function readClusterConfigs(
   // The command that restarts a broker may run in another folder.
   if (first.remoteStorage?.location.kind === 'folder' && given.get(REMOTE_STORAGE)?.trim())
     forChildren.set(REMOTE_STORAGE, first.remoteStorage.location.path);
+  // Brokers in child processes log their warnings themselves.
+  const ofBrokers = options.control === undefined ? [] : first.notes;
   const firstBroker = {
     ...first,
     clusterId,
     voter: undefined,
     candidate: undefined,
     schemaRegistry: first.schemaRegistry && { ...first.schemaRegistry, isOptional },
-    notes: [...notes, ...quorumNotes(ofUser), ...layout.notes],
+    notes: [...notes, ...quorumNotes(ofUser), ...layout.notes, ...ofBrokers],
   };
   return { given, common, forChildren, layout, path, secure, firstBroker };
 }

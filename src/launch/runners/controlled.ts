@@ -8,7 +8,7 @@ export function runControlled(plan: StartPlan, control: ControlEndpoint, host: H
   const prepare: ControlledPlan['prepare'] = (controller, size) => updateMinIsr(controller, size, plan, host.logger);
   const { logger, logLevel } = host.environment;
   const starting = host.testKit.startControlled(
-    { ...plan, logger, logLevel, prepare },
+    { ...plan, logger, logLevel, prepare, notes: plan.settings.notes },
     control,
     plan.options.contents ?? [],
   );

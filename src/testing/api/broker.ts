@@ -146,6 +146,8 @@ export interface TestBroker extends RecordMethods, WaitMethods {
   requests(last?: number): readonly RecordedRequest[];
   /** The same as text, for the output of a failed test. */
   transcript(last?: number): string;
+  /** Removes the recorded requests, which `reset` and `restore` keep. */
+  clearRequests(): void;
   /** Writes the last requests to a file for `ottla trace` and `replay`. */
   saveRequests(path: string): void;
   /** Serves the web console on localhost until the broker stops, by default on a free port. Resolves to its URL. */

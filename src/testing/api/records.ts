@@ -101,8 +101,12 @@ export type RecordMatch =
         readonly partition?: number | AsymmetricMatcher;
         readonly offset?: number | AsymmetricMatcher;
         readonly timestamp?: number | string | Date | AsymmetricMatcher;
+        /** A condition in addition to the other properties. It gets only the records that have them. */
+        readonly where?: RecordPredicate;
       })
-  | ((record: ReceivedRecord) => boolean | Promise<boolean>);
+  | RecordPredicate;
+
+export type RecordPredicate = (record: ReceivedRecord) => boolean | Promise<boolean>;
 
 export interface RecordWaitOptions extends WaitOptions {
   /** For one match: the number of records. The default is 1. */
@@ -114,6 +118,11 @@ export interface RecordWaitOptions extends WaitOptions {
   readonly exact?: boolean;
   /** For a list: whether the records must be in its order, by partition and offset. The default is true. */
   readonly ordered?: boolean;
+  /**
+   * When the records are there, watches for this real time, and fails if more arrive. With a count of 0, that is "none during this
+   * time", and the default is `timeout`, if that is given.
+   */
+  readonly during?: string | number;
 }
 
 /** The methods of test brokers and clusters that write, read and wait for records. */

@@ -17,10 +17,18 @@ export interface ControlAppOptions {
   /** Every request must have it as its bearer token. Without a token, the API is for this machine only. */
   readonly token?: string | undefined;
   readonly logger?: Logger;
+  /** Takes the warnings about the test that no response has carried yet. */
+  readonly takeWarnings?: () => readonly string[];
 }
 
-export function controlApp(broker: Subject, { token, logger = silentLogger }: ControlAppOptions = {}): Hono {
-  const known: KnownObjects = { brokers: new Ids('broker'), snapshots: new Ids('snapshot'), faults: new Ids('fault') };
+export function controlApp(broker: Subject, options: ControlAppOptions = {}): Hono {
+  const { token, logger = silentLogger, takeWarnings = () => [] } = options;
+  const known: KnownObjects = {
+    brokers: new Ids('broker'),
+    snapshots: new Ids('snapshot'),
+    faults: new Ids('fault'),
+    waits: new Ids('wait'),
+  };
   known.brokers.set(MAIN_BROKER, broker);
   const app = new Hono();
   app.use(async ({ req }, next) => refusalOf(req.raw, token) ?? next());
@@ -30,19 +38,22 @@ export function controlApp(broker: Subject, { token, logger = silentLogger }: Co
     app.post(`/${name}`, async ({ req }) => {
       const read = await readRequest(req.raw, name, operation);
       if (!('parameters' in read)) return read;
-      const { warnings } = read;
       const { broker: id = MAIN_BROKER, ...parameters } = read.parameters as { readonly broker?: string | number };
-      for (const warning of warnings) logger.warn(`the control API: ${warning}`);
+      for (const warning of read.warnings) logger.warn(`the control API: ${warning}`);
+      const warned = (): object => {
+        const warnings = [...read.warnings, ...takeWarnings()];
+        return warnings.length > 0 ? { warnings } : {};
+      };
       try {
         const result = (await operation.run(known.brokers.find(String(id)), parameters, known)) as object | undefined;
-        return jsonResponse({ ...result, ...(warnings.length > 0 && { warnings }) });
+        return jsonResponse({ ...result, ...warned() });
       } catch (error) {
-        return failureOf(error as Error);
+        return failureOf(error as Error, warned());
       }
     });
   }
   app.notFound(() => failure('notFound', 'see /openapi.json'));
-  app.onError(failureOf);
+  app.onError((error) => failureOf(error));
   return app;
 }
 

@@ -220,6 +220,8 @@ const debugging: Operations = {
     hasConditions: true,
     run: (broker, { last }) => ({ requests: broker.requests(last) }),
   }),
+  clearRequests: operation({ does: 'Removes the recorded requests', run: (broker) => broker.clearRequests() }),
+  warnings: operation({ does: 'Does nothing; like every response, its response has the new warnings', run: () => {} }),
   transcript: operation({
     does: 'Returns the last requests with their answers as text',
     takes: { last: whole },

@@ -5,6 +5,7 @@ import type { ControlEndpoint, ControlledPlan, RunningBrokers } from '../../laun
 import { ListenError } from '../../server/index.ts';
 import { consoleTarget } from '../console.ts';
 import { readContents } from '../contents/contents-input.ts';
+import { keepWarnings } from '../input/warnings.ts';
 import { Kit } from '../kit.ts';
 import { testBroker } from '../test-broker.ts';
 import { testCluster } from '../test-cluster.ts';
@@ -22,6 +23,7 @@ export async function startControlled(
   { token, ...listener }: ControlEndpoint,
   files: readonly string[],
 ): Promise<RunningBrokers> {
+  const takeWarnings = keepWarnings(settings.logger, settings.notes ?? []);
   const kit = await Kit.start(settings, files.map(readContents));
   const { nodes } = kit;
   const controlled = nodes.isCluster ? testCluster(kit) : testBroker(kit);
@@ -32,7 +34,7 @@ export async function startControlled(
     keepsAlive: true,
     timeoutMs: TIMEOUT_MS,
     load: async () =>
-      (await import('./control-app.ts')).controlApp(controlled, { token, logger: settings.logger }).fetch,
+      (await import('./control-app.ts')).controlApp(controlled, { token, logger: settings.logger, takeWarnings }).fetch,
     clock: systemClock,
     logger: settings.logger,
   });

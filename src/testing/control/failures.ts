@@ -13,9 +13,9 @@ export const FAILURES = {
 
 export type FailureCode = keyof typeof FAILURES;
 
-export function failure(code: FailureCode, error: string): Response {
+export function failure(code: FailureCode, error: string, more: object = {}): Response {
   const headers = code === 'unauthorized' ? { 'www-authenticate': 'Bearer' } : {};
-  return Response.json({ error, code }, { status: FAILURES[code].status, headers });
+  return Response.json({ error, code, ...more }, { status: FAILURES[code].status, headers });
 }
 
 const BY_ERROR_NAME = new Map<string, FailureCode>([
@@ -24,4 +24,5 @@ const BY_ERROR_NAME = new Map<string, FailureCode>([
   ['UnknownIdError', 'notFound'],
 ]);
 
-export const failureOf = ({ name, message }: Error): Response => failure(BY_ERROR_NAME.get(name) ?? 'failed', message);
+export const failureOf = ({ name, message }: Error, more?: object): Response =>
+  failure(BY_ERROR_NAME.get(name) ?? 'failed', message, more);

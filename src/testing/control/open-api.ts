@@ -7,8 +7,8 @@ const code = about(
   'Missing if the request is refused because it comes from a web page',
   oneOf(...Object.keys(FAILURES)),
 );
-const failure = named('Failure', object({ error: text }, { code }));
-const warnings = about('The parameters that were ignored', listOf(text));
+const warnings = about('Ignored parameters, and the new warnings of the broker about the test', listOf(text));
+const failure = named('Failure', object({ error: text }, { code, warnings }));
 const broker = { name: 'broker', in: 'query', description: forkId.description, schema: text };
 
 /** Moves named schemas to `components`, so that generated clients have one class for each. */
@@ -35,12 +35,12 @@ function responses(result: Schema): object {
   return { 200: { description: 'Done', ...json(result) }, ...Object.fromEntries(ofFailures) };
 }
 
-const post = (name: string, { does, request, gives }: Operation): object => ({
+const post = (name: string, { does, request, gives, mayGive }: Operation): object => ({
   operationId: name.replace(/\W+(\w)/, (_, letter: string) => letter.toUpperCase()),
   summary: does,
   parameters: [broker],
   requestBody: { required: request.required !== undefined, ...json(request) },
-  responses: responses(object(gives, { warnings })),
+  responses: responses(object(gives, { ...mayGive, warnings })),
 });
 
 export function openApi({ hasToken }: { readonly hasToken: boolean }): object {

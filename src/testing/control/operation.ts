@@ -1,4 +1,5 @@
 import type { Fault, Snapshot, TestBroker } from '../api/index.ts';
+import type { Continuation } from './predicates.ts';
 import { about, either, object, text, whole, type ObjectOf, type Properties, type Schema } from './schema.ts';
 
 /** A request refers to an unknown id. */
@@ -41,6 +42,8 @@ export interface KnownObjects {
   readonly brokers: Ids<Subject>;
   readonly snapshots: Ids<Snapshot>;
   readonly faults: Ids<Fault>;
+  /** The waits that need the answers to their questions. */
+  readonly waits: Ids<Continuation>;
 }
 
 export type Parameters = Readonly<Record<string, unknown>>;
@@ -52,6 +55,8 @@ interface Definition<Needed, Optional, Result> {
   readonly takes?: Optional & Properties;
   /** The properties of the response. */
   readonly gives?: Result & Properties;
+  /** The properties that only some responses have. */
+  readonly mayGive?: Properties;
   /** Whether any unknown parameter could be meant as a condition, and is therefore refused. */
   readonly hasConditions?: true;
   /** Whether the operation only adds a snapshot, so that a `name` is a remark and cannot select a target. */
@@ -69,7 +74,7 @@ type Returned<Result> = unknown extends Result ? void | Promise<void> : ObjectOf
 
 export interface Operation extends Pick<
   Definition<unknown, unknown, unknown>,
-  'does' | 'hasConditions' | 'onlyAdds' | 'rearrange'
+  'does' | 'mayGive' | 'hasConditions' | 'onlyAdds' | 'rearrange'
 > {
   readonly request: Schema;
   readonly gives: Properties;

@@ -1,6 +1,7 @@
 import { isPlainObject } from '../../serde/index.ts';
 import type { Content, ReceivedRecord, RecordToProduce } from '../api/index.ts';
 import { operation, type Operations, type Parameters } from './operation.ts';
+import { startWait, type Step } from './predicates.ts';
 import {
   about,
   anyJson,
@@ -14,6 +15,7 @@ import {
   mapOf,
   named,
   object,
+  oneOf,
   only,
   orNull,
   text,
@@ -68,9 +70,13 @@ const recordToProduce = named(
   'RecordToProduce',
   either(text, about('Needs `value` or `valueBytes`', object({}, properties))),
 );
+const where = about('The text that stands for a predicate of the kind `record`', text);
 const match = named(
   'RecordMatch',
-  about('The value, or the properties that a record must have', either(text, closed(object({}, properties)))),
+  about(
+    'The value, or the properties that a record must have',
+    either(text, closed(object({}, { ...properties, where }))),
+  ),
 );
 
 const receivedRecord = named(
@@ -119,10 +125,37 @@ function moveInto(target: string, movable: object, given: Parameters): Parameter
   return { ...rest, [target]: Array.isArray(inner) ? inner.map(merged) : merged(inner) };
 }
 
-const reading = {
-  needs: { topic: text },
+const predicates = about(
+  'Conditions that the caller evaluates, by the text that stands for each in `match`',
+  mapOf(named('Predicate', closed(object({ kind: oneOf('pattern', 'value', 'record'), description: text })))),
+);
+
+const question = named(
+  'Question',
+  object({ predicate: text }, { value: anyJson('For the kinds `pattern` and `value`'), record: receivedRecord }),
+);
+
+const results = {
   gives: { records: listOf(receivedRecord) },
+  mayGive: {
+    questions: about(
+      'If present, there are no records yet: send one answer for each to /wait/answer',
+      listOf(question),
+    ),
+    wait: text,
+  },
   hasConditions: true,
+} as const;
+
+function stepInJson(step: Step): { records: TypeOf<typeof receivedRecord>[] } {
+  if ('records' in step) return { records: step.records.map(inJson) };
+  const questions = step.questions.map((each) => ('record' in each ? { ...each, record: inJson(each.record) } : each));
+  return Object.assign({ records: [] }, { wait: step.wait, questions });
+}
+
+const reading = {
+  ...results,
+  needs: { topic: text },
   rearrange: (given: Parameters) => moveInto('match', properties, given),
 } as const;
 
@@ -139,12 +172,11 @@ export const recordOperations: Operations = {
   records: operation({
     ...reading,
     does: 'Reads all records of a topic, or those that match',
-    takes: { match },
-    run: async (broker, { topic, match: wanted }) => {
-      const found =
-        wanted === undefined ? broker.records(topic) : broker.waitForRecords(topic, wanted, { count: 0, exact: false });
-      return { records: (await found).map(inJson) };
-    },
+    takes: { match, predicates },
+    run: async (broker, { topic, match: wanted, ...rest }, { waits }) =>
+      wanted === undefined
+        ? stepInJson({ records: await broker.records(topic) })
+        : stepInJson(await startWait(broker, waits, { topic, match: wanted, count: 0, exact: false, ...rest })),
   }),
   waitForRecords: operation({
     ...reading,
@@ -155,9 +187,15 @@ export const recordOperations: Operations = {
       exact: about('Fails if more than `count` records match; for a list, if the topic has other records', boolean),
       ordered: about('Whether the records must be in the order of the list; the default is true', boolean),
       timeout: duration,
+      during: duration,
+      predicates,
     },
-    run: async (broker, { topic, match: wanted, ...options }) => ({
-      records: (await broker.waitForRecords(topic, wanted, options)).map(inJson),
-    }),
+    run: async (broker, wait, { waits }) => stepInJson(await startWait(broker, waits, wait)),
+  }),
+  'wait/answer': operation({
+    ...results,
+    does: 'Continues `records` or `waitForRecords` with the answers to its questions',
+    needs: { wait: text, answers: listOf(boolean) },
+    run: async (_, { wait, answers }, { waits }) => stepInJson(await waits.find(wait)(answers)),
   }),
 };

@@ -63,6 +63,8 @@ export class Faults {
       async wait(count = 1, options = {}) {
         checkWholeNumber('count', count);
         checkWaitOptions('wait', options);
+        if (count === 0 && milliseconds(options.timeout ?? 0) > 0)
+          throw new Error('a wait for 0 changed requests would pass at once, whatever its timeout');
         if (changed() >= count) return;
         await activity.until(async () => (changed() >= count ? true : undefined), {
           timeout: options.timeout,

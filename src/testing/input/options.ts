@@ -6,6 +6,7 @@ import {
   CONFIGS_OF_ONE_NODE,
   MAX_BROKERS,
   MEMORY_FOLDER,
+  METADATA_PARTITIONS,
   newClusterFolders,
   setChoices,
   singleNode,
@@ -23,9 +24,6 @@ import { hasMemoryStore, type KitSettings } from '../nodes/settings.ts';
 import { checkSpelling, checkValues, type PropertyTypes } from './checks.ts';
 import { propertiesOf } from './properties.ts';
 import { warn } from './warnings.ts';
-
-/** Apache Kafka's 50 would make a reset slower. */
-const METADATA_PARTITIONS = 'rlmm.config.remote.log.metadata.topic.num.partitions';
 
 const OPTIONS: PropertyTypes<keyof TestBrokerOptions> = {
   ...contentsProperties,

@@ -1,7 +1,25 @@
 import { silentLogger, type Logger } from '../../base/index.ts';
 
+/** Warnings that nobody collects must not fill the memory. */
+const MAX_PENDING = 100;
+
+const mailboxes = new WeakMap<Logger, Set<string>>();
+
+/** Keeps the warnings for this logger, because a test in another process does not read the log. Returns a function that takes them. */
+export function keepWarnings(logger: Logger, first: readonly string[]): () => string[] {
+  const pending = new Set(first);
+  mailboxes.set(logger, pending);
+  return () => {
+    const taken = [...pending];
+    pending.clear();
+    return taken;
+  };
+}
+
 /** Warns the author of a test, even if the broker logs nothing. */
 export function warn(logger: Logger, text: string): void {
+  const pending = mailboxes.get(logger);
+  if (pending !== undefined && pending.size < MAX_PENDING) pending.add(text);
   if (logger === silentLogger) process.emitWarning(text, 'OttlaWarning');
   else logger.warn(text);
 }

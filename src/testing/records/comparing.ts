@@ -120,6 +120,7 @@ export function bytesComparison(path: string, wanted: unknown): Comparison<Buffe
     return by((bytes) => bytes?.equals(expected) === true);
   }
   if (types.isRegExp(wanted)) return by((bytes) => hasPattern(bytes?.toString(), wanted));
+  if (isAsymmetric(wanted) && 'takesText' in wanted) return by((bytes) => passes(wanted, bytes?.toString() ?? null));
   if (isAsymmetric(wanted)) {
     // The matcher can be meant for the text or for the JSON. One of `expect.not` must therefore hold for both.
     const quantifier = 'inverse' in wanted && wanted.inverse === true ? 'every' : 'some';

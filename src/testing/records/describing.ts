@@ -30,6 +30,7 @@ function showWhole(value: unknown, showPart: (part: unknown) => string): string 
   }
   if (typeof value === 'function') return value.name;
   if (isAsymmetric(value)) {
+    if ('description' in value) return String(value.description);
     const { inverse, sample } = value as { inverse?: boolean; sample?: unknown };
     return `${inverse === true ? 'not ' : ''}${value.constructor.name}(${sample === undefined ? '' : showPart(sample)})`;
   }

@@ -30,6 +30,10 @@ export function expectation(
   return countExpectation(topic, match as RecordMatch, options);
 }
 
+/** Whether a wait is for the absence of records. */
+export const expectsNone = (match: unknown, { count, exact }: RecordWaitOptions): boolean =>
+  exact !== false && (Array.isArray(match) ? match.length === 0 : count === 0);
+
 function countExpectation(
   topic: string,
   match: RecordMatch,

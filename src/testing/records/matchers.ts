@@ -10,8 +10,8 @@ export interface MatcherOptions extends WaitOptions {
   readonly during?: string | number;
 }
 
-type RecordOptions = MatcherOptions & Omit<RecordWaitOptions, 'ordered'>;
-type ListOptions = MatcherOptions & Omit<RecordWaitOptions, 'count'>;
+type RecordOptions = MatcherOptions & Omit<RecordWaitOptions, 'ordered' | 'during'>;
+type ListOptions = MatcherOptions & Omit<RecordWaitOptions, 'count' | 'during'>;
 type GroupOptions = MatcherOptions & { readonly members?: number };
 type LagOptions = MatcherOptions & { readonly topics?: readonly string[] };
 
@@ -36,7 +36,9 @@ interface MatcherResult {
 }
 
 /** A test broker or a test cluster. */
-type Subject = Pick<TestBroker, 'waitForTopic' | 'waitForRecords' | 'waitForGroup' | 'waitForZeroLag'>;
+type Subject = Pick<TestBroker, 'waitForTopic' | 'waitForRecords' | 'waitForGroup' | 'waitForZeroLag' | 'transcript'>;
+
+const SHOWN_REQUESTS = 10;
 
 /** The errors which mean that a condition is false. By name, because the broker can come from another copy of this module. */
 const VERDICTS: ReadonlySet<unknown> = new Set(['WaitTimeoutError', 'TooManyRecordsError']);
@@ -58,14 +60,22 @@ async function resultOf(
   if (!isNot && during !== undefined) throw new Error('during is for matchers after .not; use timeout');
   if (isNot && (options.timeout ?? 0) !== 0)
     warn(silentLogger, 'after .not, a matcher ignores timeout; use during to watch for some time');
+  const withRequests = (message: string): string => {
+    const requests = (subject as Subject).transcript(SHOWN_REQUESTS);
+    return requests === '' ? message : `${message}\n\nThe last requests:\n${requests}`;
+  };
   try {
     const what = await wait(isNot ? { ...ofWait, timeout: during ?? 0 } : ofWait);
-    return { pass: true, message: () => `the broker has ${what}` };
+    return { pass: true, message: () => withRequests(`the broker has ${what}`) };
   } catch (error) {
     if (!VERDICTS.has((error as Error | undefined)?.name)) throw error;
-    return { pass: false, message: () => (error as Error).message };
+    return { pass: false, message: () => withRequests((error as Error).message) };
   }
 }
+
+/** After `.not`, the timeout is no time for which a wait for no records must watch. */
+const unwatched = ({ isNot }: MatcherContext, options: WaitOptions): RecordWaitOptions =>
+  isNot === true ? { ...options, during: 0 } : options;
 
 const listed = (records: readonly ReceivedRecord[]): string => describeRecords(records, (record) => record);
 
@@ -83,7 +93,7 @@ export const matchers = {
   ) {
     return resultOf(this, broker, options, async (wait) => {
       if (Array.isArray(match)) throw new Error('toHaveRecord takes one match; toHaveRecords takes a list');
-      const found = await broker.waitForRecords(topic, match, wait);
+      const found = await broker.waitForRecords(topic, match, unwatched(this, wait));
       return `${found.length === 1 ? 'a matching record' : `${found.length} matching records`} in ${topic}${listed(found)}`;
     });
   },
@@ -96,7 +106,10 @@ export const matchers = {
   ) {
     return resultOf(this, broker, options, async (wait) => {
       checkType('the matches of toHaveRecords', matches, ['array']);
-      const found = await broker.waitForRecords(topic, matches, { ...wait, exact: options.exact ?? true });
+      const found = await broker.waitForRecords(topic, matches, {
+        ...unwatched(this, wait),
+        exact: options.exact ?? true,
+      });
       return `these ${found.length} records in ${topic}${listed(found)}`;
     });
   },

@@ -1,6 +1,6 @@
 import { types } from 'node:util';
 import { isPlainObject } from '../../serde/index.ts';
-import type { ReceivedRecord, RecordMatch, RecordProperties, RecordSchema } from '../api/index.ts';
+import type { ReceivedRecord, RecordMatch, RecordPredicate, RecordProperties, RecordSchema } from '../api/index.ts';
 import { ANY, checkProperties, checkWholeNumber } from '../input/checks.ts';
 import {
   allOf,
@@ -19,6 +19,7 @@ import {
   headerEntries,
   isAsymmetric,
   isSummaryOf,
+  isWithoutJson,
   kindOf,
   RECORD_PROPERTIES,
   schemaChoice,
@@ -33,7 +34,7 @@ export type Matcher = (record: ReadRecord) => readonly Difference[] | Promise<re
 type Properties = RecordProperties & Readonly<Partial<Record<keyof ReceivedRecord, unknown>>>;
 type Check = Comparison<ReadRecord>;
 
-const PROPERTIES = { ...RECORD_PROPERTIES, partition: ANY };
+const PROPERTIES = { ...RECORD_PROPERTIES, partition: ANY, where: ANY };
 
 /** The difference of a record that a function has rejected. */
 const REJECTED: readonly Difference[] = [{ path: '', actual: false, wanted: true }];
@@ -48,9 +49,9 @@ export function matcher(match: RecordMatch, topic: string): Matcher {
   if (typeof match === 'string' || types.isRegExp(match) || types.isUint8Array(match))
     return matcher({ value: match }, topic);
   checkProperties('a match', match, PROPERTIES);
-  if (!isPlainObject(match)) throw new Error(`a match cannot be a ${kindOf(match)}`);
+  if (!isPlainObject(match) || isWithoutJson(match)) throw new Error(`a match cannot be a ${kindOf(match)}`);
   const wanted = forTopic(match, topic);
-  return allOf([
+  const compare = allOf([
     ...contentChecks('key', wanted.key, wanted.keyBytes),
     ...contentChecks('value', wanted.value, wanted.valueBytes),
     ...schemaChecks('key', wanted.keySchema, topic),
@@ -58,6 +59,14 @@ export function matcher(match: RecordMatch, topic: string): Matcher {
     ...headerChecks(wanted),
     ...propertyChecks(wanted),
   ]);
+  const { where } = match as { readonly where?: unknown };
+  if (where === undefined) return compare;
+  if (typeof where !== 'function') throw new Error(`where must be a function, not a ${kindOf(where)}`);
+  const condition = matcher(where as RecordPredicate, topic);
+  return (record) => {
+    const differences = compare(record);
+    return differences.length > 0 ? differences : condition(record);
+  };
 }
 
 /** A received record matches its copies, which have their own offsets, and in another topic their own timestamps. */

@@ -89,6 +89,8 @@ function bytesOf(content: unknown, encode?: Encoder): Buffer | null {
   checkData(content, []);
   if (encode !== undefined) return encode(content);
   if (types.isUint8Array(content)) return Buffer.from(content);
+  if (typeof content === 'string' && /\p{Surrogate}/u.test(content))
+    throw new Error('text with half of a surrogate pair cannot be written as UTF-8');
   return Buffer.from(typeof content === 'string' ? content : exactJson(content));
 }
 

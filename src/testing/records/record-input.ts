@@ -31,13 +31,24 @@ export const isAsymmetric = (value: unknown): value is AsymmetricMatcher =>
   typeof (value as Partial<AsymmetricMatcher> | null | undefined)?.asymmetricMatch === 'function';
 
 /** The name of a value's kind, such as `Map`. It also works for values from another realm, as in Jest. */
-export const kindOf = (value: unknown): string => Object.prototype.toString.call(value).slice('[object '.length, -1);
+export function kindOf(value: unknown): string {
+  const kind = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  return kind === 'Object' && isOpaque(value as object)
+    ? `${(value as object).constructor.name} without public fields`
+    : kind;
+}
+
+/** An instance of a class that keeps its data in private fields. The prototype of a plain object has no prototype. */
+const isOpaque = (value: object): boolean =>
+  Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) !== null && Object.keys(value).length === 0;
 
 /** Kinds whose JSON is `{}`, whatever they contain. */
 export const isWithoutJson = (value: unknown): boolean =>
   typeof value === 'object' &&
-  /^((Weak)?(Map|Set)|Promise|ArrayBuffer|DataView|Blob)$/.test(kindOf(value)) &&
-  !('toJSON' in (value as object));
+  value !== null &&
+  (/^((Weak)?(Map|Set)|Promise|ArrayBuffer|DataView|Blob|.* without public fields)$/.test(kindOf(value)) ||
+    (types.isNativeError(value) && Object.keys(value).length === 0)) &&
+  !('toJSON' in value);
 
 export const bytesOrNull = (bytes: unknown): Buffer | null => (bytes === null ? null : bytesOfBase64(bytes));
 

@@ -1,4 +1,4 @@
-import { isError, type Logger } from '../../base/index.ts';
+import { isError, milliseconds, type Logger } from '../../base/index.ts';
 import { hasSchemaId, isPlainObject } from '../../serde/index.ts';
 import { appendRecords } from '../access/appending.ts';
 import { TopicReader } from '../access/reading.ts';
@@ -7,16 +7,26 @@ import type { RecordMethods, RecordWaitOptions } from '../api/index.ts';
 import { checkType, type PropertyTypes } from '../input/checks.ts';
 import { warn } from '../input/warnings.ts';
 import { checkWaitOptions, type Activity } from '../waits/waiting.ts';
-import { expectation } from './expectations.ts';
+import { expectation, expectsNone } from './expectations.ts';
 import { encodeRecords } from './producing.ts';
-import { decodeRecords, received } from './received.ts';
+import { decodeRecords, received, type ReadRecord } from './received.ts';
 import { hasRegistry, NO_REGISTRY } from './registry-access.ts';
 
 const WAIT_OPTIONS: PropertyTypes<Exclude<keyof RecordWaitOptions, 'timeout'>> = {
   count: ['number'],
   exact: ['boolean'],
   ordered: ['boolean'],
+  during: ['string', 'number'],
 };
+
+const UNDECODED = `Some values start with the id of a schema, but ${NO_REGISTRY}`;
+
+/** The option of the control API for a function that gets new records before they are compared. */
+export const BEFORE_MATCHING = Symbol('before matching');
+
+export interface InternalWaitOptions extends RecordWaitOptions {
+  readonly [BEFORE_MATCHING]?: (records: readonly ReadRecord[]) => Promise<void>;
+}
 
 /** Probably a misspelt variable. It is no error, because a helper can pass its optional parameters on. */
 const hasOnlyUndefined = (match: unknown): boolean =>
@@ -30,10 +40,13 @@ export function recordMethods(target: TestTarget, activity: Activity, logger: Lo
       return appendRecords(target, topic, await encodeRecords(target, topic, records.flat()));
     },
     records: async (topic) => (await decodeRecords(target, await new TopicReader(topic).next(target))).map(received),
-    async waitForRecords(topic, match = {}, options = {}) {
+    async waitForRecords(topic, match = {}, options: InternalWaitOptions = {}) {
       checkWaitOptions('waitForRecords', options, WAIT_OPTIONS);
+      const { timeout, during = expectsNone(match, options) ? timeout : 0 } = options;
+      const watchMs = milliseconds(during ?? 0);
+      if (watchMs > 0 && options.exact === false) throw new Error('during watches for more records, so it needs exact');
       const reader = new TopicReader(topic);
-      const expected = expectation(topic, match, options);
+      const expected = expectation(topic, match, watchMs > 0 ? { ...options, exact: true } : options);
       if ([match].flat().some(hasOnlyUndefined))
         warn(logger, `all properties of a match for ${topic} are undefined, so every record matches`);
       const needsFields = [match].flat().some((each: unknown) => isPlainObject(each) && isPlainObject(each['value']));
@@ -41,16 +54,20 @@ export function recordMethods(target: TestTarget, activity: Activity, logger: Lo
       const check = async (): ReturnType<typeof expected.add> => {
         const records = await reader.next(target);
         seen.encoded ||= needsFields && records.some(({ value }) => value !== null && hasSchemaId(value));
-        return expected.add(await decodeRecords(target, records));
+        const decoded = await decodeRecords(target, records);
+        await options[BEFORE_MATCHING]?.(decoded);
+        return expected.add(decoded);
       };
+      // Records that cannot be decoded may match, so neither `.not` nor a wait for none must pass.
+      const isUndecided = (): boolean => seen.encoded && !hasRegistry(target);
       try {
-        return (await activity.until(check, { timeout: options.timeout, missing: () => expected.missing() })).map(
-          received,
-        );
+        const found = await activity.until(check, { timeout, missing: () => expected.missing() });
+        if (watchMs > 0) await activity.watch(check, watchMs);
+        if (expectsNone(match, options) && isUndecided()) throw new Error(`${topic}: ${UNDECODED}`);
+        return found.map(received);
       } catch (cause) {
-        // Records that cannot be decoded may match, so `.not` must not pass.
-        if (!isError(cause, 'WaitTimeoutError') || !seen.encoded || hasRegistry(target)) throw cause;
-        throw new Error(`${cause.message}\nSome values start with the id of a schema, but ${NO_REGISTRY}`, { cause });
+        if (!isError(cause, 'WaitTimeoutError') || !isUndecided()) throw cause;
+        throw new Error(`${cause.message}\n${UNDECODED}`, { cause });
       }
     },
   };

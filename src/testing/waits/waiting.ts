@@ -1,4 +1,4 @@
-import { milliseconds, systemClock } from '../../base/index.ts';
+import { isError, milliseconds, systemClock } from '../../base/index.ts';
 import { isKafkaError } from '../../client/index.ts';
 import type { Interceptor } from '../../server/index.ts';
 import { isRetriable } from '../../wire/index.ts';
@@ -87,6 +87,15 @@ export class Activity {
       await this.#next();
     }
     throw new WaitTimeoutError(`${after}: ${await this.#unlessStuck(missing(timeoutMs), end, after)}`);
+  }
+
+  /** Repeats `check` for this time, and once more at its end. Rejects like `until`, but never for the timeout. */
+  async watch(check: () => Promise<unknown>, durationMs: number): Promise<void> {
+    const missing = (): string => '';
+    await this.until(() => check().then(() => undefined), { timeout: durationMs, missing }).catch((error: unknown) => {
+      if (!isError(error, 'WaitTimeoutError')) throw error;
+    });
+    await this.until(() => check().then(() => true), { timeout: 0, missing });
   }
 
   /** Gives up on `work` after `end` if there is an outage. Work that is only slow, such as reading many records, completes. */

@@ -1,0 +1,99 @@
+/**
+ * Runs packages/behaviours.json, as the tests of the packages for Python, Java and Go do. A row starts a broker, creates the topic
+ * `orders` if it has `topicConfig`, produces `records`, and then expires a group or waits, while `later` is produced. The `outcome`
+ * is `passes`, `fails` (the condition is false) or `refused` (any other error).
+ */
+import { readFileSync } from 'node:fs';
+import { expect, test } from '@jest/globals';
+import { RecordingLogger, messageOf, isError, sleep, systemClock } from '../../src/base/index.ts';
+import {
+  startBroker,
+  startCluster,
+  type ReceivedRecord,
+  type RecordMatch,
+  type RecordToProduce,
+  type TestBroker,
+  type TestClusterOptions,
+} from '../../src/testing/index.ts';
+
+interface Row {
+  readonly name: string;
+  readonly start?: TestClusterOptions;
+  readonly topicConfig?: Record<string, string>;
+  readonly records?: RecordToProduce[];
+  readonly later?: RecordToProduce[];
+  readonly expire?: string;
+  readonly wait?: { match?: RecordMatch; list?: RecordMatch[]; timeoutMs?: number; duringMs?: number };
+  readonly outcome: 'passes' | 'fails' | 'refused';
+  /** Of the records that the wait returns. */
+  readonly offsets?: number[];
+  /** Parts of the error and of a warning. */
+  readonly says?: string;
+  readonly warns?: string;
+}
+
+const LATER_MS = 150;
+
+/** Replaces what JSON cannot express. */
+function revive(name: string, value: unknown): unknown {
+  const { $pattern, $contains, $throws } = (value ?? {}) as Record<string, string | undefined>;
+  if ($pattern !== undefined) return new RegExp($pattern);
+  if ($throws !== undefined)
+    return () => {
+      throw new Error($throws);
+    };
+  if ($contains === undefined) return value;
+  return name === 'where'
+    ? (record: ReceivedRecord) => record.value?.includes($contains)
+    : expect.stringContaining($contains);
+}
+
+const table = readFileSync(new URL('../../packages/behaviours.json', import.meta.url), 'utf8');
+const rows = JSON.parse(table, revive) as Row[];
+
+async function act(broker: TestBroker, row: Row): Promise<number[] | undefined> {
+  if (row.topicConfig !== undefined) await broker.createTopics({ name: 'orders', config: row.topicConfig });
+  if (row.records !== undefined) await broker.produce('orders', row.records);
+  if (row.expire !== undefined) await broker.clock.advance('1 minute', { expire: [row.expire] });
+  if (row.wait === undefined) return undefined;
+  const { match, list, timeoutMs, duringMs, ...others } = row.wait;
+  const options = { ...others, ...(timeoutMs && { timeout: timeoutMs }), ...(duringMs && { during: duringMs }) };
+  const late = row.later && sleep(systemClock, LATER_MS).then(() => broker.produce('orders', row.later ?? []));
+  const found = await broker.waitForRecords('orders', list ?? match, options).finally(() => late);
+  return found.map(({ offset }) => offset);
+}
+
+test.each(rows.map((row) => [row.name, row] as const))('%s', async (_, row) => {
+  const logger = new RecordingLogger();
+  await using broker = await (row.start?.brokers === undefined ? startBroker : startCluster)({ ...row.start, logger });
+  const result = await act(broker, row).then(
+    (offsets) => ({ outcome: 'passes', offsets, error: '' }),
+    (error: unknown) => ({
+      outcome: isError(error, 'WaitTimeoutError', 'TooManyRecordsError') ? 'fails' : 'refused',
+      error: messageOf(error),
+    }),
+  );
+  expect(result).toEqual({
+    outcome: row.outcome,
+    offsets: row.offsets,
+    error: expect.stringContaining(row.says ?? ''),
+  });
+  expect(JSON.stringify(logger)).toContain(row.warns ?? '');
+  expect(broker.security !== undefined).toBe(row.start?.security === true);
+});
+
+test('values whose data JSON would lose are neither produced nor compared', async () => {
+  class Order {
+    readonly #drink = 'tea';
+    get drink(): string {
+      return this.#drink;
+    }
+  }
+  await using broker = await startBroker({ records: { orders: [{ value: { drink: 'coffee' } }] } });
+  for (const value of [new Order(), { order: new Order() }, new Error('tea')]) {
+    await expect(broker.produce('orders', { value })).rejects.toThrow('cannot be written as JSON');
+    await expect(broker.waitForRecords('orders', { value })).rejects.toThrow('of a match cannot be');
+  }
+  await expect(broker.produce('orders', '\ud800')).rejects.toThrow('surrogate');
+  await expect(broker.addFault({ delay: 1 }).wait(0, { timeout: '1 s' })).rejects.toThrow('would pass at once');
+});
