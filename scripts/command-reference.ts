@@ -7,6 +7,7 @@ import { Readable, Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { Command, Help, type Option } from 'commander';
 import { addOtherCommands } from '../src/cli/other-commands.ts';
+import { runCommand } from '../src/cli/run-command.ts';
 import { startCommand } from '../src/cli/start-command.ts';
 import { runScript } from '../src/kafka-scripts/index.ts';
 
@@ -80,7 +81,7 @@ async function scriptSection(script: string): Promise<string[]> {
 }
 
 export async function commandLinePage(): Promise<string> {
-  const program = new Command('ottla').addCommand(startCommand());
+  const program = new Command('ottla').addCommand(startCommand()).addCommand(runCommand());
   await addOtherCommands(program);
   const commands = subcommandsOf(program).flatMap(withDescendants);
   const connectionRows = commands

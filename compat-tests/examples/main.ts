@@ -6,8 +6,11 @@ import { parseArgs } from 'node:util';
 import { repository } from '../brokers.ts';
 import { install, installed, installJars, LIMIT_MS, run, withoutNode } from '../installed.ts';
 import { Tally } from '../tally.ts';
+import { cache } from '../toolchain.ts';
 
-const { values: options } = parseArgs({ options: { only: { type: 'string', default: '' } } });
+const { values: options } = parseArgs({
+  options: { only: { type: 'string', default: '' }, long: { type: 'boolean' } },
+});
 
 const examples = join(repository, 'docs/examples');
 const home = mkdtempSync(join(tmpdir(), 'ottla-examples-'));
@@ -21,8 +24,20 @@ interface Example {
 const maven: Example['test'] = (folder) =>
   run(['mvn', '-q', '-B', 'test', `-DargLine=${withoutNode()['MAVEN_OPTS']}`, ...installJars()], folder, withoutNode());
 
+const underRun = (folder: string, words: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<string> =>
+  run([installed.executable, 'run', '--', ...words], folder, { ...withoutNode(), ...env });
+
+const longExamples: readonly Example[] = [
+  {
+    name: 'run-rust',
+    test: (folder) => underRun(folder, ['cargo', 'test', '--locked'], { CARGO_TARGET_DIR: join(cache, 'rust-target') }),
+  },
+  { name: 'run-spring-boot', test: (folder) => underRun(folder, ['mvn', '-q', '-B', 'test']) },
+];
+
 /** The slowest ones come first, because two run at a time. */
 const allExamples: readonly Example[] = [
+  ...(options.long === true ? longExamples : []),
   { name: 'junit5', test: maven },
   { name: 'spring-kafka', test: maven },
   { name: 'pytest', test: (folder) => run(['pytest', '-q', '-n', '2'], folder, withoutNode(installed.pythonBin)) },

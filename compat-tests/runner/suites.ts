@@ -18,6 +18,7 @@ const LONG: Readonly<Record<string, readonly string[]>> = {
   console: ['--long'],
   crash: ['--kills', '200'],
   'exactly-once': ['--long'],
+  examples: ['--long'],
   package: ['--long'],
   pitfalls: ['--broker', 'both'],
   robustness: ['--frames', '2000000'],

@@ -62,6 +62,8 @@ if (process.argv[2] !== 'start')
 if (startScript() || startClientCommand()) keepYoungGenerationSmall();
 else
   runCached(fileURLToPath(new URL('.', import.meta.url)), {
-    withTestBroker: process.argv[2] === 'start' && process.argv.some((word) => /^--control(=|$)/.test(word)),
+    withTestBroker:
+      process.argv[2] === 'run' ||
+      (process.argv[2] === 'start' && process.argv.some((word) => /^--control(=|$)/.test(word))),
     onLoaded: setFlagsOfStart,
   });

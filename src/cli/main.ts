@@ -1,6 +1,7 @@
 import { createRequire } from 'node:module';
 import { Command } from 'commander';
 import { configureUsageErrors } from './misuse.ts';
+import { runCommand } from './run-command.ts';
 import { startCommand } from './start-command.ts';
 
 const { version } = createRequire(import.meta.url)('../../package.json') as { version: string };
@@ -16,7 +17,11 @@ const program = new Command('ottla')
 
 async function run(): Promise<void> {
   // The other commands would add to the start time and the memory of a broker.
-  if (process.argv[2] !== 'start') await (await import('./other-commands.ts')).addOtherCommands(program);
+  const name = process.argv[2];
+  if (name !== 'start') program.addCommand(runCommand());
+  // In `ottla run npm --version`, the flag is not ours.
+  program.enablePositionalOptions(name === 'run');
+  if (name !== 'start' && name !== 'run') await (await import('./other-commands.ts')).addOtherCommands(program);
   configureUsageErrors(program);
   await program.parseAsync();
 }

@@ -6,7 +6,7 @@ import { logCommand } from './log-command.ts';
 import { restoreCommand } from './restore/restore-command.ts';
 import { traceCommand } from './trace-command.ts';
 
-/** Adds all commands but `start`. */
+/** Adds all commands but `start` and `run`. */
 export async function addOtherCommands(program: Command): Promise<void> {
   const commands = await import('../commands/index.ts');
   program

@@ -16,7 +16,7 @@ import { controlAddress, controlEndpoint, controlTokenOption } from './control-o
 import { unknownVariables } from './unknown-variables.ts';
 
 /** Imported on first use, because most starts need neither. */
-const testKit: TestKit = {
+export const testKit: TestKit = {
   startControlled: async (...args) => (await import('../testing/index.ts')).startControlled(...args),
   loadContents: async (...args) => (await import('../testing/contents/index.ts')).loadContents(...args),
 };
@@ -101,17 +101,23 @@ export function startCommand(): Command {
       ).choices(LOG_FORMATS),
     )
     .allowExcessArguments()
-    .action((options: LaunchOptions, command: Command) => {
+    .action((_: unknown, command: Command) => {
       const [argument] = command.args;
       if (argument !== undefined) command.error(refusalOf(argument));
-      const ofConsole = [consolePort, consoleHost, consoleOrigin].find(
-        (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
-      );
-      if (options.console === false && ofConsole !== undefined)
-        command.error(`error: --no-console and ${ofConsole.long} contradict each other: use only one of them`);
-      const control = controlEndpoint(command);
-      return launch({ ...options, ...(control && { control }) }, testKit, unknownVariables(process.env));
+      return launch(launchOptions(command), testKit, unknownVariables(process.env));
     });
+}
+
+/** Ends the command if its flags contradict each other. */
+export function launchOptions(command: Command): LaunchOptions {
+  const options = command.opts<LaunchOptions>();
+  const ofConsole = command.options.find(
+    (option) => option.long?.startsWith('--console-') && command.getOptionValueSource(option.attributeName()) === 'cli',
+  );
+  if (options.console === false && ofConsole !== undefined)
+    command.error(`error: --no-console and ${ofConsole.long} contradict each other: use only one of them`);
+  const control = controlEndpoint(command);
+  return { ...options, ...(control && { control }) };
 }
 
 /** `npm start --port 9192` passes on only the number, and Apache Kafka's scripts take the properties file without a flag. */

@@ -1,6 +1,6 @@
 import { systemClock, systemRandom } from '../base/index.ts';
 import { openImage } from './container/image-start.ts';
-import { finishStart } from './ending/finish-start.ts';
+import { finishStart, type OnReady } from './ending/finish-start.ts';
 import type { LaunchOptions } from './plan/start-options.ts';
 import { readStartPlan, type StartPlan } from './start-plan.ts';
 import { openLog } from './process/open-log.ts';
@@ -16,11 +16,17 @@ import type { Host, Running, TestKit } from './running.ts';
 /**
  * Runs a broker, a controller or a local cluster until the process is stopped.
  * @param warnings those of the caller, which belong into the log
+ * @param onReady starts a command of the user instead of printing the ready message
  */
-export async function launch(options: LaunchOptions, testKit: TestKit, warnings: readonly string[]): Promise<void> {
+export async function launch(
+  options: LaunchOptions,
+  testKit: TestKit,
+  warnings: readonly string[],
+  onReady?: OnReady,
+): Promise<void> {
   const supervisor = findSupervisor();
   const { logger, forBroker } = openLog(options, supervisor && { broker: supervisor.nodeId });
-  const stopping = new Stopping(logger);
+  const stopping = new Stopping(logger, onReady !== undefined);
   supervisor?.onEnded(() => {
     if (options.secrets !== undefined) removeSecretsFile(options.secrets);
     stopping.supervisorEnded();
@@ -33,7 +39,7 @@ export async function launch(options: LaunchOptions, testKit: TestKit, warnings:
     const plan = await readStartPlan(options, container, logger);
     const environment = { fs: plan.fs, clock: systemClock, random: systemRandom, ...forBroker };
     const host = { environment, logger, stopping, testKit };
-    await finishStart(plan, await run(plan, host), host, supervisor);
+    await finishStart(plan, await run(plan, host), host, supervisor, onReady);
   } catch (error) {
     if (!isUserError(error)) throw error;
     exitWith(error);

@@ -10,6 +10,11 @@ import type { StartPlan } from '../start-plan.ts';
 import { controllerReadyMessage, readyMessage } from './ready-message.ts';
 import { startConsole } from './start-console.ts';
 
+/** Called when clients can connect. */
+export type OnReady = (plan: StartPlan, running: RunningBrokers, host: Host, readyMessage: string) => void;
+
+const printMessage: OnReady = (_plan, _running, _host, message) => void process.stdout.write(message);
+
 /**
  * Closes the nodes if a step fails.
  * @param supervisor gets a message instead of the user, if this process is a broker of a local cluster
@@ -19,6 +24,7 @@ export async function finishStart(
   running: Running,
   host: Host,
   supervisor: Supervisor | undefined,
+  onReady = printMessage,
 ): Promise<void> {
   const { settings, container } = plan;
   const { logger, stopping } = host;
@@ -34,7 +40,8 @@ export async function finishStart(
     else {
       if (single !== undefined) warnOfLowerMinIsr(single.image(), settings.config, logger);
       const consoleLines = await startConsole(plan, running, logger);
-      process.stdout.write(await readyMessage(plan, running, consoleLines, systemClock.elapsed()));
+      const message = await readyMessage(plan, running, consoleLines, systemClock.elapsed());
+      onReady(plan, running, host, message);
     }
   } catch (error) {
     await running.close();

@@ -113,6 +113,26 @@ function placeOf({ location }: RemoteStorageSettings): string {
   return `${root}/${location.prefix}`.replace(/\/$/, '');
 }
 
+/** The listeners with TLS and passwords; that of `--secure` comes first. */
+const securedListeners = (settings: NodeSettings): string[] =>
+  listenerNames(settings)
+    .filter((name) => listenerProtocol(settings.config, name) === 'SASL_SSL')
+    .sort((one, other) => Number(other === 'SASL_SSL') - Number(one === 'SASL_SSL'));
+
+/** Where clients connect. `isSecured` says that `--secure` has written their settings. */
+export function clientAddresses(
+  { settings, secure }: StartPlan,
+  { brokers, registryPort }: Ready,
+): { readonly bootstrapServers: string; readonly registryUrl: string | undefined; readonly isSecured: boolean } {
+  const [secured] = secure === undefined ? [] : securedListeners(settings);
+  const registry = openRegistry(settings, registryPort);
+  return {
+    bootstrapServers: bootstrapServers(brokers, secured ?? listenerNames(settings)[0] ?? ''),
+    registryUrl: registry && formatUrl(registry),
+    isSecured: secured !== undefined,
+  };
+}
+
 /** Other configs may have replaced the listener of `--secure`. */
 function secureLines(
   folder: SecureFolder,
@@ -121,8 +141,8 @@ function secureLines(
   registryPort: number | undefined,
 ): string[] {
   const names = listenerNames(settings);
-  const secured = names.filter((name) => listenerProtocol(settings.config, name) === 'SASL_SSL');
-  const listener = secured.includes('SASL_SSL') ? 'SASL_SSL' : secured[0];
+  const secured = securedListeners(settings);
+  const [listener] = secured;
   if (listener === undefined)
     return ['No listener has both TLS and passwords, so --secure wrote no settings for clients'];
   const registry = openRegistry(settings, registryPort);

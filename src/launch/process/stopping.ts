@@ -3,6 +3,7 @@ import { SpareFiles, systemClock, type Logger } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
 import { printError } from './print-error.ts';
 import { isUnderNohup, onPackageManagerEnded } from './launcher.ts';
+import type { UserCommand } from './user-command.ts';
 
 const EXIT_FAILED = 1;
 
@@ -20,14 +21,20 @@ export class Stopping {
   readonly #logger: Logger;
   readonly #spareFiles = new SpareFiles();
   readonly #ignorePackageManager: () => void;
+  readonly #awaitsCommand: boolean;
   #broker: Stoppable | undefined;
+  #command: UserCommand | undefined;
   #requestedAtMs: number | undefined;
   #unfinished: Promise<void> | undefined;
   #hasFailed = false;
   #hasController = true;
 
-  /** Installs the signal handlers. */
-  constructor(logger: Logger) {
+  /**
+   * Installs the signal handlers.
+   * @param awaitsCommand whether a command is to run, so that a stop before it is no success
+   */
+  constructor(logger: Logger, awaitsCommand = false) {
+    this.#awaitsCommand = awaitsCommand;
     this.#logger = logger;
     process.on('SIGINT', () => {
       // Overwrite the `^C` that the terminal prints.
@@ -62,6 +69,23 @@ export class Stopping {
     void broker.failed?.then((error) => this.#fail(broker, error));
   }
 
+  /** From now on, signals go to the command, which can still use the broker. Its end stops the broker, and gives the exit code. */
+  follow(command: UserCommand): void {
+    this.#command = command;
+    if (process.platform !== 'win32')
+      for (const signal of ['SIGQUIT', 'SIGUSR2'] as const) process.on(signal, () => command.signal(signal));
+    if (this.isRequested) command.signal('SIGTERM');
+    void command.ended.then(async (code) => {
+      try {
+        if (this.#broker !== undefined) await this.#close(this.#broker);
+        process.exit(code);
+      } catch (error) {
+        printError(error as Error, 'the broker did not stop cleanly: ');
+        process.exit(code === 0 ? EXIT_FAILED : code);
+      }
+    });
+  }
+
   /** Lets this work end before the broker is closed. */
   waitFor(work: Promise<void>): void {
     this.#unfinished = work.catch(() => {});
@@ -72,6 +96,7 @@ export class Stopping {
   }
 
   #stop(signal: 'SIGINT' | 'SIGTERM' | 'SIGHUP', message: string): void {
+    if (this.#command !== undefined) return this.#command.signal(signal);
     const now = systemClock.elapsed();
     if (this.#requestedAtMs !== undefined) {
       if (now - this.#requestedAtMs >= REPEAT_MS) process.exit(EXIT_FAILED);
@@ -98,7 +123,7 @@ export class Stopping {
 
   #exit(signal: NodeJS.Signals): void {
     if (this.#hasFailed) process.exit(EXIT_FAILED);
-    if (signal !== 'SIGHUP') process.exit(0);
+    if (signal !== 'SIGHUP') process.exit(this.#awaitsCommand ? 128 + constants.signals[signal] : 0);
     // At a normal exit, Node aborts if its terminal is closed.
     process.removeAllListeners(signal);
     process.kill(process.pid, signal);

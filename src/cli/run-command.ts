@@ -1,0 +1,38 @@
+import { Command, type Option } from 'commander';
+import { runWithBrokers } from '../launch/index.ts';
+import { launchOptions, startCommand, testKit } from './start-command.ts';
+
+/** The flags of `start` that have other defaults here. */
+const DESCRIPTIONS: Readonly<Record<string, string>> = {
+  '--port': 'port to listen on (default any free one)',
+  '--host': 'address to listen on (default localhost)',
+  '--data-dir': 'folder for all data, which then stays (default in memory)',
+  '--brokers': 'run a cluster of this many brokers',
+  '--metrics-port': 'port for /metrics and /health over HTTP, 0 for any free one (default none)',
+  '--schema-registry-port': 'port for the schema registry (default any free one)',
+  '--console-port': 'port for the web console (default none)',
+  '--secure':
+    'require TLS and a password; write the keys and settings for clients to this folder (default a temporary one)',
+  '--control': 'host:port for the control API (default a free port of this machine)',
+};
+
+export function runCommand(): Command {
+  const command = new Command('run')
+    .description('run a command with a broker, whose addresses are in its environment variables')
+    .usage('[options] -- <command...>')
+    .argument('<command...>', 'the program and its arguments (docs/testing/run.md)');
+  // Standard input belongs to the command.
+  const options = startCommand().options.filter(({ hidden, long }) => !hidden && long !== '--stop-with-stdin');
+  for (const option of options) command.addOption(adapted(option));
+  return command.action((words: string[]) => {
+    // Otherwise a flag such as --secure could take the program as its value.
+    if (process.argv.at(-words.length - 1) !== '--')
+      command.error('error: write -- before the command: ottla run -- npm test');
+    return runWithBrokers(launchOptions(command), words, testKit);
+  });
+}
+
+function adapted(option: Option): Option {
+  option.description = DESCRIPTIONS[option.long ?? ''] ?? option.description;
+  return option.long === '--log-level' ? option.default('warn') : option;
+}

@@ -1,0 +1,57 @@
+/** The environment in which `ottla run` starts its command. */
+import { diskFileSystem } from '../../base/index.ts';
+import { readPropertiesFile, type Properties } from '../../config/index.ts';
+
+export interface ClientAddresses {
+  readonly bootstrapServers: string;
+  readonly registryUrl: string | undefined;
+  readonly controlUrl: string;
+  readonly controlToken: string | undefined;
+  /** The folder with the settings for clients, of `--secure`. */
+  readonly secureFolder: string | undefined;
+}
+
+/** Quarkus reads KAFKA_BOOTSTRAP_SERVERS. Spring Boot prefers the name without the last underscore. */
+const BOOTSTRAP = [
+  'KAFKA_BOOTSTRAP_SERVERS',
+  'KAFKA_BROKERS',
+  'OTTLA_CLIENT_BOOTSTRAP_SERVERS',
+  'SPRING_KAFKA_BOOTSTRAP_SERVERS',
+  'SPRING_KAFKA_BOOTSTRAPSERVERS',
+];
+const REGISTRY = [
+  'SCHEMA_REGISTRY_URL',
+  'SPRING_KAFKA_PROPERTIES_SCHEMA_REGISTRY_URL',
+  'MP_MESSAGING_CONNECTOR_SMALLRYE_KAFKA_SCHEMA_REGISTRY_URL',
+];
+
+/** These would take precedence, and lead the command to another cluster. */
+const OF_OTHER_CLUSTERS =
+  /^(OTTLA_(PROFILE|COMMAND_CONFIG|CONTROL_TOKEN|CLIENT_.+)|SPRING_KAFKA_\w+_BOOTSTRAP_?SERVERS)$/;
+
+export function clientVariables(inherited: NodeJS.ProcessEnv, addresses: ClientAddresses): NodeJS.ProcessEnv {
+  const { bootstrapServers, registryUrl, controlUrl, controlToken, secureFolder } = addresses;
+  return {
+    ...Object.fromEntries(Object.entries(inherited).filter(([name]) => !OF_OTHER_CLUSTERS.test(name))),
+    ...(secureFolder !== undefined && securityVariables(secureFolder)),
+    ...Object.fromEntries(BOOTSTRAP.map((name) => [name, bootstrapServers])),
+    // Without a registry, the command must not get that of another cluster.
+    ...Object.fromEntries(REGISTRY.map((name) => [name, registryUrl])),
+    OTTLA_CONTROL_URL: controlUrl,
+    OTTLA_CONTROL_TOKEN: controlToken,
+  };
+}
+
+function securityVariables(folder: string): NodeJS.ProcessEnv {
+  const read = (file: string): Properties =>
+    readPropertiesFile(diskFileSystem.readFile(`${folder}/${file}`))?.properties ?? new Map();
+  const named = (prefix: string, properties: Properties): [string, string][] =>
+    [...properties].map(([name, value]) => [prefix + name.toUpperCase().replaceAll('.', '_'), value]);
+  const ofJava = read('client.properties');
+  return Object.fromEntries([
+    ...named('KAFKA_', read('librdkafka.conf')),
+    ...named('KAFKA_', ofJava),
+    ...named('SPRING_KAFKA_PROPERTIES_', ofJava),
+    ['OTTLA_COMMAND_CONFIG', `${folder}/client.properties`],
+  ]);
+}

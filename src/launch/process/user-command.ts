@@ -1,0 +1,64 @@
+/** The command of `ottla run`, as a child process. */
+import { spawn, type ChildProcess } from 'node:child_process';
+import { constants } from 'node:os';
+import { isatty } from 'node:tty';
+import { printError } from './print-error.ts';
+
+/** As in a shell. */
+const EXIT = { notExecutable: 126, notFound: 127, bySignal: 128 } as const;
+
+export class UserCommand {
+  /** Resolves to the exit code. */
+  readonly ended: Promise<number>;
+  readonly #child: ChildProcess;
+  /**
+   * In its own process group, the processes that the command starts can be ended with it. In a terminal it stays in our group,
+   * because it would lose prompts and job control.
+   */
+  readonly #hasGroup = process.platform !== 'win32' && !isatty(0);
+
+  constructor([program = '', ...args]: readonly string[], env: NodeJS.ProcessEnv) {
+    this.#child = spawn(program, args, { env, stdio: 'inherit', detached: this.#hasGroup });
+    const guard = this.#startGuard();
+    this.ended = new Promise((resolve) => {
+      this.#child.once('error', ({ code, message }: NodeJS.ErrnoException) => {
+        printError(new Error(`cannot run ${program}: ${code === 'ENOENT' ? 'there is no such command' : message}`));
+        resolve(code === 'ENOENT' ? EXIT.notFound : EXIT.notExecutable);
+      });
+      this.#child.once('exit', (code, signal) => {
+        if (this.#hasGroup) this.signal('SIGTERM');
+        guard?.kill('SIGKILL');
+        resolve(signal === null ? (code ?? 1) : EXIT.bySignal + constants.signals[signal]);
+      });
+    });
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    // The terminal has sent these to the command too, and a second one would interrupt its clean-up.
+    if (!this.#hasGroup && (signal === 'SIGINT' || signal === 'SIGQUIT')) return;
+    if (this.#target === undefined) return;
+    try {
+      process.kill(this.#target, signal);
+    } catch (error) {
+      // All processes have ended, or belong to another user.
+      if (!['ESRCH', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+    }
+  }
+
+  /** The argument of kill(2); undefined if the command did not start. */
+  get #target(): number | undefined {
+    const { pid } = this.#child;
+    return pid !== undefined && this.#hasGroup ? -pid : pid;
+  }
+
+  /** Starts a shell that ends the command if this process is killed, which closes the input of the shell. */
+  #startGuard(): ChildProcess | undefined {
+    if (process.platform === 'win32' || this.#target === undefined) return undefined;
+    const script = `read _; kill -s TERM -- ${this.#target}`;
+    // An image without a shell does without the guard.
+    return spawn('/bin/sh', ['-c', script], { stdio: ['pipe', 'ignore', 'ignore'], detached: true }).on(
+      'error',
+      () => {},
+    );
+  }
+}

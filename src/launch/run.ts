@@ -1,0 +1,62 @@
+/** `ottla run`: a start whose ending runs a command of the user. */
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { diskFileSystem, systemRandom } from '../base/index.ts';
+import { formatAddress } from '../http/index.ts';
+import { metricsConfigs } from '../metrics/index.ts';
+import { registryConfigs } from '../registry/index.ts';
+import { clientVariables } from './ending/client-variables.ts';
+import { clientAddresses } from './ending/ready-message.ts';
+import { launch } from './launch.ts';
+import type { ControlEndpoint, LaunchOptions } from './plan/start-options.ts';
+import { UserCommand } from './process/user-command.ts';
+import type { TestKit } from './running.ts';
+
+/** Variables of the command, which the broker would read as its own configs. */
+const OF_APPLICATION = /^(KAFKA_|SCHEMA_REGISTRY_|CLUSTER_ID$)/;
+
+/** Starts the brokers, runs the command, stops the brokers, and exits with the code of the command. */
+export async function runWithBrokers(given: LaunchOptions, words: readonly string[], testKit: TestKit): Promise<void> {
+  const inherited = { ...process.env };
+  for (const name of Object.keys(inherited)) if (OF_APPLICATION.test(name)) Reflect.deleteProperty(process.env, name);
+  const options = withDefaults(given);
+  await launch(options, testKit, [], (plan, running, { stopping }, readyMessage) => {
+    // Standard output belongs to the command.
+    if (options.logLevel === 'info' || options.logLevel === 'debug') process.stderr.write(readyMessage);
+    const { host, token } = options.control;
+    const { isSecured, ...addresses } = clientAddresses(plan, running);
+    const variables = clientVariables(inherited, {
+      ...addresses,
+      controlUrl: `http://${formatAddress({ host: isWildcard(host) ? 'localhost' : host, port: running.controlPort ?? 0 })}`,
+      controlToken: token,
+      secureFolder: isSecured && typeof options.secure === 'string' ? resolve(options.secure) : undefined,
+    });
+    stopping.follow(new UserCommand(words, variables));
+  });
+}
+
+const isWildcard = (host: string): boolean => ['', '0.0.0.0', '::'].includes(host);
+
+/** Free ports, for this machine only, and no files that stay. A flag or config of the user takes precedence. */
+function withDefaults(options: LaunchOptions): LaunchOptions & { readonly control: ControlEndpoint } {
+  const { config = new Map(), dataDir, metricsPort, schemaRegistry, secure } = options;
+  const hasFolder = dataDir !== undefined || config.has('log.dirs') || config.has('log.dir');
+  return {
+    ...(!hasFolder && { memory: true }),
+    ...(!config.has('listeners') && { host: 'localhost', port: 0 }),
+    ...(schemaRegistry && !config.has(registryConfigs.listener) && { schemaRegistryPort: 0 }),
+    control: { host: '127.0.0.1', port: 0 },
+    ...options,
+    metrics: options.metrics && (metricsPort !== undefined || config.has(metricsConfigs.listener)),
+    console: options.console !== false && (options.consolePort ?? options.consoleHost) !== undefined,
+    ...(secure === true && { secure: temporaryFolder() }),
+  };
+}
+
+function temporaryFolder(): string {
+  const path = join(tmpdir(), `ottla-run-${systemRandom.bytes(12).toString('hex')}`);
+  process.once('exit', () => {
+    if (diskFileSystem.info(path) !== undefined) diskFileSystem.removeTree(path);
+  });
+  return path;
+}
