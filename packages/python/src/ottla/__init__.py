@@ -1,7 +1,10 @@
 """A Kafka-wire-compatible broker for tests: `ottla.start()`, or the pytest fixture `ottla`."""
 
-from ._broker import Broker, BrokerTime, Fault, Snapshot, start
+from ._async import AsyncBroker, AsyncFault, start_async
+from ._broker import Broker, BrokerTime, Fault, Snapshot
 from ._control import ConditionError, OttlaError
+from ._security import Security
+from ._start import start
 from ._values import (
     ClusterBroker,
     Duration,
@@ -13,8 +16,11 @@ from ._values import (
     RecordedRequest,
     Topic,
 )
+from ._warnings import OttlaWarning
 
 __all__ = [
+    "AsyncBroker",
+    "AsyncFault",
     "Broker",
     "BrokerTime",
     "ClusterBroker",
@@ -24,11 +30,14 @@ __all__ = [
     "GroupMember",
     "Header",
     "OttlaError",
+    "OttlaWarning",
     "ProducedRecord",
     "ReceivedRecord",
     "Record",
     "RecordedRequest",
+    "Security",
     "Snapshot",
     "Topic",
     "start",
+    "start_async",
 ]

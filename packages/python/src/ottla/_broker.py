@@ -2,80 +2,52 @@
 
 from __future__ import annotations
 
-import os
+import sys
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
-from typing import Any, Literal, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple, TypeAlias
 
-from ._control import Control, without_none
+from ._control import BLOCKED, ConditionError, Control, OttlaError, is_in_event_loop, seconds_of, without_none
 from ._process import Process
+from ._records import Encoder, Predicates, is_list
+from ._security import Security, client_settings
 from ._values import (
     ClusterBroker,
-    Configs,
     Duration,
     GroupMember,
     ProducedRecord,
     ReceivedRecord,
     RecordedRequest,
     RecordLike,
+    Serializer,
     Topic,
     cluster_broker,
     received_record,
-    record_json,
     recorded_request,
 )
+from ._warnings import OttlaWarning, warn
 
-_Path: TypeAlias = str | os.PathLike[str]
 _Node: TypeAlias = int | Literal["controller"]
 
 
-def start(
-    *,
-    brokers: int | None = None,
-    config: Configs | None = None,
-    contents: _Path | Sequence[_Path] = (),
-    schema_registry: bool = False,
-    release: str | None = None,
-    strict: bool = False,
-    port: int = 0,
-    data_dir: _Path | None = None,
-    flags: Sequence[str] = (),
-) -> Broker:
-    """Starts a broker on a free port, with its data in memory. Use it in a `with` statement, or call `stop`.
+class ModuleNames:
+    """In a test, the fixture `ottla` hides the module, so it has the module's names too."""
 
-    Args:
-        brokers: starts a cluster of this size.
-        config: broker configs of Apache Kafka.
-        contents: JSON files with topics, records, users and groups, to which `reset` returns.
-        release: offers the APIs of an older Apache Kafka, such as "2.8".
-        strict: turns off the intended differences from Apache Kafka.
-        flags: other flags of `ottla start`.
-    """
-    config = config or {}
-    files = [contents] if isinstance(contents, str | os.PathLike) else contents
-    words = [
-        "--memory" if data_dir is None else f"--data-dir={os.fspath(data_dir)}",
-        "--schema-registry-port=0" if schema_registry else "--no-schema-registry",
-        *(f"--config={name}={str(each).lower() if isinstance(each, bool) else each}" for name, each in config.items()),
-        *(f"--contents={os.fspath(file)}" for file in files),
-    ]
-    if "listeners" not in config or port != 0:
-        words += ["--host=localhost", f"--port={port}"]
-    if "ottla.metrics.listener" not in config:
-        words.append("--no-metrics")
-    if brokers is not None:
-        words.append(f"--brokers={brokers}")
-    if release is not None:
-        words.append(f"--as={release}")
-    if strict:
-        words.append("--strict")
-    process = Process([*words, *flags])
-    try:
-        return Broker(process, Control(process.control_port))
-    except BaseException:
-        process.stop()
-        raise
+    ConditionError = ConditionError
+    OttlaError = OttlaError
+    OttlaWarning = OttlaWarning
+    Topic = Topic
+
+    # For a type checker, this would make every misspelt method valid.
+    if not TYPE_CHECKING:
+
+        def __getattr__(self, name):
+            module = sys.modules[__package__]
+            if name in module.__all__:
+                return getattr(module, name)
+            raise AttributeError(f"{type(self).__name__!r} object has no attribute {name!r}")
 
 
 @dataclass(frozen=True)
@@ -103,7 +75,7 @@ class Fault:
         self._control.call("fault/remove", {"fault": self._id})
 
 
-class Broker:
+class Broker(ModuleNames):
     """A running broker or cluster. A wait raises `ConditionError` after its `timeout`, by default 4 seconds."""
 
     def __init__(self, process: Process, control: Control) -> None:
@@ -117,12 +89,28 @@ class Broker:
         self.schema_registry_url: str | None = overview.get("schemaRegistryUrl")
         self.missing: list[str] = overview["missing"]
         """The APIs and versions of `release` that Ottla does not have."""
+        settings = {} if process.keys is None else client_settings(process.keys.name)
+        self.client_config = {**settings, "bootstrap.servers": self.bootstrap_servers}
+        """What a client of confluent-kafka needs to connect, also with `security`."""
+        self.security = (
+            Security(settings["sasl.username"], settings["sasl.password"], settings["ssl.ca.location"])
+            if settings
+            else None
+        )
 
     def __enter__(self) -> Broker:
         return self
 
-    def __exit__(self, *_: object) -> None:
-        self.stop()
+    def __exit__(self, kind: object, error: BaseException | None, trace: object) -> None:
+        try:
+            with suppress(OttlaError):
+                if error is None:
+                    self.report_warnings()
+                # Python 3.10 has no notes.
+                elif isinstance(error, AssertionError) and hasattr(error, "add_note") and (text := self.transcript()):
+                    error.add_note(f"The last requests to {self.bootstrap_servers}:\n{text}")
+        finally:
+            self.stop()
 
     def __repr__(self) -> str:
         return f"<ottla.Broker {self.bootstrap_servers}>"
@@ -179,15 +167,30 @@ class Broker:
         now = datetime.fromtimestamp(time["now"] / 1000, timezone.utc)
         return BrokerTime(now, timedelta(milliseconds=time["ahead"]))
 
-    def produce(self, topic: str, *records: RecordLike) -> list[ProducedRecord]:
-        """Appends records, each a value or a `Record`. A missing topic is created."""
-        answer = self._control.call("produce", {"topic": topic, "records": [record_json(each) for each in records]})
+    def produce(
+        self,
+        topic: str,
+        *records: RecordLike,
+        key_serializer: Serializer | None = None,
+        value_serializer: Serializer | None = None,
+    ) -> list[ProducedRecord]:
+        """Appends records, each a value or a `Record`, or lists of them. A missing topic is created."""
+        encoder = Encoder(topic, {"key": key_serializer, "value": value_serializer})
+        listed = [encoder.record(each) for given in records for each in (given if is_list(given) else [given])]
+        answer = self._control.call("produce", {"topic": topic, "records": listed})
         return [ProducedRecord(each["partition"], each["offset"]) for each in answer["records"]]
 
-    def records(self, topic: str, match: RecordLike | None = None) -> list[ReceivedRecord]:
+    def records(
+        self,
+        topic: str,
+        match: RecordLike | None = None,
+        *,
+        key_serializer: Serializer | None = None,
+        value_serializer: Serializer | None = None,
+    ) -> list[ReceivedRecord]:
         """The committed records of a topic by partition and offset, or those that match."""
-        answer = self._control.call("records", {"topic": topic, "match": None if match is None else record_json(match)})
-        return [received_record(each) for each in answer["records"]]
+        __tracebackhide__ = True
+        return self._read("records", topic, match, {"key": key_serializer, "value": value_serializer}, {})
 
     def wait_for_records(
         self,
@@ -198,19 +201,44 @@ class Broker:
         exact: bool | None = None,
         ordered: bool | None = None,
         timeout: Duration | None = None,
+        during: Duration | None = None,
+        key_serializer: Serializer | None = None,
+        value_serializer: Serializer | None = None,
     ) -> list[ReceivedRecord]:
         """Waits for `count` matching records, or for one record for each match of a list. Earlier records count too.
 
-        `exact` fails if there are more. `ordered=False` accepts the records of a list in any order.
+        A match is a value, a compiled pattern, a function of the record, or a `Record`. `exact` fails if there are
+        more records. `during` then watches for more: `count=0, during="1 s"` is none during that time.
+        `ordered=False` accepts the records of a list in any order.
         """
         __tracebackhide__ = True
+        options = {"count": count, "exact": exact, "ordered": ordered, "timeout": timeout, "during": during}
+        serializers = {"key": key_serializer, "value": value_serializer}
+        found = self._read("waitForRecords", topic, match, serializers, options)
+        if (during or (timeout and not found)) and is_in_event_loop():
+            warn(OttlaWarning(BLOCKED))
+        return found
+
+    def _read(
+        self,
+        operation: str,
+        topic: str,
+        match: object,
+        serializers: Mapping[str, Serializer | None],
+        options: Mapping[str, object],
+    ) -> list[ReceivedRecord]:
+        __tracebackhide__ = True
+        predicates = Predicates()
+        encoder = Encoder(topic, serializers, predicates)
         wanted: object = None
-        if isinstance(match, str | bytes | Mapping | ReceivedRecord):
-            wanted = record_json(match)
-        elif match is not None:
-            wanted = [record_json(each) for each in match]
-        options = {"count": count, "exact": exact, "ordered": ordered, "timeout": timeout}
-        answer = self._control.call("waitForRecords", {"topic": topic, "match": wanted, **options})
+        if match is not None:
+            wanted = [encoder.record(each) for each in match] if is_list(match) else encoder.record(match)
+        parameters = {"topic": topic, "match": wanted, "predicates": predicates.described or None, **options}
+        answer = self._control.call(operation, parameters)
+        while "questions" in answer:
+            answers = [predicates.answer(each) for each in answer["questions"]]
+            step = {"wait": answer["wait"], "answers": answers}
+            answer = self._control.call("wait/answer", step, seconds_of(options))
         return [received_record(each) for each in answer["records"]]
 
     def wait_for_topic(self, topic: str, *, timeout: Duration | None = None) -> None:
@@ -304,6 +332,14 @@ class Broker:
     def transcript(self, last: int | None = None) -> str:
         """The same as text."""
         return str(self._control.call("transcript", {"last": last})["text"])
+
+    def clear_requests(self) -> None:
+        """Removes the recorded requests, which `reset` and `restore` keep."""
+        self._control.call("clearRequests")
+
+    def report_warnings(self) -> None:
+        """Issues the broker's new warnings about the test as `OttlaWarning`. Every other method does that too."""
+        self._control.call("warnings")
 
     def brokers(self) -> list[ClusterBroker]:
         """The brokers of a cluster. This method and the following ones need the option `brokers`."""

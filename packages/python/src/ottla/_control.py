@@ -1,14 +1,17 @@
 """Requests to the control API."""
 
+import asyncio
 import json
 import re
-import warnings
 from collections.abc import Mapping
 from dataclasses import dataclass
-from datetime import datetime, timedelta
+from datetime import timedelta
 from http.client import HTTPConnection, HTTPException
 from typing import Any
 from urllib.parse import urlencode
+
+from ._json import json_text, json_value
+from ._warnings import OttlaWarning, warn
 
 # How long a process may take for an answer, in addition to the timeout of a wait.
 _ANSWER_SECONDS = 120.0
@@ -16,6 +19,12 @@ _ANSWER_SECONDS = 120.0
 _MAX_SOCKET_SECONDS = 2_000_000
 # By the first letters of a unit.
 _UNIT_SECONDS = {"ms": 0.001, "mil": 0.001, "s": 1, "m": 60, "h": 3_600, "d": 86_400, "w": 604_800}
+_DURATIONS = ("duration", "timeout", "during", "delay", "throttle")
+
+BLOCKED = (
+    "This wait blocked the event loop, so no other task could run. In an async test, await the methods of the fixture "
+    "ottla_async or of ottla.start_async()."
+)
 
 
 class OttlaError(Exception):
@@ -30,14 +39,20 @@ class ConditionError(OttlaError, AssertionError):
     """The condition of a wait is false: `code` is `timeout` or `tooManyRecords`."""
 
 
-def _in_json(value: object) -> object:
-    if isinstance(value, timedelta):
-        return value / timedelta(milliseconds=1)
-    if isinstance(value, datetime):
-        return value.astimezone().isoformat(timespec="milliseconds")
-    if isinstance(value, Mapping):
-        return dict(value)
-    raise TypeError(f"ottla cannot send {type(value).__name__} as JSON")
+def is_in_event_loop() -> bool:
+    try:
+        asyncio.get_running_loop()
+    except RuntimeError:
+        return False
+    return True
+
+
+def _warn_of_numbers(parameters: Mapping[str, object]) -> None:
+    for name in _DURATIONS:
+        value = parameters.get(name)
+        if isinstance(value, int | float) and value != 0:
+            advice = f'write timedelta(milliseconds={value}), or text such as "{value} s" for seconds'
+            warn(FutureWarning(f"the plain number in {name}={value} means milliseconds, not seconds; {advice}"))
 
 
 def _seconds(duration: object) -> float:
@@ -48,6 +63,11 @@ def _seconds(duration: object) -> float:
         return max(duration / 1000, 0)
     parts = re.findall(rf"(\d+(?:\.\d+)?)\s*({'|'.join(_UNIT_SECONDS)})", str(duration))
     return sum(float(count) * _UNIT_SECONDS[unit] for count, unit in parts)
+
+
+def seconds_of(parameters: Mapping[str, object]) -> float:
+    """How long a wait with these parameters can take."""
+    return _seconds(parameters.get("timeout")) + _seconds(parameters.get("during"))
 
 
 def without_none(properties: Mapping[str, object]) -> dict[str, object]:
@@ -62,13 +82,16 @@ class Control:
     def overview(self) -> Any:
         return self._send("GET", "", None, _ANSWER_SECONDS)
 
-    def call(self, operation: str, parameters: Mapping[str, object] | None = None) -> Any:
+    def call(self, operation: str, parameters: Mapping[str, object] | None = None, wait_seconds: float = 0) -> Any:
+        """`wait_seconds` is for an operation that continues a wait."""
         __tracebackhide__ = True
-        body = json.dumps(without_none(parameters or {}), default=_in_json, allow_nan=False)
-        limit = _ANSWER_SECONDS + _seconds((parameters or {}).get("timeout"))
+        given = without_none(parameters or {})
+        _warn_of_numbers(given)
+        body = json_text(json_value(given, operation)).encode()
+        limit = _ANSWER_SECONDS + wait_seconds + seconds_of(given)
         return self._send("POST", operation, body, min(limit, _MAX_SOCKET_SECONDS))
 
-    def _send(self, method: str, operation: str, body: str | None, limit: float) -> Any:
+    def _send(self, method: str, operation: str, body: bytes | None, limit: float) -> Any:
         __tracebackhide__ = True
         query = "" if self.fork is None else "?" + urlencode({"broker": self.fork})
         # Not urllib, which would follow http_proxy.
@@ -83,9 +106,10 @@ class Control:
             raise OttlaError(f"the broker does not answer; it may have stopped ({error})") from error
         finally:
             connection.close()
+        for warning in answer.pop("warnings", ()):
+            warn(OttlaWarning(warning))
         if response.status != 200:
             code = answer.get("code")
-            raise (ConditionError if code in ("timeout", "tooManyRecords") else OttlaError)(answer["error"], code)
-        for warning in answer.pop("warnings", ()):
-            warnings.warn(warning, stacklevel=4)
+            message = answer["error"] + (f"\n{BLOCKED}" if code == "timeout" and is_in_event_loop() else "")
+            raise (ConditionError if code in ("timeout", "tooManyRecords") else OttlaError)(message, code)
         return answer

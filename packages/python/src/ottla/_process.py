@@ -9,6 +9,7 @@ from collections import deque
 from collections.abc import Sequence
 from importlib.util import find_spec
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from ._control import OttlaError
 
@@ -32,8 +33,12 @@ def command() -> list[str]:
 class Process:
     """`ottla start` with a control API. It ends with its standard input, so also when this process is killed."""
 
-    def __init__(self, flags: Sequence[str]) -> None:
+    def __init__(self, flags: Sequence[str], *, is_secure: bool = False) -> None:
         fixed = ["--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text"]
+        self.keys = TemporaryDirectory(prefix="ottla-") if is_secure else None
+        """The folder of --secure."""
+        if self.keys is not None:
+            fixed.append(f"--secure={self.keys.name}")
         self._child = subprocess.Popen(
             [*command(), "start", *fixed, *flags],
             stdin=subprocess.PIPE,
@@ -77,6 +82,8 @@ class Process:
             self._child.kill()
             self._child.wait()
         self._reader.join()
+        if self.keys is not None:
+            self.keys.cleanup()
 
     def _read(self) -> None:
         assert self._child.stdout is not None

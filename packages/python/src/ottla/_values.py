@@ -1,7 +1,7 @@
 """Parameters and results of operations, and their JSON."""
 
-from base64 import b64decode, b64encode
-from collections.abc import Mapping, Sequence
+from base64 import b64decode
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any, Literal, TypeAlias, TypedDict
@@ -9,7 +9,7 @@ from typing import Any, Literal, TypeAlias, TypedDict
 Duration: TypeAlias = timedelta | str
 """Text has a unit, such as `"10 s"` or `"7 days"`."""
 
-Configs: TypeAlias = Mapping[str, str | int | float | bool]
+Configs: TypeAlias = Mapping[str, str | int | float | bool | list[str]]
 Schema: TypeAlias = Literal[True] | str | int | Mapping[str, str | int]
 
 
@@ -17,7 +17,8 @@ class Record(TypedDict, total=False):
     """A record to produce, or the properties that a record must have.
 
     Text is sent as UTF-8, bytes as they are, None as null, and anything else as JSON. A schema is `True` for the
-    subject of the topic, another subject, an id, or a mapping with `subject`, `version`, `id` or `message`.
+    subject of the topic, another subject, an id, or a mapping with `subject`, `version`, `id` or `message`. In a match,
+    a compiled pattern or a function can stand for a key, a value, a header, or any part of them.
     """
 
     key: object
@@ -29,6 +30,8 @@ class Record(TypedDict, total=False):
     key_schema: Schema
     offset: int
     """Only in a match."""
+    where: "Callable[[ReceivedRecord], object]"
+    """Only in a match: a condition in addition to the other properties."""
 
 
 @dataclass(frozen=True)
@@ -73,7 +76,11 @@ class ReceivedRecord:
     decode_error: str | None = field(repr=False)
 
 
-RecordLike: TypeAlias = str | bytes | Record | ReceivedRecord
+RecordLike: TypeAlias = Record | ReceivedRecord | object
+"""Any object but a mapping is the value alone."""
+
+Serializer: TypeAlias = Callable[..., bytes | str | None]
+"""A function of the key or value, or a serializer of confluent-kafka."""
 
 
 @dataclass(frozen=True)
@@ -101,34 +108,6 @@ class RecordedRequest:
     answer: Any
     took: float | None
     """Milliseconds."""
-
-
-_RENAMED = {"key_schema": "keySchema"}
-_OF_BYTES = {"key": "keyBytes", "value": "valueBytes"}
-
-
-def _content(name: str, content: object) -> dict[str, object]:
-    if isinstance(content, bytes | bytearray | memoryview):
-        return {_OF_BYTES[name]: b64encode(content).decode()}
-    return {name: content}
-
-
-def record_json(record: RecordLike) -> dict[str, object]:
-    if isinstance(record, str | bytes):
-        return _content("value", record)
-    if isinstance(record, ReceivedRecord):
-        pairs = [(header.key, header.value_bytes) for header in record.header_list]
-        record = Record(key=record.key_bytes, value=record.value_bytes, headers=pairs)
-    result: dict[str, object] = {}
-    for name, value in record.items():
-        result.update(_content(name, value) if name in _OF_BYTES else {_RENAMED.get(name, name): value})
-    if "headers" in record:
-        headers = record["headers"]
-        listed = headers.items() if isinstance(headers, Mapping) else headers
-        # Only the list form has a place for bytes.
-        if not isinstance(headers, Mapping) or any(isinstance(value, bytes) for _, value in listed):
-            result["headers"] = [{"key": key, **_content("value", value)} for key, value in listed]
-    return result
 
 
 def _bytes(text: str | None) -> bytes | None:

@@ -1,0 +1,182 @@
+"""A broker for asyncio tests. Each call runs in its own thread, so that the application in the event loop goes on."""
+
+from __future__ import annotations
+
+import asyncio
+import threading
+from collections.abc import Callable, Coroutine, Generator
+from concurrent.futures import Future
+from typing import Any, Concatenate, ParamSpec, TypeVar
+
+from ._broker import Broker, Fault, ModuleNames, Snapshot
+from ._start import start
+from ._values import Duration
+from ._warnings import collected, warn
+
+_P = ParamSpec("_P")
+_R = TypeVar("_R")
+
+
+async def _in_thread(work: Callable[[], _R]) -> _R:
+    """Not in the loop's executor: its few threads limit concurrent waits, and the loop's end waits for them."""
+    __tracebackhide__ = True
+    future: Future[_R] = Future()
+    future.set_running_or_notify_cancel()
+    warnings: list[Warning] = []
+
+    def run() -> None:
+        collected.set(warnings)
+        try:
+            future.set_result(work())
+        except BaseException as error:
+            future.set_exception(error)
+
+    threading.Thread(target=run, name="ottla call", daemon=True).start()
+    try:
+        return await asyncio.wrap_future(future)
+    finally:
+        for warning in warnings.copy():
+            warn(warning)
+
+
+def _awaitable(
+    method: Callable[Concatenate[Broker, _P], _R],
+) -> Callable[Concatenate[AsyncBroker, _P], Coroutine[Any, Any, _R]]:
+    def call(self: AsyncBroker, /, *args: _P.args, **kwargs: _P.kwargs) -> Coroutine[Any, Any, _R]:
+        return self._later(method.__name__, lambda: method(self.sync, *args, **kwargs))
+
+    call.__name__, call.__doc__ = method.__name__, method.__doc__
+    return call
+
+
+class AsyncFault:
+    """An active fault rule."""
+
+    def __init__(self, broker: AsyncBroker, fault: Fault) -> None:
+        self._broker = broker
+        self._fault = fault
+
+    def wait(self, count: int | None = None, *, timeout: Duration | None = None) -> Coroutine[Any, Any, int]:
+        return self._broker._later("wait", lambda: self._fault.wait(count, timeout=timeout))
+
+    def remove(self) -> Coroutine[Any, Any, None]:
+        return self._broker._later("remove", self._fault.remove)
+
+
+def _with_fault(
+    method: Callable[Concatenate[Broker, _P], Fault],
+) -> Callable[Concatenate[AsyncBroker, _P], Coroutine[Any, Any, AsyncFault]]:
+    def call(self: AsyncBroker, /, *args: _P.args, **kwargs: _P.kwargs) -> Coroutine[Any, Any, AsyncFault]:
+        return self._later(method.__name__, lambda: AsyncFault(self, method(self.sync, *args, **kwargs)))
+
+    return call
+
+
+class AsyncBroker(ModuleNames):
+    """Has the attributes and methods of `Broker`; the methods must be awaited."""
+
+    def __init__(self, broker: Broker) -> None:
+        self.sync = broker
+        """The same broker for code outside of the event loop."""
+        self.bootstrap_servers = broker.bootstrap_servers
+        self.addresses = broker.addresses
+        self.cluster_id = broker.cluster_id
+        self.schema_registry_url = broker.schema_registry_url
+        self.missing = broker.missing
+        self.security = broker.security
+        self.client_config = broker.client_config
+        self._unawaited: list[str] = []
+
+    async def __aenter__(self) -> AsyncBroker:
+        return self
+
+    async def __aexit__(self, kind: object, error: BaseException | None, trace: object) -> None:
+        await _in_thread(lambda: self.sync.__exit__(kind, error, trace))
+        if error is None:
+            self._check_awaited()
+
+    def __repr__(self) -> str:
+        return f"<ottla.AsyncBroker {self.bootstrap_servers}>"
+
+    @property
+    def is_running(self) -> bool:
+        return self.sync.is_running
+
+    @property
+    def log(self) -> str:
+        return self.sync.log
+
+    def _later(self, name: str, work: Callable[[], _R]) -> Coroutine[Any, Any, _R]:
+        async def call() -> _R:
+            __tracebackhide__ = True
+            self._unawaited.remove(name)
+            return await _in_thread(work)
+
+        self._unawaited.append(name)
+        return call()
+
+    def _check_awaited(self) -> None:
+        """A wait without `await` checks nothing."""
+        if self._unawaited:
+            raise RuntimeError(f"the test did not await {', '.join(self._unawaited)}")
+
+    def fork(self, snapshot: Snapshot | None = None) -> Coroutine[Any, Any, AsyncBroker]:
+        return self._later("fork", lambda: AsyncBroker(self.sync.fork(snapshot)))
+
+    add_fault = _with_fault(Broker.add_fault)
+    stop = _awaitable(Broker.stop)
+    clear = _awaitable(Broker.clear)
+    reset = _awaitable(Broker.reset)
+    snapshot = _awaitable(Broker.snapshot)
+    restore = _awaitable(Broker.restore)
+    create_topics = _awaitable(Broker.create_topics)
+    advance_clock = _awaitable(Broker.advance_clock)
+    produce = _awaitable(Broker.produce)
+    records = _awaitable(Broker.records)
+    wait_for_records = _awaitable(Broker.wait_for_records)
+    wait_for_topic = _awaitable(Broker.wait_for_topic)
+    wait_for_group = _awaitable(Broker.wait_for_group)
+    wait_for_zero_lag = _awaitable(Broker.wait_for_zero_lag)
+    wait_for_transaction = _awaitable(Broker.wait_for_transaction)
+    clear_faults = _awaitable(Broker.clear_faults)
+    explain = _awaitable(Broker.explain)
+    requests = _awaitable(Broker.requests)
+    transcript = _awaitable(Broker.transcript)
+    clear_requests = _awaitable(Broker.clear_requests)
+    report_warnings = _awaitable(Broker.report_warnings)
+    brokers = _awaitable(Broker.brokers)
+    leader = _awaitable(Broker.leader)
+    wait_for_replicas = _awaitable(Broker.wait_for_replicas)
+    kill_broker = _awaitable(Broker.kill_broker)
+    stop_broker = _awaitable(Broker.stop_broker)
+    restart_broker = _awaitable(Broker.restart_broker)
+    pause_broker = _awaitable(Broker.pause_broker)
+    resume_broker = _awaitable(Broker.resume_broker)
+    cut = _awaitable(Broker.cut)
+    heal = _awaitable(Broker.heal)
+
+
+class _Starting:
+    def __init__(self, work: Callable[[], Broker]) -> None:
+        self._work = work
+
+    def __await__(self) -> Generator[Any, None, AsyncBroker]:
+        return self.__aenter__().__await__()
+
+    async def __aenter__(self) -> AsyncBroker:
+        self._broker = AsyncBroker(await _in_thread(self._work))
+        return self._broker
+
+    async def __aexit__(self, kind: object, error: BaseException | None, trace: object) -> None:
+        await self._broker.__aexit__(kind, error, trace)
+
+
+def _starting(function: Callable[_P, Broker]) -> Callable[_P, _Starting]:
+    def start_async(*args: _P.args, **kwargs: _P.kwargs) -> _Starting:
+        """Like `start`, for `async with` or `await`."""
+        return _Starting(lambda: function(*args, **kwargs))
+
+    return start_async
+
+
+start_async = _starting(start)

@@ -1,0 +1,79 @@
+"""The options of a broker."""
+
+import os
+from collections.abc import Sequence
+from typing import TypeAlias
+
+from ._broker import Broker
+from ._control import Control
+from ._process import Process
+from ._values import Configs
+
+_Path: TypeAlias = str | os.PathLike[str]
+
+
+def start(
+    *,
+    brokers: int | None = None,
+    config: Configs | None = None,
+    contents: _Path | Sequence[_Path] = (),
+    schema_registry: bool = False,
+    security: bool = False,
+    remote_storage: bool | _Path = False,
+    release: str | None = None,
+    strict: bool = False,
+    port: int = 0,
+    data_dir: _Path | None = None,
+    flags: Sequence[str] = (),
+) -> Broker:
+    """Starts a broker on a free port, with its data in memory. Use it in a `with` statement, or call `stop`.
+
+    Args:
+        brokers: starts a cluster of this size.
+        config: broker configs of Apache Kafka.
+        contents: JSON files with topics, records, users and groups, to which `reset` returns.
+        security: requires TLS and a password, which `client_config` and `security` of the broker have.
+        remote_storage: for tiered topics: True for one in memory, a folder, or s3://bucket/prefix.
+        release: offers the APIs of an older Apache Kafka, such as "2.8".
+        strict: turns off the intended differences from Apache Kafka.
+        flags: other flags of `ottla start`.
+    """
+    config = config or {}
+    words = [
+        "--memory" if data_dir is None else f"--data-dir={os.fspath(data_dir)}",
+        "--schema-registry-port=0" if schema_registry else "--no-schema-registry",
+        *(f"--config={name}={_config_text(name, each)}" for name, each in config.items()),
+        *(f"--contents={file}" for file in files_of(contents)),
+    ]
+    if "listeners" not in config or port != 0:
+        words += ["--host=localhost", f"--port={port}"]
+    if "ottla.metrics.listener" not in config:
+        words.append("--no-metrics")
+    if brokers is not None:
+        words.append(f"--brokers={brokers}")
+    if remote_storage is not False:
+        words.append(f"--remote-storage={'memory' if remote_storage is True else os.fspath(remote_storage)}")
+    if release is not None:
+        words.append(f"--as={release}")
+    if strict:
+        words.append("--strict")
+    process = Process([*words, *flags], is_secure=security)
+    try:
+        broker = Broker(process, Control(process.control_port))
+        broker.report_warnings()
+    except BaseException:
+        process.stop()
+        raise
+    return broker
+
+
+def files_of(contents: _Path | Sequence[_Path]) -> list[str]:
+    return [os.fspath(file) for file in ([contents] if isinstance(contents, str | os.PathLike) else contents)]
+
+
+def _config_text(name: str, value: object) -> str:
+    if value is None:
+        raise TypeError(f"the config {name} is None")
+    if isinstance(value, list | tuple):
+        return ",".join(_config_text(name, each) for each in value)
+    return str(value).lower() if isinstance(value, bool) else str(value)

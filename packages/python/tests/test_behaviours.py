@@ -1,0 +1,82 @@
+"""Runs packages/behaviours.json, which test/test-broker/behaviours.test.ts describes."""
+
+import json
+import os
+import re
+import threading
+import warnings
+from collections.abc import Iterator
+from datetime import timedelta
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from ottla import Broker, ConditionError, ReceivedRecord, Topic, start
+
+TABLE = os.environ.get("OTTLA_TEST_BEHAVIOURS") or Path(__file__).parents[2] / "behaviours.json"
+
+
+def revive(value: dict[str, Any]) -> object:
+    def throw(_: object) -> bool:
+        raise ValueError(value["$throws"])
+
+    if "$pattern" in value:
+        return re.compile(value["$pattern"])
+    if "$contains" in value:
+        return lambda it: value["$contains"] in (str(it.value) if isinstance(it, ReceivedRecord) else it)
+    return throw if "$throws" in value else value
+
+
+ROWS = json.loads(Path(TABLE).read_text(), object_hook=revive)
+
+
+def act(broker: Broker, row: Any) -> list[int] | None:
+    if "topicConfig" in row:
+        broker.create_topics(Topic("orders", config=row["topicConfig"]))
+    if "records" in row:
+        broker.produce("orders", row["records"])
+    if "expire" in row:
+        broker.advance_clock("1 minute", expire=[row["expire"]])
+    if "wait" not in row:
+        return None
+    options = dict(row["wait"])
+    match = options.pop("list") if "list" in options else options.pop("match")
+    for name in ("timeout", "during"):
+        if f"{name}Ms" in options:
+            options[name] = timedelta(milliseconds=options.pop(f"{name}Ms"))
+    late = threading.Timer(
+        0.15 if "later" in row else 0, lambda: "later" in row and broker.produce("orders", row["later"])
+    )
+    late.start()
+    try:
+        return [record.offset for record in broker.wait_for_records("orders", match, **options)]
+    finally:
+        late.join()
+
+
+@pytest.fixture
+def caught() -> Iterator[list[warnings.WarningMessage]]:
+    with warnings.catch_warnings(record=True) as messages:
+        warnings.simplefilter("always")
+        yield messages
+
+
+@pytest.mark.parametrize("row", ROWS, ids=[row["name"] for row in ROWS])
+def test_behaviour(row: Any, request: pytest.FixtureRequest, caught: list[warnings.WarningMessage]) -> None:
+    if "start" in row:
+        options: Any = {name.replace("remoteS", "remote_s"): value for name, value in row["start"].items()}
+        broker = start(**options)
+        request.addfinalizer(broker.stop)
+        assert (broker.security is not None) == options.get("security", False)
+    else:
+        broker = request.getfixturevalue("ottla")
+    outcome, offsets, message = "passes", None, ""
+    try:
+        offsets = act(broker, row)
+    except Exception as error:
+        outcome, message = "fails" if isinstance(error, ConditionError) else "refused", str(error)
+    assert (outcome, offsets) == (row["outcome"], row.get("offsets")), message
+    assert row.get("says", "") in message
+    said = " ".join(str(each.message) for each in caught)
+    assert row["warns"] in said if "warns" in row else said == ""
