@@ -3,6 +3,7 @@ package ottla
 import (
 	"context"
 	"net/http"
+	"slices"
 	"sync/atomic"
 	"time"
 )
@@ -18,6 +19,8 @@ type Broker struct {
 	SchemaRegistryURL string `json:"schemaRegistryUrl"`
 	// Missing lists the APIs and versions of [WithRelease] that Ottla does not have.
 	Missing []string `json:"missing"`
+	// Security is set [WithSecurity].
+	Security *Security `json:"-"`
 
 	process  *process
 	fork     string
@@ -25,7 +28,7 @@ type Broker struct {
 }
 
 func connect(ctx context.Context, process *process, fork string) (*Broker, error) {
-	broker := &Broker{process: process, fork: fork}
+	broker := &Broker{process: process, fork: fork, Security: process.security}
 	if err := broker.send(ctx, http.MethodGet, "", nil, broker); err != nil {
 		return nil, err
 	}
@@ -44,6 +47,15 @@ func (b *Broker) Close() error {
 
 // Log returns the last lines that the process has printed.
 func (b *Broker) Log() string { return b.process.output() }
+
+// Warnings returns all that the broker has said about probable mistakes of the test, such as a misspelt config. They
+// are also in the log of the test.
+func (b *Broker) Warnings(ctx context.Context) ([]string, error) {
+	err := b.call(ctx, "warnings", object{}, nil)
+	b.process.mutex.Lock()
+	defer b.process.mutex.Unlock()
+	return slices.Clone(b.process.warnings), err
+}
 
 // Clear removes records, faults and recorded requests. Clients stay connected.
 func (b *Broker) Clear(ctx context.Context) error { return b.call(ctx, "clear", object{}, nil) }
@@ -178,6 +190,11 @@ func (b *Broker) Requests(ctx context.Context, last int) ([]RecordedRequest, err
 	}
 	err := b.call(ctx, "requests", object{}.set("last", last), &result)
 	return result.Requests, err
+}
+
+// ClearRequests removes the recorded requests, which [Broker.Reset] and [Broker.Restore] keep.
+func (b *Broker) ClearRequests(ctx context.Context) error {
+	return b.call(ctx, "clearRequests", object{}, nil)
 }
 
 type textResult struct {

@@ -4,12 +4,15 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"net/http"
 	"net/url"
 	"reflect"
+	"slices"
+	"strings"
 	"time"
 )
 
@@ -58,6 +61,10 @@ func Count(count int) WaitOption { return WaitOption{object{"count": count}} }
 // Exact makes a wait for records fail if there are more of them.
 func Exact() WaitOption { return WaitOption{object{"exact": true}} }
 
+// During makes a wait for records watch for this time after they are there, and fail if more arrive. With Count(0),
+// that is "none during this time".
+func During(watch time.Duration) WaitOption { return WaitOption{object{"during": milliseconds(watch)}} }
+
 // AnyOrder lets [Broker.WaitForEach] accept the records in any order.
 func AnyOrder() WaitOption { return WaitOption{object{"ordered": false}} }
 
@@ -80,7 +87,21 @@ func (b *Broker) call(ctx context.Context, operation string, parameters object, 
 	if err != nil {
 		return fmt.Errorf("ottla: %s: %w", operation, err)
 	}
+	ctx, cancel := forCleanup(ctx, operation)
+	defer cancel()
 	return b.send(ctx, http.MethodPost, operation, bytes.NewReader(body), result)
+}
+
+// The operations that inspect or tidy up.
+var ofCleanup = strings.Fields(`transcript requests explain records warnings brokers clear reset restore clearFaults
+	clearRequests fault/remove heal broker/resume broker/restart`)
+
+// forCleanup lets these operations run with a context that is already canceled, as that of a test is in its Cleanup.
+func forCleanup(ctx context.Context, operation string) (context.Context, context.CancelFunc) {
+	if errors.Is(ctx.Err(), context.Canceled) && slices.Contains(ofCleanup, operation) {
+		return context.WithTimeout(context.WithoutCancel(ctx), startLimit)
+	}
+	return ctx, func() {}
 }
 
 func (b *Broker) send(ctx context.Context, method, operation string, body io.Reader, result any) error {
@@ -98,13 +119,23 @@ func (b *Broker) send(ctx context.Context, method, operation string, body io.Rea
 		return fmt.Errorf("ottla: %w", err)
 	}
 	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	if err != nil {
+		return fmt.Errorf("ottla: %w", err)
+	}
+	var common struct {
+		Warnings []string `json:"warnings"`
+	}
+	if json.Unmarshal(text, &common) == nil {
+		b.process.warn(common.Warnings)
+	}
 	refusal := &Error{}
 	if response.StatusCode != http.StatusOK {
 		result = refusal
 	} else if result == nil {
 		return nil
 	}
-	decoder := json.NewDecoder(response.Body)
+	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.UseNumber()
 	if err := decoder.Decode(result); err != nil {
 		return fmt.Errorf("ottla: the answer to %s: %w", operation, err)

@@ -2,6 +2,7 @@ package ottla
 
 import (
 	"context"
+	"errors"
 	"time"
 )
 
@@ -58,7 +59,9 @@ func (b *Broker) AddFault(ctx context.Context, rule FaultRule) (*Fault, error) {
 		set("error", rule.Error).set("delay", rule.Delay).set("close", rule.Close).set("truncate", rule.Truncate).
 		set("answer", rule.Answer).set("throttle", rule.Throttle).set("disk", rule.Disk).
 		set("remoteStorage", rule.RemoteStorage)
-	if rule.NoAnswer {
+	if rule.NoAnswer && rule.Answer != nil {
+		return nil, errors.New("ottla: a fault has Answer or NoAnswer, not both")
+	} else if rule.NoAnswer {
 		parameters["answer"] = false
 	}
 	var result struct {

@@ -1,13 +1,16 @@
 package ottla_test
 
 import (
+	"crypto/tls"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"math"
 	"net"
 	"net/http"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -148,4 +151,27 @@ func TestAFailedStartNamesTheCause(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
 	_, err = ottla.Run(t.Context())
 	equal(t, strings.Contains(err.Error(), "on the path"), true)
+}
+
+// failed is a test that has failed, and keeps its log.
+type failed struct {
+	testing.TB
+	log strings.Builder
+}
+
+func (f *failed) Failed() bool                      { return true }
+func (f *failed) Log(parts ...any)                  { fmt.Fprintln(&f.log, parts...) }
+func (f *failed) Logf(format string, values ...any) { fmt.Fprintf(&f.log, format, values...) }
+
+func TestTheLogOfAFailedTestHasWarningsAndTheLastRequests(t *testing.T) {
+	var test failed
+	t.Run("inner", func(t *testing.T) {
+		test.TB = t
+		broker := ottla.Start(&test, ottla.WithSecurity(), ottla.WithConfig("num.partition", "2"))
+		connection := must(tls.Dial("tcp", broker.Addresses[0], broker.Security.TLS))
+		defer connection.Close()
+		must(connection.Write([]byte{0, 0, 0, 11, 0, 18, 0, 0, 0, 0, 0, 1, 0, 1, 'a'}))
+		must(connection.Read(make([]byte, 1)))
+	})
+	equal(t, regexp.MustCompile(`(?s)warning: .*num.partition.*a → ApiVersions`).MatchString(test.log.String()), true)
 }

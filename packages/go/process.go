@@ -33,9 +33,14 @@ type process struct {
 	controlURL string
 	ready      chan struct{}
 	ended      chan struct{}
+	// keys is the folder of --secure, if this process has one of its own.
+	keys     string
+	security *Security
+	report   func(warning string)
 
-	mutex sync.Mutex
-	lines []string
+	mutex    sync.Mutex
+	lines    []string
+	warnings []string
 }
 
 func startProcess(ctx context.Context, flags []string) (*process, error) {
@@ -103,6 +108,15 @@ func (p *process) output() string {
 	return strings.Join(p.lines, "")
 }
 
+func (p *process) warn(warnings []string) {
+	p.mutex.Lock()
+	p.warnings = append(p.warnings, warnings...)
+	p.mutex.Unlock()
+	for _, warning := range warnings {
+		p.report(warning)
+	}
+}
+
 func (p *process) hasEnded() bool {
 	select {
 	case <-p.ended:
@@ -121,4 +135,5 @@ func (p *process) stop() {
 		_ = p.command.Process.Kill()
 		<-p.ended
 	}
+	_ = os.RemoveAll(p.keys)
 }

@@ -2,6 +2,9 @@ package ottla
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"reflect"
 	"time"
 )
 
@@ -9,6 +12,10 @@ import (
 //
 // In Key, Value and the values of headers, a string is sent as UTF-8, a []byte as it is, [Null] as null, and anything
 // else as JSON. In a match, a map or struct is compared with the record's JSON, which can have more properties.
+// A value that JSON cannot hold, such as a struct with data in unexported fields, is an error.
+//
+// In a match, a *regexp.Regexp or a func(T) bool can stand for a key, a value, a header, or an element of a map or
+// slice in them. The function gets what is at its place, decoded as T; a value of another type does not match.
 type Record struct {
 	Key       any
 	Value     any
@@ -20,6 +27,8 @@ type Record struct {
 	KeySchema *Schema
 	// Offset is only for a match.
 	Offset *int64
+	// Where is only for a match: a condition in addition to the other fields.
+	Where func(ReceivedRecord) bool
 }
 
 // Header is a header of a [Record].
@@ -75,37 +84,38 @@ type ReceivedHeader struct {
 	ValueBytes []byte `json:"valueBytes"`
 }
 
-// content adds a key or value. The numbers 0 and the empty string are values too.
-func (o object) content(name string, value any) object {
-	if bytes, is := value.([]byte); is && bytes == nil {
-		o[name] = nil
-	} else if is {
-		o[name+"Bytes"] = bytes
-	} else if value != nil {
-		o[name] = value
-	}
-	return o
-}
-
-func (r Record) object() object {
+func (e encoder) record(r Record) (object, error) {
+	result := object{}.set("partition", r.Partition).set("offset", r.Offset).
+		set("schema", r.Schema).set("keySchema", r.KeySchema)
+	err := errors.Join(e.content(result, "key", r.Key, r.KeySchema != nil), e.content(result, "value", r.Value, r.Schema != nil))
 	var headers []object
 	for _, header := range r.Headers {
-		headers = append(headers, object{"key": header.Key}.content("value", header.Value))
+		each := object{"key": header.Key}
+		err = errors.Join(err, e.check(reflect.ValueOf(header.Key), "the key of a header", 0), e.content(each, "value", header.Value, false))
+		headers = append(headers, each)
 	}
-	result := object{}.content("key", r.Key).content("value", r.Value).set("headers", headers)
 	if !r.Timestamp.IsZero() {
 		result["timestamp"] = r.Timestamp.UnixMilli()
 	}
-	return result.set("partition", r.Partition).set("offset", r.Offset).
-		set("schema", r.Schema).set("keySchema", r.KeySchema)
+	if r.Where != nil && e.predicates == nil {
+		err = errors.Join(err, errors.New("a record to produce cannot have Where"))
+	} else if r.Where != nil {
+		result["where"] = e.predicates.put("record", "a function", func(q question) bool { return r.Where(q.Record) })
+	}
+	if err != nil {
+		return nil, fmt.Errorf("ottla: %w", err)
+	}
+	return result.set("headers", headers), nil
 }
 
-func objects(records []Record) []object {
-	result := make([]object, len(records))
+func (e encoder) records(records []Record) (result []object, err error) {
+	result = make([]object, len(records))
 	for i, record := range records {
-		result[i] = record.object()
+		if result[i], err = e.record(record); err != nil {
+			return nil, err
+		}
 	}
-	return result
+	return result, nil
 }
 
 // Produce appends records. A missing topic is created.
@@ -113,34 +123,65 @@ func (b *Broker) Produce(ctx context.Context, topic string, records ...Record) (
 	var result struct {
 		Records []ProducedRecord `json:"records"`
 	}
-	err := b.call(ctx, "produce", object{"topic": topic, "records": objects(records)}, &result)
+	list, err := encoder{}.records(records)
+	if err == nil {
+		err = b.call(ctx, "produce", object{"topic": topic, "records": list}, &result)
+	}
 	return result.Records, err
 }
 
 // Records returns the committed records of a topic, by partition and offset.
 func (b *Broker) Records(ctx context.Context, topic string) ([]ReceivedRecord, error) {
-	return b.read(ctx, "records", object{"topic": topic})
+	return b.read(ctx, "records", object{"topic": topic}, nil)
 }
 
 // MatchingRecords returns only those that match.
 func (b *Broker) MatchingRecords(ctx context.Context, topic string, match Record) ([]ReceivedRecord, error) {
-	return b.read(ctx, "records", object{"topic": topic, "match": match.object()})
+	return b.read(ctx, "records", object{"topic": topic}, match)
 }
 
-// WaitForRecords waits for matching records; earlier ones count too. It takes [Count] and [Exact].
+// WaitForRecords waits for matching records; earlier ones count too. It takes [Count], [Exact] and [During].
 func (b *Broker) WaitForRecords(ctx context.Context, topic string, match Record, options ...WaitOption) ([]ReceivedRecord, error) {
-	return b.read(ctx, "waitForRecords", object{"topic": topic, "match": match.object()}.with(options))
+	return b.read(ctx, "waitForRecords", object{"topic": topic}.with(options), match)
 }
 
-// WaitForEach waits for one record for each match, in their order. It takes [AnyOrder] and [Exact].
+// WaitForEach waits for one record for each match, in their order. It takes [AnyOrder], [Exact] and [During].
 func (b *Broker) WaitForEach(ctx context.Context, topic string, matches []Record, options ...WaitOption) ([]ReceivedRecord, error) {
-	return b.read(ctx, "waitForRecords", object{"topic": topic, "match": objects(matches)}.with(options))
+	return b.read(ctx, "waitForRecords", object{"topic": topic}.with(options), matches)
 }
 
-func (b *Broker) read(ctx context.Context, operation string, parameters object) ([]ReceivedRecord, error) {
-	var result struct {
-		Records []ReceivedRecord `json:"records"`
+// read takes a Record, a []Record or nil as the match.
+func (b *Broker) read(ctx context.Context, operation string, parameters object, match any) (_ []ReceivedRecord, err error) {
+	e := encoder{predicates{}}
+	switch match := match.(type) {
+	case Record:
+		parameters["match"], err = e.record(match)
+	case []Record:
+		parameters["match"], err = e.records(match)
 	}
-	err := b.call(ctx, operation, parameters, &result)
+	if err != nil {
+		return nil, err
+	}
+	if len(e.predicates) > 0 {
+		parameters["predicates"] = e.predicates
+	}
+	type step struct {
+		Records   []ReceivedRecord `json:"records"`
+		Wait      string           `json:"wait"`
+		Questions []question       `json:"questions"`
+	}
+	ctx, cancel := forCleanup(ctx, operation)
+	defer cancel()
+	var result step
+	err = b.call(ctx, operation, parameters, &result)
+	for err == nil && result.Wait != "" {
+		answers := make([]bool, len(result.Questions))
+		for i, each := range result.Questions {
+			answers[i] = e.predicates[each.Predicate].answer(each)
+		}
+		next := object{"wait": result.Wait, "answers": answers}
+		result = step{}
+		err = b.call(ctx, "wait/answer", next, &result)
+	}
 	return result.Records, err
 }

@@ -9,6 +9,8 @@ package ottla
 import (
 	"context"
 	"fmt"
+	"log"
+	"os"
 	"strconv"
 	"testing"
 	"time"
@@ -22,6 +24,7 @@ type settings struct {
 	port           int
 	dataDir        string
 	schemaRegistry bool
+	isSecure       bool
 }
 
 // An Option changes the broker that [Start] or [Run] starts.
@@ -29,6 +32,12 @@ type Option func(*settings)
 
 // WithBrokers starts a cluster of this size.
 func WithBrokers(count int) Option { return WithFlags("--brokers=" + strconv.Itoa(count)) }
+
+// WithSecurity requires TLS and a password, which [Broker.Security] has.
+func WithSecurity() Option { return func(s *settings) { s.isSecure = true } }
+
+// WithRemoteStorage allows tiered topics. The location is "memory", a folder, or s3://bucket/prefix.
+func WithRemoteStorage(location string) Option { return WithFlags("--remote-storage=" + location) }
 
 // WithConfig sets a broker config of Apache Kafka.
 func WithConfig(name, value string) Option { return func(s *settings) { s.config[name] = value } }
@@ -56,11 +65,7 @@ func WithFlags(flags ...string) Option {
 	return func(s *settings) { s.flags = append(s.flags, flags...) }
 }
 
-func flagsOf(options []Option) []string {
-	s := settings{config: map[string]string{}}
-	for _, option := range options {
-		option(&s)
-	}
+func (s settings) allFlags() []string {
 	flags := []string{"--memory", "--no-schema-registry"}
 	if s.dataDir != "" {
 		flags[0] = "--data-dir=" + s.dataDir
@@ -81,29 +86,70 @@ func flagsOf(options []Option) []string {
 }
 
 // Start starts a broker on a free port, with its data in memory, and stops it at the end of the test.
-// The test fails if the broker does not start.
+// The test fails if the broker does not start. Its log gets the warnings of the broker and, after a failure, the last
+// requests of clients.
 func Start(t testing.TB, options ...Option) *Broker {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), startLimit)
 	defer cancel()
-	broker, err := Run(ctx, options...)
+	broker, err := run(ctx, options, func(warning string) { t.Log("ottla: warning: " + warning) })
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(broker.process.stop)
+	broker.ReportTo(t)
 	return broker
 }
 
+// ReportTo logs the last requests of clients at the end of the test if it has failed. [Start] does that by itself.
+func (b *Broker) ReportTo(t testing.TB) {
+	t.Cleanup(func() {
+		// The test may have closed the broker.
+		_, _ = b.Warnings(t.Context())
+		if !t.Failed() {
+			return
+		}
+		if text, _ := b.Transcript(t.Context(), 0); text != "" {
+			t.Logf("The last requests to %s:\n%s", b.BootstrapServers, text)
+		}
+	})
+}
+
 // Run is [Start] for TestMain and other programs, which call [Broker.Close] themselves. The context limits only the
-// start. The broker also ends with this process.
+// start. The broker also ends with this process. Its warnings go to the standard logger.
 func Run(ctx context.Context, options ...Option) (*Broker, error) {
-	process, err := startProcess(ctx, flagsOf(options))
+	return run(ctx, options, func(warning string) { log.Print("ottla: warning: " + warning) })
+}
+
+func run(ctx context.Context, options []Option, report func(warning string)) (broker *Broker, err error) {
+	s := settings{config: map[string]string{}}
+	for _, option := range options {
+		option(&s)
+	}
+	flags, keys := s.allFlags(), ""
+	if s.isSecure {
+		if keys, err = os.MkdirTemp("", "ottla-"); err != nil {
+			return nil, fmt.Errorf("ottla: %w", err)
+		}
+		flags = append(flags, "--secure="+keys)
+	}
+	process, err := startProcess(ctx, flags)
 	if err != nil {
+		_ = os.RemoveAll(keys)
 		return nil, err
 	}
-	broker, err := connect(ctx, process, "")
+	process.keys, process.report = keys, report
+	if s.isSecure {
+		process.security, err = readSecurity(keys)
+	}
+	if err == nil {
+		broker, err = connect(ctx, process, "")
+	}
 	if err != nil {
 		process.stop()
+		return nil, err
 	}
-	return broker, err
+	// An older executable does not have this operation.
+	_, _ = broker.Warnings(ctx)
+	return broker, nil
 }

@@ -1,0 +1,171 @@
+package ottla_test
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"ottla"
+)
+
+// row is one of packages/behaviours.json, which test/test-broker/behaviours.test.ts describes.
+type row struct {
+	Name  string
+	Start *struct {
+		Config                  map[string]string
+		Brokers                 int
+		Security, RemoteStorage bool
+	}
+	TopicConfig    map[string]string
+	Records, Later []map[string]any
+	Expire         string
+	Wait           *struct {
+		Match               map[string]any
+		List                []map[string]any
+		Count               *int
+		Exact               bool
+		Ordered             *bool
+		TimeoutMs, DuringMs time.Duration
+	}
+	Outcome, Says, Warns string
+	Offsets              []int64
+}
+
+// revive replaces what JSON cannot express.
+func revive(value any) any {
+	switch value := value.(type) {
+	case nil:
+		return ottla.Null
+	case []any:
+		list := []any{}
+		for _, each := range value {
+			list = append(list, revive(each))
+		}
+		return list
+	case map[string]any:
+		fields := map[string]any{}
+		for name, each := range value {
+			switch fields[name] = revive(each); name {
+			case "$pattern":
+				return regexp.MustCompile(each.(string))
+			case "$contains":
+				return func(text string) bool { return strings.Contains(text, each.(string)) }
+			case "$throws":
+				return func(string) bool { panic(each) }
+			}
+		}
+		return fields
+	}
+	return value
+}
+
+func recordsOf(list ...map[string]any) (records []ottla.Record) {
+	for _, each := range list {
+		fields := revive(each).(map[string]any)
+		record := ottla.Record{Key: fields["key"], Value: fields["value"]}
+		headers, _ := fields["headers"].(map[string]any)
+		for key, value := range headers {
+			record.Headers = append(record.Headers, ottla.Header{Key: key, Value: value})
+		}
+		if holds, is := fields["where"].(func(string) bool); is {
+			record.Where = func(it ottla.ReceivedRecord) bool { return holds(it.Value) }
+		}
+		records = append(records, record)
+	}
+	return records
+}
+
+func when[T any](list []T, isWanted bool, element T) []T {
+	if isWanted {
+		return append(list, element)
+	}
+	return list
+}
+
+func (r row) options() (options []ottla.Option) {
+	for name, value := range r.Start.Config {
+		options = append(options, ottla.WithConfig(name, value))
+	}
+	options = when(options, r.Start.Brokers > 0, ottla.WithBrokers(r.Start.Brokers))
+	options = when(options, r.Start.Security, ottla.WithSecurity())
+	return when(options, r.Start.RemoteStorage, ottla.WithRemoteStorage("memory"))
+}
+
+func (r row) wait(ctx context.Context, broker *ottla.Broker) ([]ottla.ReceivedRecord, error) {
+	options := when(nil, r.Wait.Exact, ottla.Exact())
+	options = when(options, r.Wait.Ordered != nil, ottla.AnyOrder())
+	options = when(options, r.Wait.TimeoutMs > 0, ottla.Timeout(r.Wait.TimeoutMs*time.Millisecond))
+	options = when(options, r.Wait.DuringMs > 0, ottla.During(r.Wait.DuringMs*time.Millisecond))
+	if r.Wait.Count != nil {
+		options = append(options, ottla.Count(*r.Wait.Count))
+	}
+	if r.Later != nil {
+		done := make(chan any)
+		time.AfterFunc(150*time.Millisecond, func() { done <- must(broker.Produce(ctx, "orders", recordsOf(r.Later...)...)) })
+		defer func() { <-done }()
+	}
+	if r.Wait.List != nil {
+		return broker.WaitForEach(ctx, "orders", recordsOf(r.Wait.List...), options...)
+	}
+	return broker.WaitForRecords(ctx, "orders", recordsOf(r.Wait.Match)[0], options...)
+}
+
+func (r row) act(ctx context.Context, broker *ottla.Broker) (offsets []int64, failure error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			failure, _ = cause.(error)
+			failure = cmp.Or(failure, fmt.Errorf("%v", cause))
+		}
+	}()
+	if r.TopicConfig != nil {
+		check(broker.CreateTopics(ctx, ottla.Topic{Name: "orders", Config: r.TopicConfig}))
+	}
+	if r.Records != nil {
+		must(broker.Produce(ctx, "orders", recordsOf(r.Records...)...))
+	}
+	if r.Expire != "" {
+		must(broker.AdvanceClockAndExpire(ctx, time.Minute, r.Expire))
+	}
+	if r.Wait != nil {
+		for _, record := range must(r.wait(ctx, broker)) {
+			offsets = append(offsets, record.Offset)
+		}
+	}
+	return offsets, nil
+}
+
+func TestBehaviours(t *testing.T) {
+	var rows []row
+	check(json.Unmarshal(must(os.ReadFile(cmp.Or(os.Getenv("OTTLA_TEST_BEHAVIOURS"), "../behaviours.json"))), &rows))
+	shared := ottla.Start(t)
+	for _, r := range rows {
+		t.Run(r.Name, func(t *testing.T) {
+			broker := shared
+			if r.Start != nil {
+				broker = ottla.Start(t, r.options()...)
+				equal(t, broker.Security != nil, r.Start.Security)
+			} else {
+				// The context of the test has ended by then.
+				t.Cleanup(func() { check(shared.Reset(t.Context())) })
+			}
+			offsets, err := r.act(t.Context(), broker)
+			outcome := "refused"
+			if code := codeOf(err); code == "timeout" || code == "tooManyRecords" {
+				outcome = "fails"
+			} else if err == nil {
+				outcome = "passes"
+			}
+			warnings := fmt.Sprint(must(broker.Warnings(t.Context())))
+			if outcome != r.Outcome || !strings.Contains(fmt.Sprint(err), r.Says) || !strings.Contains(warnings, r.Warns) {
+				t.Errorf("%s: %v; warnings: %s", outcome, err, warnings)
+			}
+			equal(t, fmt.Sprint(offsets), fmt.Sprint(r.Offsets))
+		})
+	}
+}

@@ -1,0 +1,41 @@
+package ottla
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// Security has what clients need for a broker [WithSecurity]: TLS, and SASL with the mechanism PLAIN.
+type Security struct {
+	Username string
+	Password string
+	// TLS trusts the certificate of the broker.
+	TLS *tls.Config
+	// CAFile has the certificate to trust as PEM. The file exists until the broker stops.
+	CAFile string
+}
+
+// readSecurity reads the files that --secure has written.
+func readSecurity(folder string) (*Security, error) {
+	text, err := os.ReadFile(filepath.Join(folder, "librdkafka.conf"))
+	if err != nil {
+		return nil, fmt.Errorf("ottla: the settings for clients: %w", err)
+	}
+	settings := map[string]string{}
+	for line := range strings.Lines(string(text)) {
+		name, value, _ := strings.Cut(strings.TrimSpace(line), "=")
+		settings[name] = value
+	}
+	caFile := settings["ssl.ca.location"]
+	certificate, err := os.ReadFile(caFile)
+	if err != nil {
+		return nil, fmt.Errorf("ottla: %w", err)
+	}
+	trusted := x509.NewCertPool()
+	trusted.AppendCertsFromPEM(certificate)
+	return &Security{settings["sasl.username"], settings["sasl.password"], &tls.Config{RootCAs: trusted}, caFile}, nil
+}

@@ -1,0 +1,131 @@
+package ottla_test
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"math/big"
+	"math/rand/v2"
+	"os"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"ottla"
+)
+
+type order struct {
+	Item  any `json:"item"`
+	cache int
+}
+
+type embedding struct {
+	order
+	Count int
+}
+
+type drink string
+
+// sample returns a value, one that differs in a single place, and the JSON of the first.
+func sample(random *rand.Rand, depth int) (any, any, string) {
+	number, real := random.Int64(), random.Float64()+1
+	text := []string{"", "<ö>", "😀", "1"}[random.IntN(4)]
+	moment := time.Date(2026, 1, 31, 12, 0, 0, random.IntN(1e9), time.UTC)
+	huge := new(big.Int).Lsh(big.NewInt(number), 70)
+	type both struct {
+		one, other any
+		text       string
+	}
+	choices := []both{
+		{number, number - 1, fmt.Sprint(number)},
+		{uint64(math.MaxUint64), uint64(math.MaxUint64 - 1), "18446744073709551615"},
+		{real, real * 2, fmt.Sprint(real)},
+		{float32(0.1), float32(0.2), "0.1"},
+		{0, false, "0"},
+		{drink(text), drink(text + "x"), `"` + text + `"`},
+		{moment, moment.Add(1), `"` + moment.Format(time.RFC3339Nano) + `"`},
+		{huge, new(big.Int).Add(huge, big.NewInt(1)), huge.String()},
+		{json.Number("1.50"), json.Number("1.51"), "1.50"},
+	}
+	if depth < 3 && random.IntN(5) > 1 {
+		one, other, inner := sample(random, depth+1)
+		choices = []both{
+			{[]any{one}, []any{other}, "[" + inner + "]"},
+			{[1]any{one}, []any{one, one}, "[" + inner + "]"},
+			{&order{Item: one}, order{Item: other}, `{"item":` + inner + "}"},
+			{embedding{order{Item: one}, 1}, embedding{order{Item: other}, 1}, `{"item":` + inner + `,"Count":1}`},
+			{map[int]any{10: one, 9: 0}, map[int]any{10: other, 9: 0}, `{"10":` + inner + `,"9":0}`},
+			{map[string]any{"a": one}, map[string]any{"a": other}, `{"a":` + inner + "}"},
+		}
+	}
+	chosen := choices[random.IntN(len(choices))]
+	return chosen.one, chosen.other, chosen.text
+}
+
+func TestAValueMatchesItselfAndNoChangedOne(t *testing.T) {
+	broker, ctx := ottla.Start(t), t.Context()
+	seed := must(strconv.ParseUint(cmp.Or(os.Getenv("OTTLA_SEED"), "1"), 10, 64))
+	random := rand.New(rand.NewPCG(seed, 0))
+	for offset := range int64(150) {
+		value, changed, text := sample(random, 0)
+		must(broker.Produce(ctx, "values", ottla.Record{Value: value}))
+		found := must(broker.MatchingRecords(ctx, "values", ottla.Record{Value: value, Offset: &offset}))
+		others := must(broker.MatchingRecords(ctx, "values", ottla.Record{Value: changed, Offset: &offset}))
+		// Text is stored without quotes.
+		if len(found) != 1 || found[0].Value != strings.Trim(text, `"`) || len(others) != 0 {
+			t.Errorf("seed %d: %s: found %v, and for the changed value %v", seed, text, found, others)
+		}
+	}
+}
+
+func TestBytesAreStoredAsTheyAre(t *testing.T) {
+	type blob []byte
+	broker, ctx := ottla.Start(t), t.Context()
+	for stored, value := range map[string]any{
+		"\xff": "\xff", "\x01": blob{1}, `"a"`: json.RawMessage(`"a"`), `{"a": 1.0}`: json.RawMessage(`{"a": 1.0}`),
+		"[7]": ottla.Encoded(json.Marshal([]int{7})),
+	} {
+		must(broker.Produce(ctx, "values", ottla.Record{Value: value}))
+		equal(t, string(must(broker.WaitForRecords(ctx, "values", ottla.Record{Value: value}, ottla.Exact()))[0].ValueBytes), stored)
+	}
+}
+
+func TestAValueThatWouldLoseSomethingIsRefused(t *testing.T) {
+	type shadowing struct {
+		order
+		Item int `json:"item"`
+	}
+	broker, ctx, loop := ottla.Start(t), t.Context(), map[string]any{}
+	loop["self"] = loop
+	for i, value := range []any{
+		order{cache: 1}, []any{&order{cache: 1}}, embedding{order: order{cache: 1}}, errors.New("tea"), *big.NewInt(7),
+		shadowing{order{Item: 1}, 2}, []string{"\xff"}, map[string]int{"\xff": 1}, math.NaN(), loop, func() {},
+		order{Item: regexp.MustCompile("tea")}, ottla.Encoded(nil, errors.New("broken")),
+	} {
+		_, ofProduce := broker.Produce(ctx, "values", ottla.Record{Value: value})
+		_, ofMatch := broker.WaitForRecords(ctx, "values", ottla.Record{Value: value}, ottla.Count(0))
+		if ofProduce == nil || ofMatch == nil {
+			t.Errorf("value %d: produce: %v, match: %v", i, ofProduce, ofMatch)
+		}
+	}
+	type optional struct {
+		Count int `json:",omitempty"`
+	}
+	_, err := broker.MatchingRecords(ctx, "values", ottla.Record{Value: optional{}})
+	equal(t, strings.Contains(fmt.Sprint(err), "matches every object"), true)
+}
+
+func TestAFunctionGetsItsOwnType(t *testing.T) {
+	broker, ctx := ottla.Start(t), t.Context()
+	must(broker.Produce(ctx, "orders", ottla.Record{Value: "tea"}, ottla.Record{Value: ottla.Null}, ottla.Record{Value: embedding{Count: 3}}))
+	for _, value := range []any{
+		func(it embedding) bool { return it.Count != 2 },
+		map[string]any{"Count": func(count int) bool { return count > 2 }},
+	} {
+		equal(t, must(broker.WaitForRecords(ctx, "orders", ottla.Record{Value: value}, ottla.Exact()))[0].Offset, 2)
+	}
+}
