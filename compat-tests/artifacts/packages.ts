@@ -10,14 +10,18 @@ import { actionlint } from '../toolchain.ts';
 export type Checks = Readonly<Record<string, (folder: string) => Promise<void>>>;
 
 const copy = (path: string, folder: string): void => cpSync(join(repository, path), folder, { recursive: true });
-const python = withoutNode(installed.pythonBin);
+const behaviours = { OTTLA_TEST_BEHAVIOURS: join(repository, 'packages/behaviours.json') };
+const python = { ...withoutNode(installed.pythonBin), ...behaviours };
 
 export const packageChecks: Checks = {
   'Java: Checkstyle, and the tests with an installed Node': async (folder) => {
     copy('packages/java', folder);
     await run(['unzip', '-q', installed.jar, 'ottla/runtime.zip*', '-d', 'src/main/resources'], folder);
     const { MAVEN_OPTS } = withoutNode();
-    await run(['mvn', '-q', '-B', 'checkstyle:check', 'test', `-DargLine=${MAVEN_OPTS}`], folder, { MAVEN_OPTS });
+    await run(['mvn', '-q', '-B', 'checkstyle:check', 'test', `-DargLine=${MAVEN_OPTS}`], folder, {
+      MAVEN_OPTS,
+      ...behaviours,
+    });
   },
   'Python: the tests': async (folder) => {
     copy('packages/python/tests', folder);
@@ -28,7 +32,7 @@ export const packageChecks: Checks = {
     for (const line of ['ruff check', 'ruff format --check', 'mypy']) await run(line.split(' '), folder, python);
   },
   'Go: gofmt, go vet and the tests': async () => {
-    const env = withoutNode(dirname(installed.executable));
+    const env = { ...withoutNode(dirname(installed.executable)), ...behaviours };
     equal(await run(['gofmt', '-l', '.'], installed.goModule, env), '');
     for (const line of ['go vet .', 'go test -count=1 .']) await run(line.split(' '), installed.goModule, env);
   },

@@ -1,16 +1,24 @@
 package ottla;
 
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
+import java.io.Reader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** {@code ottla start} with a control API. It ends with its standard input, so also when the JVM is killed. */
 final class BrokerProcess {
@@ -23,24 +31,31 @@ final class BrokerProcess {
             Pattern.compile("(KAFKA_|OTTLA_(?!CACHE_DIR$)|SCHEMA_REGISTRY_).*|CLUSTER_ID|NODE_OPTIONS");
 
     private final Process child;
+    /** The folder of --secure; null without it. */
+    private final Path keys;
     private final Deque<String> lines = new ArrayDeque<>();
     private final CountDownLatch settled = new CountDownLatch(1);
     private volatile String controlUrl;
     private volatile boolean isReady;
 
-    private BrokerProcess(Process child) {
+    private BrokerProcess(Process child, Path keys) {
+        this.keys = keys;
         this.child = child;
     }
 
-    static BrokerProcess start(List<String> flags) {
+    static BrokerProcess start(List<String> flags, boolean isSecure) {
         BrokerProcess process;
         try {
             List<String> words = new ArrayList<>(Command.find());
             words.addAll(List.of("start", "--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text"));
             words.addAll(flags);
+            Path keys = isSecure ? Files.createTempDirectory("ottla-") : null;
+            if (isSecure) {
+                words.add("--secure=" + keys);
+            }
             ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
             builder.environment().keySet().removeIf(SETTINGS.asMatchPredicate());
-            process = new BrokerProcess(builder.start());
+            process = new BrokerProcess(builder.start(), keys);
         } catch (IOException error) {
             throw new OttlaException("Ottla did not start: " + error.getMessage(), error);
         }
@@ -60,6 +75,19 @@ final class BrokerProcess {
 
     String controlUrl() {
         return controlUrl;
+    }
+
+    /** The settings for clients that --secure has written. */
+    Map<String, String> securityProperties() {
+        Properties properties = new Properties();
+        if (keys != null) {
+            try (Reader file = Files.newBufferedReader(keys.resolve("client.properties"))) {
+                properties.load(file);
+            } catch (IOException error) {
+                throw new OttlaException("cannot read the settings for clients; the broker may have stopped", error);
+            }
+        }
+        return properties.stringPropertyNames().stream().collect(Collectors.toMap(key -> key, properties::getProperty));
     }
 
     boolean isRunning() {
@@ -82,6 +110,10 @@ final class BrokerProcess {
         } catch (InterruptedException interruption) {
             child.destroyForcibly();
             Thread.currentThread().interrupt();
+        }
+        File[] files = keys == null ? null : keys.toFile().listFiles();
+        if (files != null) {
+            Stream.concat(Stream.of(files), Stream.of(keys.toFile())).forEach(File::delete);
         }
     }
 

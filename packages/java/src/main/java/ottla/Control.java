@@ -3,7 +3,6 @@ package ottla;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
 import com.grack.nanojson.JsonParserException;
-import com.grack.nanojson.JsonWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -12,17 +11,21 @@ import java.net.Proxy;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 /**
  * Requests to the control API, for the broker of the process or, with an id, for a fork.
  *
  * @param answerMs how long the process may take for an answer, in addition to the timeout of a wait
+ * @param warnings all that the responses of the process have carried
  */
-record Control(String url, String fork, int answerMs) {
+record Control(String url, String fork, int answerMs, List<String> warnings) {
     private static final int ANSWER_MS = 120_000;
 
     Control(String url) {
-        this(url, null, ANSWER_MS);
+        this(url, null, ANSWER_MS, new CopyOnWriteArrayList<>());
     }
 
     JsonObject overview() {
@@ -34,14 +37,21 @@ record Control(String url, String fork, int answerMs) {
     }
 
     JsonObject call(String operation, Json parameters) {
-        double waitMs = parameters.properties().get("timeout") instanceof Number timeout ? timeout.doubleValue() : 0;
-        byte[] body = JsonWriter.string(parameters.properties()).getBytes(StandardCharsets.UTF_8);
+        return call(operation, parameters, parameters);
+    }
+
+    /** The durations of {@code wait} say how long the response can take. */
+    JsonObject call(String operation, Json parameters, Json wait) {
+        double waitMs = Stream.of("timeout", "during")
+                .mapToDouble(name -> wait.properties().get(name) instanceof Number ms ? ms.doubleValue() : 0)
+                .sum();
+        String body = Values.text(new Values(other -> null).tree(parameters.properties(), operation));
         // The cast ends at the largest int.
-        return send(operation, body, (int) (answerMs + Math.max(waitMs, 0)));
+        return send(operation, body.getBytes(StandardCharsets.UTF_8), (int) (answerMs + Math.max(waitMs, 0)));
     }
 
     Control of(JsonObject forked) {
-        return new Control(url, forked.getString("broker"), answerMs);
+        return new Control(url, forked.getString("broker"), answerMs, warnings);
     }
 
     /** Not with java.net.http, which takes longer to load than the broker to start. */
@@ -65,6 +75,12 @@ record Control(String url, String fork, int answerMs) {
             JsonObject answer;
             try (InputStream input = isDone ? connection.getInputStream() : connection.getErrorStream()) {
                 answer = JsonParser.object().from(new String(input.readAllBytes(), StandardCharsets.UTF_8));
+            }
+            if (answer.has("warnings")) {
+                for (String warning : Json.texts(answer, "warnings")) {
+                    warnings.add(warning);
+                    System.getLogger("ottla").log(System.Logger.Level.WARNING, warning);
+                }
             }
             if (isDone) {
                 return answer;

@@ -30,13 +30,6 @@ record Json(Map<String, Object> properties) {
         return new Json(copy);
     }
 
-    /** Adds a key or value. */
-    Json withContent(String name, Object content) {
-        return content instanceof byte[] bytes
-                ? with(name + "Bytes", Base64.getEncoder().encodeToString(bytes))
-                : with(name, content);
-    }
-
     static <T> List<T> list(JsonObject json, String name, Function<JsonObject, T> read) {
         return json.getArray(name).stream().map(JsonObject.class::cast).map(read).toList();
     }

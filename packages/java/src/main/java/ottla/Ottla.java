@@ -3,9 +3,12 @@ package ottla;
 import com.grack.nanojson.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +30,15 @@ public final class Ottla implements AutoCloseable {
 
     /** The end of a transaction. */
     public enum Outcome { COMMITTED, ABORTED }
+
+    /** Text for the report of a failed test. */
+    private static final class LastRequests extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        LastRequests(String text) {
+            super(text, null, false, false);
+        }
+    }
 
     private final BrokerProcess process;
     private final Control control;
@@ -61,6 +73,16 @@ public final class Ottla implements AutoCloseable {
         return overview.getString("clusterId");
     }
 
+    /** A new map with what a client needs to connect, also with {@link OttlaBuilder#security}. */
+    public Map<String, Object> clientProperties() {
+        Map<String, Object> properties = new HashMap<>(process.securityProperties());
+        properties.put("bootstrap.servers", bootstrapServers());
+        if (overview.has("schemaRegistryUrl")) {
+            properties.put("schema.registry.url", schemaRegistryUrl());
+        }
+        return properties;
+    }
+
     /** Needs {@link OttlaBuilder#schemaRegistry}. */
     public String schemaRegistryUrl() {
         return Optional.ofNullable(overview.getString("schemaRegistryUrl"))
@@ -75,6 +97,25 @@ public final class Ottla implements AutoCloseable {
     /** The last lines that the process has printed. */
     public String log() {
         return process.output();
+    }
+
+    /** All that the broker has said about probable mistakes of the test. The logger {@code ottla} gets them too. */
+    public List<String> warnings() {
+        control.call("warnings");
+        return List.copyOf(control.warnings());
+    }
+
+    /** Logs new warnings, and attaches the last requests to the failure of a test, if it is not null. */
+    public void report(Throwable failure) {
+        try {
+            String text = failure == null ? "" : transcript();
+            if (!text.isEmpty()) {
+                failure.addSuppressed(new LastRequests(bootstrapServers() + "\n" + text));
+            }
+            warnings();
+        } catch (OttlaException error) {
+            // The test has stopped the broker, so there is nothing to report.
+        }
     }
 
     public Cluster cluster() {
@@ -142,28 +183,35 @@ public final class Ottla implements AutoCloseable {
     }
 
     public List<Position> produce(String topic, TestRecord... records) {
-        Json request = Json.of("topic", topic).with("records", Stream.of(records).map(TestRecord::properties).toList());
+        return produce(topic, List.of(records));
+    }
+
+    public List<Position> produce(String topic, List<TestRecord> records) {
+        Json request = Json.of("topic", topic)
+                .with("records", records.stream().map(each -> each.properties(topic, null)).toList());
         JsonObject answer = control.call("produce", request);
         return Json.list(answer, "records", each -> new Position(each.getInt("partition"), each.getLong("offset")));
     }
 
     /** The committed records of a topic, by partition and offset. */
     public List<ReceivedRecord> records(String topic) {
-        return recordsOf(control.call("records", Json.of("topic", topic)));
+        return Json.list(control.call("records", Json.of("topic", topic)), "records", ReceivedRecord::of);
     }
 
     public List<ReceivedRecord> records(String topic, TestRecord match) {
-        return recordsOf(control.call("records", Json.of("topic", topic).with("match", match.properties())));
+        return read("records", Json.of("topic", topic), predicates -> match.properties(topic, predicates));
     }
 
-    /** Waits for matching records; earlier ones count too. Takes {@link Wait#count} and {@link Wait#exact}. */
+    /** Waits for matching records; earlier ones count too. Takes a count, exact and during of {@link Wait}. */
     public List<ReceivedRecord> waitForRecords(String topic, TestRecord match, Wait... options) {
-        return waitFor(topic, match.properties(), options);
+        return read("waitForRecords", Json.of("topic", topic).with(options),
+                predicates -> match.properties(topic, predicates));
     }
 
-    /** Waits for one record for each match, in their order. Takes {@link Wait#anyOrder} and {@link Wait#exact}. */
+    /** Waits for one record for each match, in their order. Takes anyOrder, exact and during of {@link Wait}. */
     public List<ReceivedRecord> waitForRecords(String topic, List<TestRecord> matches, Wait... options) {
-        return waitFor(topic, matches.stream().map(TestRecord::properties).toList(), options);
+        return read("waitForRecords", Json.of("topic", topic).with(options),
+                predicates -> matches.stream().map(each -> each.properties(topic, predicates)).toList());
     }
 
     public void waitForTopic(String topic, Wait... options) {
@@ -219,16 +267,25 @@ public final class Ottla implements AutoCloseable {
         return control.call("transcript", Json.of("last", last)).getString("text");
     }
 
+    /** Removes the recorded requests, which {@link #reset} and {@link #restore} keep. */
+    public void clearRequests() {
+        control.call("clearRequests");
+    }
+
     private Time advance(Duration duration, Object expire) {
         JsonObject time = control.call("clock/advance", Json.of("duration", duration).with("expire", expire));
         return new Time(Instant.ofEpochMilli(time.getLong("now")), Duration.ofMillis(time.getLong("ahead")));
     }
 
-    private List<ReceivedRecord> waitFor(String topic, Object match, Wait... options) {
-        return recordsOf(control.call("waitForRecords", Json.of("topic", topic).with("match", match).with(options)));
-    }
-
-    private static List<ReceivedRecord> recordsOf(JsonObject answer) {
+    private List<ReceivedRecord> read(String operation, Json parameters, Function<Predicates, Object> match) {
+        Predicates predicates = new Predicates();
+        Json request = predicates.addTo(parameters.with("match", match.apply(predicates)));
+        JsonObject answer = control.call(operation, request);
+        while (answer.has("questions")) {
+            List<Boolean> answers = Json.list(answer, "questions", predicates::answer);
+            Json step = Json.of("wait", answer.getString("wait")).with("answers", answers);
+            answer = control.call("wait/answer", step, request);
+        }
         return Json.list(answer, "records", ReceivedRecord::of);
     }
 }

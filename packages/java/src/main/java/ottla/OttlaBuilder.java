@@ -2,15 +2,19 @@ package ottla;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 
 /** The options of a broker. By default, it has a free port and keeps its data in memory. */
 public final class OttlaBuilder {
     private final List<String> flags = new ArrayList<>();
     private final Map<String, Object> config = new LinkedHashMap<>();
     private boolean hasSchemaRegistry;
+    private boolean isSecure;
     private int port;
     private Path dataDir;
 
@@ -21,9 +25,28 @@ public final class OttlaBuilder {
         return flags("--brokers=" + count);
     }
 
-    /** Sets a broker config of Apache Kafka. */
+    /** Requires TLS and a password, which {@link Ottla#clientProperties} has. */
+    public OttlaBuilder security() {
+        isSecure = true;
+        return this;
+    }
+
+    /** Allows tiered topics, with their remote storage in memory. */
+    public OttlaBuilder remoteStorage() {
+        return remoteStorage("memory");
+    }
+
+    /** The location is a folder or {@code s3://bucket/prefix}. */
+    public OttlaBuilder remoteStorage(String location) {
+        return flags("--remote-storage=" + location);
+    }
+
+    /** Sets a broker config of Apache Kafka. A collection becomes a list with commas. */
     public OttlaBuilder config(String name, Object value) {
-        config.put(name, value);
+        Objects.requireNonNull(value, () -> "the config " + name + " is null");
+        config.put(name, value instanceof Collection<?> list
+                ? list.stream().map(String::valueOf).collect(Collectors.joining(","))
+                : value);
         return this;
     }
 
@@ -78,9 +101,11 @@ public final class OttlaBuilder {
         }
         config.forEach((name, value) -> words.add("--config=" + name + "=" + value));
         words.addAll(flags);
-        BrokerProcess process = BrokerProcess.start(words);
+        BrokerProcess process = BrokerProcess.start(words, isSecure);
         try {
-            return new Ottla(process, new Control(process.controlUrl()));
+            Ottla ottla = new Ottla(process, new Control(process.controlUrl()));
+            ottla.warnings();
+            return ottla;
         } catch (RuntimeException error) {
             process.stop();
             throw error;

@@ -1,26 +1,34 @@
 package ottla;
 
+import java.lang.reflect.Method;
+import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 
 /**
  * A broker for JUnit 5, which tests get as a parameter of the type {@link Ottla}.
  *
  * <p>With {@code @ExtendWith} on a class, or in a static field with {@code @RegisterExtension}, the tests of the class
  * share a broker. After each test it returns to its state before the test, so what {@code @BeforeAll} has created
- * stays. In an instance field, each test has its own broker, as parallel tests need.
+ * stays. In an instance field, each test has its own broker, so tests can run in parallel.
  */
-public final class OttlaExtension
-        implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
+public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback,
+        InvocationInterceptor, ParameterResolver {
     private final OttlaBuilder options;
     private final boolean restores;
-    private Ottla broker;
-    private Ottla.Snapshot beforeTests;
+    /** Parallel tests that share the broker run one after the other, or they would see each other's records. */
+    private final ReentrantLock turn = new ReentrantLock();
+    private volatile Ottla broker;
+    /** Null unless several tests share the broker and it is restored between them. */
+    private volatile SharedState state;
+    private Ottla.Snapshot beforeTest;
     /** The outermost class or test that uses this extension. The broker ends with it. */
     private ExtensionContext owner;
 
@@ -54,26 +62,53 @@ public final class OttlaExtension
     public synchronized void beforeAll(ExtensionContext context) {
         if (owner == null) {
             owner = context;
-        }
-        // A nested class can have its own @BeforeAll.
-        beforeTests = null;
-    }
-
-    @Override
-    public synchronized void beforeEach(ExtensionContext context) {
-        if (owner == null) {
-            owner = context;
-        } else if (restores && beforeTests == null) {
-            beforeTests = broker().snapshot();
+            state = restores ? new SharedState(this::broker, context) : null;
         }
     }
 
     @Override
-    public synchronized void afterEach(ExtensionContext context) {
-        if (beforeTests != null) {
-            broker.restore(beforeTests);
+    public void interceptBeforeAllMethod(
+            Invocation<Void> method, ReflectiveInvocationContext<Method> call, ExtensionContext context)
+            throws Throwable {
+        runForClass(method, context);
+    }
+
+    @Override
+    public void interceptAfterAllMethod(
+            Invocation<Void> method, ReflectiveInvocationContext<Method> call, ExtensionContext context)
+            throws Throwable {
+        runForClass(method, context);
+    }
+
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        synchronized (this) {
+            if (owner == null) {
+                owner = context;
+            }
         }
-        afterAll(context);
+        if (state != null) {
+            turn.lock();
+            beforeTest = state.use(classOf(context));
+            broker().clearRequests();
+        }
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        try {
+            if (broker != null) {
+                broker.report(context.getExecutionException().orElse(null));
+            }
+            if (turn.isHeldByCurrentThread() && beforeTest != null) {
+                broker.restore(beforeTest);
+            }
+        } finally {
+            if (turn.isHeldByCurrentThread()) {
+                turn.unlock();
+            }
+            afterAll(context);
+        }
     }
 
     @Override
@@ -85,8 +120,26 @@ public final class OttlaExtension
             broker.close();
         }
         broker = null;
-        beforeTests = null;
+        state = null;
+        beforeTest = null;
         owner = null;
+    }
+
+    private void runForClass(Invocation<Void> method, ExtensionContext context) throws Throwable {
+        turn.lock();
+        try {
+            if (state != null) {
+                state.change(context);
+            }
+            method.proceed();
+        } finally {
+            turn.unlock();
+        }
+    }
+
+    /** A repeated or parameterized test has another context between itself and its class. */
+    private static ExtensionContext classOf(ExtensionContext context) {
+        return context.getTestMethod().isPresent() ? classOf(context.getParent().orElseThrow()) : context;
     }
 
     @Override

@@ -26,6 +26,14 @@ public final class Wait {
         return new Wait("exact", true);
     }
 
+    /**
+     * A wait for records watches for this time after they are there, and fails if more arrive. With a count of 0, that
+     * is "none during this time".
+     */
+    public static Wait during(Duration time) {
+        return new Wait("during", time);
+    }
+
     /** The records for a list of matches can have any order. */
     public static Wait anyOrder() {
         return new Wait("ordered", false);

@@ -16,9 +16,12 @@ final class AnnotatedBroker {
     private AnnotatedBroker() {}
 
     static OttlaKafkaBroker start(EmbeddedKafka annotation, UnaryOperator<String> placeholders) {
+        SpringKafkaVersion.check();
+        warnOfIgnored(annotation);
+        String location = annotation.brokerPropertiesLocation();
         String[] topics = Stream.of(annotation.topics()).map(placeholders).toArray(String[]::new);
         OttlaKafkaBroker broker = new OttlaKafkaBroker(annotation.count(), annotation.partitions(), topics)
-                .brokerProperties(properties(annotation, placeholders))
+                .brokerProperties(properties(location, annotation.brokerProperties(), placeholders))
                 .adminTimeout(annotation.adminTimeout());
         if (annotation.ports().length != 1 || annotation.ports()[0] != 0) {
             broker.kafkaPorts(annotation.ports());
@@ -26,13 +29,30 @@ final class AnnotatedBroker {
         if (!annotation.bootstrapServersProperty().isBlank()) {
             broker.brokerListProperty(annotation.bootstrapServersProperty());
         }
+        if (annotation.schemaRegistry()) {
+            broker.schemaRegistry();
+        }
         broker.afterPropertiesSet();
         return broker;
     }
 
-    private static Map<String, String> properties(EmbeddedKafka annotation, UnaryOperator<String> placeholders) {
+    private static void warnOfIgnored(EmbeddedKafka annotation) {
+        Map.of("kraft", !annotation.kraft(),
+                        "zookeeperPort", annotation.zookeeperPort() != 0,
+                        "zkConnectionTimeout", annotation.zkConnectionTimeout() != 0,
+                        "zkSessionTimeout", annotation.zkSessionTimeout() != 0,
+                        "controlledShutdown", annotation.controlledShutdown())
+                .forEach((name, isSet) -> {
+                    if (isSet) {
+                        Warnings.warn(name + " of @EmbeddedKafka has no effect: it is for a broker with ZooKeeper");
+                    }
+                });
+    }
+
+    /** The lines take precedence over the file, whose name can be empty. */
+    static Map<String, String> properties(String fileName, String[] lines, UnaryOperator<String> placeholders) {
         Properties all = new Properties();
-        String location = placeholders.apply(annotation.brokerPropertiesLocation());
+        String location = placeholders.apply(fileName);
         try {
             if (!location.isBlank()) {
                 try (InputStream file = new DefaultResourceLoader().getResource(location).getInputStream()) {
@@ -40,7 +60,7 @@ final class AnnotatedBroker {
                 }
                 all.replaceAll((name, value) -> placeholders.apply((String) value));
             }
-            for (String line : annotation.brokerProperties()) {
+            for (String line : lines) {
                 all.load(new StringReader(placeholders.apply(line)));
             }
         } catch (IOException error) {

@@ -8,6 +8,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.core.annotation.AliasFor;
+import org.springframework.test.context.aot.DisabledInAotMode;
 
 /**
  * Replaces Spring's annotation of this name: only the import changes. Tests get an {@code EmbeddedKafkaBroker} and an
@@ -17,6 +18,7 @@ import org.springframework.core.annotation.AliasFor;
 @Inherited
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
+@DisabledInAotMode
 @ExtendWith(EmbeddedKafkaCondition.class)
 public @interface EmbeddedKafka {
     @AliasFor("count")
@@ -26,7 +28,7 @@ public @interface EmbeddedKafka {
     @AliasFor("value")
     int count() default 1;
 
-    /** One for each broker: all 0 for free ports, or consecutive. */
+    /** One for each broker: all 0 for free ports, or consecutive. If an earlier context has them, free ones. */
     int[] ports() default {0};
 
     /** Of each topic. */
@@ -43,6 +45,15 @@ public @interface EmbeddedKafka {
 
     /** The system property that gets the addresses, besides {@code spring.embedded.kafka.brokers}. */
     String bootstrapServersProperty() default "spring.kafka.bootstrap-servers";
+
+    /** Starts a schema registry. Its URL is in the property {@code spring.kafka.properties.schema.registry.url}. */
+    boolean schemaRegistry() default false;
+
+    /**
+     * Adds Spring Boot's bean {@code KafkaConnectionDetails}, as {@code @ServiceConnection} does for a container. It
+     * takes precedence over all addresses in the properties of the application.
+     */
+    boolean serviceConnection() default false;
 
     /** Seconds that the creation of topics may take. */
     int adminTimeout() default 10;

@@ -3,6 +3,7 @@ package ottla.spring;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
+import org.springframework.context.ApplicationContext;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
@@ -19,13 +21,14 @@ import ottla.Ottla;
  * Runs the broker of a test class that has no Spring context. It is a condition, like Spring's class of this name,
  * because static fields of the test can need the broker before any callback runs.
  */
-public final class EmbeddedKafkaCondition implements ExecutionCondition, AfterAllCallback, ParameterResolver {
+public final class EmbeddedKafkaCondition
+        implements ExecutionCondition, AfterTestExecutionCallback, AfterAllCallback, ParameterResolver {
     private static final ExtensionContext.Namespace NAMESPACE =
             ExtensionContext.Namespace.create(EmbeddedKafkaCondition.class);
-    private static final ThreadLocal<OttlaKafkaBroker> CURRENT = new ThreadLocal<>();
+    private static final ThreadLocal<Started> CURRENT = new ThreadLocal<>();
 
     /** From 5.13 on, JUnit closes it also if another condition disables the class; before, it ends with the JVM. */
-    private record Started(OttlaKafkaBroker broker, String owner) implements AutoCloseable {
+    private record Started(OttlaKafkaBroker broker, EmbeddedKafka annotation, String owner) implements AutoCloseable {
         @Override
         public void close() {
             broker.destroy();
@@ -34,27 +37,47 @@ public final class EmbeddedKafkaCondition implements ExecutionCondition, AfterAl
 
     /** The broker of the test class that runs in this thread; null in a test with a Spring context. */
     public static EmbeddedKafkaBroker getBroker() {
-        return CURRENT.get();
+        // As an Object, because the JVM would load the class to verify this one, before Spring's version is checked.
+        Object broker = CURRENT.get() == null ? null : CURRENT.get().broker();
+        return (EmbeddedKafkaBroker) broker;
     }
 
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-        if (context.getElement().orElse(null) instanceof Class<?> test && started(context) == null) {
+        if (context.getElement().orElse(null) instanceof Class<?> test) {
             EmbeddedKafka annotation = AnnotatedElementUtils.findMergedAnnotation(test, EmbeddedKafka.class);
-            if (annotation != null && !hasSpringContext(context)) {
+            Started outer = started(context);
+            boolean isNew = annotation != null && (outer == null || !outer.annotation().equals(annotation));
+            if (isNew && !hasSpringContext(context)) {
+                if (annotation.serviceConnection()) {
+                    Warnings.warn("serviceConnection of @EmbeddedKafka has no effect without a Spring context");
+                }
                 OttlaKafkaBroker broker = AnnotatedBroker.start(annotation, UnaryOperator.identity());
-                context.getStore(NAMESPACE).put(Started.class, new Started(broker, context.getUniqueId()));
-                CURRENT.set(broker);
+                context.getStore(NAMESPACE).put(Started.class, new Started(broker, annotation, context.getUniqueId()));
+                CURRENT.set(started(context));
             }
         }
         return ConditionEvaluationResult.enabled("Ottla disables no test");
     }
 
     @Override
+    public void afterTestExecution(ExtensionContext context) {
+        Throwable failure = context.getExecutionException().orElse(null);
+        if (started(context) != null) {
+            started(context).broker().report(failure);
+        } else if (failure != null && hasSpringContext(context)) {
+            ApplicationContext beans = SpringExtension.getApplicationContext(context);
+            if (beans.containsBean(BrokerCustomizer.BEAN_NAME)) {
+                beans.getBean(BrokerCustomizer.BEAN_NAME, Ottla.class).report(failure);
+            }
+        }
+    }
+
+    @Override
     public void afterAll(ExtensionContext context) {
         Started started = started(context);
         if (started != null && started.owner().equals(context.getUniqueId())) {
-            CURRENT.remove();
+            CURRENT.set(context.getParent().map(EmbeddedKafkaCondition::started).orElse(null));
             started.close();
         }
     }

@@ -11,9 +11,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClient;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -28,14 +30,18 @@ import ottla.OttlaBuilder;
 public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
     private static final Duration ASSIGNMENT_LIMIT = Duration.ofMinutes(1);
     private static final Duration POLL = Duration.ofMillis(10);
-    /** The data is in memory, and Apache Kafka ignores {@code port}, which many tests set beside {@code listeners}. */
-    private static final Set<String> IGNORED = Set.of("log.dir", "log.dirs", "port");
+    private static final String REGISTRY_PROPERTY = "spring.kafka.properties.schema.registry.url";
+    /** Spring keeps the contexts of earlier test classes open, with their brokers. */
+    private static final Set<OttlaKafkaBroker> RUNNING = ConcurrentHashMap.newKeySet();
 
     private final int count;
     private final int partitions;
     private final Set<String> topics = ConcurrentHashMap.newKeySet();
     private final Map<String, String> configs = new HashMap<>();
-    private int firstPort;
+    /** The values that the system properties had before the start. */
+    private final Map<String, String> replaced = new HashMap<>();
+    private boolean hasSchemaRegistry;
+    private volatile int firstPort;
     private String addressProperty = "spring.kafka.bootstrap-servers";
     private Duration adminTimeout = Duration.ofSeconds(DEFAULT_ADMIN_TIMEOUT);
     private volatile Ottla ottla;
@@ -68,14 +74,31 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
             throw new IllegalArgumentException(
                     "ports must be " + count + " consecutive numbers, or all 0, but are " + Arrays.toString(ports));
         }
+        checkNotStarted("kafkaPorts");
         firstPort = ports[0];
         return this;
     }
 
     @Override
     public OttlaKafkaBroker brokerProperties(Map<String, String> properties) {
+        checkNotStarted("brokerProperties");
         configs.putAll(properties);
         return this;
+    }
+
+    public OttlaKafkaBroker brokerProperty(String name, Object value) {
+        return brokerProperties(Map.of(name, value.toString()));
+    }
+
+    /** Starts a schema registry. Its URL is in the property {@code spring.kafka.properties.schema.registry.url}. */
+    public OttlaKafkaBroker schemaRegistry() {
+        checkNotStarted("schemaRegistry");
+        hasSchemaRegistry = true;
+        return this;
+    }
+
+    public void setAdminTimeout(int seconds) {
+        adminTimeout(seconds);
     }
 
     @Override
@@ -96,29 +119,84 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
         if (ottla != null) {
             return;
         }
-        OttlaBuilder options = Ottla.builder().port(configs.containsKey("listeners") ? 0 : firstPort);
+        Map<String, String> adapted = BrokerConfigs.adapted(configs, freePort());
+        OttlaBuilder options = Ottla.builder().port(adapted.containsKey("listeners") ? 0 : firstPort);
         if (count != 1) {
             options.brokers(count);
         }
-        configs.keySet().removeAll(IGNORED);
-        configs.forEach(options::config);
+        if (hasSchemaRegistry) {
+            options.schemaRegistry();
+        }
+        adapted.forEach(options::config);
         ottla = options.start();
+        RUNNING.add(this);
         try {
             addTopics(topics.toArray(String[]::new));
         } catch (RuntimeException error) {
             destroy();
             throw error;
         }
-        System.setProperty(addressProperty, getBrokersAsString());
-        System.setProperty(SPRING_EMBEDDED_KAFKA_BROKERS, getBrokersAsString());
+        addressProperties().forEach((name, value) -> replaced.put(name, System.setProperty(name, value)));
     }
 
     @Override
     public synchronized void destroy() {
-        if (ottla != null) {
-            ottla.close();
-            ottla = null;
+        if (ottla == null) {
+            return;
         }
+        // An enclosing or global broker gets its system properties back.
+        addressProperties().forEach((name, value) -> {
+            if (replaced.get(name) != null && value.equals(System.getProperty(name))) {
+                System.setProperty(name, replaced.get(name));
+            }
+        });
+        RUNNING.remove(this);
+        ottla.close();
+        ottla = null;
+    }
+
+    /** Calls the function with a new admin client, and closes that. */
+    public void doWithAdmin(java.util.function.Consumer<AdminClient> function) {
+        doWithAdminFunction(admin -> {
+            function.accept(admin);
+            return null;
+        });
+    }
+
+    public <T> T doWithAdminFunction(Function<AdminClient, T> function) {
+        try (AdminClient admin = AdminClient.create(Map.of("bootstrap.servers", getBrokersAsString()))) {
+            return function.apply(admin);
+        }
+    }
+
+    Map<String, String> addressProperties() {
+        Map<String, String> properties = new HashMap<>();
+        properties.put(addressProperty, getBrokersAsString());
+        properties.put(SPRING_EMBEDDED_KAFKA_BROKERS, getBrokersAsString());
+        if (hasSchemaRegistry) {
+            properties.put(REGISTRY_PROPERTY, ottla().schemaRegistryUrl());
+        }
+        return properties;
+    }
+
+    void report(Throwable failure) {
+        Ottla running = ottla;
+        if (running != null) {
+            running.report(failure);
+        }
+    }
+
+    /** Spring's broker in KRaft mode ignores the ports, so test classes can have the same ones. */
+    private int freePort() {
+        boolean isTaken = RUNNING.stream()
+                .filter(other -> other.firstPort != 0)
+                .anyMatch(other -> firstPort < other.firstPort + other.count && other.firstPort < firstPort + count);
+        if (isTaken) {
+            Warnings.warn("the broker of an earlier test class still has port " + firstPort + ", so this one takes a "
+                    + "free port; if clients use the fixed address, add @DirtiesContext to these classes");
+            firstPort = 0;
+        }
+        return firstPort;
     }
 
     @Override
@@ -202,6 +280,12 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
             assigned.forEach(consumer::position);
         } else {
             consumer.seekToBeginning(assigned);
+        }
+    }
+
+    private void checkNotStarted(String method) {
+        if (ottla != null) {
+            Warnings.warn(method + " has no effect until the next start, because the broker already runs");
         }
     }
 

@@ -1,0 +1,52 @@
+package ottla.spring;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Adapts broker properties that were written for Spring's broker, whose listeners are EXTERNAL and CONTROLLER. */
+final class BrokerConfigs {
+    private static final String LISTENERS = "listeners";
+    private static final String PROTOCOLS = "listener.security.protocol.map";
+
+    private BrokerConfigs() {}
+
+    /** The result has {@code listeners} only if the properties need that. */
+    static Map<String, String> adapted(Map<String, String> given, int port) {
+        Map<String, String> configs = new HashMap<>(given);
+        for (String name : List.of("log.dir", "log.dirs")) {
+            if (configs.remove(name) != null) {
+                Warnings.warn("the broker property " + name + " has no effect: the data is in memory");
+            }
+        }
+        String listeners = configs.getOrDefault(LISTENERS, "");
+        // Apache Kafka ignores it too. Many tests set it beside listeners.
+        String ignored = configs.remove("port");
+        if (ignored != null && !listeners.contains(":" + ignored.trim()) && !ignored.trim().equals("" + port)) {
+            Warnings.warn("the broker property port has no effect: use the attribute ports, or listeners");
+        }
+        if (port != 0 && !listeners.isEmpty() && !listeners.contains(":" + port)) {
+            Warnings.warn("ports has no effect, because the broker property listeners has the ports");
+        }
+        if (listeners.isEmpty() && configs.entrySet().stream().anyMatch(BrokerConfigs::namesExternal)) {
+            configs.put(LISTENERS, "EXTERNAL://localhost:" + port);
+        }
+        if (configs.getOrDefault(LISTENERS, "").contains("EXTERNAL://")) {
+            String protocols = configs.getOrDefault(PROTOCOLS, "PLAINTEXT:PLAINTEXT");
+            configs.put(PROTOCOLS, Stream.of("EXTERNAL:", "CONTROLLER:")
+                    .filter(name -> !protocols.contains(name))
+                    .reduce(protocols, (all, name) -> all + "," + name + "PLAINTEXT"));
+            if (!configs.containsKey("security.inter.broker.protocol")) {
+                configs.putIfAbsent("inter.broker.listener.name", "EXTERNAL");
+            }
+        }
+        return configs;
+    }
+
+    private static boolean namesExternal(Map.Entry<String, String> config) {
+        String text = config.toString().toLowerCase(Locale.ROOT);
+        return config.getKey().contains("listener") && text.matches("(?s).*\\bexternal\\b.*");
+    }
+}

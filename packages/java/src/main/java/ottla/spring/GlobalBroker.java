@@ -1,0 +1,86 @@
+package ottla.spring;
+
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.platform.engine.ConfigurationParameters;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestPlan;
+
+/**
+ * One broker for all tests of a run, with {@code ottla.global.embedded.enabled=true} and Spring's parameters {@code
+ * spring.kafka.embedded.*}. JUnit loads this listener in every project, so it needs Spring only if it is enabled.
+ */
+public final class GlobalBroker implements TestExecutionListener {
+    private static final String PREFIX = "spring.kafka.embedded.";
+    private static final String OF_SPRING = "spring.kafka.global.embedded.enabled";
+    private static volatile OttlaKafkaBroker running;
+
+    private OttlaKafkaBroker own;
+
+    /** Created by JUnit. */
+    public GlobalBroker() {}
+
+    /** For topics, records, waits and faults. */
+    public static OttlaKafkaBroker get() {
+        if (running == null) {
+            throw new IllegalStateException("there is no global broker: set ottla.global.embedded.enabled=true in "
+                    + "junit-platform.properties; if it is set, the log has the reason");
+        }
+        return running;
+    }
+
+    @Override
+    public void testPlanExecutionStarted(TestPlan plan) {
+        ConfigurationParameters parameters = plan.getConfigurationParameters();
+        boolean isEnabled = parameters.getBoolean("ottla.global.embedded.enabled").orElse(false);
+        if (parameters.getBoolean(OF_SPRING).orElse(false)) {
+            // Spring's own listener cannot be turned off from here, but it starts nothing without Apache Kafka.
+            if (getClass().getClassLoader().getResource("kafka/server/KafkaConfig.class") == null) {
+                isEnabled = true;
+            } else if (isEnabled) {
+                Warnings.warn(OF_SPRING + " starts Apache Kafka too, and tests may get either broker: remove it");
+            }
+        }
+        if (isEnabled) {
+            SpringKafkaVersion.check();
+            own = start(parameters);
+            running = own;
+        }
+    }
+
+    @Override
+    public void testPlanExecutionFinished(TestPlan plan) {
+        if (own != null) {
+            running = null;
+            own.destroy();
+            own = null;
+        }
+    }
+
+    private static OttlaKafkaBroker start(ConfigurationParameters parameters) {
+        String location = parameters.get(PREFIX + "broker.properties.location").orElse("");
+        OttlaKafkaBroker broker = new OttlaKafkaBroker(
+                        list(parameters, "count").mapToInt(Integer::parseInt).findFirst().orElse(1),
+                        list(parameters, "partitions").mapToInt(Integer::parseInt).findFirst().orElse(2),
+                        list(parameters, "topics").toArray(String[]::new))
+                .brokerProperties(AnnotatedBroker.properties(location, new String[0], UnaryOperator.identity()));
+        int[] ports = list(parameters, "ports").mapToInt(Integer::parseInt).toArray();
+        if (ports.length > 0) {
+            broker.kafkaPorts(ports);
+        }
+        if (parameters.getBoolean("ottla.global.embedded.schema-registry").orElse(false)) {
+            broker.schemaRegistry();
+        }
+        if (!parameters.getBoolean(PREFIX + "kraft").orElse(true)) {
+            Warnings.warn(PREFIX + "kraft has no effect: there is no ZooKeeper");
+        }
+        parameters.get("spring.embedded.kafka.brokers.property").ifPresent(broker::brokerListProperty);
+        broker.afterPropertiesSet();
+        return broker;
+    }
+
+    private static Stream<String> list(ConfigurationParameters parameters, String name) {
+        String text = parameters.get(PREFIX + name).orElse("");
+        return Stream.of(text.split(",")).map(String::trim).filter(each -> !each.isEmpty());
+    }
+}

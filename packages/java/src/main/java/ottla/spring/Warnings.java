@@ -1,0 +1,10 @@
+package ottla.spring;
+
+/** Tells the author of a test about a setting that has no effect. */
+final class Warnings {
+    private Warnings() {}
+
+    static void warn(String text) {
+        System.getLogger("ottla").log(System.Logger.Level.WARNING, text);
+    }
+}

@@ -1,0 +1,88 @@
+package ottla.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.ServerSocket;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.kafka.KafkaConnectionDetails;
+import org.springframework.core.env.Environment;
+import org.springframework.kafka.test.EmbeddedKafkaBroker;
+import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.aot.DisabledInAotMode;
+import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
+import ottla.Launch;
+import ottla.Ottla;
+
+class LikeSpringTest {
+    private static final String SERVERS = "spring.kafka.bootstrap-servers";
+
+    static class OfGlobalBroker {
+        @Test
+        void runs() {
+            assertEquals(Set.of("orders", "bills"), GlobalBroker.get().getTopics());
+            assertEquals(GlobalBroker.get().getBrokersAsString(), System.getProperty(SERVERS));
+        }
+    }
+
+    @EmbeddedKafka(topics = "orders")
+    static class Outer {
+        @Nested
+        @EmbeddedKafka(topics = "bills")
+        class Inner {
+            @Test
+            void runs(EmbeddedKafkaBroker broker) {
+                assertEquals(Set.of("bills"), broker.getTopics());
+            }
+        }
+    }
+
+    @SpringJUnitConfig
+    @DirtiesContext
+    @EmbeddedKafka(schemaRegistry = true, serviceConnection = true)
+    static class WithRegistry {
+        @Test
+        void runs(@Autowired Ottla ottla, @Autowired Environment values, @Autowired KafkaConnectionDetails details) {
+            System.setProperty(SERVERS, "of a later context");
+            assertEquals(ottla.bootstrapServers(), values.getProperty(SERVERS));
+            assertEquals(ottla.schemaRegistryUrl(), values.getProperty("spring.kafka.properties.schema.registry.url"));
+            assertEquals(ottla.addresses(), details.getConsumer().getBootstrapServers());
+        }
+    }
+
+    @Test
+    void theGlobalBrokerAndEachAnnotationApply() {
+        var global = Map.of("ottla.global.embedded.enabled", "true", "spring.kafka.embedded.topics", "orders, bills");
+        assertEquals(new Launch(2, List.of()), Launch.of(global, Outer.class, OfGlobalBroker.class));
+        assertEquals(new Launch(1, List.of()), Launch.of(Map.of(), WithRegistry.class));
+        assertNotNull(EmbeddedKafka.class.getAnnotation(DisabledInAotMode.class));
+    }
+
+    @Test
+    void brokersWithTheSamePortsAndSpringsListenersStart() throws Exception {
+        int port;
+        try (ServerSocket probe = new ServerSocket(0)) {
+            port = probe.getLocalPort();
+        }
+        OttlaKafkaBroker first = new OttlaKafkaBroker(1, 1).kafkaPorts(port)
+                .brokerProperty("listener.security.protocol.map", "EXTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT");
+        OttlaKafkaBroker second = new OttlaKafkaBroker(1, 1).kafkaPorts(port);
+        OttlaKafkaBroker cluster = new OttlaKafkaBroker(2, 1, "orders")
+                .brokerProperty("listeners", "EXTERNAL://localhost:0,CONTROLLER://localhost:0");
+        List<OttlaKafkaBroker> all = List.of(first, second, cluster);
+        try {
+            all.forEach(OttlaKafkaBroker::afterPropertiesSet);
+            assertTrue(first.getBrokersAsString().endsWith(":" + port));
+            assertEquals(Set.of("orders"), cluster.doWithAdminFunction(
+                    admin -> admin.listTopics().names().toCompletionStage().toCompletableFuture().join()));
+        } finally {
+            all.forEach(OttlaKafkaBroker::destroy);
+        }
+    }
+}
