@@ -37,7 +37,7 @@ const open = (): LogDirectory =>
     logger: silentLogger,
     path,
     nodeId: 1,
-    producerIdExpirationMs: 86_400_000,
+    producerIdExpirationMs: () => 86_400_000,
   });
 const logsOf = (directory: LogDirectory): PartitionLog[] =>
   Array.from({ length: partitions }, (_, partition) => directory.openLog({ topic: 't', partition, config }));

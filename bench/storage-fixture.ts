@@ -43,7 +43,7 @@ export function openDirectory(path: string): LogDirectory {
     logger: silentLogger,
     path,
     nodeId: 1,
-    producerIdExpirationMs: 86_400_000,
+    producerIdExpirationMs: () => 86_400_000,
   });
 }
 

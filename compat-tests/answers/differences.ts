@@ -69,7 +69,7 @@ export const differences: readonly Difference[] = [
     what: 'Produce: the retry of a stored batch before the last five of its producer',
     apache: 'OUT_OF_ORDER_SEQUENCE_NUMBER',
     ottla:
-      'the original offset, or DUPLICATE_SEQUENCE_NUMBER if the batch was deleted; REQUEST_TIMED_OUT while the search cannot finish',
+      'the original offset, or DUPLICATE_SEQUENCE_NUMBER if the batch was deleted; REQUEST_TIMED_OUT if the broker cannot tell whether it was stored',
     reason: 'after a leader was frozen, Java’s producer would write the records twice or report them as failed',
   },
   {

@@ -59,7 +59,7 @@ function write(folder: string, round: number, nowMs: number): Map<string, number
     logger: silentLogger,
     path: folder,
     nodeId: 1,
-    producerIdExpirationMs: 86_400_000,
+    producerIdExpirationMs: () => 86_400_000,
   });
   const activeOffsets = new Map<string, number>();
   for (const [index, scenario] of scenarios.entries()) {

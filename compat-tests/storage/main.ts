@@ -41,7 +41,7 @@ function openDirectory(path: string, logger = new RecordingLogger()): LogDirecto
     logger,
     path,
     nodeId: 1,
-    producerIdExpirationMs: 86_400_000,
+    producerIdExpirationMs: () => 86_400_000,
   });
 }
 

@@ -20,8 +20,7 @@ export function scheduleLogWork(directories: LogDirectories, { current, clock, c
     () => void directories.checkpointLogStartsLater(),
   );
   repeat(started.get('producer.id.expiration.check.interval.ms'), () => {
-    for (const log of directories.logs())
-      log.expireProducers(clock.now(), current.value.get('producer.id.expiration.ms'));
+    for (const log of directories.logs()) log.expireProducers(clock.now());
   });
 }
 

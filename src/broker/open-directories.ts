@@ -38,7 +38,7 @@ export function openDirectories(
     isCordoned: (path) => current.value.get('cordoned.log.dirs').some((each) => each === path || each === '*'),
     nodeId,
     newClusterId,
-    producerIdExpirationMs: staticConfig.get('producer.id.expiration.ms'),
+    producerIdExpirationMs: () => current.value.get('producer.id.expiration.ms'),
   });
   let failure: Error | undefined;
   let metadataFailed: (error: Error) => void = () => {};

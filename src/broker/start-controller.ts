@@ -49,7 +49,7 @@ async function start(
     metadataPath,
     nodeId,
     newClusterId,
-    producerIdExpirationMs: config.get('producer.id.expiration.ms'),
+    producerIdExpirationMs: () => config.get('producer.id.expiration.ms'),
   });
   const failed = new Promise<Error>((resolve) => (fail = resolve));
   directories.onLost(fail);

@@ -79,7 +79,7 @@ export class MetadataLog {
       partition: 0,
       topicId: METADATA_TOPIC_ID,
       config: { ...defaultLogConfig, segmentBytes, segmentMs },
-      producerIdExpirationMs: Number.MAX_SAFE_INTEGER,
+      producerIdExpirationMs: () => Number.MAX_SAFE_INTEGER,
       cleanShutdown: false,
       recoveryPoint: snapshot?.endOffset,
     });

@@ -27,7 +27,7 @@ export class NewBroker {
 
   /** Throws LogDirectoryError. */
   constructor({ fs, clock, random }: FolderServices, { nodeId, folder: path }: NodeFolder, clusterId: string) {
-    const services = { fs, clock, random, logger: silentLogger, producerIdExpirationMs: Number.MAX_SAFE_INTEGER };
+    const services = { fs, clock, random, logger: silentLogger, producerIdExpirationMs: () => Number.MAX_SAFE_INTEGER };
     this.directory = LogDirectory.open({ ...services, path, nodeId, clusterId });
     this.directory.onFailed((error) => (this.#failure = error));
   }

@@ -71,7 +71,7 @@ export class LeaderFixture {
       topicId: TOPIC_ID,
       partition: 0,
       config: { ...defaultLogConfig, ...config },
-      producerIdExpirationMs: 86_400_000,
+      producerIdExpirationMs: () => 86_400_000,
       cleanShutdown: true,
     });
     this.leader = new PartitionLeader(log, partition, {

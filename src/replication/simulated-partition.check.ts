@@ -151,7 +151,7 @@ class SimulatedBroker {
       topicId: controller.image.topics.byName(TOPIC)?.id,
       partition: 0,
       config: { ...defaultLogConfig, minInSyncReplicas: 2 },
-      producerIdExpirationMs: 86_400_000,
+      producerIdExpirationMs: () => 86_400_000,
       cleanShutdown: true,
     });
     this.#isrChanges = this.#newIsrChanges();

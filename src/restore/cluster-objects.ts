@@ -42,7 +42,8 @@ export interface Hold {
   /** ms since the epoch */
   readonly until: number;
   readonly reason: string;
-  readonly onlyDelays?: boolean | undefined;
+  /** From `until` to this time, deletions are only delayed. */
+  readonly delaysUntil: number;
 }
 
 export const jsonBytes = (value: Claim | Heartbeat | Hold): Buffer => Buffer.from(`${JSON.stringify(value)}\n`);
@@ -73,11 +74,11 @@ export async function readHeartbeat(store: ObjectStore): Promise<Outcome<Heartbe
 export async function readHold(store: ObjectStore): Promise<Outcome<Hold | undefined>> {
   const read = await store.get(HOLD_KEY);
   if (!read.ok) return read.kind === 'absent' ? success(undefined) : read;
-  const { until, reason, onlyDelays } = fieldsOf(read.value.bytes);
+  const { until, reason, delaysUntil } = fieldsOf(read.value.bytes);
   return success({
     until: typeof until === 'number' ? until : Infinity,
     reason: textOf(reason) ?? `${HOLD_KEY} exists`,
-    onlyDelays: onlyDelays === true,
+    delaysUntil: typeof delaysUntil === 'number' ? delaysUntil : 0,
   });
 }
 

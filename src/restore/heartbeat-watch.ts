@@ -14,14 +14,20 @@ export class HeartbeatWatch {
   readonly #clock: Clock;
   #last: { readonly sentAt: number; readonly seenAt: number; readonly changes: number } | undefined;
   #lookedAt = 0;
+  #excused = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** The number of new heartbeats that were seen in a row. */
+  /** The number of new heartbeats that were seen in a row, since `excuse`. */
   get changes(): number {
-    return this.#last?.changes ?? 0;
+    return (this.#last?.changes ?? 0) - this.#excused;
+  }
+
+  /** For heartbeats whose writer is known to be harmless. */
+  excuse(): void {
+    this.#excused = this.#last?.changes ?? 0;
   }
 
   /** `unknown` until the heartbeat changes or is overdue. */
@@ -34,7 +40,10 @@ export class HeartbeatWatch {
     // A change since a look long ago may be the last one of a cluster that has ended since.
     const isWatched = this.#last !== undefined && now - this.#lookedAt < silenceMsOf(heartbeat);
     this.#lookedAt = now;
-    if (sentAt !== this.#last?.sentAt) this.#last = { sentAt, seenAt: now, changes: isWatched ? this.changes + 1 : 0 };
+    if (sentAt !== this.#last?.sentAt) {
+      this.#last = { sentAt, seenAt: now, changes: isWatched ? (this.#last?.changes ?? 0) + 1 : 0 };
+      if (!isWatched) this.#excused = 0;
+    }
     const { seenAt, changes } = this.#last;
     if (now - seenAt >= silenceMsOf(heartbeat)) return 'ended';
     if (changes > 0) return 'running';

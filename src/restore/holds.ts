@@ -29,17 +29,19 @@ export class Holds {
     this.#logger = logger;
   }
 
-  /** Never shortens a hold, and never turns a full one into a delay. */
+  /** Never shortens a hold. */
   async place(kind: HoldKind, reason: string): Promise<Outcome<unknown>> {
-    const until = this.#clock.now() + (kind === 'full' ? FULL_MS : DELAY_MS);
+    const end = this.#clock.now() + (kind === 'full' ? FULL_MS : DELAY_MS);
     this.#last = undefined;
     const read = await readHold(this.#store);
     if (!read.ok) return read;
-    const present = this.#kindOf(read.value);
-    const isLonger = (read.value?.until ?? 0) > until - RENEW_MS;
-    if (isLonger && (present === 'full' || kind === 'delay')) return read;
-    const hold = { until, reason, onlyDelays: kind === 'delay' && present !== 'full' ? true : undefined };
-    return this.#store.put(HOLD_KEY, jsonBytes(hold));
+    const present = read.value ?? { until: 0, delaysUntil: 0, reason };
+    if (Math.max(present.until, kind === 'delay' ? present.delaysUntil : 0) > end - RENEW_MS) return read;
+    const ofDelay = { delaysUntil: end, reason: this.#kindOf(present) === 'full' ? present.reason : reason };
+    return this.#store.put(
+      HOLD_KEY,
+      jsonBytes({ ...present, ...(kind === 'full' ? { until: end, reason } : ofDelay) }),
+    );
   }
 
   /** The value is undefined if no hold is in effect. */
@@ -56,11 +58,12 @@ export class Holds {
   }
 
   #kindOf(hold: Hold | undefined): HoldKind | undefined {
-    if (hold === undefined || hold.until <= this.#clock.now()) return undefined;
-    return hold.onlyDelays === true ? 'delay' : 'full';
+    const [until, delaysUntil, now] = [hold?.until ?? 0, hold?.delaysUntil ?? 0, this.#clock.now()];
+    return now < until ? 'full' : now < delaysUntil ? 'delay' : undefined;
   }
 
-  #report(kind: HoldKind, { until, reason }: Hold): void {
+  #report(kind: HoldKind, { reason, ...hold }: Hold): void {
+    const until = kind === 'full' ? hold.until : hold.delaysUntil;
     if (reason === this.#reported) return;
     this.#reported = reason;
     const [{ name }, end] = [this.#store, until === Infinity ? '' : ` before ${isoTime(until)}`];

@@ -94,7 +94,7 @@ export function loadLog(options: PartitionLogOptions, context: SegmentContext): 
   const logStartOffset = isTiered ? startOffset : Math.max(startOffset, first.baseOffset);
   epochs.truncateFromStart(logStartOffset);
   epochs.truncateFromEnd(logEndOffset);
-  producers.expire(clock.now(), options.producerIdExpirationMs);
+  producers.expire(clock.now(), options.producerIdExpirationMs());
   const bases = new Set(segments.map(({ baseOffset }) => baseOffset));
   snapshots.keep((offset) => bases.has(offset));
   // Without this sync, deleted files could reappear after a crash, behind batches that are written from now on.

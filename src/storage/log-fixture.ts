@@ -64,7 +64,7 @@ export class LogFixture {
       topic: 'orders',
       partition: 0,
       config: { ...defaultLogConfig, ...config },
-      producerIdExpirationMs: 86_400_000,
+      producerIdExpirationMs: () => 86_400_000,
       cleanShutdown: true,
       writeScheduler: new WriteScheduler(
         this.clock,

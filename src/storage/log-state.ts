@@ -31,7 +31,7 @@ export class LogState {
   readonly partition: number;
   readonly topicId: string;
   readonly directory: string;
-  readonly producerIdExpirationMs: number;
+  readonly producerIdExpirationMs: () => number;
   readonly context: SegmentContext;
   readonly segments: LogSegments;
   readonly epochs: LeaderEpochs;

@@ -91,7 +91,7 @@ describe('the retry of a batch before the last five', () => {
     const { kit, batch, send } = producing();
     const leader = kit.open();
     send(leader, 0, 10);
-    leader.expireProducers(kit.clock.now(), 0);
+    leader.expireProducers(kit.clock.now() + 86_400_000);
     send(leader, 12, 20);
     kit.endTurn();
     const follower = new LogFixture().open();
@@ -112,6 +112,9 @@ describe('the retry of a batch before the last five', () => {
     expect(await retry(log, batch(5))).toBe(-1);
     expect(await retry(log, batch(4))).toBeUndefined();
     expect(await retry(log, batch(10))).toBe(5);
+    log.close();
+    // The snapshot has only the last batch.
+    expect(await retry(kit.open(), batch(5))).toBeNaN();
   });
 
   test('is recognized after compaction, with an offset if a record of it remains', async () => {

@@ -75,7 +75,7 @@ function isSameBatch(stored: RecordBatch, retry: RecordBatch): boolean {
  */
 class SequenceSearch {
   found: RecordBatch | undefined;
-  /** False if the search has failed or has reached its limit, so that the batch may be stored although it was not found. */
+  /** False if the search has failed, or has reached its limit or the start of the log, so that the batch may be stored although it was not found. */
   isComplete = false;
   readonly #log: LogState;
   readonly #retry: RecordBatch;
@@ -89,11 +89,12 @@ class SequenceSearch {
   }
 
   /** Searches the offsets from `low` on and below `high`. */
-  async between(low: number, high: number): Promise<void> {
-    low = Math.max(
-      low,
+  async between(first: number, high: number): Promise<void> {
+    const start = Math.max(
+      first,
       this.#readRemote === undefined ? this.#localStart : Math.min(this.#localStart, this.#log.logStartOffset),
     );
+    let low = start;
     for (let step = 1; low < high && this.#canContinue; step *= 2) {
       const from = Math.max(high - step, Math.floor((low + high) / 2));
       const batch = await this.#firstOfProducer(from, high);
@@ -109,7 +110,8 @@ class SequenceSearch {
         return;
       }
     }
-    this.isComplete = this.#canContinue;
+    const mayBeDeleted = low === start && start > first && high > first;
+    this.isComplete = this.#canContinue && !mayBeDeleted;
   }
 
   get #localStart(): number {

@@ -321,8 +321,8 @@ export class PartitionLog {
   }
 
   /** Removes the state of producers that have been inactive for longer than `producer.id.expiration.ms`. */
-  expireProducers(now: number, expirationMs = this.#state.producerIdExpirationMs): void {
-    this.#state.producers.expire(now, expirationMs);
+  expireProducers(now: number): void {
+    this.#state.producers.expire(now, this.#state.producerIdExpirationMs());
   }
 
   // Deleting and truncating

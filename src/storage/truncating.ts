@@ -88,7 +88,7 @@ export function truncateTo(log: LogState, offset: number): void {
   truncated(log, offset);
   log.logStartOffset = Math.min(log.logStartOffset, offset);
   log.producers = producerStateAt(segments.all, snapshots, offset);
-  log.producers.expire(context.clock.now(), log.producerIdExpirationMs);
+  log.producers.expire(context.clock.now(), log.producerIdExpirationMs());
 }
 
 /** Implements `PartitionLog.truncateFullyAndStartAt`. @throws FileError */

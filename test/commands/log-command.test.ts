@@ -23,7 +23,7 @@ beforeAll(() => {
     logger: silentLogger,
     path: join(folder, 'data'),
     nodeId: 1,
-    producerIdExpirationMs: 86_400_000,
+    producerIdExpirationMs: () => 86_400_000,
   });
   const log = directory.openLog({ topic: 'orders', partition: 0, config: defaultLogConfig });
   for (let i = 0; i < 100; i++) {

@@ -152,7 +152,7 @@ export class ReplicatedBroker {
       metadataPath: '/data',
       nodeId: this.id,
       newClusterId: controller.image.clusterId,
-      producerIdExpirationMs: 86_400_000,
+      producerIdExpirationMs: () => 86_400_000,
     });
     controller.register(this.id, {
       incarnationId: `${this.id}-${this.#started++}`.padEnd(22, 'A'),

@@ -37,7 +37,7 @@ export class SimulatedPartition {
       topic: this.#topic,
       partition: this.index,
       config: { ...defaultLogConfig, segmentBytes: 2_000, messageTimestampBeforeMaxMs: Infinity },
-      producerIdExpirationMs: 1_000 * MINUTE,
+      producerIdExpirationMs: () => 1_000 * MINUTE,
       cleanShutdown: false,
     });
   }

@@ -119,6 +119,14 @@ describe('a data folder in another boot of the machine, as the snapshot of a dis
     expect(await valuesOf(await start(store, { dataDir: original }), 'orders')).toEqual(valuesAt(0, 1, 2));
   });
 
+  test('is assumed for a folder of release 0.1.0, which has not recorded its place', async () => {
+    const [{ store, dataDir }, logger] = [await stopped(), new RecordingLogger()];
+    rmSync(join(dataDir, 'remote-storage-origin'));
+    await deleteOrders(await start(store, { dataDir, logger }));
+    await until(() => warnings(logger).includes('wait up to 3 days'));
+    expect(objectsOf(store, 'orders')).toHaveLength(2);
+  });
+
   test('deletes them three days later', async () => {
     const { store, dataDir } = await stopped();
     const broker = await rebooted(store, dataDir);

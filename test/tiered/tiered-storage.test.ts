@@ -145,6 +145,20 @@ describe('a tiered partition', () => {
     expect(await stage.offset(LATEST)).toBe(10);
   });
 
+  test('remembers producers for a raised producer.id.expiration.ms, at retention and at a restart', async () => {
+    const stage = await TieredStage.start();
+    await stage.configure({ 'producer.id.expiration.ms': String(240 * HOUR_MS) }, 'broker');
+    const records = [{ timestampMs: stage.clock.now() - 48 * HOUR_MS, key: null, value: null }];
+    const send = () =>
+      produceTo(stage.wire, TOPIC, batchOf([], { producerId: 7, producerEpoch: 0, baseSequence: 0, records }));
+    await send();
+    await stage.broker.cleanLogs();
+    expect(await send()).toMatchObject({ errorCode: 0, baseOffset: 0 });
+    await stage.stop();
+    await stage.up();
+    expect(await send()).toMatchObject({ errorCode: 0, baseOffset: 0 });
+  });
+
   test('delivers remote records to a share group', async () => {
     const stage = await tiered({}, { 'group.share.assignment.interval.ms': '0' });
     await configureGroup(stage.wire, 'workers', { 'share.auto.offset.reset': 'by_duration:PT1H' });

@@ -78,7 +78,7 @@ class FetcherFixture {
       topicId: TOPIC_ID,
       partition,
       config: defaultLogConfig,
-      producerIdExpirationMs: 86_400_000,
+      producerIdExpirationMs: () => 86_400_000,
       cleanShutdown: true,
     });
     return new PartitionFollower({

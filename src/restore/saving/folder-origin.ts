@@ -35,7 +35,9 @@ export class FolderOrigin {
     const place = `${bootId} ${device}`;
     this.#own = `${identity}\n${resolve(folder)}\n${place}\n`;
     if (fs.info(this.#path) === undefined) {
-      this.adopt();
+      // The folder is new, or release 0.1.0 has used it in an unknown place.
+      this.#hasMoved = true;
+      this.#record(`${identity}\n${resolve(folder)}\n`);
       return;
     }
     this.#recorded = fs.readFile(this.#path).toString();

@@ -246,7 +246,7 @@ export class StoreOwnership implements Ownership {
     if (claim === undefined || !this.#options.origin.hasMoved || this.#brokers.wasSeen(claim.holder)) return DONE;
     return this.#holds.place(
       'delay',
-      'the cluster has started after a reboot or on another disk, where it looks like its own snapshot',
+      'the cluster has started after a reboot, an upgrade from 0.1.0 or on another disk, where it looks like its own snapshot',
     );
   }
 
@@ -288,12 +288,16 @@ export class StoreOwnership implements Ownership {
     const state =
       this.#brokers.look().has(writer ?? '') || this.#brokers.wasSeen(writer) ? 'ended' : this.#watch.look(read.value);
     if (state !== 'running') return state === 'ended' ? DONE : 'watching';
-    if (writer === undefined && cluster.image().topics.partition(REMOTE_METADATA_TOPIC, 0)?.leader !== nodeId)
+    if (writer === undefined && cluster.image().topics.partition(REMOTE_METADATA_TOPIC, 0)?.leader !== nodeId) {
+      this.#watch.excuse();
       return failure('conflict', `a broker of release 0.1.0 has ${store.name}, so uploads wait for its upgrade`);
+    }
     // A broker of this cluster that is stopping or cut off is no sign of a copy.
     const fenced = [...cluster.image().brokers.values()].find(({ incarnationId }) => incarnationId === writer);
-    if (fenced !== undefined && !origin.isCopy)
+    if (fenced !== undefined && !origin.isCopy) {
+      this.#watch.excuse();
       return { pending: failure('conflict', `broker ${fenced.id} is fenced, but still writes to ${store.name}`) };
+    }
     if (origin.isCopy) {
       origin.sawOriginal();
       return ofOriginal;

@@ -57,7 +57,7 @@ export class CleanerFixture {
       logger: silentLogger,
       path: this.path,
       nodeId: 1,
-      producerIdExpirationMs: 86_400_000,
+      producerIdExpirationMs: () => 86_400_000,
       preallocation: this.#preallocation,
     });
   }

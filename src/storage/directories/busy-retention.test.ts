@@ -18,7 +18,7 @@ function open(fs: MemoryFileSystem): { directory: LogDirectory; log: PartitionLo
     logger: silentLogger,
     path: '/data',
     nodeId: 1,
-    producerIdExpirationMs: 86_400_000,
+    producerIdExpirationMs: () => 86_400_000,
   });
   return { directory, log: directory.openLog({ topic: 't', partition: 0, config }) };
 }

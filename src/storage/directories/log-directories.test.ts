@@ -22,7 +22,7 @@ class Disks {
       paths: ['/a', '/b', '/c'],
       metadataPath: '/a',
       nodeId: 1,
-      producerIdExpirationMs: 86_400_000,
+      producerIdExpirationMs: () => 86_400_000,
       ...options,
     });
   }

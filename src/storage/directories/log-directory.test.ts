@@ -25,7 +25,7 @@ class Disk {
       logger: this.logger,
       path: PATH,
       nodeId: 1,
-      producerIdExpirationMs: 86_400_000,
+      producerIdExpirationMs: () => 86_400_000,
       ...options,
     });
   }

@@ -76,7 +76,7 @@ export class LogDirectory {
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #logger: Logger;
-  readonly #producerIdExpirationMs: number;
+  readonly #producerIdExpirationMs: () => number;
   readonly #claim: DirectoryClaim;
   /** Objects that all logs of this directory share. */
   readonly #shared: Pick<PartitionLogOptions, 'openSegments' | 'pageCache' | 'writeScheduler' | 'preallocation'>;

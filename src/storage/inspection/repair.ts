@@ -140,7 +140,7 @@ function recoverPartition(directory: string, damaged: ReadonlySet<string>, optio
       cleanupPolicy: { ...defaultLogConfig.cleanupPolicy, compact: true },
       tiering: defaultTiering,
     },
-    producerIdExpirationMs: Number.MAX_SAFE_INTEGER,
+    producerIdExpirationMs: () => Number.MAX_SAFE_INTEGER,
     cleanShutdown: false,
     recoveryPoint: 0,
   }).close();

@@ -28,7 +28,7 @@ export interface PartitionLogOptions {
   readonly config: LogConfig;
   /** Create the folder of a new log at once instead of with its first record. */
   readonly makeFolder?: boolean | undefined;
-  readonly producerIdExpirationMs: number;
+  readonly producerIdExpirationMs: () => number;
   /** After a clean shutdown no recovery is necessary, and only the active segment is read. */
   readonly cleanShutdown: boolean;
   /** All records below this offset are synced; recovery starts here. */

@@ -121,7 +121,7 @@ describe('a fast-growing log', () => {
         topic: 'orders',
         partition: 0,
         config: defaultLogConfig,
-        producerIdExpirationMs: 86_400_000,
+        producerIdExpirationMs: () => 86_400_000,
         cleanShutdown: true,
       });
       for (let i = 0; i < 2; i++) append(log, kit.batch(['x'.repeat(900_000)]));
