@@ -9,7 +9,10 @@ export function controllerCommand(): Command {
     new Command('rebuild')
       .description("rebuild a lost or outdated controller folder from the brokers' copies of the metadata")
       .argument('<folder>', 'the data folder of the controller, or that of a cluster of --brokers')
-      .option('--from <folder...>', 'for each broker, a folder with its meta.properties and __cluster_metadata-0')
+      .option(
+        '--from <folder...>',
+        'for each broker and each other voter, a folder with its meta.properties and __cluster_metadata-0',
+      )
       .option('--node-id <id>', 'node.id of the controller, if its folder has no meta.properties', nodeId)
       .option('--without <id...>', 'brokers whose copies are lost', (text, ids: number[] = []) => [
         ...ids,

@@ -1,4 +1,5 @@
 import { diskFileSystem as fs, isError, isFileError, isoTime, systemClock, systemRandom } from '../../base/index.ts';
+import { hasCandidateFolder } from '../../metadata/index.ts';
 import {
   executeRebuild,
   planRebuild,
@@ -47,7 +48,7 @@ function chooseFolders(folder: string, options: RebuildCommandOptions): RebuildO
       return `the controller of --brokers is node ${CONTROLLER_ID}: leave out --node-id`;
     return { target: { fs, path: controller }, nodeId: CONTROLLER_ID, sources, without };
   }
-  if (from.length === 0)
+  if (from.length === 0 && !hasCandidateFolder(fs, folder))
     return `${folder} is not the folder of a cluster of --brokers: name the brokers' folders with --from`;
   const nodeId = options.nodeId ?? identityOf(fs, folder)?.nodeId;
   if (nodeId === undefined)

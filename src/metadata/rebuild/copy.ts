@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { silentLogger, type FileSystem } from '../../base/index.ts';
 import { scanBatches, type RecordBatch } from '../../wire/records/index.ts';
+import { CANDIDATE_FOLDER } from '../candidate-folder.ts';
 import { ImagePublisher } from '../image-publisher.ts';
 import type { MetadataImage } from '../image.ts';
 import { METADATA_FOLDER, segmentsFrom } from '../log-files.ts';
@@ -32,11 +33,16 @@ export interface MetadataCopy {
 }
 
 /**
- * Reads a copy and changes no file. Undefined if the folder has no metadata. Throws FileError, and the errors of
- * decodeSnapshot and decodeBatch.
+ * Reads a copy and changes no file: of a voter with a store, the newer of its two. Undefined if the folder has no metadata.
+ * Throws FileError, and the errors of decodeSnapshot and decodeBatch.
  */
-export function readCopy({ fs, path }: DataFolder, nodeId: number, clusterId: string): MetadataCopy | undefined {
-  const directory = join(path, METADATA_FOLDER);
+export function readCopy(folder: DataFolder, nodeId: number, clusterId: string): MetadataCopy | undefined {
+  const copies = [METADATA_FOLDER, CANDIDATE_FOLDER].flatMap((name) => readLog(folder, name, nodeId, clusterId) ?? []);
+  return copies.sort((one, other) => other.endOffset - one.endOffset)[0];
+}
+
+function readLog({ fs, path }: DataFolder, name: string, nodeId: number, clusterId: string): MetadataCopy | undefined {
+  const directory = join(path, name);
   if (fs.info(directory) === undefined) return undefined;
   const snapshot = readLatestSnapshot(fs, directory, clusterId);
   const snapshotOffset = snapshot.id?.endOffset ?? 0;

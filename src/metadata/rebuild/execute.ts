@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { makeDurableDirectory, randomUuid, type Clock, type Random } from '../../base/index.ts';
 import { checkMetaProperties, identityOf, strayDirectoryName } from '../../storage/index.ts';
+import { CANDIDATE_FOLDER } from '../candidate-folder.ts';
 import { METADATA_VERSION } from '../features.ts';
 import { METADATA_FOLDER } from '../log-files.ts';
 import { writeQuorumState } from '../quorum-state.ts';
@@ -38,6 +39,11 @@ export function executeRebuild(
     if (former !== undefined) fs.rename(log, former);
     fs.rename(prepared, log);
     fs.syncDirectory(path);
+    // Without its copy of a store, the folder can be that of the only controller, or fill an empty store.
+    if (fs.info(join(path, CANDIDATE_FOLDER)) !== undefined) {
+      fs.rename(join(path, CANDIDATE_FOLDER), strayPath());
+      fs.syncDirectory(path);
+    }
     return former;
   } finally {
     lock.release();

@@ -1,5 +1,6 @@
 import { isError } from '../../base/index.ts';
 import { identityOf } from '../../storage/index.ts';
+import { hasCandidateFolder } from '../candidate-folder.ts';
 import { METADATA_FOLDER } from '../log-files.ts';
 import { MetadataLogError } from '../metadata-log-error.ts';
 import { PRODUCER_ID_BLOCK_SIZE } from '../producer-ids.ts';
@@ -17,7 +18,7 @@ export interface RebuildOptions {
   readonly target: DataFolder;
   /** `node.id` of the controller. */
   readonly nodeId: number;
-  /** The brokers' folders, or copies of them. */
+  /** The folders of the brokers and of the other voters, or copies of them. */
   readonly sources: readonly DataFolder[];
   /** Brokers whose copies are lost or must not be used. */
   readonly without: readonly number[];
@@ -38,7 +39,11 @@ export interface RebuildPlan extends Pick<RebuildOptions, 'target' | 'nodeId'> {
 /** Chooses the metadata for a controller that has lost its own, and changes no file. Throws MetadataLogError. */
 export function planRebuild(options: RebuildOptions): RebuildPlan {
   const { target, nodeId, sources, without } = options;
-  const copies = sources.flatMap((source) => readSource(source, without) ?? []);
+  // The folder of a voter with a store is a copy like the others.
+  const isOfStore = hasCandidateFolder(target.fs, target.path);
+  const others = sources.flatMap((source) => readSource(source, without) ?? []);
+  const own = isOfStore && !others.some((copy) => copy.nodeId === nodeId) ? readSource(target, without) : undefined;
+  const copies = own === undefined ? others : [own, ...others];
   const newest = newestOf(copies);
   const missing = [...newest.image.brokers.keys()].filter((id) => !copies.some((copy) => copy.nodeId === id));
   // A broker in the controller's process has no copy of its own.
@@ -48,7 +53,7 @@ export function planRebuild(options: RebuildOptions): RebuildPlan {
       `no folder has the metadata of broker ${unexplained.join(', ')}, which may be the newest: ` +
         `add it with --from, or, if it is lost, use --without ${unexplained.join(' ')}`,
     );
-  if (copies.some((copy) => copy.nodeId === nodeId))
+  if (!isOfStore && copies.some((copy) => copy.nodeId === nodeId))
     throw new MetadataLogError(`node ${nodeId} is one of the brokers: --node-id needs the node.id of the controller`);
   // A controller that ran on an older backup has given out epochs and producer ids too.
   const replaced = readTarget(options, newest) ?? newest;
@@ -118,7 +123,7 @@ function readTarget({ target, nodeId }: RebuildOptions, newest: MetadataCopy): M
   // A controller that started on an empty folder has chosen another cluster id, but has no topics.
   if (isForeign && (own === undefined || [...own.image.topics].length > 0))
     throw new MetadataLogError(`${target.path} belongs to another cluster, ${identity.clusterId}: use an empty folder`);
-  if (own?.isCut === false && contains(own, newest) === true)
+  if (own?.isCut === false && contains(own, newest) === true && !hasCandidateFolder(target.fs, target.path))
     throw new MetadataLogError(`${target.path} has all metadata of these brokers and needs no rebuild`);
   return own;
 }
