@@ -15,7 +15,7 @@ import {
 import { ConnectionRates, readAuthorizerSettings } from '../authorization/index.ts';
 import { BrokerWatch } from './broker-watch.ts';
 import { acceptLimits, connectionLimits, effectiveConfig, quotaWindows } from './effective-configs.ts';
-import { openSecurity } from './security.ts';
+import { openSecurity, type Security } from './security.ts';
 import type { ListenerPlan } from './settings.ts';
 
 /** Limit in bytes of one response, and of all unsent responses. */
@@ -47,6 +47,7 @@ export interface ControllerListener {
   /** The opened ports by listener name. */
   readonly openPorts: ReadonlyMap<string, number>;
   readonly pipeline: Pipeline;
+  readonly security: Security;
   /** A candidate calls `lead` when it becomes the active controller. */
   readonly watch: Pick<BrokerWatch, 'lead'>;
   close(): Promise<void>;
@@ -130,6 +131,7 @@ export async function openControllerListener(options: ControllerListenerOptions)
   return {
     openPorts,
     pipeline,
+    security,
     watch,
     close: () => {
       unsubscribe();

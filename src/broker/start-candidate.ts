@@ -1,6 +1,7 @@
 import { assert, holdProcess, LogLevels, makeDurableDirectory, sleep, type DirectoryLock } from '../base/index.ts';
 import type { BrokerConfig, Voter } from '../config/index.ts';
 import { emptyImage, MetadataLogError } from '../metadata/index.ts';
+import type { Connect } from '../network/index.ts';
 import type { QuorumStore } from '../quorum-store/index.ts';
 import { answerFrame, featureLimitsOf, route } from '../server/index.ts';
 import { asLogDirectoryError, checkMetaProperties, identityOf } from '../storage/index.ts';
@@ -69,9 +70,13 @@ async function start(
   const { folder, clusterId, unlock } = lockFolder(config, environment);
   cleanups.add(unlock);
   const forNetwork = { clock, random, logger: levels.logger(LOGGERS.network) };
-  const connect =
-    environment.connect ??
-    (await openSecurity(config, plans, { ...forNetwork, image: () => emptyImage('') })).connect.controllers;
+  // Replaced below by that of the listener, which follows reloaded keys.
+  let security = await openSecurity(config, plans, {
+    ...forNetwork,
+    connect: environment.connect,
+    image: () => emptyImage(''),
+  });
+  const connect: Connect = environment.connect ?? ((to, events) => security.connect.controllers(to, events));
   const opened = await storeOf(settings, extras, { config, voters, connect, clock, random, logger });
   cleanups.add(() => opened.close());
   let fail: (error: Error) => void = () => {};
@@ -116,9 +121,12 @@ async function start(
     levels,
   });
   cleanups.add(() => listener.close());
+  security = listener.security;
   // A second time, because the resignation needs the store, and a managed store needs the listener.
   cleanups.add(() => candidate.close().then(() => opened.close()));
   candidate.start();
+  const hasBroker = config.get('process.roles').includes('broker');
+  const isReady = (): boolean => candidate.knowsController && (candidate.isFolderSettled || !hasBroker);
   let closing: Promise<void> | undefined;
   let failure: Error | undefined;
   void failed.then((error) => (failure = error));
@@ -134,11 +142,11 @@ async function start(
     port: listener.openPorts.get(plans[0]?.name ?? '') ?? 0,
     problem: () => candidate.problem,
     async ready() {
-      while (!candidate.isReady && failure === undefined && closing === undefined)
+      while (!isReady() && failure === undefined && closing === undefined)
         await holdProcess(sleep(clock, READY_CHECK_MS));
       if (failure !== undefined) throw failure;
       if (closing !== undefined) throw new MetadataLogError('the controller has stopped');
-      if (config.get('process.roles').includes('broker')) unlock();
+      if (hasBroker) unlock();
     },
     answerFrame: (frame, client) => answerFrame(listener.pipeline, frame, client, clock),
     failed,

@@ -4,13 +4,15 @@ import { DescribeLogDirs } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
 import { asValue, errorIn, isKafkaError } from '../kafka-error.ts';
 import type { Lane } from '../lane.ts';
-import { describeQuorum } from './cluster.ts';
+import { describeQuorum, type QuorumDescription } from './cluster.ts';
 import { describeConfigs } from './configs.ts';
 import { readLayout, type BrokerLoad } from './layout.ts';
 import type { PartitionDescription } from './topics.ts';
 
 /** A node that needs longer for a small request counts as not answering, ms. */
 const ANSWER_MS = 5_000;
+/** A voter whose metadata is older than this could not take over, ms. */
+const MAX_VOTER_LAG_MS = 10_000;
 /** The worst first. */
 const PARTITION_PROBLEMS = ['without a leader', 'below min.insync.replicas', 'under-replicated'] as const;
 
@@ -68,11 +70,19 @@ const refused = (check: string, { message }: Error): Findings => ({
 
 async function examineController(client: Client, lane: Lane): Promise<Findings & Pick<Health, 'controller'>> {
   const quorum = await describeQuorum(client, { timeoutMs: ANSWER_MS, lane }).catch(asValue);
-  if (!isKafkaError(quorum)) return { ...found(), controller: quorum.leaderId };
+  if (!isKafkaError(quorum)) return { ...found(...laggingVoters(quorum)), controller: quorum.leaderId };
   // A cluster with ZooKeeper has no quorum.
   if (quorum.code === ErrorCode.UNSUPPORTED_VERSION) return { ...found(), controller: null };
   const findings = isRetriable(quorum.code) ? found('no controller answers') : refused('the controller', quorum);
   return { ...findings, controller: null };
+}
+
+/** Compares times of the leader's clock. All are -1 before version 1 of DescribeQuorum. */
+function laggingVoters({ leaderId, currentVoters }: QuorumDescription): string[] {
+  const nowMs = currentVoters.find(({ replicaId }) => replicaId === leaderId)?.lastCaughtUpTimestamp ?? -1;
+  return currentVoters
+    .filter(({ lastCaughtUpTimestamp }) => lastCaughtUpTimestamp < nowMs - MAX_VOTER_LAG_MS)
+    .map(({ replicaId }) => `controller ${replicaId} does not follow the active controller`);
 }
 
 /** Asks the broker itself, because the metadata lists a dead broker until its session expires. */

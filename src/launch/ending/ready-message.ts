@@ -42,7 +42,8 @@ export function controllerReadyMessage(plan: StartPlan, port: number | undefined
   if (port === undefined)
     return text([`This voter is ready and has no work: node ${settings.voter?.controller.id} is the controller`]);
   const [{ host, advertised } = { host: '', advertised: undefined }] = settings.controllerListeners;
-  const reached = address(advertised?.host ?? host, advertised?.port || port);
+  const reached =
+    settings.candidate?.voters.map(formatAddress).join() ?? address(advertised?.host ?? host, advertised?.port || port);
   return text([
     `The Ottla controller is ready on ${address(host, port)}, ${dataText(plan, elapsedMs)}`,
     `Brokers join with process.roles=broker and controller.quorum.bootstrap.servers=${reached}`,

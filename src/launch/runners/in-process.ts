@@ -24,6 +24,7 @@ export async function runInProcess(plan: StartPlan, { environment, logger, stopp
   const candidate = settings.candidate && (await startCandidate(settings.candidate, environment, { newClusterId }));
   if (plan.brokers.length === 0) {
     const controller = candidate ?? (await startController(config, controllerListeners, environment, { newClusterId }));
+    await candidate?.ready().catch((error: Error) => candidate.close().then(() => Promise.reject(error)));
     stopping.started(controller);
     return { controllerPort: controller.port };
   }

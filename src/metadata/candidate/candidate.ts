@@ -12,7 +12,7 @@ import { fillStore, obstacleToFilling } from './fill-store.ts';
 import { HeadWriter } from './head-writer.ts';
 import { appendsBetween, encodeValue, epochKey, type Head } from './head.ts';
 import { Leadership } from './leadership.ts';
-import { LogCopy, type Position } from './log-copy.ts';
+import { hasMetadata, LogCopy, type Position } from './log-copy.ts';
 import type { CandidateOptions } from './options.ts';
 import { OtherVoter, type Description } from './other-voter.ts';
 import { standbyLog, type KnownLeader } from './standby-log.ts';
@@ -79,10 +79,14 @@ export class Candidate implements ServedController {
     return this.#problem?.logged === undefined ? undefined : this.#problem.reason;
   }
 
-  /** Whether the node's broker may open the folder, and will probably find an active controller. */
-  get isReady(): boolean {
-    const { clusterId, epoch, folderEndOffset } = this.#copy.position;
-    if (this.#copy.wasOnlyController || clusterId === '' || (epoch === 0 && folderEndOffset === 0)) return false;
+  /** Whether the node's broker may open the folder: it has the cluster's id, and its log will not be needed to fill the store. */
+  get isFolderSettled(): boolean {
+    const { position, wasOnlyController } = this.#copy;
+    return !wasOnlyController && position.clusterId !== '' && hasMetadata(position);
+  }
+
+  /** While a cluster moves into the store, the active controller may be a voter without it. */
+  get knowsController(): boolean {
     return this.election.activeId() !== undefined || this.#others.some(({ state }) => state === 'without store');
   }
 
@@ -165,6 +169,7 @@ export class Candidate implements ServedController {
     const { clusterId, epoch } = this.#copy.position;
     // A leader that is cut off from the store learns in this way that it was replaced.
     if (current?.clusterId === clusterId && current.epoch > epoch) this.#leadership?.close();
+    this.#timer.voterChanged();
     this.#wake();
   }
 
@@ -248,7 +253,7 @@ export class Candidate implements ServedController {
     return undefined;
   }
 
-  async #takeOver({ head: before, version }: StoredHead): Promise<undefined> {
+  async #takeOver({ head: before, version }: StoredHead): Promise<StoreProblem | undefined> {
     const { store, clock, random, logger, nodeId: leaderId } = this.#options;
     const head = { ...before, epoch: before.epoch + 1, epochId: randomUuid(random), leaderId, writes: 0 };
     const start = encodeValue({ startOffset: before.endOffset, previousEpochId: before.epochId });
@@ -261,16 +266,16 @@ export class Candidate implements ServedController {
       () => this.#isClosed,
     );
     if (this.#isClosed) return undefined;
-    if (problem === undefined) {
-      this.#report(undefined);
-      this.#copy.accept(head);
-      this.#timer.looked(head);
-      const leadership = (this.#leadership = new Leadership(this.#options, this.#copy, writer, head));
-      const reason = await leadership.run(() => this.#silences());
-      this.#leadership = undefined;
-      if (!this.#isClosed)
-        logger.warn(`node ${leaderId} is no longer the active controller: ${reason}`, { epoch: head.epoch });
-    }
+    if (problem !== undefined) return unusable(problem);
+    this.#report(undefined);
+    this.#copy.accept(head);
+    this.#timer.looked(head);
+    const leadership = (this.#leadership = new Leadership(this.#options, this.#copy, writer, head));
+    const reason = await leadership.run(() => this.#silences());
+    this.#leadership = undefined;
+    this.#timer.deposed(leadership.wroteAtMs);
+    if (!this.#isClosed)
+      logger.warn(`node ${leaderId} is no longer the active controller: ${reason}`, { epoch: head.epoch });
     this.#wake();
     return undefined;
   }

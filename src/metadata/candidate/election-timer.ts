@@ -41,13 +41,24 @@ export class ElectionTimer {
     if (this.#wasRead && head !== undefined) this.#unchangedInStoreMs += stepMs;
     this.#lookedAt = nowMs;
     this.#wasRead = head !== undefined;
-    this.#judgeTakeover(nowMs);
     const before = this.#head;
     if (head === undefined || (head.epochId === before?.epochId && head.writes === before.writes)) return;
     const leader = before && head.epochId !== before.epochId ? this.#voterOf(before.leaderId) : undefined;
     if (leader?.state === 'silent') this.#replaced = { leader, untilMs: nowMs + this.#silenceMs };
     this.#head = head;
     this.#unchangedMs = this.#unchangedInStoreMs = 0;
+  }
+
+  /** Call it when the state of a voter has changed. */
+  voterChanged(): void {
+    if (this.#replaced?.leader.state !== 'answers') return;
+    if (this.#clock.elapsed() <= this.#replaced.untilMs) this.#beCautious();
+    this.#replaced = undefined;
+  }
+
+  /** Call it when this node no longer leads, with the time of its last write. */
+  deposed(wroteAtMs: number): void {
+    if (this.#clock.elapsed() - wroteAtMs <= this.#silenceMs + SILENCE_MS) this.#beCautious();
   }
 
   /** Whether the leader of the last head seems to have ended. */
@@ -73,10 +84,8 @@ export class ElectionTimer {
     return caution !== undefined && this.#clock.elapsed() < caution.untilMs ? caution.silenceMs : SILENCE_MS;
   }
 
-  #judgeTakeover(nowMs: number): void {
-    if (this.#replaced?.leader.state !== 'answers') return;
+  #beCautious(): void {
     const silenceMs = Math.min(this.#silenceMs + SILENCE_MS, MAX_SILENCE_MS);
-    if (nowMs <= this.#replaced.untilMs) this.#caution = { silenceMs, untilMs: nowMs + CAUTION_MS };
-    this.#replaced = undefined;
+    this.#caution = { silenceMs, untilMs: this.#clock.elapsed() + CAUTION_MS };
   }
 }

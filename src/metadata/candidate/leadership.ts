@@ -60,6 +60,10 @@ export class Leadership implements ControllerRequests {
     return this.#shard?.isActive === true;
   }
 
+  get wroteAtMs(): number {
+    return this.#writer.wroteAtMs;
+  }
+
   get endOffset(): number {
     return this.#writer.endOffset;
   }

@@ -31,6 +31,8 @@ export class LogWriter {
   readonly #copy: LogCopy;
   readonly #clock: Clock;
   readonly #waiting: { readonly bytes: Buffer; readonly endOffset: number }[] = [];
+  /** The time of the last successful write, on the monotonic clock. */
+  wroteAtMs: number;
   #head: Head;
   #endOffset: number;
   #upload: SnapshotUpload | undefined;
@@ -46,6 +48,7 @@ export class LogWriter {
     this.#endOffset = head.endOffset;
     this.#copy = copy;
     this.#clock = clock;
+    this.wroteAtMs = clock.elapsed();
   }
 
   /** Including the batches that are not committed. */
@@ -138,6 +141,7 @@ export class LogWriter {
     const head = { ...this.#head, ...changes, writes: this.#head.writes + 1 };
     const problem = await this.#writer.write({ ...keys, head }, () => this.#isClosed);
     this.#head = head;
+    if (problem === undefined) this.wroteAtMs = this.#clock.elapsed();
     return this.#isClosed ? 'another controller has taken over' : problem;
   }
 }

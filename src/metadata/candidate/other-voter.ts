@@ -1,11 +1,12 @@
-import { isError, sleep, type Clock } from '../../base/index.ts';
+import { Backoff, isError, sleep, type Clock } from '../../base/index.ts';
 import type { Voter } from '../../config/index.ts';
 import { formatAddress } from '../../http/index.ts';
 import { NodeClient, type NodeUnavailableError } from '../../network/index.ts';
 import { DescribeCandidate, ErrorCode, errorName, type Infer } from '../../wire/index.ts';
 import type { CandidateOptions } from './options.ts';
 
-const PAUSE_MS = 500;
+/** The pause between requests: after a change, which others often follow, and at most. */
+const PAUSES_MS = [30, 500] as const;
 const TIMEOUT_MS = 2_000;
 
 export type Description = Infer<typeof DescribeCandidate.response>;
@@ -51,13 +52,17 @@ export class OtherVoter {
   /** Resolves after `close`. Calls `onChanged` when its state, its epoch or its role has changed. */
   async watch(ownEndOffset: () => number, onChanged: () => void): Promise<void> {
     const summary = (): string => `${this.state} ${this.last?.epoch} ${this.last?.isLeader}`;
+    const pauses = new Backoff(...PAUSES_MS);
     while (!this.#isClosed) {
       const before = summary();
       this.#target ??= { endOffset: ownEndOffset(), nowMs: this.#clock.now() };
       // A closed connection says nothing about the process, but the next attempt does.
       if ((await this.#ask()) === 'closed' && !this.#isClosed) await this.#ask();
-      if (summary() !== before) onChanged();
-      await sleep(this.#clock, PAUSE_MS);
+      if (summary() !== before) {
+        pauses.reset();
+        onChanged();
+      }
+      await sleep(this.#clock, pauses.nextMs());
     }
   }
 
