@@ -8,6 +8,7 @@ import {
   launch,
   LOG_FORMATS,
   MAX_BROKERS,
+  MAX_CONTROLLERS,
   type LaunchOptions,
   type TestKit,
 } from '../launch/index.ts';
@@ -34,6 +35,11 @@ export function startCommand(): Command {
       '--brokers <count>',
       'run a cluster of this many brokers on this machine, each in its own process, on consecutive ports',
       parseBrokerCount,
+    )
+    .option(
+      '--controllers <count>',
+      'with --brokers, --control and --memory: this many controllers, of which one leads (default 1)',
+      parseControllerCount,
     )
     .option('--memory', 'keep all data in memory; it is lost when the broker stops')
     .option(
@@ -124,6 +130,12 @@ export function launchOptions(command: Command): LaunchOptions {
 function refusalOf(argument: string): string {
   const option = `${/^\d+$/.test(argument) ? '--port' : '--properties'} ${argument}`;
   return `error: '${argument}' needs an option before it, such as ${option}; with npm: npm start -- ${option}`;
+}
+
+function parseControllerCount(text: string): number {
+  const value = Number(text);
+  if (/^\d+$/.test(text) && value >= 1 && value <= MAX_CONTROLLERS) return value;
+  throw new InvalidArgumentError(`a test cluster has 1 to ${MAX_CONTROLLERS} controllers.`);
 }
 
 export function parseBrokerCount(text: string): number {

@@ -23,7 +23,7 @@ export { refuseRemoteStorage } from './plan/remote-storage.ts';
 export { DEFAULT_SECURE_FOLDER } from './plan/secure-folder.ts';
 export * from './plan/start-options.ts';
 export { gatherConfigs, METADATA_PARTITIONS, setChoices } from './plan/start-settings.ts';
-export { TEST_CONTROLLER, testClusterNodes, testDefaults } from './plan/test-nodes.ts';
+export { MAX_CONTROLLERS, TEST_CONTROLLER, testClusterNodes, testDefaults } from './plan/test-nodes.ts';
 export { consoleLogger, LOG_FORMATS, openLog } from './process/open-log.ts';
 export { printError } from './process/print-error.ts';
 export { runWithBrokers } from './run.ts';

@@ -10,7 +10,7 @@ import { refuseDynamicQuorum } from './plan/dynamic-quorum.ts';
 import { newClusterFolders, refuseUnusableFolders } from './plan/folders.ts';
 import { openClusterFolder } from './plan/open-cluster-folder.ts';
 import { clusterNodes, singleNode, type Plan } from './plan/plan.ts';
-import { refuseBusyPorts } from './plan/refusals.ts';
+import { refuseBusyPorts, refuseControllers } from './plan/refusals.ts';
 import { refuseUndoneSecurity, secureFolder, type SecureFolder } from './plan/secure-folder.ts';
 import type { LaunchOptions } from './plan/start-options.ts';
 import { readStartSettings, type StartSettings } from './plan/start-settings.ts';
@@ -40,6 +40,7 @@ export async function readStartPlan(
   logger: Logger,
 ): Promise<StartPlan> {
   const { brokers, memory: isInMemory = false } = options;
+  refuseControllers(options);
   const fs = isInMemory ? new MemoryFileSystem() : diskFileSystem;
   const planned = await (brokers === undefined
     ? planNode(options, container, fs, logger)
@@ -91,7 +92,7 @@ async function planCluster(
   return {
     ...(options.control === undefined
       ? clusterNodes(common, folders, layout.controller)
-      : testClusterNodes(common, folders)),
+      : testClusterNodes(common, folders, options.controllers)),
     schemaRegistry: settings.schemaRegistry,
     newClusterId: folders.clusterId ?? settings.clusterId,
     settings,

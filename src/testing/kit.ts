@@ -132,6 +132,7 @@ export class Kit {
   async #repair(): Promise<void> {
     const { nodes, traffic } = this;
     nodes.heal();
+    await nodes.bringControllersBack();
     await Promise.all(
       nodes.brokerNodes.map(async (node) => {
         node.resume();

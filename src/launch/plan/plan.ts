@@ -1,5 +1,11 @@
 /** The settings of all nodes of a start, for the command and for tests. */
-import { readNodeSettings, type Broker, type NodeSettings, type RegistryListener } from '../../broker/index.ts';
+import {
+  readNodeSettings,
+  type Broker,
+  type CandidateSettings,
+  type NodeSettings,
+  type RegistryListener,
+} from '../../broker/index.ts';
 import { endpointText, type Properties } from '../../config/index.ts';
 import { CONTROLLER_ID, type ClusterFolders } from './folders.ts';
 
@@ -7,6 +13,8 @@ export interface PlannedNodes {
   readonly brokers: readonly NodeSettings[];
   /** Undefined for a single broker, which is its own controller or joins others. */
   readonly controller?: NodeSettings | undefined;
+  /** Set if a test cluster has several controllers, which share a store in memory. `controller` is then the first of them. */
+  readonly candidates?: readonly CandidateSettings[] | undefined;
   /** The address of the schema registry for clients. A cluster has one for all brokers. */
   readonly schemaRegistry: RegistryListener | undefined;
 }
@@ -42,15 +50,17 @@ export const singleNode = (settings: NodeSettings): PlannedNodes => ({
  * Derives the nodes of a cluster. Throws UnusableConfigError.
  * @param common the configs of all nodes, with the ports of the first broker; the other brokers get the following ones
  * @param ofController configs that only the controller has
+ * @param ofBrokers configs that replace those of the brokers
  */
 export function clusterNodes(
   common: Properties,
   folders: ClusterFolders,
   address: ControllerAddress,
   ofController: Properties = new Map(),
-): PlannedNodes {
+  ofBrokers: Properties = new Map(),
+): PlannedNodes & { readonly controller: NodeSettings } {
   const brokers = folders.brokers.map((node, index) =>
-    withPorts(brokerOfCluster(common, node, address), (port) => port && port + index),
+    withPorts(brokerOfCluster(common, node, address, ofBrokers), (port) => port && port + index),
   );
   const own = nodeConfigs(common, 'controller', { nodeId: CONTROLLER_ID, folder: folders.controller }, address);
   for (const name of ['advertised.listeners', 'inter.broker.listener.name']) own.delete(name);
@@ -63,8 +73,15 @@ export function clusterNodes(
 type NodeFolder = ClusterFolders['brokers'][number];
 
 /** A broker with the ports of the first one. Throws UnusableConfigError. */
-export const brokerOfCluster = (common: Properties, node: NodeFolder, address: ControllerAddress): NodeSettings =>
-  read(nodeConfigs(common, 'broker', node, address).set('controller.quorum.voters', voterAt(address)));
+export const brokerOfCluster = (
+  common: Properties,
+  node: NodeFolder,
+  address: ControllerAddress,
+  own: Properties = new Map(),
+): NodeSettings =>
+  read(
+    new Map([...nodeConfigs(common, 'broker', node, address), ['controller.quorum.voters', voterAt(address)], ...own]),
+  );
 
 /** The value of `controller.quorum.voters`. A broker is not valid without a port, but nothing connects to port 1. */
 export const voterAt = ({ host, port = 1 }: ControllerAddress): string => `${CONTROLLER_ID}@${host}:${port}`;

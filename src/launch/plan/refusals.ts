@@ -1,7 +1,12 @@
 /** Checks settings before a cluster on this machine starts, because otherwise each broker would start and fail. */
 import { probePort } from '../../base/index.ts';
 import { UnusableConfigError } from '../../broker/index.ts';
-import type { ConfigProblem, Properties } from '../../config/index.ts';
+import {
+  controllerStoreConfigs,
+  readControllerStore,
+  type ConfigProblem,
+  type Properties,
+} from '../../config/index.ts';
 import { metricsConfigs } from '../../metrics/index.ts';
 import { registryConfigs } from '../../registry/index.ts';
 import { ListenError } from '../../server/index.ts';
@@ -46,9 +51,26 @@ export function refuseForCluster(
       name,
       message: `${name} is ${given.get(name)}, and the cluster has ${count} brokers: start it with --brokers ${given.get(name)}`,
     })),
+    ...(readControllerStore(given).settings === undefined
+      ? []
+      : [
+          {
+            name: controllerStoreConfigs.store,
+            message: `--brokers starts a controller of its own, without ${controllerStoreConfigs.store}: leave out one of them`,
+          },
+        ]),
     ...portProblems(options, listeners, count, given),
   ];
   if (problems.length > 0) throw new UnusableConfigError(problems);
+}
+
+/** Throws UnusableConfigError, because several controllers on one machine share a store in the memory of the test kit. */
+export function refuseControllers({ controllers = 1, brokers, control, memory }: StartOptions): void {
+  if (controllers === 1 || (brokers !== undefined && control !== undefined && memory === true)) return;
+  const message =
+    '--controllers is for tests, and needs --brokers, --control and --memory. For a cluster that outlives any node, see ' +
+    'docs/operating/controllers.md';
+  throw new UnusableConfigError([{ name: '--controllers', message }]);
 }
 
 /** Throws ListenError for the first port in use. Without this check, the brokers on other ports would start first. */

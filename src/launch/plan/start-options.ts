@@ -52,6 +52,8 @@ export interface StartOptions extends ConsoleFlags {
   /** Address of the control API for tests. */
   readonly control?: ControlEndpoint;
   readonly brokers?: number;
+  /** Only with `brokers` and `control`; more than one also needs `memory`. */
+  readonly controllers?: number;
   /** Set by the entry point of the container image, to a mounted `server.properties` if there is one. */
   readonly image?: string | true;
   readonly writeProperties?: string;

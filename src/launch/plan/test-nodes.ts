@@ -1,11 +1,12 @@
 /** What differs for nodes that a test controls: `startBroker`, `startCluster` and `--control`. */
-import { clusterProperties, mergeProperties, testProperties, type Properties } from '../../config/index.ts';
+import type { CandidateSettings } from '../../broker/index.ts';
+import { clusterProperties, mergeProperties, testProperties, type Properties, type Voter } from '../../config/index.ts';
 import { principalText, THIS_BROKER } from '../../metadata/index.ts';
 import { readImitation } from '../../server/index.ts';
-import type { ClusterFolders } from './folders.ts';
+import { CONTROLLER_ID, type ClusterFolders } from './folders.ts';
 import { clusterNodes, type PlannedNodes } from './plan.ts';
 
-/** The controller opens no port: only the network of the test kit knows this address. */
+/** The controller opens no port: only the network of the test kit knows this address. Further ones have the following ports. */
 export const TEST_CONTROLLER = { name: 'CONTROLLER', host: 'controller.invalid', port: 9093 } as const;
 
 /** Short delays, because tests wait until the cluster has reacted. */
@@ -15,6 +16,12 @@ const SHORT_DELAYS: Properties = new Map([
   ['replica.fetch.backoff.ms', '20'],
   ['replica.fetch.wait.max.ms', '100'],
 ]);
+
+export const MAX_CONTROLLERS = 9;
+const VOTERS = 'controller.quorum.voters';
+/** A broker must give up a paused controller in time to reach the next one within its short session. */
+const FETCH_TIMEOUT = 'controller.quorum.request.timeout.ms';
+const SHORT_FETCH_TIMEOUT_MS = '800';
 
 /** Enough to make every broker of a small cluster a coordinator. */
 const FEW_PARTITIONS: Properties = new Map([
@@ -30,7 +37,7 @@ export const testDefaults = ({ strict }: { readonly strict?: boolean | undefined
   strict === true ? new Map() : testProperties;
 
 /** Like `clusterNodes`. Each broker has a schema registry, to which the address for clients leads. */
-export function testClusterNodes(given: Properties, folders: ClusterFolders): PlannedNodes {
+export function testClusterNodes(given: Properties, folders: ClusterFolders, controllers = 1): PlannedNodes {
   const partitions = readImitation(given).settings.isStrict ? new Map() : FEW_PARTITIONS;
   const common = mergeProperties(clusterProperties(folders.brokers.length), SHORT_DELAYS, partitions, given);
   const protocols = (common.get(PROTOCOLS) ?? DEFAULT_PROTOCOLS).split(',');
@@ -38,10 +45,46 @@ export function testClusterNodes(given: Properties, folders: ClusterFolders): Pl
   common.set(PROTOCOLS, [...ofClients, `${TEST_CONTROLLER.name}:PLAINTEXT`].join());
   // Brokers forward the requests of the test's helpers with this principal. That of a client always has the type User.
   const superUsers = [common.get('super.users') ?? [], principalText(THIS_BROKER)].flat().join(';');
-  const nodes = clusterNodes(common, folders, TEST_CONTROLLER, new Map([['super.users', superUsers]]));
+  const { host } = TEST_CONTROLLER;
+  const voters = Array.from({ length: controllers }, (_, at) => ({
+    id: CONTROLLER_ID + at,
+    host,
+    port: TEST_CONTROLLER.port + at,
+  }));
+  const votersText = voters.map(({ id, port }) => `${id}@${host}:${port}`).join();
+  const ofBrokers = new Map(
+    controllers === 1
+      ? []
+      : [
+          [VOTERS, votersText],
+          [FETCH_TIMEOUT, given.get(FETCH_TIMEOUT) ?? SHORT_FETCH_TIMEOUT_MS],
+        ],
+  );
+  const ofController = (id: number, port: number): Properties =>
+    new Map([
+      ['super.users', superUsers],
+      ['node.id', String(id)],
+      [VOTERS, `${id}@${host}:${port}`],
+    ]);
+  const nodes = clusterNodes(
+    common,
+    folders,
+    TEST_CONTROLLER,
+    ofController(CONTROLLER_ID, TEST_CONTROLLER.port),
+    ofBrokers,
+  );
+  const candidateOf = ({ id, port }: Voter): CandidateSettings => {
+    const { config } = clusterNodes(
+      common,
+      { ...folders, brokers: [] },
+      TEST_CONTROLLER,
+      ofController(id, port),
+    ).controller;
+    return { config, voters, controllerListeners: [], controllerStore: undefined };
+  };
   const brokers = nodes.brokers.map(({ schemaRegistry, ...settings }) => ({
     ...settings,
     schemaRegistry: schemaRegistry && { ...schemaRegistry, host: '127.0.0.1', port: 0, isOnlyWriter: true },
   }));
-  return { ...nodes, brokers };
+  return { ...nodes, brokers, candidates: controllers === 1 ? undefined : voters.map(candidateOf) };
 }

@@ -6,6 +6,8 @@ import type { WaitOptions } from './waits.ts';
 export interface TestClusterOptions extends TestBrokerOptions {
   /** The number of brokers. The default is 3. */
   readonly brokers?: number;
+  /** The number of controllers. The default is 1. Several share a store in memory, and one takes over from another. Not with `dataDir`. */
+  readonly controllers?: number;
 }
 
 /** One broker of a cluster. Its port and node id stay the same. */
@@ -29,20 +31,40 @@ export interface ClusterBroker {
   addFault(rule: FaultRule | FaultDecision): Fault;
 }
 
-/** A broker, the node id of a broker, or the controller. */
-export type ClusterNode = ClusterBroker | number | 'controller';
+/** One controller of a cluster. The node ids begin at 3000. */
+export interface ClusterController {
+  readonly nodeId: number;
+  readonly state: 'running' | 'paused' | 'stopped';
+  /** Whether it runs and leads. */
+  readonly isActive: boolean;
+  /** Ends the controller at once, as `kill -9` does. Another one takes over within a second. */
+  kill(): Promise<void>;
+  /** Suspends the controller, like `kill -STOP`. Another one takes over after three seconds. */
+  pause(): void;
+  resume(): void;
+  /** Stops the controller, and lets another one take over. */
+  stop(): Promise<void>;
+  /** Starts the controller with its data, and stops it first if it runs. */
+  restart(): Promise<void>;
+}
+
+/** A node or its id; the controller that is active now; or the store that several controllers share. */
+export type ClusterNode = ClusterBroker | ClusterController | number | 'controller' | 'store';
 export type ClusterNodes = ClusterNode | readonly ClusterNode[];
 
-/** Has everything of a test broker. `clear`, `reset` and `restore` also heal the network and bring all brokers back. */
+/** Has everything of a test broker. `clear`, `reset` and `restore` also heal the network and bring all nodes back. */
 export interface TestCluster extends TestBroker {
   readonly brokers: readonly ClusterBroker[];
+  readonly controllers: readonly ClusterController[];
 
+  /** The controller that leads. Waits until there is one that runs and reaches the store, and the brokers follow it; by default for 15 s. */
+  activeController(options?: WaitOptions): Promise<ClusterController>;
   /** The broker that leads a partition. Waits until there is one that runs and reaches the controller. */
   leader(topic: string, partition?: number, options?: WaitOptions): Promise<ClusterBroker>;
   /** Resolves when every replica of a topic runs and is in sync; by default, of all topics. */
   waitForReplicas(topic?: string, options?: WaitOptions): Promise<void>;
 
-  /** Stops the traffic between `nodes` and `from`; by default, all other nodes. Clients still reach every broker. */
+  /** Stops the traffic between `nodes` and `from`; by default, all other nodes and the store. Clients still reach every broker. */
   cut(nodes: ClusterNodes, from?: ClusterNodes): void;
   /** Ends all cuts. */
   heal(): void;

@@ -1,10 +1,23 @@
 /** The operations of the control API that need `--brokers`. */
-import type { ClusterBroker, TestCluster } from '../api/index.ts';
+import type { ClusterBroker, ClusterController, TestCluster } from '../api/index.ts';
 import { operation, UnknownIdError, type Operation, type Operations, type Subject } from './operation.ts';
-import { about, duration, either, listOf, named, object, oneOf, text, whole, type ObjectOf } from './schema.ts';
+import {
+  about,
+  boolean,
+  duration,
+  either,
+  listOf,
+  named,
+  object,
+  oneOf,
+  text,
+  whole,
+  type ObjectOf,
+} from './schema.ts';
 
 const brokerProperties = { nodeId: whole, address: text, state: oneOf('running', 'paused', 'stopped') };
-const node = named('ClusterNode', either(whole, oneOf('controller')));
+const controllerProperties = { nodeId: whole, state: brokerProperties.state, isActive: boolean };
+const node = named('ClusterNode', either(whole, oneOf('controller', 'store')));
 const side = either(node, listOf(node));
 
 const described = ({ nodeId, address, state }: ClusterBroker): ObjectOf<typeof brokerProperties> => ({
@@ -28,6 +41,25 @@ const onBroker = (method: 'kill' | 'stop' | 'restart' | 'pause' | 'resume', does
       if (broker === undefined) throw new UnknownIdError(`no broker has the node id ${nodeId}`);
       await broker[method]();
       return described(broker);
+    },
+  });
+
+const describedController = ({
+  nodeId,
+  state,
+  isActive,
+}: ClusterController): ObjectOf<typeof controllerProperties> => ({ nodeId, state, isActive });
+
+const onController = (method: 'kill' | 'stop' | 'restart' | 'pause' | 'resume', does: string): Operation =>
+  operation({
+    does,
+    needs: { nodeId: whole },
+    gives: controllerProperties,
+    run: async (subject, { nodeId }) => {
+      const controller = clusterOf(subject).controllers.find((each) => each.nodeId === nodeId);
+      if (controller === undefined) throw new UnknownIdError(`no controller has the node id ${nodeId}`);
+      await controller[method]();
+      return describedController(controller);
     },
   });
 
@@ -57,10 +89,27 @@ export const clusterOperations: Operations = {
   'broker/restart': onBroker('restart', 'Starts a broker with its data, and stops it first if it runs'),
   'broker/pause': onBroker('pause', 'Suspends a broker with open connections, like kill -STOP'),
   'broker/resume': onBroker('resume', 'Lets a paused broker continue'),
+  controllers: operation({
+    does: 'Lists the controllers of a cluster',
+    gives: { controllers: listOf(named('ClusterController', object(controllerProperties))) },
+    run: (subject) => ({ controllers: clusterOf(subject).controllers.map(describedController) }),
+  }),
+  activeController: operation({
+    does: 'Waits until a controller leads, and returns it',
+    takes: { timeout: duration },
+    hasConditions: true,
+    run: async (subject, options) => describedController(await clusterOf(subject).activeController(options)),
+    gives: controllerProperties,
+  }),
+  'controller/kill': onController('kill', 'Ends a controller at once, like kill -9'),
+  'controller/stop': onController('stop', 'Stops a controller, and lets another one take over'),
+  'controller/restart': onController('restart', 'Starts a controller with its data, and stops it first if it runs'),
+  'controller/pause': onController('pause', 'Suspends a controller with open connections, like kill -STOP'),
+  'controller/resume': onController('resume', 'Lets a paused controller continue'),
   cut: operation({
     does: 'Stops the traffic between nodes; clients still reach every broker',
     needs: { nodes: side },
-    takes: { from: about('By default, all other nodes', side) },
+    takes: { from: about('By default, all other nodes and the store', side) },
     hasConditions: true,
     run: (subject, { nodes, from }) => clusterOf(subject).cut(nodes, from),
   }),

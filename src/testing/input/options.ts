@@ -1,10 +1,11 @@
 /** Turns the options of `startBroker` and `startCluster` into the settings of nodes. */
 import { silentLogger } from '../../base/index.ts';
 import { readNodeSettings } from '../../broker/index.ts';
-import { mergeProperties, REMOTE_STORAGE, type Properties } from '../../config/index.ts';
+import { controllerStoreConfigs, mergeProperties, REMOTE_STORAGE, type Properties } from '../../config/index.ts';
 import {
   CONFIGS_OF_ONE_NODE,
   MAX_BROKERS,
+  MAX_CONTROLLERS,
   MEMORY_FOLDER,
   METADATA_PARTITIONS,
   newClusterFolders,
@@ -61,14 +62,24 @@ export function brokerSettings(options: TestBrokerOptions): Promise<ReadOptions>
 }
 
 export function clusterSettings(options: TestClusterOptions): Promise<ReadOptions> {
-  const ignored = checkSpelling('a test cluster', options, { ...OPTIONS, brokers: ['number'] });
-  const { brokers: count = 3, dataDir, logger = silentLogger } = options;
+  const ignored = checkSpelling('a test cluster', options, {
+    ...OPTIONS,
+    brokers: ['number'],
+    controllers: ['number'],
+  });
+  const { brokers: count = 3, controllers = 1, dataDir, logger = silentLogger } = options;
   if (!Number.isInteger(count) || count < 1 || count > MAX_BROKERS)
     throw new Error(`a cluster has 1 to ${MAX_BROKERS} brokers, not ${count}`);
+  if (!Number.isInteger(controllers) || controllers < 1 || controllers > MAX_CONTROLLERS)
+    throw new Error(`a cluster has 1 to ${MAX_CONTROLLERS} controllers, not ${controllers}`);
+  if (controllers > 1 && dataDir !== undefined)
+    throw new Error(
+      'several controllers share a store in memory, which would not last as dataDir does: leave out one of the options',
+    );
   for (const name of ignored) warn(logger, `startCluster ignores the option ${name}`);
   warnOfReplaced(options, CONFIGS_OF_ONE_NODE.folders, 'use the option dataDir');
   warnOfReplaced(options, CONFIGS_OF_ONE_NODE.role, 'a test cluster chooses it for each node');
-  return settingsOf(options, (given) => testClusterNodes(given, newClusterFolders(dataDir, count)));
+  return settingsOf(options, (given) => testClusterNodes(given, newClusterFolders(dataDir, count), controllers));
 }
 
 function warnOfReplaced(
@@ -88,6 +99,7 @@ async function settingsOf(
   checkValues('files', files, ['string']);
   checkContents(options);
   const contents: Contents[] = [...files.map(readContents), options];
+  warnOfReplaced(options, [controllerStoreConfigs.store], 'use startCluster with the option controllers');
   const given = propertiesOf(config);
   const security = options.security === true ? await secure(given, { port, users: usersOf(contents) }) : undefined;
   if (security !== undefined) contents.push({ users: { [security.username]: security.password } });

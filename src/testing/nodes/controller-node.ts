@@ -1,74 +1,126 @@
 import { systemRandom, type Clock } from '../../base/index.ts';
-import { startController, UnusableConfigError, type Controller, type NodeSettings } from '../../broker/index.ts';
-import { CONTROLLER_ID, fenceEarlierBrokers } from '../../launch/index.ts';
-import { allPartitions } from './logs.ts';
+import type { CandidateNode, Controller, Environment, NodeSettings } from '../../broker/index.ts';
+import type { ClusterController } from '../api/index.ts';
 import { NodeDisk } from './node-disk.ts';
+import type { NodeNetwork } from './node-network.ts';
 import { NodeProcess } from './node-process.ts';
+import { Sequence } from './sequence.ts';
 import type { KitSettings } from './settings.ts';
 
-/** The controller of a test cluster. */
+export interface ControllerNodeOptions {
+  readonly kit: KitSettings;
+  readonly time: Pick<Clock, 'now'>;
+  readonly network: NodeNetwork;
+  readonly open: (environment: Environment, process: NodeProcess) => Promise<Controller | CandidateNode>;
+  /** Called when the state of the controller has changed. */
+  readonly onChanged: () => void;
+}
+
+/** A controller of a test cluster. It keeps its disk from one start to the next. */
 export class ControllerNode {
-  readonly nodeId = CONTROLLER_ID;
+  readonly nodeId: number;
   readonly disk: NodeDisk;
-  readonly #settings: NodeSettings;
-  readonly #kit: KitSettings;
-  readonly #time: Pick<Clock, 'now'>;
-  #previousSize = 0;
-  #running: { readonly controller: Controller; readonly process: NodeProcess } | undefined;
+  readonly #options: ControllerNodeOptions;
+  readonly #steps = new Sequence();
+  #process: NodeProcess | undefined;
+  #controller: Controller | CandidateNode | undefined;
 
-  constructor(settings: NodeSettings, kit: KitSettings, time: Pick<Clock, 'now'>) {
-    this.disk = new NodeDisk(settings, kit.isInMemory, time);
-    this.#settings = settings;
-    this.#kit = kit;
-    this.#time = time;
+  constructor(settings: Pick<NodeSettings, 'config'>, options: ControllerNodeOptions) {
+    this.nodeId = settings.config.get('node.id');
+    this.disk = new NodeDisk(settings, options.kit.isInMemory, options.time);
+    this.#options = options;
   }
 
+  /** Also defined during a pause. */
   get controller(): Controller | undefined {
-    return this.#running?.controller;
+    return this.#controller;
   }
 
+  /** Defined from the beginning of a start. */
   get process(): NodeProcess | undefined {
-    return this.#running?.process;
+    return this.#process;
   }
 
-  async start(): Promise<void> {
-    const { logger, logLevel, newClusterId } = this.#kit;
-    const process = new NodeProcess(this.nodeId, 0);
+  get state(): ClusterController['state'] {
+    if (this.#controller === undefined) return 'stopped';
+    return this.#process?.isPaused === true ? 'paused' : 'running';
+  }
+
+  /** The epoch in which it takes itself for the leader; 0 for the only controller. */
+  get activeEpoch(): number | undefined {
+    const controller = this.#controller;
+    return controller && ('activeEpoch' in controller ? controller.activeEpoch : 0);
+  }
+
+  pause(): void {
+    if (this.#controller !== undefined) this.#process?.pause();
+    this.#options.onChanged();
+  }
+
+  resume(): void {
+    this.#process?.resume();
+    this.#options.onChanged();
+  }
+
+  /** Does nothing if the controller runs. */
+  start(): Promise<void> {
+    return this.#steps.run(async () => {
+      if (this.#controller !== undefined) return;
+      const process = (this.#process = new NodeProcess(this.nodeId, 0));
+      try {
+        this.#controller = process.server = await this.#options.open(this.#environmentOf(process), process);
+      } catch (error) {
+        this.#end(process);
+        throw error;
+      }
+      this.#options.onChanged();
+    });
+  }
+
+  stop(): Promise<void> {
+    this.resume();
+    return this.#steps.run(async () => {
+      const controller = this.#controller;
+      const process = this.#process;
+      if (controller === undefined || process === undefined) return;
+      this.#controller = undefined;
+      await controller.close();
+      this.#end(process);
+      process.cancelTimers();
+    });
+  }
+
+  async kill(): Promise<void> {
+    // A start or stop in progress ends first.
+    if (this.#controller === undefined) await this.#steps.idle();
+    const controller = this.#controller;
+    const process = this.#process;
+    if (controller === undefined || process === undefined) return;
+    this.#end(process);
+    this.disk.detach();
+    process.resume();
+    const closed = Promise.allSettled([controller.close()]);
+    await this.#steps.run(() => closed.then(() => process.cancelTimers()));
+  }
+
+  #end(process: NodeProcess): void {
+    process.hasEnded = true;
+    this.#process = this.#controller = undefined;
+    this.#options.onChanged();
+  }
+
+  #environmentOf(process: NodeProcess): Environment {
+    const { kit, time, network } = this.#options;
+    const { logger, logLevel } = kit;
     const real = process.networkClock;
     // Only dates follow the advances of the test. The sessions of brokers follow real time, as their heartbeats do.
     const clock: Clock = {
-      now: () => this.#time.now(),
+      now: () => time.now(),
       elapsed: () => real.elapsed(),
       after: (delayMs, then) => real.after(delayMs, then),
       endOfTurn: (then) => real.endOfTurn(then),
     };
-    const environment = { fs: this.disk.files, clock, random: systemRandom, logger, ...(logLevel && { logLevel }) };
-    const controller = await startController(this.#settings.config, [], environment, { newClusterId });
-    process.server = controller;
-    this.#running = { controller, process };
-    this.#checkBrokers(controller);
-    this.#previousSize = await fenceEarlierBrokers(controller);
-  }
-
-  async prepare(): Promise<void> {
-    if (this.#running !== undefined) await this.#kit.prepare?.(this.#running.controller, this.#previousSize);
-  }
-
-  async stop(): Promise<void> {
-    if (this.#running === undefined) return;
-    const { controller, process } = this.#running;
-    this.#running = undefined;
-    process.hasEnded = true;
-    await controller.close();
-    process.cancelTimers();
-  }
-
-  /** A start and a reset wait for all replicas, so every broker that has one must be part of the test. */
-  #checkBrokers(controller: Controller): void {
-    const missing = new Set(allPartitions(controller.image()).flatMap(({ state }) => state.replicas));
-    for (const { config } of this.#kit.brokers) missing.delete(config.get('node.id'));
-    if (missing.size === 0) return;
-    const message = `the data folder has replicas on broker ${[...missing].join(', ')}: start the cluster with all of its brokers`;
-    throw new UnusableConfigError([{ name: 'brokers', message }]);
+    const connect = network.connectFrom(process);
+    return { fs: this.disk.files, clock, connect, random: systemRandom, logger, ...(logLevel && { logLevel }) };
   }
 }

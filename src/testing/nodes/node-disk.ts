@@ -22,7 +22,7 @@ export class NodeDisk {
   readonly #clock: Pick<Clock, 'now'>;
   #memory: MemoryFileSystem | undefined;
 
-  constructor({ config }: NodeSettings, isInMemory: boolean, clock: Pick<Clock, 'now'>) {
+  constructor({ config }: Pick<NodeSettings, 'config'>, isInMemory: boolean, clock: Pick<Clock, 'now'>) {
     this.#folders = [...new Set([...config.get('log.dirs'), config.get('metadata.log.dir')])];
     this.#clock = clock;
     this.#memory = isInMemory ? new MemoryFileSystem({ clock }) : undefined;

@@ -2,14 +2,16 @@ import { assert, holdProcess, systemClock } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
 import { inProcessTransport, type Client } from '../../client/index.ts';
 import { formatUrl } from '../../http/index.ts';
-import { CONTROLLER_ID, TEST_CONTROLLER } from '../../launch/index.ts';
+import { TEST_CONTROLLER } from '../../launch/index.ts';
 import { THIS_BROKER, type MetadataImage } from '../../metadata/index.ts';
 import { MemoryStore } from '../../object-store/index.ts';
 import { PortForwarder, type Address } from '../../network/index.ts';
+import type { QuorumBackup } from '../../quorum-store/index.ts';
 import { ListenError } from '../../server/index.ts';
 import { helperClient, type TestTarget } from '../access/target.ts';
 import { BrokerNode, type BrokerHooks } from './broker-node.ts';
-import { ControllerNode } from './controller-node.ts';
+import type { ControllerNode } from './controller-node.ts';
+import { Controllers, STORE_ID } from './controllers.ts';
 import { clearLogs, type LogEnd } from './logs.ts';
 import type { SavedDisk } from './node-disk.ts';
 import { NodeNetwork, type NodeListener } from './node-network.ts';
@@ -24,9 +26,11 @@ export interface SavedNodes {
   readonly cleared: readonly LogEnd[];
   /** Of remote storage in memory. */
   readonly objects: Readonly<MemoryStore['objects']>;
+  /** The store of several controllers. */
+  readonly quorum: QuorumBackup | undefined;
 }
 
-/** The nodes of a test: one that is broker and controller, or any number of brokers with a separate controller. */
+/** The nodes of a test: one that is broker and controller, or any number of brokers with separate controllers. */
 export class Nodes implements TestTarget {
   readonly settings: KitSettings;
   readonly brokerNodes: readonly BrokerNode[];
@@ -34,7 +38,7 @@ export class Nodes implements TestTarget {
   readonly client: Client = helperClient(inProcessTransport(() => this.brokers(), THIS_BROKER));
   /** Real time plus all advances. */
   readonly clock = { aheadMs: 0, now: (): number => systemClock.now() + this.clock.aheadMs };
-  readonly #controller: ControllerNode | undefined;
+  readonly #controllers: Controllers | undefined;
   readonly #network = new NodeNetwork((address) => this.#listenerAt(address));
   readonly #registry = new PortForwarder(() => this.brokers()[0]?.schemaRegistryPort);
   readonly #store: MemoryStore | undefined;
@@ -49,7 +53,14 @@ export class Nodes implements TestTarget {
 
   constructor(settings: KitSettings, hooks: BrokerHooks) {
     this.settings = settings;
-    this.#controller = settings.controller && new ControllerNode(settings.controller, settings, this.clock);
+    this.#controllers =
+      settings.controller &&
+      new Controllers(settings.controller, {
+        kit: settings,
+        time: this.clock,
+        network: this.#network,
+        onChanged: () => this.#changed(),
+      });
     this.#store = hasMemoryStore(settings) ? new MemoryStore(systemClock) : undefined;
     if (this.#store !== undefined) this.#store.fault = (operation) => hooks.storeFaultOf(operation);
     this.brokerNodes = settings.brokers.map(
@@ -58,10 +69,10 @@ export class Nodes implements TestTarget {
           kit: settings,
           hooks,
           time: this.clock,
-          network: this.#controller && this.#network,
+          network: this.#controllers && this.#network,
           objectStore: this.#store,
           onStarted: (broker) => clearLogs(broker, this.#cleared),
-          onKilled: async (nodeId) => this.#controller?.controller?.brokerEnded(nodeId),
+          onKilled: async (nodeId) => this.#controllers?.brokerEnded(nodeId),
           onChanged: () => this.#changed(),
         }),
     );
@@ -71,7 +82,15 @@ export class Nodes implements TestTarget {
   }
 
   get isCluster(): boolean {
-    return this.#controller !== undefined;
+    return this.#controllers !== undefined;
+  }
+
+  get controllerNodes(): readonly ControllerNode[] {
+    return this.#controllers?.nodes ?? [];
+  }
+
+  get activeController(): ControllerNode | undefined {
+    return this.#controllers?.active;
   }
 
   get schemaRegistryPort(): number | undefined {
@@ -85,15 +104,22 @@ export class Nodes implements TestTarget {
   }
 
   brokers(): readonly Broker[] {
+    const isCut = (nodeId: number): boolean =>
+      this.activeController === undefined
+        ? this.isCluster && this.controllerNodes.every((each) => this.#network.isCut(nodeId, each.nodeId))
+        : this.#network.isCut(nodeId, this.activeController.nodeId);
     const available = this.brokerNodes.flatMap(({ nodeId, state, broker }) =>
-      state === 'running' && !this.#network.isCut(nodeId, CONTROLLER_ID) ? (broker ?? []) : [],
+      state === 'running' && !isCut(nodeId) ? (broker ?? []) : [],
     );
     return available.sort((one, other) => Number(other === this.#preferred) - Number(one === this.#preferred));
   }
 
-  /** Undefined while the controller starts or stops. */
+  /** That of the active controller, or else the newest of a broker. Undefined while the nodes start or stop. */
   get latestImage(): MetadataImage | undefined {
-    return (this.#controller?.controller ?? this.first.broker)?.image();
+    const active = this.activeController?.controller;
+    if (active !== undefined) return active.image();
+    const images = this.brokerNodes.flatMap(({ broker }) => broker?.image() ?? []);
+    return images.sort((one, other) => other.position.offset - one.position.offset)[0];
   }
 
   image(): MetadataImage {
@@ -141,13 +167,24 @@ export class Nodes implements TestTarget {
 
   /** Runs the plan's changes of a cluster's first start. */
   async prepare(): Promise<void> {
-    await this.#controller?.prepare();
+    await this.#controllers?.prepare();
+  }
+
+  /** Resumes and starts the controllers, and resolves when one is active. */
+  async bringControllersBack(): Promise<void> {
+    await this.#controllers?.bringBack();
   }
 
   /** Copies all disks at the same instant. */
   save(): SavedNodes {
     const disks = new Map(this.#all().map(({ nodeId, disk }) => [nodeId, disk.save()]));
-    return { disks, aheadMs: this.clock.aheadMs, cleared: this.#cleared, objects: new Map(this.#store?.objects) };
+    return {
+      disks,
+      aheadMs: this.clock.aheadMs,
+      cleared: this.#cleared,
+      objects: new Map(this.#store?.objects),
+      quorum: this.#controllers?.saveStore(),
+    };
   }
 
   /** Throws if the state is that of other nodes. */
@@ -185,11 +222,14 @@ export class Nodes implements TestTarget {
 
   cut(side: readonly number[], otherSide: readonly number[]): void {
     for (const one of side) for (const other of otherSide) this.#network.cut(one, other);
+    for (const { nodeId } of this.controllerNodes)
+      if (this.#network.isCut(nodeId, STORE_ID)) this.#controllers?.cutFromStore(nodeId);
     this.#changed();
   }
 
   heal(): void {
     this.#network.heal();
+    this.#controllers?.heal();
     this.#changed();
   }
 
@@ -204,7 +244,7 @@ export class Nodes implements TestTarget {
   }
 
   #all(): readonly (BrokerNode | ControllerNode)[] {
-    return this.#controller === undefined ? this.brokerNodes : [...this.brokerNodes, this.#controller];
+    return [...this.brokerNodes, ...this.controllerNodes];
   }
 
   #stoppedError(): Error {
@@ -226,14 +266,15 @@ export class Nodes implements TestTarget {
       const files = saved?.disks.get(nodeId);
       if (files !== undefined) disk.restore(files);
     }
-    await this.#controller?.start();
+    await this.#controllers?.start(saved?.quorum);
     await Promise.all(this.brokerNodes.map((node) => node.start()));
   }
 
   async #stopNodes(options: { readonly keepsPorts: boolean }): Promise<void> {
     this.heal();
+    for (const node of this.controllerNodes) node.resume();
     await Promise.all(this.brokerNodes.map((node) => node.stop(options)));
-    await this.#controller?.stop();
+    await this.#controllers?.stop();
   }
 
   async #openRegistry(): Promise<void> {
@@ -249,7 +290,7 @@ export class Nodes implements TestTarget {
   }
 
   #listenerAt({ host, port }: Address): NodeListener | undefined {
-    const ofController = this.#controller?.process;
+    const ofController = this.controllerNodes[port - TEST_CONTROLLER.port]?.process;
     if (host === TEST_CONTROLLER.host) return ofController && { process: ofController, listener: TEST_CONTROLLER.name };
     for (const { nodeId, process } of this.brokerNodes) {
       const endpoints = this.latestImage?.brokers.get(nodeId)?.endpoints;

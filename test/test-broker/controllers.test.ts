@@ -1,0 +1,76 @@
+/** `startCluster({ controllers: 3 })`: a test takes controllers away, and the cluster goes on. */
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
+import { startCluster, type ClusterController, type TestCluster } from '../../src/testing/index.ts';
+import { PATIENT } from '../kit/kafkajs-clients.ts';
+
+describe('a cluster with three controllers', () => {
+  let cluster: TestCluster;
+  beforeAll(async () => void (cluster = await startCluster({ controllers: 3, records: { orders: ['tea'] } })));
+  beforeEach(() => cluster.reset());
+  afterAll(() => cluster.stop());
+
+  test.each<[string, (controller: ClusterController) => unknown]>([
+    ['killed', (controller) => controller.kill()],
+    ['stopped', (controller) => controller.stop()],
+    ['paused', (controller) => controller.pause()],
+    ['cut off', () => cluster.cut('controller')],
+  ])('elects leaders and creates topics after the active one is %s', async (_, fault) => {
+    const first = await cluster.activeController(PATIENT);
+    await fault(first);
+    const second = await cluster.activeController(PATIENT);
+    await cluster.waitForReplicas('orders', PATIENT);
+    const leader = await cluster.leader('orders', 0, PATIENT);
+    await cluster.createTopics('payments');
+    await leader.kill();
+    expect(await cluster.leader('orders', 0, PATIENT)).not.toBe(leader);
+    expect(await cluster.leader('payments', 0, PATIENT)).not.toBe(leader);
+    expect(second).not.toBe(first);
+    expect(cluster.controllers.filter(({ isActive }) => isActive)).toEqual([second]);
+  });
+
+  test('a reset removes later topics from the store, and clear brings all controllers back', async () => {
+    await cluster.createTopics('later');
+    await cluster.reset();
+    await expect(cluster.leader('later', 0, { timeout: 1 })).rejects.toThrow('it does not exist');
+    await Promise.all(cluster.controllers.map((controller) => controller.kill()));
+    await expect(cluster.activeController({ timeout: 1 })).rejects.toThrow('no controller is active');
+    await cluster.clear();
+    expect(cluster.controllers.map(({ nodeId, state }) => `${nodeId} ${state}`)).toEqual([
+      '3000 running',
+      '3001 running',
+      '3002 running',
+    ]);
+  });
+
+  test('a fork has a store of its own', async () => {
+    const fork = await cluster.fork();
+    try {
+      await fork.createTopics('forked');
+      await expect(cluster.leader('forked', 0, { timeout: 1 })).rejects.toThrow('it does not exist');
+    } finally {
+      await fork.stop();
+    }
+  });
+});
+
+test('the only controller can be killed and restarted, and has no store', async () => {
+  const cluster = await startCluster({ brokers: 1, records: { orders: ['tea'] } });
+  try {
+    const controller = await cluster.activeController();
+    expect(() => cluster.cut('controller', 'store')).toThrow('only a cluster with several controllers has a store');
+    await controller.kill();
+    expect((await cluster.leader('orders')).nodeId).toBe(1);
+    await controller.restart();
+    await cluster.createTopics('payments');
+    expect(controller.isActive).toBe(true);
+  } finally {
+    await cluster.stop();
+  }
+});
+
+test.each([
+  [{ controllers: 0 }, 'a cluster has 1 to 9 controllers, not 0'],
+  [{ controllers: 3, dataDir: 'data' }, 'several controllers share a store in memory'],
+])('refuses %j', async (options, message) => {
+  await expect(startCluster(options)).rejects.toThrow(message);
+});
