@@ -19,7 +19,7 @@ const CONTROLLER_ID = 3000;
 /** The log directories of each broker. The first has the metadata, also on the controller. */
 export const DISKS = ['/a', '/b'] as const;
 
-const CONFIGS = {
+export const CONFIGS = {
   'controller.listener.names': 'CONTROLLER',
   'controller.quorum.voters': `${CONTROLLER_ID}@controller:9093`,
   'min.insync.replicas': '2',
@@ -52,16 +52,23 @@ export interface Machine {
 }
 
 /** Runs a scenario on a new cluster. A failure shows the seed and the end of the nodes' logs. */
-export async function simulate(
+export function simulate(
   options: ClusterOptions,
   scenario: (cluster: SimulatedCluster) => Promise<void>,
 ): Promise<void> {
-  const cluster = new SimulatedCluster(options);
+  return simulateOn(new SimulatedCluster(options), options.seed, scenario);
+}
+
+export async function simulateOn<C extends SimulatedCluster>(
+  cluster: C,
+  seed: number,
+  scenario: (cluster: C) => Promise<void>,
+): Promise<void> {
   try {
     await cluster.time.drive(cluster.start().then(() => scenario(cluster)));
   } catch (cause) {
     const lines = cluster.log.slice(-Number(process.env['OTTLA_CLUSTER_LOG_LINES'] ?? 20));
-    throw new Error([`seed ${options.seed}: ${String(cause)}`, ...lines].join('\n'), { cause });
+    throw new Error([`seed ${seed}: ${String(cause)}`, ...lines].join('\n'), { cause });
   } finally {
     await cluster.time.drive(cluster.end());
   }
@@ -168,7 +175,7 @@ export class SimulatedCluster {
     });
     const process = new Process(host, this.time.clock);
     const connect = this.network.connectFrom(process);
-    const environment = { fs, clock: process.clock, connect, random: this.random, logger: this.#loggerOf(process) };
+    const environment = { fs, clock: process.clock, connect, random: this.random, logger: this.loggerOf(process) };
     const node = await (isBroker
       ? startBroker(config, listeners, environment, undefined, {
           remoteStorage,
@@ -215,7 +222,7 @@ export class SimulatedCluster {
     this.log.push(`${this.time.clock.elapsed()} ${text}`);
   }
 
-  #loggerOf(process: Process): Logger {
+  protected loggerOf(process: Process): Logger {
     const write = (message: string, fields: LogFields = {}): void => {
       const values = Object.entries(fields).map(([name, value]) => ` ${name}=${String(value)}`);
       if (!process.hasEnded) this.note(`${process.host}: ${message}${values.join('')}`);

@@ -30,8 +30,9 @@ export class SimulatedNetwork {
     this.#random = random;
   }
 
-  listen(server: Process, accept: Accept): void {
-    this.#listening.set(server.host, { server, accept });
+  /** @param port by default, all ports without a listener of their own */
+  listen(server: Process, accept: Accept, port?: number): void {
+    this.#listening.set(port === undefined ? server.host : `${server.host}:${port}`, { server, accept });
   }
 
   /** Closes all connections of a process, and refuses new ones. */
@@ -58,9 +59,9 @@ export class SimulatedNetwork {
   }
 
   connectFrom(client: Process): Connect {
-    return async ({ host }, events) => {
+    return async ({ host, port }, events) => {
       await sleep(client.clock, this.#latency());
-      const target = this.#listening.get(host);
+      const target = this.#listening.get(`${host}:${port}`) ?? this.#listening.get(host);
       if (target === undefined || target.server.hasEnded || client.hasEnded)
         throw Object.assign(new Error('connection refused'), { code: 'ECONNREFUSED' });
       if (this.#separated.has(`${client.host} ${host}`)) throw new Error('host unreachable');

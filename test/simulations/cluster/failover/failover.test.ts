@@ -1,0 +1,262 @@
+/** Three candidates on a store in memory, with simulated time. */
+import { describe, expect, test } from '@jest/globals';
+import { executeRebuild, planRebuild } from '../../../../src/metadata/rebuild/index.ts';
+import { NodeClient } from '../../../../src/network/index.ts';
+import { ErrorCode } from '../../../../src/wire/index.ts';
+import { CreateTopics, DescribeCluster, DescribeQuorum } from '../../../../src/wire/messages/index.ts';
+import { SimulatedClient, TOPIC } from '../client.ts';
+import { DISKS, simulateOn, type Machine } from '../cluster.ts';
+import { Process } from '../process.ts';
+import { runSeed, underLoad } from './failover-accidents.ts';
+import { FailoverCluster, type FailoverOptions } from './failover-cluster.ts';
+import { aclsFor } from './metadata-load.ts';
+
+const SEEDS = Number(process.env['OTTLA_FAILOVER_SEEDS'] ?? 1);
+const FIRST_SEED = Number(process.env['OTTLA_FAILOVER_FIRST_SEED'] ?? 1);
+const [FOLDER] = DISKS;
+/** Longer than any election. */
+const LONG_MS = 20_000;
+const QUORUM = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] };
+
+function run(options: Partial<FailoverOptions>, scenario: (cluster: FailoverCluster) => Promise<void>): Promise<void> {
+  return simulateOn(new FailoverCluster({ seed: 1, isCombined: false, ...options }), 1, scenario);
+}
+
+async function leaderOf(cluster: FailoverCluster, other?: Machine): Promise<Machine> {
+  await cluster.time.until('a candidate leads', () => ![undefined, other].includes(cluster.leader?.machine));
+  return cluster.leader?.machine as Machine;
+}
+
+const problemsOf = ({ candidates }: FailoverCluster) => candidates.map(({ candidate }) => candidate.problem());
+const standbysOf = (cluster: FailoverCluster) =>
+  cluster.voters.filter((voter) => voter !== cluster.leader?.machine) as [Machine, Machine];
+const topicsOf = ({ running }: Machine) => [...(running?.node.image().topics ?? [])].map(({ name }) => name);
+
+async function createTopic(cluster: FailoverCluster, name: string, brokerId = 1): Promise<number | undefined> {
+  const topics = [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }];
+  const request = { topics, timeoutMs: 60_000, validateOnly: false };
+  return (await new SimulatedClient(cluster).send(brokerId, CreateTopics, request, undefined, 60_000))?.topics[0]
+    ?.errorCode;
+}
+
+function rebuild(cluster: FailoverCluster, target: Machine): void {
+  const sources = cluster.nodes.filter((node) => node !== target).map(({ fs }) => ({ fs, path: FOLDER }));
+  const plan = planRebuild({ target: { fs: target.fs, path: FOLDER }, nodeId: target.nodeId, sources, without: [] });
+  executeRebuild(plan, { clock: cluster.time.clock, random: cluster.random });
+}
+
+describe('with one accident after another', () => {
+  test.each(Array.from({ length: SEEDS }, (_, index) => FIRST_SEED + index))(
+    'no acknowledged change is lost, no epoch has two leaders, and no producer id is given twice (seed %i)',
+    (seed) => runSeed(seed),
+  );
+
+  test('the checks fail if the store ignores the condition of writes', async () => {
+    const failing = underLoad({ seed: 1, isCombined: false, ignoresCondition: true }, async ({ cluster }) => {
+      const leader = await leaderOf(cluster);
+      const others = standbysOf(cluster).map(({ host }) => host);
+      cluster.network.separate(leader.host, others);
+      leader.running?.process.clock.pause();
+      await cluster.time.sleep(LONG_MS);
+      leader.running?.process.clock.resume();
+      await cluster.time.sleep(LONG_MS);
+      cluster.network.heal();
+    });
+    await expect(failing).rejects.toThrow(/has two leaders|was given twice|has lost the change/);
+  });
+});
+
+describe('a takeover', () => {
+  test.each<[string, number, (cluster: FailoverCluster, leader: Machine) => unknown]>([
+    ['is killed', 1_500, (cluster, leader) => cluster.kill(leader)],
+    ['stops', 1_500, (cluster, leader) => cluster.down(leader)],
+    ['is frozen', 7_000, (_, leader) => leader.running?.process.clock.pause()],
+    ['loses the store', 9_000, (cluster, leader) => cluster.quorum.cutOff.add(leader.nodeId)],
+  ])('when the leader %s lets a waiting request end within %i simulated ms', (_, maxMs, fault) =>
+    run({}, async (cluster) => {
+      const { clock } = cluster.time;
+      await cluster.time.sleep(2_000);
+      await fault(cluster, await leaderOf(cluster));
+      const startMs = clock.elapsed();
+      expect(await createTopic(cluster, 'later')).toBe(ErrorCode.NONE);
+      expect(clock.elapsed() - startMs).toBeLessThan(maxMs);
+    }),
+  );
+
+  test.each<[string, (cluster: FailoverCluster) => Promise<void>]>([
+    [
+      'the store is absent for five seconds',
+      async ({ quorum, time }) => {
+        quorum.isAbsent = true;
+        await time.sleep(5_000);
+        quorum.isAbsent = false;
+      },
+    ],
+    [
+      'each call to the store takes two seconds',
+      async ({ quorum }) => void (quorum.fault = () => ({ responseDelayMs: 2_000 })),
+    ],
+    [
+      'the machine of all nodes stalls',
+      async ({ nodes, time }) => {
+        for (const { running } of nodes) running?.process.clock.pause();
+        await time.sleep(LONG_MS);
+        for (const { running } of [...nodes].reverse()) running?.process.clock.resume();
+      },
+    ],
+  ])('does not happen when %s', (_, fault) =>
+    run({}, async (cluster) => {
+      const epoch = cluster.leader?.candidate.activeEpoch;
+      await fault(cluster);
+      await cluster.time.sleep(LONG_MS);
+      expect(cluster.leader?.candidate.activeEpoch).toBe(epoch);
+    }),
+  );
+
+  test('waits longer after it has replaced a leader that was only slow', () =>
+    run({}, async (cluster) => {
+      const epoch = Number(cluster.leader?.candidate.activeEpoch);
+      for (let left = 6; left > 0; left--) {
+        await cluster.time.sleep(3_000);
+        const { running } = await leaderOf(cluster);
+        running?.process.clock.pause();
+        await cluster.time.sleep(4_500);
+        running?.process.clock.resume();
+      }
+      expect(Number(cluster.leader?.candidate.activeEpoch) - epoch).toBeLessThanOrEqual(2);
+    }));
+});
+
+test('the quorum lists all voters with their progress, and a standby names the leader', () =>
+  run({}, async (cluster) => {
+    const { clock } = cluster.time;
+    const leader = await leaderOf(cluster);
+    const [standby, killed] = standbysOf(cluster);
+    await cluster.time.sleep(2_000);
+    cluster.kill(killed);
+    await cluster.time.sleep(LONG_MS);
+    const quorum = (await new SimulatedClient(cluster).send(1, DescribeQuorum, QUORUM))?.topics[0]?.partitions[0];
+    const late = quorum?.currentVoters.filter((voter) => voter.lastCaughtUpTimestamp < clock.now() - LONG_MS / 2);
+    expect(quorum).toMatchObject({
+      leaderId: leader.nodeId,
+      currentVoters: [11, 12, 13].map((replicaId) => ({ replicaId })),
+    });
+    expect(late?.map(({ replicaId }) => replicaId)).toEqual([killed.nodeId]);
+    const connect = cluster.network.connectFrom(new Process('client', clock));
+    const client = new NodeClient({ host: standby.host, port: 9093, clientId: 'tool', connect, clock });
+    const request = { includeClusterAuthorizedOperations: false, endpointType: 2 };
+    const described = await client.send(DescribeCluster, request, { timeoutMs: 1_000 });
+    expect(described).toMatchObject({
+      controllerId: leader.nodeId,
+      brokers: [11, 12, 13].map((brokerId) => ({ brokerId })),
+    });
+    expect((await client.send(DescribeQuorum, QUORUM, { timeoutMs: 1_000 })).errorCode).toBe(ErrorCode.NOT_CONTROLLER);
+  }));
+
+test('without the store, clients go on and combined nodes can stop', () =>
+  run({ isCombined: true }, async (cluster) => {
+    const client = new SimulatedClient(cluster);
+    await client.createTopic([[1, 2, 3]]);
+    cluster.quorum.isAbsent = true;
+    await cluster.time.sleep(LONG_MS);
+    expect(problemsOf(cluster)).toEqual(Array(3).fill('the store in memory cannot be reached'));
+    expect((await client.produce(0, 'tea')).errorCode).toBe(ErrorCode.NONE);
+    const stopped = Promise.all(cluster.nodes.map((node) => cluster.down(node))).then(() => 'stopped');
+    expect(await Promise.race([stopped, cluster.time.sleep(LONG_MS)])).toBe('stopped');
+  }));
+
+describe('no node accepts a store that', () => {
+  test.each(['emptied', 'restored'] as const)('was %s, until the metadata is rebuilt', (how) =>
+    underLoad({ seed: 1, isCombined: true }, async (accidents) => {
+      await accidents.lostStore(how, { wipesVoter: true });
+      expect(accidents.cluster.log.join('\n')).toContain(
+        how === 'emptied' ? 'is empty, but this node has read' : 'is older than',
+      );
+    }),
+  );
+
+  test('is empty while the only voter with metadata is down', () =>
+    run({}, async (cluster) => {
+      for (const voter of cluster.voters) cluster.kill(voter);
+      cluster.quorum.empty();
+      for (const voter of cluster.voters.slice(0, 2)) {
+        voter.fs.removeTree(FOLDER);
+        await cluster.up(voter);
+      }
+      await cluster.time.sleep(LONG_MS);
+      expect(cluster.quorum.peek('head')).toBeUndefined();
+      expect(problemsOf(cluster)[0]).toContain('a new cluster needs all voters, and this node waits for voter 13');
+    }));
+
+  test('was restored, and has then grown beyond what the node had read', () =>
+    run({}, async (cluster) => {
+      const backup = cluster.quorum.backup();
+      await createTopic(cluster, 'lost');
+      await cluster.time.sleep(2_000);
+      for (const node of cluster.nodes) cluster.kill(node);
+      cluster.quorum.restore(backup);
+      const [wiped, , witness] = cluster.voters as [Machine, Machine, Machine];
+      wiped.fs.removeTree(FOLDER);
+      await cluster.up(wiped);
+      await leaderOf(cluster);
+      await cluster.leader?.candidate.request(
+        'createAcls',
+        aclsFor(Array.from({ length: 50 }, (_, at) => `topic${at}`)),
+      );
+      await cluster.up(witness);
+      await cluster.time.sleep(LONG_MS);
+      expect(problemsOf(cluster)[1]).toContain('is older than the metadata that this node has seen');
+      expect(topicsOf(witness)).toEqual(['lost']);
+    }));
+
+  test('belongs to another cluster, or to another program', async () => {
+    let foreign: ReturnType<FailoverCluster['quorum']['backup']> = { revision: 1, entries: [] };
+    await run({ seed: 2 }, async ({ quorum }) => void (foreign = quorum.backup()));
+    await run({}, async (cluster) => {
+      cluster.quorum.restore(foreign);
+      await cluster.time.sleep(LONG_MS);
+      expect(problemsOf(cluster)).toEqual(Array(3).fill(expect.stringContaining('has the metadata of the cluster')));
+      cluster.quorum.restore({ revision: 1, entries: [{ key: 'head', revision: 1, value: Buffer.from('{}') }] });
+      await cluster.time.sleep(LONG_MS);
+      expect(problemsOf(cluster)).toEqual(Array(3).fill(expect.stringContaining('was written by another program')));
+    });
+  });
+});
+
+test('a wiped voter reads a snapshot and a batch that each take several writes', () =>
+  run({ configs: { 'metadata.log.max.record.bytes.between.snapshots': '1000000' } }, async (cluster) => {
+    const [wiped] = standbysOf(cluster);
+    cluster.kill(wiped);
+    for (const [name, count] of Object.entries({ inSnapshot: 40, inLog: 20 })) {
+      const names = Array.from({ length: count }, (_, at) => `${name}${at}`.padEnd(30_000, '-'));
+      await cluster.leader?.candidate.request('createAcls', aclsFor(names));
+      await cluster.time.sleep(2_000);
+    }
+    const keys = cluster.quorum.backup().entries.map(({ key }) => key);
+    expect(keys.filter((key) => key.startsWith('snapshot/'))).toHaveLength(3);
+    wiped.fs.removeTree(FOLDER);
+    await cluster.up(wiped);
+    await cluster.time.sleep(2_000);
+    expect(wiped.running?.node.image().acls.size).toBe(60);
+  }));
+
+test('the only controller moves into a store and out again, while its brokers run', () =>
+  run({ startsNothing: true }, async (cluster) => {
+    const [other, controller] = cluster.voters as [Machine, Machine];
+    await cluster.upAlone(controller);
+    await Promise.all(cluster.brokers.map((broker) => cluster.up(broker)));
+    await new SimulatedClient(cluster).createTopic([[1, 2, 3]]);
+    await cluster.down(controller);
+    await Promise.all(cluster.voters.map((voter) => cluster.up(voter)));
+    await cluster.time.sleep(3_000);
+    cluster.kill(controller);
+    expect(await createTopic(cluster, 'shared')).toBe(ErrorCode.NONE);
+    for (const voter of cluster.voters) await cluster.down(voter);
+    for (const voter of [controller, other])
+      await expect(cluster.upAlone(voter)).rejects.toThrow('whose controllers share a store');
+    rebuild(cluster, controller);
+    await cluster.upAlone(controller);
+    expect(await createTopic(cluster, 'alone')).toBe(ErrorCode.NONE);
+    await cluster.time.sleep(3_000);
+    expect(cluster.brokers.map((broker) => topicsOf(broker).sort())).toEqual(Array(3).fill(['alone', TOPIC, 'shared']));
+  }));
