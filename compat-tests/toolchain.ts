@@ -355,6 +355,22 @@ export const minioProgram = once(() =>
   ),
 );
 
+/** Folder with Debian's `prometheus` and `promtool`. Only unpacks the package, because its installation starts a service. */
+export const prometheusPrograms = once(() =>
+  orMissing('Prometheus (apt-get download prometheus)', async () => {
+    const home = join(cache, 'prometheus');
+    if (!existsSync(home)) {
+      const fresh = `${home}.${process.pid}`;
+      mkdirSync(fresh, { recursive: true });
+      const download = 'apt-get download prometheus || { apt-get update -q && apt-get download prometheus; }';
+      const commands = `{ ${download}; } && dpkg-deb -x prometheus*.deb . && rm prometheus*.deb`;
+      await run('flock', [join(cache, 'apt-get.lock'), 'sh', '-c', commands], { cwd: fresh, maxBuffer });
+      moveInPlace(fresh, home);
+    }
+    return join(home, 'usr/bin');
+  }),
+);
+
 export const actionlint = once(() =>
   orMissing('actionlint (micromamba with conda-forge)', () => condaProgram('actionlint', '1.7.12', 'actionlint')),
 );

@@ -34,6 +34,7 @@ const apart = {
   'schema-process': { entry: 'src/registry/schema-process/main.ts', imported: /\/schema-process\/main\.ts$/ },
   authentication: { entry: 'src/authentication/index.ts', imported: /\/authentication\/index\.ts$/ },
   candidate: { entry: 'src/metadata/candidate/index.ts', imported: /\/candidate\/index\.ts$/ },
+  'metrics-page': { entry: 'src/metrics/broker-page.ts', imported: /\/broker-page\.ts$/ },
   lag: { entry: 'src/metrics/remote-lag.ts', imported: /\/remote-lag\.ts$/ },
   releases: { entry: 'src/server/imitation/releases.ts', imported: /\/releases\.ts$/ },
   share: { entry: 'src/share/index.ts', imported: /\/share\/index\.ts$/ },

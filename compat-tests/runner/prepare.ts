@@ -28,6 +28,7 @@ const LANES: readonly Steps[] = [
     Chromium: toolchain.chromium,
     PostgreSQL: toolchain.postgresPrograms,
     BusyBox: toolchain.busybox,
+    Prometheus: toolchain.prometheusPrograms,
     MinIO: toolchain.minioProgram,
     'confluent-kafka': toolchain.confluentPython,
     'the serializers of confluent-kafka': toolchain.confluentRegistryPython,

@@ -1,3 +1,4 @@
+import { performance } from 'node:perf_hooks';
 import type { Clock, Timer } from './clock.ts';
 import { Histogram } from './histogram.ts';
 
@@ -55,4 +56,10 @@ export class EventLoopDelay {
     for (let waitedMs = lateMs - PERIOD_MS; waitedMs > 0 && moments < MAX_SAMPLES; waitedMs -= PERIOD_MS, moments++)
       this.histogram.add(waitedMs);
   }
+}
+
+/** The time that the event loop has waited and worked since the start of the process. */
+export function eventLoopTimes(): { readonly idleMs: number; readonly busyMs: number } {
+  const { idle, active } = performance.eventLoopUtilization();
+  return { idleMs: idle, busyMs: active };
 }

@@ -30,3 +30,14 @@ export function processStatus(pid: number): ProcessStatus | undefined {
     isDead: fields[0] === 'Z' || fields[0] === 'X',
   };
 }
+
+/** The bytes that this process has read from and written to storage devices (proc_pid_io(5)). Undefined outside of Linux. */
+export function diskTraffic(): { readonly readBytes: number; readonly writtenBytes: number } | undefined {
+  try {
+    const [, read, written] =
+      /^read_bytes: (\d+)\nwrite_bytes: (\d+)$/m.exec(readFileSync('/proc/self/io', 'utf8')) ?? [];
+    return read === undefined ? undefined : { readBytes: Number(read), writtenBytes: Number(written) };
+  } catch {
+    return undefined;
+  }
+}

@@ -98,7 +98,7 @@ export async function clientRequests(
       maxReplyBytes: MAX_REPLY_BYTES,
       maxUnsentBytes: MAX_UNSENT_BYTES,
       interceptor: imitation(interceptor),
-      quotas: new RequestQuotas(rates, sessions, clock),
+      quotas: new RequestQuotas(rates, sessions, clock, metrics),
     },
   );
   return { pipeline, sessions, topicRights: authorization?.ofTopics };

@@ -26,6 +26,8 @@ export interface OpenedCluster {
   readonly forward: Forward | undefined;
   /** Why this broker has had no active controller for longer than an election takes; undefined if it has one. */
   readonly controllerProblem: () => string | undefined;
+  /** The id of the last known active controller; undefined during an election. */
+  readonly controllerId: () => number | undefined;
 }
 
 /** Whether the controllers are other nodes: `process.roles=broker`. */
@@ -69,6 +71,7 @@ export async function openCluster(options: RemoteClusterOptions): Promise<Opened
       leave: () => cluster.leave(),
       forward: undefined,
       controllerProblem: () => undefined,
+      controllerId: () => options.nodeId,
     };
   }
   const cluster = await RemoteCluster.open(options);
@@ -79,5 +82,6 @@ export async function openCluster(options: RemoteClusterOptions): Promise<Opened
     leave: () => cluster.leave(),
     forward: (frame, client) => cluster.forward(frame, client),
     controllerProblem: () => cluster.controllerProblem,
+    controllerId: () => cluster.controllerId,
   };
 }

@@ -1,54 +1,118 @@
-import { EventLoopDelay, FileSystemFigures, measuredFileSystem, type Clock, type FileSystem } from '../base/index.ts';
-import type { Logger } from '../base/index.ts';
-import { brokerPage, health, MetricsListener, type MetricsSettings, type MetricsSources } from '../metrics/index.ts';
+import { EventLoopDelay, FileSystemFigures, measuredFileSystem, type FileSystem } from '../base/index.ts';
+import type { Cluster } from '../metadata/index.ts';
+import {
+  health,
+  MetricsListener,
+  openMetricsPage,
+  readiness,
+  ReplicationEvents,
+  type HealthSources,
+  type MetricsSettings,
+  type MetricsSources,
+} from '../metrics/index.ts';
 import type { SnapshotWriter } from '../restore/saving/index.ts';
+import { RequestMetrics } from '../server/index.ts';
 import type { LogCleaner } from '../storage/index.ts';
+import type { BrokerExtras } from './broker.ts';
+import type { BrokerContext } from './context.ts';
+import { LOGGERS } from './loggers.ts';
 import type { ServingBroker } from './serve-requests.ts';
 
 interface LaterParts {
+  readonly candidate: BrokerExtras['candidate'];
   readonly cleaner: LogCleaner | undefined;
   readonly snapshots: SnapshotWriter | undefined;
   readonly isShuttingDown: () => boolean;
 }
-import { RequestMetrics } from '../server/index.ts';
 
 /** Measures a broker if a metrics listener is configured, and serves the metrics page. */
 export class BrokerMetrics {
   /** Undefined if metrics are off. */
   readonly requests: RequestMetrics | undefined;
   readonly #settings: MetricsSettings;
-  readonly #clock: Clock;
-  readonly #logger: Logger;
+  readonly #context: BrokerContext;
   readonly #fileSystem = new FileSystemFigures();
   readonly #eventLoopDelay: EventLoopDelay;
+  readonly #events: ReplicationEvents;
   #listener: MetricsListener | undefined;
 
-  constructor(settings: MetricsSettings, { clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
+  constructor(settings: MetricsSettings, context: BrokerContext) {
     this.#settings = settings;
-    this.#clock = clock;
-    this.#logger = logger;
+    this.#context = context;
     this.requests = settings.listener === undefined ? undefined : new RequestMetrics();
-    this.#eventLoopDelay = new EventLoopDelay(clock);
+    this.#eventLoopDelay = new EventLoopDelay(context.clock);
+    this.#events = new ReplicationEvents(context.nodeId);
   }
 
   /** The same file system, with its operations measured if metrics are on. */
   measured(fs: FileSystem): FileSystem {
-    return this.requests === undefined ? fs : measuredFileSystem(fs, this.#clock, this.#fileSystem);
+    return this.requests === undefined ? fs : measuredFileSystem(fs, this.#context.clock, this.#fileSystem);
+  }
+
+  /** Must be called before the broker is unfenced, which can cause unclean elections. */
+  follow(cluster: Cluster): void {
+    if (this.requests !== undefined)
+      this.#context.cleanups.add(cluster.subscribe((delta, image) => void this.#events.apply(delta, image)));
   }
 
   /** Opens the page. Resolves to its port, or undefined if metrics are off or the port is taken. */
-  async show(
-    nodeId: number,
-    { cluster, storage, security, replicas, coordinators, tiers, access, listening, pipeline, sessions }: ServingBroker,
-    { cleaner, snapshots, isShuttingDown }: LaterParts,
-  ): Promise<number | undefined> {
+  async show(serving: ServingBroker, later: LaterParts): Promise<number | undefined> {
+    const { listener } = this.#settings;
+    if (listener === undefined || this.requests === undefined) return undefined;
+    const { nodeId, clock, levels } = this.#context;
+    const sources = this.#sources(this.requests, serving, later);
+    this.#listener = new MetricsListener({
+      listener,
+      security: serving.security.http(listener),
+      page: () => {
+        // Starts the measurement at the first request for the page, because its timer would wake up an idle broker.
+        this.#eventLoopDelay.start();
+        return openMetricsPage(sources, this.#settings);
+      },
+      health: sources.health,
+      reasonsNotReady: readiness(nodeId, sources.health, sources.image),
+      clock,
+      logger: levels.logger(LOGGERS.metrics),
+    });
+    return this.#listener.open();
+  }
+
+  async close(): Promise<void> {
+    this.#eventLoopDelay.stop();
+    await this.#listener?.close();
+  }
+
+  #sources(requests: RequestMetrics, serving: ServingBroker, later: LaterParts): MetricsSources {
+    const { nodeId, clock, levels } = this.#context;
+    const { cluster, storage, replicas, coordinators, throttles, tiers, access, listening, pipeline, sessions } =
+      serving;
+    const { candidate, cleaner, snapshots, isShuttingDown } = later;
     const { directories } = storage;
-    const [{ listener }, { requests }] = [this.#settings, this];
-    if (listener === undefined || requests === undefined) return undefined;
-    const all: MetricsSources = {
+    const ofHealth: HealthSources = {
+      offlineDirectories: () =>
+        directories
+          .describe()
+          .flatMap(({ directory, absolutePath }) => (directory === undefined ? [absolutePath] : [])),
+      lost: storage.failure,
+      isShuttingDown,
+      isFenced: () => cluster.image().brokers.get(nodeId)?.fenced !== false,
+      controllerProblem: serving.controllerProblem,
+      standbyProblem: () => candidate?.problem(),
+    };
+    return {
       nodeId,
       clusterId: directories.clusterId,
       image: () => cluster.image(),
+      health: () => health(ofHealth),
+      controller: () => {
+        if (serving.controllerProblem() !== undefined) return { kind: 'none' };
+        if (serving.controller !== undefined || candidate?.activeEpoch !== undefined) return { kind: 'this node' };
+        return { kind: 'other node', id: serving.controllerId() };
+      },
+      events: this.#events,
+      throttles,
+      throttled: requests.throttled,
+      audit: levels.audit.figures,
       replicas,
       directories,
       access,
@@ -64,27 +128,7 @@ export class BrokerMetrics {
       apis: () => requests.apis.values(),
       fileSystem: this.#fileSystem,
       eventLoopDelay: this.#eventLoopDelay,
-      clock: this.#clock,
+      clock,
     };
-    const offlineDirectories = (): string[] =>
-      directories.describe().flatMap(({ directory, absolutePath }) => (directory === undefined ? [absolutePath] : []));
-    this.#listener = new MetricsListener({
-      listener,
-      security: security.http(listener),
-      page: () => {
-        // Starts the measurement at the first request for the page, because its timer would wake up an idle broker.
-        this.#eventLoopDelay.start();
-        return brokerPage(all, this.#settings);
-      },
-      health: () => health({ offlineDirectories, lost: storage.failure, isShuttingDown }),
-      clock: this.#clock,
-      logger: this.#logger,
-    });
-    return this.#listener.open();
-  }
-
-  async close(): Promise<void> {
-    this.#eventLoopDelay.stop();
-    await this.#listener?.close();
   }
 }

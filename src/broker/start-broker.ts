@@ -51,17 +51,18 @@ async function start(
   shown: MetricsSettings,
   extras: BrokerExtras,
 ): Promise<Broker> {
-  const { nodeId, staticConfig, clock, networkClock, levels, cleanups } = context;
+  const { nodeId, staticConfig, clock, networkClock, cleanups } = context;
   const { schemaRegistry, candidate } = extras;
   if (candidate !== undefined) {
     cleanups.add(() => candidate.close());
     await candidate.ready();
   }
-  const metrics = new BrokerMetrics(shown, { clock, logger: levels.logger(LOGGERS.metrics) });
+  const metrics = new BrokerMetrics(shown, context);
   cleanups.add(() => metrics.close());
 
   const fs = metrics.measured(environment.fs);
   const joined = await joinCluster(context, plans, { ...environment, fs }, extras, shown.listener);
+  metrics.follow(joined.cluster);
   const loaded = await loadPartitions(context, joined, environment, extras);
   const serving = await serveRequests(context, loaded, metrics.requests, extras);
   const { cluster, storage, security, endpoints, replicas, tiers, access, pipeline } = serving;
@@ -89,7 +90,8 @@ async function start(
   const snapshots = tiers && (await startSnapshots(context, tiers, { cluster, access }));
 
   let closing: Promise<void> | undefined;
-  const metricsPort = await metrics.show(nodeId, serving, {
+  const metricsPort = await metrics.show(serving, {
+    candidate,
     cleaner,
     snapshots,
     isShuttingDown: () => closing !== undefined,

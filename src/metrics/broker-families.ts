@@ -1,5 +1,6 @@
+import { eventLoopTimes } from '../base/index.ts';
 import type { TopicTraffic } from '../replication/index.ts';
-import { counter, gauge, histogram, type Family, type Labels } from './family.ts';
+import { counter, gauge, histogram, type Family, type Series } from './family.ts';
 import type { MetricsSources } from './sources.ts';
 
 const MS_PER_SECOND = 1_000;
@@ -27,7 +28,10 @@ export function brokerFamilies(sources: MetricsSources): readonly Family[] {
       const offline = directories.describe().filter(({ directory }) => directory === undefined);
       return offline.length;
     }),
-    gauge('ottla_log_directory_free_bytes', 'Bytes free on the disk of a log directory.', () => freeBytes(sources)),
+    gauge('ottla_log_directory_free_bytes', 'Bytes free on the disk of a log directory.', () =>
+      space(sources, 'freeBytes'),
+    ),
+    gauge('ottla_log_directory_size_bytes', 'Size of the disk of a log directory.', () => space(sources, 'totalBytes')),
     histogram('ottla_disk_write_seconds', 'Duration of writes that block the event loop.', MS_PER_SECOND, () => [
       [{}, fileSystem.writes],
     ]),
@@ -39,6 +43,9 @@ export function brokerFamilies(sources: MetricsSources): readonly Family[] {
       () => fileSystem.readBytes,
     ),
     ...cleaningFamilies(sources),
+    counter('ottla_event_loop_busy_seconds_total', 'Time in which the event loop worked.', () =>
+      seconds(eventLoopTimes().busyMs),
+    ),
     histogram('ottla_event_loop_delay_seconds', 'How long a callback waits for the event loop.', MS_PER_SECOND, () => [
       [{}, eventLoopDelay.histogram],
     ]),
@@ -50,9 +57,9 @@ export function brokerFamilies(sources: MetricsSources): readonly Family[] {
   ];
 }
 
-function* freeBytes({ directories }: MetricsSources): Generator<readonly [Labels, number], void, undefined> {
+function* space({ directories }: MetricsSources, field: 'freeBytes' | 'totalBytes'): Series {
   for (const { absolutePath, directory } of directories.describe())
-    if (directory !== undefined) yield [{ path: absolutePath }, directory.space().freeBytes];
+    if (directory !== undefined) yield [{ path: absolutePath }, directory.space()[field]];
 }
 
 function cleaningFamilies({ cleaner, directories }: MetricsSources): readonly Family[] {
@@ -79,7 +86,7 @@ const seconds = (ms: number | undefined): number | undefined => (ms === undefine
 /** Metrics of each topic and partition. */
 export function topicFamilies({ replicas }: MetricsSources, { perPartition }: { perPartition: boolean }): Family[] {
   const byTopic = (value: (traffic: TopicTraffic) => number) =>
-    function* (): Generator<readonly [Labels, number], void, undefined> {
+    function* (): Series {
       // Copied in one step, so that a topic that is deleted and created again meanwhile appears only once.
       for (const [topic, traffic] of [...replicas.topicTraffic]) yield [{ topic }, value(traffic)];
     };
@@ -117,7 +124,7 @@ function partitionFamilies(replicas: MetricsSources['replicas']): readonly Famil
   type Log =
     ReturnType<typeof replicas.leaders> extends Iterable<infer Leader extends { log: unknown }> ? Leader['log'] : never;
   const byPartition = (value: (log: Log) => number) =>
-    function* (): Generator<readonly [Labels, number], void, undefined> {
+    function* (): Series {
       for (const { log } of [...replicas.leaders()])
         yield [{ topic: log.topic, partition: String(log.partition) }, value(log)];
     };

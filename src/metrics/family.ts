@@ -20,6 +20,9 @@ export interface Family {
   samples(): Iterable<Sample>;
 }
 
+/** Labels and values that are computed while the page is rendered. */
+export type Series = Generator<readonly [labels: Labels, value: number], void, undefined>;
+
 type Values = number | undefined | Iterable<readonly [labels: Labels, value: number]>;
 
 function* samplesOf(values: Values): Generator<Sample, void, undefined> {

@@ -1,5 +1,19 @@
-import { gauge, type Family, type Labels } from './family.ts';
-import type { GroupFigures } from './group-lags.ts';
+import { gauge, type Family, type Labels, type Series } from './family.ts';
+import type { GroupFigures, GroupOffset } from './group-lags.ts';
+
+/** The series of each committed offset that has a value. @param label the name of the group's label */
+export function* offsetSeries(
+  groups: readonly GroupFigures[],
+  label: string,
+  valueOf: (offset: GroupOffset) => number | undefined,
+): Series {
+  for (const { groupId, offsets } of groups)
+    for (const offset of offsets) {
+      const value = valueOf(offset);
+      if (value !== undefined)
+        yield [{ [label]: groupId, topic: offset.topic, partition: String(offset.partition) }, value];
+    }
+}
 
 /** Metrics of each group and its committed offsets. `groups` is collected before the page is rendered. */
 export function groupFamilies(groups: () => readonly GroupFigures[]): Family[] {
@@ -18,19 +32,13 @@ export function groupFamilies(groups: () => readonly GroupFigures[]): Family[] {
       groups().map(({ groupId, type, state }) => [{ group: groupId, type, state }, 1] as const),
     ),
     gauge('ottla_group_lag', 'Records between the committed offset of a partition and its high watermark.', () =>
-      groups().flatMap(({ groupId, offsets }) =>
-        offsets.flatMap(({ topic, partition, lag }) =>
-          lag === undefined ? [] : [[{ group: groupId, topic, partition: String(partition) }, lag] as const],
-        ),
-      ),
+      offsetSeries(groups(), 'group', ({ lag }) => lag),
+    ),
+    gauge('ottla_group_lag_seconds', 'Age of the oldest record of a partition that a group has not committed.', () =>
+      offsetSeries(groups(), 'group', ({ lag, lagMs }) => (lag === 0 ? 0 : lagMs && lagMs / 1_000)),
     ),
     gauge('ottla_group_committed_offset', 'The offset that a group has committed for a partition.', () =>
-      groups().flatMap(({ groupId, offsets }) =>
-        offsets.map(
-          ({ topic, partition, committed }) =>
-            [{ group: groupId, topic, partition: String(partition) }, committed] as const,
-        ),
-      ),
+      offsetSeries(groups(), 'group', ({ committed }) => committed),
     ),
   ];
 }

@@ -1,5 +1,5 @@
-import type { Clock } from '../base/index.ts';
-import type { BrokerAccess, TopicPartition } from '../client/index.ts';
+import { inSlices, type Clock } from '../base/index.ts';
+import type { BrokerAccess } from '../client/index.ts';
 import type { ShardSet } from '../coordinator/index.ts';
 import type { GroupApi, GroupApis, GroupReply, GroupRequest, RequestContext } from '../groups/index.ts';
 import type { Replicas } from '../replication/index.ts';
@@ -9,75 +9,103 @@ import { shareLags } from './share-lags.ts';
 /** The shards of the group coordinator. */
 export type GroupShards = Pick<ShardSet<unknown, unknown, GroupRequest, GroupReply, unknown>, 'request' | 'partitions'>;
 
+export interface GroupOffset {
+  readonly topic: string;
+  readonly partition: number;
+  readonly committed: number;
+  /** Number of offsets from the committed offset to the high watermark; undefined if no leader answers. */
+  lag: number | undefined;
+  /** Age of the first record of the lag; undefined if it is unknown. */
+  lagMs?: number | undefined;
+}
+
 export interface GroupFigures {
   readonly groupId: string;
   readonly state: string;
   readonly type: string;
-  readonly offsets: readonly {
-    readonly topic: string;
-    readonly partition: number;
-    readonly committed: number;
-    /** Number of offsets from the committed offset to the high watermark; undefined if no leader answers. */
-    readonly lag: number | undefined;
-  }[];
+  /** Undefined if they were not counted. */
+  readonly members: number | undefined;
+  readonly offsets: readonly GroupOffset[];
 }
 
-/** Number of groups handled in one turn of the event loop. */
+/** Limits for one turn of the event loop. */
 const GROUPS_PER_TURN = 20;
+const OFFSETS_PER_TURN = 1_000;
 
 const BROKER_CONTEXT: RequestContext = { version: 5, clientId: '', clientHost: '' };
 
-interface LagSources {
+export interface LagSources {
   readonly groups: GroupShards;
   readonly replicas: Pick<Replicas, 'leader'>;
   readonly access: BrokerAccess;
   readonly clock: Clock;
 }
 
+interface Wanted {
+  /** Once more offsets than this are collected, further groups are returned without offsets. */
+  readonly maxOffsets: number;
+  readonly countsMembers: boolean;
+}
+
 /** The groups that this broker coordinates. It loads the client only if other brokers lead some of their partitions. */
-export async function groupLags(sources: LagSources, maxOffsets: number): Promise<GroupFigures[]> {
-  const groups = await Promise.all(
-    (await localLags(sources, maxOffsets)).map(async (group) =>
+export async function groupLags(sources: LagSources, wanted: Wanted): Promise<GroupFigures[]> {
+  const groups: GroupFigures[] = await Promise.all(
+    (await committedOffsets(sources, wanted)).map(async (group) =>
       group.type === 'share' ? { ...group, offsets: await shareLags(group.groupId, sources) } : group,
     ),
   );
-  const remote: TopicPartition[] = groups.flatMap(({ offsets }) => offsets.filter(({ lag }) => lag === undefined));
-  if (remote.length === 0) return groups;
-  const { remoteLag } = await import('./remote-lag.ts');
-  const lagOf = await remoteLag(remote, sources);
-  return groups.map((group) => ({
-    ...group,
-    offsets: group.offsets.map((each) => ({ ...each, lag: each.lag ?? lagOf(each, each.committed).lag })),
-  }));
+  const remote: GroupOffset[] = [];
+  function* localLags(): Generator<void, void, undefined> {
+    for (const { offsets } of groups)
+      for (const each of offsets) {
+        if (each.lag !== undefined) continue;
+        const led = sources.replicas.leader(each.topic, each.partition);
+        if (typeof led === 'number') remote.push(each);
+        else each.lag = Math.max(0, led.highWatermark - each.committed);
+        yield;
+      }
+  }
+  await inSlices(sources.clock, localLags());
+  if (remote.length > 0) await (await import('./remote-lag.ts')).addRemoteLags(remote, sources);
+  return groups;
 }
 
-/**
- * Requests groups and offsets from the coordinator as a client would, a few per turn. Skips shards that are loading or closed.
- * Once `maxOffsets` offsets are collected, further groups are returned without offsets.
- */
-async function localLags({ groups: shards, replicas, clock }: LagSources, maxOffsets: number): Promise<GroupFigures[]> {
+/** Requests groups and offsets from the coordinator as a client would, a few per turn. Skips shards that are loading or closed. */
+async function committedOffsets({ groups: shards, clock }: LagSources, wanted: Wanted): Promise<GroupFigures[]> {
   const figures: GroupFigures[] = [];
-  let offsets = 0;
+  let collected = 0;
+  let inThisTurn = 0;
   for (const shard of shards.partitions) {
-    const listed = await requestFromShard(shards, shard, 'listGroups', { statesFilter: [], typesFilter: [] });
-    for (const { groupId, groupState, groupType } of listed?.groups ?? []) {
-      const group = { groupId, state: groupState ?? '', type: groupType ?? '' };
+    const ask: Ask = (api, request) => requestFromShard(shards, shard, api, request);
+    const listed = await ask('listGroups', { statesFilter: [], typesFilter: [] });
+    for (const { groupId, groupState: state = '', groupType: type = '' } of listed?.groups ?? []) {
       const request = { groupId, memberId: null, memberEpoch: -1, topics: null, requireStable: false };
-      const committed =
-        offsets < maxOffsets ? await requestFromShard(shards, shard, 'offsetFetch', request) : undefined;
-      const lags = (committed?.topics ?? []).flatMap(({ name = '', partitions }) =>
-        partitions.map(({ partitionIndex, committedOffset }) => {
-          const led = replicas.leader(name, partitionIndex);
-          const lag = typeof led === 'number' ? undefined : Math.max(0, led.highWatermark - committedOffset);
-          return { topic: name, partition: partitionIndex, committed: committedOffset, lag };
-        }),
-      );
-      offsets += lags.length;
-      figures.push({ ...group, offsets: lags });
-      if (figures.length % GROUPS_PER_TURN === 0) await new Promise<void>((done) => clock.endOfTurn(done));
+      const committed = collected <= wanted.maxOffsets ? await ask('offsetFetch', request) : undefined;
+      const offsets: GroupOffset[] = [];
+      for (const { name: topic = '', partitions } of committed?.topics ?? [])
+        for (const { partitionIndex: partition, committedOffset } of partitions)
+          offsets.push({ topic, partition, committed: committedOffset, lag: undefined, lagMs: undefined });
+      const members = wanted.countsMembers ? await countMembers(ask, groupId, type) : undefined;
+      figures.push({ groupId, state, type, members, offsets });
+      collected += offsets.length;
+      inThisTurn += offsets.length + OFFSETS_PER_TURN / GROUPS_PER_TURN;
+      if (inThisTurn < OFFSETS_PER_TURN) continue;
+      inThisTurn = 0;
+      await new Promise<void>((done) => clock.endOfTurn(done));
     }
   }
   return figures;
+}
+
+type Ask = <A extends GroupApi>(
+  api: A,
+  request: GroupApis[A]['request'],
+) => Promise<GroupApis[A]['response'] | undefined>;
+
+async function countMembers(ask: Ask, groupId: string, type: string): Promise<number | undefined> {
+  if (type !== 'classic' && type !== 'consumer') return undefined;
+  const group = await ask(type === 'classic' ? 'describeGroup' : 'describeConsumerGroup', { groupId });
+  return group && (group.members?.length ?? 0);
 }
 
 /** Undefined if the shard is not available. */

@@ -1,6 +1,9 @@
+import { NO_LEADER, type MetadataImage } from '../metadata/index.ts';
+
 /** The health of the broker. */
 export interface Health {
-  readonly status: 'serving' | 'failing';
+  /** A degraded broker still serves its partitions, but the cluster could not replace a leader. */
+  readonly status: 'serving' | 'degraded' | 'failing';
   /** One message for each problem. */
   readonly reasons: readonly string[];
 }
@@ -11,14 +14,59 @@ export interface HealthSources {
   /** The fatal error of the broker, if any. */
   readonly lost: () => Error | undefined;
   readonly isShuttingDown: () => boolean;
+  readonly isFenced: () => boolean;
+  /** Why the broker has no active controller. */
+  readonly controllerProblem: () => string | undefined;
+  /** Why the controller of this node could not take over. */
+  readonly standbyProblem: () => string | undefined;
 }
 
-export function health({ offlineDirectories, lost, isShuttingDown }: HealthSources): Health {
-  const failure = lost();
-  const reasons = [
-    ...(isShuttingDown() ? ['the broker is shutting down'] : []),
+export function health(sources: HealthSources): Health {
+  const failure = sources.lost();
+  const isShuttingDown = sources.isShuttingDown();
+  const failures = [
+    ...(isShuttingDown ? ['the broker is shutting down'] : []),
     ...(failure === undefined ? [] : [`the broker cannot go on: ${failure.message}`]),
-    ...offlineDirectories().map((path) => `log directory ${path} is offline`),
+    ...(!isShuttingDown && sources.isFenced() ? ['the controller has fenced this broker'] : []),
+    ...sources.offlineDirectories().map((path) => `log directory ${path} is offline`),
   ];
-  return { status: reasons.length === 0 ? 'serving' : 'failing', reasons };
+  const controller = sources.controllerProblem();
+  const standby = sources.standbyProblem();
+  const reasons = [
+    ...failures,
+    ...(controller === undefined ? [] : [`there is no active controller: ${controller}`]),
+    ...(standby === undefined ? [] : [`this node could not become the controller: ${standby}`]),
+  ];
+  return { status: failures.length > 0 ? 'failing' : reasons.length > 0 ? 'degraded' : 'serving', reasons };
+}
+
+/**
+ * Returns a function that lists the reasons why a broker is not ready. A broker becomes ready when it is healthy and in all its
+ * ISRs, so that a rolling restart waits for it. After that only a failure makes it unready, because clients need it most while
+ * other nodes have problems.
+ */
+export function readiness(nodeId: number, current: () => Health, image: () => MetadataImage): () => readonly string[] {
+  let wasReady = false;
+  return () => {
+    const { status, reasons } = current();
+    if (wasReady) return status === 'failing' ? reasons : [];
+    const behind = partitionsBehind(nodeId, image());
+    wasReady = status === 'serving' && behind === 0;
+    return behind === 0 ? reasons : [...reasons, `partitions in which this broker is not in sync yet: ${behind}`];
+  };
+}
+
+/** Partitions without a leader do not count, because they may wait for a broker that starts after this one. */
+function partitionsBehind(nodeId: number, { topics }: MetadataImage): number {
+  let count = 0;
+  for (const { partitions } of topics)
+    for (const { leader, replicas, addingReplicas, isr } of partitions)
+      if (
+        leader !== NO_LEADER &&
+        replicas.includes(nodeId) &&
+        !addingReplicas.includes(nodeId) &&
+        !isr.includes(nodeId)
+      )
+        count++;
+  return count;
 }

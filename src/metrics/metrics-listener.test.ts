@@ -18,8 +18,9 @@ async function listen(options: Partial<MetricsListenerOptions> = {}) {
   const logger = new RecordingLogger();
   const listener = new MetricsListener({
     listener: { host: '127.0.0.1', port: 0 },
-    page: () => Promise.resolve({ contentType: 'text/plain', render: () => Promise.resolve('a 1\n') }),
+    page: () => Promise.resolve({ contentType: 'text/plain', render: () => Promise.resolve([Buffer.from('a 1\n')]) }),
     health: () => ({ status: 'serving', reasons: [] }),
+    reasonsNotReady: () => [],
     clock,
     logger,
     ...options,
@@ -48,7 +49,7 @@ describe('the metrics listener', () => {
     let loaded = 0;
     const page = () => {
       loaded++;
-      return Promise.resolve({ contentType: 'text/plain', render: () => Promise.resolve('a 1\n') });
+      return Promise.resolve({ contentType: 'text/plain', render: () => Promise.resolve([Buffer.from('a 1\n')]) });
     };
     const { port } = await listen({ page });
     expect((await getPage(port, '/health')).status).toBe(200);
@@ -63,7 +64,7 @@ describe('the metrics listener', () => {
     const { status, body } = await getPage(port, '/');
     expect(status).toBe(200);
     const links = [...body.matchAll(/href="([^"]+)"/g)].map(([, path = '']) => path);
-    expect(links).toEqual(['/metrics', '/health']);
+    expect(links).toEqual(['/metrics', '/health', '/ready', '/live']);
     for (const path of links) expect((await getPage(port, path)).status).toBe(200);
   });
 
@@ -110,10 +111,18 @@ describe('the metrics listener', () => {
 });
 
 describe('health', () => {
-  const well = { offlineDirectories: () => [], lost: () => undefined, isShuttingDown: () => false };
+  const well = {
+    offlineDirectories: () => [],
+    lost: () => undefined,
+    isShuttingDown: () => false,
+    isFenced: () => false,
+    controllerProblem: () => undefined,
+    standbyProblem: () => undefined,
+  };
 
   test('returns 503 with all reasons', async () => {
     const reasons = {
+      ...well,
       offlineDirectories: () => ['/data/a'],
       lost: () => new Error('EIO'),
       isShuttingDown: () => true,
@@ -125,6 +134,17 @@ describe('health', () => {
       status: 'failing',
       reasons: ['the broker is shutting down', 'the broker cannot go on: EIO', 'log directory /data/a is offline'],
     });
+  });
+
+  test.each([
+    [{ isFenced: () => true }, 'failing'],
+    [{ controllerProblem: () => 'no connection' }, 'degraded'],
+    [{ standbyProblem: () => 'the store is empty' }, 'degraded'],
+  ])('returns 503 for %p, while /live returns 200', async (problem, expected) => {
+    const { port } = await listen({ health: () => health({ ...well, ...problem }) });
+    const { status, body } = await getPage(port, '/health');
+    expect([status, JSON.parse(body)]).toEqual([503, { status: expected, reasons: [expect.any(String)] }]);
+    expect((await getPage(port, '/live')).status).toBe(200);
   });
 
   test('is "serving" without a problem', () => {

@@ -8,12 +8,16 @@ const MAX_CONNECTIONS = 32;
 /** Time that a client has to send its request, and to read the response, ms. */
 const DEADLINE_MS = 30_000;
 
+/** Bytes of a page that are sent in one turn of the event loop. */
+const BYTES_PER_TURN = 256 * 1024;
+
 /** The page at `/`. */
 const CONTENTS = `<!doctype html>
 <title>Ottla</title>
 <ul>
   <li><a href="/metrics">/metrics</a>: figures in Prometheus's text format</li>
   <li><a href="/health">/health</a>: whether the broker serves, as JSON</li>
+  <li><a href="/ready">/ready</a>, <a href="/live">/live</a>: for the probes of Kubernetes</li>
 </ul>
 `;
 
@@ -23,11 +27,13 @@ export interface MetricsListenerOptions {
   /** Called on the first scrape. */
   readonly page: () => Promise<MetricsPage>;
   readonly health: () => Health;
+  /** Empty if the broker is ready. */
+  readonly reasonsNotReady: () => readonly string[];
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** Serves `/metrics` and `/health`, with one request per connection. */
+/** Serves `/metrics` and the pages about health, with one request per connection. */
 export class MetricsListener {
   readonly #options: MetricsListenerOptions;
   readonly #http: HttpListener;
@@ -79,13 +85,21 @@ export class MetricsListener {
     app.get('/metrics', async (context) => {
       this.#page ??= this.#options.page();
       const page = await this.#page;
-      return context.body(await page.render(), 200, { 'content-type': page.contentType });
+      const pieces = await page.render();
+      const length = pieces.reduce((sum, piece) => sum + piece.length, 0);
+      const headers = { 'content-type': page.contentType, 'content-length': String(length) };
+      return context.body(inTurns(pieces, this.#options.clock), 200, headers);
     });
     app.get('/health', (context) => {
       const health = this.#options.health();
       return context.json(health, health.status === 'serving' ? 200 : 503);
     });
-    for (const path of ['/metrics', '/health'])
+    app.get('/ready', (context) => {
+      const reasons = this.#options.reasonsNotReady();
+      return context.json({ ready: reasons.length === 0, reasons }, reasons.length === 0 ? 200 : 503);
+    });
+    app.get('/live', (context) => context.json({ live: true }));
+    for (const path of ['/metrics', '/health', '/ready', '/live'])
       app.all(path, (context) => context.text('only GET and HEAD are allowed\n', 405, { allow: 'GET, HEAD' }));
     app.get('/', (context) => context.html(CONTENTS));
     app.notFound((context) => context.text('not found; use /metrics or /health\n', 404));
@@ -95,4 +109,17 @@ export class MetricsListener {
     });
     return app.fetch;
   }
+}
+
+function inTurns(pieces: readonly Buffer[], clock: Clock): ReadableStream<Uint8Array> {
+  let next = 0;
+  return new ReadableStream({
+    pull: async (stream) => {
+      if (next > 0) await new Promise<void>((goOn) => clock.endOfTurn(goOn));
+      const from = next;
+      for (let bytes = 0; next < pieces.length && bytes < BYTES_PER_TURN;) bytes += (pieces[next++] as Buffer).length;
+      stream.enqueue(Buffer.concat(pieces.slice(from, next)));
+      if (next === pieces.length) stream.close();
+    },
+  });
 }

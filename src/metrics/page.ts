@@ -1,35 +1,18 @@
 import type { Clock } from '../base/index.ts';
-import { counter, gauge, type Family, type Sample } from './family.ts';
+import { counter, gauge, type Family, type Labels, type Sample } from './family.ts';
 
 /** The metrics in the text format of Prometheus. */
 export interface MetricsPage {
   readonly contentType: string;
-  /** Renders the page, one metric per turn of the event loop. Concurrent calls share one result. */
-  render(): Promise<string>;
+  /** Renders the page in pieces, one per turn of the event loop. Concurrent calls share one result. */
+  render(): Promise<readonly Buffer[]>;
 }
 
 /** Maximum number of lines rendered in one turn of the event loop. */
-const LINES_PER_TURN = 250;
+const LINES_PER_TURN = 500;
 
 /** Maximum number of omitted lines counted in one turn. */
 const OMITTED_LINES_PER_TURN = 2_000;
-
-/** Implements the part of prom-client's Metric that rendering uses. Returns as many values as fit into a turn. */
-class PublishedFamily {
-  readonly family: Family;
-  readonly name: string;
-  lines: readonly Sample[] = [];
-
-  constructor(family: Family) {
-    this.family = family;
-    this.name = family.name;
-  }
-
-  get(): Promise<unknown> {
-    const { name, help, type } = this.family;
-    return Promise.resolve({ name, help, type, aggregator: 'sum', values: this.lines });
-  }
-}
 
 /**
  * Creates a page with these families and the metrics of the process. Loads prom-client, which takes time and memory, so
@@ -40,7 +23,10 @@ export async function metricsPage(
   families: readonly Family[],
   { clock, prepare }: { readonly clock: Clock; readonly prepare: () => Promise<void> },
 ): Promise<MetricsPage> {
+  const turn = (): Promise<void> => new Promise((done) => clock.endOfTurn(done));
+  await turn();
   const { Registry, collectDefaultMetrics } = await import('prom-client');
+  await turn();
   const registry = new Registry();
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 60_000 });
   // Remove prom-client's event loop metrics: they reset with each scrape and need a timer.
@@ -58,73 +44,65 @@ export async function metricsPage(
       () => longestSliceMs / 1_000,
     ),
   ];
-  const published = own.map((family) => new PublishedFamily(family));
-  // prom-client's types accept only its own classes.
-  for (const each of published)
-    registry.registerMetric(each as unknown as Parameters<typeof registry.registerMetric>[0]);
-  const turn = (): Promise<void> => new Promise((done) => clock.endOfTurn(done));
-  const slice = async (work: () => Promise<string>): Promise<string> => {
-    const startedMs = clock.elapsed();
-    const text = await work();
-    longestSliceMs = Math.max(longestSliceMs, clock.elapsed() - startedMs);
-    await turn();
-    return text;
-  };
-  const renderFamily = async (each: PublishedFamily): Promise<string> => {
-    const { limit } = each.family;
-    const samples = each.family.samples()[Symbol.iterator]();
-    let text = '';
-    let room = limit?.lines ?? Infinity;
-    for (;;) {
-      const more = await slice(async () => {
-        each.lines = take(samples, Math.min(LINES_PER_TURN, room));
-        if (each.lines.length === 0) return '';
-        const lines = await registry.getSingleMetricAsString(each.name);
-        // HELP and TYPE lines must appear only once.
-        return text === '' ? lines : lines.slice(lines.indexOf('\n', lines.indexOf('\n') + 1));
-      });
-      if (more === '') break;
-      text += more;
-      room -= each.lines.length;
-    }
-    each.lines = [];
-    let leftOut = 0;
-    for (let counted = -1; limit !== undefined && counted !== leftOut; await turn()) {
-      counted = leftOut;
-      leftOut += take(samples, OMITTED_LINES_PER_TURN).length;
-    }
-    limit?.leftOut(leftOut);
-    return text;
-  };
-  const ofProcess = registry.getMetricsAsArray().filter(({ name }) => !own.some((family) => family.name === name));
-  const render = async (): Promise<string> => {
+  const render = async (): Promise<Buffer[]> => {
     renderings++;
     await prepare();
-    const parts: string[] = [];
-    for (const { name } of ofProcess) {
-      const text = await slice(() => registry.getSingleMetricAsString(name));
-      // Omit metrics without values.
-      if (text.split('\n', 3).length > 2) parts.push(text);
+    const pieces: Buffer[] = [];
+    const slice = async (work: () => string | Promise<string>): Promise<void> => {
+      await turn();
+      const startedMs = clock.elapsed();
+      const text = await work();
+      if (text !== '') pieces.push(Buffer.from(text));
+      longestSliceMs = Math.max(longestSliceMs, clock.elapsed() - startedMs);
+    };
+    for (const { name } of registry.getMetricsAsArray())
+      await slice(async () => {
+        const text = await registry.getSingleMetricAsString(name);
+        // Omit metrics without values.
+        return text.split('\n', 3).length > 2 ? `${text}\n\n` : '';
+      });
+    for (const family of own) {
+      const texts = familyTexts(family);
+      for (let next: IteratorResult<string, string> | undefined; next?.done !== true;)
+        await slice(() => (next = texts.next()).value);
     }
-    for (const each of published) {
-      const text = await renderFamily(each);
-      if (text !== '') parts.push(text);
-    }
-    return `${parts.join('\n\n')}\n`;
+    return pieces;
   };
-  let rendering: Promise<string> | undefined;
+  let rendering: Promise<Buffer[]> | undefined;
   return {
     contentType: registry.contentType,
     render: () => (rendering ??= render().finally(() => (rendering = undefined))),
   };
 }
 
-function take(samples: Iterator<Sample>, count: number): Sample[] {
-  const taken: Sample[] = [];
-  while (taken.length < count) {
-    const next = samples.next();
-    if (next.done === true) break;
-    taken.push(next.value);
+/** The text of a family in parts, of which the last is returned. A family without series has no text. */
+function* familyTexts(family: Family): Generator<string, string, undefined> {
+  const { name, help, type, limit } = family;
+  const maxLines = limit?.lines ?? Infinity;
+  let text = '';
+  let count = 0;
+  for (const sample of family.samples()) {
+    if (count === 0 && maxLines > 0) text = `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`;
+    if (++count <= maxLines) text += lineOf(name, sample);
+    if (count % (count <= maxLines ? LINES_PER_TURN : OMITTED_LINES_PER_TURN) !== 0) continue;
+    yield text;
+    text = '';
   }
-  return taken;
+  limit?.leftOut(Math.max(0, count - maxLines));
+  return Math.min(count, maxLines) === 0 ? '' : `${text}\n`;
+}
+
+function lineOf(family: string, { metricName = family, labels, value }: Sample): string {
+  return `${metricName}${labelsText(labels)} ${value}\n`;
+}
+
+const SPECIAL = /["\\\n]/g;
+
+function labelsText(labels: Labels): string {
+  let text = '';
+  for (const name in labels) {
+    const value = (labels[name] as string).replace(SPECIAL, (found) => (found === '\n' ? '\\n' : `\\${found}`));
+    text += `${text === '' ? '{' : ','}${name}="${value}"`;
+  }
+  return text === '' ? '' : `${text}}`;
 }

@@ -23,6 +23,7 @@ export function requestFamilies({
   connections,
   unsentBytes,
   fetchSessions,
+  throttled,
 }: MetricsSources): readonly Family[] {
   const byApi = (value: (api: ApiFigures) => number) => () =>
     [...apis()].map((api) => [{ api: api.name }, value(api)] as const);
@@ -62,6 +63,12 @@ export function requestFamilies({
       () => [...apis()].map((api) => [{ api: api.name }, api.times.total] as const),
     ),
     histogram('ottla_request_phase_seconds', 'Time of requests by phase.', MS_PER_SECOND, () => phases(apis())),
+    counter('ottla_throttled_requests_total', 'Requests of clients above a quota.', () =>
+      Object.entries(throttled).map(([quota, { requests }]) => [{ quota }, requests] as const),
+    ),
+    counter('ottla_throttle_seconds_total', 'Pauses of clients above a quota.', () =>
+      Object.entries(throttled).map(([quota, { pauseMs }]) => [{ quota }, pauseMs / MS_PER_SECOND] as const),
+    ),
     gauge('ottla_connections', 'Open connections.', () => byLabel('listener', connections())),
     counter('ottla_connections_accepted_total', 'Accepted connections.', () => byLabel('listener', network.accepted)),
     counter('ottla_connections_closed_total', 'Closed connections by cause.', () =>

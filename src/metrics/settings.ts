@@ -9,6 +9,8 @@ export interface MetricsSettings {
   readonly perPartition: boolean;
   /** Maximum number of series per metric. */
   readonly maxSeries: number;
+  /** Undefined without the names of Kafka's exporters. By default they have no limit, because dashboards add their series up. */
+  readonly kafkaNames: { readonly maxSeries: number } | undefined;
 }
 
 export const metricsConfigs = {
@@ -17,9 +19,15 @@ export const metricsConfigs = {
   allowedOrigins: 'ottla.metrics.access.control.allow.origin',
   perPartition: 'ottla.metrics.per.partition',
   maxSeries: 'ottla.metrics.max.series',
+  kafkaNames: 'ottla.metrics.kafka.names',
 } as const;
 
-export const noMetrics: MetricsSettings = { listener: undefined, perPartition: true, maxSeries: 2_000 };
+export const noMetrics: MetricsSettings = {
+  listener: undefined,
+  perPartition: true,
+  maxSeries: 2_000,
+  kafkaNames: undefined,
+};
 
 const NAMES: ReadonlySet<string> = new Set(Object.values(metricsConfigs));
 
@@ -39,22 +47,26 @@ export function readMetricsSettings(given: ReadonlyMap<string, string>): {
     if (value === undefined) problems.push({ name, message: `${name} is ${text}: it must be ${wants}` });
     return value ?? fallback;
   };
+  const flag = (name: string, fallback: boolean): boolean =>
+    read(
+      name,
+      fallback,
+      (text) => (/^(true|false)$/i.test(text) ? text.toLowerCase() === 'true' : undefined),
+      'true or false',
+    );
+  const maxSeries = read(
+    metricsConfigs.maxSeries,
+    Infinity,
+    (text) => (/^\d{1,6}$/.test(text) ? Number(text) : undefined),
+    'a number from 0 to 999999',
+  );
   return {
     settings: {
       // By default without TLS and users, because a Prometheus server rarely has the credentials of a broker user.
       listener: listener && { hasTls: false, hasUsers: false, ...listener },
-      perPartition: read(
-        metricsConfigs.perPartition,
-        noMetrics.perPartition,
-        (text) => (text === 'true' ? true : text === 'false' ? false : undefined),
-        'true or false',
-      ),
-      maxSeries: read(
-        metricsConfigs.maxSeries,
-        noMetrics.maxSeries,
-        (text) => (/^\d{1,6}$/.test(text) ? Number(text) : undefined),
-        'a number from 0 to 999999',
-      ),
+      perPartition: flag(metricsConfigs.perPartition, noMetrics.perPartition),
+      maxSeries: maxSeries === Infinity ? noMetrics.maxSeries : maxSeries,
+      kafkaNames: flag(metricsConfigs.kafkaNames, false) ? { maxSeries } : undefined,
     },
     problems,
   };

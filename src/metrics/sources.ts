@@ -1,10 +1,12 @@
-import type { Clock, EventLoopDelay, FileSystemFigures, Histogram } from '../base/index.ts';
+import type { AuditLog, Clock, EventLoopDelay, FileSystemFigures, Histogram } from '../base/index.ts';
 import type { BrokerAccess } from '../client/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
-import type { Replicas } from '../replication/index.ts';
+import type { Replicas, ReplicationThrottles } from '../replication/index.ts';
 import type { ShareFigures } from '../share/index.ts';
 import type { LogCleanerFigures, LogDirectories } from '../storage/index.ts';
 import type { GroupShards } from './group-lags.ts';
+import type { Health } from './health.ts';
+import type { ReplicationEvents } from './replication-events.ts';
 import type { RemoteFigures } from './tiered-families.ts';
 import type { TransactionShards } from './transaction-counts.ts';
 
@@ -40,7 +42,16 @@ export interface MetricsSources {
   readonly nodeId: number;
   readonly clusterId: string;
   readonly image: () => MetadataImage;
-  readonly replicas: Pick<Replicas, 'leader' | 'leaders' | 'counts' | 'traffic' | 'topicTraffic'>;
+  readonly replicas: Pick<Replicas, 'leader' | 'leaders' | 'logs' | 'counts' | 'traffic' | 'topicTraffic'>;
+  readonly health: () => Health;
+  /** Where the active controller runs. Its id is unknown during an election. */
+  readonly controller: () =>
+    { readonly kind: 'this node' | 'none' } | { readonly kind: 'other node'; readonly id: number | undefined };
+  readonly events: ReplicationEvents;
+  readonly throttles: ReplicationThrottles;
+  /** By the name of the quota. */
+  readonly throttled: Readonly<Record<string, { readonly requests: number; readonly pauseMs: number }>>;
+  readonly audit: AuditLog['figures'];
   readonly directories: Pick<LogDirectories, 'describe'>;
   readonly access: BrokerAccess;
   readonly groups: GroupShards;

@@ -14,7 +14,7 @@ import type { FollowerFetch } from './follower-state.ts';
 import { InSyncReplicas, type LeaderContext } from './in-sync-replicas.ts';
 import type { RemoteTier } from './remote-tier.ts';
 import type { PlanRequest, Replica } from './replica.ts';
-import { BrokerTraffic, TopicTraffic } from './topic-traffic.ts';
+import { BrokerTraffic, isFailedAppend, TopicTraffic } from './topic-traffic.ts';
 import { OffsetWaiters, TurnListeners } from './waiting.ts';
 
 /** The size of a read from remote storage in the search for an old retry. */
@@ -200,10 +200,10 @@ export class PartitionLeader implements Replica {
   ): Appended | AppendRefused {
     const { topic, broker } = this.#traffic;
     const outcome = this.log.append(records, { leaderEpoch: this.#leaderEpoch, origin, ...transaction });
-    if (outcome.kind === 'refused') {
-      topic.refused++;
-      broker.refused++;
-    } else if (!outcome.isDuplicate) {
+    if (outcome.kind === 'refused') return this.#counted(outcome);
+    topic.appends++;
+    broker.appends++;
+    if (!outcome.isDuplicate) {
       const count = outcome.lastOffset - outcome.baseOffset + 1;
       topic.bytesIn += records.length;
       topic.recordsIn += count;
@@ -220,17 +220,23 @@ export class PartitionLeader implements Replica {
    */
   appendForAll(...[records, origin, transaction]: Parameters<PartitionLeader['append']>): Appended | AppendRefused {
     if (this.hasEnoughReplicas) return this.append(records, origin, transaction);
-    const { topic, broker } = this.#traffic;
-    topic.refused++;
-    broker.refused++;
-    return {
+    return this.#counted({
       kind: 'refused',
       stage: 'log',
       errorCode: ErrorCode.NOT_ENOUGH_REPLICAS,
       errorMessage: 'there are fewer in-sync replicas than min.insync.replicas',
       recordErrors: [],
       logStartOffset: this.logStartOffset,
-    };
+    });
+  }
+
+  #counted(refusal: AppendRefused): AppendRefused {
+    for (const traffic of [this.#traffic.topic, this.#traffic.broker]) {
+      traffic.appends++;
+      traffic.refused++;
+      if (isFailedAppend(refusal.errorCode)) traffic.failedAppends++;
+    }
+    return refusal;
   }
 
   /** The final outcome of a refused append: that of the original batch, if it is an old retry. */

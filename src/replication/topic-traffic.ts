@@ -1,4 +1,16 @@
 import { Histogram } from '../base/index.ts';
+import { ErrorCode } from '../wire/index.ts';
+
+/** Refusals that Apache Kafka does not count as failed requests (ReplicaManager.appendToLocalLog). */
+const EXPECTED_ERRORS: ReadonlySet<number> = new Set([
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  ErrorCode.MESSAGE_TOO_LARGE,
+  ErrorCode.RECORD_LIST_TOO_LARGE,
+  ErrorCode.CORRUPT_MESSAGE,
+  ErrorCode.KAFKA_STORAGE_ERROR,
+]);
+
+export const isFailedAppend = (errorCode: number): boolean => !EXPECTED_ERRORS.has(errorCode);
 
 /** Traffic counters of a topic (Kafka's BrokerTopicMetrics). */
 export class TopicTraffic {
@@ -10,6 +22,9 @@ export class TopicTraffic {
   recordsOut = 0;
   /** Number of rejected batches. */
   refused = 0;
+  /** Number of attempts to append, and of those for which `isFailedAppend` holds. */
+  appends = 0;
+  failedAppends = 0;
 }
 
 /** Traffic of all topics since startup, including deleted ones. */

@@ -97,6 +97,13 @@ export class RequestTiming {
 /** Counters and times of all APIs. */
 export class RequestMetrics {
   readonly apis = new Map<number, ApiMetrics>();
+  /** Requests above a quota, by the quota that caused the longest pause. */
+  readonly throttled = {
+    producer_byte_rate: { requests: 0, pauseMs: 0 },
+    consumer_byte_rate: { requests: 0, pauseMs: 0 },
+    request_percentage: { requests: 0, pauseMs: 0 },
+    controller_mutation_rate: { requests: 0, pauseMs: 0 },
+  };
 
   begin(
     api: { readonly apiKey: number; readonly name: string; readonly response: Message },

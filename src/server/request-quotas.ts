@@ -5,6 +5,7 @@ import { ErrorCode, type Chunk, type Input } from '../wire/index.ts';
 import type { FetchRequest, FetchResponse } from '../wire/messages/index.ts';
 import { replicaIdOf, type FetchSessions } from './fetch/fetch-sessions.ts';
 import { quotaClientOf } from './forwarding/quota-client.ts';
+import type { RequestMetrics } from './request-metrics.ts';
 import type { RequestContext } from './route.ts';
 
 const PRODUCE = 0;
@@ -33,8 +34,15 @@ export class RequestQuotas {
   readonly #clock: Pick<Clock, 'elapsed'>;
   readonly #rates: ClientRates;
   readonly #sessions: Pick<FetchSessions, 'undelivered'>;
+  readonly #throttled: RequestMetrics['throttled'] | undefined;
 
-  constructor(rates: ClientRates, sessions: Pick<FetchSessions, 'undelivered'>, clock: Pick<Clock, 'elapsed'>) {
+  constructor(
+    rates: ClientRates,
+    sessions: Pick<FetchSessions, 'undelivered'>,
+    clock: Pick<Clock, 'elapsed'>,
+    metrics?: RequestMetrics,
+  ) {
+    this.#throttled = metrics?.throttled;
     this.#clock = clock;
     this.#rates = rates;
     this.#sessions = sessions;
@@ -62,16 +70,17 @@ export class RequestQuotas {
     const { apiKey, context, requestBytes, busyMs } = served;
     const client = quotaClientOf(context);
     // The response may have a throttle time already, because the controller enforces a quota of its own.
-    let pauseMs = (reply as { readonly throttleTimeMs?: number } | undefined)?.throttleTimeMs ?? 0;
-    if (reply !== undefined)
-      pauseMs = Math.max(pauseMs, this.#rates.record('request_percentage', client, busyMs / 10, now));
+    const forMutationsMs = (reply as { readonly throttleTimeMs?: number } | undefined)?.throttleTimeMs ?? 0;
+    const forTimeMs = reply === undefined ? 0 : this.#rates.record('request_percentage', client, busyMs / 10, now);
     let chunks = reply === undefined ? [] : encode(reply);
-    if (apiKey === PRODUCE)
-      pauseMs = Math.max(pauseMs, this.#rates.record('producer_byte_rate', client, requestBytes, now));
+    const forWritesMs = apiKey === PRODUCE ? this.#rates.record('producer_byte_rate', client, requestBytes, now) : 0;
     const fetched = returnsRecords(apiKey) ? chunks.reduce((sum, { length }) => sum + length, 0) : 0;
-    if (returnsRecords(apiKey))
-      pauseMs = Math.max(pauseMs, this.#rates.record('consumer_byte_rate', client, fetched, now));
+    const forReadsMs = returnsRecords(apiKey) ? this.#rates.record('consumer_byte_rate', client, fetched, now) : 0;
+    const pauseMs = Math.max(forMutationsMs, forTimeMs, forWritesMs, forReadsMs);
     if (pauseMs === 0) return chunks;
+    if (pauseMs === forWritesMs) this.#count('producer_byte_rate', pauseMs);
+    else if (pauseMs === forReadsMs) this.#count('consumer_byte_rate', pauseMs);
+    else this.#count(pauseMs === forTimeMs ? 'request_percentage' : 'controller_mutation_rate', pauseMs);
     // ShareFetch keeps its records: they are locked, and nobody could have them until the locks expire.
     if (apiKey === FETCH) {
       const request = served.request as FetchRequest;
@@ -83,6 +92,13 @@ export class RequestQuotas {
     } else if (reply !== undefined) chunks = encode({ ...reply, throttleTimeMs: pauseMs });
     context.connection.mute(pauseMs);
     return chunks;
+  }
+
+  #count(quota: keyof RequestMetrics['throttled'], pauseMs: number): void {
+    const figures = this.#throttled?.[quota];
+    if (figures === undefined) return;
+    figures.requests++;
+    figures.pauseMs += pauseMs;
   }
 }
 

@@ -96,6 +96,7 @@ const APIS: { readonly [Api in ControllerApi]: MessagePair | undefined } = {
 /** The cluster of a broker whose controllers are other nodes. */
 export class RemoteCluster implements Cluster {
   readonly #store: MetadataStore;
+  readonly #leader: QuorumLeader;
   readonly #observer: Observer;
   readonly #lifecycle: BrokerLifecycle;
   readonly #channels: Readonly<Record<'heartbeats' | 'requests' | 'alterPartition' | 'assignments', ControllerChannel>>;
@@ -126,6 +127,7 @@ export class RemoteCluster implements Cluster {
     this.#store = store;
     const voters = quorumAddresses(config);
     const leader = new QuorumLeader(store.log.latestEpoch, voters.byId);
+    this.#leader = leader;
     const channel = (giveUpAfterMs: number): ControllerChannel =>
       new ControllerChannel({
         clientId: String(nodeId),
@@ -208,6 +210,11 @@ export class RemoteCluster implements Cluster {
   /** Why no controller has been active for longer than an election takes; undefined if one is. */
   get controllerProblem(): string | undefined {
     return this.#observer.lastingProblem;
+  }
+
+  /** The id of the last known active controller; undefined during an election. */
+  get controllerId(): number | undefined {
+    return this.#leader.current?.nodeId;
   }
 
   get brokerEpoch(): number {
