@@ -1,7 +1,7 @@
-import type { Clock } from '../base/index.ts';
+import { ZERO_UUID, type Clock } from '../base/index.ts';
 import { ErrorCode, isRetriable, type Infer, type Message, type MessagePair } from '../wire/index.ts';
 import type { MetadataResponse } from '../wire/messages/index.ts';
-import { ClusterView, type CoordinatorType, type Route } from './cluster-view.ts';
+import { ClusterView, type CoordinatorType, type LogIdentity, type Route } from './cluster-view.ts';
 import { Deadline } from './deadline.ts';
 import { asValue, isKafkaError, type KafkaError } from './kafka-error.ts';
 import { Lane, type Body, type LaneOptions, type Send, type SendOptions } from './lane.ts';
@@ -140,6 +140,11 @@ export class Client {
   /** The id of the last known leader; -1 if there is none. Sends no request. */
   knownLeader(partition: TopicPartition): number {
     return this.#view.leader(partition)?.nodeId ?? -1;
+  }
+
+  /** The last known topic id and leader epoch. Sends no request. */
+  knownLog(partition: TopicPartition): LogIdentity {
+    return this.#view.known(partition) ?? { topicId: ZERO_UUID, leaderEpoch: -1 };
   }
 
   /** Opens separate connections, for requests that brokers hold. They close with the client at the latest. */

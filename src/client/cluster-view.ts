@@ -11,6 +11,16 @@ export type CoordinatorType = 'group' | 'transaction';
 /** The broker for an item of a request, or the reason why there is none. */
 export type Route = BrokerAddress | KafkaError;
 
+/** The topic id is zero before Apache Kafka 2.8, and the epoch is -1 if the broker names none. */
+export interface LogIdentity {
+  readonly topicId: string;
+  readonly leaderEpoch: number;
+}
+
+interface Leader extends LogIdentity {
+  readonly leaderId: number;
+}
+
 const KEY_TYPES = { group: 0, transaction: 1 } as const;
 /** The first version of FindCoordinator with several keys (KIP-699). */
 const BATCHED_VERSION = 4;
@@ -20,8 +30,8 @@ export class ClusterView {
   readonly #transport: Transport;
   readonly #lane: Lane;
   #brokers: ReadonlyMap<number, BrokerAddress> = new Map();
-  /** The id of each partition's leader, or the error code of the topic. */
-  readonly #leaders = new Map<string, readonly number[] | number>();
+  /** The leader of each partition, or the error code of the topic. */
+  readonly #leaders = new Map<string, readonly Leader[] | number>();
   readonly #coordinators = { group: new Map<string, Route>(), transaction: new Map<string, Route>() };
   /** Selects the broker for requests that every broker can answer. It changes only after a failure. */
   #turn = 0;
@@ -85,9 +95,12 @@ export class ClusterView {
       throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, undefined, 'the cluster has no active broker');
     });
     this.#brokers = new Map(response.brokers.map((broker) => [broker.nodeId, broker]));
-    for (const { name, errorCode, partitions } of response.topics) {
+    for (const { name, topicId, errorCode, partitions } of response.topics) {
       partitions.sort((one, other) => one.partitionIndex - other.partitionIndex);
-      this.#leaders.set(name ?? '', errorCode || partitions.map(({ leaderId }) => leaderId));
+      this.#leaders.set(
+        name ?? '',
+        errorCode || partitions.map(({ leaderId, leaderEpoch }) => ({ leaderId, leaderEpoch, topicId })),
+      );
     }
     return response;
   }
@@ -105,9 +118,13 @@ export class ClusterView {
   }
 
   /** The last known leader. */
-  leader({ topic, partition }: TopicPartition): BrokerAddress | undefined {
+  leader(partition: TopicPartition): BrokerAddress | undefined {
+    return this.#brokers.get(this.known(partition)?.leaderId ?? -1);
+  }
+
+  known({ topic, partition }: TopicPartition): Leader | undefined {
     const leaders = this.#leaders.get(topic);
-    return typeof leaders === 'object' ? this.#brokers.get(leaders[partition] ?? -1) : undefined;
+    return typeof leaders === 'object' ? leaders[partition] : undefined;
   }
 
   #whyNoLeader(wanted: TopicPartition): KafkaError {

@@ -112,6 +112,24 @@ test('records that were deleted ahead of a group or an offset are named', async 
     expect(await run(`consume o ${flags}`)).toEqual({ code: 0, out: 'c\n', err: '' });
 });
 
+test('an offset after the end is named, and fails if no partition has it', async () => {
+  const { kafka, run } = await withRecords({ topics: ['o', 'empty'] });
+  const err = 'ottla: --offset 4 is after the end of o-0 at 3\n';
+  for (const flags of ['', ' -n 2']) expect(await run(`consume o -o 4${flags}`)).toEqual({ code: 1, out: '', err });
+  expect(await run('consume o -o 3')).toEqual({ code: 0, out: '', err: '' });
+  expect(await run('consume o empty -o 2')).toEqual({
+    code: 0,
+    out: 'c\n',
+    err: '--offset 2 is after the end of empty-0 at 0.\n',
+  });
+  await kafka.clear();
+  for (const flags of ['', ' -n 2'])
+    expect(await run(`consume o -o 1${flags}`)).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('at offsets 1 to 2 were deleted before they were read'),
+    });
+});
+
 test.each(['classic', 'consumer'] as const)(
   'a %s group reads a topic that is created again from its start',
   async (protocol) => {

@@ -3,6 +3,7 @@ import { InitProducerId, Produce } from '../../wire/messages/index.ts';
 import { incrementSequence, prepareCompression, type CompressionType } from '../../wire/records/index.ts';
 import { resultsFor } from '../admin/log-offsets.ts';
 import type { Client } from '../client.ts';
+import type { LogIdentity } from '../cluster-view.ts';
 import { offsetsText, type IncidentOptions } from '../incident.ts';
 import { checked, isKafkaError, KafkaError } from '../kafka-error.ts';
 import type { Send } from '../lane.ts';
@@ -38,6 +39,11 @@ const AFTER_APPEND: ReadonlySet<number> = new Set([
   ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
 ]);
+
+interface Sent {
+  readonly records: Buffer;
+  readonly log: LogIdentity;
+}
 
 /** Gets the base offset of a queue's first batch, or its final error. */
 type Settle = (queue: PartitionQueue, result: number | Error) => void;
@@ -112,14 +118,18 @@ export class BatchSender {
 
   async #produce(send: Send, queues: readonly PartitionQueue[], settle: Settle): Promise<(KafkaError | undefined)[]> {
     const { acks, transactions, compression: compressionType = 'none' } = this.#options;
-    const topicData = byTopic(queues, ({ partition, first, producer, sequence }) => ({
-      index: partition,
-      records: first.builder.build({
+    const requests = queues.map((queue) => {
+      const { topic, partition, first, producer, sequence } = queue;
+      const records = first.builder.build({
         compressionType,
         isTransactional: transactions !== undefined,
         ...(producer && { ...producer, baseSequence: sequence }),
-      }),
-    })).map(({ name, partitions }) => ({ name, partitionData: partitions }));
+      });
+      return { topic, partition, records, log: this.#client.knownLog(queue) };
+    });
+    const topicData = byTopic(requests, ({ partition, records }) => ({ index: partition, records })).map(
+      ({ name, partitions }) => ({ name, partitionData: partitions }),
+    );
     const options = transactions === undefined ? WITH_NAMES : { maxVersion: LAST_VERSIONS.produce };
     const body = {
       transactionalId: transactions?.transactionalId ?? null,
@@ -146,7 +156,7 @@ export class BatchSender {
         if (AFTER_APPEND.has(result.code)) doubt(queue);
         return result;
       }
-      this.#checkOffsets(queue, result.baseOffset);
+      this.#checkOffsets(queue, requests[at] as Sent, result.baseOffset);
       queue.sequence = incrementSequence(queue.sequence, queue.first.tags.length);
       settle(queue, result.baseOffset);
       return undefined;
@@ -154,19 +164,16 @@ export class BatchSender {
   }
 
   /** @param baseOffset -1 for a duplicate whose offset the leader no longer knows */
-  #checkOffsets(queue: PartitionQueue, baseOffset: number): void {
-    if (baseOffset < 0) return;
-    const { first, producer, acknowledgedEnd } = queue;
-    const name = partitionName(queue);
-    queue.acknowledgedEnd = baseOffset + first.tags.length;
-    if (baseOffset < acknowledgedEnd) {
-      const message = `${name}: acknowledged records are lost, because the log was truncated or the topic was created again: it ended at offset ${acknowledgedEnd}, and continued at ${baseOffset}`;
-      this.#options.onIncident?.({ kind: 'lost', message });
-    }
+  #checkOffsets(queue: PartitionQueue, { log, records }: Sent, baseOffset: number): void {
+    const { onIncident } = this.#options;
+    if (baseOffset < 0 || onIncident === undefined) return;
+    const { first, producer, acknowledged } = queue;
+    const loss = acknowledged.add(log, records, baseOffset, this.#client.clock.elapsed());
+    if (loss !== undefined) onIncident(loss);
     // A leader recognizes a repeated batch only by its producer id.
     if (first.doubtfulAs !== undefined && first.doubtfulAs !== producer) {
-      const message = `${name}: the records at ${offsetsText(baseOffset, queue.acknowledgedEnd)} were sent again without idempotence, and may be in the log twice`;
-      this.#options.onIncident?.({ kind: 'repeated', message });
+      const message = `${partitionName(queue)}: the records at ${offsetsText(baseOffset, baseOffset + first.tags.length)} were sent again without idempotence, and may be in the log twice`;
+      onIncident({ kind: 'repeated', message });
     }
   }
 }

@@ -1,5 +1,6 @@
 import { BatchBuilder, RecordBatch, recordsOf, type RecordInput } from '../../wire/records/index.ts';
 import type { PartitionOffset, TopicPartition } from '../partitions.ts';
+import { Acknowledged } from './acknowledged.ts';
 
 /** Gets the result of records. `tag` is the number that the caller gave to the record. */
 export interface Receipt {
@@ -65,14 +66,14 @@ export class PartitionQueue implements TopicPartition {
   /** The id to which `sequence` belongs. */
   producer: ProducerId | undefined;
   sequence = 0;
-  /** The offset after the last acknowledged record. */
-  acknowledgedEnd = 0;
+  readonly acknowledged: Acknowledged;
   /** Lowered when the broker refuses a batch as too large. */
   maxBatchBytes = Infinity;
 
   constructor(topic: string, partition: number) {
     this.topic = topic;
     this.partition = partition;
+    this.acknowledged = new Acknowledged(topic, partition);
   }
 
   get first(): PendingBatch {

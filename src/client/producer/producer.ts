@@ -3,9 +3,10 @@ import { ErrorCode } from '../../wire/index.ts';
 import type { RecordHeader, RecordInput } from '../../wire/records/index.ts';
 import type { Client } from '../client.ts';
 import { missingPartition } from '../cluster-view.ts';
-import { isKafkaError, KafkaError } from '../kafka-error.ts';
+import { asValue, isKafkaError, KafkaError } from '../kafka-error.ts';
 import { groupBy, type PartitionOffset } from '../partitions.ts';
 import { Wakeup } from '../wakeup.ts';
+import { confirmAll } from './acknowledged.ts';
 import { BatchSender, type SenderOptions } from './batch-sender.ts';
 import { PendingBatch, type PartitionQueue, type Receipt } from './partition-queue.ts';
 import { PARTITIONERS, type Partitioner } from './partitioner.ts';
@@ -71,6 +72,7 @@ export class Producer {
   #linger: Timer | undefined;
   #isSendDue = false;
   #refreshedAt: number;
+  #reconfirming: Promise<void> | undefined;
 
   constructor(client: Client, options: ProducerOptions = {}) {
     this.#client = client;
@@ -112,6 +114,18 @@ export class Producer {
     return this.#until(() => false);
   }
 
+  /**
+   * Checks that the logs still have the acknowledged records, which an unclean election or the deletion of a topic removes. Tells
+   * `onIncident` of those that are lost or cannot be checked.
+   */
+  async confirm(): Promise<void> {
+    await this.#reconfirming;
+    const error = await this.#confirm().catch(asValue);
+    if (error === undefined) return;
+    const message = `the records were acknowledged, but the check that the logs still have them failed: ${error.message}`;
+    this.#options.onIncident?.({ kind: 'lost', message });
+  }
+
   /** Appends records and resolves to their offsets. Rejects with the first error, which does not stop the producer. */
   async send(records: readonly ProducerRecord[]): Promise<PartitionOffset[]> {
     for (const topic of new Set(records.map(({ topic }) => topic))) await this.open(topic);
@@ -136,6 +150,11 @@ export class Producer {
     await this.#until(() => open === 0);
     if (errors[0] !== undefined) throw errors[0];
     return places;
+  }
+
+  async #confirm(): Promise<undefined> {
+    const all = [...this.#topics.values()].flatMap(({ acknowledged }) => acknowledged);
+    for (const incident of await confirmAll(this.#client, all)) this.#options.onIncident?.(incident);
   }
 
   #hasRoom(): boolean {
@@ -209,15 +228,19 @@ export class Producer {
       for (const request of requests.values())
         void this.#sender.send(request, (queue, result) => this.#settle(queue, result));
     }
-    this.#noticeNewPartitions();
+    this.#noticeChanges();
   }
 
-  #noticeNewPartitions(): void {
+  #noticeChanges(): void {
     const now = this.#client.clock.elapsed();
     if (now < this.#refreshedAt + METADATA_AGE_MS) return;
     this.#refreshedAt = now;
     // After an error, the known partitions stay in use.
     for (const partitions of this.#topics.values()) partitions.refresh(0).catch(() => undefined);
+    // This limits the memory for acknowledged offsets. After an error, the next check covers them.
+    this.#reconfirming ??= this.#confirm()
+      .catch(() => undefined)
+      .finally(() => (this.#reconfirming = undefined));
   }
 
   #settle(queue: PartitionQueue, result: number | Error): void {

@@ -1,6 +1,7 @@
 import { isRetriable } from '../../wire/index.ts';
 import type { Client } from '../client.ts';
 import { checked } from '../kafka-error.ts';
+import type { Acknowledged } from './acknowledged.ts';
 import { PartitionQueue } from './partition-queue.ts';
 import type { Partitioner } from './partitioner.ts';
 
@@ -23,6 +24,10 @@ export class TopicPartitions {
 
   get count(): number {
     return this.#count;
+  }
+
+  get acknowledged(): Acknowledged[] {
+    return this.#queues.flatMap(({ acknowledged }) => acknowledged);
   }
 
   /** Reads the number of partitions. Lets the broker create a missing topic, and waits for it. */

@@ -89,6 +89,7 @@ export class Consuming {
     const partitions = await this.#partitionsOf(topics);
     const stop = this.#session.stopSignal();
     if (!this.#follows) await this.#noteOpenTransactions(partitions);
+    if (!this.#follows || last !== undefined) await this.#checkOffset(partitions);
     const start = last === undefined ? this.#reading.start : await this.#printLast(partitions, last, stop);
     if (last === undefined || this.#follows) await this.#printFrom(partitions, topics, start, stop);
     if (!this.#follows) this.#session.reportInterruption();
@@ -134,6 +135,21 @@ export class Consuming {
       this.#session.output.note(`An open transaction hides the records of ${some(hidden)}. --uncommitted prints them.`);
   }
 
+  /** A range that starts after its end is never fetched, so no leader refuses its offset. */
+  async #checkOffset(partitions: readonly TopicPartition[]): Promise<void> {
+    const { offset = 0 } = this.#options;
+    if (offset === 0) return;
+    const ends = await offsetsAt(this.#client, partitions, 'latest', 'read_uncommitted');
+    const shorter = partitions.flatMap((each, at) =>
+      (ends[at] ?? 0) < offset ? [`${partitionName(each)} at ${ends[at]}`] : [],
+    );
+    if (shorter.length === 0) return;
+    const message = `--offset ${offset} is after the end of ${some(shorter)}`;
+    // Partitions differ in length, so the offset is wrong only if none has it.
+    if (shorter.length === partitions.length) this.#session.output.fail(message);
+    else this.#session.output.note(`${message}.`);
+  }
+
   /** Resolves to the position after the printed records. */
   async #printLast(partitions: readonly Partition[], count: number, stop: AbortSignal): Promise<Position> {
     const { start, end = 'latest', isolation } = this.#reading;
@@ -158,6 +174,13 @@ export class Consuming {
       const wanted = outputs.slice(0, this.#left);
       if (!(await this.#print(Buffer.concat(wanted), wanted.length)) || this.#left === 0) break;
     }
+    const { offset = 0 } = this.#options;
+    const deleted = partitions.flatMap((each, at) => {
+      const logStart = logStarts[at] ?? 0;
+      return offset > 0 && offset < logStart ? [`${partitionName(each)} at ${offsetsText(offset, logStart)}`] : [];
+    });
+    if (deleted.length > 0 && this.#printed < count && this.#left > 0 && !stop.aborted)
+      this.#session.output.fail(`the records of ${some(deleted)} were deleted before they were read`);
     return { offsets: ranges.map((range) => ({ ...range, offset: range.end })) };
   }
 

@@ -79,7 +79,7 @@ async function produce(
   try {
     for (const path of files.length === 0 ? ['-'] : files) if (!run.stop.aborted) await sendFile(run, path);
   } finally {
-    await warning.finish();
+    await Promise.all([warning.finish(), producer.confirm()]);
   }
   session.progress.clear();
   session.reportInterruption();

@@ -87,7 +87,8 @@ export async function importRecords(session: Session, options: Fields, file: Buf
     () => `Nothing was sent. Line ${line}: `,
   );
   if (count === 0) throw new Refusal('invalid', 'the file has no records');
-  const producer = new Producer(session.actionClient);
+  const incidents: string[] = [];
+  const producer = new Producer(session.actionClient, { onIncident: ({ message }) => incidents.push(message) });
   await checking(
     async () => {
       await producer.open(topic);
@@ -96,6 +97,8 @@ export async function importRecords(session: Session, options: Fields, file: Buf
     },
     () => `Records sent: ${producer.delivered}. Line ${producer.failure?.tag ?? 1}: `,
   );
+  await producer.confirm();
+  if (incidents[0] !== undefined) throw new Refusal('failed', `Records sent: ${producer.delivered}. ${incidents[0]}`);
   return { count: producer.delivered };
 }
 
