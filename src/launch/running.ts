@@ -26,6 +26,8 @@ export interface RunningBrokers extends Pick<Stoppable, 'close'> {
   readonly brokers: readonly Pick<Broker, 'addresses' | 'metricsPort'>[];
   /** Undefined for a cluster. */
   readonly single?: Broker | undefined;
+  /** Sends a request to one of the brokers. */
+  readonly request: Broker['request'];
   readonly registryPort: number | undefined;
   readonly controlPort?: number;
   readonly consoleTarget: () => ConsoleTarget;

@@ -49,6 +49,20 @@ async function values(kafka: Kafka, topic: string, count: number): Promise<strin
   return found;
 }
 
+test('a cluster names the release of --as, and the cluster id that its folder keeps', async () => {
+  const start = async (id: string): Promise<Run> => {
+    const flags = ['--brokers', '2', '--as', '2.8', '--data-dir', folder, ...WITHOUT_EXTRAS];
+    const run = ottla(['start', ...flags], { env: { CLUSTER_ID: id } });
+    await until(() => run.output().includes('Clients get the APIs of Apache Kafka 2.8'), 'the release is named');
+    return run;
+  };
+  const first = await start('MkU3OEVBNTcwNTJENDM2Qg');
+  await endAll();
+  expect(first.output()).not.toContain('keeps its cluster id');
+  const second = await start('4L6g3nShT-eMCtK--X86sw');
+  await until(() => second.output().includes('keeps its cluster id MkU3OEVBNTcwNTJENDM2Qg'), 'the kept id is named');
+}, 120_000);
+
 test('a killed broker is restarted on its port, and the others serve clients meanwhile', async () => {
   const run = ottla(['start', '--brokers', '3', '--data-dir', folder, ...WITHOUT_EXTRAS]);
   const addresses = await clusterReady(run);

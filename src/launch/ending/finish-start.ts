@@ -47,14 +47,16 @@ export async function finishStart(
     await running.close();
     throw error;
   }
+  const { clusterId, config } = settings;
+  // The plan of a cluster has the id of its folder.
+  const keptId = single?.clusterId ?? plan.newClusterId;
+  if (clusterId !== undefined && clusterId !== keptId)
+    logger.warn(`the data folder keeps its cluster id ${keptId}; ${clusterId} applies only to new folders`);
   if (single === undefined) {
     if (plan.options.image !== undefined) writeImageState(process.env, settings, running.brokers, logger);
     return;
   }
   container?.started(settings, single);
-  const { clusterId, config } = settings;
-  if (clusterId !== undefined && clusterId !== single.clusterId)
-    logger.warn(`the data folder keeps its cluster id ${single.clusterId}; ${clusterId} applies only to new folders`);
   // Without a file or this config, the advertised host is localhost.
   if (plan.options.properties !== undefined || config.isSet('advertised.listeners'))
     void warnOfUnreachable(single, logger);

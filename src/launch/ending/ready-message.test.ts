@@ -28,11 +28,15 @@ async function lines(
     addresses,
     openPorts,
     metricsPort: metrics ? 9404 : undefined,
-    request: () => Promise.reject(new Error()),
   };
   const message = await readyMessage(
     plan,
-    { single, brokers: [single], registryPort: schemaRegistry ? 8081 : undefined },
+    {
+      single,
+      brokers: [single],
+      request: () => Promise.reject(new Error()),
+      registryPort: schemaRegistry ? 8081 : undefined,
+    },
     [],
     250.4,
   );

@@ -9,15 +9,15 @@ import type { StartPlan } from '../start-plan.ts';
 import { openAccess, openControlApi } from './open-access.ts';
 
 type Brokers = RunningBrokers['brokers'];
-type Single = Pick<Broker, 'addresses' | 'openPorts' | 'request'>;
-type Ready = Pick<RunningBrokers, 'brokers' | 'registryPort' | 'controlPort'> & {
+type Single = Pick<Broker, 'addresses' | 'openPorts'>;
+type Ready = Pick<RunningBrokers, 'brokers' | 'request' | 'registryPort' | 'controlPort'> & {
   readonly single?: Single | undefined;
 };
 
 /** With `--secure`, it writes the settings of clients, which must exist before a script sees the first line. */
 export async function readyMessage(
   plan: StartPlan,
-  { brokers, single, registryPort, controlPort }: Ready,
+  { brokers, single, request, registryPort, controlPort }: Ready,
   consoleLines: readonly string[],
   elapsedMs: number,
 ): Promise<string> {
@@ -32,7 +32,7 @@ export async function readyMessage(
     ...consoleLines,
     ...openControlApi(control, settings),
     ...(secure ? secureLines(secure, settings, brokers, registryPort) : []),
-    ...(single && release !== undefined ? [await releaseLine(release, single)] : []),
+    ...(release === undefined ? [] : [await releaseLine(release, request)]),
   ]);
 }
 
@@ -156,7 +156,7 @@ function secureLines(
   ];
 }
 
-async function releaseLine(release: string, { request }: Single): Promise<string> {
+async function releaseLine(release: string, request: Ready['request']): Promise<string> {
   const missing = await missingApis(new Map([[imitationConfigs.release, release]]), request);
   return `Clients get the APIs of Apache Kafka ${release}${missing.length === 0 ? '' : `, without ${missing.join(', ')}`}`;
 }

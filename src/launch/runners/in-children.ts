@@ -7,6 +7,7 @@ import {
   type ClusterRegistry,
 } from '../../broker/index.ts';
 import { ownTarget } from '../../console/index.ts';
+import { THIS_BROKER } from '../../metadata/index.ts';
 import type { ClusterConfigs } from '../plan/cluster-configs.ts';
 import { voterAt, withPortsOf } from '../plan/plan.ts';
 import type { Host, RunningBrokers } from '../running.ts';
@@ -74,6 +75,9 @@ export async function runInChildren(
   const served = { brokers: ready.filter((each) => each !== undefined), registryPort: registry?.port };
   return {
     ...served,
+    request: (api, body) =>
+      reached()[0]?.request(api, body, { clientId: 'ottla', principal: THIS_BROKER }) ??
+      Promise.reject(new ClusterStartError('all brokers have ended')),
     consoleTarget: () => ownTarget({ ...served, settings, activity, children: reached }),
     security: async (endpoint) => (await securityOfBroker()).http(endpoint),
     contentsTarget: async () => ({

@@ -35,6 +35,7 @@ export async function runInProcess(plan: StartPlan, { environment, logger, stopp
   return {
     ...served,
     single: broker,
+    request: broker.request,
     consoleTarget: () => ownTarget({ ...served, settings, local: () => [broker] }),
     security: broker.forConsole.security,
     contentsTarget: () => contentsTargetOf(broker, config),

@@ -43,6 +43,7 @@ export async function startControlled(
       controlPort: await http.open(),
       brokers: nodes.brokerNodes.map(({ identity }) => identity),
       single: nodes.isCluster ? undefined : nodes.current,
+      request: nodes.current.request,
       registryPort: nodes.schemaRegistryPort,
       consoleTarget: () => consoleTarget(kit, controlled, token),
       security: nodes.current.forConsole.security,
