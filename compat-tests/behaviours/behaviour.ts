@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../../test/kit/until.ts';
 import { KafkaFailure, type Fault, type Ability, type Client, type Verb, type Verbs } from './client.ts';
 import type { Stage } from './stage.ts';
 import { codeOfMessage, assertNamesError, type Wording } from './wording.ts';
@@ -50,14 +50,12 @@ export async function eventually<T>(
   isDone: (result: T) => boolean,
   limitMs = 20_000,
 ): Promise<T> {
-  const deadline = Date.now() + limitMs;
-  for (;;) {
-    const result = await ask();
-    if (isDone(result)) return result;
-    if (Date.now() > deadline)
-      throw new Error(`${what}: not within ${limitMs} ms; last result: ${JSON.stringify(result).slice(0, 300)}`);
-    await sleep(50);
-  }
+  const results: T[] = [];
+  await until(async () => isDone((results[0] = await ask())), what, limitMs, 50).catch((error: Error) => {
+    error.message += `; last result: ${JSON.stringify(results).slice(0, 300)}`;
+    throw error;
+  });
+  return results[0] as T;
 }
 
 /** Expects a request to fail with this error code. If the client's wording is known, its message must name the error. */

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { until } from '../../test/kit/until.ts';
 import { Broker } from '../brokers.ts';
 import { ConnectWorker } from '../connect-worker.ts';
 import { readTopic } from '../read-committed.ts';
@@ -27,13 +28,15 @@ const line = (n: number): string => `line ${n} ${'x'.repeat(n % 50)}`;
 const lines = (from: number, count: number): string[] => Array.from({ length: count }, (_, i) => line(from + i));
 
 /** Waits, and restarts failed tasks: a task fails for good if the producer's timeouts expire before a killed broker returns. */
-async function until(what: string, isTrue: () => Promise<boolean> | boolean, limitMs: number): Promise<void> {
-  const deadline = Date.now() + limitMs;
-  while (!(await isTrue())) {
-    if (Date.now() > deadline) throw new Error(`${what}: not within ${limitMs} ms; ${await taskErrors()}`);
+async function awaitTasks(what: string, isTrue: () => Promise<boolean> | boolean, limitMs: number): Promise<void> {
+  const check = async (): Promise<boolean> => {
+    if (await isTrue()) return true;
     for (const name of connectors) await workers[0]?.restartFailed(name);
-    await sleep(200);
-  }
+    return false;
+  };
+  await until(check, what, limitMs, 200).catch(async ({ message }: Error) => {
+    throw new Error(`${message}; ${await taskErrors()}`);
+  });
 }
 
 /** Returns the errors of failed tasks, or else the last output of the workers. */
@@ -69,7 +72,7 @@ async function writeLinesAndKill(broker: Broker, source: string): Promise<void> 
     waiting.shift();
     // New lines in the topic show that the source has recovered from the previous kill.
     const linesInTopic = async (): Promise<number> => (await readTopic(broker.address, 'lines')).length;
-    await until('more lines in the topic', async () => (await linesInTopic()) > before, 60_000);
+    await awaitTasks('more lines in the topic', async () => (await linesInTopic()) > before, 60_000);
     before = await linesInTopic();
     console.log(`   kill -9 of ${what} with ${before} of ${n + batch} lines in the topic`);
     await killAndStart(broker, what);
@@ -106,7 +109,7 @@ async function connect(broker: Broker, folder: string): Promise<void> {
       const config = { file: source, topic: 'lines', 'tasks.max': '1', 'batch.size': '100' };
       const required = { 'exactly.once.support': 'required', 'transaction.boundary': 'poll' };
       await first.connector('file-source', { 'connector.class': 'FileStreamSource', ...config, ...required });
-      await until('the task', async () => (await first.tasks('file-source'))[0]?.state === 'RUNNING', 60_000);
+      await awaitTasks('the task', async () => (await first.tasks('file-source'))[0]?.state === 'RUNNING', 60_000);
     },
     150_000,
   );
@@ -115,7 +118,7 @@ async function connect(broker: Broker, folder: string): Promise<void> {
     async () => {
       await writeLinesAndKill(broker, source);
       const read = (): Promise<{ value: string }[]> => readTopic(broker.address, 'lines');
-      await until('all lines in the topic', async () => (await read()).length >= lineCount, 90_000);
+      await awaitTasks('all lines in the topic', async () => (await read()).length >= lineCount, 90_000);
       assertSameLines(
         (await read()).map(({ value }) => value),
         lines(0, lineCount),
@@ -129,11 +132,11 @@ async function connect(broker: Broker, folder: string): Promise<void> {
       const config = { file: target, topics: 'lines', 'tasks.max': '1' };
       await first.connector('file-sink', { 'connector.class': 'FileStreamSink', ...config });
       const written = (): string[] => (existsSync(target) ? readFileSync(target, 'utf8').split('\n').slice(0, -1) : []);
-      await until('all lines in the file', () => written().length >= lineCount, 60_000);
-      await until('its offsets', () => sinkHasCommitted(broker.address), 30_000);
+      await awaitTasks('all lines in the file', () => written().length >= lineCount, 60_000);
+      await awaitTasks('its offsets', () => sinkHasCommitted(broker.address), 30_000);
       await killAndStart(broker, 'both');
       appendFileSync(source, `${lines(lineCount, laterLines).join('\n')}\n`);
-      await until('later lines in the file', () => written().length >= lineCount + laterLines, 90_000);
+      await awaitTasks('later lines in the file', () => written().length >= lineCount + laterLines, 90_000);
       assertSameLines(written(), lines(0, lineCount + laterLines));
       assert.equal(readFileSync(target, 'utf8'), readFileSync(source, 'utf8'));
     },

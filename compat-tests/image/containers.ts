@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type AddressInfo, type Server } from 'node:net';
 import { dirname, join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { until } from '../../test/kit/until.ts';
 import { output, type Image } from './image.ts';
 
 export interface ContainerSpec {
@@ -28,11 +28,6 @@ export interface ContainerSpec {
 export interface Result {
   readonly code: number | null;
   readonly text: string;
-}
-
-/** Waits for a condition; the suite's limit for a check ends the wait. */
-export async function until(condition: () => Promise<boolean> | boolean): Promise<void> {
-  while (!(await condition())) await pause(100);
 }
 
 let networks = 0;
@@ -193,13 +188,13 @@ export class Container {
   }
 
   async printed(pattern: RegExp): Promise<void> {
-    await until(() => pattern.test(this.log) || this.#assertRuns());
+    await until(() => pattern.test(this.log) || this.#assertRuns(), `the log has ${pattern}`, Infinity, 100);
   }
 
   async healthy(check: readonly string[] = this.#image.healthCheck): Promise<void> {
     // An engine runs the first check after an interval, when the entry point has begun.
     await this.printed(/\S/);
-    await until(async () => (await this.exec(...check)).code === 0);
+    await until(async () => (await this.exec(...check)).code === 0, 'the container is healthy', Infinity, 100);
   }
 
   #assertRuns(): false {

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual, parseArgs } from 'node:util';
 import kafkajs from 'kafkajs';
+import { until } from '../../test/kit/until.ts';
 import { Broker, type BrokerKind } from '../brokers.ts';
 import { javaCommand, Program } from '../program.ts';
 import { readTopic } from '../read-committed.ts';
@@ -14,6 +14,8 @@ import { connectAdmin, createTopics } from '../topics.ts';
 
 type Alias = 'left' | 'right';
 
+/** Most conditions start a client, ms. */
+const PAUSE_MS = 300;
 const partitionCount = 3;
 /** Records that each call of `produce` sends. */
 const recordsPerProduce = 3000;
@@ -51,7 +53,7 @@ async function consume(broker: Broker, groupId: string, topic: string, count: nu
       if (read++ >= count) throw new Error('enough records were read');
     },
   });
-  await until(`group ${groupId} reads ${count} records`, () => read >= count, 30_000);
+  await until(() => read >= count, `group ${groupId} reads ${count} records`, 30_000, PAUSE_MS);
   await consumer.disconnect();
 }
 
@@ -93,14 +95,6 @@ async function setConfigs(broker: Broker, topic: string, wanted: Readonly<Record
   const resource = { type: kafkajs.ConfigResourceTypes.TOPIC, name: topic, configEntries };
   await admin.alterConfigs({ validateOnly: false, resources: [resource] });
   await admin.disconnect();
-}
-
-async function until(condition: string, isTrue: () => Promise<boolean> | boolean, limitMs: number): Promise<void> {
-  const deadline = Date.now() + limitMs;
-  while (!(await isTrue())) {
-    if (Date.now() > deadline) throw new Error(`not within ${limitMs} ms: ${condition}`);
-    await sleep(300);
-  }
 }
 
 /** Starts MirrorMaker in dedicated mode with short intervals. */
@@ -163,9 +157,10 @@ async function checkCopies(brokers: Record<Alias, Broker>, count: number, limitM
     const copy = `${alias}.${topicOf(alias)}`;
     let read: string[] = [];
     await until(
-      `${count} records are copied from ${alias}`,
       async () => (read = (await readTopic(to.address, copy)).map(asText)).length >= count,
+      `${count} records are copied from ${alias}`,
       limitMs,
+      PAUSE_MS,
     );
     const originals = (await readTopic(from.address, topicOf(alias))).map(asText);
     assert.deepEqual(read.sort(), originals.sort());
@@ -215,7 +210,7 @@ async function testMirroring(brokers: Record<Alias, Broker>): Promise<void> {
           const copy = `${alias}.${topicOf(alias)}`;
           const areEqual = async (): Promise<boolean> =>
             isDeepStrictEqual(await topicConfigsOf(brokers[otherAlias(alias)], copy), wanted);
-          await until(`configs are copied from ${alias}`, areEqual, 30_000);
+          await until(areEqual, `configs are copied from ${alias}`, 30_000, PAUSE_MS);
         }
       }
     });
@@ -228,9 +223,10 @@ async function testMirroring(brokers: Record<Alias, Broker>): Promise<void> {
         let translated: number[] = [];
         const copy = `${alias}.${topicOf(alias)}`;
         await until(
-          `offsets ${original.join()} are copied from ${alias}`,
           async () => (translated = await committedOffsets(to, groupOf(alias), copy)).some((offset) => offset > 0),
+          `offsets ${original.join()} are copied from ${alias}`,
           60_000,
+          PAUSE_MS,
         );
         // A translated offset may be too low, so that records are read again, but never too high. Records are counted, because
         // transaction markers take up offsets in the copy.
@@ -261,7 +257,7 @@ async function testMirroring(brokers: Record<Alias, Broker>): Promise<void> {
       await checkCopies(brokers, 3 * recordsPerProduce, 90_000);
     });
     await check('with ACL synchronisation, MirrorMaker logs that the broker has no authorizer', () =>
-      until('the message about the authorizer is logged', hasLoggedMissingAuthorizer, 20_000),
+      until(hasLoggedMissingAuthorizer, 'the message about the authorizer is logged', 20_000, PAUSE_MS),
     );
   } finally {
     await program.kill();

@@ -128,6 +128,12 @@ const testKit = (kafka: TestBroker): Partial<FrontEnd> => ({
       ({ message }: Error) =>
         message.match(/\d+(?= in orders-)/g)?.reduce((sum, lag) => sum + Number(lag), 0) ?? 'unknown',
     ),
+  isHealthy: () =>
+    (kafka as TestCluster).waitForReplicas().then(
+      () => true,
+      () => false,
+    ),
+  empty: () => kafka.clear().then(() => 'done'),
 });
 
 const FRONT_ENDS = { commands, scripts, console: webConsole, 'test kit': testKit };
@@ -203,6 +209,7 @@ interface Case {
   readonly start: () => Promise<TestBroker>;
   readonly act: (frontEnd: Partial<FrontEnd>) => Promise<unknown> | undefined;
   readonly result: unknown;
+  readonly except?: keyof typeof FRONT_ENDS;
   /** For a change: what to look at afterwards, and its value. Each front end then gets its own broker. */
   readonly after?: readonly [(kafka: TestBroker) => Promise<unknown>, unknown];
 }
@@ -297,6 +304,8 @@ const CASES: readonly Case[] = [
   },
   {
     name: 'emptying a compacted topic is refused',
+    // A test must be able to clear every topic.
+    except: 'test kit',
     start: () => orders({ 'cleanup.policy': 'compact' }),
     act: (it) => it.empty?.(),
     result: 'refused',
@@ -327,14 +336,16 @@ const CASES: readonly Case[] = [
 
 test.each(CASES)(
   '$name',
-  async ({ start, act, result, after }) => {
+  async ({ start, act, result, after, except }) => {
     const shared = after === undefined ? await start() : undefined;
     const answers = await Promise.all(
-      Object.entries(FRONT_ENDS).map(async ([name, frontEndOf]) => {
-        const kafka = shared ?? (await start());
-        const answer = await act(frontEndOf(kafka));
-        return answer === undefined ? [] : [{ name, answer, afterwards: await after?.[0](kafka) }];
-      }),
+      Object.entries(FRONT_ENDS)
+        .filter(([name]) => name !== except)
+        .map(async ([name, frontEndOf]) => {
+          const kafka = shared ?? (await start());
+          const answer = await act(frontEndOf(kafka));
+          return answer === undefined ? [] : [{ name, answer, afterwards: await after?.[0](kafka) }];
+        }),
     );
     const offered = answers.flat();
     expect(offered.length).toBeGreaterThan(1);

@@ -7,13 +7,15 @@ const TIMEOUT_MS = 50_000;
 /**
  * Waits, in real time, until a condition holds.
  * @param what completes "timed out waiting until"; by default, the code of the condition
+ * @param pauseMs between two checks
  */
 export async function until(
   isTrue: () => boolean | Promise<boolean>,
   what = String(isTrue),
   timeoutMs = TIMEOUT_MS,
+  pauseMs = PAUSE_MS,
 ): Promise<void> {
-  for (const endMs = performance.now() + timeoutMs; !(await isTrue()); await sleep(PAUSE_MS))
+  for (const endMs = performance.now() + timeoutMs; !(await isTrue()); await sleep(pauseMs))
     if (performance.now() > endMs) throw new Error(`timed out waiting until ${what}`);
 }
 
