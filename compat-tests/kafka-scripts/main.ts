@@ -18,13 +18,20 @@ import { offlineCases } from './offline-cases.ts';
 import { prepareOverWire } from './preparing.ts';
 import { recordCases } from './record-cases.ts';
 import { originalCall, runOriginal, runOurs, startHost, type Places, type Result } from './scripts.ts';
+import { serverCases } from './server-cases.ts';
 import { spellingCases } from './spelling-cases.ts';
+import { valueCases } from './value-cases.ts';
 
 /** How long a broker may take to show a change, ms. */
 const SETTLE_MS = 8_000;
 
 const { values: options } = parseArgs({
-  options: { broker: { type: 'string' }, only: { type: 'string', default: '' }, show: { type: 'boolean' } },
+  options: {
+    broker: { type: 'string' },
+    only: { type: 'string', default: '' },
+    show: { type: 'boolean' },
+    long: { type: 'boolean' },
+  },
 });
 const tally = new Tally('kafka-scripts');
 const folder = mkdtempSync(join(tmpdir(), 'ottla-kafka-scripts-'));
@@ -129,9 +136,11 @@ async function runAgainst(kind: BrokerKind): Promise<void> {
       ...(kind === 'ottla' ? offlineCases : []),
       ...brokerCases,
       ...spellingCases,
+      ...(kind === 'ottla' ? serverCases : []),
       ...groupCases,
       ...adminCases,
       ...recordCases,
+      ...(options.long && kind === 'ottla' ? valueCases : []),
     ];
     await compareAll(kind, all, places);
     endHeartbeats();
@@ -148,7 +157,7 @@ for (const kind of ['ottla', 'apache'] as const)
     await tally.check(
       `${kind}: starts on a directory of kafka-storage, and runs all cases`,
       () => runAgainst(kind),
-      700_000,
+      options.long ? 2_000_000 : 700_000,
     );
 if (options.broker !== 'apache') await tally.check('cluster: runs all cases', runAgainstCluster, 200_000);
 await host.close();

@@ -47,7 +47,7 @@ function prepared({ line, file }: Case, places: Places, mark: string): [string, 
   const filled = (text: string): string =>
     text.replaceAll('~', mark).replace(/FOLDER|(?<= )[A-Z_]{6,}/g, (word) => places[word] ?? word);
   if (file !== undefined) writeFileSync(filled('FOLDER/file~'), filled(file));
-  const whole = /^(storage|dump-log)|SERVER|CONTROLLER/.test(line)
+  const whole = /^(storage|dump-log|server-start|run-class)|SERVER|CONTROLLER/.test(line)
     ? line
     : line.replace(/^\S+/, '$& --bootstrap-server SERVER');
   const [script = '', ...args] = filled(whole).split(' ');
@@ -57,7 +57,10 @@ function prepared({ line, file }: Case, places: Places, mark: string): [string, 
 /** The arguments of the host's verbs `run` and `start`. */
 export function originalCall(each: Case, places: Places): object {
   const [script, args] = prepared(each, places, MARKS.original);
-  return { tool: classOf(script as Tool), args, input: each.input };
+  if (script === 'server-start') return { tool: 'kafka.Kafka', args };
+  if (script !== 'run-class') return { tool: classOf(script as Tool), args, input: each.input };
+  const at = args.findIndex((word) => word.includes('.'));
+  return { tool: args[at], args: args.slice(at + 1) };
 }
 
 export const runOriginal = async (host: Driver, each: Case, places: Places): Promise<Result> =>
@@ -65,7 +68,9 @@ export const runOriginal = async (host: Driver, each: Case, places: Places): Pro
 
 export function runOurs(each: Case, places: Places): Promise<Result> {
   const [script, args] = prepared(each, places, MARKS.ours);
-  return script.startsWith('console-') ? runAsProcess(script, args, each.input) : runInProcess(script, args);
+  return /^(console-|server-start|run-class)/.test(script)
+    ? runAsProcess(script, args, each.input)
+    : runInProcess(script, args);
 }
 
 /** Much faster than a process. */

@@ -19,6 +19,7 @@ const LONG: Readonly<Record<string, readonly string[]>> = {
   crash: ['--kills', '200'],
   'exactly-once': ['--long'],
   examples: ['--long'],
+  'kafka-scripts': ['--long'],
   package: ['--long'],
   pitfalls: ['--broker', 'both'],
   robustness: ['--frames', '2000000'],

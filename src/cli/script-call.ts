@@ -5,6 +5,7 @@ import type * as Scripts from '../kafka-scripts/index.ts';
 /** `require` starts faster than `import`, and health checks run the scripts every few seconds. */
 const scripts = (): typeof Scripts => createRequire(import.meta.url)('./kafka-scripts.cjs') as typeof Scripts;
 
+const MISUSED = 2;
 const SERVER_START = /^kafka-server-start(\.sh)?$/;
 
 /** The arguments of `ottla start` for a script that runs a broker in the foreground; undefined for all others. */
@@ -13,7 +14,8 @@ function startArguments(name: string, args: readonly string[]): string[] | undef
     /^kafka-run-class(\.sh)?$/.test(name) && !args.includes('-daemon') ? args.indexOf('kafka.Kafka') + 1 : 0;
   const [file, ...rest] = args.slice(ofClass);
   if ((ofClass === 0 && !SERVER_START.test(name)) || file === undefined || file.startsWith('-')) return undefined;
-  return ['start', '--properties', file, ...rest.map((word) => word.replace(/^--override(?==|$)/, '--config'))];
+  if (rest.includes('--help') || rest.includes('--version')) return undefined;
+  return ['start', '--properties', file, ...rest.map((word) => word.replace(/^--?override(?==|$)/, '--config'))];
 }
 
 /**
@@ -32,6 +34,10 @@ export function startScript(): boolean {
   if (!name.startsWith('kafka-')) return false;
   const ofStart = startArguments(name, args);
   if (ofStart === undefined) void scripts().runScript(name, args, process);
-  else process.argv.splice(2, Infinity, ...ofStart);
+  else {
+    process.argv.splice(2, Infinity, ...ofStart);
+    // The original has no separate exit code for wrong flags and configs.
+    process.once('exit', (code) => code === MISUSED && (process.exitCode = 1));
+  }
   return ofStart === undefined;
 }

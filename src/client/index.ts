@@ -155,7 +155,7 @@ export {
   type PartitionOffset,
   type TopicPartition,
 } from './partitions.ts';
-export { clientProperties, readClientProperties, readPropertiesLayer } from './properties/client-properties.ts';
+export { clientProperties, readPropertiesLayer, tidied } from './properties/client-properties.ts';
 export { jaasText, mergeLayers } from './properties/librdkafka.ts';
 export { connectOf, createClient, parseBootstrapServers, type ClientEnvironment } from './properties/create-client.ts';
 export { ClientPropertiesError, numberIn } from './properties/values.ts';
@@ -180,4 +180,4 @@ export { Producer, type ProducerOptions, type ProducerRecord } from './producer/
 export { Transactions } from './producer/transactions.ts';
 export { ShareConsumer } from './share/share-consumer.ts';
 export { consumerOptions, producerOptions } from './properties/record-options.ts';
-export { unusedProperties } from './properties/unused.ts';
+export { REGISTRY_PROPERTY, unusedProperties } from './properties/unused.ts';

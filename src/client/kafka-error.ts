@@ -12,6 +12,8 @@ const MEANINGS: Readonly<Record<number, string>> = {
   [ErrorCode.TOPIC_AUTHORIZATION_FAILED]: 'no ACL allows this operation on the topic',
   [ErrorCode.GROUP_AUTHORIZATION_FAILED]: 'no ACL allows this operation on the group',
   [ErrorCode.CLUSTER_AUTHORIZATION_FAILED]: 'no ACL allows this operation on the cluster',
+  [ErrorCode.INVALID_SESSION_TIMEOUT]:
+    'session.timeout.ms is not between group.min.session.timeout.ms and group.max.session.timeout.ms of the broker',
   [ErrorCode.NON_EMPTY_GROUP]: 'the group has members',
   [ErrorCode.GROUP_ID_NOT_FOUND]: 'the group does not exist',
   [ErrorCode.INCONSISTENT_GROUP_PROTOCOL]: 'the other members use another protocol or assignor',

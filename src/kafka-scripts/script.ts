@@ -5,7 +5,7 @@ import { helpText, type Syntax } from './options/syntax.ts';
 import type { Session } from './session.ts';
 
 /** The release of Apache Kafka whose scripts these are. */
-const RELEASE = '4.4.0';
+export const RELEASE = '4.4.0';
 
 /** Without a number, the exit code is 0. */
 type Exit = number | void;

@@ -1,7 +1,10 @@
 import { Readable } from 'node:stream';
 import {
+  clientProperties,
   createClient,
-  readClientProperties,
+  mergeLayers,
+  readPropertiesLayer,
+  tidied,
   unusedProperties,
   type Client,
   type ClientEnvironment,
@@ -89,9 +92,14 @@ export class Session implements ClientEnvironment {
     return readPropertiesFile(this.fs.readFile(path))?.properties ?? fail(`${path} is not a properties file`);
   }
 
-  /** Empty without a path. */
-  clientProperties(path: string | undefined): Properties {
-    return path === undefined ? new Map() : readClientProperties(path, this);
+  /** The properties of a file as they are written; empty without a path. */
+  propertiesLayer(path: string | undefined): Properties {
+    return path === undefined ? new Map() : readPropertiesLayer(path, this.fs);
+  }
+
+  /** @param given those of the command line, which override the file */
+  clientProperties(path: string | undefined, given: Properties = new Map()): Properties {
+    return clientProperties(mergeLayers(this.propertiesLayer(path), tidied(given)), this);
   }
 
   /** Creates the client of this session. Unless `defaults` says otherwise, it waits for brokers that are still starting. */

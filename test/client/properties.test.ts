@@ -5,10 +5,11 @@ import { diskFileSystem, systemClock, systemRandom } from '../../src/base/index.
 import {
   allSucceeded,
   alterUsers,
+  clientProperties,
   createClient,
   parseBootstrapServers,
   producerOptions,
-  readClientProperties,
+  readPropertiesLayer,
   unusedProperties,
   type Client,
 } from '../../src/client/index.ts';
@@ -22,7 +23,7 @@ function read(content: string | Buffer): Properties {
   const folder = mkdtempSync(`${tmpdir()}/ottla-client-`);
   try {
     writeFileSync(`${folder}/client.properties`, content);
-    return readClientProperties(`${folder}/client.properties`, environment);
+    return clientProperties(readPropertiesLayer(`${folder}/client.properties`, diskFileSystem), environment);
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -71,6 +72,9 @@ describe('a properties file', () => {
       'ssl.trustore.location (did you mean ssl.truststore.location?)',
     ]);
   });
+
+  test('can also have the properties of a schema registry', () =>
+    expect(unusedProperties(read('schema.registry.url=http://a\nbasic.auth.user.info=a:b'))).toEqual([]));
 
   test('has controllers named if brokers are used instead', () =>
     expect(unusedProperties(read('bootstrap.servers=a\nbootstrap.controllers=b'))).toEqual([

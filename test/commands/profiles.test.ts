@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
@@ -71,6 +71,9 @@ test('a profile needs brokers, and a damaged file is named without its content',
 
 test.each([
   ['ssl.ca.pem=old', 'ssl.ca.location=/new'],
+  ['ssl.ca.location=/old', 'ssl.truststore.location=/new'],
+  ['ssl.key.location=/old', 'ssl.keystore.location=/new'],
+  ['ssl.truststore.location=/old', 'ssl.truststore.certificates=new'],
   ['partitioner.class=old', 'partitioner=random'],
   ['metadata.broker.list=old', 'Bootstrap.Servers=new'],
 ])('%s in a profile gives way to a later %s', async (earlier, later) => {
@@ -79,6 +82,43 @@ test.each([
   await run(`profiles set p -X ${later}`);
   const { properties } = JSON.parse((await run('profiles show p --json')).out) as { properties: object };
   expect(Object.keys(properties)).not.toContain(earlier.split('=')[0]);
+});
+
+test('a profile keeps the variables of config providers, and no secret', async () => {
+  const { bootstrapServers, security } = await broker({ security: true });
+  const provider = (name: string, kind: string): string =>
+    `config.providers.${name}.class=org.apache.kafka.common.config.provider.${kind}ConfigProvider`;
+  writeFileSync(join(home, 'secrets'), `password=${security?.password}`);
+  writeFileSync(
+    join(home, 'client.properties'),
+    `security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.password=\${myFile:secrets:password}\nconfig.providers=myFile\n${provider('myFile', 'File')}`,
+  );
+  await run(`profiles set prod -b ${bootstrapServers} -F client.properties`);
+  await run(`profiles set prod -X config.providers=Env -X ${provider('Env', 'EnvVar')} -X sasl.username=\${Env:WHO}`);
+  expect(readFileSync(file(), 'utf8')).not.toContain(security?.password);
+  const elsewhere = (env: object) =>
+    runCommand('topics --json --profile prod -X enable.ssl.certificate.verification=false', {
+      env: { HOME: home, ...env },
+    });
+  expect(await elsewhere({ WHO: security?.username })).toEqual({ code: 0, out: '[]\n', err: '' });
+  expect(await elsewhere({})).toMatchObject({ code: 1, err: expect.stringContaining('${Env:WHO} has no value') });
+});
+
+test('a trust store in either spelling overrides that of a profile, and only `false` turns the check off', async () => {
+  const { bootstrapServers, security } = await broker({ security: true });
+  writeFileSync(join(home, 'ca.pem'), security?.ca ?? '');
+  const login = `-X sasl.mechanism=PLAIN -X sasl.username=${security?.username} -X sasl.password=${security?.password}`;
+  const java = `-X ssl.truststore.type=PEM -X ssl.truststore.location=${join(home, 'ca.pem')}`;
+  const librdkafka = `-X ssl.ca.location=${join(home, 'ca.pem')}`;
+  const codeWith = async (saved: string, flags: string): Promise<number> => {
+    await run('profiles delete p');
+    await run(`profiles set p -b ${bootstrapServers} -X security.protocol=SASL_SSL ${login} ${saved}`);
+    return (await run(`topics --profile p ${flags}`)).code;
+  };
+  expect(await codeWith('-X ssl.ca.location=/missing', java)).toBe(0);
+  expect(await codeWith('-X ssl.truststore.location=/missing -X ssl.truststore.password=p', librdkafka)).toBe(0);
+  expect(await codeWith('-X client.id=a', '-X enable.ssl.certificate.verification=true')).toBe(1);
+  expect(await codeWith('-X client.id=a', '-X enable.ssl.certificate.verification=false')).toBe(0);
 });
 
 test('profiles set refuses --profile, which it would not copy', async () =>

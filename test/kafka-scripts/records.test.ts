@@ -23,6 +23,15 @@ test('the performance tests count the records that were written and read', async
   expect(read).toEqual({ code: 0, out: expect.stringMatching(/^T's, T's, 1\.0000, [\d.]+, 2048, /), err: '' });
 });
 
+test('the consumer test says if its group did not form in time', async () => {
+  const kafka = await broker({ records: { a: ['one'] } });
+  kafka.addFault({ api: 'JoinGroup', answer: false });
+  expect(await scriptsFor(kafka)('consumer-perf-test --topic a --num-records 1 --timeout 50')).toMatchObject({
+    out: expect.stringContaining('WARNING: Exiting before'),
+    err: expect.stringContaining('no partitions within 50 ms'),
+  });
+});
+
 test('a refused record is not counted, and aborts its transaction', async () => {
   const kafka = await broker({ topics: [{ name: 'a', config: { 'max.message.bytes': 200 } }] });
   const run = scriptsFor(kafka);

@@ -69,5 +69,9 @@ test('the stop chooses only servers of Ottla, and not the children of a cluster'
   expect((await stop(running, [])).signals).toEqual(['1 15', '2 15', '3 15', '4 15']);
   expect((await stop(running, ['--node-id=2'], { SIGNAL: 'KILL' })).signals).toEqual(['2 9']);
   expect((await stop(running, ['--process-role=controller'])).signals).toEqual(['3 15']);
+  expect(await stop(running, ['--node-id=2', '--process-role=controller'])).toMatchObject({
+    out: expect.stringContaining('node-id will take precedence'),
+    signals: ['2 15'],
+  });
   expect(await stop(running.slice(4, 8), [])).toEqual({ code: 1, out: 'No kafka server to stop\n', signals: [] });
 });

@@ -2,7 +2,13 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { readClientLogin } from '../../src/authentication/index.ts';
 import { MemoryFileSystem, SimulatedClock, systemClock, systemRandom } from '../../src/base/index.ts';
-import { alterUsers, createClient, readClientProperties, type Client } from '../../src/client/index.ts';
+import {
+  alterUsers,
+  createClient,
+  clientProperties,
+  readPropertiesLayer,
+  type Client,
+} from '../../src/client/index.ts';
 import type { TestBroker } from '../../src/testing/index.ts';
 import { CreateDelegationToken } from '../../src/wire/messages/index.ts';
 import { broker } from '../kit/broker.ts';
@@ -51,7 +57,10 @@ async function clientOf({ port }: TestBroker, settings: Settings, environment: S
   const lines = Object.entries(all).map(([name, value]) => `${name}=${value.replaceAll('\\', '\\\\')}`);
   fs.replaceFile('/etc/client.properties', lines.join('\r\n'));
   const sources = { fs, environment, clock: systemClock, random: systemRandom };
-  const created = await createClient(readClientProperties('/etc/client.properties', sources), sources);
+  const created = await createClient(
+    clientProperties(readPropertiesLayer('/etc/client.properties', sources.fs), sources),
+    sources,
+  );
   clients.push(created);
   return created;
 }

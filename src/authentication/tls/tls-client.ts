@@ -22,7 +22,7 @@ export function connectTls(settings: TlsSettings, { host, port }: Address): Prom
       secureContext,
       // SNI has no addresses (RFC 6066).
       ...(isIP(host) === 0 && { servername: host }),
-      rejectUnauthorized: settings.trust?.isOpenSslEnough ?? true,
+      rejectUnauthorized: settings.trustsAnyServer !== true && (settings.trust?.isOpenSslEnough ?? true),
       // `problemOf` compares the names.
       checkServerIdentity: () => undefined,
     });
@@ -32,7 +32,7 @@ export function connectTls(settings: TlsSettings, { host, port }: Address): Prom
     socket.once('close', () => failed(new Error(`${host}:${port} closed the connection during the TLS handshake`)));
     socket.once('secureConnect', () => {
       socket.setTimeout(0);
-      const problem = problemOf(socket, settings, host);
+      const problem = settings.trustsAnyServer === true ? undefined : problemOf(socket, settings, host);
       if (problem === undefined) connected(socket);
       else socket.destroy(problem);
     });

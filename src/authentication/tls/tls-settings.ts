@@ -22,6 +22,8 @@ export interface TlsSettings {
   readonly mapping: PrincipalMapping;
   /** Whether clients compare the host name with the certificate. */
   readonly checksHostName: boolean;
+  /** librdkafka's `enable.ssl.certificate.verification=false`. Only the connections of a client to brokers can have it. */
+  readonly trustsAnyServer?: boolean;
 }
 
 const VERSIONS = ['TLSv1.2', 'TLSv1.3'] as const;

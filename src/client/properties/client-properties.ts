@@ -8,29 +8,31 @@ export interface PropertySources {
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
-/** Reads a file for Java's clients or for librdkafka, and returns it as `clientProperties` does. Throws ClientPropertiesError. */
-export const readClientProperties = (path: string, sources: PropertySources): Properties =>
-  inJavaSpelling(readPropertiesLayer(path, sources), sources.fs);
-
-/** Reads a file in its own spelling, for `mergeLayers`: another layer can have the rest of a setting. Throws ClientPropertiesError. */
-export function readPropertiesLayer(path: string, sources: PropertySources): Properties {
-  const content = readFile(sources.fs, path);
+/**
+ * Reads a file for Java's clients or for librdkafka, for `mergeLayers`. It keeps its spelling, because another layer can have the rest
+ * of a setting, and its variables, which stand for secrets. Throws ClientPropertiesError.
+ */
+export function readPropertiesLayer(path: string, fs: FileSystem): Properties {
+  const content = readFile(fs, path);
   const literal = readPropertiesFile(content, { hasEscapes: false });
   const file = literal && isForLibrdkafka(tidied(literal.properties)) ? literal : readPropertiesFile(content);
   if (file === undefined || /^[{[<]/.test([...file.properties.keys()][0] ?? ''))
     throw new ClientPropertiesError(`${path} is not a properties file: expected lines such as security.protocol=SSL`);
-  return resolved(file.properties, sources);
+  return tidied(file.properties);
 }
 
 /** Returns the properties in Java's spelling, with the variables of config providers replaced. Throws ClientPropertiesError. */
-export const clientProperties = (given: Properties, sources: PropertySources): Properties =>
-  inJavaSpelling(resolved(given, sources), sources.fs);
-
-function resolved(given: Properties, sources: PropertySources): Properties {
-  const { properties, problems } = resolveVariables(given, sources);
+export function clientProperties(given: Properties, sources: PropertySources): Properties {
+  const { properties, problems } = resolveVariables(tidied(given), sources);
   if (problems[0] !== undefined) throw new ClientPropertiesError(problems[0].message);
-  return tidied(properties);
+  return inJavaSpelling(tidied(properties), sources.fs);
 }
 
-const tidied = (properties: Properties): Properties =>
-  new Map([...properties].map(([name, value]) => [name.trim().toLowerCase(), value.trim()]));
+/** Names count in any letter case, except those that users give to their config providers. */
+export const tidied = (properties: Iterable<readonly [string, string]>): Properties =>
+  new Map(
+    [...properties].map(([name, value]) => [
+      name.trim().startsWith('config.providers.') ? name.trim() : name.trim().toLowerCase(),
+      value.trim(),
+    ]),
+  );

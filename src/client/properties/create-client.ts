@@ -4,7 +4,7 @@ import { connectTcp, type Address, type Connect } from '../../network/index.ts';
 import { Client, type ClientOptions } from '../client.ts';
 import { networkTransport } from '../transport.ts';
 import type { PropertySources } from './client-properties.ts';
-import { choiceIn, ClientPropertiesError, numberIn } from './values.ts';
+import { booleanIn, choiceIn, ClientPropertiesError, numberIn } from './values.ts';
 
 export interface ClientEnvironment extends PropertySources {
   readonly clock: Clock;
@@ -15,7 +15,7 @@ const DEFAULT_PORT = 9092;
 
 /**
  * Creates a client, which connects for its first request. Rejects with ClientPropertiesError.
- * @param properties from `clientProperties` or `readClientProperties`
+ * @param properties from `clientProperties`
  * @param defaults for options that the properties do not set
  */
 export async function createClient(
@@ -60,8 +60,10 @@ export async function connectOf(properties: Properties, environment: ClientEnvir
   if (protocol === 'PLAINTEXT') return connectTcp;
   const authentication = await import('../../authentication/index.ts');
   try {
+    const tls = protocol.endsWith('SSL') ? authentication.readClientTls(properties, environment.fs) : undefined;
+    const trustsAnyServer = booleanIn(properties, 'enable.ssl.certificate.verification') === false;
     return authentication.secureConnect({
-      tls: protocol.endsWith('SSL') ? authentication.readClientTls(properties, environment.fs) : undefined,
+      tls: tls && { ...tls, trustsAnyServer },
       login: protocol.startsWith('SASL') ? authentication.readClientLogin(properties, environment) : undefined,
     });
   } catch (error) {

@@ -1,7 +1,7 @@
 /** Translates the properties of librdkafka and kcat into those of Kafka's Java client. */
 import { decodeTextFile, type FileSystem } from '../../base/index.ts';
 import type { Properties } from '../../config/index.ts';
-import { booleanIn, ClientPropertiesError } from './values.ts';
+import { ClientPropertiesError } from './values.ts';
 
 const RENAMED: ReadonlyMap<string, string> = new Map([
   ['metadata.broker.list', 'bootstrap.servers'],
@@ -20,11 +20,11 @@ const RENAMED: ReadonlyMap<string, string> = new Map([
   ['sasl.oauthbearer.client.secret', 'sasl.oauthbearer.client.credentials.client.secret'],
 ]);
 
-/** librdkafka has `.location` and `.pem` for each of these. */
+/** librdkafka has `.location` and `.pem` for each of these. Java has the text in the second property, or a store in a file. */
 const PEM = [
-  ['ssl.ca', 'ssl.truststore.certificates', 'ssl.truststore.type'],
-  ['ssl.certificate', 'ssl.keystore.certificate.chain', 'ssl.keystore.type'],
-  ['ssl.key', 'ssl.keystore.key', 'ssl.keystore.type'],
+  ['ssl.ca', 'ssl.truststore.certificates', 'ssl.truststore'],
+  ['ssl.certificate', 'ssl.keystore.certificate.chain', 'ssl.keystore'],
+  ['ssl.key', 'ssl.keystore.key', 'ssl.keystore'],
 ] as const;
 
 /** Whether a file is meant for librdkafka, in whose files a backslash is an ordinary character. */
@@ -34,45 +34,51 @@ export const isForLibrdkafka = (properties: Properties): boolean =>
     properties.has(name),
   );
 
-/** Pairs of names for one setting. Within a layer, the first counts. */
+/** A property of an earlier layer, and one of a later layer that replaces it. */
 const REPLACES: readonly (readonly [name: string, other: string])[] = [
   ['partitioner.class', 'partitioner'],
   ...PEM.map(([name]) => [`${name}.pem`, `${name}.location`] as const),
   ...RENAMED,
   ...PEM.flatMap(([name, java]) => [[`${name}.location`, java] as const, [`${name}.pem`, java] as const]),
+  ...PEM.flatMap(([name, java, store]) => [
+    ...[`${name}.location`, `${name}.pem`, java].map((pem) => [pem, `${store}.location`] as const),
+    ...['location', 'password'].map((end) => [`${store}.${end}`, java] as const),
+  ]),
   ...['username', 'password', 'oauthbearer.method', 'oauthbearer.config', 'oauthbearer.extensions'].map(
     (name) => [`sasl.${name}`, 'sasl.jaas.config'] as const,
   ),
 ];
+
+const PROVIDERS = 'config.providers';
 
 /** Joins properties in either spelling. A later layer overrides an earlier one, also if they spell a setting differently. */
 export function mergeLayers(...layers: readonly Properties[]): Properties {
   const merged = new Map<string, string>();
   for (const layer of layers) {
     for (const [name, other] of REPLACES) if (layer.has(other)) merged.delete(name);
+    const providers = [merged.get(PROVIDERS), layer.get(PROVIDERS)].flatMap((list) => list?.match(/[^\s,]+/g) ?? []);
     for (const [name, value] of layer) merged.set(name, value);
+    // The variables of an earlier layer still need their providers.
+    if (providers.length > 0) merged.set(PROVIDERS, [...new Set(providers)].join());
   }
   return merged;
 }
 
 /** Keeps the properties that have no other name. If both names are set, librdkafka's counts. Throws ClientPropertiesError. */
 export function inJavaSpelling(given: Properties, fs: PemFiles): Properties {
-  if (booleanIn(given, 'enable.ssl.certificate.verification') === false)
-    throw new ClientPropertiesError(
-      'enable.ssl.certificate.verification=false is not supported: set ssl.ca.location to the certificate of the authority',
-    );
   const properties = new Map(given);
   const take = (name: string): string | undefined => (properties.delete(name) ? given.get(name) : undefined);
-  take('enable.ssl.certificate.verification');
   for (const [name, java] of RENAMED) {
     const value = take(name);
     if (value !== undefined) properties.set(java, value);
   }
-  for (const [name, java, type] of PEM) {
+  for (const [name, java, store] of PEM) {
     const path = take(`${name}.location`);
     const isFile = path !== undefined && path !== 'probe';
     const pem = take(`${name}.pem`) ?? (isFile ? readPem(fs, path, `${name}.location: `) : undefined);
-    if (pem !== undefined) properties.set(java, pem.replaceAll('\\n', '\n')).set(type, 'PEM');
+    if (pem === undefined) continue;
+    properties.set(java, pem.replaceAll('\\n', '\n')).set(`${store}.type`, 'PEM');
+    for (const end of ['location', 'password']) properties.delete(`${store}.${end}`);
   }
   if (given.get('ssl.endpoint.identification.algorithm')?.toLowerCase() === 'none')
     properties.set('ssl.endpoint.identification.algorithm', '');

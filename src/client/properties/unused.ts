@@ -11,6 +11,7 @@ const OF_CLIENT = [
   'default.api.timeout.ms',
   'request.timeout.ms',
   'config.providers',
+  'enable.ssl.certificate.verification',
 ];
 
 /** The TLS and SASL properties of a client, in Java's spelling. */
@@ -40,6 +41,9 @@ const WITHOUT_EFFECT = [
   'sasl.oauthbearer.jwks.endpoint.url',
 ];
 
+/** A file can also configure the client of a schema registry, as that of `ottla start --secure` does. */
+export const REGISTRY_PROPERTY = /^(basic\.auth|schema\.registry)\./;
+
 /** Collects the names that are looked up. */
 class Lookups extends Map<string, string> {
   readonly names: string[] = [];
@@ -57,7 +61,11 @@ export function unusedProperties(properties: Properties): string[] {
   consumerOptions(lookups);
   const known = [...OF_CLIENT, ...OF_SECURITY, ...lookups.names];
   const protocol = properties.get('security.protocol')?.toUpperCase() ?? 'PLAINTEXT';
-  const reasons = [...properties.keys()].flatMap((name) => {
+  const providers = properties.get('config.providers')?.split(/[\s,]+/) ?? [];
+  const reasons = [...properties].flatMap(([name, value]) => {
+    const [variable] = [...value.matchAll(/\$\{([^}:]*):[^}]*\}/g)].find(([, of = '']) => providers.includes(of)) ?? [];
+    if (variable !== undefined) return [`${name} (${variable} has no value)`];
+    if (REGISTRY_PROPERTY.test(name)) return [];
     const [, layer] = /^(sasl|ssl)\./.exec(name) ?? [];
     if (layer !== undefined && !protocol.includes(layer.toUpperCase()))
       return [`${name} (security.protocol is ${protocol})`];

@@ -1,7 +1,14 @@
 /** Decides which cluster a command uses, and with which client properties. */
 import { resolve } from 'node:path';
 import { Option } from 'commander';
-import { clientProperties, mergeLayers, readPropertiesLayer, type ClientEnvironment } from '../../client/index.ts';
+import {
+  clientProperties,
+  mergeLayers,
+  readPropertiesLayer,
+  REGISTRY_PROPERTY,
+  tidied,
+  type ClientEnvironment,
+} from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
 import { assignment, duration, repeated, type Assignment } from './arguments.ts';
 import { profileNamed, readProfiles } from './profile-file.ts';
@@ -44,7 +51,7 @@ export interface Connection {
 }
 
 const readLayer = (file: string | undefined, sources: ClientEnvironment, folder: string): Properties =>
-  file ? readPropertiesLayer(resolve(folder, file), sources) : new Map();
+  file ? readPropertiesLayer(resolve(folder, file), sources.fs) : new Map();
 
 /** The properties of the flags, and of the file that a flag names. Throws ClientPropertiesError. */
 export const propertiesOfFlags = (options: ConnectionOptions, sources: ClientEnvironment, folder: string): Properties =>
@@ -81,7 +88,7 @@ export function readConnection(options: ConnectionOptions, sources: ClientEnviro
   // The password goes only to the addresses in its file.
   if (address === undefined || !isAmong(without.get(BOOTSTRAP), address)) return { properties: without };
   if (!isAmong(given.get(REGISTRY_URL), secure.get(REGISTRY_URL) ?? ''))
-    for (const name of secure.keys()) if (/^(basic\.auth|schema\.registry)\./.test(name)) secure.delete(name);
+    for (const name of secure.keys()) if (REGISTRY_PROPERTY.test(name)) secure.delete(name);
   return { properties: over(secure), found: { file, without } };
 }
 
@@ -115,7 +122,7 @@ const defined = (properties: Readonly<Record<string, string | number | undefined
 
 const ofFlags = ({ property = [], bootstrapServer, schemaRegistry, timeout }: ConnectionOptions): Properties =>
   mergeLayers(
-    new Map(property.map(([name, value]) => [name.toLowerCase(), value])),
+    tidied(property),
     new Map(
       defined({
         [BOOTSTRAP]: bootstrapServer,

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { Command } from 'commander';
 import { mergeLayers, parseBootstrapServers } from '../../client/index.ts';
-import { HIDDEN } from '../../config/index.ts';
+import { HIDDEN, type Properties } from '../../config/index.ts';
 import { defaultCommand, type Define } from './action.ts';
 import { UsageError } from './arguments.ts';
 import { propertiesOfFlags, serversIn, type ConnectionOptions } from './connection.ts';
@@ -49,12 +49,8 @@ async function set(
   if (options.profile !== undefined)
     throw new UsageError('`profiles set` copies no other profile: leave out --profile');
   const { current, all } = readProfiles(environment);
-  // The profile is used in other folders too.
-  const given = [...propertiesOfFlags(options, environment, terminal.cwd())].map(([property, value]) => {
-    const isPath = property.endsWith('.location') && value !== '' && value !== 'probe' && !value.startsWith('${');
-    return [property, isPath ? resolve(terminal.cwd(), value) : value] as const;
-  });
-  const merged = mergeLayers(all.get(name) ?? new Map(), new Map(given));
+  const given = propertiesOfFlags(options, environment, terminal.cwd());
+  const merged = withAbsolutePaths(mergeLayers(all.get(name) ?? new Map(), given), terminal.cwd());
   const servers = serversIn(merged);
   if (servers === undefined)
     throw new UsageError('a profile needs --bootstrap-server, or a file that names the brokers');
@@ -62,6 +58,20 @@ async function set(
   writeProfiles({ current, all: new Map([...all, [name, merged]]) }, environment);
   const advice = name === current ? '' : ` Choose it with --profile ${name} or \`ottla profiles use ${name}\`.`;
   await output.result({ name, brokers: servers }, `Saved profile ${name}.${advice}`);
+}
+
+/** A profile is used in other folders too. */
+function withAbsolutePaths(properties: Properties, folder: string): Properties {
+  const readsFiles = (provider: string): boolean =>
+    /\.(File|Directory)ConfigProvider$/.test(properties.get(`config.providers.${provider}.class`) ?? '');
+  return new Map(
+    [...properties].map(([name, value]) => {
+      if (name.endsWith('.location') && !/^(probe$|\$\{|$)/.test(value)) return [name, resolve(folder, value)];
+      const absolute = (whole: string, provider: string, path: string): string =>
+        readsFiles(provider) ? `\${${provider}:${resolve(folder, path)}:` : whole;
+      return [name, value.replace(/\$\{([^}:]*):([^}:]+):/g, absolute)];
+    }),
+  );
 }
 
 async function use(

@@ -24,7 +24,6 @@ export interface SessionOptions extends ConnectionOptions {
 const CLIENT_DEFAULTS = { timeoutMs: 30_000, failsFast: true } as const;
 /** The exit code of a program that Ctrl-C has ended. */
 const INTERRUPTED = 130;
-const OF_REGISTRY = /^(basic\.auth|schema\.registry)\./;
 
 /** One run of a command: its output, and its connections, which open on first use. */
 export class Session {
@@ -93,7 +92,7 @@ export class Session {
     const { properties, found, currentProfile } = readConnection(this.#options, this.environment, this.terminal.cwd());
     if (currentProfile !== undefined && this.terminal.stderr.isTTY === true)
       this.output.note(`Using profile ${currentProfile}.`);
-    const unused = unusedProperties(new Map([...properties].filter(([name]) => !OF_REGISTRY.test(name))));
+    const unused = unusedProperties(properties);
     if (unused.length > 0) this.output.note(`These client properties have no effect: ${unused.join(', ')}.`);
     if (found === undefined || (await this.#connects(properties))) return properties;
     const isOpen = await this.#connects(found.without);

@@ -66,6 +66,7 @@ const updating = (operation: Operation, purpose: string, flags: Command['flags']
       .map(([name, level]): FeatureUpdate => ({ name, level, type: operation === 'upgrade' ? operation : downgrade }))
       .sort((one, other) => compareNames(one.name, other.name));
     if (updates.length === 0) fail(`You must specify at least one feature to ${operation}`);
+    if (updates.some(({ level }) => level < 0)) fail('Cannot specify a negative version level.');
     const isDryRun = options.has('dry-run');
     const results = await updateFeatures(client, updates, { validateOnly: isDryRun });
     for (const { name, level, error } of results) {

@@ -17,6 +17,7 @@ import { quotaEntityHash, ScramMechanism } from '../../metadata/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { fail, misuse } from '../failures.ts';
 import { inNameOrder } from '../java/order.ts';
+import { parseDouble } from '../java/text.ts';
 import type { Session } from '../session.ts';
 import type { Changes, Entity } from './flags.ts';
 
@@ -93,10 +94,7 @@ async function alterQuota(client: Client, entity: QuotaEntity, { added, deleted 
   const missing = deleted.filter((name) => current?.values[name] === undefined);
   if (missing.length > 0) fail(`Invalid config(s): ${missing.join()}. The entity has no such quota.`);
   const values = new Map<string, number | null>(deleted.map((name) => [name, null]));
-  for (const [name, text] of added) {
-    if (!/^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?[df]?$/i.test(text.trim()))
-      misuse(`${name} is neither a quota with a number nor a SCRAM mechanism`);
-    values.set(name, parseFloat(text));
-  }
+  for (const [name, text] of added)
+    values.set(name, parseDouble(text) ?? misuse(`${name} is neither a quota with a number nor a SCRAM mechanism`));
   allSucceeded(await alterQuotas(client, [{ entity, values: Object.fromEntries(values) }]));
 }

@@ -1,11 +1,11 @@
 /** The flags of kafka-console-consumer (Kafka's ConsoleConsumerOptions). */
-import { clientProperties, type ConsumerOptions } from '../../client/index.ts';
+import type { ConsumerOptions } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
 import { BROKER_FLAGS, withServers } from '../connecting.ts';
 import { misuse } from '../failures.ts';
 import { parseInteger } from '../java/text.ts';
 import { spellingOf } from '../options/deprecation.ts';
-import type { OptionsOf } from '../options/options.ts';
+import type { Options, OptionsOf } from '../options/options.ts';
 import type { Session } from '../session.ts';
 import { patternFilter } from '../topics/topic-filter.ts';
 import { PRINTING_FLAGS } from './record-printer.ts';
@@ -48,35 +48,41 @@ function startIn(options: ConsoleOptions): ConsumerOptions['start'] {
 
 export function consumerProperties(options: ConsoleOptions, session: Session): Properties {
   const servers = options.required('bootstrap-server');
-  const given = clientProperties(
-    options.pairs(spellingOf(options, session, ['consumer-property', 'command-property'])),
-    session,
-  );
-  const file = session.clientProperties(
-    options.value(spellingOf(options, session, ['consumer.config', 'command-config'])),
-  );
+  const { given, groupId } = givenProperties(options, session, 'consumer.config');
   const reset = options.has('from-beginning') ? 'earliest' : 'latest';
   const properties = new Map([
     ['auto.offset.reset', reset],
     ['allow.auto.create.topics', 'true'],
-    ...groupDefaults([options.value('group'), file.get('group.id'), given.get('group.id')], options, session),
-    ...file,
+    ...groupDefaults(groupId, options, session),
     ...given,
   ]);
   if (options.has('from-beginning') && properties.get('auto.offset.reset') !== reset)
     misuse(`--from-beginning contradicts auto.offset.reset=${properties.get('auto.offset.reset')}`);
-  if (options.has('isolation-level')) properties.set('isolation.level', options.required('isolation-level'));
+  if (options.has('isolation-level')) properties.set('isolation.level', options.required('isolation-level').trim());
   return withServers(properties, servers);
 }
 
+/**
+ * The properties of the file and the flags, and the one group that they and --group name.
+ * @param older the deprecated flag for the file
+ */
+export function givenProperties<Older extends string>(
+  options: Options<NoInfer<Older> | 'group' | 'consumer-property' | 'command-property' | 'command-config'>,
+  session: Session,
+  older: Older,
+): { readonly given: Properties; readonly groupId: string | undefined } {
+  const pairs = options.pairs(spellingOf(options, session, ['consumer-property', 'command-property']));
+  const file = options.value(spellingOf(options, session, [older, 'command-config']));
+  const given = session.clientProperties(file, pairs);
+  const overridden = pairs.has('group.id') ? session.propertiesLayer(file).get('group.id') : undefined;
+  const ids = [options.value('group'), overridden, given.get('group.id')];
+  const [groupId, other] = new Set(ids.filter((each) => each !== undefined));
+  if (other !== undefined) misuse(`--group and group.id name different groups: ${groupId} and ${other}`);
+  return { given, groupId };
+}
+
 /** Without a given group, the consumer joins a new one and commits nothing. */
-function groupDefaults(
-  given: readonly (string | undefined)[],
-  options: ConsoleOptions,
-  { random }: Session,
-): [string, string][] {
-  const [id, other] = new Set(given.filter((each) => each !== undefined));
-  if (other !== undefined) misuse(`--group and group.id name different groups: ${id} and ${other}`);
+function groupDefaults(id: string | undefined, options: ConsoleOptions, { random }: Session): [string, string][] {
   if (options.has('partition')) return id === undefined ? [] : misuse('--partition excludes --group and group.id');
   if (id !== undefined) return [['group.id', id]];
   return [

@@ -1,55 +1,28 @@
 /** Print the records of the internal topics as JSON, without line ends (Kafka's CoordinatorRecordMessageFormatter). */
 import { isError } from '../../base/index.ts';
-import { TRANSACTION_STATUSES } from '../../transactions/index.ts';
-import type { Message } from '../../wire/index.ts';
-import {
-  consumerOffsetsLog,
-  shareGroupStateLog,
-  transactionStateLog,
-  type UnknownRecord,
-} from '../../wire/messages/logs/index.ts';
+import { consumerOffsetsLog, shareGroupStateLog, transactionStateLog } from '../../wire/messages/logs/index.ts';
 import { fail } from '../failures.ts';
-import { messageJson } from '../java/message-json.ts';
+import { coordinatorJson, type Log } from '../java/coordinator-json.ts';
 import type { Formatter } from './formatter.ts';
 
-interface Log {
-  decode(
-    key: Buffer,
-    value: Buffer | null,
-  ):
-    { readonly type: string; readonly key: unknown; readonly version: number; readonly value: unknown } | UnknownRecord;
-  pair(type: string): readonly [key: Message, value: Message];
-}
-
 const formatterOf =
-  (log: Log, types: RegExp, reworded = (json: string): string => json): Formatter =>
+  (log: Log, types: RegExp): Formatter =>
   ({ key, value, offset }, pieces) => {
     if (key === null) return;
-    const record = decoded(log, key, value, offset);
-    if (!('key' in record) || !types.test(record.type)) return;
-    const [keyMessage, valueMessage] = log.pair(record.type);
-    const keyJson = `{"type":${keyMessage.apiKey},"data":${messageJson(keyMessage, 0, record.key)}}`;
-    const valueJson =
-      record.value === null
-        ? 'null'
-        : `{"version":${record.version},"data":${messageJson(valueMessage, record.version, record.value)}}`;
-    pieces.push(Buffer.from(`{"key":${keyJson},"value":${reworded(valueJson)}}`));
+    try {
+      const { type, typeId, keyJson, version, valueJson } = coordinatorJson(log, key, value);
+      if (type === undefined || !types.test(type)) return;
+      const valueText = valueJson === undefined ? 'null' : `{"version":${version},"data":${valueJson}}`;
+      pieces.push(Buffer.from(`{"key":{"type":${typeId},"data":${keyJson}},"value":${valueText}}`));
+    } catch (error) {
+      if (!isError(error, 'WireError')) throw error;
+      fail(`Could not read record at offset ${offset} due to: ${error.message}`, 'java.lang.RuntimeException');
+    }
   };
-
-function decoded(log: Log, key: Buffer, value: Buffer | null, offset: number): ReturnType<Log['decode']> {
-  try {
-    return log.decode(key, value);
-  } catch (error) {
-    if (!isError(error, 'WireError')) throw error;
-    return fail(`Could not read record at offset ${offset} due to: ${error.message}`, 'java.lang.RuntimeException');
-  }
-}
 
 const offsets = formatterOf(consumerOffsetsLog, /OffsetCommit$/);
 const groups = formatterOf(consumerOffsetsLog, /^GroupMetadata$/);
-const transactions = formatterOf(transactionStateLog, /^/, (json) =>
-  json.replace(/(?<="transactionStatus":)-?\d+/, (code) => `"${TRANSACTION_STATUSES[Number(code)] ?? 'Unknown'}"`),
-);
+const transactions = formatterOf(transactionStateLog, /^/);
 
 const PACKAGE = 'org.apache.kafka.tools.consumer';
 

@@ -1,6 +1,6 @@
 /** kafka-console-producer (Kafka's ConsoleProducer). */
 import { addAbortSignal } from 'node:stream';
-import { asValue, clientProperties, isKafkaError, Producer, producerOptions } from '../../client/index.ts';
+import { asValue, isKafkaError, Producer, producerOptions } from '../../client/index.ts';
 import { readLines } from '../../commands/index.ts';
 import type { Properties } from '../../config/index.ts';
 import { BROKER_FLAGS, withServers } from '../connecting.ts';
@@ -85,6 +85,7 @@ export const kafkaConsoleProducer = scriptWithFlags({
       await sendLines(inputOf(session), reader, producer, onFailed);
     } finally {
       await producer.flush();
+      await producer.confirm();
     }
   },
 });
@@ -98,7 +99,7 @@ function producerProperties(options: Options, session: Session): Properties {
   if (options.has('compression-codec')) given.set('compression.type', options.value('compression-codec') || 'gzip');
   for (const flag of WITHOUT_EFFECT)
     if (options.integer(flag, 64) !== undefined) session.warn(`WARN --${flag} has no effect`);
-  const all = new Map([...session.clientProperties(file), ...clientProperties(given, session)]);
+  const all = session.clientProperties(file, given);
   // The original fails too, because it starts no transaction.
   if (all.get('transactional.id')) misuse('transactional.id is not supported');
   return withServers(all, options.required('bootstrap-server'));

@@ -1,12 +1,12 @@
 /** kafka-console-share-consumer (Kafka's ConsoleShareConsumer). */
-import { clientProperties, consumerOptions, numberIn, ShareConsumer } from '../../client/index.ts';
+import { consumerOptions, numberIn, ShareConsumer } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
 import { BROKER_FLAGS, withServers } from '../connecting.ts';
 import { misuse } from '../failures.ts';
-import { spellingOf } from '../options/deprecation.ts';
 import type { OptionsOf } from '../options/options.ts';
 import { scriptWithFlags } from '../script.ts';
 import type { Session } from '../session.ts';
+import { givenProperties } from './consumer-flags.ts';
 import { PRINTING_FLAGS, RecordPrinter } from './record-printer.ts';
 
 const flags = {
@@ -63,15 +63,8 @@ export const kafkaConsoleShareConsumer = scriptWithFlags({
 
 function propertiesIn(options: Options, session: Session): Properties {
   const servers = options.required('bootstrap-server');
-  const pairs = options.pairs(spellingOf(options, session, ['consumer-property', 'command-property']));
-  const given = clientProperties(pairs, session);
-  const file = session.clientProperties(
-    options.value(spellingOf(options, session, ['consumer-config', 'command-config'])),
-  );
-  const ids = [options.value('group'), file.get('group.id'), given.get('group.id')];
-  const [id = DEFAULT_NAME, other] = new Set(ids.filter((each) => each !== undefined));
-  if (other !== undefined) misuse(`--group and group.id name different groups: ${id} and ${other}`);
-  const properties = new Map([['allow.auto.create.topics', 'true'], ...file, ...given, ['group.id', id]]);
+  const { given, groupId = DEFAULT_NAME } = givenProperties(options, session, 'consumer-config');
+  const properties = new Map([['allow.auto.create.topics', 'true'], ...given, ['group.id', groupId]]);
   if (properties.has('auto.offset.reset'))
     misuse(
       'auto.offset.reset cannot be set when using a share group: set share.auto.offset.reset of the group with kafka-configs',

@@ -5,18 +5,21 @@ import { ConsumerProtocolAssignment, ConsumerProtocolSubscription } from '../../
 import * as logs from '../../wire/messages/logs/index.ts';
 import { controlRecordTypeOf, coordinatorEpochOf, type Record } from '../../wire/records/index.ts';
 import { fail } from '../failures.ts';
+import { coordinatorJson, type Log } from '../java/coordinator-json.ts';
 import { messageJson } from '../java/message-json.ts';
 import { constantName } from '../java/text.ts';
 import type { DumpOptions } from './flags.ts';
+import { segmentEventText } from './remote-metadata.ts';
 
 export type Decoder = (record: Record) => { readonly key?: string | undefined; readonly payload?: string | undefined };
 
 /** Undefined if the flags do not ask for keys and values. */
-export function decoderIn(options: DumpOptions): Decoder | undefined {
+export async function decoderIn(options: DumpOptions): Promise<Decoder | undefined> {
   if (options.has('offsets-decoder')) return coordinatorDecoder(logs.consumerOffsetsLog, withConsumerProtocol);
-  if (options.has('transaction-log-decoder')) return coordinatorDecoder(logs.transactionStateLog, withStateName);
+  if (options.has('transaction-log-decoder')) return coordinatorDecoder(logs.transactionStateLog);
   if (options.has('cluster-metadata-decoder')) return metadataDecoder;
-  if (options.has('share-group-state-decoder')) return coordinatorDecoder(logs.shareGroupStateLog, String);
+  if (options.has('remote-log-metadata-decoder')) return remoteMetadataDecoder();
+  if (options.has('share-group-state-decoder')) return coordinatorDecoder(logs.shareGroupStateLog);
   if (!options.has('print-data-log', 'key-decoder-class', 'value-decoder-class')) return undefined;
   const keyText = textOfClass(options.value('key-decoder-class'));
   const valueText = textOfClass(options.value('value-decoder-class'));
@@ -37,23 +40,18 @@ function textOfClass(name = 'org.apache.kafka.tools.api.StringDecoder'): (bytes:
   };
 }
 
-type Log = Pick<logs.CoordinatorLog<Readonly<{ [type: string]: readonly [Message, Message] }>>, 'decode' | 'pair'>;
-
 /** @param readable replaces parts of the JSON of a value */
 const coordinatorDecoder =
-  (log: Log, readable: (json: string) => string): Decoder =>
+  (log: Log, readable = (json: string): string => json): Decoder =>
   ({ key, value, offset }) => {
     if (key === null)
       fail(`Failed to decode message at offset ${offset} using the specified decoder (message had a missing key)`);
     try {
-      const record = log.decode(key, value);
-      if (!('key' in record)) return { key: `Unknown record type ${record.recordType} at offset ${offset}, skipping.` };
-      const [keyMessage, valueMessage] = log.pair(record.type);
-      const data =
-        record.value === null ? undefined : readable(messageJson(valueMessage, record.version, record.value));
+      const { typeId, keyJson, version, valueJson } = coordinatorJson(log, key, value);
+      if (keyJson === undefined) return { key: `Unknown record type ${typeId} at offset ${offset}, skipping.` };
       return {
-        key: `{"type":"${keyMessage.apiKey}","data":${messageJson(keyMessage, 0, record.key)}}`,
-        payload: data === undefined ? '<DELETE>' : `{"version":"${record.version}","data":${data}}`,
+        key: `{"type":"${typeId}","data":${keyJson}}`,
+        payload: valueJson === undefined ? '<DELETE>' : `{"version":"${version}","data":${readable(valueJson)}}`,
       };
     } catch (error) {
       return { key: `Error at offset ${offset}, skipping. ${messageOf(error)}` };
@@ -71,21 +69,6 @@ function withConsumerProtocol(json: string): string {
   });
 }
 
-/** By their ids (Kafka's TransactionState). */
-const TRANSACTION_STATES = [
-  'Empty',
-  'Ongoing',
-  'PrepareCommit',
-  'PrepareAbort',
-  'CompleteCommit',
-  'CompleteAbort',
-  'Dead',
-  'PrepareEpochFence',
-];
-
-const withStateName = (json: string): string =>
-  json.replace(/(?<="transactionStatus":)-?\d+/, (id) => `"${TRANSACTION_STATES[Number(id)] ?? id}"`);
-
 const metadataDecoder: Decoder = ({ value, offset }) => {
   try {
     const { type, version, value: data } = logs.decodeMetadataRecord(value ?? Buffer.alloc(0));
@@ -96,6 +79,16 @@ const metadataDecoder: Decoder = ({ value, offset }) => {
     return { payload: `Error at ${offset}, skipping. ${messageOf(error)}` };
   }
 };
+
+async function remoteMetadataDecoder(): Promise<Decoder> {
+  const { decodeEvent } = await import('../../tiered/index.ts');
+  return ({ value, offset }) => {
+    const event = decodeEvent(value ?? Buffer.alloc(0));
+    return {
+      payload: event ? segmentEventText(event) : `Error at offset ${offset}, skipping. It is no event of a segment`,
+    };
+  };
+}
 
 const KRAFT_RECORDS = {
   LEADER_CHANGE: ['LeaderChange:', logs.LeaderChangeMessage],

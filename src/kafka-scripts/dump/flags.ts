@@ -12,6 +12,7 @@ export const flags = {
   'transaction-log-decoder': 'for __transaction_state',
   'share-group-state-decoder': 'for __share_group_state',
   'cluster-metadata-decoder': 'for __cluster_metadata',
+  'remote-log-metadata-decoder': 'for __remote_log_metadata',
   'verify-index-only': 'compares an index with its segment, and does not print it',
   'index-sanity-check': 'checks only the size and the order of an index',
   'max-message-size <bytes>': 'has no effect',

@@ -21,9 +21,7 @@ const DUMPS: ReadonlyMap<string, Dump> = new Map<string, Dump>([
 export const kafkaDumpLog = scriptWithFlags({
   purpose: 'Prints the files in the folder of a partition.',
   flags,
-  refused: { 'remote-log-metadata-decoder': 'Ottla has no decoder for these records' },
   async run(options: DumpOptions, session) {
-    options.integer('max-message-size');
     for (const given of split(options.required('files'), ',')) {
       // As Java's File prints it.
       const path = given.replace(/\/{2,}/g, '/');

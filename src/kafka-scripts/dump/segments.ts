@@ -33,7 +33,7 @@ function headingOf(path: string): string {
 
 /** Prints a segment, or a snapshot of the metadata. */
 export async function dumpSegment(path: string, session: Session, options: DumpOptions): Promise<void> {
-  const decoder = decoderIn(options);
+  const decoder = await decoderIn(options);
   const maxBytes = options.integer('max-bytes') ?? Infinity;
   if (maxBytes < 0) fail('--max-bytes must not be negative');
   session.print(headingOf(path));

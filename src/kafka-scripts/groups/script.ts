@@ -1,15 +1,14 @@
 /** kafka-consumer-groups (Kafka's ConsumerGroupCommand). */
 import { isError } from '../../base/index.ts';
 import type { RE2JSSyntaxException } from 're2js';
-import { connect, NO_ZOOKEEPER } from '../connecting.ts';
-import { failureIn } from '../failures.ts';
-import { exceptionText } from '../java/exceptions.ts';
+import { NO_ZOOKEEPER } from '../connecting.ts';
 import { scriptWithFlags } from '../script.ts';
 import { deleteSelectedGroups, deleteSelectedOffsets } from './deleting.ts';
 import { describe } from './describing.ts';
 import { checkedAction, flags, type GroupOptions } from './flags.ts';
 import { list } from './listing.ts';
 import { resetSelectedGroups } from './resetting.ts';
+import { runAction } from './running.ts';
 
 const actions = {
   list,
@@ -29,14 +28,7 @@ export const kafkaConsumerGroups = scriptWithFlags({
       const pattern = options.required(action);
       return session.print(`The regular expression \`${pattern}\` is ${await validity(pattern)}.`);
     }
-    const act = async (): Promise<void> => {
-      const client = await connect(options, session, { timeoutMs: options.integer('timeout', 64) ?? 30_000 });
-      await actions[action](client, options, session);
-    };
-    // The original exits with 0 after every failure except wrong flags.
-    const failure = await failureIn(act());
-    if (failure !== undefined)
-      session.print(`\nError: Executing consumer group command failed due to ${exceptionText(failure)}`);
+    return runAction('consumer', actions[action], options, session);
   },
 });
 

@@ -3,10 +3,16 @@ import { fail } from '../failures.ts';
 
 /** `Short.parseShort`, `Integer.parseInt` or `Long.parseLong`; undefined where they throw. */
 export function parseInteger(text: string, bits: 16 | 32 | 64 = 32): number | undefined {
-  if (!/^[+-]?\d{1,30}$/.test(text)) return undefined;
-  const value = BigInt(text);
+  // Java reads the digits of all scripts. Input methods for Chinese and Japanese type these.
+  const digits = text.replace(/[０-９]/g, (digit) => digit.normalize('NFKC'));
+  if (!/^[+-]?\d{1,30}$/.test(digits)) return undefined;
+  const value = BigInt(digits);
   return BigInt.asIntN(bits, value) === value ? Number(value) : undefined;
 }
+
+/** `Double.parseDouble` for decimal numbers and infinity; undefined for other text. */
+export const parseDouble = (text: string): number | undefined =>
+  /^[+-]?(Infinity|(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?[dDfF]?)$/.test(text.trim()) ? parseFloat(text) : undefined;
 
 /** `String.split`, which drops empty parts at the end. */
 export function split(text: string, separator: string | RegExp): string[] {

@@ -1,5 +1,6 @@
 /** kafka-consumer-perf-test (Kafka's ConsumerPerformance). */
-import { clientProperties, Consumer, consumerOptions } from '../../client/index.ts';
+import { within } from '../../base/index.ts';
+import { Consumer, consumerOptions } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
 import { BROKER_FLAGS, NO_ZOOKEEPER, withServers } from '../connecting.ts';
 import { fail } from '../failures.ts';
@@ -101,8 +102,7 @@ function propertiesIn(options: Options, session: Session): Properties {
   return new Map([
     ['allow.auto.create.topics', 'true'],
     ['fetch.max.bytes', String(50 * MIB)],
-    ...session.clientProperties(file),
-    ...clientProperties(options.pairs('command-property'), session),
+    ...session.clientProperties(file, options.pairs('command-property')),
     ['group.id', options.value('group') ?? `perf-consumer-${session.random.below(100_000)}`],
     ['max.partition.fetch.bytes', String(options.integer('fetch-size') ?? MIB)],
     ['auto.offset.reset', options.has('from-latest') ? 'latest' : 'earliest'],
@@ -119,8 +119,9 @@ async function measure(
   const { clock } = session;
   const totals = { ...start };
   const joining = consumer.assigned().then(() => (totals.joinMs = clock.now() - start.timeMs));
-  // `poll` rejects with the same error.
-  joining.catch(() => undefined);
+  // The first group of a cluster can take most of the timeout to form, so the wait for records starts afterwards.
+  if ((await within(clock, timeoutMs, joining, undefined)) === undefined)
+    session.warn(`WARN The group has assigned no partitions within ${timeoutMs} ms`);
   while (totals.records < count) {
     const records = await consumer.poll(timeoutMs);
     const last = records.at(-1);

@@ -1,7 +1,6 @@
 /** The flags of kafka-producer-perf-test. */
 import { resolve } from 'node:path';
 import { decodeTextFile, randomUuid, SeededRandom } from '../../base/index.ts';
-import { clientProperties } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
 import { compileJavaPattern } from '../../regex/index.ts';
 import { withServers } from '../connecting.ts';
@@ -55,7 +54,7 @@ export function parseFlags(args: readonly string[]): Options {
 }
 
 export function positive(options: PerfOptions, name: Parameters<PerfOptions['integer']>[0]): number | undefined {
-  const value = options.integer(name, 64);
+  const value = options.integer(name, name === 'record-key-range' ? 32 : 64);
   return value === undefined || value > 0 ? value : misuse(`--${name} should be greater than zero.`);
 }
 
@@ -71,8 +70,8 @@ export function propertiesIn(options: PerfOptions, session: Session): Properties
     const [name, value] = nameAndValue(text);
     return [name, value ?? fail(`Invalid property: ${text}`, 'java.lang.IllegalArgumentException')] as const;
   });
-  const file = session.clientProperties(options.value(spelling('producer.config', 'command-config')));
-  const properties = new Map([...file, ...clientProperties(new Map(pairs), session)]);
+  const file = options.value(spelling('producer.config', 'command-config'));
+  const properties = new Map(session.clientProperties(file, new Map(pairs)));
   const isTransactional =
     options.has('transactional-id', 'transaction-duration-ms') || properties.has('transactional.id');
   if (isTransactional) {

@@ -3,6 +3,7 @@ import { holdProcess, sleep } from '../../base/index.ts';
 import { numberIn, Producer, producerOptions, Transactions } from '../../client/index.ts';
 import { misuse } from '../failures.ts';
 import { exceptionText } from '../java/exceptions.ts';
+import { parseDouble } from '../java/text.ts';
 import { helpText } from '../options/syntax.ts';
 import type { Script } from '../script.ts';
 import type { Session } from '../session.ts';
@@ -44,9 +45,7 @@ class ProducerPerformance {
     this.#topic = options.required('topic');
     this.#count = positive(options, 'num-records') ?? options.missing('num-records');
     const throughput = options.required('throughput');
-    this.#perSecond = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(throughput)
-      ? Number(throughput)
-      : misuse(`--throughput ${throughput}: expected a number`);
+    this.#perSecond = parseDouble(throughput) ?? misuse(`--throughput ${throughput}: expected a number`);
     if (this.#perSecond === 0) misuse('--throughput 0 would never end; -1 means no limit');
     this.#warmup = Math.max(0, options.integer('warmup-records', 64) ?? 0);
     if (this.#warmup >= this.#count) misuse('--warmup-records must be fewer than --num-records');

@@ -2,14 +2,15 @@
 import { join } from 'node:path';
 import type { Processes } from '../../base/index.ts';
 import { misuse } from '../failures.ts';
-import type { Script } from '../script.ts';
+import { RELEASE, type Script } from '../script.ts';
 
 export const kafkaServerStart =
   (processes: Processes): Script =>
   async (name, args, session) => {
     const [flag, file, ...overrides] = args;
     const usage = `usage: ${name} [-daemon] server.properties [--override property=value]*`;
-    if (flag === '--help') misuse(usage);
+    if (args.includes('--help')) misuse(usage);
+    if (args.includes('--version')) return session.print(RELEASE);
     if (flag?.startsWith('--') === true)
       misuse(`${flag.slice(2)} is not a recognized option before the file\n${usage}`);
     if (flag !== '-daemon' || file === undefined || file.startsWith('-')) misuse(usage);

@@ -65,6 +65,8 @@ export const kafkaServerStop =
       (each) => each[0] === signal || `SIG${each[1]}` === signal,
     )?.[1];
     if (number === undefined) misuse(`The variable SIGNAL names no signal: ${signal}`);
+    if (options.has('node-id') && options.has('process-role'))
+      session.print('When both node-id and process-role are provided, the value for node-id will take precedence');
     const all = (await processes.list()).flatMap((running) => asServer(running) ?? []);
     // The process of a local cluster stops its brokers itself.
     const servers = all.filter(({ parent }) => !all.some(({ pid }) => pid === parent));

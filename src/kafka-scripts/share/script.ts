@@ -12,12 +12,13 @@ import {
   type GroupDescription,
 } from '../../client/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
-import { BROKER_FLAGS, connect } from '../connecting.ts';
-import { failureIn, misuse } from '../failures.ts';
+import { BROKER_FLAGS } from '../connecting.ts';
+import { misuse } from '../failures.ts';
 import { checkSelection, flags as consumerFlags, pickFlags, type GroupOptions } from '../groups/flags.ts';
 import { checkDeletions, deleteChecked, groupsOfType, listType, printDeletions } from '../groups/one-type.ts';
 import { namedPartitions, printPlan, reportFallbacks, strategiesIn } from '../groups/resetting.ts';
-import { exceptionText, messageOf } from '../java/exceptions.ts';
+import { runAction } from '../groups/running.ts';
+import { messageOf } from '../java/exceptions.ts';
 import { inPartitionOrder } from '../java/order.ts';
 import { table } from '../java/table.ts';
 import { scriptWithFlags } from '../script.ts';
@@ -94,13 +95,6 @@ export const kafkaShareGroups = scriptWithFlags({
     options.needs('delete-offsets', 'topic');
     options.excludes('topic', 'list', 'describe', 'delete');
     options.excludes('all-topics', 'delete');
-    const act = async (): Promise<void> => {
-      const client = await connect(options, session, { timeoutMs: options.integer('timeout', 64) ?? 30_000 });
-      await actions[action](client, options, session);
-    };
-    // The original exits with 0 after every failure except wrong flags.
-    const failure = await failureIn(act());
-    if (failure !== undefined)
-      session.print(`\nError: Executing share group command failed due to ${exceptionText(failure)}`);
+    return runAction('share', actions[action], options, session);
   },
 });

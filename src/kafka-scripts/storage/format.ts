@@ -142,7 +142,7 @@ function initialVoters(options: Options, config: BrokerConfig, { random }: Sessi
 
 function parseVoter(text: string, name: string): Voter {
   const [, id, ipv6, host = ipv6, port, directory = ''] =
-    /^(\d{1,9})@(?:\[(.+)\]|([^:]+)):(\d+):(.+)$/.exec(text) ?? [];
+    /^\+?(\d{1,9})@(?:\[(.+)\]|([^:]+)):\+?(\d+):(.+)$/.exec(text) ?? [];
   if (host === undefined || Number(port) > 65_535)
     fail(`The voter "${text}" is not of the form id@host:port:directory-id`);
   return voter(Number(id), parseUuid(directory), [{ name, host, port: Number(port) }]);

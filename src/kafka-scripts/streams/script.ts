@@ -10,8 +10,6 @@ import {
   type TopicPartition,
 } from '../../client/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
-import { connect } from '../connecting.ts';
-import { failureIn } from '../failures.ts';
 import { deleteOffsetsOf } from '../groups/deleting.ts';
 import { topicsIn } from '../groups/flags.ts';
 import type { GroupOffset } from '../groups/offsets-csv.ts';
@@ -31,6 +29,7 @@ import {
   reportFallbacks,
   strategiesIn,
 } from '../groups/resetting.ts';
+import { runAction } from '../groups/running.ts';
 import { exceptionText } from '../java/exceptions.ts';
 import { inNameOrder } from '../java/order.ts';
 import { table } from '../java/table.ts';
@@ -158,13 +157,6 @@ export const kafkaStreamsGroups = scriptWithFlags({
   flags,
   async run(options: StreamsOptions, session) {
     const action = checkedAction(options);
-    const act = async (): Promise<void> => {
-      const client = await connect(options, session, { timeoutMs: options.integer('timeout', 64) ?? 30_000 });
-      await actions[action](client, options, session);
-    };
-    const failure = await failureIn(act());
-    if (failure === undefined) return 0;
-    session.print(`\nError: Executing streams group command failed due to ${exceptionText(failure)}`);
-    return 1;
+    return runAction('streams', actions[action], options, session);
   },
 });
