@@ -78,11 +78,13 @@ describe('in a cluster', () => {
     const { producer, leader, follower } = await start();
     await follower?.stop();
     await producer.send('second');
+    // The producer sends this one only after it has the acknowledgement of the last.
+    await producer.send('next');
     await leader.kill();
     await follower?.restart();
     await cluster.leader('o');
     if (continues) {
-      await cluster.produce('o', 'x', 'y');
+      await cluster.produce('o', 'x', 'y', 'z');
       await producer.send('third');
     }
     expect(await producer.end()).toMatchObject({ code: 1, err: expect.stringMatching(LOST) });

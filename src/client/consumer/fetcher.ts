@@ -77,18 +77,24 @@ export class Fetcher {
   }
 
   /**
-   * An empty response has three causes: the log was truncated, its last offsets have no records after compaction or a repair, or
-   * the records are in remote storage, which has not delivered them yet. The last is an error, so that the reader repeats
-   * the request until its time limit.
+   * An empty response has four causes: the log was truncated, a test has cleared it, its last offsets have no records after
+   * compaction or a repair, or the records are in remote storage, which has not delivered them yet. The last is an error, so that the
+   * reader repeats the request until its time limit.
    */
   async #examine(send: Send, cursors: readonly Cursor[], results: Map<Cursor, Fetched>): Promise<void> {
     const ends = await this.#list(send, cursors, 'latest');
+    const starts = await this.#list(send, cursors, 'earliest');
     const localStarts = await this.#list(send, cursors, 'earliest-local');
     for (const [at, cursor] of cursors.entries()) {
       const logEnd = cursor.stall?.logEnd ?? 0;
       const [end, localStart] = [ends[at], localStarts[at]];
       if (typeof end === 'number') cursor.limitTo(end);
       if (cursor.offset >= cursor.end) continue;
+      const start = starts[at];
+      if (typeof start === 'number' && typeof end === 'number' && cursor.offset < start) {
+        cursor.reset(start, end);
+        continue;
+      }
       // A broker that does not know the question has no remote storage.
       const isLocal = isKafkaError(localStart)
         ? localStart.code === ErrorCode.UNSUPPORTED_VERSION
