@@ -54,6 +54,7 @@ const apartForCommand = {
   'other-commands': { entry: 'src/cli/other-commands.ts', imported: /\/other-commands\.ts$/ },
   rebuild: { entry: 'src/cli/controller/rebuild.ts', imported: /\/rebuild\.ts$/ },
   restore: { entry: 'src/cli/restore/run-restore.ts', imported: /\/run-restore\.ts$/ },
+  clone: { entry: 'src/cli/clone/run-clone.ts', imported: /\/run-clone\.ts$/ },
   fill: { entry: 'src/testing/contents/fill.ts', imported: /\/fill\.ts$/ },
   contents: { entry: 'src/testing/contents/index.ts', imported: /\/contents\/index\.ts$/ },
   commands: { entry: 'src/commands/index.ts', imported: /\/commands\/index\.ts$/ },

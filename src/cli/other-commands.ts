@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { cloneCommand } from './clone/clone-command.ts';
 import { consoleCommand } from './console-command.ts';
 import { controllerCommand } from './controller/controller-command.ts';
 import { explainCommand } from './explain-command.ts';
@@ -13,6 +14,7 @@ export async function addOtherCommands(program: Command): Promise<void> {
     .addCommand(logCommand())
     .addCommand(controllerCommand())
     .addCommand(restoreCommand())
+    .addCommand(cloneCommand(commands, process))
     .addCommand(explainCommand())
     .addCommand(traceCommand())
     .addCommand(consoleCommand(commands));

@@ -17,10 +17,12 @@ import { defineOn } from './session/action.ts';
 import { profilesCommand } from './session/profiles.ts';
 
 export type { Terminal } from './output/terminal.ts';
-export { printableLines } from './output/text.ts';
+export { bytesText, printableLines } from './output/text.ts';
 export { readLines } from '../readable-records/index.ts';
 export { defineOn } from './session/action.ts';
-export { UsageError } from './session/arguments.ts';
+export { topicPattern } from './admin/matching-topics.ts';
+export { pointInTime, repeated, UsageError, wholeNumber } from './session/arguments.ts';
+export type { Session } from './session/session.ts';
 export { registryUrlOf } from './session/registry.ts';
 
 const COMMANDS = [

@@ -1,3 +1,4 @@
+export { recordsOfRegistry, type RegistryContents } from './exported-contents.ts';
 export { RegistryServer, type RegistryServerOptions } from './registry-server.ts';
 export { isRegistryConfig, readRegistrySettings, registryConfigs } from './settings.ts';
 export { SCHEMAS_TOPIC } from './topic.ts';

@@ -39,6 +39,7 @@ const LAYERS: Readonly<Record<string, number>> = {
   server: 7,
   metrics: 7,
   broker: 8,
+  clone: 8,
   'readable-records': 8,
   console: 9,
   launch: 10,

@@ -28,6 +28,7 @@ import {
   refuseRemoteStorage,
   type StartOptions,
 } from '../../launch/index.ts';
+import { shellWord } from '../shell-word.ts';
 
 const EXIT = { failed: 1, misused: 2 } as const;
 
@@ -134,8 +135,7 @@ function startCommandLine({ brokers, remoteStorage, properties, dataDir }: Resto
     '--remote-storage': remoteStorage,
     '--properties': properties,
   };
-  const quoted = (text: string): string => (/^[\w./:@+=-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`);
-  const words = Object.entries(flags).flatMap(([flag, value]) => (value === undefined ? [] : [flag, quoted(value)]));
+  const words = Object.entries(flags).flatMap(([flag, value]) => (value === undefined ? [] : [flag, shellWord(value)]));
   return ['ottla start', ...words].join(' ');
 }
 

@@ -4,6 +4,7 @@ import { claimDirectory, type DirectoryClaim } from './directory-claim.ts';
 import { LogDirectoryError } from './log-directory-error.ts';
 import { LogDirectory, type CloseOptions, type LogDirectoryOptions, type OpenLogOptions } from './log-directory.ts';
 import { identityOf } from './meta-properties.ts';
+import { refuseUnfinishedClone } from './unfinished-clone.ts';
 import type { FoundPartition } from './unopened-partitions.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { isSameTopicId } from '../segments/partition-metadata.ts';
@@ -93,6 +94,7 @@ export class LogDirectories {
     this.metadataPath = metadataPath;
     const distinct = new Map(paths.map((path) => [resolve(path), path]));
     const all = distinct.has(resolve(metadataPath)) ? [...distinct.values()] : [metadataPath, ...distinct.values()];
+    for (const path of all) refuseUnfinishedClone(fs, path);
     let clusterId =
       all.map((path) => identityOf(fs, path)?.clusterId).find((id) => id !== undefined) ?? options.newClusterId;
     if (!distinct.has(resolve(metadataPath))) {

@@ -2,3 +2,4 @@ export { dumpFile, type DumpOptions, type Item } from './dump-file.ts';
 export type { Finding } from './finding.ts';
 export { repair, type Repair } from './repair.ts';
 export { bytesToVerify, partitionsOf, verifyDirectory } from './verify-directory.ts';
+export { storedBatches, storedSegments } from './stored-batches.ts';

@@ -1,0 +1,43 @@
+import { Command, Option } from 'commander';
+import type * as Commands from '../../commands/index.ts';
+import { DEFAULT_DATA_DIR } from '../../launch/index.ts';
+import { parseBrokerCount } from '../start-command.ts';
+import type { CloneOptions } from './run-clone.ts';
+
+/** @param commands loaded by the caller, because a broker does not need them */
+export function cloneCommand(commands: typeof Commands, terminal: Commands.Terminal): Command {
+  const { defineOn, repeated, topicPattern, wholeNumber } = commands;
+  const patterns = repeated((text) => (topicPattern(text), text));
+  const part = [
+    new Option('--topic <pattern>', 'only topics whose whole name matches; can be repeated').argParser(patterns),
+    new Option('--exclude-topic <pattern>', 'leave these topics out; can be repeated').argParser(patterns),
+    new Option('--group <pattern>', 'only the offsets of these groups; can be repeated').argParser(patterns),
+    new Option('--last <count>', 'only the newest records of each partition')
+      .argParser(wholeNumber(1))
+      .conflicts(['since', 'records']),
+    new Option('--since <time>', 'only records from this time on, such as 1d or 2026-03-01T12:00:00Z').conflicts(
+      'records',
+    ),
+    new Option('--no-records', 'only topics, configs, schemas, groups, ACLs and quotas'),
+    new Option('--keep-records', 'turn retention and compaction off, so that nothing expires'),
+    new Option('--skip-denied', 'go on without what the user may not read'),
+  ];
+  const command = new Command('clone')
+    .description(
+      'copy any Kafka cluster into the folder of a new one, with the same offsets (docs/operating/moving.md)',
+    )
+    .option('-d, --data-dir <folder>', `an empty folder, or that of an earlier run (default ${DEFAULT_DATA_DIR})`)
+    .option('--brokers <count>', 'make the folder for `ottla start --brokers`', parseBrokerCount)
+    .option('--execute', 'write the folder; otherwise only show what would be copied')
+    .addOption(
+      new Option('--verify', 'compare the folder with the source; exit with 0 only if they are equal').conflicts(
+        'execute',
+      ),
+    )
+    .option('--throttle <bytes>', 'bytes per second to read at most', wholeNumber(1024, Number.MAX_SAFE_INTEGER));
+  for (const option of part) command.addOption(option.helpGroup('What is copied:'));
+  return defineOn(terminal)(command, async (session, options: CloneOptions) => {
+    const { runClone } = await import('./run-clone.ts');
+    await runClone(session, options, commands);
+  });
+}

@@ -1,0 +1,187 @@
+import { resolve } from 'node:path';
+import { counted, isError, messageOf } from '../../base/index.ts';
+import {
+  CloneFolder,
+  executeClone,
+  MAX_LAST,
+  omissionSections,
+  partFlags,
+  planClone,
+  previewSections,
+  section,
+  shortened,
+  summarize,
+  verifyClone,
+  type CloneSource,
+  type Selection,
+  type TransferOptions,
+} from '../../clone/index.ts';
+import type * as Commands from '../../commands/index.ts';
+import { CONTROLLER_ID, DEFAULT_DATA_DIR, newClusterFolders, refuseFile } from '../../launch/index.ts';
+import type { NewFolders } from '../../new-cluster/index.ts';
+import { shellWord } from '../shell-word.ts';
+
+export interface CloneOptions {
+  readonly dataDir?: string;
+  readonly brokers?: number;
+  readonly execute?: true;
+  readonly verify?: true;
+  readonly throttle?: number;
+  readonly topic?: string[];
+  readonly excludeTopic?: string[];
+  readonly group?: string[];
+  readonly last?: number;
+  readonly since?: string;
+  readonly records: boolean;
+  readonly keepRecords?: true;
+  readonly skipDenied?: true;
+  readonly schemaRegistry?: string;
+}
+
+/** Without a terminal, the progress is a line at this interval. */
+const LOG_INTERVAL_MS = 10_000;
+
+interface Run {
+  readonly session: Commands.Session;
+  readonly commands: typeof Commands;
+  readonly options: CloneOptions;
+  readonly source: CloneSource;
+  readonly folder: CloneFolder;
+  readonly selection: Selection;
+}
+
+/** `ottla clone` */
+export async function runClone(
+  session: Commands.Session,
+  options: CloneOptions,
+  commands: typeof Commands,
+): Promise<void> {
+  const { fs, clock } = session.environment;
+  if (options.dataDir === '') throw new commands.UsageError('--data-dir is empty: name a folder');
+  if ((options.last ?? 0) > MAX_LAST) throw new commands.UsageError(`--last can be at most ${MAX_LAST}: use --since`);
+  const records = recordsOf(options, (text) => commands.pointInTime(text, clock.now()));
+  const path = resolve(session.terminal.cwd(), options.dataDir ?? DEFAULT_DATA_DIR);
+  refuseFile(fs, path);
+  const folder = new CloneFolder(fs, path, options.brokers, (brokers) => nodesIn(path, brokers));
+  try {
+    const selection = {
+      topics: options.topic ?? [],
+      excludedTopics: options.excludeTopic ?? [],
+      groups: options.group ?? [],
+      records,
+      // A forgotten flag must not let records expire.
+      keepsRecords: options.keepRecords ?? folder.earlier?.selection.keepsRecords ?? false,
+      skipsDenied: options.skipDenied ?? false,
+    };
+    const hasRegistry = (await session.properties()).has('schema.registry.url');
+    const isFallback = options.schemaRegistry === undefined && folder.earlier?.usesRegistry !== true;
+    const registry = hasRegistry ? { client: await session.registry(), isFallback } : undefined;
+    const run = { session, commands, options, source: { client: await session.client(), registry }, folder, selection };
+    await (options.verify === true ? verify(run) : copy(run));
+  } finally {
+    folder.close();
+  }
+}
+
+function recordsOf({ last, since, records }: CloneOptions, timeOf: (text: string) => number): Selection['records'] {
+  if (last !== undefined) return { kind: 'last', count: last };
+  if (since !== undefined) return { kind: 'since', text: since, timeMs: timeOf(since) };
+  return { kind: records ? 'all' : 'none' };
+}
+
+function nodesIn(folder: string, brokers: number | undefined): NewFolders {
+  if (brokers === undefined) return { brokers: [{ nodeId: 1, folder }], controller: { nodeId: 1, folder } };
+  const folders = newClusterFolders(folder, brokers);
+  return { brokers: folders.brokers, controller: { nodeId: CONTROLLER_ID, folder: folders.controller } };
+}
+
+async function copy(run: Run): Promise<void> {
+  const { session, options, source, folder, selection } = run;
+  const { output, environment } = session;
+  const { bytesText } = run.commands;
+  const plan = await planClone(source, folder, selection, environment, 'copy');
+  const summary = summarize(plan);
+  const rows = summary.topics.map(({ name, partitions, offsets, newOffsets, newBytes }) => ({
+    topic: name,
+    partitions,
+    offsets,
+    'to copy': newOffsets,
+    size: newBytes === null ? 'unknown' : bytesText(newBytes),
+  }));
+  const isKnown = summary.topics.every(({ newBytes }) => newBytes !== null);
+  const heading = `From cluster ${plan.sourceClusterId}: ${counted(rows.length, 'topic')}, ${isKnown ? 'about' : 'at least'} ${bytesText(summary.diskBytes)} to write`;
+  const preview = [heading, rows, ...previewSections(plan)];
+  const name = shellWord(options.dataDir ?? DEFAULT_DATA_DIR);
+  const flags = plan.omissions.denied.size > 0 && !selection.skipsDenied ? '--execute --skip-denied' : '--execute';
+  if (options.execute !== true)
+    return output.result(summary, ...preview, `Nothing was changed. Add ${flags} to write ${name}.`);
+  if (!output.isJson) await output.result(summary, ...preview);
+  else if (plan.omissions.denied.size > 0) output.note(omissionSections(plan).join('\n'));
+  const startedMs = environment.clock.elapsed();
+  let bytes: number;
+  try {
+    bytes = await executeClone(source.client, plan, folder, environment, transferOptions(run, 'Copied'));
+  } catch (error) {
+    if (!folder.isMarkedUnfinished || isError(error, 'InvariantError', 'TypeError')) throw error;
+    session.progress.clear();
+    output.fail(
+      `${messageOf(error)}\n${name} is incomplete, and no broker starts from it. The same command continues.`,
+    );
+    return session.reportInterruption();
+  }
+  session.progress.clear();
+  const seconds = ((environment.clock.elapsed() - startedMs) / 1000).toFixed(1);
+  const brokers = folder.brokers === undefined ? '' : ` --brokers ${folder.brokers}`;
+  await output.result(
+    { ...summary, copiedBytes: bytes },
+    `\nCopied ${bytesText(bytes)} in ${seconds} s. Run the same command for newer records, or start the cluster:\n  ottla start --data-dir ${name}${brokers}`,
+  );
+}
+
+async function verify(run: Run): Promise<void> {
+  const { session, source, folder, commands } = run;
+  const { output } = session;
+  const given = partFlags(run.selection).join(' ');
+  const stored = folder.earlier === undefined ? given : partFlags(folder.earlier.selection).join(' ');
+  if (given !== '' && given !== stored)
+    throw new commands.UsageError(
+      `--verify compares what was cloned, which is ${stored === '' ? 'the whole source' : stored}`,
+    );
+  const { plan, differences, isDamaged, bytes } = await verifyClone(
+    source,
+    folder,
+    session.environment,
+    transferOptions(run, 'Compared'),
+  );
+  session.progress.clear();
+  const isEqual = differences.length === 0;
+  const compared = `${counted(plan.topics.length, 'topic')} with ${commands.bytesText(bytes)}, and ${counted(plan.groups.length, 'group')}`;
+  await output.result(
+    { isEqual, differences, comparedBytes: bytes },
+    ...omissionSections(plan),
+    isEqual
+      ? `The folder equals the source${stored === '' ? '' : ` for ${stored}`}: ${compared}.`
+      : section('Different:', shortened(differences)),
+  );
+  const consequence = isDamaged ? '. No broker starts from it until you' : ': to update it,';
+  if (!isEqual) output.fail(`the folder differs from the source${consequence} run \`ottla clone --execute\` again`);
+}
+
+function transferOptions({ session, options, commands }: Run, verb: string): TransferOptions {
+  const { clock } = session.environment;
+  const startedMs = clock.elapsed();
+  let loggedMs = startedMs;
+  return {
+    bytesPerSecond: options.throttle ?? Infinity,
+    signal: session.stopSignal(),
+    onProgress(bytes, part) {
+      const now = clock.elapsed();
+      const rate = commands.bytesText((1000 * bytes) / Math.max(1, now - startedMs));
+      const text = `${verb} ${Math.floor(100 * part)}% of the offsets: ${commands.bytesText(bytes)}, ${rate}/s`;
+      session.progress.show(text);
+      if (session.terminal.stderr.isTTY === true || now - loggedMs < LOG_INTERVAL_MS) return;
+      loggedMs = now;
+      session.output.note(text);
+    },
+  };
+}

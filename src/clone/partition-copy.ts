@@ -1,0 +1,181 @@
+import { partitionName, type Client, type OffsetRange } from '../client/index.ts';
+import type { PartitionLog } from '../storage/index.ts';
+import { buildBatch, controlRecordKey, endTransactionMarker, type RecordBatch } from '../wire/records/index.ts';
+import { CloneError } from './clone-error.ts';
+import type { PartitionProgress } from './folder/progress-file.ts';
+import type { PlannedPartition } from './plan.ts';
+import { identityOf, lastBatches } from './source/last-batches.ts';
+import type { BatchSink } from './source/read-batches.ts';
+
+/** What the copies of all partitions share. */
+export interface CopyContext {
+  readonly client: Client;
+  /** When the offsets of the plan were listed, ms since the epoch. */
+  readonly askedAt: number;
+  /** Called before batches are appended. */
+  readonly beforeAppend: (batches: readonly RecordBatch[]) => void;
+  /** Called with the number of offsets by which the copy has advanced. */
+  readonly advanced: (offsets: number) => void;
+  readonly finished: (log: PartitionLog) => void;
+  /** Throws the error of a failed write. */
+  readonly checkDisks: () => void;
+}
+
+const INT32_MAX = 2 ** 31 - 1;
+/** Apache Kafka's default. A broker forgets older producers at its start, and a long history has too many for the memory. */
+const PRODUCER_EXPIRATION_MS = 24 * 3600_000;
+const EXPIRATION_INTERVAL_BYTES = 16 * 1024 * 1024;
+
+/** Appends the batches of one partition to the logs of its replicas, and keeps `progress` up to date. */
+export class PartitionCopy implements BatchSink {
+  readonly range: OffsetRange;
+  readonly #name: string;
+  readonly #mayBeCompacted: boolean;
+  readonly #progress: PartitionProgress;
+  readonly #logs: readonly PartitionLog[];
+  readonly #first: PartitionLog;
+  readonly #context: CopyContext;
+  #bytesSinceExpiration = 0;
+
+  constructor(
+    planned: PlannedPartition & { readonly mayBeCompacted: boolean },
+    progress: PartitionProgress,
+    logs: readonly PartitionLog[],
+    context: CopyContext,
+  ) {
+    const { topic, topicId, partition, start, lastStable: end, kept } = planned;
+    this.#name = partitionName(planned);
+    this.#mayBeCompacted = planned.mayBeCompacted;
+    this.#progress = progress;
+    this.#logs = logs;
+    this.#first = logs[0] as PartitionLog;
+    this.#context = context;
+    // A power loss shortens logs, and a broker that has run on the folder may have deleted or compacted records.
+    const isIntact = ({ logStartOffset, logEndOffset, compaction }: PartitionLog): boolean =>
+      logStartOffset <= start && logEndOffset >= (kept?.end ?? 0) && compaction.firstDirtyOffset === undefined;
+    if (kept !== undefined && !logs.every(isIntact)) this.#restart(start);
+    const { copied } = progress;
+    if (copied !== undefined) for (const log of logs) log.truncateTo(copied.end);
+    this.range = {
+      topic,
+      topicId,
+      partition,
+      offset: copied?.end ?? start,
+      end,
+      leaderEpoch: copied?.last.leaderEpoch,
+    };
+  }
+
+  add(batches: readonly RecordBatch[]): void {
+    const [first] = batches;
+    const last = batches.at(-1);
+    if (first === undefined || last === undefined) return;
+    const { start, copied } = this.#progress;
+    // The log can start inside its first batch.
+    if (copied === undefined) this.#startAt(Math.min(start, first.baseOffset));
+    this.#context.beforeAppend(batches);
+    const bytes = first.buffer.subarray(first.at, last.at + last.sizeInBytes);
+    this.#append(bytes);
+    const behindSince = copied?.behindSince ?? this.#context.askedAt;
+    this.#progress.copied = { start, end: last.nextOffset, last: identityOf(last), behindSince };
+    this.#context.advanced(last.nextOffset - (copied?.end ?? start));
+    this.#bytesSinceExpiration += bytes.length;
+    if (this.#bytesSinceExpiration < EXPIRATION_INTERVAL_BYTES) return;
+    this.#bytesSinceExpiration = 0;
+    for (const log of this.#logs) log.expireProducers(this.#context.askedAt, PRODUCER_EXPIRATION_MS);
+  }
+
+  deletedBefore(offset: number): void {
+    this.#restart(offset);
+  }
+
+  truncated(): void {
+    this.#progress.copied = undefined;
+    throw new CloneError(
+      `${this.#name}: the source was truncated during the copy; the next run copies this partition again`,
+    );
+  }
+
+  async finish(endsEmpty: boolean): Promise<void> {
+    const { start, end, copied } = this.#progress;
+    // Some vendors send empty responses while they load tiered records.
+    if (endsEmpty && !this.#mayBeCompacted)
+      throw new CloneError(
+        `${this.#name}: the source sends no records from offset ${copied?.end ?? start} to its end at ${end}, although the topic is not compacted. If they do not exist, produce a record there`,
+      );
+    if (copied === undefined) this.#startAt(start);
+    const markers = await this.#openTransactions();
+    const partitionLeaderEpoch = Math.max(0, this.#first.latestEpoch);
+    // Compaction can leave the last offsets without a batch. An empty one keeps the log end offset.
+    for (let baseOffset = this.#first.logEndOffset; baseOffset < end; baseOffset = this.#first.logEndOffset)
+      this.#append(
+        buildBatch({
+          baseOffset,
+          lastOffset: Math.min(end, baseOffset + INT32_MAX) - 1,
+          records: [],
+          partitionLeaderEpoch,
+        }),
+      );
+    for (const marker of markers)
+      this.#append(buildBatch({ ...marker, baseOffset: this.#first.logEndOffset, partitionLeaderEpoch }));
+    for (const log of this.#logs) {
+      log.setHighWatermark(log.logEndOffset);
+      log.deleteRecordsBefore(start);
+      log.deleteOldSegments(this.#context.askedAt);
+    }
+    await Promise.all(this.#logs.map((log) => log.prepareClose()));
+    for (const log of this.#logs) log.close();
+    this.#context.checkDisks();
+    if (copied !== undefined) this.#progress.copied = { ...copied, start, behindSince: this.#context.askedAt };
+    this.#context.finished(this.#first);
+  }
+
+  /**
+   * A transaction that begins below the last stable offset has ended at the source, but its marker can be above that offset. Without
+   * a marker, it would block `read_committed` consumers forever. Returns one with the outcome that it has at the source.
+   */
+  async #openTransactions() {
+    const open = this.#first.producers.filter((each) => each.currentTransactionFirstOffset >= 0);
+    if (open.length === 0) return [];
+    const { topic, topicId, partition } = this.range;
+    const found = await lastBatches(this.#context.client, [
+      { topic, topicId, partition, end: this.#first.logEndOffset },
+    ]);
+    const aborted = found.get(this.#name)?.aborted;
+    if (aborted === undefined) {
+      this.#progress.copied = undefined;
+      throw new CloneError(
+        `${this.#name}: the source has deleted the end of a transaction; the next run copies this partition again`,
+      );
+    }
+    return open.map(({ producerId, producerEpoch, coordinatorEpoch, lastTimestampMs: timestampMs }) => {
+      const key = controlRecordKey(aborted.has(producerId) ? 'ABORT' : 'COMMIT');
+      const records = [{ timestampMs, key, value: endTransactionMarker(Math.max(0, coordinatorEpoch)) }];
+      return { records, producerId, producerEpoch, isTransactional: true, isControl: true };
+    });
+  }
+
+  #restart(start: number): void {
+    this.#progress.copied = undefined;
+    this.#progress.start = start;
+    this.#progress.end = Math.max(start, this.#progress.end);
+  }
+
+  /** Empties the logs. A new log that starts at 0 needs no folder. */
+  #startAt(offset: number): void {
+    for (const log of this.#logs) {
+      if (offset > 0 || log.hasFolder) log.truncateFullyAndStartAt(offset);
+      log.compaction.firstDirtyOffset = undefined;
+    }
+  }
+
+  /** Writes at once, so that the source is read no faster than the disk writes. */
+  #append(bytes: Buffer): void {
+    for (const log of this.#logs) {
+      const outcome = log.append(bytes, { leaderEpoch: INT32_MAX, origin: 'replication' });
+      log.writeQueued();
+      this.#context.checkDisks();
+      if (outcome.kind === 'refused') throw new CloneError(`${this.#name}: ${outcome.errorMessage}`);
+    }
+  }
+}
