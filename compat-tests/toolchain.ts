@@ -56,6 +56,11 @@ export const olderKafkaClassPath = once(() =>
   referenceClassPath({ ...process.env, KAFKA_VERSION: `${OLDER_RELEASE}.0` }),
 );
 
+/** Class path of Apache Kafka 2.8 and its ZooKeeper. */
+export const zookeeperKafkaClassPath = once(async () =>
+  join(await mavenJars('org.apache.kafka:kafka_2.13:2.8.2'), '*'),
+);
+
 /** Class path of a version of the Java client, with Jackson (JSON) from the reference. */
 export async function kafkaClients(version: string): Promise<string> {
   const reference = await kafkaClassPath();

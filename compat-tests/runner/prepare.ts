@@ -18,6 +18,7 @@ const LANES: readonly Steps[] = [
   {
     'Apache Kafka': lightJava,
     'the older Apache Kafka': toolchain.olderKafkaClassPath,
+    'Apache Kafka 2.8': toolchain.zookeeperKafkaClassPath,
     'franz-go': () => toolchain.compiledGo(join(clients, 'go'), 'franz'),
     sarama: () => toolchain.compiledGo(join(clients, 'go'), 'sarama'),
     'the released Ottla': () => toolchain.releasedOttla(toolchain.RELEASED_COMMIT),

@@ -7,12 +7,13 @@ import type { Suite } from './run-suites.ts';
 const LONGEST = [
   ...['cluster', 'operations', 'behaviours-ottla', 'behaviours-apache', 'kafka-scripts', 'answers', 'streams'],
   ...['apache-tests', 'exactly-once', 'examples', 'apache-tools', 'artifacts', 'share', 'console', 'interchange'],
-  ...['tiered', 'package', 'mirror-maker', 'image', 'debezium', 'robustness', 'connect', 'security', 'crash'],
+  ...['tiered', 'package', 'clone', 'mirror-maker', 'image', 'debezium', 'robustness', 'connect', 'security', 'crash'],
 ];
 
 /** The options of the long forms. */
 const LONG: Readonly<Record<string, readonly string[]>> = {
   'apache-tests': ['admin', 'requests', 'groups', 'rights'],
+  clone: ['--long'],
   cluster: ['--all'],
   config: ['apache', 'ottla'],
   console: ['--long'],

@@ -2,6 +2,7 @@ export { AdvancingClock } from './advancing-clock.ts';
 export { assert, InvariantError, never } from './assert.ts';
 export { Backoff } from './backoff.ts';
 export { systemClock, type Clock, type Timer } from './clock.ts';
+export { copyTree, inside, type Place } from './copy-tree.ts';
 export { counted } from './counted.ts';
 export { withinCpuTime } from './cpu-time.ts';
 export { makeDurableDirectory } from './durable-directory.ts';

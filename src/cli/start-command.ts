@@ -42,6 +42,11 @@ export function startCommand(): Command {
       parseControllerCount,
     )
     .option('--memory', 'keep all data in memory; it is lost when the broker stops')
+    .addOption(
+      new Option('--from <folder>', 'like --memory, but begin with a copy of this folder of `ottla clone`').conflicts(
+        'dataDir',
+      ),
+    )
     .option(
       '--remote-storage <location>',
       's3://bucket/prefix or a folder, for old records of topics with remote.storage.enable=true (docs/operating/tiered-storage.md)',

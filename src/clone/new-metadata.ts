@@ -41,7 +41,9 @@ export function generatedTopics(
       ? -1
       : now + offsetsRetentionMs;
   const offsets = offsetRecords(groups, { partitions: GROUPS_PARTITIONS, topics, now, expireTimestamp });
-  const ofSchemas = schemas?.records.map((record) => [0, { ...record, timestampMs: now }] as const);
+  const ofSchemas = schemas?.records.map(
+    (record) => [0, { ...record, timestampMs: record.timestampMs ?? now }] as const,
+  );
   return [
     ...(groups.length === 0 ? [] : [topic(GROUPS_TOPIC, GROUPS_PARTITIONS, GROUPS_CONFIGS, offsets)]),
     ...(ofSchemas === undefined ? [] : [topic(SCHEMAS_TOPIC, 1, { 'cleanup.policy': 'compact' }, ofSchemas)]),

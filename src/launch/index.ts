@@ -19,6 +19,7 @@ export {
   type PlannedNodes,
   type Plan,
 } from './plan/plan.ts';
+export { checkPreloadedFolder } from './plan/preloaded-folder.ts';
 export { refuseRemoteStorage } from './plan/remote-storage.ts';
 export { DEFAULT_SECURE_FOLDER } from './plan/secure-folder.ts';
 export * from './plan/start-options.ts';

@@ -1,7 +1,8 @@
 /** Turns flags, files and variables into the plan of `ottla start`. */
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
-import { diskFileSystem, MemoryFileSystem, systemClock, type FileSystem, type Logger } from '../base/index.ts';
+import { copyTree, diskFileSystem, MemoryFileSystem, systemClock, type FileSystem, type Logger } from '../base/index.ts';
+import { UnusableConfigError } from '../broker/index.ts';
 import { mergeProperties } from '../config/index.ts';
 import { canonicalHostName } from '../network/index.ts';
 import type { ImageStart } from './container/image-start.ts';
@@ -10,6 +11,7 @@ import { refuseDynamicQuorum } from './plan/dynamic-quorum.ts';
 import { newClusterFolders, refuseUnusableFolders } from './plan/folders.ts';
 import { openClusterFolder } from './plan/open-cluster-folder.ts';
 import { clusterNodes, singleNode, type Plan } from './plan/plan.ts';
+import { checkPreloadedFolder } from './plan/preloaded-folder.ts';
 import { refuseBusyPorts, refuseControllers } from './plan/refusals.ts';
 import { refuseUndoneSecurity, secureFolder, type SecureFolder } from './plan/secure-folder.ts';
 import type { LaunchOptions } from './plan/start-options.ts';
@@ -39,13 +41,34 @@ export async function readStartPlan(
   container: ImageStart | undefined,
   logger: Logger,
 ): Promise<StartPlan> {
-  const { brokers, memory: isInMemory = false } = options;
+  const { brokers, from, memory: isInMemory = false } = options;
+  if (from !== undefined) return planPreloaded(from, options, container, logger);
   refuseControllers(options);
   const fs = isInMemory ? new MemoryFileSystem() : diskFileSystem;
   const planned = await (brokers === undefined
     ? planNode(options, container, fs, logger)
     : planCluster({ ...options, brokers }, fs, logger));
   return { ...planned, options, fs, isInMemory };
+}
+
+/** Plans for the folder on the disk, which changes nothing in a complete one, and then replaces the disk. */
+async function planPreloaded(
+  path: string,
+  { from: _from, memory: _memory, ...options }: LaunchOptions,
+  container: ImageStart | undefined,
+  logger: Logger,
+): Promise<StartPlan> {
+  if (options.brokers !== undefined && options.control === undefined)
+    throw new UnusableConfigError([{ name: '--from', message: '--from with --brokers needs --control' }]);
+  if ((options.controllers ?? 1) > 1)
+    throw new UnusableConfigError([{ name: '--from', message: '--from starts one controller: remove --controllers' }]);
+  const dataDir = resolve(path);
+  checkPreloadedFolder(diskFileSystem, dataDir, options.brokers);
+  const plan = await readStartPlan({ ...options, dataDir }, container, logger);
+  const fs = new MemoryFileSystem();
+  // The test kit copies the folder of each node itself.
+  if (options.control === undefined) copyTree({ files: diskFileSystem, path: dataDir }, { files: fs, path: dataDir });
+  return { ...plan, fs, isInMemory: true, isPreloaded: true };
 }
 
 async function planNode(

@@ -10,7 +10,8 @@ import { DEFAULT_CONTEXT, parseSubject } from './subject.ts';
 
 /** What the REST API of another registry shows. */
 export interface RegistryContents {
-  readonly schemas: readonly SchemaValue[];
+  /** `ts` is the time of the registration, ms since the epoch. */
+  readonly schemas: readonly (SchemaValue & { readonly ts?: number })[];
   /** The subject `null` stands for the global config and mode. */
   readonly settings: readonly {
     readonly subject: string | null;
@@ -19,20 +20,25 @@ export interface RegistryContents {
   }[];
 }
 
+export interface SchemasRecord {
+  readonly key: Buffer;
+  readonly value: Buffer | null;
+  readonly timestampMs?: number | undefined;
+}
+
 /** The records of `_schemas` for a registry with these contents. */
-export function recordsOfRegistry({ schemas, settings }: RegistryContents): { key: Buffer; value: Buffer | null }[] {
-  const contexts = new Set(schemas.map(({ subject }) => parseSubject(subject).context));
-  contexts.delete(DEFAULT_CONTEXT);
-  const records: RegistryRecord[] = [...contexts].map((context) => ({ type: 'CONTEXT', context, value: {} }));
+export function* recordsOfRegistry({ schemas, settings }: RegistryContents): Generator<SchemasRecord> {
+  const encoded = (record: RegistryRecord): SchemasRecord => registryRecordSerializer.toRecord(record);
+  for (const context of new Set(schemas.map(({ subject }) => parseSubject(subject).context)))
+    if (context !== DEFAULT_CONTEXT) yield encoded({ type: 'CONTEXT', context, value: {} });
   // A schema has a higher id than those that it refers to.
   for (const each of schemas.toSorted((one, other) => one.id - other.id)) {
     const { subject, version, id, schemaType, references, metadata, ruleSet, schema, deleted } = each;
     const value = { subject, version, id, schemaType, references, metadata, ruleSet, schema, deleted } as SchemaValue;
-    records.push({ type: 'SCHEMA', subject, version, value });
+    yield { ...encoded({ type: 'SCHEMA', subject, version, value }), timestampMs: each.ts };
   }
   for (const { subject, config, mode } of settings) {
-    if (config !== undefined) records.push({ type: 'CONFIG', subject, value: inOrder(config) });
-    if (mode !== undefined) records.push({ type: 'MODE', subject, value: { mode } });
+    if (config !== undefined) yield encoded({ type: 'CONFIG', subject, value: inOrder(config) });
+    if (mode !== undefined) yield encoded({ type: 'MODE', subject, value: { mode } });
   }
-  return records.map((record) => registryRecordSerializer.toRecord(record));
 }

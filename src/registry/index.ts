@@ -1,4 +1,4 @@
-export { recordsOfRegistry, type RegistryContents } from './exported-contents.ts';
+export { recordsOfRegistry, type RegistryContents, type SchemasRecord } from './exported-contents.ts';
 export { RegistryServer, type RegistryServerOptions } from './registry-server.ts';
 export { isRegistryConfig, readRegistrySettings, registryConfigs } from './settings.ts';
 export { SCHEMAS_TOPIC } from './topic.ts';

@@ -23,9 +23,7 @@ export function cloneCommand(commands: typeof Commands, terminal: Commands.Termi
     new Option('--skip-denied', 'go on without what the user may not read'),
   ];
   const command = new Command('clone')
-    .description(
-      'copy any Kafka cluster into the folder of a new one, with the same offsets (docs/operating/moving.md)',
-    )
+    .description('copy any Kafka cluster into the folder of a new one, with the same offsets (docs/operating/clone.md)')
     .option('-d, --data-dir <folder>', `an empty folder, or that of an earlier run (default ${DEFAULT_DATA_DIR})`)
     .option('--brokers <count>', 'make the folder for `ottla start --brokers`', parseBrokerCount)
     .option('--execute', 'write the folder; otherwise only show what would be copied')

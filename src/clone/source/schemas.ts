@@ -1,20 +1,26 @@
 /** Reads a schema registry over HTTP, for a source that has no `_schemas` topic in Confluent's format. */
 import * as v from 'valibot';
 import { isError, Slots } from '../../base/index.ts';
-import { recordsOfRegistry, type RegistryContents } from '../../registry/index.ts';
+import { recordsOfRegistry, type RegistryContents, type SchemasRecord } from '../../registry/index.ts';
 import type { RegistryClient, RegistryRequestError } from '../../serde/index.ts';
 import { CloneError } from '../clone-error.ts';
 
 export interface RegistrySchemas {
   readonly versions: number;
   /** Those of `_schemas`. */
-  readonly records: readonly { readonly key: Buffer; readonly value: Buffer | null }[];
+  readonly records: readonly SchemasRecord[];
 }
 
 const CONCURRENT_REQUESTS = 8;
 const NOT_FOUND = 404;
 
-const VERSION = v.looseObject({ subject: v.string(), version: v.number(), id: v.number(), schema: v.string() });
+const VERSION = v.looseObject({
+  subject: v.string(),
+  version: v.number(),
+  id: v.number(),
+  ts: v.optional(v.number()),
+  schema: v.string(),
+});
 const CONFIG = v.looseObject({});
 const MODE = v.object({ mode: v.string() });
 
@@ -57,5 +63,5 @@ export async function readSchemas(registry: RegistryClient): Promise<RegistrySch
   const contexts = ((await optional('/contexts', v.array(v.string()))) ?? []).filter((name) => name !== '.');
   const schemas = (await Promise.all(subjects.map(versionsOf))).flat();
   const settings = await Promise.all([null, ...contexts.map((name) => `:${name}:`), ...subjects].map(settingsOf));
-  return { versions: schemas.length, records: recordsOfRegistry({ schemas, settings } as RegistryContents) };
+  return { versions: schemas.length, records: [...recordsOfRegistry({ schemas, settings } as RegistryContents)] };
 }

@@ -21,6 +21,8 @@ export interface PlannedNodes {
 
 export interface Plan extends PlannedNodes {
   readonly isInMemory: boolean;
+  /** Whether the memory begins with a copy of the folders that have the same paths on the disk. */
+  readonly isPreloaded?: boolean;
   /** The cluster id of new data folders; random if undefined. */
   readonly newClusterId?: string | undefined;
 }

@@ -28,6 +28,8 @@ export interface StartOptions extends ConsoleFlags {
   readonly port?: number;
   readonly dataDir?: string;
   readonly memory?: true;
+  /** A data folder, of which the nodes get a copy in memory. */
+  readonly from?: string;
   readonly remoteStorage?: string;
   readonly properties?: string;
   readonly metricsPort?: number;

@@ -48,6 +48,8 @@ export interface TestBrokerOptions extends Contents {
   readonly port?: number;
   /** Directory for all data, for tests that restart the broker. By default, data is in memory. */
   readonly dataDir?: string;
+  /** A folder of `ottla clone`. The broker begins with a copy of it in memory, and never changes it. */
+  readonly from?: string;
   /**
    * Tiered storage for topics with `remote.storage.enable`: true for a storage in memory, which `addFault` can make fail, or a
    * location as for `--remote-storage`. `clock.advance` copies and deletes the segments that are due.

@@ -1,8 +1,10 @@
 /** Turns the options of `startBroker` and `startCluster` into the settings of nodes. */
-import { silentLogger } from '../../base/index.ts';
+import { resolve } from 'node:path';
+import { diskFileSystem, silentLogger } from '../../base/index.ts';
 import { readNodeSettings } from '../../broker/index.ts';
 import { controllerStoreConfigs, mergeProperties, REMOTE_STORAGE, type Properties } from '../../config/index.ts';
 import {
+  checkPreloadedFolder,
   CONFIGS_OF_ONE_NODE,
   MAX_BROKERS,
   MAX_CONTROLLERS,
@@ -33,6 +35,7 @@ const OPTIONS: PropertyTypes<keyof TestBrokerOptions> = {
   config: ['object'],
   port: ['number', 'string'],
   dataDir: ['string'],
+  from: ['string'],
   remoteStorage: ['boolean', 'string'],
   schemaRegistry: ['boolean'],
   security: ['boolean'],
@@ -48,7 +51,8 @@ interface ReadOptions {
 
 export function brokerSettings(options: TestBrokerOptions): Promise<ReadOptions> {
   const ignored = checkSpelling('a test broker', options, OPTIONS);
-  const { dataDir = MEMORY_FOLDER, logger = silentLogger } = options;
+  const { logger = silentLogger } = options;
+  const dataDir = folderOf(options, undefined) ?? MEMORY_FOLDER;
   for (const name of ignored) warn(logger, `startBroker ignores the option ${name}`);
   warnOfReplaced(
     options,
@@ -76,10 +80,21 @@ export function clusterSettings(options: TestClusterOptions): Promise<ReadOption
     throw new Error(
       'several controllers share a store in memory, which would not last as dataDir does: leave out one of the options',
     );
+  if (controllers > 1 && options.from !== undefined)
+    throw new Error('the option from starts one controller: leave out controllers');
   for (const name of ignored) warn(logger, `startCluster ignores the option ${name}`);
   warnOfReplaced(options, CONFIGS_OF_ONE_NODE.folders, 'use the option dataDir');
   warnOfReplaced(options, CONFIGS_OF_ONE_NODE.role, 'a test cluster chooses it for each node');
-  return settingsOf(options, (given) => testClusterNodes(given, newClusterFolders(dataDir, count), controllers));
+  const folder = folderOf(options, count);
+  return settingsOf(options, (given) => testClusterNodes(given, newClusterFolders(folder, count), controllers));
+}
+
+/** @param brokers undefined for a single node */
+function folderOf({ dataDir, from }: TestBrokerOptions, brokers: number | undefined): string | undefined {
+  if (from === undefined) return dataDir;
+  if (dataDir !== undefined) throw new Error('the option from keeps all data in memory: remove dataDir');
+  checkPreloadedFolder(diskFileSystem, resolve(from), brokers);
+  return resolve(from);
 }
 
 function warnOfReplaced(
@@ -117,5 +132,14 @@ async function settingsOf(
   if (hasMemoryStore(nodes) && dataDir !== undefined)
     throw new Error('remote storage in memory would lose records of dataDir: give remoteStorage a folder');
   for (const note of nodes.brokers[0]?.notes ?? []) warn(logger, note);
-  return { settings: { ...nodes, isInMemory: dataDir === undefined, logger, security }, contents };
+  return {
+    settings: {
+      ...nodes,
+      isInMemory: dataDir === undefined,
+      isPreloaded: options.from !== undefined,
+      logger,
+      security,
+    },
+    contents,
+  };
 }

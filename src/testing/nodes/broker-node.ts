@@ -48,7 +48,7 @@ export class BrokerNode {
 
   constructor(settings: NodeSettings, options: BrokerNodeOptions) {
     this.nodeId = settings.config.get('node.id');
-    this.disk = new NodeDisk(settings, options.kit.isInMemory, options.time);
+    this.disk = new NodeDisk(settings, options.kit, options.time);
     this.#settings = settings;
     this.#options = options;
   }

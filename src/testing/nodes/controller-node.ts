@@ -27,7 +27,7 @@ export class ControllerNode {
 
   constructor(settings: Pick<NodeSettings, 'config'>, options: ControllerNodeOptions) {
     this.nodeId = settings.config.get('node.id');
-    this.disk = new NodeDisk(settings, options.kit.isInMemory, options.time);
+    this.disk = new NodeDisk(settings, options.kit, options.time);
     this.#options = options;
   }
 

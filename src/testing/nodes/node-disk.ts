@@ -1,5 +1,14 @@
-import { diskFileSystem, MemoryFileSystem, type Clock, type FileSystem } from '../../base/index.ts';
+import {
+  copyTree,
+  diskFileSystem,
+  inside,
+  MemoryFileSystem,
+  type Clock,
+  type FileSystem,
+  type Place,
+} from '../../base/index.ts';
 import type { NodeSettings } from '../../broker/index.ts';
+import type { Plan } from '../../launch/index.ts';
 
 /** Names of partition folders (`orders-0`, also while they are moved or deleted), checkpoints and markers. Excludes the lock. */
 const BELONGS_TO_NODE =
@@ -11,21 +20,22 @@ export interface SavedDisk {
   readonly folders: readonly string[];
 }
 
-interface Place {
-  readonly files: FileSystem;
-  readonly path: string;
-}
-
 /** The log directories of a node, in memory or on disk. Files of others in them are neither saved nor removed. */
 export class NodeDisk {
   readonly #folders: readonly string[];
   readonly #clock: Pick<Clock, 'now'>;
   #memory: MemoryFileSystem | undefined;
 
-  constructor({ config }: Pick<NodeSettings, 'config'>, isInMemory: boolean, clock: Pick<Clock, 'now'>) {
+  constructor(
+    { config }: Pick<NodeSettings, 'config'>,
+    { isInMemory, isPreloaded }: Pick<Plan, 'isInMemory' | 'isPreloaded'>,
+    clock: Pick<Clock, 'now'>,
+  ) {
     this.#folders = [...new Set([...config.get('log.dirs'), config.get('metadata.log.dir')])];
     this.#clock = clock;
     this.#memory = isInMemory ? new MemoryFileSystem({ clock }) : undefined;
+    if (isPreloaded === true)
+      for (const path of this.#folders) copyLogDirectory({ files: diskFileSystem, path }, { files: this.files, path });
   }
 
   get files(): FileSystem {
@@ -65,29 +75,11 @@ export class NodeDisk {
   }
 }
 
-const inside = ({ files, path }: Place, name: string): Place => ({ files, path: `${path}/${name}` });
-
 function ownNamesIn({ files, path }: Place): readonly string[] {
   return files.info(path) === undefined ? [] : files.list(path).filter((name) => BELONGS_TO_NODE.test(name));
 }
 
 function copyLogDirectory(from: Place, to: Place): void {
   to.files.makeDirectory(to.path);
-  for (const name of ownNamesIn(from)) copy(inside(from, name), inside(to, name));
-}
-
-function copy(from: Place, to: Place): void {
-  const info = from.files.info(from.path);
-  // The broker can delete a segment at any time.
-  if (info === undefined) return;
-  if (info.isDirectory) {
-    to.files.makeDirectory(to.path);
-    for (const name of from.files.list(from.path)) copy(inside(from, name), inside(to, name));
-    return;
-  }
-  const file = to.files.open(to.path, { create: true });
-  file.truncate(0);
-  file.write([from.files.readFile(from.path)], 0);
-  file.close();
-  to.files.setModified(to.path, info.modifiedMs);
+  for (const name of ownNamesIn(from)) copyTree(inside(from, name), inside(to, name));
 }

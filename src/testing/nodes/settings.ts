@@ -14,6 +14,7 @@ export const hasMemoryStore = ({ brokers }: Pick<Plan, 'brokers'>): boolean =>
 export const forkSettings = (settings: KitSettings): KitSettings => ({
   ...settings,
   isInMemory: true,
+  isPreloaded: false,
   brokers: settings.brokers.map((broker) => withPorts(broker, () => 0)),
   schemaRegistry: settings.schemaRegistry && { ...settings.schemaRegistry, port: 0 },
 });

@@ -1,0 +1,364 @@
+/** Later runs, failures, and `--verify`. */
+import { mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, describe, expect, test } from '@jest/globals';
+import { startCluster, type FaultRequest, type TestBroker } from '../../src/testing/index.ts';
+import { broker } from '../kit/broker.ts';
+import { commandsFor } from '../kit/client-command.ts';
+import { endAll, ottla, ready } from '../kit/command.ts';
+import { until } from '../kit/until.ts';
+import { cloneOf, contentOf, difference, EQUAL, failure, newFolder, numbered, type Clone } from './stage.ts';
+
+afterEach(endAll);
+
+const SEGMENT = 'orders-0/00000000000000000000.log';
+const isCopying = ({ body }: FaultRequest): boolean => body['isolationLevel'] === 1;
+const copiedBytes = async (clone: Clone, flags = ''): Promise<number> =>
+  (JSON.parse(await clone.execute(`--json ${flags}`)) as { copiedBytes: number }).copiedBytes;
+
+async function expectEqual(clone: Clone, source: TestBroker): Promise<void> {
+  expect(await clone.run('--verify')).toMatchObject(EQUAL);
+  expect(await (await broker({ from: clone.folder })).records('orders')).toEqual(await source.records('orders'));
+}
+
+async function cloned(): Promise<{ source: TestBroker; clone: Clone }> {
+  const source = await broker({ records: { orders: numbered(0, 5) }, groups: { kitchen: { orders: 1 } } });
+  const clone = cloneOf(source);
+  await clone.execute();
+  return { source, clone };
+}
+
+/** 40 batches of 10 KB. */
+async function largeSource(): Promise<TestBroker> {
+  const source = await broker();
+  for (const { value } of numbered(0, 40)) await source.produce('orders', { value: value.padEnd(10_000) });
+  return source;
+}
+
+test('a second run copies only what is new', async () => {
+  const source = await largeSource();
+  const clone = cloneOf(source);
+  expect(await copiedBytes(clone)).toBeGreaterThan(400_000);
+  expect(await copiedBytes(clone)).toBe(0);
+  await source.produce('orders', { value: 'new' });
+  expect(await copiedBytes(clone)).toBeLessThan(100);
+  await expectEqual(clone, source);
+});
+
+test.each([
+  ['produce orders', /orders-0: the folder ends at offset 5, and the source at 6/],
+  ['topics empty orders --before 2', /orders-0: the folder starts at offset 0, and the source at 2/],
+  ['topics empty orders', /orders-0: the folder starts at offset 0, and the source at 5/],
+  ['topics create later', /only the source has the topic later/],
+  ['topics grow orders -p 2', /only the source has the partition orders-1/],
+  [
+    'configs set -t orders retention.ms=86400000',
+    /only the source has the config retention.ms=86400000 of topic orders/,
+  ],
+  ['groups reset kitchen --to 3 --execute', /only the source has the offset 3 of group kitchen/],
+  ['groups delete kitchen', /only the folder has the offset 1 of group kitchen/],
+  ['quotas set -u alice consumer_byte_rate=5', /only the source has the quota consumer_byte_rate=5 of user alice/],
+])('after `%s` at the source, --verify fails until the next run', async (line, expected) => {
+  const { source, clone } = await cloned();
+  expect(await commandsFor(source.bootstrapServers).run(line, { input: 'new\n' })).toMatchObject({ code: 0 });
+  expect(await clone.run('--verify')).toMatchObject(difference(expected));
+  await clone.execute();
+  await expectEqual(clone, source);
+});
+
+describe('a source with another history', () => {
+  test.each([
+    ['4.4', 'the topic was deleted and created again'],
+    ['with the same id', 'the source was truncated'],
+  ])('a topic that was made again (%s) is copied again', async (kind, reason) => {
+    const { source, clone } = await cloned();
+    await commandsFor(source.bootstrapServers).json('topics delete orders');
+    await source.produce('orders', numbered(10, 15));
+    await source.produce('orders', numbered(15, 20));
+    if (kind !== '4.4') {
+      const file = join(clone.folder, 'ottla-clone.json');
+      const { id } = await commandsFor(source.bootstrapServers).json<{ id: string }>('topics describe orders');
+      writeFileSync(file, readFileSync(file, 'utf8').replace(/"sourceId":"[^"]+"/, `"sourceId":"${id}"`));
+    }
+    expect(await clone.run('--verify')).toMatchObject({ code: 1 });
+    expect(await clone.execute()).toContain(`Copied again from the start:\n  orders-0: ${reason}`);
+    await expectEqual(clone, source);
+  });
+
+  test.each([0, 2, 3])('a truncated partition with %i new records is copied again', async (count) => {
+    const source = await broker({ records: { orders: numbered(0, 3) } });
+    await source.produce('orders', numbered(3, 5));
+    const clone = cloneOf(source);
+    await clone.execute();
+    await source.reset();
+    for (const record of numbered(20, 20 + count)) await source.produce('orders', record);
+    expect(await clone.run('--verify')).toMatchObject({ code: 1 });
+    expect(await clone.execute()).toContain('orders-0: the source was truncated');
+    await expectEqual(clone, source);
+  });
+
+  test('a deleted topic is removed', async () => {
+    const { source, clone } = await cloned();
+    await commandsFor(source.bootstrapServers).json('topics delete orders');
+    expect(await clone.run('--verify')).toMatchObject(difference(/only the folder has the topic orders/));
+    expect(await clone.execute()).toMatch(/source has deleted them:\n {2}orders/);
+    expect(await commandsFor((await broker({ from: clone.folder })).bootstrapServers).json('topics')).toEqual([]);
+  });
+
+  test('records that the source deletes during the copy move the log start offset', async () => {
+    const source = await largeSource();
+    const clone = cloneOf(source);
+    const fault = source.addFault({
+      api: 'Fetch',
+      when: (request) => isCopying(request) && JSON.stringify(request.body).includes('"fetchOffset":1,'),
+      close: 'before',
+    });
+    const copying = clone.execute('--throttle 100000');
+    await until(() => fault.count > 0);
+    await commandsFor(source.bootstrapServers).json('topics empty orders --before 38');
+    fault.remove();
+    await copying;
+    await expectEqual(clone, source);
+  });
+});
+
+describe('compaction', () => {
+  async function compacted(deleteRetentionMs: number) {
+    const config = {
+      'cleanup.policy': 'compact',
+      'segment.ms': 1000,
+      'min.cleanable.dirty.ratio': 0,
+      'delete.retention.ms': deleteRetentionMs,
+    };
+    const source = await broker({ stampRecords: true, topics: [{ name: 'orders', config }] });
+    const produce = (...records: string[]) =>
+      source.produce(
+        'orders',
+        records.map((text) => ({ key: text.slice(0, 1), value: text.slice(1) || null })),
+      );
+    const compact = async (): Promise<void> => {
+      for (const value of ['1', '2', '3']) {
+        await source.clock.advance('2d');
+        await produce(`z${value}`);
+      }
+      await source.clock.advance('1m');
+    };
+    return { source, produce, compact, clone: cloneOf(source) };
+  }
+
+  test('gaps are copied, and what the source compacts later is no difference', async () => {
+    const { source, produce, compact, clone } = await compacted(10 ** 12);
+    await produce('a1', 'b1', 'a2');
+    await compact();
+    await clone.execute();
+    await expectEqual(clone, source);
+    await produce('c1', 'd1');
+    await clone.execute();
+    await produce('c2', 'b');
+    await compact();
+    expect(await clone.execute()).not.toContain('Copied again');
+    expect(await contentOf(source, 'orders')).not.toContain('1:1');
+    expect(await clone.run('--verify')).toMatchObject(EQUAL);
+  });
+
+  test('a partition is copied again if a tombstone may have come and gone', async () => {
+    const { source, produce, compact, clone } = await compacted(0);
+    await produce('a1', 'b1');
+    await clone.execute();
+    await produce('a');
+    await compact();
+    expect(await clone.execute()).toContain('tombstones may be gone');
+    await expectEqual(clone, source);
+  });
+
+  test('--verify finds a key whose tombstone was never copied', async () => {
+    // The clock of the source runs ahead, so the clone does not know that a day has passed.
+    const { source, produce, compact, clone } = await compacted(86_400_000);
+    await produce('a1', 'b1');
+    await clone.execute();
+    await produce('a');
+    await compact();
+    await clone.execute();
+    expect(await clone.run('--verify')).toMatchObject(difference(/the source has deleted the key of offset 0/));
+    await clone.execute();
+    await expectEqual(clone, source);
+  });
+});
+
+describe('an incomplete clone', () => {
+  const INCOMPLETE = /is an incomplete clone/;
+
+  test('after a kill, no broker starts from it, and the next run continues', async () => {
+    const source = await largeSource();
+    const clone = cloneOf(source);
+    const running = ottla([
+      'clone',
+      '-b',
+      source.bootstrapServers,
+      '-d',
+      clone.folder,
+      '--execute',
+      '--throttle',
+      '20000',
+    ]);
+    await until(() =>
+      /"copied":\{"start":0,"end":([2-9]|\d\d)/.test(readIfPresent(join(clone.folder, 'ottla-clone.json'))),
+    );
+    expect(await clone.run('--execute')).toMatchObject(failure(/in use by a broker or by another clone/));
+    await endAll();
+    expect(running.output()).not.toContain('ottla start');
+    await expect(broker({ dataDir: clone.folder })).rejects.toThrow(INCOMPLETE);
+    await expect(broker({ from: clone.folder })).rejects.toThrow(INCOMPLETE);
+    const start = ottla(['start', '-d', clone.folder, '--brokers', '2', '-p', '0']);
+    expect([await start.ended, start.output()]).toEqual([1, expect.stringMatching(INCOMPLETE)]);
+    expect(await clone.run('--verify')).toMatchObject(failure(INCOMPLETE));
+    expect(await copiedBytes(clone)).toBeLessThan(395_000);
+    await expectEqual(clone, source);
+    const preloaded = await ready(
+      ottla(['start', '--from', clone.folder, '-p', '0', '--no-metrics', '--no-schema-registry', '--no-console']),
+    );
+    expect((await commandsFor(`127.0.0.1:${preloaded}`).run('consume orders --last 1')).out).toContain('v39');
+  });
+
+  test.each([
+    [{ error: 'CORRUPT_MESSAGE' }, /CORRUPT_MESSAGE/],
+    [{ close: 'before' }, /NETWORK_EXCEPTION/],
+  ] as const)('a source that fails with %j leaves it unstartable', async (effect, message) => {
+    const source = await broker({ records: { orders: numbered(0, 5) } });
+    const clone = cloneOf(source);
+    const fault = source.addFault({ api: 'Fetch', when: isCopying, ...effect });
+    const failed = await clone.run('--execute --brokers 2 --timeout 2s');
+    expect(failed).toMatchObject(failure(message));
+    expect(failed.err).toContain('is incomplete');
+    await expect(startCluster({ dataDir: clone.folder, brokers: 2 })).rejects.toThrow(INCOMPLETE);
+    fault.remove();
+    await clone.execute();
+    expect(await clone.run('--verify')).toMatchObject(EQUAL);
+  });
+
+  test('Ctrl-C ends the run with the exit code 130', async () => {
+    const source = await largeSource();
+    const clone = cloneOf(source);
+    const once = (_: string, listener: () => void): void => listener();
+    expect(await clone.run('--execute --throttle 20000', { once })).toMatchObject(
+      failure(/interrupted\n.*is incomplete/, 130),
+    );
+  });
+});
+
+function readIfPresent(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return '';
+  }
+}
+
+describe('damage in the folder', () => {
+  const flip = (path: string): void => {
+    const bytes = readFileSync(path);
+    writeFileSync(path, bytes.fill(0x55, 70, 71));
+  };
+
+  test.each([
+    ['a changed byte', flip, /orders-0: the batch at offset 0 differs/],
+    ['a shorter segment', (path: string) => truncateSync(path, 30), /orders-0: the folder lacks offset 0/],
+    ['a missing segment', (path: string) => rmSync(path), /orders-0: the folder lacks offset 0/],
+  ])(
+    '--verify finds %s in a follower, and no broker starts until the next run has repaired it',
+    async (_, damage, expected) => {
+      const source = await startCluster({ brokers: 2, records: { orders: numbered(0, 5) } });
+      try {
+        const clone = cloneOf(source);
+        await clone.execute('--brokers 2');
+        damage(join(clone.folder, 'broker2', SEGMENT));
+        expect(await clone.run('--verify')).toMatchObject(difference(expected));
+        await expect(startCluster({ from: clone.folder, brokers: 2 })).rejects.toThrow(/incomplete/);
+        await clone.execute();
+        expect(await clone.run('--verify')).toMatchObject(EQUAL);
+      } finally {
+        await source.stop();
+      }
+    },
+  );
+
+  test('a run copies a lost partition again', async () => {
+    const { source, clone } = await cloned();
+    rmSync(join(clone.folder, 'orders-0'), { recursive: true });
+    await clone.execute();
+    await expectEqual(clone, source);
+  });
+});
+
+describe('refusals', () => {
+  test.each([
+    ['produce orders', /orders-0 has new records/],
+    ['groups reset kitchen --to 3 --execute', /group kitchen has committed offsets/],
+    ['topics create later', /topics, configs, ACLs, quotas or users have changed/],
+    ['quotas set -u alice consumer_byte_rate=5', /topics, configs, ACLs, quotas or users have changed/],
+  ])('a folder that has served `%s`', async (line, reason) => {
+    const { clone } = await cloned();
+    const copy = await broker({ dataDir: clone.folder });
+    expect(await clone.run('--execute')).toMatchObject(failure(/in use by a broker/));
+    await commandsFor(copy.bootstrapServers).run(line, { input: 'new\n' });
+    await copy.stop();
+    for (const flag of ['--execute', '--verify']) expect(await clone.run(flag)).toMatchObject(failure(reason));
+    expect(await contentOf(await broker({ dataDir: clone.folder }), 'orders')).toContain('4:v4');
+  });
+
+  test.each([undefined, 2])('a folder that was only read (brokers: %s) is not refused', async (brokers) => {
+    const source = await broker({ records: { orders: numbered(0, 5) }, groups: { kitchen: { orders: 1 } } });
+    const clone = cloneOf(source);
+    await clone.execute(brokers === undefined ? '' : `--brokers ${brokers}`);
+    for (const count of [5, 6]) {
+      const options = { dataDir: clone.folder, schemaRegistry: true };
+      const copy = await (brokers === undefined ? broker(options) : startCluster({ ...options, brokers }));
+      await fetch(`${copy.schemaRegistryUrl}/subjects`);
+      const records = await copy.records('orders');
+      await copy.stop();
+      expect(records).toHaveLength(count);
+      await source.produce('orders', { value: 'new' });
+      await clone.execute();
+    }
+    expect(await clone.run('--verify')).toMatchObject(EQUAL);
+  });
+
+  test('another source, another layout, and flags that would remove what was copied', async () => {
+    const { source, clone } = await cloned();
+    await source.createTopics('other');
+    expect(await cloneOf(await broker(), clone.folder).run('--execute')).toMatchObject(
+      failure(/is a clone of cluster .*, but the source is/),
+    );
+    expect(await clone.run('--execute --brokers 3')).toMatchObject(failure(/was cloned without --brokers/));
+    expect(await clone.run('--execute --last 1')).toMatchObject(failure(/--last 1 could remove some of them/));
+    expect(await clone.run('--execute --topic other')).toMatchObject(failure(/no longer selected.*: orders/));
+    expect(await contentOf(await broker({ from: clone.folder }), 'orders')).toHaveLength(5);
+  });
+
+  test('a sample can become the whole', async () => {
+    const source = await broker({ records: { orders: numbered(0, 5) } });
+    const clone = cloneOf(source);
+    await clone.execute('--last 2');
+    expect(await clone.execute()).toContain('orders-0: older records are selected');
+    await expectEqual(clone, source);
+  });
+
+  test.each([
+    ['notes.txt', /is not empty, and is not a clone/],
+    ['ottla-clone.json', /ottla-clone.json is damaged/],
+  ])('a folder with a foreign %s', async (name, message) => {
+    const folder = newFolder();
+    mkdirSync(folder);
+    writeFileSync(join(folder, name), '{}');
+    expect(await cloneOf(await broker(), folder).run('--execute')).toMatchObject(failure(message));
+  });
+
+  test.each([
+    '--last 1 --since 1d',
+    '--last 1 --no-records',
+    '--last 2000000',
+    '--since yesterday',
+    '--topic (',
+    '--verify --execute',
+  ])('the flags %s', async (flags) => expect(await cloneOf(await broker()).run(flags)).toMatchObject({ code: 2 }));
+});
