@@ -23,6 +23,9 @@ const home = mkdtempSync(join(tmpdir(), 'ottla-clone-'));
 process.on('exit', () => rmSync(home, { recursive: true, force: true, maxRetries: 5 }));
 const classPath = await compiledJava([join(import.meta.dirname, 'Migration.java')]);
 
+/** Those that a failed step can leave running. */
+const programs: Program[] = [];
+
 function started(program: Program): Program {
   program.start();
   return program;
@@ -87,6 +90,7 @@ async function migrate(release: string, source: Source, folder: string, registry
     javaCommand(classPath, 'Migration', ['before', source.addresses, String(brokers), release, stop]),
   );
 
+  programs.push(load);
   await check('applications fill the source', async () => {
     await printed(started(load), 'writing');
     await writeOrders(source.addresses, registry, 10, 4);
@@ -117,7 +121,8 @@ async function migrate(release: string, source: Source, folder: string, registry
       await source.kill(1);
     }
     await ended(copying);
-    assert.match(await ended(clone('--verify'), 1), /Different/);
+    const differences = await ended(clone('--verify'), 1);
+    assert.ok(differences.includes('to update it'), differences.slice(-550));
   });
   await check('transactions that end after the last stable offset keep their outcome', () =>
     withOttla(['--from', data, ...(values.long ? [...layout, '--control', '127.0.0.1:0'] : [])], async (address) => {
@@ -165,9 +170,9 @@ await withOttla(['--memory'], async (_, registry) => {
     const folder = mkdtempSync(join(home, release));
     const source = await start(brokers, folder);
     await migrate(release, source, folder, registry).catch((error: unknown) => tally.fail(release, error));
-    await source.dispose();
+    await Promise.all([source.dispose(), ...programs.splice(0).map((each) => each.kill())]);
   }
 });
 tally.close();
-// A failed step can leave programs running.
+// A failed step can leave clients connected.
 process.exit();

@@ -8,6 +8,7 @@ import { CloneError } from './clone-error.ts';
 import type { CloneFolder } from './folder/clone-folder.ts';
 import type { Copied, TopicProgress } from './folder/progress-file.ts';
 import { Omissions, shortened } from './omissions.ts';
+import { isRecreated, RECREATED, resumable, whyRecopied } from './resumption.ts';
 import { matcher, recordsFlag, type Selection } from './selection.ts';
 import { readGroups, type Group } from './source/groups.ts';
 import { lastBatches, type LastBatch } from './source/last-batches.ts';
@@ -93,48 +94,17 @@ export async function planClone(
     sources.flatMap((topic) => resumable(topic, earlier.get(topic.name), startOf)),
   );
   const place = placement(folder.nodes.brokers.map(({ nodeId }) => nodeId));
-  const topics = sources.map((topic): PlannedTopic => {
-    const { name, id: sourceId, replicationFactor } = topic;
-    const before = earlier.get(name);
-    const count = folder.nodes.brokers.length;
-    const replicas = Math.min(count, before?.partitions[0]?.replicas.length ?? replicationFactor);
-    if (replicas < replicationFactor) omissions.miss(`replicas beyond the first ${replicas} (--brokers)`, name);
-    const configs = clonedConfigs(
-      topic.configs,
-      { name, replicas, brokers: count, keepsRecords: selection.keepsRecords },
-      omissions,
-    );
-    const mayBeCompacted = isCompacted(configs) || topic.configs === undefined;
-    const partitions = topic.partitions.map((each): PlannedPartition => {
-      const { copied, replicas: placed } = before?.partitions[each.partition] ?? {};
-      const start = startOf(each);
-      const last = lasts.get(partitionName(each));
-      const recopied =
-        copied &&
-        (isRecreated(topic, before)
-          ? RECREATED
-          : whyRecopied(
-              { ...each, start, copied, last, mayBeCompacted },
-              askedAt - numberOf(configs, 'delete.retention.ms'),
-            ));
-      if (each.highWatermark > each.lastStable)
-        omissions.miss(
-          'the records from an open transaction on',
-          `${partitionName(each)} from offset ${each.lastStable}`,
-        );
-      // The turn passes also for a partition that has its replicas, so that new partitions are spread evenly.
-      const fresh = place(replicas);
-      return {
-        ...each,
-        replicas: placed ?? fresh,
-        start,
-        kept: recopied === undefined && last !== undefined ? copied : undefined,
-        recopied,
-      };
-    });
-    const id = sourceId ?? (before?.sourceId === undefined ? before?.id : undefined) ?? randomUuid(random);
-    return { name, id, sourceId, configs, mayBeCompacted, partitions };
-  });
+  const context = {
+    selection,
+    askedAt,
+    brokers: folder.nodes.brokers.length,
+    place,
+    startOf,
+    lasts,
+    random,
+    omissions,
+  };
+  const topics = sources.map((topic) => planTopic(topic, earlier.get(topic.name), context));
   return {
     ...settings,
     sourceClusterId,
@@ -146,6 +116,42 @@ export async function planClone(
     schemas,
     omissions,
   };
+}
+
+interface TopicContext extends Pick<ClonePlan, 'selection' | 'askedAt' | 'omissions'>, Pick<FolderServices, 'random'> {
+  readonly brokers: number;
+  readonly place: (replicationFactor: number) => number[];
+  readonly startOf: (partition: SourcePartition) => number;
+  readonly lasts: ReadonlyMap<string, LastBatch>;
+}
+
+function planTopic(topic: SourceTopic, before: TopicProgress | undefined, context: TopicContext): PlannedTopic {
+  const { selection, askedAt, brokers, place, startOf, lasts, random, omissions } = context;
+  const { name, id: sourceId, replicationFactor } = topic;
+  const replicas = Math.min(brokers, before?.partitions[0]?.replicas.length ?? replicationFactor);
+  if (replicas < replicationFactor) omissions.miss(`replicas beyond the first ${replicas} (--brokers)`, name);
+  const cloned = { name, replicas, brokers, keepsRecords: selection.keepsRecords };
+  const configs = clonedConfigs(topic.configs, cloned, omissions);
+  const mayBeCompacted = isCompacted(configs) || topic.configs === undefined;
+  const tombstonesSince = askedAt - numberOf(configs, 'delete.retention.ms');
+  const partitions = topic.partitions.map((each): PlannedPartition => {
+    const { copied, replicas: placed } = before?.partitions[each.partition] ?? {};
+    const start = startOf(each);
+    const last = lasts.get(partitionName(each));
+    const resumed = copied && { ...each, start, copied, last, mayBeCompacted };
+    const recopied = resumed && (isRecreated(topic, before) ? RECREATED : whyRecopied(resumed, tombstonesSince));
+    const kept = recopied === undefined && last !== undefined ? copied : undefined;
+    if (each.highWatermark > each.lastStable)
+      omissions.miss(
+        'the records from an open transaction on',
+        `${partitionName(each)} from offset ${each.lastStable}`,
+      );
+    // The turn passes also for a partition that has its replicas, so that new partitions are spread evenly.
+    const next = place(replicas);
+    return { ...each, replicas: placed ?? next, start, kept, recopied };
+  });
+  const id = sourceId ?? before?.id ?? randomUuid(random);
+  return { name, id, sourceId, configs, mayBeCompacted, partitions };
 }
 
 /** A forgotten flag must not remove what an earlier run has copied. */
@@ -199,58 +205,6 @@ async function startsOf(
       : ({ topic, partition, logStart, lastStable }: SourcePartition): number =>
           Math.min(lastStable, Math.max(logStart, fixed.get(topic)?.partitions[partition]?.start ?? 0));
   return (each) => (each.topic === SCHEMAS_TOPIC ? each.logStart : startOf(each));
-}
-
-const RECREATED = 'the topic was deleted and created again';
-const TRUNCATED = 'the source was truncated';
-
-const isRecreated = ({ id, partitions }: SourceTopic, before: TopicProgress | undefined): boolean =>
-  before !== undefined && (before.sourceId !== id || before.partitions.length > partitions.length);
-
-/** The partitions whose last copied batch the source should still have, with the end of that batch. */
-function resumable(
-  topic: SourceTopic,
-  before: TopicProgress | undefined,
-  startOf: (partition: SourcePartition) => number,
-): (SourcePartition & { readonly end: number })[] {
-  if (isRecreated(topic, before)) return [];
-  return topic.partitions.flatMap((each) => {
-    const end = before?.partitions[each.partition]?.copied?.end ?? 0;
-    return end > startOf(each) && end <= each.lastStable ? { ...each, end } : [];
-  });
-}
-
-interface Resumed extends SourcePartition {
-  readonly start: number;
-  readonly copied: Copied;
-  /** Undefined if the copied batches are outside the range to copy. */
-  readonly last: LastBatch | undefined;
-  readonly mayBeCompacted: boolean;
-}
-
-/** @param tombstonesSince the source still has the tombstones and markers that were written since this time */
-function whyRecopied(
-  { start, lastStable, topicId, copied, last, mayBeCompacted }: Resumed,
-  tombstonesSince: number,
-): string | undefined {
-  if (copied.end > lastStable) return TRUNCATED;
-  if (last === undefined) return undefined;
-  if (start < copied.start) return 'older records are selected';
-  if (mayBeCompacted && copied.end < lastStable && copied.behindSince < tombstonesSince)
-    return 'the last run was more than delete.retention.ms ago, so tombstones may be gone';
-  const { batch } = last;
-  if (batch === 'absent' && mayBeCompacted)
-    return topicId === undefined
-      ? 'compaction has removed the batch by which a topic without an id is recognized'
-      : undefined;
-  if (
-    typeof batch === 'string' ||
-    batch.leaderEpoch !== copied.last.leaderEpoch ||
-    batch.producerId !== copied.last.producerId
-  )
-    return TRUNCATED;
-  const isCleaned = batch.records < copied.last.records || batch.hasDeleteHorizon !== copied.last.hasDeleteHorizon;
-  return batch.crc === copied.last.crc || (mayBeCompacted && isCleaned) ? undefined : TRUNCATED;
 }
 
 /** Keeps the offsets of copied partitions, and moves those that the copy does not reach to its nearer end. */

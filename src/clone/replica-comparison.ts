@@ -18,6 +18,8 @@ interface Replica {
 export class ReplicaComparison {
   /** The first one. */
   difference: string | undefined;
+  /** A record that is the last value of its key in the replica, and that the source lacks. */
+  outdatedOffset: number | undefined;
   readonly #replica: Replica;
   readonly #compacted: CompactedAway;
   #batches: Generator<RecordBatch, undefined>;
@@ -53,8 +55,7 @@ export class ReplicaComparison {
       let found = end;
       for (; this.#own?.isValid() === true; this.#advance()) found = this.#own.nextOffset;
       if (found !== logEnd) this.difference ??= `the log ends at offset ${found} instead of ${logEnd}`;
-      const outdated = this.#compacted.outdatedOffset();
-      if (outdated !== undefined) this.difference ??= `the source has deleted the key of offset ${outdated}`;
+      this.outdatedOffset = this.#compacted.outdatedOffset();
     });
   }
 

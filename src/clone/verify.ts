@@ -1,19 +1,12 @@
 import { join } from 'node:path';
 import { partitionName } from '../client/index.ts';
 import type { FolderServices } from '../new-cluster/index.ts';
-import { SCHEMAS_TOPIC } from '../registry/index.ts';
-import { GROUPS_TOPIC } from '../server/index.ts';
-import { CHECKPOINT, readOffsetCheckpoint } from '../storage/index.ts';
-import { storedBatches, storedSegments } from '../storage/inspection/index.ts';
-import { COMPRESSION_TYPES, prepareCompression, type RecordBatch } from '../wire/records/index.ts';
+import { storedBatches } from '../storage/inspection/index.ts';
+import { COMPRESSION_TYPES, prepareCompression } from '../wire/records/index.ts';
 import { CloneError } from './clone-error.ts';
-import { decoded } from './decoded.ts';
+import { compareState } from './compare-state.ts';
 import type { CloneFolder } from './folder/clone-folder.ts';
 import type { CloneProgress } from './folder/progress-file.ts';
-import { offsetCommitsIn } from './folder/served-writes.ts';
-import { metadataLines, storedMetadata } from './folder/stored-metadata.ts';
-import { newMetadata } from './new-metadata.ts';
-import { linesOf } from './omissions.ts';
 import { planClone, type ClonePlan, type CloneSource } from './plan.ts';
 import { ReplicaComparison } from './replica-comparison.ts';
 import { readBatches, type BatchSink } from './source/read-batches.ts';
@@ -41,9 +34,15 @@ export async function verifyClone(
     throw new CloneError(`${folder.path} is an incomplete clone: run \`ottla clone --execute\` again`);
   const ask = (): Promise<ClonePlan> => planClone(source, folder, progress.selection, services, 'verify');
   const before = await ask();
-  const { damaged, bytes } = await compareRecords(source, before, folder, progress, services, options);
+  const { damaged, outdated, bytes } = await compareRecords(source, before, folder, progress, services, options);
   // The source is asked again, because it may have changed while its records were read.
   const plan = await ask();
+  for (const each of plan.topics.flatMap(({ partitions }) => partitions)) {
+    const name = partitionName(each);
+    // Records that the folder does not have yet can be the reason why the source has compacted a value away.
+    if (outdated.get(name)?.end === each.lastStable)
+      damaged.set(name, `the source has deleted the key of offset ${outdated.get(name)?.offset}`);
+  }
   const differences = [
     ...[...damaged].map(([name, text]) => `${name}: ${text}`),
     ...compareState(plan, folder, progress, services),
@@ -57,6 +56,14 @@ export async function verifyClone(
   return { plan, differences, isDamaged: damaged.size > 0, bytes };
 }
 
+/** The maps have the names of partitions as keys. */
+interface ComparedRecords {
+  readonly damaged: Map<string, string>;
+  /** A last value of a key that the source lacks, and the offset up to which the partition was copied. */
+  readonly outdated: ReadonlyMap<string, { readonly offset: number; readonly end: number }>;
+  readonly bytes: number;
+}
+
 async function compareRecords(
   { client }: CloneSource,
   plan: ClonePlan,
@@ -64,7 +71,7 @@ async function compareRecords(
   progress: CloneProgress,
   { fs, clock }: FolderServices,
   options: TransferOptions,
-): Promise<{ readonly damaged: ReadonlyMap<string, string>; readonly bytes: number }> {
+): Promise<ComparedRecords> {
   if (plan.topics.some(({ mayBeCompacted }) => mayBeCompacted))
     await Promise.all(COMPRESSION_TYPES.map((type) => prepareCompression(type)));
   const partitions = plan.topics.flatMap(({ mayBeCompacted, partitions: all }) =>
@@ -76,6 +83,8 @@ async function compareRecords(
     clock,
   );
   const damaged = new Map<string, string>();
+  const outdated = new Map<string, { offset: number; end: number }>();
+  const earlier = new Map(progress.topics.map((topic) => [topic.name, topic.partitions]));
   const open = ({
     topic,
     topicId,
@@ -115,101 +124,11 @@ async function compareRecords(
         for (const each of comparisons) each.finish();
         const difference = comparisons.find((each) => each.difference !== undefined)?.difference;
         if (difference !== undefined) damaged.set(name, difference);
+        for (const { outdatedOffset: offset } of comparisons)
+          if (offset !== undefined) outdated.set(name, { offset, end: earlier.get(topic)?.[partition]?.end ?? end });
       },
     };
   };
   await readBatches(client, partitions, open, transfer.readOptions);
-  return { damaged, bytes: transfer.bytes };
-}
-
-/** Compares all but the copied records. */
-function compareState(
-  plan: ClonePlan,
-  folder: CloneFolder,
-  progress: CloneProgress,
-  { fs, random }: FolderServices,
-): string[] {
-  const { brokers, controller } = folder.nodes;
-  const directories = new Map(brokers.map(({ nodeId }) => [nodeId, '']));
-  const metadata = newMetadata(plan, { generated: [], directories, usedProducerIds: 0, leaderEpoch: 0 }, random);
-  return [
-    ...(plan.selection.skipsDenied
-      ? []
-      : linesOf(plan.omissions.denied).map((line) => `the user may not read ${line}`)),
-    ...compareOffsets(plan, folder, progress),
-    ...compareLines(metadataLines(metadata), metadataLines(storedMetadata(fs, controller, progress.clusterId))),
-    ...compareGenerated(plan, folder),
-  ];
-}
-
-function compareLines(source: readonly string[], folder: readonly string[]): string[] {
-  const only = (side: string, lines: readonly string[], others: ReadonlySet<string>): string[] =>
-    lines.filter((line) => !others.has(line)).map((line) => `only ${side} has the ${line}`);
-  return [...only('the source', source, new Set(folder)), ...only('the folder', folder, new Set(source))];
-}
-
-function compareOffsets({ topics, deleted }: ClonePlan, { fs, nodes }: CloneFolder, progress: CloneProgress): string[] {
-  const earlier = new Map(progress.topics.map((topic) => [topic.name, topic]));
-  const logStarts = nodes.brokers.map((node) => ({
-    ...node,
-    offsets: readOffsetCheckpoint(fs, join(node.folder, CHECKPOINT.logStart)),
-  }));
-  const ofPartitions = topics.flatMap(({ name: topic, sourceId, partitions }) => {
-    const before = earlier.get(topic);
-    if (before === undefined) return `only the source has the topic ${topic}`;
-    if (before.sourceId !== sourceId) return `the topic ${topic} was deleted and created again`;
-    return partitions.flatMap((each) => {
-      const name = partitionName(each);
-      const { end } = before.partitions[each.partition] ?? {};
-      const starts = logStarts
-        .filter(({ nodeId }) => each.replicas.includes(nodeId))
-        .map(({ folder, offsets }) => Math.max(offsets.get(name) ?? 0, storedSegments(fs, join(folder, name))[0] ?? 0));
-      const start = starts.find((offset) => offset !== each.start);
-      if (end === undefined) return [];
-      if (end !== each.lastStable)
-        return `${name}: the folder ends at offset ${end}, and the source at ${each.lastStable}`;
-      if (each.recopied !== undefined) return `${name}: ${each.recopied}`;
-      if (each.highWatermark > end) return `${name}: the source has an open transaction from offset ${end} on`;
-      return start === undefined
-        ? []
-        : `${name}: the folder starts at offset ${start}, and the source at ${each.start}`;
-    });
-  });
-  return [...deleted.map((name) => `only the folder has the topic ${name}`), ...ofPartitions];
-}
-
-/** Compares the committed offsets and the schemas of a registry with the logs that the clone has written. */
-function compareGenerated(plan: ClonePlan, { fs, nodes }: CloneFolder): string[] {
-  const batchesOf = (folder: string, topic: string): RecordBatch[] =>
-    fs
-      .list(folder)
-      .filter((name) => name.startsWith(`${topic}-`))
-      .flatMap((name) => [...storedBatches(fs, join(folder, name), 0)].filter((batch) => batch.isValid()));
-  const offsetLine = ({
-    groupId,
-    topic,
-    partition,
-    offset,
-    metadata,
-  }: {
-    groupId: string;
-    topic: string;
-    partition: number;
-    offset: number;
-    metadata: string;
-  }): string =>
-    `offset ${offset} of group ${groupId} in ${topic}-${partition}${metadata === '' ? '' : ` with the metadata ${metadata}`}`;
-  const schemaLine = ({ key, value }: { key: Buffer | null; value: Buffer | null }): string =>
-    `schema record ${key?.toString()} ${value?.toString()}`;
-  const expected = [
-    ...plan.groups.flatMap(({ id: groupId, offsets }) => offsets.map((each) => offsetLine({ ...each, groupId }))),
-    ...(plan.schemas?.records.map(schemaLine) ?? []),
-  ];
-  const stored = nodes.brokers.flatMap(({ folder }) => [
-    ...batchesOf(folder, GROUPS_TOPIC).flatMap((batch) => [...offsetCommitsIn(batch)].map(offsetLine)),
-    ...(plan.schemas === undefined
-      ? []
-      : batchesOf(folder, SCHEMAS_TOPIC).flatMap((batch) => decoded(batch).map(schemaLine))),
-  ]);
-  return compareLines(expected, [...new Set(stored)]);
+  return { damaged, outdated, bytes: transfer.bytes };
 }

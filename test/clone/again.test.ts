@@ -156,6 +156,7 @@ describe('compaction', () => {
     await clone.execute();
     await produce('c2', 'b');
     await compact();
+    expect(await clone.run('--verify')).toMatchObject(failure(/to update it/));
     expect(await clone.execute()).not.toContain('Copied again');
     expect(await contentOf(source, 'orders')).not.toContain('1:1');
     expect(await clone.run('--verify')).toMatchObject(EQUAL);

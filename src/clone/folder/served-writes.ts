@@ -37,14 +37,16 @@ export function servedWrite(
 const hasRecords = (fs: FileSystem, folder: string, from: number): boolean =>
   (storedSegments(fs, folder).at(-1) ?? 0) > from || storedBatches(fs, folder, from).next().done !== true;
 
-/** The committed offsets in a batch of `__consumer_offsets`. */
-export function* offsetCommitsIn(batch: RecordBatch): Generator<{
+export interface OffsetCommit {
   readonly groupId: string;
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
   readonly metadata: string;
-}> {
+}
+
+/** The committed offsets in a batch of `__consumer_offsets`. */
+export function* offsetCommitsIn(batch: RecordBatch): Generator<OffsetCommit> {
   if (batch.isControl) return;
   for (const { key, value } of decoded(batch)) {
     const record = key === null ? undefined : groupRecordSerializer.fromRecord(key, value, batch);

@@ -43,6 +43,9 @@ export async function readSettings(client: Client, omissions: Omissions): Promis
     return [];
   };
   const acls = await unlessRefused('ACLs', describeAcls(client));
+  // Both need Describe on the cluster.
+  if (omissions.denied.has('ACLs'))
+    omissions.denied.set('any topics and groups that the source hides from this user', []);
   const quotas = await unlessRefused('quotas', describeQuotas(client));
   const configs = await unlessRefused(`the configs of the brokers, such as ${OFFSETS_RETENTION}`, configsOf(client));
   await nameUncopied(client, configs, omissions);
