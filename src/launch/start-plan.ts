@@ -1,7 +1,14 @@
 /** Turns flags, files and variables into the plan of `ottla start`. */
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
-import { copyTree, diskFileSystem, MemoryFileSystem, systemClock, type FileSystem, type Logger } from '../base/index.ts';
+import {
+  copyTree,
+  diskFileSystem,
+  MemoryFileSystem,
+  systemClock,
+  type FileSystem,
+  type Logger,
+} from '../base/index.ts';
 import { UnusableConfigError } from '../broker/index.ts';
 import { mergeProperties } from '../config/index.ts';
 import { canonicalHostName } from '../network/index.ts';
