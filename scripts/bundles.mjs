@@ -45,6 +45,7 @@ const apart = {
   // Only the ES modules of the AWS SDK let esbuild drop the commands that are not used.
   s3: { entry: 'src/object-store/s3-store.ts', imported: /\/s3-store\.ts$/, mainFields: ['module', 'main'] },
   'etcd-store': { entry: 'src/quorum-store/etcd-store.ts', imported: /\/etcd-store\.ts$/ },
+  'managed-etcd': { entry: 'src/managed-etcd/index.ts', imported: /\/managed-etcd\/index\.ts$/ },
   codecs: { entry: 'src/serde/codecs/codec-of.ts', imported: /\/codec-of\.ts$/ },
   console: { entry: 'src/console/server/console-app.ts', imported: /\/console-app\.ts$/ },
 };

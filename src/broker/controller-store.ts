@@ -1,4 +1,13 @@
-import { decodeTextFile, diskFileSystem, isFileError, type Clock, type Logger, type Random } from '../base/index.ts';
+import { join } from 'node:path';
+import {
+  decodeTextFile,
+  diskFileSystem,
+  isError,
+  isFileError,
+  type Clock,
+  type Logger,
+  type Random,
+} from '../base/index.ts';
 import {
   controllerStoreConfigs,
   type BrokerConfig,
@@ -8,7 +17,7 @@ import {
 } from '../config/index.ts';
 import { lookUpName, type Connect } from '../network/index.ts';
 import { openEtcd, type QuorumStore } from '../quorum-store/index.ts';
-import type { Route } from '../server/index.ts';
+import { etcdRoutes, type Route } from '../server/index.ts';
 import { UnusableConfigError } from './settings.ts';
 
 export interface ControllerStore {
@@ -33,13 +42,29 @@ export async function openControllerStore(
   settings: ControllerStoreSettings,
   services: ControllerStoreServices,
 ): Promise<ControllerStore> {
-  if (settings.kind === 'managed') throw new UnusableConfigError([{ name: 'managed', message: 'not supported' }]);
+  if (settings.kind === 'managed') return openManaged(services);
   const { tls: paths } = settings;
   const tls = paths && (() => readPemFiles(paths));
   tls?.();
   const addresses = settings.addresses.map((address) => ({ ...address, tls, lookup: lookUpName }));
   const store = await openEtcd({ ...settings, ...services, name: settings.url, addresses });
   return { store, routes: [], close: () => Promise.resolve(store.close()) };
+}
+
+/** The folder of a voter's own etcd. */
+export const etcdFolderOf = (config: BrokerConfig): string => join(config.get('metadata.log.dir'), 'ottla-etcd');
+
+async function openManaged(services: ControllerStoreServices): Promise<ControllerStore> {
+  const { config } = services;
+  const { ManagedEtcd } = await import('../managed-etcd/index.ts');
+  try {
+    const etcd = await ManagedEtcd.open({ ...services, nodeId: config.get('node.id'), folder: etcdFolderOf(config) });
+    return { store: etcd.store, routes: etcdRoutes(etcd), close: () => etcd.close() };
+  } catch (error) {
+    if (!isError(error, 'ManagedEtcdError')) throw error;
+    const name = controllerStoreConfigs.store;
+    throw new UnusableConfigError([{ name, message: `${name} is managed, but ${error.message}` }]);
+  }
 }
 
 /** Throws UnusableConfigError. */

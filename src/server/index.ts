@@ -45,3 +45,4 @@ export type { MetadataFollower } from './coordinators/metadata-follower.ts';
 export { coordinatorTopic } from './coordinators/coordinator-topic.ts';
 export type { ShareAccess } from './coordinators/share-access.ts';
 export { SHARE_STATE_TOPIC } from './internal-topics.ts';
+export { etcdRoutes } from './etcd-routes.ts';

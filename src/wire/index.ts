@@ -42,3 +42,4 @@ export { Writer } from './writer.ts';
 export { entryErrors, errorResponse, isErrorCode } from './error-response.ts';
 export { DescribeCandidate } from './describe-candidate.ts';
 export { DescribeVoter } from './describe-voter.ts';
+export { ManageEtcd, TunnelEtcd } from './managed-etcd.ts';

@@ -24,6 +24,7 @@ const LAYERS: Readonly<Record<string, number>> = {
   network: 2,
   coordinator: 2,
   metadata: 3,
+  'managed-etcd': 3,
   authentication: 4,
   authorization: 4,
   replication: 4,
@@ -62,7 +63,7 @@ const BUILTINS: Readonly<Record<string, readonly string[]>> = {
   'node:fs/promises': ['base'],
   'node:timers': ['base'],
   'node:timers/promises': ['base'],
-  'node:net': ['authentication', 'base', 'http', 'network', 'server'],
+  'node:net': ['authentication', 'base', 'http', 'managed-etcd', 'network', 'server'],
   'node:tls': ['authentication'],
   'node:http': ['http', 'quorum-store'],
 };

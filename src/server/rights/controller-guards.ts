@@ -1,4 +1,4 @@
-import { DescribeCandidate, errorResponse } from '../../wire/index.ts';
+import { DescribeCandidate, errorResponse, ManageEtcd, TunnelEtcd } from '../../wire/index.ts';
 import {
   AllocateProducerIds,
   AlterPartition,
@@ -29,4 +29,6 @@ export const controllerGuards: readonly Guard[] = [
   needs('ClusterAction', AllocateProducerIds),
   needs('ClusterAction', Envelope),
   needs('ClusterAction', DescribeCandidate),
+  needs('ClusterAction', ManageEtcd),
+  needs('ClusterAction', TunnelEtcd),
 ];

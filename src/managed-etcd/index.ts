@@ -1,0 +1,1 @@
+export { ManagedEtcd, type EtcdServices } from './managed-etcd.ts';

@@ -1,0 +1,9 @@
+import type { EtcdServices } from '../managed-etcd/index.ts';
+import { ManageEtcd, TunnelEtcd } from '../wire/index.ts';
+import { route, type Route } from './route.ts';
+
+/** The routes of the controller listener of a voter that runs etcd as its child. */
+export const etcdRoutes = (etcd: EtcdServices): Route[] => [
+  route(ManageEtcd, {}, (request) => etcd.manage(request)),
+  route(TunnelEtcd, { pipelined: true }, (request, { connection }) => etcd.tunnel(request, connection)),
+];
