@@ -6,12 +6,17 @@ COPY scripts scripts
 COPY src src
 RUN npm ci && npm prune --omit=dev --ignore-scripts && chmod +x dist/cli/main.js
 
+FROM golang:1.26-alpine AS etcd
+COPY docker/build-etcd /
+RUN sh /build-etcd /out
+
 FROM node:24-alpine
 LABEL org.opencontainers.image.title="ottla" org.opencontainers.image.licenses="Apache-2.0"
 RUN apk add --no-cache bash
 COPY --from=build /app/package.json /app/
 COPY --from=build /app/node_modules /app/node_modules
 COPY --from=build /app/dist /app/dist
+COPY --from=etcd /out /app/etcd
 COPY LICENSE /app/
 COPY docker /app/docker
 RUN bash /app/docker/install

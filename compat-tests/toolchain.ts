@@ -376,6 +376,28 @@ export const prometheusPrograms = once(() =>
   }),
 );
 
+/** Path of etcd: `ETCD`, or that of conda-forge. */
+export const etcdProgram = once(() =>
+  orMissing(
+    'etcd (micromamba with conda-forge, or set ETCD)',
+    async () => process.env['ETCD'] ?? condaProgram('etcd', '3.4.16', 'etcd'),
+  ),
+);
+
+/** Path of the etcd that the image has. Its first build takes minutes. */
+export const etcdOfImage = once(() =>
+  orMissing('Go 1.26, and the Go module proxy', async () => {
+    const script = join(repository, 'docker/build-etcd');
+    const home = join(cache, `etcd-${createHash('sha256').update(readFileSync(script)).digest('hex').slice(0, 16)}`);
+    if (!existsSync(home)) {
+      const fresh = `${home}.${process.pid}`;
+      await run('sh', [script, fresh], { maxBuffer });
+      moveInPlace(fresh, home);
+    }
+    return join(home, 'etcd');
+  }),
+);
+
 export const actionlint = once(() =>
   orMissing('actionlint (micromamba with conda-forge)', () => condaProgram('actionlint', '1.7.12', 'actionlint')),
 );

@@ -9,10 +9,18 @@ import type { Container, Network } from './containers.ts';
 
 export type Checks = Readonly<Record<string, (network: Network) => Promise<void>>>;
 
-function upFile(network: Network, name: string): Project {
+type Services = Record<string, Service>;
+
+const VOTERS = ['kafka1', 'kafka2', 'kafka3'];
+
+function servicesOf(name: string): Services {
   const text = readFileSync(new URL(`compose/${name}.yaml`, import.meta.url), 'utf8');
-  return up(network, (parse(text, { merge: true }) as { services: Record<string, Service> }).services, network.folder);
+  return (parse(text, { merge: true }) as { services: Services }).services;
 }
+
+const upFile = (network: Network, name: string): Project => up(network, servicesOf(name), network.folder);
+
+const pick = (services: Services, name: string): Services => ({ [name]: services[name] ?? assert.fail(name) });
 
 /** Runs a command line in a container. Returns its output. */
 export async function sh(container: Container, command: string): Promise<string> {
@@ -62,15 +70,37 @@ export const composeChecks: Checks = {
     await kafka.printed(/the volume \/data is not used, and the data is deleted with the container/);
   },
 
-  async 'three voters are one cluster, and each warns of its only controller'(network) {
-    const project = upFile(network, 'voters');
-    for (const name of ['kafka1', 'kafka2', 'kafka3'])
-      assert.match((await project.healthy(name)).log, /node 1 is the only controller .* does not outlive that node/);
-    const described = await sh(
+  async 'three voters are one cluster that outlives its controller, whose container is then created again'(network) {
+    const services = servicesOf('voters');
+    const project = up(network, services, network.folder);
+    for (const name of VOTERS) assert.doesNotMatch((await project.healthy(name)).log, /only controller/);
+    const topics = async (at: string, args: string): Promise<string> =>
+      sh(await project.service(at), `kafka-topics --bootstrap-server ${at}:9092 ${args}`);
+    assert.match(await topics('kafka3', '--describe'), /Topic: orders.*PartitionCount: 3\sReplicationFactor: 3/);
+    const status = await sh(
       await project.service('kafka3'),
-      'kafka-topics --bootstrap-server kafka2:9092 --describe',
+      'kafka-metadata-quorum --bootstrap-server kafka3:9092 describe --status',
     );
-    assert.match(described, /Topic: orders.*PartitionCount: 3\sReplicationFactor: 3/);
+    const leader = `kafka${/LeaderId:\s+(\d)/.exec(status)?.[1]}`;
+    const killed = await project.service(leader);
+    await killed.stop('SIGKILL');
+    network.forget(killed);
+    await topics(leader === 'kafka1' ? 'kafka2' : 'kafka1', '--create --topic later');
+    assert.match((await up(network, pick(services, leader), network.folder).healthy(leader)).log, /as a new member/);
+  },
+
+  async 'a new container among voters without a store has no store either'(network) {
+    const services = servicesOf('voters');
+    const withoutStore = Object.entries(services).map(
+      ([name, service]) => [name, { environment: { ...service.environment, OTTLA_CONTROLLER_STORE: 'none' } }] as const,
+    );
+    const project = up(network, Object.fromEntries(withoutStore), network.folder);
+    for (const name of VOTERS) await project.healthy(name);
+    const stopped = await project.service('kafka3');
+    await stopped.stop('SIGTERM');
+    network.forget(stopped);
+    const { log } = await up(network, pick(services, 'kafka3'), network.folder).healthy('kafka3');
+    assert.match(log, /node 1 is the only controller .* does not outlive that node/);
   },
 
   async 'voters without brokers become healthy, and a broker finds the controller among them'(network) {

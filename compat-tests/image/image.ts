@@ -47,8 +47,8 @@ export function makeBase(root: string, busybox: string): void {
   writeFileSync(join(root, 'etc/nsswitch.conf'), 'hosts: files\n');
 }
 
-/** Does the steps of the Dockerfile's last stage on that base, with the built package of this checkout. */
-export function makeImage(root: string): Image {
+/** Does the steps of the Dockerfile's last stage on that base, with the built package of this checkout and this etcd. */
+export function makeImage(root: string, etcd: string): Image {
   const lock = JSON.parse(readFileSync(join(repository, 'package-lock.json'), 'utf8')) as {
     packages: Record<string, { dev?: boolean }>;
   };
@@ -58,6 +58,7 @@ export function makeImage(root: string): Image {
   mkdirSync(join(root, 'app'));
   const copy = ['-r', '--parents', 'package.json', 'dist', 'docker', ...packages, join(root, 'app')];
   execFileSync('cp', copy, { cwd: repository });
+  cpSync(etcd, join(root, 'app/etcd/etcd'), { dereference: true });
   const image = readImage(root);
   execFileSync('/usr/sbin/chroot', [root, '/bin/bash', '/app/docker/install'], { env: image.env });
   return image;

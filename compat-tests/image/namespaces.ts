@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Tally } from '../tally.ts';
-import { busybox } from '../toolchain.ts';
+import { busybox, etcdProgram } from '../toolchain.ts';
 import type { Checks } from './compose-checks.ts';
 import { Network } from './containers.ts';
 import { makeBase, makeImage, output, readImage } from './image.ts';
@@ -16,7 +16,7 @@ export async function inNamespaces(): Promise<void> {
   const scratch = mkdtempSync(join(tmpdir(), 'ottla-image-'));
   try {
     makeBase(join(scratch, 'image'), await busybox());
-    makeImage(join(scratch, 'image'));
+    makeImage(join(scratch, 'image'), await etcdProgram());
     const self = [process.execPath, ...process.execArgv, ...process.argv.slice(1), '--inside', scratch];
     const namespaces = ['--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
     process.exitCode = spawnSync('unshare', [...namespaces, ...self], { stdio: 'inherit' }).status ?? 1;

@@ -17,3 +17,4 @@ export { startController } from './start-controller.ts';
 export { startCandidate, type CandidateNode, type CandidateSettings } from './start-candidate.ts';
 export { joinVoters } from './voter-agreement.ts';
 export { readSettingsOfAnyNode, type SettingsOfAnyNode } from './voter-settings.ts';
+export { managesEtcdByDefault } from './default-store.ts';

@@ -23,7 +23,7 @@ import {
 } from '../metadata/index.ts';
 import { NodeClient, type Connect } from '../network/index.ts';
 import { ConnectionRates } from '../authorization/index.ts';
-import { BufferPool, Listeners, Pipeline, voterRoutes } from '../server/index.ts';
+import { BufferPool, Listeners, Pipeline, route, voterRoutes, type Route } from '../server/index.ts';
 import { DescribeCandidate, DescribeVoter, type Infer } from '../wire/index.ts';
 import { ApiVersions, BrokerRegistration, Vote } from '../wire/messages/index.ts';
 import type { Environment } from './broker.ts';
@@ -59,7 +59,8 @@ export async function joinVoters(settings: VoterSettings, environment: Environme
   const { config, controllerListeners } = settings;
   const agreement = new Agreement(settings, environment);
   const security = await openSecurity(config, controllerListeners, { ...environment, image: () => emptyImage('') });
-  const listening = await listen(settings, security, () => agreement.describe(), environment);
+  const routes = [route(DescribeVoter, {}, () => agreement.describe())];
+  const listening = await openVoterListener(settings, security, routes, environment);
   await holdProcess(agreement.reach(security.connect.controllers));
   if (agreement.isController) await listening.close();
   return agreement;
@@ -235,10 +236,11 @@ function delayedWarnings(logger: Logger, clock: Clock): (message: string) => voi
   };
 }
 
-async function listen(
+/** Serves these routes on the controller listeners, behind their sign-in. */
+export async function openVoterListener(
   { config, controllerListeners }: VoterSettings,
   security: Security,
-  describe: () => Description,
+  routes: readonly Route[],
   { clock, logger }: Environment,
 ): Promise<Listeners> {
   const accept = acceptLimits(config);
@@ -254,7 +256,7 @@ async function listen(
   const limits = { maxReplyBytes: MAX_BUFFER_BYTES, maxUnsentBytes: MAX_BUFFER_BYTES };
   const { clientQuotas } = emptyImage('');
   listening.serve(
-    new Pipeline(voterRoutes(describe), { logger, clock, metrics: undefined, ...limits }),
+    new Pipeline(voterRoutes(routes), { logger, clock, metrics: undefined, ...limits }),
     new ConnectionRates(
       () => clientQuotas,
       () => accept,

@@ -66,6 +66,8 @@ export function readSettingsOfAnyNode(
       ? readNodeSettings(asBrokerOfCandidates(mergeProperties(defaults, given), voters), options)
       : asController;
     const notes = [...own.notes, ...otherPort(self, controllerListeners)];
+    if (controllerStore.kind === 'managed' && voters.length === 2)
+      notes.push('with two voters, etcd needs both, so the loss of either stops the controller: add a third voter');
     return { ...own, notes, voter: undefined, candidate: { voters, config, controllerListeners, controllerStore } };
   }
   const isIdle = self !== controller && !roles.includes('broker');

@@ -87,6 +87,7 @@ async function planNode(
   const secure = await secureFolder(options);
   const ofTest = options.control === undefined ? new Map() : testDefaults(options);
   const defaults = mergeProperties(ofTest, secure?.properties ?? new Map());
+  await container?.chooseStore(defaults);
   const read = (machine: string): StartSettings =>
     container?.readSettings(defaults, machine) ?? readStartSettings(options, process.env, defaults, machine);
   let settings = read(hostname());

@@ -1,1 +1,2 @@
 export { ManagedEtcd, type EtcdServices } from './managed-etcd.ts';
+export { undecidedServices, votersRunEtcd } from './first-contact.ts';

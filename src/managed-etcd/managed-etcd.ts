@@ -12,9 +12,9 @@ import { TunnelEntrance, TunnelExit, type TunnelRequest, type TunnelResponse } f
 
 const NAME = "the voters' etcd";
 /** The pause between two looks at etcd or at the other voters. */
-const PAUSE_MS = { waiting: 200, running: 1_000 } as const;
+export const PAUSE_MS = { waiting: 200, running: 1_000 } as const;
 /** Nodes that start together find each other within this time, and so does an election. Only a longer wait is logged. */
-const LOG_AFTER_MS = 5_000;
+export const LOG_AFTER_MS = 5_000;
 const RESTART_PAUSES_MS = [100, 10_000] as const;
 /** After this many runs in a row that end within `STEADY_MS`, the data counts as damaged, outdated, or that of a removed member. */
 const MAX_SHORT_RUNS = 3;

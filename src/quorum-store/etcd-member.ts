@@ -1,6 +1,6 @@
 import { within, type Clock } from '../base/index.ts';
 import { EtcdGateway, type GatewayAddress, type GatewayFailure, type GatewayReply } from './etcd-gateway.ts';
-import type { EtcdOptions } from './open-etcd.ts';
+import type { EtcdOptions } from './etcd-options.ts';
 
 /** The token has expired, or the users have changed since it was issued. */
 const STALE_TOKEN =

@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { within } from '../base/index.ts';
 import type { GatewayFailure } from './etcd-gateway.ts';
 import { EtcdMember } from './etcd-member.ts';
-import type { EtcdOptions } from './open-etcd.ts';
+import type { EtcdOptions } from './etcd-options.ts';
 import {
   checkWrite,
   unavailable,

@@ -13,4 +13,4 @@ export {
   type WriteResult,
 } from './quorum-store.ts';
 export { EtcdGateway } from './etcd-gateway.ts';
-export { openEtcd, type EtcdOptions } from './open-etcd.ts';
+export { openEtcd } from './open-etcd.ts';

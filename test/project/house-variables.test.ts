@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { unknownVariables } from '../../src/cli/unknown-variables.ts';
-import { REMOTE_STORAGE } from '../../src/config/index.ts';
+import { controllerStoreConfigs, REMOTE_STORAGE } from '../../src/config/index.ts';
 import { metricsConfigs } from '../../src/metrics/index.ts';
 import { registryConfigs } from '../../src/registry/index.ts';
 import { imitationConfigs } from '../../src/server/index.ts';
@@ -48,6 +48,8 @@ test('no variable that the project names gets a warning', () => {
 });
 
 test("no variable for one of Ottla's own configs gets a warning", () => {
-  const configs = [metricsConfigs, registryConfigs, imitationConfigs].flatMap((each) => Object.values<string>(each));
+  const configs = [metricsConfigs, registryConfigs, imitationConfigs, controllerStoreConfigs].flatMap((each) =>
+    Object.values<string>(each),
+  );
   expect(warningsFor([...configs, REMOTE_STORAGE].map((name) => name.replaceAll('.', '_').toUpperCase()))).toEqual([]);
 });

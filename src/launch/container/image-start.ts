@@ -1,8 +1,8 @@
 /** What `ottla start` does in addition as the entry point of the image (docs/starting/docker.md). */
 import { hostname } from 'node:os';
-import { diskFileSystem, systemClock, type FileSystem, type Logger } from '../../base/index.ts';
-import { UnusableConfigError, type Broker, type NodeSettings } from '../../broker/index.ts';
-import { mergeProperties, type Properties } from '../../config/index.ts';
+import { diskFileSystem, systemClock, systemRandom, type FileSystem, type Logger } from '../../base/index.ts';
+import { managesEtcdByDefault, UnusableConfigError, type Broker, type NodeSettings } from '../../broker/index.ts';
+import { controllerStoreConfigs, mergeProperties, type Properties } from '../../config/index.ts';
 import { formatAddress } from '../../http/index.ts';
 import { connectTcp } from '../../network/index.ts';
 import { hasOwnCluster } from '../plan/dynamic-quorum.ts';
@@ -22,6 +22,8 @@ import { topicsToCreate } from './topics-variable.ts';
 import { isForBitnami, resolveVariables, variableNotes, type Container, type Variables } from './variables.ts';
 import { findNeighbours, type Neighbour } from './zookeeper-neighbours.ts';
 
+/** Where the Dockerfile puts etcd. */
+const ETCD = '/app/etcd/etcd';
 /** The port in the advice for brokers that need voters; compose files seldom use it. */
 const ADVISED_PORT = 9190;
 
@@ -68,6 +70,8 @@ export class ImageStart {
   readonly #given: Properties;
   readonly #advertisesHostName: boolean;
   readonly #notes: readonly string[];
+  /** Replaces an empty value too. */
+  readonly #chosen = new Map<string, string>();
 
   constructor(options: StartOptions, variables: Variables, container: Container, logger: Logger) {
     const file = typeof options.image === 'string' ? readConfigFile(options.image, 'the file') : undefined;
@@ -112,10 +116,24 @@ export class ImageStart {
     throw new UnusableConfigError([{ name, message }]);
   }
 
+  /**
+   * Lets later calls of `readSettings` return a voter with its own etcd, if that is its default. A voter with a new folder waits here
+   * for the others. Rejects with an error whose message is meant for the user.
+   */
+  async chooseStore(defaults: Properties): Promise<void> {
+    const { store } = controllerStoreConfigs;
+    if (!this.contents.isOfCluster) return;
+    if (this.#given.get(store)?.trim() || this.#options.memory === true || !this.#container.hasFile(ETCD)) return;
+    const { voter } = this.readSettings(defaults);
+    const environment = { fs: diskFileSystem, clock: systemClock, random: systemRandom, logger: this.#logger };
+    if (voter !== undefined && (await managesEtcdByDefault(voter, environment))) this.#chosen.set(store, 'managed');
+  }
+
   /** Throws UnusableConfigError. */
   readSettings(defaults: Properties, machine = hostname()): StartSettings {
+    const options = { ...this.#options, config: new Map([...(this.#options.config ?? []), ...this.#chosen]) };
     const merged = mergeProperties(defaults, this.#defaults);
-    const settings = readStartSettings(this.#options, this.#variables, merged, machine, this.#advertisesHostName);
+    const settings = readStartSettings(options, this.#variables, merged, machine, this.#advertisesHostName);
     const ofContainer = containerNotes(settings, this.#container, this.#options.memory === true);
     return { ...settings, notes: [...this.#notes, ...settings.notes, ...ofContainer] };
   }

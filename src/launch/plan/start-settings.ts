@@ -86,6 +86,10 @@ export function readStartSettings(
       'instead (docs/operating/security.md), or use --brokers';
     throw new UnusableConfigError([{ name: 'controller.quorum.voters', message }]);
   }
+  if (options.memory === true && nodeSettings.candidate?.controllerStore?.kind === 'managed') {
+    const name = controllerStoreConfigs.store;
+    throw new UnusableConfigError([{ name, message: `${name} is managed, and etcd needs a disk: leave out --memory` }]);
+  }
   const { config } = nodeSettings;
   refuseRemoteStorage(nodeSettings.remoteStorage, options.memory === true ? undefined : config.get('log.dirs'));
   if (options.control !== undefined && config.isSet('process.roles') && config.get('process.roles').length === 1) {
