@@ -41,7 +41,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /**
  * Clients of a cluster whose brokers fail. An idempotent producer writes the numbers 0, 1, 2 and so on for each key to the topic
  * `events`. Two members of a classic group copy them to the topic `copies` in transactions. Two members of a group with the consumer
- * protocol (KIP-848) read `copies`. Argument: bootstrap servers.
+ * protocol (KIP-848) read `copies`. Arguments: bootstrap servers, and configs as NAME=VALUE.
  *
  * Prints "counts ACKNOWLEDGED COPIED READ OVERTAKEN" twice a second. Reads the commands of `run` from stdin. Prints the output of each command,
  * and then "done" or "failed REASON".
@@ -56,6 +56,7 @@ public final class Clients {
     private static final int READY_CHECKS = 10;
 
     private final String addresses;
+    private final Map<String, String> given = new HashMap<>();
     private final Admin admin;
     private final int[] next = new int[KEYS];
     private final AtomicInteger acknowledged = new AtomicInteger();
@@ -79,7 +80,7 @@ public final class Clients {
     private final Semaphore sending = new Semaphore(1, true);
 
     public static void main(String[] args) throws Exception {
-        Clients clients = new Clients(args[0]);
+        Clients clients = new Clients(args);
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in));
         for (String command; (command = commands.readLine()) != null; ) {
             try {
@@ -92,8 +93,9 @@ public final class Clients {
         System.exit(0);
     }
 
-    private Clients(String addresses) {
-        this.addresses = addresses;
+    private Clients(String[] args) {
+        this.addresses = args[0];
+        for (int at = 1; at < args.length; at++) given.put(args[at].split("=", 2)[0], args[at].split("=", 2)[1]);
         this.admin = Admin.create(configs(Map.of("request.timeout.ms", 5_000, "default.api.timeout.ms", 30_000)));
     }
 
@@ -161,6 +163,7 @@ public final class Clients {
 
     private Map<String, Object> configs(Map<String, Object> more) {
         Map<String, Object> configs = new HashMap<>(Map.of("bootstrap.servers", addresses, "reconnect.backoff.max.ms", 200, "retry.backoff.max.ms", 200));
+        configs.putAll(given);
         configs.putAll(more);
         return configs;
     }

@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Tally } from '../tally.ts';
 import type { Clients, Counts } from './clients.ts';
-import type { Cluster } from './cluster.ts';
-import { compareReplicas, type End } from './replicas.ts';
+import { compareReplicas, type End, type Holder } from './replicas.ts';
 
 /** How long clients may make no progress after a failure: the session timeout of 6 s, elections, and retries on a busy machine. */
 const FAILOVER_MS = 45_000;
@@ -26,7 +25,11 @@ export async function untilProgress(clients: Clients, why: string, limitMs = FAI
 }
 
 /** Ends the clients and the brokers. Checks that no record is lost, duplicated or out of order, and that replicas are equal. */
-export async function verify(tally: Tally, cluster: Cluster, clients: Clients): Promise<void> {
+export async function verify(
+  tally: Tally,
+  cluster: { readonly brokers: readonly Holder[]; stopBrokers(): Promise<void> },
+  clients: Clients,
+): Promise<void> {
   await tally.check('all clients finish', async () => void (await clients.run('finish')), 400_000);
   for (const result of await clients.run('verify')) {
     const [, word, what = '', why = ''] = /^(ok|FAIL) ([^:]*)(?:: (.*))?$/.exec(result) ?? [];

@@ -44,9 +44,10 @@ export class Clients {
     this.#child = child;
   }
 
-  static async start(addresses: string): Promise<Clients> {
+  /** @param configs of all clients, as NAME=VALUE */
+  static async start(addresses: string, configs: readonly string[] = []): Promise<Clients> {
     const classPath = await compiledJava([join(import.meta.dirname, 'Clients.java')]);
-    const java = javaCommand(classPath, 'Clients', [addresses]);
+    const java = javaCommand(classPath, 'Clients', [addresses, ...configs]);
     const child = killAtExit(spawn(java.command, java.args, { stdio: ['pipe', 'pipe', 'inherit'] }));
     const clients = new Clients(child);
     createInterface({ input: child.stdout }).on('line', (line) => clients.#onLine(line));

@@ -9,6 +9,8 @@ export interface End {
   readonly offset: number;
 }
 
+export type Holder = Pick<ClusterNode, 'name' | 'dataFolder'>;
+
 const HEADER_BYTES = 61;
 const LENGTH_AT = 8;
 const BYTES_BEFORE_LENGTH_ENDS = 12;
@@ -40,7 +42,7 @@ function* batchesOf(folder: string): Generator<Batch> {
  * Compares the bytes of all replicas of a partition up to its high watermark. The brokers must be stopped. Returns the number of
  * replicas. Throws if they differ, with the first batch that does.
  */
-export function compareReplicas(brokers: readonly ClusterNode[], { topic, partition, offset }: End): number {
+export function compareReplicas(brokers: readonly Holder[], { topic, partition, offset }: End): number {
   const name = `${topic}-${partition}`;
   const holders = brokers.filter(({ dataFolder }) => readdirSync(dataFolder).includes(name));
   const replicas = holders.map((broker) => ({

@@ -30,6 +30,7 @@ const LANES: readonly Steps[] = [
     PostgreSQL: toolchain.postgresPrograms,
     BusyBox: toolchain.busybox,
     Prometheus: toolchain.prometheusPrograms,
+    etcd: toolchain.etcdProgram,
     MinIO: toolchain.minioProgram,
     'confluent-kafka': toolchain.confluentPython,
     'the serializers of confluent-kafka': toolchain.confluentRegistryPython,

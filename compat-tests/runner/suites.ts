@@ -6,6 +6,7 @@ import type { Suite } from './run-suites.ts';
 /** These start first, so that no long suite runs alone at the end. Suites that mostly wait alternate with those that compute. */
 const LONGEST = [
   ...['cluster', 'operations', 'behaviours-ottla', 'behaviours-apache', 'kafka-scripts', 'answers', 'streams'],
+  'failover',
   ...['apache-tests', 'exactly-once', 'examples', 'apache-tools', 'artifacts', 'share', 'console', 'interchange'],
   ...['tiered', 'package', 'clone', 'mirror-maker', 'image', 'debezium', 'robustness', 'connect', 'security', 'crash'],
 ];
@@ -21,6 +22,7 @@ const LONG: Readonly<Record<string, readonly string[]>> = {
   'exactly-once': ['--long'],
   examples: ['--long'],
   'kafka-scripts': ['--long'],
+  failover: ['--long'],
   package: ['--long'],
   pitfalls: ['--broker', 'both'],
   robustness: ['--frames', '2000000'],

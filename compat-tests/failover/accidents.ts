@@ -1,0 +1,135 @@
+import assert from 'node:assert/strict';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { randomUuid, systemRandom } from '../../src/base/index.ts';
+import { until } from '../../test/kit/until.ts';
+import { untilProgress } from '../cluster/checks.ts';
+import type { Stage } from './stage.ts';
+import type { Node } from './voters.ts';
+
+/** Longer than a session, so that the node is replaced even if clients could go on without it. */
+const ABSENT_MS = 7_000;
+
+/** Each starts an accident, and resolves to its repair. */
+const ACCIDENTS = {
+  async killed(node: Node) {
+    await node.kill();
+    return () => node.start();
+  },
+  async frozen(node: Node) {
+    await node.signal('SIGSTOP');
+    await sleep(ABSENT_MS);
+    return () => node.signal('SIGCONT');
+  },
+  async 'cut off'(node: Node) {
+    node.machine.cutOff();
+    await sleep(ABSENT_MS);
+    return async () => node.machine.connect();
+  },
+  async wiped(node: Node) {
+    await node.kill();
+    node.wipe();
+    return () => node.start();
+  },
+};
+
+async function suffer(stage: Stage, node: Node, accident: keyof typeof ACCIDENTS): Promise<void> {
+  const role = node === (await stage.voters.controller()) ? 'the controller' : 'a standby';
+  await stage.step(`${node.name}, ${role}, is ${accident}`, async () => {
+    const repair = await ACCIDENTS[accident](node);
+    await stage.assertWorks('without it');
+    await repair();
+    await stage.settle();
+  });
+}
+
+async function killAll(stage: Stage): Promise<void> {
+  const { voters } = stage;
+  await stage.step('all nodes are killed at once', async () => {
+    await Promise.all(voters.brokers.map((node) => node.kill()));
+    await voters.start();
+    await stage.assertWorks('after the outage');
+    await stage.settle();
+  });
+}
+
+/** The second accident needs the wiped node as a member of etcd. */
+export async function someAccidents(stage: Stage): Promise<void> {
+  const { voters } = stage;
+  const first = await voters.controller();
+  const { token } = first;
+  await suffer(stage, first, 'wiped');
+  await stage.step('its broker was fenced early, and etcd was not founded again', async () => {
+    assert.match(voters.nodes.map(({ output }) => output).join(), /is fenced: its process has ended/);
+    assert.deepEqual(
+      voters.brokers.map((node) => node.token),
+      [token, token, token],
+    );
+  });
+  await suffer(stage, await voters.controller(), 'cut off');
+}
+
+export async function allAccidents(stage: Stage): Promise<void> {
+  const { voters } = stage;
+  for (const accident of ['killed', 'frozen', 'cut off', 'wiped'] as const) {
+    const first = await voters.controller();
+    for (const node of [first, ...voters.brokers.filter((each) => each !== first)]) await suffer(stage, node, accident);
+  }
+  await killAll(stage);
+}
+
+/** Accidents of the children alone. Each leaves a cluster that outlives another node. */
+export async function etcdAccidents(stage: Stage): Promise<void> {
+  const { voters } = stage;
+  const [one, two, three] = [voters.node(1), voters.node(2), voters.node(3)];
+  await stage.step('a killed etcd is started again', async () => {
+    for (const node of [one, two]) for (const pid of await node.etcdProcesses()) process.kill(pid, 'SIGKILL');
+    await one.printed(/the etcd of this node has ended, and is started again/);
+    await stage.assertWorks('after the restart of etcd');
+  });
+  await stage.step('an etcd with a damaged database is replaced', async () => {
+    await two.kill();
+    writeFileSync(join(two.etcdFolder, 'data/member/snap/db'), Buffer.alloc(65_536, 1));
+    await two.start();
+    await two.printed(/joins the voters' etcd as a new member/);
+    await stage.settle();
+  });
+  await suffer(stage, three, 'killed');
+  await stage.step('a member that has lost its log does not start again under its old identity', async () => {
+    await three.kill();
+    rmSync(join(three.etcdFolder, 'data'), { recursive: true });
+    await three.start();
+    await three.printed(/joins the voters' etcd as a new member/);
+    await stage.settle();
+  });
+}
+
+export async function withJavaBroker(stage: Stage): Promise<void> {
+  const { voters, clients } = stage;
+  const java = await voters.newNode(4, 'apache');
+  await stage.step('a broker of Apache Kafka joins, and gets replicas', async () => {
+    const clusterId = /^cluster\.id=.*/m.exec(readFileSync(join(voters.node(1).dataFolder, 'meta.properties'), 'utf8'));
+    const meta = ['version=1', clusterId?.[0], 'node.id=4', `directory.id=${randomUuid(systemRandom)}`];
+    writeFileSync(join(java.dataFolder, 'meta.properties'), meta.join('\n'));
+    await java.launch();
+    voters.brokers = [...voters.brokers, java];
+    await until(
+      async () => (await voters.run('cluster', 'describe')).includes(java.machine.address),
+      'its start',
+      180_000,
+    );
+    await voters.run('cluster', 'balance', '--execute');
+    await stage.settle();
+  });
+  for (const accident of ['killed', 'frozen', 'cut off'] as const)
+    await suffer(stage, await voters.controller(), accident);
+  await stage.step('the broker of Apache Kafka is killed, and fenced early', async () => {
+    const controller = await voters.controller();
+    await java.kill();
+    await controller.printed(/broker 4 is fenced: its process has ended/);
+    await untilProgress(clients, 'without it');
+    await java.launch();
+    await stage.settle();
+  });
+}
