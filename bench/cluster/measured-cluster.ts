@@ -7,7 +7,7 @@ import type { Target } from '../load/connection.ts';
 import { createTopics, metadata, type NewTopic } from '../load/topic.ts';
 
 /** The heap that Apache Kafka's start script gives each broker. */
-const JVM = ['-Xms1g', '-Xmx1g'];
+export const JVM = ['-Xms1g', '-Xmx1g'];
 const POLL_MS = 50;
 /** Time limit for a request, because a killed broker does not respond. */
 const REQUEST_TIMEOUT_MS = 2000;

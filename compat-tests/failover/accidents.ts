@@ -9,7 +9,7 @@ import type { Stage } from './stage.ts';
 import type { Node } from './voters.ts';
 
 /** Longer than a session, so that the node is replaced even if clients could go on without it. */
-const ABSENT_MS = 7_000;
+const ABSENT_MS = 10_000;
 
 /** Each starts an accident, and resolves to its repair. */
 const ACCIDENTS = {

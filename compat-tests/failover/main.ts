@@ -10,6 +10,7 @@ import { busybox, etcdOfImage, etcdProgram, kafkaClassPath } from '../toolchain.
 import { allAccidents, etcdAccidents, someAccidents, withJavaBroker } from './accidents.ts';
 import { checkEtcdClient } from './etcd-checks.ts';
 import { makeBridge } from './network.ts';
+import { withManagedEtcd, withOperatorsEtcd } from './operator.ts';
 import { Stage } from './stage.ts';
 
 type Part = (tally: Tally, scratch: string) => Promise<void>;
@@ -27,6 +28,8 @@ const LONG: Readonly<Record<string, Part>> = {
   'all accidents': managed(allAccidents),
   'accidents of etcd': managed(etcdAccidents),
   'a Java broker': managed(withJavaBroker),
+  'the operator, managed': (tally, scratch) => Stage.play(tally, scratch, [], withManagedEtcd),
+  'the operator, with an etcd cluster': withOperatorsEtcd,
 };
 
 const { values } = parseArgs({

@@ -42,8 +42,6 @@ const commonConfigs = ({ ca, both }: Keys): string[] => [
   'offsets.topic.num.partitions=6',
   'transaction.state.log.num.partitions=6',
   'group.initial.rebalance.delay.ms=0',
-  'broker.heartbeat.interval.ms=500',
-  'broker.session.timeout.ms=6000',
   'replica.lag.time.max.ms=10000',
 ];
 

@@ -197,6 +197,8 @@ export class ManagedEtcd implements EtcdServices {
           continue;
         }
         const startedMs = clock.elapsed();
+        if (shortRuns === 0 && this.#wait !== undefined)
+          this.#wait = { ...this.#wait, reason: 'etcd is starting', sinceMs: startedMs };
         const cause = await this.#run();
         if (cause === undefined) return;
         const wasSteady = clock.elapsed() - startedMs >= STEADY_MS;

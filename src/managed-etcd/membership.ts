@@ -12,7 +12,7 @@ import type { EtcdCluster } from './etcd-cluster.ts';
 import { UNKNOWN_TOKEN, type Founding, type MemberFolder } from './member-folder.ts';
 import type { Description, Finding, OtherVoter, VoterOptions } from './other-voter.ts';
 
-const LOST_QUORUM = 'If most voters have lost their folders, see "etcd is lost" in docs/operating/failover.md';
+const LOST_QUORUM = 'If most voters have lost their folders, the store is lost (docs/operating/controllers.md)';
 
 export interface MembershipOptions extends VoterOptions {
   readonly folder: MemberFolder;

@@ -5,7 +5,8 @@ import { NodeClient, type Connect, type NodeUnavailableError } from '../network/
 import { ErrorCode, errorName, ManageEtcd, type Infer } from '../wire/index.ts';
 import { CHANGE_TIMEOUT_MS } from './etcd-cluster.ts';
 
-const TIMEOUTS_MS = { describe: 2_000, lead: CHANGE_TIMEOUT_MS, admit: 4 * CHANGE_TIMEOUT_MS } as const;
+/** Each includes a TLS handshake and a sign-in, which a shorter limit would abort again and again on a busy machine. */
+const TIMEOUTS_MS = { describe: 5_000, lead: CHANGE_TIMEOUT_MS, admit: 4 * CHANGE_TIMEOUT_MS } as const;
 
 export type Description = Infer<typeof ManageEtcd.response>;
 

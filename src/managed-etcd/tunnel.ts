@@ -3,14 +3,14 @@
  * TLS, SASL and ACLs apply to them.
  */
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { sleep, within, type Clock } from '../base/index.ts';
+import { Backoff, sleep, within, type Clock } from '../base/index.ts';
 import { unlessUnavailable, type NodeClient } from '../network/index.ts';
 import { ErrorCode, TunnelEtcd, type Infer, type Input } from '../wire/index.ts';
 
 const HOLD_MS = 5_000;
 const REQUEST_TIMEOUT_MS = 3 * HOLD_MS;
 /** etcd connects again every 100 ms, and each connection may cost a TLS handshake and a sign-in. */
-const FAILURE_PAUSE_MS = 300;
+const FAILURE_PAUSES_MS = [50, 1_000] as const;
 /** What one connection may have on its way, in each direction. */
 const MAX_OPEN_REQUESTS = 16;
 const MAX_UNSENT_BYTES = 1024 * 1024;
@@ -30,6 +30,7 @@ export class TunnelEntrance {
 
   /** @param newClient returns a client of the other voter */
   constructor(newClient: () => NodeClient, clock: Clock) {
+    const pauses = new Backoff(...FAILURE_PAUSES_MS);
     this.#server = createServer((socket) => {
       const client = newClient();
       this.#sockets.add(socket);
@@ -38,7 +39,7 @@ export class TunnelEntrance {
         this.#sockets.delete(socket);
         client.close();
       });
-      carry(socket, client, clock);
+      carry(socket, client, pauses, clock);
     });
   }
 
@@ -53,7 +54,7 @@ export class TunnelEntrance {
   }
 }
 
-function carry(socket: Socket, client: NodeClient, clock: Clock): void {
+function carry(socket: Socket, client: NodeClient, pauses: Backoff, clock: Clock): void {
   let sequence = 0;
   let openRequests = 0;
   let hasCarried = false;
@@ -64,10 +65,11 @@ function carry(socket: Socket, client: NodeClient, clock: Clock): void {
       .catch(unlessUnavailable);
     if (response !== undefined) await written(socket, response.bytes);
     if (response?.errorCode !== ErrorCode.NONE || response.isClosed) {
-      if (!hasCarried) await sleep(clock, FAILURE_PAUSE_MS);
+      if (!hasCarried) await sleep(clock, pauses.nextMs());
       return socket.destroySoon();
     }
     hasCarried ||= response.bytes.length > 0;
+    if (hasCarried) pauses.reset();
     socket.resume();
     if (--openRequests === 0 && !socket.destroyed) void send(NOTHING);
   };
