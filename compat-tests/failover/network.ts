@@ -44,9 +44,9 @@ export class Machine {
     return machine;
   }
 
-  /** The program gets the process id of the returned command. */
+  /** The program gets the process id of the returned command, and a session of its own, as the brokers of other suites do. */
   inside({ command, args }: Command): Command {
-    return { command: 'nsenter', args: [...this.#enter, command, ...args] };
+    return { command: 'nsenter', args: [...this.#enter, 'setsid', command, ...args] };
   }
 
   /** Packets are lost without a reply. */
