@@ -2,11 +2,14 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { randomUuid, systemRandom } from '../../src/base/index.ts';
+import { diskFileSystem, randomUuid, systemClock, systemRandom } from '../../src/base/index.ts';
+import { connectOf } from '../../src/client/index.ts';
+import { NodeClient } from '../../src/network/index.ts';
+import { errorName, ManageEtcd, TunnelEtcd } from '../../src/wire/index.ts';
 import { until } from '../../test/kit/until.ts';
 import { untilProgress } from '../cluster/checks.ts';
 import type { Stage } from './stage.ts';
-import type { Node } from './voters.ts';
+import { CONTROLLER_PORT, type Node } from './voters.ts';
 
 /** Longer than a session, so that the node is replaced even if clients could go on without it. */
 const ABSENT_MS = 10_000;
@@ -54,11 +57,43 @@ async function killAll(stage: Stage): Promise<void> {
   });
 }
 
+/** The tunnel to etcd, and the changes of its members, need the sign-in and ClusterAction. */
+async function refusesOthers({ voters }: Stage): Promise<void> {
+  const { address: host } = voters.node(1).machine;
+  const errorsAs = async (user: string, protocol?: string): Promise<unknown> => {
+    const lines = [...voters.clientConfigs(user), ...(protocol === undefined ? [] : [`security.protocol=${protocol}`])];
+    const properties = new Map(lines.map((line) => line.split(/=(.*)/, 2) as [string, string]));
+    const environment = { fs: diskFileSystem, clock: systemClock, random: systemRandom, environment: {} };
+    const client = new NodeClient({
+      host,
+      port: CONTROLLER_PORT,
+      clientId: user,
+      connect: await connectOf(properties, environment),
+      clock: systemClock,
+    });
+    const limit = { timeoutMs: 30_000 };
+    const responses = [
+      client.send(ManageEtcd, { action: 'describe', voterId: 2 }, limit),
+      client.send(TunnelEtcd, { sequence: 0, bytes: Buffer.from('GET /version HTTP/1.0\r\n\r\n') }, limit),
+    ].map((response) =>
+      response.then(
+        ({ errorCode }) => errorName(errorCode),
+        () => 'closed',
+      ),
+    );
+    return Promise.all(responses).finally(() => client.close());
+  };
+  assert.deepEqual(await errorsAs('admin'), ['NONE', 'NONE']);
+  assert.deepEqual(await errorsAs('guest'), ['CLUSTER_AUTHORIZATION_FAILED', 'CLUSTER_AUTHORIZATION_FAILED']);
+  assert.deepEqual(await errorsAs('admin', 'SSL'), ['closed', 'closed']);
+}
+
 /** The second accident needs the wiped node as a member of etcd. */
 export async function someAccidents(stage: Stage): Promise<void> {
   const { voters } = stage;
   const first = await voters.controller();
   const { token } = first;
+  await stage.step('only a node reaches etcd through the controller listener', () => refusesOthers(stage));
   await suffer(stage, first, 'wiped');
   await stage.step('its broker was fenced early, and etcd was not founded again', async () => {
     assert.match(voters.nodes.map(({ output }) => output).join(), /is fenced: its process has ended/);

@@ -19,11 +19,9 @@ export async function managesEtcdByDefault(settings: VoterSettings, environment:
   const { fs } = environment;
   if (voters.length < MIN_MANAGED_VOTERS) return false;
   const folder = config.get('metadata.log.dir');
-  const hasEtcd = fs.info(etcdFolderOf(config)) !== undefined;
-  if (hasCandidateFolder(fs, folder)) return hasEtcd;
-  if (agreedVoters(fs, folder).length > 0 || hasQuorumState(fs, folder) || metadataEndOffset(fs, folder) > 0)
-    return false;
-  if (hasEtcd) return true;
+  if (fs.info(etcdFolderOf(config)) !== undefined) return true;
+  const wasVoter = agreedVoters(fs, folder).length > 0 || hasCandidateFolder(fs, folder) || hasQuorumState(fs, folder);
+  if (wasVoter || metadataEndOffset(fs, folder) > 0) return false;
   const { undecidedServices, votersRunEtcd } = await import('../managed-etcd/index.ts');
   const security = await openSecurity(config, controllerListeners, { ...environment, image: () => emptyImage('') });
   const self = { nodeId: config.get('node.id'), voters };

@@ -12,7 +12,7 @@ import type { EtcdCluster } from './etcd-cluster.ts';
 import { UNKNOWN_TOKEN, type Founding, type MemberFolder } from './member-folder.ts';
 import type { Description, Finding, OtherVoter, VoterOptions } from './other-voter.ts';
 
-const LOST_QUORUM = 'If most voters have lost their folders, the store is lost (docs/operating/controllers.md)';
+const LOST_QUORUM = 'If most voters have lost their folders, see docs/operating/etcd.md';
 
 export interface MembershipOptions extends VoterOptions {
   readonly folder: MemberFolder;
