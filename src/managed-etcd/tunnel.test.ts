@@ -20,7 +20,7 @@ async function through(serve: (socket: Socket) => void, change = (request: Tunne
   const entrance = new TunnelEntrance(() => {
     const exit = new TunnelExit(join(folder, 'etcd'), systemClock);
     const send = (_: unknown, request: TunnelRequest): unknown => exit.exchange(change(request));
-    return { send, close: () => exit.close() } as NodeClient;
+    return { send, close: () => exit.close() } as unknown as NodeClient;
   }, systemClock);
   await entrance.listen(join(folder, 'peer'));
   cleanups.push(
