@@ -42,7 +42,7 @@ export async function verify(
   });
   clients.kill();
   await tally.check('the brokers stop', () => cluster.stopBrokers(), 100_000);
-  for (const topic of new Set(ends.map((end) => end.topic))) {
+  for (const topic of new Set(ends.filter((end) => end.offset > 0).map((end) => end.topic))) {
     await tally.check(`all replicas of ${topic} are equal`, () => {
       // A replica without records may have no folder yet.
       const ofTopic = ends.filter((end) => end.topic === topic && end.offset > 0);
