@@ -320,9 +320,9 @@ export class PartitionLog {
     return this.#state.producers;
   }
 
-  /** Removes the state of producers that have been inactive for longer than `producer.id.expiration.ms`. */
-  expireProducers(now: number): void {
-    this.#state.producers.expire(now, this.#state.producerIdExpirationMs());
+  /** Removes the state of producers that have been inactive for longer than this, by default `producer.id.expiration.ms`. */
+  expireProducers(now: number, expirationMs = this.#state.producerIdExpirationMs()): void {
+    this.#state.producers.expire(now, expirationMs);
   }
 
   // Deleting and truncating
