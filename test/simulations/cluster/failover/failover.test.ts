@@ -9,13 +9,13 @@ import { DISKS, simulateOn, type Machine } from '../cluster.ts';
 import { Process } from '../process.ts';
 import { runSeed, underLoad } from './failover-accidents.ts';
 import { FailoverCluster, type FailoverOptions } from './failover-cluster.ts';
-import { aclsFor } from './metadata-load.ts';
+import { aclsFor, hasLargeConfig, largeConfigsFor } from './metadata-load.ts';
 
 const SEEDS = Number(process.env['OTTLA_FAILOVER_SEEDS'] ?? 1);
 const FIRST_SEED = Number(process.env['OTTLA_FAILOVER_FIRST_SEED'] ?? 1);
 const [FOLDER] = DISKS;
-/** Longer than any election. */
-const LONG_MS = 20_000;
+/** Longer than a leader needs to resign and to report why. */
+const LONG_MS = 13_000;
 const QUORUM = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] };
 
 function run(options: Partial<FailoverOptions>, scenario: (cluster: FailoverCluster) => Promise<void>): Promise<void> {
@@ -228,8 +228,8 @@ test('a wiped voter reads a snapshot and a batch that each take several writes',
     const [wiped] = standbysOf(cluster);
     cluster.kill(wiped);
     for (const [name, count] of Object.entries({ inSnapshot: 40, inLog: 20 })) {
-      const names = Array.from({ length: count }, (_, at) => `${name}${at}`.padEnd(30_000, '-'));
-      await cluster.leader?.candidate.request('createAcls', aclsFor(names));
+      const names = Array.from({ length: count }, (_, at) => `${name}${at}`);
+      await cluster.leader?.candidate.request('alterConfigs', largeConfigsFor(names));
       await cluster.time.sleep(2_000);
     }
     const keys = cluster.quorum.backup().entries.map(({ key }) => key);
@@ -237,7 +237,8 @@ test('a wiped voter reads a snapshot and a batch that each take several writes',
     wiped.fs.removeTree(FOLDER);
     await cluster.up(wiped);
     await cluster.time.sleep(2_000);
-    expect(wiped.running?.node.image().acls.size).toBe(60);
+    const image = wiped.running?.node.image();
+    expect(['inSnapshot39', 'inLog19'].map((name) => image && hasLargeConfig(image, name))).toEqual([true, true]);
   }));
 
 test('the only controller moves into a store and out again, while its brokers run', () =>

@@ -5,6 +5,7 @@ import {
   AclPattern,
   AclPermission,
   AclResource,
+  ConfigResourceType,
   type MetadataImage,
 } from '../../../../src/metadata/index.ts';
 import { ErrorCode } from '../../../../src/wire/index.ts';
@@ -33,13 +34,26 @@ export const aclsFor = (names: readonly string[]) => ({
   })),
 });
 
+/** A request for a subscription to client metrics of each name, with a value of 30 kB. */
+export const largeConfigsFor = (names: readonly string[]) => ({
+  resources: names.map((resourceName) => ({
+    resourceType: ConfigResourceType.clientMetrics,
+    resourceName,
+    configs: [{ name: 'metrics', value: 'm'.repeat(30_000) }],
+  })),
+  validateOnly: false,
+});
+
+export const hasLargeConfig = ({ configs }: MetadataImage, name: string): boolean =>
+  configs.of(ConfigResourceType.clientMetrics, name).size > 0;
+
 const namesIn = ({ clientQuotas, acls }: MetadataImage): Set<string> =>
   new Set([
     ...[...clientQuotas].map(({ entity }) => entity.get('user') ?? ''),
     ...[...acls.entries()].map(([, { resourceName }]) => resourceName),
   ]);
 
-/** Changes the metadata through the brokers, and at each candidate that takes itself for the leader. Each change adds quotas or ACLs with new names. */
+/** Changes the metadata through the brokers, and at each candidate that takes itself for the leader. Each change adds quotas, ACLs or configs with new names. */
 export class MetadataLoad {
   readonly #cluster: FailoverCluster;
   readonly #client: SimulatedClient;
@@ -70,8 +84,7 @@ export class MetadataLoad {
   /** Starts a change that is a metadata transaction, or one batch that needs several writes to the store. */
   startLargeChange(): void {
     const { leader, random } = this.#cluster;
-    const [count, length] = random.chance(50) ? [610, 0] : [20, 30_000];
-    if (leader !== undefined) void this.#changeAt(leader, count, length);
+    if (leader !== undefined) void (random.chance(50) ? this.#changeAt(leader, 610) : this.#writeLargeBatch(leader));
   }
 
   /** The checks that hold at any time. */
@@ -107,8 +120,8 @@ export class MetadataLoad {
     for (const node of nodes) {
       const stored = namesIn(node.image());
       for (const { names, isAcknowledged } of changes) {
-        const found = names.filter((each) => stored.has(each)).length;
-        const name = names[0]?.slice(0, 20);
+        const found = names.filter((each) => stored.has(each) || hasLargeConfig(node.image(), each)).length;
+        const name = names[0];
         assert(found === names.length || !isAcknowledged, `node ${node.nodeId} has lost the change ${name}`);
         assert(found === names.length || found === 0, `node ${node.nodeId} has a part of the change ${name}`);
       }
@@ -129,23 +142,29 @@ export class MetadataLoad {
     }
   }
 
-  #newChange(count: number, length: number) {
-    const names = Array.from({ length: count }, (_, at) => `${this.#changes.length}.${at}`.padEnd(length, '-'));
+  #newChange(count: number) {
+    const names = Array.from({ length: count }, (_, at) => `${this.#changes.length}.${at}`);
     const change = { names, isAcknowledged: false };
     this.#changes.push(change);
     return change;
   }
 
   async #changeThroughBroker(): Promise<void> {
-    const change = this.#newChange(1, 0);
+    const change = this.#newChange(1);
     const response = await this.#client.send(this.#client.anyBroker(), AlterClientQuotas, quotasFor(change.names));
     change.isAcknowledged = response?.entries[0]?.errorCode === ErrorCode.NONE;
   }
 
-  async #changeAt({ candidate, process }: Voter, count = 1, length = 0): Promise<void> {
-    const change = this.#newChange(count, length);
+  async #changeAt({ candidate, process }: Voter, count = 1): Promise<void> {
+    const change = this.#newChange(count);
     const response = await candidate.request('createAcls', aclsFor(change.names)).catch(unlessDeposed);
     change.isAcknowledged = response?.results[0]?.errorCode === ErrorCode.NONE && !process.hasEnded;
+  }
+
+  async #writeLargeBatch({ candidate, process }: Voter): Promise<void> {
+    const change = this.#newChange(20);
+    const response = await candidate.request('alterConfigs', largeConfigsFor(change.names)).catch(unlessDeposed);
+    change.isAcknowledged = response?.responses[0]?.errorCode === ErrorCode.NONE && !process.hasEnded;
   }
 
   async #allocateAt({ candidate, process }: Voter): Promise<void> {
