@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -19,13 +20,14 @@ type row struct {
 	Name  string
 	Start *struct {
 		Config                  map[string]string
-		Brokers                 int
+		Brokers, Controllers    int
 		Security, RemoteStorage bool
 	}
-	TopicConfig    map[string]string
-	Records, Later []map[string]any
-	Expire         string
-	Wait           *struct {
+	TopicConfig     map[string]string
+	Records, Later  []map[string]any
+	KillsController *struct{ TimeoutMs time.Duration }
+	Expire          string
+	Wait            *struct {
 		Match               map[string]any
 		List                []map[string]any
 		Count               *int
@@ -93,6 +95,7 @@ func (r row) options() (options []ottla.Option) {
 		options = append(options, ottla.WithConfig(name, value))
 	}
 	options = when(options, r.Start.Brokers > 0, ottla.WithBrokers(r.Start.Brokers))
+	options = when(options, r.Start.Controllers > 0, ottla.WithControllers(r.Start.Controllers))
 	options = when(options, r.Start.Security, ottla.WithSecurity())
 	return when(options, r.Start.RemoteStorage, ottla.WithRemoteStorage("memory"))
 }
@@ -123,6 +126,14 @@ func (r row) act(ctx context.Context, broker *ottla.Broker) (offsets []int64, fa
 			failure = cmp.Or(failure, fmt.Errorf("%v", cause))
 		}
 	}()
+	if r.KillsController != nil {
+		killed := must(broker.ActiveController(ctx, long)).NodeID
+		check(broker.KillController(ctx, killed))
+		active := must(broker.ActiveController(ctx, ottla.Timeout(r.KillsController.TimeoutMs*time.Millisecond)))
+		if active.NodeID == killed || !slices.Contains(must(broker.Controllers(ctx)), active) {
+			panic(active)
+		}
+	}
 	if r.TopicConfig != nil {
 		check(broker.CreateTopics(ctx, ottla.Topic{Name: "orders", Config: r.TopicConfig}))
 	}

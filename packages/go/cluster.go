@@ -2,8 +2,11 @@ package ottla
 
 import "context"
 
-// Controller stands for the controller in [Broker.Cut].
-const Controller = -1
+// In [Broker.Cut], these stand for the active controller, and for the store that several controllers share.
+const (
+	Controller = -1
+	Store      = -2
+)
 
 // ClusterBroker is one broker of a cluster that was started [WithBrokers].
 type ClusterBroker struct {
@@ -58,6 +61,54 @@ func (b *Broker) ResumeBroker(ctx context.Context, nodeID int) error {
 	return b.call(ctx, "broker/resume", object{"nodeId": nodeID}, nil)
 }
 
+// ClusterController is one controller of a cluster.
+type ClusterController struct {
+	NodeID int `json:"nodeId"`
+	// State is "running", "paused" or "stopped".
+	State    string `json:"state"`
+	IsActive bool   `json:"isActive"`
+}
+
+// Controllers lists the controllers of a cluster.
+func (b *Broker) Controllers(ctx context.Context) ([]ClusterController, error) {
+	var result struct {
+		Controllers []ClusterController `json:"controllers"`
+	}
+	err := b.call(ctx, "controllers", object{}, &result)
+	return result.Controllers, err
+}
+
+// ActiveController waits until a controller leads; by default, for 15 seconds.
+func (b *Broker) ActiveController(ctx context.Context, options ...WaitOption) (active ClusterController, err error) {
+	err = b.call(ctx, "activeController", object{}.with(options), &active)
+	return active, err
+}
+
+// KillController ends a controller at once, like kill -9.
+func (b *Broker) KillController(ctx context.Context, nodeID int) error {
+	return b.call(ctx, "controller/kill", object{"nodeId": nodeID}, nil)
+}
+
+// StopController stops a controller, and lets another one take over.
+func (b *Broker) StopController(ctx context.Context, nodeID int) error {
+	return b.call(ctx, "controller/stop", object{"nodeId": nodeID}, nil)
+}
+
+// RestartController starts a controller with its data, and stops it first if it runs.
+func (b *Broker) RestartController(ctx context.Context, nodeID int) error {
+	return b.call(ctx, "controller/restart", object{"nodeId": nodeID}, nil)
+}
+
+// PauseController suspends a controller with open connections, like kill -STOP.
+func (b *Broker) PauseController(ctx context.Context, nodeID int) error {
+	return b.call(ctx, "controller/pause", object{"nodeId": nodeID}, nil)
+}
+
+// ResumeController lets a paused controller continue.
+func (b *Broker) ResumeController(ctx context.Context, nodeID int) error {
+	return b.call(ctx, "controller/resume", object{"nodeId": nodeID}, nil)
+}
+
 // Cut stops the traffic between nodes and from; without from, all other nodes. Clients still reach every broker.
 func (b *Broker) Cut(ctx context.Context, nodes []int, from ...int) error {
 	return b.call(ctx, "cut", object{}.set("nodes", side(nodes)).set("from", side(from)), nil)
@@ -65,9 +116,12 @@ func (b *Broker) Cut(ctx context.Context, nodes []int, from ...int) error {
 
 func side(nodeIDs []int) (nodes []any) {
 	for _, nodeID := range nodeIDs {
-		if nodeID == Controller {
+		switch nodeID {
+		case Controller:
 			nodes = append(nodes, "controller")
-		} else {
+		case Store:
+			nodes = append(nodes, "store")
+		default:
 			nodes = append(nodes, nodeID)
 		}
 	}

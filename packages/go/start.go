@@ -33,6 +33,14 @@ type Option func(*settings)
 // WithBrokers starts a cluster of this size.
 func WithBrokers(count int) Option { return WithFlags("--brokers=" + strconv.Itoa(count)) }
 
+// WithControllers starts a cluster with this number of controllers, and by default three brokers.
+func WithControllers(count int) Option {
+	// Of two equal flags, the later one counts.
+	return func(s *settings) {
+		s.flags = append([]string{"--brokers=3"}, append(s.flags, "--controllers="+strconv.Itoa(count))...)
+	}
+}
+
 // WithSecurity requires TLS and a password, which [Broker.Security] has.
 func WithSecurity() Option { return func(s *settings) { s.isSecure = true } }
 

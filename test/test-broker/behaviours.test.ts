@@ -13,12 +13,15 @@ import {
   type RecordMatch,
   type RecordToProduce,
   type TestBroker,
+  type TestCluster,
   type TestClusterOptions,
 } from '../../src/testing/index.ts';
 
 interface Row {
   readonly name: string;
   readonly start?: TestClusterOptions;
+  /** Kills the active controller, and waits for the next one. */
+  readonly killsController?: { timeoutMs: number };
   readonly topicConfig?: Record<string, string>;
   readonly records?: RecordToProduce[];
   readonly later?: RecordToProduce[];
@@ -52,6 +55,11 @@ const table = readFileSync(new URL('../../packages/behaviours.json', import.meta
 const rows = JSON.parse(table, revive) as Row[];
 
 async function act(broker: TestBroker, row: Row): Promise<number[] | undefined> {
+  if (row.killsController !== undefined) {
+    const cluster = broker as TestCluster;
+    await (await cluster.activeController({ timeout: '1 m' })).kill();
+    await cluster.activeController({ timeout: row.killsController.timeoutMs });
+  }
   if (row.topicConfig !== undefined) await broker.createTopics({ name: 'orders', config: row.topicConfig });
   if (row.records !== undefined) await broker.produce('orders', row.records);
   if (row.expire !== undefined) await broker.clock.advance('1 minute', { expire: [row.expire] });

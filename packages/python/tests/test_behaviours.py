@@ -32,6 +32,10 @@ ROWS = json.loads(Path(TABLE).read_text(), object_hook=revive)
 
 
 def act(broker: Broker, row: Any) -> list[int] | None:
+    if "killsController" in row:
+        broker.kill_controller(broker.active_controller(timeout="1 m").node_id)
+        assert broker.active_controller(timeout=timedelta(milliseconds=row["killsController"]["timeoutMs"])).is_active
+        assert [each.state for each in broker.controllers()].count("stopped") == 1
     if "topicConfig" in row:
         broker.create_topics(Topic("orders", config=row["topicConfig"]))
     if "records" in row:

@@ -7,6 +7,7 @@ from ._security import Security
 from ._start import start
 from ._values import (
     ClusterBroker,
+    ClusterController,
     Duration,
     GroupMember,
     Header,
@@ -24,6 +25,7 @@ __all__ = [
     "Broker",
     "BrokerTime",
     "ClusterBroker",
+    "ClusterController",
     "ConditionError",
     "Duration",
     "Fault",

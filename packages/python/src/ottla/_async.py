@@ -152,6 +152,13 @@ class AsyncBroker(ModuleNames):
     restart_broker = _awaitable(Broker.restart_broker)
     pause_broker = _awaitable(Broker.pause_broker)
     resume_broker = _awaitable(Broker.resume_broker)
+    controllers = _awaitable(Broker.controllers)
+    active_controller = _awaitable(Broker.active_controller)
+    kill_controller = _awaitable(Broker.kill_controller)
+    stop_controller = _awaitable(Broker.stop_controller)
+    restart_controller = _awaitable(Broker.restart_controller)
+    pause_controller = _awaitable(Broker.pause_controller)
+    resume_controller = _awaitable(Broker.resume_controller)
     cut = _awaitable(Broker.cut)
     heal = _awaitable(Broker.heal)
 

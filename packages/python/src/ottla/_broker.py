@@ -15,6 +15,7 @@ from ._records import Encoder, Predicates, is_list
 from ._security import Security, client_settings
 from ._values import (
     ClusterBroker,
+    ClusterController,
     Duration,
     GroupMember,
     ProducedRecord,
@@ -24,12 +25,13 @@ from ._values import (
     Serializer,
     Topic,
     cluster_broker,
+    cluster_controller,
     received_record,
     recorded_request,
 )
 from ._warnings import OttlaWarning, warn
 
-_Node: TypeAlias = int | Literal["controller"]
+_Node: TypeAlias = int | Literal["controller", "store"]
 
 
 class ModuleNames:
@@ -374,6 +376,34 @@ class Broker(ModuleNames):
 
     def resume_broker(self, node_id: int) -> ClusterBroker:
         return cluster_broker(self._control.call("broker/resume", {"nodeId": node_id}))
+
+    def controllers(self) -> list[ClusterController]:
+        return [cluster_controller(each) for each in self._control.call("controllers")["controllers"]]
+
+    def active_controller(self, *, timeout: Duration | None = None) -> ClusterController:
+        """Waits until a controller leads; by default, for 15 seconds."""
+        __tracebackhide__ = True
+        return cluster_controller(self._control.call("activeController", {"timeout": timeout}))
+
+    def kill_controller(self, node_id: int) -> ClusterController:
+        """Ends a controller at once, like kill -9."""
+        return cluster_controller(self._control.call("controller/kill", {"nodeId": node_id}))
+
+    def stop_controller(self, node_id: int) -> ClusterController:
+        """Stops a controller, and lets another one take over."""
+        return cluster_controller(self._control.call("controller/stop", {"nodeId": node_id}))
+
+    def restart_controller(self, node_id: int) -> ClusterController:
+        """Starts a controller with its data, and stops it first if it runs."""
+        return cluster_controller(self._control.call("controller/restart", {"nodeId": node_id}))
+
+    def pause_controller(self, node_id: int) -> ClusterController:
+        """Suspends a controller with open connections, like kill -STOP."""
+        return cluster_controller(self._control.call("controller/pause", {"nodeId": node_id}))
+
+    def resume_controller(self, node_id: int) -> ClusterController:
+        """Lets a paused controller continue."""
+        return cluster_controller(self._control.call("controller/resume", {"nodeId": node_id}))
 
     def cut(self, nodes: _Node | Sequence[_Node], from_: _Node | Sequence[_Node] | None = None) -> None:
         """Stops the traffic between `nodes` and `from_`; by default, all other nodes. Clients reach every broker."""

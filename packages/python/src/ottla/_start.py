@@ -15,6 +15,7 @@ _Path: TypeAlias = str | os.PathLike[str]
 def start(
     *,
     brokers: int | None = None,
+    controllers: int | None = None,
     config: Configs | None = None,
     contents: _Path | Sequence[_Path] = (),
     schema_registry: bool = False,
@@ -30,6 +31,7 @@ def start(
 
     Args:
         brokers: starts a cluster of this size.
+        controllers: starts a cluster with this number of controllers, and by default three brokers.
         config: broker configs of Apache Kafka.
         contents: JSON files with topics, records, users and groups, to which `reset` returns.
         security: requires TLS and a password, which `client_config` and `security` of the broker have.
@@ -49,8 +51,10 @@ def start(
         words += ["--host=localhost", f"--port={port}"]
     if "ottla.metrics.listener" not in config:
         words.append("--no-metrics")
-    if brokers is not None:
-        words.append(f"--brokers={brokers}")
+    if brokers is not None or controllers is not None:
+        words.append(f"--brokers={3 if brokers is None else brokers}")
+    if controllers is not None:
+        words.append(f"--controllers={controllers}")
     if remote_storage is not False:
         words.append(f"--remote-storage={'memory' if remote_storage is True else os.fspath(remote_storage)}")
     if release is not None:

@@ -97,6 +97,13 @@ class ClusterBroker:
 
 
 @dataclass(frozen=True)
+class ClusterController:
+    node_id: int
+    state: Literal["running", "paused", "stopped"]
+    is_active: bool
+
+
+@dataclass(frozen=True)
 class RecordedRequest:
     at: str
     connection: int
@@ -136,6 +143,10 @@ def received_record(data: Any) -> ReceivedRecord:
 
 def cluster_broker(data: Any) -> ClusterBroker:
     return ClusterBroker(data["nodeId"], data["address"], data["state"])
+
+
+def cluster_controller(data: Any) -> ClusterController:
+    return ClusterController(data["nodeId"], data["state"], data["isActive"])
 
 
 def recorded_request(data: Any) -> RecordedRequest:

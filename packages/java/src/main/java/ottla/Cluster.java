@@ -3,13 +3,16 @@ package ottla;
 import com.grack.nanojson.JsonObject;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
-/** The operations that need {@link OttlaBuilder#brokers}. Node ids start at 1. */
+/** The operations that need {@link OttlaBuilder#brokers}. Node ids start at 1, those of controllers at 3000. */
 public final class Cluster {
-    /** Stands for the controller in {@link #cut}. */
+    /** Stands for the active controller in {@link #cut}. */
     public static final int CONTROLLER = -1;
+    /** Stands for the store that several controllers share. */
+    public static final int STORE = -2;
 
-    /** The state of a broker. */
+    /** The state of a node. */
     public enum State { RUNNING, PAUSED, STOPPED }
 
     /** One broker, at the time of a call. */
@@ -17,6 +20,14 @@ public final class Cluster {
         static Broker of(JsonObject json) {
             State state = State.valueOf(json.getString("state").toUpperCase(Locale.ROOT));
             return new Broker(json.getInt("nodeId"), json.getString("address"), state);
+        }
+    }
+
+    /** One controller, at the time of a call. */
+    public record Controller(int nodeId, State state, boolean isActive) {
+        static Controller of(JsonObject json) {
+            State state = State.valueOf(json.getString("state").toUpperCase(Locale.ROOT));
+            return new Controller(json.getInt("nodeId"), state, json.getBoolean("isActive"));
         }
     }
 
@@ -68,6 +79,40 @@ public final class Cluster {
         return Broker.of(control.call("broker/resume", Json.of("nodeId", nodeId)));
     }
 
+    public List<Controller> controllers() {
+        return Json.list(control.call("controllers"), "controllers", Controller::of);
+    }
+
+    /** Waits until a controller leads; by default, for 15 seconds. */
+    public Controller activeController(Wait... options) {
+        return Controller.of(control.call("activeController", Json.EMPTY.with(options)));
+    }
+
+    /** Ends a controller at once, like kill -9. */
+    public Controller killController(int nodeId) {
+        return Controller.of(control.call("controller/kill", Json.of("nodeId", nodeId)));
+    }
+
+    /** Stops a controller, and lets another one take over. */
+    public Controller stopController(int nodeId) {
+        return Controller.of(control.call("controller/stop", Json.of("nodeId", nodeId)));
+    }
+
+    /** Starts a controller with its data, and stops it first if it runs. */
+    public Controller restartController(int nodeId) {
+        return Controller.of(control.call("controller/restart", Json.of("nodeId", nodeId)));
+    }
+
+    /** Suspends a controller with open connections, like kill -STOP. */
+    public Controller pauseController(int nodeId) {
+        return Controller.of(control.call("controller/pause", Json.of("nodeId", nodeId)));
+    }
+
+    /** Lets a paused controller continue. */
+    public Controller resumeController(int nodeId) {
+        return Controller.of(control.call("controller/resume", Json.of("nodeId", nodeId)));
+    }
+
     /** Stops the traffic between these nodes and all others. Clients still reach every broker. */
     public void cut(List<Integer> nodes) {
         control.call("cut", Json.of("nodes", side(nodes)));
@@ -83,6 +128,7 @@ public final class Cluster {
     }
 
     private static List<Object> side(List<Integer> nodes) {
-        return nodes.stream().<Object>map(node -> node == CONTROLLER ? "controller" : node).toList();
+        Map<Integer, Object> names = Map.of(CONTROLLER, "controller", STORE, "store");
+        return nodes.stream().map(node -> names.getOrDefault(node, node)).toList();
     }
 }

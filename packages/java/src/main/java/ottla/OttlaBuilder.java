@@ -25,6 +25,13 @@ public final class OttlaBuilder {
         return flags("--brokers=" + count);
     }
 
+    /** Starts a cluster with this number of controllers, and by default three brokers. */
+    public OttlaBuilder controllers(int count) {
+        // Of two equal flags, the later one counts.
+        flags.add(0, "--brokers=3");
+        return flags("--controllers=" + count);
+    }
+
     /** Requires TLS and a password, which {@link Ottla#clientProperties} has. */
     public OttlaBuilder security() {
         isSecure = true;

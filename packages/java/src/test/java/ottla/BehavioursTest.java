@@ -47,6 +47,7 @@ class BehavioursTest {
             switch (name) {
                 case "config" -> options.getObject(name).forEach(builder::config);
                 case "brokers" -> builder.brokers(options.getInt(name));
+                case "controllers" -> builder.controllers(options.getInt(name));
                 case "security" -> builder.security();
                 case "remoteStorage" -> builder.remoteStorage();
                 default -> throw new IllegalArgumentException(name);
@@ -74,6 +75,13 @@ class BehavioursTest {
     }
 
     private static List<Integer> act(Ottla ottla, JsonObject row) {
+        if (row.has("killsController")) {
+            Cluster cluster = ottla.cluster();
+            cluster.killController(cluster.activeController(Wait.timeout(Duration.ofMinutes(1))).nodeId());
+            Wait limit = Wait.timeout(Duration.ofMillis(row.getObject("killsController").getInt("timeoutMs")));
+            assertTrue(cluster.activeController(limit).isActive());
+            assertEquals(1, cluster.controllers().stream().filter(it -> it.state() == Cluster.State.STOPPED).count());
+        }
         if (row.has("topicConfig")) {
             ottla.createTopics(Topic.named("orders").config(row.getObject("topicConfig")));
         }
