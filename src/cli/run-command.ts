@@ -13,6 +13,7 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   '--console-port': 'port for the web console (default none)',
   '--secure':
     'require TLS and a password; write the keys and settings for clients to this folder (default a temporary one)',
+  '--log-format': 'format of log messages',
   '--control': 'host:port for the control API (default a free port of this machine)',
 };
 
@@ -34,5 +35,7 @@ export function runCommand(): Command {
 
 function adapted(option: Option): Option {
   option.description = DESCRIPTIONS[option.long ?? ''] ?? option.description;
-  return option.long === '--log-level' ? option.default('warn') : option;
+  if (option.long === '--log-level') option.default('warn');
+  if (option.long === '--log-format') option.default('text');
+  return option;
 }

@@ -63,7 +63,7 @@ export function recordMethods(target: TestTarget, activity: Activity, logger: Lo
       try {
         const found = await activity.until(check, { timeout, missing: () => expected.missing() });
         if (watchMs > 0) await activity.watch(check, watchMs);
-        if (expectsNone(match, options) && isUndecided()) throw new Error(`${topic}: ${UNDECODED}`);
+        if (found.length === 0 && isUndecided()) throw new Error(`${topic}: ${UNDECODED}`);
         return found.map(received);
       } catch (cause) {
         if (!isError(cause, 'WaitTimeoutError') || !isUndecided()) throw cause;
