@@ -8,6 +8,7 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   '--host': 'address to listen on (default localhost)',
   '--data-dir': 'folder for all data, which then stays (default in memory)',
   '--brokers': 'run a cluster of this many brokers',
+  '--controllers': 'with --brokers: this many controllers, of which one leads (default 1)',
   '--metrics-port': 'port for /metrics and /health over HTTP, 0 for any free one (default none)',
   '--schema-registry-port': 'port for the schema registry (default any free one)',
   '--console-port': 'port for the web console (default none)',
