@@ -19,7 +19,7 @@ export interface WorkerOptions {
  */
 export class ConnectWorker {
   private readonly program: Program;
-  private readonly url: string;
+  readonly url: string;
 
   private constructor(program: Program, url: string) {
     this.program = program;

@@ -1,18 +1,28 @@
+import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Broker } from '../brokers.ts';
+import { ConnectWorker } from '../connect-worker.ts';
 import { Tally } from '../tally.ts';
+import { MOVING, offlineTask } from './cluster-tasks.ts';
+import { connectTasks } from './connect-tasks.ts';
 import { GROUP_KINDS } from './group-kinds.ts';
+import { ON_CALL_TASKS } from './on-call-tasks.ts';
 import { accessibilityTask, accidentsTask, OTTLA_TASKS } from './ottla-tasks.ts';
 import { asFlags, BROKERS, clientAt, CONTROL, kafkaAt, post, REGISTRY, serve, startOttla } from './served.ts';
 import { MARKUP, TASKS, type Task } from './tasks.ts';
 import { launchBrowser, Visitor } from './visitor.ts';
 
 const { values: options } = parseArgs({
-  options: { only: { type: 'string', default: '' }, long: { type: 'boolean', default: false } },
+  options: {
+    only: { type: 'string', default: '' },
+    long: { type: 'boolean', default: false },
+    screenshots: { type: 'string' },
+  },
 });
+Visitor.screenshots = options.screenshots;
 const tally = new Tally('console');
 const browser = await launchBrowser();
 
@@ -43,6 +53,30 @@ async function perform(setup: string, url: string, brokers: string, tasks: reado
   }
   client.close();
   await visitor.page.context().close();
+}
+
+function temporaryFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'ottla-console-'));
+  process.on('exit', () => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+type Buttons = readonly (readonly [path: string, ...labels: string[]])[];
+
+const BUTTONS: Buttons = [
+  ['topics', 'New topic'],
+  ['topics/jobs?record=0-0', 'Produce', 'Delete', 'Empty', 'Import', 'Send again'],
+  ['topics/jobs/partitions', 'Add partitions', 'Replication factor', 'Move'],
+  ['groups/workers', 'Reset', 'Delete'],
+  ['schemas', 'New subject'],
+  ['access/acls', 'New ACL', 'Delete'],
+];
+
+async function seesNoChanges(visitor: Visitor, buttons: Buttons): Promise<void> {
+  for (const [path, ...labels] of buttons) {
+    await visitor.open(path);
+    await visitor.lacks(...labels);
+  }
 }
 
 async function oneBroker(setup: string): Promise<void> {
@@ -97,6 +131,55 @@ async function threeBrokers(setup: string): Promise<void> {
   await Promise.all([served.stop(), ottla.stop()]);
 }
 
+async function onCall(setup: string): Promise<void> {
+  const ottla = await startOttla(...CONTROLLED);
+  await perform(setup, ottla.url, ottla.printed(BROKERS), ON_CALL_TASKS);
+  const served = await serve(
+    'console',
+    '--port',
+    '0',
+    '-b',
+    ottla.printed(BROKERS),
+    '--schema-registry',
+    ottla.printed(REGISTRY),
+    '--read-only',
+  );
+  const task: Task = [
+    'has no button that changes something, and its server refuses',
+    async ({ visitor }) => {
+      await seesNoChanges(visitor, [
+        ...BUTTONS,
+        ['topics/sales.DLT', 'Send back'],
+        ['schemas/sales-value', 'New version', 'Delete'],
+      ]);
+      await visitor.sees('Read-only');
+      await assert.rejects(post(`${served.url}/api/deleteTopic`, { topic: 'jobs' }), /read-only/);
+    },
+  ];
+  await perform(`${setup}, read-only`, served.url, ottla.printed(BROKERS), [task]);
+  await Promise.all([served.stop(), ottla.stop()]);
+}
+
+async function operating(setup: string): Promise<void> {
+  const ottla = await startOttla(...CONTROLLED, '--brokers', '3');
+  await perform(setup, ottla.url, ottla.printed(BROKERS), [MOVING, offlineTask(ottla.printed(CONTROL), 3)]);
+  await ottla.stop();
+}
+
+async function kafkaConnect(setup: string): Promise<void> {
+  const folder = temporaryFolder();
+  const ottla = await startOttla('--memory');
+  const address = ottla.printed(BROKERS);
+  const worker = await ConnectWorker.start('worker', {
+    address,
+    folder,
+    converter: 'org.apache.kafka.connect.storage.StringConverter',
+  });
+  const served = await serve('console', '--port', '0', '-b', address, '--connect', worker.url);
+  await perform(setup, served.url, address, connectTasks(worker, folder));
+  await Promise.all([worker.kill(), served.stop(), ottla.stop()]);
+}
+
 async function apacheKafka(setup: string): Promise<void> {
   const configs = {
     ...CONFIGS,
@@ -115,17 +198,20 @@ async function apacheKafka(setup: string): Promise<void> {
     '--schema-registry',
     registry.printed(REGISTRY),
   );
-  await perform(setup, served.url, apache.address, [...TASKS, GROUP_KINDS]);
+  await perform(setup, served.url, apache.address, [...TASKS, GROUP_KINDS, ...(options.long ? ON_CALL_TASKS : [])]);
   await Promise.all([served.stop(), registry.stop(), apache.dispose()]);
 }
 
 async function fewRights(setup: string): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'ottla-console-'));
-  process.on('exit', () => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder();
   const contents = {
-    records: { orders: ['for everybody'], salaries: ['secret'] },
+    records: { jobs: ['for everybody'], salaries: ['secret'] },
+    groups: { workers: { jobs: 0 }, payroll: { salaries: 0 } },
     users: { reader: ' pass"word ' },
-    acls: [{ principal: 'reader', operations: ['Read'], topic: 'orders' }],
+    acls: [
+      { principal: 'reader', operations: ['Read'], topic: 'jobs' },
+      { principal: 'reader', operations: ['Describe'], group: 'workers' },
+    ],
   };
   writeFileSync(join(folder, 'contents.json'), JSON.stringify(contents));
   const ottla = await startOttla(
@@ -148,15 +234,22 @@ async function fewRights(setup: string): Promise<void> {
       await visitor.checkAccessibility();
       await visitor.fill({ Password: contents.users.reader }, main);
       await visitor.click('Sign in');
-      await visitor.seesOnly('Topics', 'orders');
-      await visitor.open('topics/orders');
+      await visitor.seesOnly('Topics', 'jobs');
+      await visitor.sees('Topics that no ACL lets you describe are left out');
+      await visitor.open('topics/jobs');
       await visitor.sees('for everybody');
-      for (const button of ['Produce', 'Delete']) {
-        await visitor.click(button);
-        await visitor.submit('AUTHORIZATION_FAILED');
-        await visitor.click('Cancel', visitor.dialog);
+      await seesNoChanges(visitor, BUTTONS);
+      for (const [path, text] of Object.entries({
+        '': 'Health unknown',
+        groups: 'Groups that no ACL lets you describe are left out',
+        transactions: 'No open transactions are visible, but some can exist',
+        schemas: 'No subjects are visible',
+      })) {
+        await visitor.open(path);
+        await visitor.sees(text);
+        await visitor.shoot(`few-rights-${path}`);
       }
-      for (const path of ['topics/salaries', 'access/users', 'topics/orders/configs']) {
+      for (const path of ['topics/salaries', 'access/users', 'topics/jobs/configs']) {
         await visitor.open(path);
         await visitor.page.reload();
         await visitor.sees('Access denied');
@@ -171,13 +264,14 @@ async function fewRights(setup: string): Promise<void> {
 }
 
 const LANES = [
-  { 'one broker': oneBroker, 'few rights': fewRights },
-  { 'three brokers': threeBrokers, 'Apache Kafka': apacheKafka },
+  { 'one broker': oneBroker, 'few rights': fewRights, 'on call': onCall },
+  { 'three brokers': threeBrokers, 'Apache Kafka': apacheKafka, operating, 'Kafka Connect': kafkaConnect },
 ];
 await Promise.all(
   LANES.map(async (setups) => {
     for (const [name, run] of Object.entries(setups))
-      if (name.includes(options.only)) await run(name).catch((error: unknown) => tally.fail(name, error));
+      if (options.only.split(',').some((part) => name.includes(part)))
+        await run(name).catch((error: unknown) => tally.fail(name, error));
   }),
 );
 await browser.close();

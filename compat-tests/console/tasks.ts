@@ -41,7 +41,7 @@ async function createTopic(visitor: Visitor, name: string): Promise<void> {
   await visitor.sees('No records');
 }
 
-async function search(visitor: Visitor, words: string): Promise<void> {
+export async function search(visitor: Visitor, words: string): Promise<void> {
   await visitor.page.getByLabel('Search records').fill(words);
   await visitor.page.keyboard.press('Enter');
 }

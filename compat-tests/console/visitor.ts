@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { join } from 'node:path';
 import { chromium as launcher, type Browser, type Locator, type Page } from 'playwright-core';
 import { chromium } from '../toolchain.ts';
 import { PATIENCE_MS } from './served.ts';
@@ -26,6 +27,8 @@ export const launchBrowser = async (): Promise<Browser> =>
 
 /** A person at the console, who finds things by their labels and texts. */
 export class Visitor {
+  /** The folder for the pictures of `shoot`; without it, none are taken. */
+  static screenshots: string | undefined;
   readonly page: Page;
   readonly #url: string;
   /** Errors of scripts, violations of the content security policy, and requests to other hosts. */
@@ -77,6 +80,21 @@ export class Visitor {
 
   async click(name: string, within = this.page.locator('body')): Promise<void> {
     await within.getByRole('button', { name, exact: true }).click();
+  }
+
+  /** Checks that the page has none of these buttons, once it knows the rights of its user. */
+  async lacks(...names: readonly string[]): Promise<void> {
+    await Promise.all([this.page.waitForResponse('**/api/allowed'), this.page.reload()]);
+    await this.page.locator('main .card').first().waitFor();
+    await this.page.locator('.skeleton').first().waitFor({ state: 'detached' });
+    for (const name of names) assert.equal(await this.page.getByRole('button', { name }).count(), 0, name);
+  }
+
+  async shoot(name: string): Promise<void> {
+    if (Visitor.screenshots === undefined) return;
+    await this.page.locator('.skeleton').first().waitFor({ state: 'detached' });
+    await this.page.screenshot({ path: join(Visitor.screenshots, `${name}.png`) });
+    await this.checkAccessibility();
   }
 
   /** Fills the fields of the dialog by their labels. */

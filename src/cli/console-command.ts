@@ -10,6 +10,8 @@ interface Options {
   readonly host?: string;
   readonly origin?: readonly string[];
   readonly signIn?: true;
+  readonly readOnly?: true;
+  readonly connect?: string;
 }
 
 const WITH_PASSWORD = ['PLAIN', 'SCRAM-SHA-512', 'SCRAM-SHA-256'];
@@ -20,7 +22,7 @@ export function consoleCommand({ defineOn, registryUrlOf, UsageError }: typeof C
   const command = new Command('console').description('serve the web console').helpGroup('For any Kafka cluster:');
   for (const option of consoleOptions('')) command.addOption(option);
   command.option('--sign-in', 'ask each visitor for a user and a password, even if the client properties have them');
-  return defineOn(process)(command, async (session, { port, host, origin, signIn }: Options) => {
+  return defineOn(process)(command, async (session, { port, host, origin, signIn, readOnly, connect }: Options) => {
     const given = await session.properties();
     const hasSasl = /^sasl_/i.test(given.get('security.protocol') ?? '');
     if (signIn === true && !hasSasl)
@@ -36,7 +38,13 @@ export function consoleCommand({ defineOn, registryUrlOf, UsageError }: typeof C
       mechanisms: asks ? [...new Set([...named, ...WITH_PASSWORD])] : undefined,
       registry: { url: registryUrlOf(given), isOwn: false },
     };
-    const flags = { consolePort: port, consoleHost: host, consoleOrigin: origin };
+    const flags = {
+      consolePort: port,
+      consoleHost: host,
+      consoleOrigin: origin,
+      consoleReadOnly: readOnly,
+      consoleConnect: connect,
+    };
     const { logger } = openLog({ logLevel: 'info' }, undefined);
     const url = await listenForBrowsers(flags, { target: () => target, logger }, DEFAULT_CONSOLE_PORT);
     const isLocal = isLoopback(host || 'localhost');

@@ -15,6 +15,14 @@ function parseOrigins(text: string, before: readonly string[] = []): string[] {
   throw new InvalidArgumentError('write an origin such as https://kafka.example.com.');
 }
 
+function parseWorkerUrl(text: string): string {
+  const url = URL.canParse(text) ? new URL(text) : undefined;
+  const isPlain =
+    url !== undefined && /^https?:$/.test(url.protocol) && url.search + url.hash === '' && !url.pathname.includes(',');
+  if (isPlain && !/%(?![\da-f]{2})/i.test(url.username + url.password)) return url.href;
+  throw new InvalidArgumentError('write one URL such as http://connect:8083.');
+}
+
 function portOption(flags: string): Option {
   const option = new Option(
     flags,
@@ -25,7 +33,9 @@ function portOption(flags: string): Option {
 }
 
 /** @param prefix `console-` for `ottla start` */
-export const consoleOptions = (prefix: string): [port: Option, host: Option, origin: Option] => [
+export const consoleOptions = (
+  prefix: string,
+): [port: Option, host: Option, origin: Option, readOnly: Option, connect: Option] => [
   portOption(`--${prefix}port <port>`),
   new Option(`--${prefix}host <address>`, 'address for the web console; 0.0.0.0 for all (default localhost)').env(
     'OTTLA_CONSOLE_HOST',
@@ -33,4 +43,8 @@ export const consoleOptions = (prefix: string): [port: Option, host: Option, ori
   new Option(`--${prefix}origin <url>`, 'a URL under which browsers reach the web console, such as that of a proxy')
     .env('OTTLA_CONSOLE_ORIGIN')
     .argParser(parseOrigins),
+  new Option(`--${prefix}read-only`, 'let the web console change nothing').env('OTTLA_CONSOLE_READ_ONLY'),
+  new Option(`--${prefix}connect <url>`, 'the URL of a Kafka Connect worker for the web console')
+    .env('OTTLA_CONSOLE_CONNECT_URL')
+    .argParser(parseWorkerUrl),
 ];

@@ -23,7 +23,7 @@ export const testKit: TestKit = {
 };
 
 export function startCommand(): Command {
-  const [consolePort, consoleHost, consoleOrigin] = consoleOptions('console-');
+  const [consolePort, consoleHost, consoleOrigin, readOnly, connect] = consoleOptions('console-');
   return new Command('start')
     .description('run a broker')
     .option('-p, --port <port>', `port to listen on, 0 for any free one (default ${DEFAULT_PORT})`, parsePort)
@@ -67,6 +67,8 @@ export function startCommand(): Command {
     .addOption(consolePort)
     .addOption(consoleHost)
     .addOption(consoleOrigin)
+    .addOption(readOnly)
+    .addOption(connect)
     .option('--no-console', 'disable the web console')
     .option(
       '--secure [folder]',

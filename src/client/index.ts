@@ -6,6 +6,7 @@ export {
   unlimitedRightsWarning,
   type AclFilter,
 } from './admin/acls.ts';
+export { aclWarnings } from './admin/acl-warnings.ts';
 export { apiVersionsOf, type SupportedApi } from './admin/api-versions.ts';
 export {
   askEachBroker,
@@ -32,7 +33,7 @@ export { emptyTopic } from './admin/emptying.ts';
 export { describeFeatures, updateFeatures, type FeatureUpdate } from './admin/features.ts';
 export { abortInPartition, hangingTransactions, type ProducerInPartition } from './admin/hanging-transactions.ts';
 export { describeStreamsGroup, type StreamsGroupDetails } from './admin/streams-groups.ts';
-export { examineHealth, isUnderReplicated, type Health } from './admin/health.ts';
+export { examineHealth, isUnderReplicated, NO_CONTROLLER, type Health } from './admin/health.ts';
 export { readLayout, type BrokerLoad, type Layout } from './admin/layout.ts';
 export { eligibleReplicas, type EligibleReplicas } from './admin/eligible-replicas.ts';
 export {
@@ -68,6 +69,9 @@ export {
   type PartitionLag,
   type TotalLag,
 } from './admin/lag.ts';
+export { diagnoseLag, type LagDiagnosis } from './admin/lag-diagnosis/diagnose-lag.ts';
+export { durationText } from './admin/lag-diagnosis/lag-causes.ts';
+export { isReset, LagWatch, MIN_WATCH_MS } from './admin/lag-diagnosis/lag-watch.ts';
 export {
   deleteRecords,
   listOffsets,
@@ -85,8 +89,16 @@ export {
   type ResetStrategy,
 } from './admin/offset-reset.ts';
 export { executeMoves, previewMoves } from './admin/moves/move-execution.ts';
-export { planMoves, type MoveGoal, type SizedMove } from './admin/moves/move-plan.ts';
+export { planMoves, type MoveGoal, type MovePlan, type SizedMove } from './admin/moves/move-plan.ts';
 export { alterQuotas, describeQuotas, type Quota, type QuotaEntity } from './admin/quotas.ts';
+export {
+  canBeHidden,
+  clusterRights,
+  groupRights,
+  mayEndTransaction,
+  mayOnSomeTopic,
+  topicRights,
+} from './admin/rights.ts';
 export { describeTiers, hasTiers } from './admin/tiers.ts';
 export {
   createPartitions,
@@ -175,7 +187,7 @@ export type { ConsumedRecord, FetchedPartition, OffsetRange } from './consumer/f
 export { offsetsAt, type Position } from './consumer/positions.ts';
 export { readRanges, type ReaderOptions } from './consumer/reader.ts';
 export { ClassicMember } from './group/classic-member.ts';
-export { partitionOfKey } from './producer/partitioner.ts';
+export { PARTITIONERS, partitionOfKey } from './producer/partitioner.ts';
 export { Producer, type ProducerOptions, type ProducerRecord } from './producer/producer.ts';
 export { Transactions } from './producer/transactions.ts';
 export { ShareConsumer } from './share/share-consumer.ts';

@@ -11,6 +11,8 @@ export interface Status {
   readonly bootstrapServers: string;
   readonly isSecured: boolean;
   readonly hasControl: boolean;
+  readonly hasConnect: boolean;
+  readonly isReadOnly: boolean;
 }
 
 /** Values over time; null where one is unknown. */
@@ -33,6 +35,8 @@ export interface BrokerRow {
   readonly address: string;
   readonly rack: string | null;
   readonly isUp: boolean;
+  /** Whether it is registered as running, and does not answer. */
+  readonly isSilent: boolean;
   readonly leaders: number;
   readonly replicas: number;
   readonly inSync: number;
@@ -65,7 +69,7 @@ export interface GroupRow {
   readonly id: string;
   readonly kind: string;
   readonly state: string;
-  readonly members: number;
+  readonly members: number | null;
   readonly topics: readonly string[];
   readonly lag: number | null;
 }
@@ -76,6 +80,11 @@ export interface Overview {
   readonly problems: readonly string[];
   /** The checks that the cluster refused. */
   readonly unchecked: readonly string[];
+  /** Without it, the states of brokers and replicas can be outdated. */
+  readonly isControllerSilent: boolean;
+  /** The reasons why the figures can lack topics and groups. */
+  readonly topicsGap: string | null;
+  readonly groupsGap: string | null;
   readonly brokers: readonly BrokerRow[];
   /** Without internal topics. */
   readonly topics: number;
@@ -97,12 +106,13 @@ export interface PartitionRow extends Replicas {
 }
 
 export interface TieredPartitionRow extends PartitionRow {
-  /** Only in a topic with tiered storage. Remote storage has the offsets from `start` to before `remoteEnd`. */
-  readonly tiers?: { readonly localStart: number; readonly remoteEnd: number | null };
+  /** Only in a topic with tiered storage, and null if unknown. Remote storage has the offsets from `start` to before `remoteEnd`. */
+  readonly tiers?: { readonly localStart: number; readonly remoteEnd: number | null } | null;
 }
 
 export interface Topic {
   readonly id: string;
+  readonly isInternal: boolean;
   readonly partitions: readonly TieredPartitionRow[];
 }
 
@@ -128,6 +138,8 @@ export type Format = 'json' | 'text' | 'binary' | 'avro' | 'protobuf' | 'json-sc
 export interface Preview {
   readonly format: Format;
   readonly text: string;
+  /** For binary data of 4 or 8 bytes. */
+  readonly integer?: string;
 }
 
 export interface RecordPlace {
@@ -145,13 +157,19 @@ export interface RecordRow {
   readonly bytes: number;
   /** A pending record is in or behind an open transaction. */
   readonly state: 'committed' | 'aborted' | 'pending';
+  /** The starts of the fields that `columns` names; null for a missing one. */
+  readonly fields?: readonly (string | null)[];
+  /** Only for a dead letter: the topic in its headers. */
+  readonly origin?: string;
 }
 
 export interface Content {
   readonly format: Format;
   readonly base64: string;
-  /** The text, or the JSON of a decoded value; null for binary data. */
+  /** The text, or the JSON of a decoded value; null for binary data, and for text that a field would change. */
   readonly text: string | null;
+  /** For 4 or 8 bytes: the signed number in big-endian order. */
+  readonly integer?: string;
   readonly schemaId?: number;
   readonly message?: string;
 }
@@ -174,6 +192,10 @@ export interface RecordQuery {
   readonly topic: string;
   readonly search?: string | undefined;
   readonly partition?: number | undefined;
+  /** Reads only the partitions to which this hash sends the exact keys of the search. */
+  readonly keyHash?: string | undefined;
+  /** Fields, such as `$.id, $.total`. */
+  readonly columns?: string | undefined;
   /** The lowest offset or time. */
   readonly offset?: number | undefined;
   readonly timeMs?: number | undefined;
@@ -190,6 +212,22 @@ export interface RecordStep {
   readonly ranges: readonly Range[];
   readonly rest: readonly Range[];
   readonly notes: readonly string[];
+  /** Those of the notes that say why records can be missing. */
+  readonly gaps: readonly string[];
+}
+
+export interface ResendQuery extends RecordQuery {
+  /** Limits it to these records. */
+  readonly places?: readonly Omit<RecordPlace, 'topic'>[] | undefined;
+  /** That of the preview. */
+  readonly incarnation?: string | undefined;
+}
+
+/** The dead letters of one step: their numbers by destination, and by the reason why they have none. */
+export interface Resending extends RecordStep {
+  readonly sent: readonly (readonly [topic: string, count: number])[];
+  readonly skipped: readonly (readonly [reason: string, count: number])[];
+  readonly failure?: string;
 }
 
 export type NewContent =
@@ -234,6 +272,17 @@ export interface Group {
   readonly partitions: readonly Progress[];
 }
 
+export interface Diagnosis {
+  /** The age of the oldest record that the group has not committed. */
+  readonly behindMs: number | null;
+  readonly trend: string;
+  readonly doneInMs: number | null;
+  readonly summary: string;
+  readonly causes: readonly { readonly kind: string; readonly text: string; readonly record?: RecordPlace }[];
+  readonly unchecked: readonly string[];
+  readonly partitions: readonly (Omit<RecordPlace, 'offset'> & { readonly behindMs: number | null })[];
+}
+
 export interface GroupChange {
   readonly atMs: number;
   readonly from: string;
@@ -249,6 +298,8 @@ export interface Reset {
   readonly value?: number | undefined;
   /** By default all partitions with an offset. */
   readonly topic?: string | undefined;
+  /** Of `topic`; by default all. */
+  readonly partitions?: readonly number[] | undefined;
 }
 
 export interface PlannedReset extends RecordPlace {
@@ -337,6 +388,57 @@ export interface ControlState {
   readonly requests: readonly RequestRow[];
 }
 
+export type MoveGoal =
+  | { readonly kind: 'balance' }
+  | { readonly kind: 'drain'; readonly brokers: readonly number[] }
+  | { readonly kind: 'move'; readonly topic: string; readonly partition: number; readonly to: readonly number[] }
+  | { readonly kind: 'replicate'; readonly topic: string; readonly factor: number };
+
+export interface PlannedMoves {
+  readonly moves: readonly (Omit<RecordPlace, 'offset'> &
+    Readonly<Record<'from' | 'to', readonly number[]>> & { readonly bytes: number })[];
+  readonly elections: number;
+  /** `startMoves` takes it, so that the user gets what was shown. */
+  readonly digest: string;
+}
+
+export interface MoveProgress {
+  readonly goal: MoveGoal;
+  readonly state: 'running' | 'done' | 'failed';
+  readonly moved: number;
+  readonly total: number;
+  readonly reason?: string;
+}
+
+export interface ReassignmentRow extends Omit<RecordPlace, 'offset'> {
+  readonly adding: readonly number[];
+  readonly removing: readonly number[];
+  /** The share of the bytes that the new replicas have. */
+  readonly copied: number | null;
+}
+
+export interface ConnectorState {
+  readonly state: string;
+  readonly worker: string;
+  readonly trace: string | null;
+}
+
+export interface ConnectorRow extends ConnectorState {
+  readonly name: string;
+  readonly type: string;
+  readonly class: string;
+  readonly tasks: readonly (ConnectorState & { readonly id: number })[];
+}
+
+/** Secrets are masked. A mask that comes back unchanged keeps its secret. */
+export type ConnectorConfig = Readonly<Record<string, string | null>>;
+
+export interface ConnectorCheck {
+  readonly errors: readonly Readonly<Record<'config' | 'message' | 'documentation', string>>[];
+}
+
+/** With `isNew`, a call refuses to change something that exists. */
+type Creation = { readonly isNew?: boolean };
 type Nothing = Record<string, never>;
 type Call<Input, Output = null> = { readonly input: Input; readonly output: Output };
 type Named = { readonly name: string };
@@ -347,8 +449,18 @@ type OfSubject = { readonly subject: string };
 /** The calls that need a session if the cluster has users. */
 export interface Calls {
   ping: Call<Nothing>;
+  /** The changes that the user may make. One call stands for its kind: `setUser` also for `deleteUser`. */
+  allowed: Call<
+    {
+      readonly scope: 'cluster' | 'topics' | 'topic' | 'group' | 'transaction' | 'subjects' | 'subject';
+      readonly name?: string | undefined;
+    },
+    readonly (keyof Calls)[]
+  >;
   overview: Call<Nothing, Overview>;
   topics: Call<Nothing, readonly TopicRow[]>;
+  /** Each call of this kind gives the reason why its list can be incomplete. */
+  topicsGap: Call<Nothing, string | null>;
   topicFigures: Call<Nothing, readonly TopicFigures[]>;
   topic: Call<OfTopic, Topic>;
   topicActivity: Call<OfTopic, { readonly produced: History; readonly groups: readonly GroupRow[] }>;
@@ -371,41 +483,64 @@ export interface Calls {
       readonly rows: readonly RecordRow[];
       /** The last stable offsets by partition. */
       readonly stableEnds: Readonly<Record<number, number>>;
+      readonly columns: readonly string[];
     }
   >;
   record: Call<RecordPlace, RecordDetail>;
-  /** `gaps` are the reasons why records can be missing. */
   exportRecords: Call<
-    RecordQuery,
-    RecordStep & { readonly text: string; readonly count: number; readonly gaps: readonly string[] }
+    RecordQuery & { readonly format?: 'json' | 'csv' },
+    RecordStep & { readonly text: string; readonly count: number }
   >;
+  planResend: Call<ResendQuery, Resending>;
+  resend: Call<ResendQuery, Resending>;
   produce: Call<NewRecord, RecordPlace>;
   groups: Call<Nothing, readonly (GroupRow & { readonly trend: History['values'] })[]>;
-  /** The reason why `groups` can lack some. */
   groupsGap: Call<Nothing, string | null>;
   group: Call<OfGroup, Group & { readonly history: History }>;
+  diagnosis: Call<OfGroup, Diagnosis>;
   rebalances: Call<OfGroup, readonly GroupChange[]>;
   planReset: Call<Reset, readonly PlannedReset[]>;
-  reset: Call<OfGroup & { readonly offsets: readonly RecordPlace[] }>;
+  /** Refuses if an offset is no longer its `current`. */
+  reset: Call<OfGroup & { readonly offsets: readonly (RecordPlace & { readonly current?: number | null })[] }>;
   deleteGroup: Call<OfGroup>;
   transactions: Call<Nothing, readonly Transaction[]>;
+  transactionsGap: Call<Nothing, string | null>;
   abortTransaction: Call<{ readonly id: string }>;
   subjects: Call<Nothing, readonly SubjectRow[]>;
   subject: Call<OfSubject, { readonly versions: readonly number[]; readonly compatibility: string | null }>;
   schema: Call<OfSubject & { readonly version: number }, SchemaVersion>;
-  registerSchema: Call<NewSchema, { readonly id: number }>;
+  registerSchema: Call<NewSchema & Creation, { readonly id: number }>;
   setCompatibility: Call<OfSubject & { readonly level: string }>;
   deleteSubject: Call<OfSubject>;
   users: Call<Nothing, readonly UserRow[]>;
-  setUser: Call<Named & { readonly mechanism: string; readonly password: string }, { readonly warning: string | null }>;
+  setUser: Call<Named & Creation & { readonly mechanism: string; readonly password: string }, { readonly warning: string | null }>;
   deleteUser: Call<Named>;
   acls: Call<Nothing, readonly AclRow[]>;
   createAcls: Call<{ readonly acls: readonly AclRow[] }>;
+  aclWarnings: Call<{ readonly acls: readonly AclRow[] }, readonly string[]>;
   deleteAcl: Call<AclRow>;
   quotas: Call<Nothing, readonly QuotaRow[]>;
   /** The value null removes the quota. */
-  setQuota: Call<QuotaRow>;
+  setQuota: Call<QuotaRow & Creation>;
   clients: Call<Nothing, readonly ClientRow[]>;
+  clientsGap: Call<Nothing, string | null>;
+  /** `run` is the last plan of this console; `reassignments` are those of all clients. */
+  moves: Call<Nothing, { readonly run: MoveProgress | null; readonly reassignments: readonly ReassignmentRow[] }>;
+  planMoves: Call<{ readonly goal: MoveGoal }, PlannedMoves>;
+  /** `throttle` is in bytes per second. */
+  startMoves: Call<{ readonly goal: MoveGoal; readonly digest: string; readonly throttle?: number | undefined }>;
+  stopMoves: Call<Nothing>;
+  connectors: Call<Nothing, readonly ConnectorRow[]>;
+  connector: Call<Named, ConnectorRow & { readonly config: ConnectorConfig }>;
+  connectorClasses: Call<Nothing, readonly string[]>;
+  connectorOffsets: Call<Named, { readonly count: number; readonly json: string }>;
+  checkConnector: Call<Named & Creation & { readonly config: ConnectorConfig }, ConnectorCheck>;
+  /** Saves nothing if the result has errors. */
+  saveConnector: Call<Named & Creation & { readonly config: ConnectorConfig }, ConnectorCheck>;
+  controlConnector: Call<Named & { readonly action: 'pause' | 'resume' | 'stop' | 'restart'; readonly task?: number }>;
+  /** The JSON null deletes all offsets. */
+  setConnectorOffsets: Call<Named & { readonly json: string | null }>;
+  deleteConnector: Call<Named>;
   control: Call<Nothing, ControlState>;
   request: Call<{ readonly id: number }, { readonly request: string; readonly answer: string }>;
   addFault: Call<{ readonly rule: Readonly<Record<string, string | number>> }>;
@@ -420,4 +555,4 @@ export interface AllCalls extends Calls {
 }
 
 /** The query of `POST /api/importRecords`, whose body is the file. */
-export type ImportOptions = Readonly<Record<'topic' | 'encoding' | 'partitions' | 'timestamps', string>>;
+export type ImportOptions = Readonly<Record<'topic' | 'encoding' | 'partitions' | 'timestamps' | 'schemas', string>>;

@@ -35,4 +35,7 @@ export interface ConsoleTarget {
   readonly registry: { readonly url: string; readonly isOwn: boolean } | undefined;
   readonly activity?: () => Promise<readonly BrokerActivity[]>;
   readonly control?: ConsoleControl | undefined;
+  readonly isReadOnly?: boolean | undefined;
+  /** That of a worker of Kafka Connect. It comes from the operator: no call takes a URL. */
+  readonly connectUrl?: string | undefined;
 }

@@ -1,8 +1,13 @@
 /** Records for people: files of them, their JSON form, filters, and the search for the newest. */
+export { csvOf, parseColumns, type Column } from './columns.ts';
+export { originOf, revived } from './dead-letters.ts';
+export { parseFilter } from './filter/filter.ts';
+export { KEY_HASHES, keyPartitionNote, partitionsOfKeys } from './filter/key-partitions.ts';
 export { checkText, jsonIn, readJsonRecord, type JsonRecord, type PartSchema } from './json-record.ts';
 export { isBlank, JsonSplitter, type Item } from './json-splitter.ts';
 export { findLast, lastRecords, MAX_LAST, nextWindow, sizeOf, type RecordSource } from './last-records.ts';
 export { cleanText, ENCODINGS, LF, Parts, readLines, type Encoding } from './lines.ts';
 export { jsonOf } from './record-json.ts';
 export { isDecodeError, schemaChoice, Schemas } from './schemas.ts';
-export { contentOf, selection, type Filters, type Select, type ShownRecord } from './selection.ts';
+export { selection, type Filters, type Select } from './selection.ts';
+export { contentOf, type ShownRecord } from './shown-record.ts';

@@ -8,12 +8,15 @@ import {
   type OffsetRange,
   type PartitionOffset,
 } from '../client/index.ts';
-import type { Select, ShownRecord } from './selection.ts';
+import type { Select } from './selection.ts';
+import type { ShownRecord } from './shown-record.ts';
 
 export const MAX_LAST = 100_000;
 
 /** Limit of the offsets that one round of the search reads, and of the records that are sorted in memory. */
 const ROUND_OFFSETS = 20_000;
+/** A round that has selected nothing has nothing to sort. Larger rounds fetch fewer bytes beyond their ends. */
+const EMPTY_ROUND_OFFSETS = 50_000;
 /** Limit of the bytes that a round reads, estimated from the round before. */
 const ROUND_BYTES = 32 * 1024 * 1024;
 const SLICE_BYTES = 2 * 1024 * 1024;
@@ -24,6 +27,8 @@ export interface RecordSource {
   readonly read: (ranges: readonly OffsetRange[]) => AsyncIterable<readonly ConsumedRecord[]>;
   readonly select: Select;
   readonly stop: Pick<AbortSignal, 'aborted'>;
+  /** The offsets of the next round. A search updates it, so that its continuation need not start with small rounds. */
+  readonly window?: { offsets: number | undefined };
 }
 
 interface Place extends PartitionOffset {
@@ -76,8 +81,8 @@ export const sizeOf = ({ key, value, headers }: ConsumedRecord): number =>
   );
 
 /** The number of offsets for the next round of a search, after a round that has read `bytes` in `offsets`. */
-export const nextWindow = (offsets: number, bytes: number): number =>
-  Math.min(Math.ceil(offsets * Math.min(4, ROUND_BYTES / bytes)), ROUND_OFFSETS);
+export const nextWindow = (offsets: number, bytes: number, hasFound: boolean): number =>
+  Math.min(Math.ceil(offsets * Math.min(4, ROUND_BYTES / bytes)), hasFound ? ROUND_OFFSETS : EMPTY_ROUND_OFFSETS);
 
 /**
  * Reads backwards in growing windows, because filters, compaction and transactions leave offsets without a selected record.
@@ -99,7 +104,7 @@ export async function findLast<T>(
   }));
   const dropped = new Map<string, number>();
   let newest: Found<T>[] = [];
-  for (let offsets = Math.min(count, ROUND_OFFSETS); count > 0 && !source.stop.aborted;) {
+  for (let offsets = source.window?.offsets ?? Math.min(count, ROUND_OFFSETS); count > 0 && !source.stop.aborted;) {
     const oldest = newest.length === count ? newest[0] : undefined;
     const searches = all.filter(
       (each) => each.offset > each.start && (oldest === undefined || compare(each, oldest) > 0),
@@ -109,7 +114,8 @@ export async function findLast<T>(
     newest = [...found, ...newest].sort(compare);
     for (const place of newest.splice(0, Math.max(0, newest.length - count)))
       dropped.set(partitionName(place), Math.max(place.offset + 1, dropped.get(partitionName(place)) ?? 0));
-    offsets = nextWindow(offsets, bytes);
+    offsets = nextWindow(offsets, bytes, found.length > 0);
+    if (source.window) source.window.offsets = newest.length < count ? offsets : undefined;
   }
   const rest = all.map(({ topic, partition, start, offset }) => ({
     topic,

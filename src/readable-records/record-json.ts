@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { decodedJson, type Decoded } from '../serde/index.ts';
-import type { ShownRecord } from './selection.ts';
+import type { ShownRecord } from './shown-record.ts';
 
 /** A record as one JSON object, from which `readJsonRecord` restores every byte. */
 export function jsonOf({

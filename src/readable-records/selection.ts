@@ -1,11 +1,9 @@
 import type { ConsumedRecord } from '../client/index.ts';
-import { decodedJson, schemaHeaderOf, type Decoded } from '../serde/index.ts';
+import { schemaHeaderOf } from '../serde/index.ts';
+import type { Filter } from './filter/filter.ts';
+import { checkPlainKey, type KeyHash } from './filter/key-partitions.ts';
 import type { Schemas } from './schemas.ts';
-
-export interface ShownRecord extends ConsumedRecord {
-  readonly decodedKey?: Decoded | undefined;
-  readonly decodedValue?: Decoded | undefined;
-}
+import { contentOf, type ShownRecord } from './shown-record.ts';
 
 export interface Filters {
   readonly key?: readonly string[];
@@ -13,14 +11,13 @@ export interface Filters {
   readonly match?: RegExp;
   /** `name` or `name=value`. */
   readonly header?: readonly string[];
+  readonly filter?: Filter;
+  /** Set if only the partition of a key is read. */
+  readonly keyPartition?: KeyHash | undefined;
 }
 
 /** Decodes records, and returns those that pass all filters. */
 export type Select = (records: readonly ConsumedRecord[]) => Promise<readonly ShownRecord[]>;
-
-/** The bytes of a key or value, or its JSON if it has a schema. */
-export const contentOf = (bytes: Buffer | null, decoded: Decoded | undefined): Buffer | null =>
-  decoded === undefined ? bytes : Buffer.from(decodedJson(decoded));
 
 /** @param schemas undefined to decode nothing */
 export function selection(filters: Filters, schemas: Schemas | undefined): Select {
@@ -34,6 +31,7 @@ export function selection(filters: Filters, schemas: Schemas | undefined): Selec
           schemas.mayDecode(value, schemaHeaderOf(headers, 'value')),
       );
     const shown = hasSchemas ? await decodeAll(records, schemas) : records;
+    if (hasSchemas && filters.keyPartition !== undefined) shown.forEach(checkPlainKey);
     return tests.length === 0 ? shown : shown.filter((record) => tests.every((passes) => passes(record)));
   };
 }
@@ -51,7 +49,7 @@ async function decodeAll(records: readonly ConsumedRecord[], schemas: Schemas): 
 
 type Test = (record: ShownRecord) => boolean;
 
-function testsOf({ key, value = [], match, header = [] }: Filters): Test[] {
+function testsOf({ key, value = [], match, header = [], filter }: Filters): Test[] {
   const valueTest =
     (passes: (content: Buffer) => boolean): Test =>
     (record) => {
@@ -61,6 +59,7 @@ function testsOf({ key, value = [], match, header = [] }: Filters): Test[] {
   return [
     ...(key === undefined ? [] : [keyTest(key)]),
     ...header.map(headerTest),
+    ...(filter === undefined ? [] : [filter.passes]),
     ...value.map((text) => valueTest((content) => content.includes(text))),
     ...(match === undefined ? [] : [valueTest((content) => match.test(content.toString()))]),
   ];

@@ -31,7 +31,10 @@ export function numberText(value: unknown): string | undefined {
   return typeof value === 'bigint' || isLosslessNumber(value) ? value.toString() : undefined;
 }
 
-/** Compares two results of `numberText`: `1e3` is the same as `1000.0`. */
+/** The sign of the difference of two results of `numberText`. */
+export const compareNumbers: (one: string, other: string) => number = compareNumber;
+
+/** `1e3` is the same as `1000.0`. */
 export const isSameNumber = (one: string, other: string): boolean => compareNumber(one, other) === 0;
 
 /** Whether a value consists of its properties, unlike a list, a date, bytes or a number. Instances of classes count. */

@@ -13,6 +13,7 @@ import type { PartitionDescription } from './topics.ts';
 const ANSWER_MS = 5_000;
 /** A voter whose metadata is older than this could not take over, ms. */
 const MAX_VOTER_LAG_MS = 10_000;
+export const NO_CONTROLLER = 'no controller answers';
 /** The worst first. */
 const PARTITION_PROBLEMS = ['without a leader', 'below min.insync.replicas', 'under-replicated'] as const;
 
@@ -34,6 +35,8 @@ export interface Health extends Findings {
   readonly clusterId: string;
   readonly controller: number | null;
   readonly brokers: readonly BrokerLoad[];
+  /** The ids of the brokers that the metadata lists as running, and that do not answer. */
+  readonly silentBrokers: readonly number[];
   readonly partitionCount: number;
   /** Only those with a problem: the worst first, and for each problem the internal topics last. */
   readonly partitions: readonly TroubledPartition[];
@@ -59,7 +62,18 @@ export async function examineHealth(client: Client, lane: Lane): Promise<Health>
   ];
   const unchecked = ofNodes.flatMap((node) => node.unchecked);
   const isHealthy = problems.length + unchecked.length === 0;
-  return { isHealthy, problems, unchecked, clusterId, controller, brokers, partitionCount: all.length, partitions };
+  const silentBrokers = brokers.filter((_, at) => ofBrokers[at]?.isSilent === true).map(({ id }) => id);
+  return {
+    isHealthy,
+    problems,
+    unchecked,
+    clusterId,
+    controller,
+    brokers,
+    silentBrokers,
+    partitionCount: all.length,
+    partitions,
+  };
 }
 
 const found = (...problems: string[]): Findings => ({ problems, unchecked: [] });
@@ -73,7 +87,7 @@ async function examineController(client: Client, lane: Lane): Promise<Findings &
   if (!isKafkaError(quorum)) return { ...found(...laggingVoters(quorum)), controller: quorum.leaderId };
   // A cluster with ZooKeeper has no quorum.
   if (quorum.code === ErrorCode.UNSUPPORTED_VERSION) return { ...found(), controller: null };
-  const findings = isRetriable(quorum.code) ? found('no controller answers') : refused('the controller', quorum);
+  const findings = isRetriable(quorum.code) ? found(NO_CONTROLLER) : refused('the controller', quorum);
   return { ...findings, controller: null };
 }
 
@@ -86,13 +100,16 @@ function laggingVoters({ leaderId, currentVoters }: QuorumDescription): string[]
 }
 
 /** Asks the broker itself, because the metadata lists a dead broker until its session expires. */
-async function examineBroker(client: Client, { id, isUp }: BrokerLoad): Promise<Findings> {
+async function examineBroker(
+  client: Client,
+  { id, isUp }: BrokerLoad,
+): Promise<Findings & { readonly isSilent?: true }> {
   if (!isUp) return found(`broker ${id} is down`);
   const answer = await client.toBroker(id, DescribeLogDirs, { topics: [] }, { timeoutMs: ANSWER_MS }).catch(asValue);
   if (isKafkaError(answer))
     return answer.code === ErrorCode.UNSUPPORTED_VERSION
       ? found()
-      : found(`broker ${id} does not answer: ${answer.message}`);
+      : { ...found(`broker ${id} does not answer: ${answer.message}`), isSilent: true };
   const refusal = errorIn(answer);
   if (refusal !== undefined) return refused(`the log directories of broker ${id}`, refusal);
   const failed = answer.results.filter(({ errorCode }) => errorCode !== ErrorCode.NONE);

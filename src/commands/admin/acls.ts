@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander';
-import { compareNames, createAcls, deleteAcls, describeAcls, type AclFilter } from '../../client/index.ts';
+import { aclWarnings, compareNames, createAcls, deleteAcls, describeAcls, type AclFilter } from '../../client/index.ts';
 import { ACL_WILDCARD, AclOperation, AclPattern, AclPermission, AclResource, type Acl } from '../../metadata/index.ts';
 import type { Row } from '../output/table.ts';
 import { counted } from '../output/text.ts';
@@ -115,6 +115,7 @@ async function create(session: Session, options: AclOptions): Promise<void> {
     throw new UsageError(
       'an ACL needs --principal, --operation, and one of --topic, --group, --transactional-id and --cluster',
     );
+  for (const warning of aclWarnings(acls)) session.output.note(`Warning: ${warning}`);
   const rows = rowsOf(session.output.succeeded(await createAcls(await session.client(), acls)));
   await session.output.result(rows, rows, `Created ${counted(rows.length, 'ACL')}.`);
 }

@@ -1,12 +1,11 @@
 import { Command, InvalidArgumentError } from 'commander';
 import {
   allGroupLags,
-  allSucceeded,
   deleteGroups,
   deleteOffsets,
   deleteShareOffsets,
   describeGroups,
-  groupLags,
+  durationText,
   groupToReset,
   partitionName,
   partitionsOf,
@@ -20,8 +19,9 @@ import {
 } from '../../client/index.ts';
 import { counted } from '../output/text.ts';
 import { defaultCommand, PREVIEW, type Define } from '../session/action.ts';
-import { listOf, pointInTime, repeated, UsageError, wholeNumber } from '../session/arguments.ts';
+import { duration, listOf, pointInTime, repeated, UsageError, wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
+import { watchGroup } from './lag-watching.ts';
 
 const TOPIC_FLAG = '-t, --topic <topic>';
 const TOPIC_HELP = 'a topic, or some of its partitions as orders:0,1; can be repeated';
@@ -29,7 +29,13 @@ const TOPIC_HELP = 'a topic, or some of its partitions as orders:0,1; can be rep
 export function groupsCommand(define: Define): Command {
   const groups = new Command('groups').description('show groups of all kinds and their lag, reset their offsets');
   define(defaultCommand(groups, 'list'), list).description('list the groups with their lag');
-  define(groups.command('describe <group>'), describe).description('show the members, and the lag of each partition');
+  define(groups.command('describe <group>'), describe)
+    .description('show the members, the lag of each partition, and why the group lags')
+    .option(
+      '--watch <duration>',
+      'time for the trend and for stuck members (default: 10s if a group with members is behind, but 0s with --json)',
+      duration,
+    );
   define(groups.command('reset <group>'), reset)
     .description('preview or set the offsets of a group without members')
     .option('--to <position>', 'earliest, latest or an offset', position)
@@ -68,8 +74,8 @@ async function list(session: Session): Promise<void> {
   await session.output.list(rows, (row) => row, error === undefined ? 'There are no groups.' : 'No group was found.');
 }
 
-async function describe(session: Session, groupId: string): Promise<void> {
-  const [group] = allSucceeded(await groupLags(await session.client(), [groupId])) as [GroupLag];
+async function describe(session: Session, groupId: string, { watch }: { readonly watch?: number }): Promise<void> {
+  const { group, diagnosis } = await watchGroup(session, groupId, watch);
   const { type, state, assignor, members } = group;
   const coordinator = group.coordinator?.nodeId;
   const lag = group.total.lag ?? null;
@@ -83,7 +89,7 @@ async function describe(session: Session, groupId: string): Promise<void> {
     member: member?.memberId ?? null,
   }));
   await session.output.result(
-    { group: groupId, type, state, assignor, coordinator, lag, members, partitions },
+    { group: groupId, type, state, assignor, coordinator, lag, members, partitions, diagnosis },
     { Group: groupId, Type: type, State: state, Assignor: assignor, Coordinator: coordinator, Lag: lag },
     members.map((each) => ({
       member: each.memberId,
@@ -97,7 +103,11 @@ async function describe(session: Session, groupId: string): Promise<void> {
         standby: each.standbyTasks?.join(' '),
       }),
     })),
-    partitions,
+    partitions.map((each, at) => {
+      const behindMs = diagnosis.partitions[at]?.behindMs ?? null;
+      return { ...each, behind: behindMs === null ? null : durationText(behindMs) };
+    }),
+    [diagnosis.summary, ...diagnosis.causes.map(({ text }) => `- ${text}`), ...diagnosis.unchecked].join('\n'),
   );
 }
 

@@ -1,8 +1,9 @@
 import { InvalidArgumentError, Command, Option } from 'commander';
-import { MAX_LAST } from '../../readable-records/index.ts';
+import { KEY_HASHES, MAX_LAST, parseColumns, parseFilter } from '../../readable-records/index.ts';
 import type { Define } from '../session/action.ts';
 import { duration, listOf, repeated, wholeNumber } from '../session/arguments.ts';
 import { Consuming } from './consuming.ts';
+import { asFlag, withFilter } from './filtering.ts';
 import type { ConsumeOptions } from './reading.ts';
 import { FIELD_NAMES, unescaped } from './record-formats.ts';
 
@@ -35,6 +36,17 @@ export function consumeCommand(define: Define): Command {
     .option('-H, --header <name[=value]>', 'only records with this header; can be repeated', repeated(String))
     .option('--value <text>', 'only values that contain this text; can be repeated', repeated(String))
     .option('--match <regex>', 'only values that match; (?i) at its start ignores letter case', regularExpression)
+    .option(
+      '--filter <search>',
+      "only records that match, as in the console: '$.total > 100 and key == 42'",
+      asFlag(parseFilter),
+    )
+    .addOption(
+      new Option('--key-partition [hash]', 'read only the partition to which producers with this hash send the key')
+        .choices(KEY_HASHES)
+        .preset(KEY_HASHES[0])
+        .conflicts(['partition', 'group']),
+    )
     .option('--uncommitted', 'include open and aborted transactions')
     .option('--json', 'print each record as a line of JSON, which `produce --json` reads')
     .addOption(new Option('-l, --long', 'print time, partition, offset, key and headers too').conflicts('json'))
@@ -42,6 +54,12 @@ export function consumeCommand(define: Define): Command {
       new Option('--format <template>', `such as '%k\\t%v\\n': ${FIELD_NAMES}`)
         .argParser(unescaped)
         .conflicts(['json', 'long']),
+    )
+    .addOption(new Option('--csv', 'print CSV with place, time, key and value').conflicts(['json', 'long', 'format']))
+    .addOption(
+      new Option('--columns <fields>', "print CSV with these fields instead of the value: '$.id, $.total'")
+        .argParser(asFlag(parseColumns))
+        .conflicts(['json', 'long', 'format']),
     )
     .option('--raw', 'do not decode through the schema registry')
     .addOption(new Option('--from-beginning').hideHelp())
@@ -51,7 +69,12 @@ export function consumeCommand(define: Define): Command {
       ),
     );
   return define(command, async (session, topics: string[], options: ConsumeOptions) =>
-    new Consuming(session, await session.client(), await session.properties(), options).run(topics),
+    new Consuming(
+      session,
+      await session.client(),
+      await session.properties(),
+      await withFilter(session, topics, options),
+    ).run(topics),
   );
 }
 

@@ -15,6 +15,7 @@ import {
 } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
 import {
+  csvOf,
   isDecodeError,
   lastRecords,
   LF,
@@ -28,7 +29,7 @@ import { counted } from '../output/text.ts';
 import { REGISTRY_URL } from '../session/connection.ts';
 import type { Session } from '../session/session.ts';
 import { readingOf, type ConsumeOptions, type Reading } from './reading.ts';
-import { jsonFormat, templateFormat, type Format } from './record-formats.ts';
+import { csvFormat, jsonFormat, templateFormat, type Format } from './record-formats.ts';
 
 const LONG_FORMAT = '%d  %t-%p@%o  %k  [%h]  %v\n';
 /** A warning of one kind appears at most once in this time, ms. */
@@ -50,6 +51,8 @@ export class Consuming {
   readonly #options: ConsumeOptions;
   readonly #reading: Reading;
   readonly #format: Format;
+  /** The line before the first record. */
+  readonly #head: string | undefined;
   readonly #selection: Select;
   readonly #warnedAt = new Map<string, number>();
   #showsProgress = true;
@@ -65,7 +68,14 @@ export class Consuming {
       onIncident: session.report,
     };
     const { json, long, format = long === true ? LONG_FORMAT : '%v\n', raw, group } = options;
-    this.#format = json === true ? jsonFormat : templateFormat(format, session.terminal.stdout.isTTY === true);
+    const isTerminal = session.terminal.stdout.isTTY === true;
+    const csv = (options.csv ?? options.columns) === undefined ? undefined : csvOf(options.columns ?? []);
+    this.#head = csv?.head;
+    this.#format = csv
+      ? csvFormat(csv.line, isTerminal)
+      : json === true
+        ? jsonFormat
+        : templateFormat(format, isTerminal);
     const schemas = new Schemas(
       () => session.registry(),
       (error) => {
@@ -88,6 +98,7 @@ export class Consuming {
     const { last } = this.#options;
     const partitions = await this.#partitionsOf(topics);
     const stop = this.#session.stopSignal();
+    if (this.#head !== undefined) await this.#print(Buffer.from(this.#head), 0);
     if (!this.#follows) await this.#noteOpenTransactions(partitions);
     if (!this.#follows || last !== undefined) await this.#checkOffset(partitions);
     const start = last === undefined ? this.#reading.start : await this.#printLast(partitions, last, stop);

@@ -1,7 +1,7 @@
 /** Decides from the flags and the client properties where `ottla consume` starts and ends. */
 import { consumerOptions, type ConsumerOptions, type Position } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
-import type { Filters } from '../../readable-records/index.ts';
+import type { Column, Filters } from '../../readable-records/index.ts';
 import type { Output } from '../output/output.ts';
 import { pointInTime, UsageError } from '../session/arguments.ts';
 
@@ -20,6 +20,8 @@ export interface ConsumeOptions extends Filters {
   readonly long?: boolean;
   readonly format?: string;
   readonly raw?: boolean;
+  readonly csv?: boolean;
+  readonly columns?: readonly Column[];
 }
 
 export type Reading = Omit<ConsumerOptions, 'topics' | 'random'> & { readonly start: Position };
@@ -46,10 +48,15 @@ export function readingOf(options: ConsumeOptions, properties: Properties, nowMs
     output.note(
       `auto.offset.reset=${properties.get('auto.offset.reset')} skips earlier records${group === undefined ? '' : ' where the group has no offset'}; --from earliest prints them.`,
     );
+  const isolation = uncommitted === true ? 'read_uncommitted' : (configured.isolation ?? 'read_committed');
+  const keepsAborted = options.filter?.asksForAborted;
+  if (keepsAborted === true && isolation !== 'read_committed')
+    throw new UsageError('is:aborted needs read_committed, because brokers name aborted transactions only then');
   return {
     ...configured,
     partitions,
-    isolation: uncommitted === true ? 'read_uncommitted' : (configured.isolation ?? 'read_committed'),
+    isolation,
+    keepsAborted,
     offsetReset: usesReset || configured.offsetReset === 'none' ? configured.offsetReset : undefined,
     start: given ?? reset ?? 'earliest',
     end: follows ? undefined : positionOf(until ?? 'latest'),

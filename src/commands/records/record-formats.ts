@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { isoTime } from '../../base/index.ts';
 import { contentOf, jsonOf, type ShownRecord } from '../../readable-records/index.ts';
-import { printable } from '../output/text.ts';
+import { printable, printableLines } from '../output/text.ts';
 import { UsageError } from '../session/arguments.ts';
 
 /** Returns the output for records, with its line ends. */
@@ -10,6 +10,13 @@ export type Format = (records: readonly ShownRecord[]) => Buffer;
 /** One JSON object in each line, from which `produce --json` restores every byte. */
 export const jsonFormat: Format = (records) =>
   Buffer.from(records.map((record) => `${printable(jsonOf(record))}\n`).join(''));
+
+export const csvFormat =
+  (lineOf: (record: ShownRecord) => string, isTerminal: boolean): Format =>
+  (records) => {
+    const lines = records.map(lineOf).join('');
+    return Buffer.from(isTerminal ? printableLines(lines) : lines);
+  };
 
 type Field = (record: ShownRecord) => Buffer;
 

@@ -2,16 +2,17 @@ import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { Status } from '../api.ts';
 import { call, LIVE_MS, refresh, SESSION, useCall } from './calls.ts';
-import { openPalette, SECTIONS } from './palette.tsx';
+import { openPalette, sectionsOf } from './palette.tsx';
 import { Field, Form, hasDialog } from './parts/dialog.tsx';
 import { Icon } from './parts/icon.tsx';
-import { Button, Page } from './parts/layout.tsx';
+import { Badge, Button, Page } from './parts/layout.tsx';
 import { Empty, Notice, Problem, sentence } from './parts/states.tsx';
 import { Toast } from './parts/toast.tsx';
 import { link, useRoute, type Route } from './route.ts';
 import { switchTheme } from './theme.ts';
 import { AccessPage } from './views/access.tsx';
 import { ClientsPage } from './views/clients.tsx';
+import { ConnectorPage, ConnectorsPage } from './views/connect.tsx';
 import { ControlPage } from './views/control.tsx';
 import { GroupPage } from './views/group.tsx';
 import { GroupsPage } from './views/groups.tsx';
@@ -119,13 +120,14 @@ function Shell({ status }: { readonly status: Status }): JSX.Element {
         <a class="brand" href={link([])}>
           <img src="icon.svg" alt="" />
           Ottla
+          {status.isReadOnly && <Badge>Read-only</Badge>}
         </a>
         <button class="jump" onClick={() => openPalette(status)}>
           <Icon name="search" /> <span>Go to…</span>{' '}
           <kbd aria-hidden="true">{/Mac/.test(navigator.userAgent) ? '⌘K' : 'Ctrl K'}</kbd>
         </button>
         <nav aria-label="Sections">
-          {SECTIONS.filter(([each]) => each !== 'control' || status.hasControl).map(([each, label]) => (
+          {sectionsOf(status).map(([each, label]) => (
             <a key={each} href={link([each])} aria-current={each === section ? 'page' : undefined}>
               <Icon name={each} />
               <span>{label}</span>
@@ -169,6 +171,8 @@ function View({ route: { path }, status }: { readonly route: Route; readonly sta
       return <TransactionsPage />;
     case 'schemas':
       return name ? <SubjectPage subject={name} /> : <SubjectsPage />;
+    case 'connect':
+      return name ? <ConnectorPage name={name} tab={tab ?? 'tasks'} /> : <ConnectorsPage />;
     case 'access':
       return <AccessPage tab={name ?? 'users'} />;
     case 'clients':

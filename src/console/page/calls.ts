@@ -1,5 +1,5 @@
 import { useLayoutEffect, useState } from 'preact/hooks';
-import type { AllCalls, Failure, ImportOptions } from '../api.ts';
+import type { AllCalls, Calls, Failure, ImportOptions } from '../api.ts';
 
 export type Output<Name extends keyof AllCalls> = AllCalls[Name]['output'];
 
@@ -70,11 +70,12 @@ const MAX_PAUSE_MS = 10_000;
 /** Brokers learn of a change a moment after the controller has confirmed it, so a view calls again after this time, ms. */
 const SETTLE_MS = 400;
 
-/** Calls at once, after each `refresh`, and at an interval while the page is visible. */
+/** Calls at once, after each `refresh` or change of `version`, and at an interval while the page is visible. */
 export function useCall<Name extends keyof AllCalls>(
   name: Name,
   input: AllCalls[Name]['input'],
   everyMs?: number,
+  version = 0,
 ): Loading<Output<Name>> {
   const key = name + JSON.stringify(input);
   const [state, setState] = useState<Loading<Output<Name>> & { readonly key?: string }>({});
@@ -112,6 +113,15 @@ export function useCall<Name extends keyof AllCalls>(
       stop();
       events.removeEventListener('refresh', changed);
     };
-  }, [key, everyMs]);
+  }, [key, everyMs, version]);
   return state.key === key ? state : {};
+}
+
+/** Rights rarely change, and a broker may log each check as a denial. */
+const RIGHTS_MS = 60_000;
+
+/** Returns whether the page shows the button for a call. It shows none until the rights are known. */
+export function useAllowed(scope: Calls['allowed']['input']['scope'], name?: string): (call: keyof Calls) => boolean {
+  const { data } = useCall('allowed', { scope, name }, RIGHTS_MS);
+  return (call) => data?.includes(call) === true;
 }

@@ -19,6 +19,17 @@ export function short(value: Figure): string {
 export const rate = (value: Figure): string => (typeof value === 'number' ? `${short(value)}/s` : NONE);
 export const counted = (value: number, noun: string): string => `${count(value)} ${noun}${value === 1 ? '' : 's'}`;
 
+/** Null if one of the values is unknown. */
+export const sumOf = (values: readonly (number | null)[]): number | null =>
+  values.reduce<number | null>((sum, value) => (sum === null || value === null ? null : sum + value), 0);
+
+/** Reads a list such as `1, 2 3`. The server refuses what is no number. */
+export const numbersIn = (text: string): number[] =>
+  text
+    .split(/[\s,]+/)
+    .filter(Boolean)
+    .map(Number);
+
 export function bytes(value: Figure): string {
   if (typeof value !== 'number') return NONE;
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];

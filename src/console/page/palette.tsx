@@ -6,16 +6,20 @@ import { closeDialog, openDialog } from './parts/dialog.tsx';
 import { Icon, type IconName } from './parts/icon.tsx';
 import { go, link } from './route.ts';
 
-export const SECTIONS: readonly (readonly [IconName, string])[] = [
+const SECTIONS: readonly (readonly [IconName, string])[] = [
   ['overview', 'Overview'],
   ['topics', 'Topics'],
   ['groups', 'Groups'],
   ['transactions', 'Transactions'],
   ['schemas', 'Schemas'],
+  ['connect', 'Connect'],
   ['clients', 'Clients'],
   ['access', 'Access'],
   ['control', 'Control'],
 ];
+
+export const sectionsOf = ({ hasControl, hasConnect }: Status): typeof SECTIONS =>
+  SECTIONS.filter(([name]) => (name !== 'control' || hasControl) && (name !== 'connect' || hasConnect));
 
 const MAX_SHOWN = 12;
 
@@ -28,7 +32,7 @@ function Palette({ status }: { readonly status: Status }): JSX.Element {
   const named = (icon: IconName, kind: string, names: readonly string[] = []) =>
     names.map((name) => ({ icon, kind, name, path: [icon, name] }));
   const all = [
-    ...SECTIONS.filter(([icon]) => icon !== 'control' || status.hasControl).map(([icon, name]) => ({
+    ...sectionsOf(status).map(([icon, name]) => ({
       icon,
       kind: 'Page',
       name,
@@ -94,7 +98,7 @@ function Palette({ status }: { readonly status: Status }): JSX.Element {
           </li>
         ))}
       </ul>
-      {found.length === 0 && <p>Nothing has this name.</p>}
+      {found.length === 0 && <p>Nothing that the console has loaded has this name.</p>}
     </>
   );
 }

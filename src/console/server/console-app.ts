@@ -6,15 +6,20 @@ import type { Handlers } from './call.ts';
 import { accessCalls } from './calls/access.ts';
 import { activityCalls } from './calls/activity.ts';
 import { clusterCalls } from './calls/cluster.ts';
+import { connectCalls } from './calls/connect.ts';
 import { checkControl, controlCalls } from './calls/control.ts';
+import { deadLetterCalls } from './calls/dead-letters.ts';
 import { groupCalls } from './calls/groups.ts';
+import { moveCalls } from './calls/moves.ts';
 import { importRecords, producingCalls } from './calls/producing.ts';
 import { recordCalls } from './calls/records.ts';
+import { rightsCalls } from './calls/rights.ts';
 import { schemaCalls } from './calls/schemas.ts';
 import { topicCalls } from './calls/topics.ts';
 import { transactionCalls } from './calls/transactions.ts';
 import { Fields } from './fields.ts';
 import { PageFiles, SAFETY_HEADERS } from './page-files.ts';
+import { checkReadOnly } from './read-only.ts';
 import { checking, failureOf, Refusal, STATUS } from './refusal.ts';
 import { Sessions } from './sessions.ts';
 
@@ -29,6 +34,10 @@ const HANDLERS: Handlers<keyof Calls> = {
   ...accessCalls,
   ...activityCalls,
   ...controlCalls,
+  ...rightsCalls,
+  ...deadLetterCalls,
+  ...moveCalls,
+  ...connectCalls,
 };
 
 const KIB = 1024;
@@ -82,25 +91,29 @@ export class ConsoleApp {
     const session = await this.#sessions.find(token, client);
     if (name === 'status') return this.#status(session === undefined, session?.identity.user);
     if (session === undefined) throw new Refusal('signIn', 'Sign in first.');
+    if (name !== 'importRecords' && !Object.hasOwn(HANDLERS, name))
+      throw new Refusal('missing', 'there is no such call');
+    checkReadOnly(this.#target, name);
     if (name === 'importRecords')
       return importRecords(
         session,
         new Fields(Object.fromEntries(searchParams)),
         await bodyOf(request, MAX_FILE_BYTES),
       );
-    if (!Object.hasOwn(HANDLERS, name)) throw new Refusal('missing', 'there is no such call');
     if (Object.hasOwn(controlCalls, name)) checkControl(this.#target.control, request, client, this.#hasProxy);
     return HANDLERS[name as keyof Calls](session, await inputOf(request, MAX_CALL_BYTES));
   }
 
   #status(needsSignIn: boolean, user: string | undefined): Status {
-    const { properties, control } = this.#target;
+    const { properties, control, connectUrl, isReadOnly = false } = this.#target;
     return {
       needsSignIn,
       user: user ?? null,
       bootstrapServers: properties.get('bootstrap.servers') ?? '',
       isSecured: (properties.get('security.protocol') ?? 'PLAINTEXT').toUpperCase() !== 'PLAINTEXT',
       hasControl: control !== undefined,
+      hasConnect: connectUrl !== undefined,
+      isReadOnly,
     };
   }
 }

@@ -25,6 +25,10 @@ export class Fields {
     return (this.all[name] ?? null) !== null;
   }
 
+  isSet(name: string): boolean {
+    return this.has(name) && read(name, v.boolean('true or false'), this.all[name]);
+  }
+
   /** Text of any length. */
   content(name: string): string {
     return read(name, CONTENT, this.all[name]);
@@ -45,6 +49,17 @@ export class Fields {
 
   optionalWhole(name: string, lowest?: number, highest?: number): number | undefined {
     return this.has(name) ? this.whole(name, lowest, highest) : undefined;
+  }
+
+  /** Ids of brokers or partitions: at least one, and each once. */
+  ids(name: string): number[] {
+    const id = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(INT32_MAX));
+    const ids = v.pipe(
+      v.array(id),
+      v.nonEmpty(),
+      v.check((all) => new Set(all).size === all.length),
+    );
+    return read(name, v.message(ids, 'a list of different whole numbers'), this.all[name]);
   }
 
   oneOf<const C extends string>(name: string, choices: readonly C[]): C {

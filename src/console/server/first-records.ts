@@ -11,14 +11,14 @@ interface Found<T> {
 
 /** Finds the oldest selected records in the ranges of one topic. The counterpart of `findLast`. */
 export async function findFirst<T>(
-  { read, select, stop }: RecordSource,
+  { read, select, stop, window: learned }: RecordSource,
   ranges: readonly OffsetRange[],
   count: number,
   keep: (record: ShownRecord) => T,
 ): Promise<{ readonly oldest: Found<T>[]; readonly rest: OffsetRange[] }> {
   const searches = new Map(ranges.map((range) => [range.partition, { ...range, time: -Infinity, dropped: Infinity }]));
   const oldest: Found<T>[] = [];
-  for (let offsets = count; !stop.aborted;) {
+  for (let offsets = learned?.offsets ?? count; !stop.aborted;) {
     const lastTime = oldest[count - 1]?.time ?? Infinity;
     const open = [...searches.values()].filter(({ offset, end, time }) => offset < end && time < lastTime);
     if (open.length === 0) break;
@@ -43,7 +43,8 @@ export async function findFirst<T>(
       const search = searches.get(partition);
       if (search !== undefined) search.dropped = Math.min(search.dropped, offset);
     }
-    offsets = nextWindow(offsets, bytes);
+    offsets = nextWindow(offsets, bytes, oldest.length > 0);
+    if (learned) learned.offsets = oldest.length < count ? offsets : undefined;
   }
   const rest = [...searches.values()].map(({ topic, partition, offset, end, dropped }) => ({
     topic,

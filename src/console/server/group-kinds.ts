@@ -31,7 +31,7 @@ function memberOf(member: MemberDescription): Member {
   return { id, instanceId, clientId, host, assignment };
 }
 
-function groupOf({ groupId: id, type: kind, state, assignor, members, partitions }: GroupLag): Group {
+export function groupOf({ groupId: id, type: kind, state, assignor, members, partitions }: GroupLag): Group {
   // In a share group, several members read one partition.
   const readers = groupBy(
     members.flatMap(({ assignment, clientId }) => assignment.map((each) => ({ ...each, clientId }))),
@@ -57,9 +57,9 @@ export async function readAllGroups(client: Client): Promise<AllGroupLags> {
 }
 
 /** Rejects if the group is missing, the user may not describe it, or its coordinator does not answer. */
-export async function readGroup(client: Client, groupId: string): Promise<Group> {
+export async function readGroup(client: Client, groupId: string): Promise<GroupLag> {
   const [group] = allSucceeded(await groupLags(client, [groupId]));
-  return groupOf(group as GroupLag);
+  return group as GroupLag;
 }
 
 /** @param topic limits the lag and the topics to this one */
@@ -69,7 +69,7 @@ export function groupRow({ groupId, type, state, members, error, ...group }: Gro
     id: groupId,
     kind: type,
     state: error === undefined ? state : 'Unavailable',
-    members: members.length,
+    members: error === undefined ? members.length : null,
     topics: [...new Set(partitions.map((each) => each.topic))],
     lag: totalLag([{ lag: undefined, error }, ...partitions]).lag ?? null,
   };

@@ -44,6 +44,7 @@ function kindOf(error: Error): Failure['kind'] {
     if (error.status === 401 || error.status === 403) return 'denied';
     return error.status === 404 ? 'missing' : error.status < 500 ? 'invalid' : 'gone';
   }
+  if (isError(error, 'FilterError')) return 'invalid';
   if (!isKafkaError(error)) return 'failed';
   if (errorName(error.code).endsWith('AUTHORIZATION_FAILED')) return 'denied';
   if (MISSING.includes(error.code)) return 'missing';

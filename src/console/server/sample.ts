@@ -26,6 +26,8 @@ export interface MeasuredTopic extends Omit<TopicDescription, 'partitions'> {
 
 export interface Sample {
   readonly atMs: number;
+  /** `Clock.elapsed` at its start. */
+  readonly beganMs: number;
   readonly topics: readonly MeasuredTopic[];
   /** Undefined without the right to describe the cluster. */
   readonly directories: readonly LogDirDescription[] | undefined;
@@ -34,13 +36,14 @@ export interface Sample {
 }
 
 export async function takeSample(client: Client): Promise<Sample> {
+  const beganMs = client.clock.elapsed();
   const described = await describeTopics(client);
   const [directories, groups] = await Promise.all([
     describeLogDirs(client).catch(leftOut),
     readAllGroups(client).catch((error: Error) => leftOut(error) ?? error),
   ]);
   const topics = await measureTopics(client, described, directories);
-  return { atMs: client.clock.now(), topics, directories, groups };
+  return { atMs: client.clock.now(), beganMs, topics, directories, groups };
 }
 
 export async function measureTopics(
@@ -70,7 +73,3 @@ export async function measureTopics(
 }
 
 export const groupsIn = ({ groups }: Sample): readonly GroupLag[] => (isError(groups) ? [] : groups.groups);
-
-/** Topics of the broker and of the schema registry. */
-export const isInternal = ({ name, isInternal }: Pick<TopicDescription, 'name' | 'isInternal'>): boolean =>
-  isInternal || name === '_schemas' || name === '__remote_log_metadata';

@@ -1,7 +1,18 @@
 import { isError, type Timer } from '../../base/index.ts';
-import { byPartition, examineHealth, totalLag, type Client, type Health, type Lane } from '../../client/index.ts';
+import {
+  byPartition,
+  examineHealth,
+  isReset,
+  LagWatch,
+  totalLag,
+  type Client,
+  type GroupLag,
+  type Health,
+  type Lane,
+} from '../../client/index.ts';
 import type { History } from '../api.ts';
-import { groupsIn, isInternal, takeSample, type Sample } from './sample.ts';
+import { isInternal } from './internal-topics.ts';
+import { groupsIn, takeSample, type Sample } from './sample.ts';
 import { sumOf } from './sums.ts';
 
 /** A sample serves all calls within this time, ms. */
@@ -11,6 +22,8 @@ const INTERVAL_MS = 5_000;
 const AFTER_USE_MS = 15 * 60_000;
 /** On a large cluster, the pause after a sample is this multiple of its duration. */
 const PAUSE_FACTOR = 8;
+/** Offsets advance in bursts, so a rate over a shorter time would be a spike, ms. */
+const MIN_RATE_MS = 1_000;
 const HISTORY_MS = 15 * 60_000;
 /** Limit of the values of single topics and groups in the history. */
 const MAX_VALUES = 200_000;
@@ -21,7 +34,7 @@ interface Point {
   readonly produced: number | null;
   readonly consumed: number | null;
   readonly lag: number | null;
-  readonly rates: ReadonlyMap<string, number> | undefined;
+  readonly rates: ReadonlyMap<string, number | null> | undefined;
   readonly lags: ReadonlyMap<string, number | null> | undefined;
 }
 
@@ -29,6 +42,10 @@ interface Point {
 export class Sampler {
   readonly #client: Client;
   readonly #controllerLane: Lane;
+  readonly #resets: () => number;
+  readonly #watches = new Map<string, LagWatch>();
+  /** The sample of the last point. */
+  #plotted: { readonly sample: Sample; readonly resets: number } | undefined;
   #examining: Promise<Health> | undefined;
   #points: Point[] = [];
   #last: Sample | undefined;
@@ -38,7 +55,9 @@ export class Sampler {
   #changes = 0;
   #timer: Timer | undefined;
 
-  constructor(client: Client) {
+  /** @param resets the number of resets of a test broker */
+  constructor(client: Client, resets: () => number) {
+    this.#resets = resets;
     this.#client = client;
     this.#controllerLane = client.lane();
   }
@@ -68,11 +87,19 @@ export class Sampler {
   }
 
   rateOf(topic: string, point = this.#points.at(-1)): number | null {
-    return point?.rates === undefined ? null : (point.rates.get(topic) ?? 0);
+    return point?.rates?.has(topic) === false ? 0 : (point?.rates?.get(topic) ?? null);
   }
 
   lagHistory(group: string, count?: number): History {
     return this.history(({ lags }) => (lags?.has(group) === false ? 0 : (lags?.get(group) ?? null)), count);
+  }
+
+  /** Adds a newer state of a group to what the samples have shown. @param atMs `Clock.elapsed` before it was read */
+  watch(group: GroupLag, atMs: number): LagWatch {
+    const watch = this.#watches.get(group.groupId) ?? new LagWatch();
+    this.#watches.set(group.groupId, watch);
+    watch.add(group, atMs);
+    return watch;
   }
 
   stop(): void {
@@ -102,8 +129,15 @@ export class Sampler {
   }
 
   #add(sample: Sample): void {
-    const before = this.#last !== undefined && sample.atMs > this.#last.atMs ? this.#last : undefined;
     this.#last = sample;
+    const existing = new Set(groupsIn(sample).map(({ groupId }) => groupId));
+    for (const groupId of this.#watches.keys()) if (!existing.has(groupId)) this.#watches.delete(groupId);
+    for (const group of groupsIn(sample)) this.watch(group, sample.beganMs);
+    const resets = this.#resets();
+    const before =
+      this.#plotted?.resets === resets && sample.atMs >= this.#plotted.sample.atMs ? this.#plotted.sample : undefined;
+    if (before !== undefined && sample.atMs - before.atMs < MIN_RATE_MS) return;
+    this.#plotted = { sample, resets };
     const listed = isError(sample.groups) ? undefined : sample.groups;
     const totals = groupsIn(sample).map(({ groupId, total }) => ({ groupId, ...total }));
     const lags = listed && withoutZeros(totals.map(({ groupId, lag = 0, error }) => [groupId, error ? null : lag]));
@@ -112,7 +146,7 @@ export class Sampler {
     this.#points.push({
       atMs: sample.atMs,
       produced: rates ? sumOf([...rates].map(([name, rate]) => (internal.has(name) ? 0 : rate))) : null,
-      consumed: before && listed ? consumedBetween(before, sample) : null,
+      consumed: before && listed && listed.error === undefined ? consumedBetween(before, sample) : null,
       lag: listed ? (totalLag([{ lag: 0, error: listed.error }, ...totals]).lag ?? null) : null,
       rates,
       lags,
@@ -129,24 +163,35 @@ export class Sampler {
 const withoutZeros = <V>(entries: readonly (readonly [string, V])[]): Map<string, V> =>
   new Map(entries.filter(([, value]) => value !== 0));
 
-/** Offsets go back after a reset, and are unknown without a leader. Neither is traffic. */
-const gain = (before: number | null | undefined, now: number | null): number =>
-  now === null ? 0 : Math.max(0, now - (before ?? now));
+/** Offsets go back after a reset, which is no traffic. Null stands for an unknown offset, undefined for a new one. */
+const gain = (before: number | null | undefined, now: number | null): number | null =>
+  now === null || before === null ? null : Math.max(0, now - (before ?? now));
 
-function producedBetween(before: Sample, now: Sample): Map<string, number> {
-  const earlier = new Map(before.topics.map(({ name, partitions }) => [name, partitions]));
+const perSecond = (records: number | null, before: Sample, now: Sample): number | null =>
+  records === null ? null : (records * 1000) / (now.atMs - before.atMs);
+
+function producedBetween(before: Sample, now: Sample): Map<string, number | null> {
+  const earlier = new Map(before.topics.map(({ id, name, partitions }) => [`${id} ${name}`, partitions]));
   return withoutZeros(
-    now.topics.map(({ name, partitions }) => {
-      const records = sumOf(partitions.map(({ partition, end }) => gain(earlier.get(name)?.[partition]?.end, end)));
-      return [name, ((records ?? 0) * 1000) / (now.atMs - before.atMs)];
+    now.topics.map(({ id, name, partitions }) => {
+      const gains = partitions.map(({ partition, end }) => gain(earlier.get(`${id} ${name}`)?.[partition]?.end, end));
+      return [name, perSecond(sumOf(gains), before, now)];
     }),
   );
 }
 
-function consumedBetween(before: Sample, now: Sample): number {
-  const earlier = new Map(groupsIn(before).map(({ groupId, partitions }) => [groupId, byPartition(partitions)]));
-  const gains = groupsIn(now).flatMap(({ groupId, partitions }) =>
-    partitions.map((each) => gain(earlier.get(groupId)?.(each)?.committed?.offset, each.committed?.offset ?? null)),
-  );
-  return ((sumOf(gains) ?? 0) * 1000) / (now.atMs - before.atMs);
+function consumedBetween(before: Sample, now: Sample): number | null {
+  const earlier = new Map(groupsIn(before).map((group) => [group.groupId, group]));
+  const gains = groupsIn(now).flatMap(({ groupId, members, partitions, error }) => {
+    const old = earlier.get(groupId);
+    if ((error ?? old?.error) !== undefined) return [null];
+    const hasMembers = members.length > 0 && (old?.members.length ?? 0) > 0;
+    const oldOf = byPartition(old?.partitions ?? []);
+    return partitions.map(({ committed, ...each }) =>
+      committed === undefined || isReset(hasMembers, committed.leaderEpoch)
+        ? 0
+        : gain(oldOf(each)?.committed?.offset, committed.offset),
+    );
+  });
+  return perSecond(sumOf(gains), before, now);
 }

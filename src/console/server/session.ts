@@ -18,8 +18,10 @@ import { Schemas } from '../../readable-records/index.ts';
 import { httpTransport, RegistryClient, registryTls } from '../../serde/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { ConsoleTarget } from '../target.ts';
+import type { MoveRun } from './move-run.ts';
 import { Refusal } from './refusal.ts';
 import { Sampler } from './sampler.ts';
+import { Sight } from './sight.ts';
 
 /** Limits of a call with its retries, ms. A view calls again; after a timeout of an action, its result is unknown. */
 export const VIEW_MS = 8_000;
@@ -60,19 +62,31 @@ export class Session {
   /** For what a button does once. It waits longer for a busy cluster. */
   readonly actionClient: Client;
   readonly sampler: Sampler;
+  readonly sight: Sight;
+  /** The last search, and the offsets of its next round. */
+  search: { readonly query: string; offsets: number | undefined } | undefined;
+  /** The same for all sessions. */
+  readonly moveRun: MoveRun;
+  readonly #transport: Transport;
   #registry: Promise<RegistryClient> | undefined;
 
-  constructor(target: ConsoleTarget, identity: Identity) {
+  constructor(target: ConsoleTarget, moveRun: MoveRun, identity: Identity) {
     this.target = target;
     this.identity = identity;
-    const transport = transportOf(target, identity);
-    this.client = new Client({ ...CLIENT, transport, timeoutMs: VIEW_MS });
+    this.moveRun = moveRun;
+    this.#transport = transportOf(target, identity);
+    this.client = new Client({ ...CLIENT, transport: this.#transport, timeoutMs: VIEW_MS });
+    this.actionClient = this.newActionClient();
+    this.sampler = new Sampler(this.client, () => target.control?.resets() ?? 0);
+    this.sight = new Sight(this.client);
+  }
+
+  /** The caller closes it. */
+  newActionClient(): Client {
+    const { address } = this.identity;
     // Brokers see the address of the console, so the client id carries that of the browser into their audit logs.
-    const clientId = /^(127\.|::1$)/.test(identity.address)
-      ? CLIENT.clientId
-      : `${CLIENT.clientId}@${identity.address}`;
-    this.actionClient = new Client({ ...CLIENT, clientId, transport, timeoutMs: ACTION_MS });
-    this.sampler = new Sampler(this.client);
+    const clientId = /^(127\.|::1$)/.test(address) ? CLIENT.clientId : `${CLIENT.clientId}@${address}`;
+    return new Client({ ...CLIENT, clientId, transport: this.#transport, timeoutMs: ACTION_MS });
   }
 
   registry(): Promise<RegistryClient> {

@@ -1,6 +1,7 @@
 import { isError, systemClock, systemRandom } from '../../base/index.ts';
 import type { HttpClient } from '../../http/index.ts';
 import type { ConsoleTarget } from '../target.ts';
+import { MoveRun } from './move-run.ts';
 import { Refusal } from './refusal.ts';
 import { checkPassword, Session, VIEW_MS } from './session.ts';
 
@@ -21,6 +22,7 @@ interface Entry {
 /** The sessions of a console: one for each sign-in, or without passwords one for each certificate and address. */
 export class Sessions {
   readonly #target: ConsoleTarget;
+  readonly #moveRun = new MoveRun();
   /** In the order of their last use. */
   readonly #entries = new Map<string, Entry>();
 
@@ -33,7 +35,7 @@ export class Sessions {
     if (this.#target.mechanisms === undefined) throw new Refusal('off', 'this console has no sign-in');
     await checkPassword(this.#target, { user, password, address });
     const token = systemRandom.bytes(32).toString('base64url');
-    this.#add(token, new Session(this.#target, { user, password, address }));
+    this.#add(token, new Session(this.#target, this.#moveRun, { user, password, address }));
     return token;
   }
 
@@ -48,7 +50,7 @@ export class Sessions {
     for (const [old, { usedMs }] of this.#entries) if (now - usedMs > IDLE_MS) this.#end(old);
     const entry = this.#entries.get(key);
     if (entry === undefined)
-      return hasPasswords ? undefined : this.#add(key, new Session(this.#target, { user: certified, address }));
+      return hasPasswords ? undefined : this.#add(key, new Session(this.#target, this.#moveRun, { user: certified, address }));
     entry.usedMs = now;
     this.#entries.delete(key);
     this.#entries.set(key, entry);
@@ -65,6 +67,7 @@ export class Sessions {
   }
 
   close(): void {
+    this.#moveRun.stop();
     for (const key of this.#entries.keys()) this.#end(key);
   }
 

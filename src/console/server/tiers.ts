@@ -18,7 +18,7 @@ export async function withTiers(
   return partitions.map((each) => {
     const found = tiersOf(each);
     return found === undefined
-      ? each
+      ? { ...each, tiers: null }
       : { ...each, tiers: { localStart: found.localStart, remoteEnd: found.remoteEnd } };
   });
 }

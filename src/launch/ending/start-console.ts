@@ -20,8 +20,19 @@ interface Served {
 export async function listenForBrowsers(flags: ConsoleFlags, served: Served, defaultPort: number): Promise<string> {
   const { consoleHost, consolePort, consoleOrigin: allowedOrigins = [] } = flags;
   const address = { host: consoleHost || 'localhost', port: consolePort ?? defaultPort };
+  const target = (): ConsoleTarget => ({
+    ...served.target(),
+    isReadOnly: flags.consoleReadOnly,
+    connectUrl: flags.consoleConnect,
+  });
   try {
-    const { url } = await openConsole({ ...served, ...address, allowedOrigins, mayMove: consolePort === undefined });
+    const { url } = await openConsole({
+      ...served,
+      target,
+      ...address,
+      allowedOrigins,
+      mayMove: consolePort === undefined,
+    });
     return url.replace(/\/\/(0\.0\.0\.0|\[::\]):/, '//localhost:');
   } catch (cause) {
     throw new ListenError({ name: 'console', ...address }, cause as NodeJS.ErrnoException);

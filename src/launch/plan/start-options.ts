@@ -21,6 +21,9 @@ export interface ConsoleFlags {
   readonly consolePort?: number | undefined;
   readonly consoleHost?: string | undefined;
   readonly consoleOrigin?: readonly string[] | undefined;
+  readonly consoleReadOnly?: boolean | undefined;
+  /** The URL of a worker of Kafka Connect. */
+  readonly consoleConnect?: string | undefined;
 }
 
 export interface StartOptions extends ConsoleFlags {

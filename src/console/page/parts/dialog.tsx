@@ -89,7 +89,7 @@ export function Form({
       onInput={({ currentTarget }) => onInput?.(valuesOf(currentTarget))}
       onSubmit={(event) => {
         event.preventDefault();
-        if (state.isBusy !== true) void submit(event.currentTarget);
+        if (state.isBusy !== true && !isBlocked) void submit(event.currentTarget);
       }}
     >
       {children}
@@ -113,7 +113,7 @@ export function confirm(action: string, text: ComponentChildren, run: () => Prom
   openDialog(
     action,
     <Form action={action} isDangerous run={run}>
-      <p>{text}</p>
+      <div class="question">{text}</div>
     </Form>,
   );
 }

@@ -2,6 +2,7 @@ import type { ComponentChildren, JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { words } from '../format.ts';
 import { link, replaceQuery, useRoute } from '../route.ts';
+import { visible } from '../visible-text.ts';
 import { Icon, type IconName } from './icon.tsx';
 
 export interface Parent {
@@ -19,7 +20,7 @@ interface PageProps extends Parent {
 }
 
 export function Page({ title, parent, facts, actions, children }: PageProps): JSX.Element {
-  useEffect(() => void (document.title = `${title} · Ottla`), [title]);
+  useEffect(() => void (document.title = `${visible(title)} · Ottla`), [title]);
   return (
     <>
       <header class="page-head">

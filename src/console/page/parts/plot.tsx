@@ -115,12 +115,16 @@ export function Plot({
 }
 
 export function Sparkline({ values }: { readonly values: History['values'] }): JSX.Element {
-  const known = values.filter((value) => value !== null);
-  const top = Math.max(1, ...known);
-  const points = known.map((value, at) => `${(at / Math.max(1, known.length - 1)) * 80},${19 - (value / top) * 17}`);
+  const top = Math.max(1, ...values.map((value) => value ?? 0));
+  // An unknown value is a gap in the line.
+  const steps = values.map((value, at) =>
+    value === null
+      ? ''
+      : `${typeof values[at - 1] === 'number' ? 'L' : 'M'}${(at / Math.max(1, values.length - 1)) * 80} ${19 - (value / top) * 17}`,
+  );
   return (
     <svg class="sparkline amber" viewBox="0 0 80 20" aria-hidden="true">
-      <polyline points={points.join(' ')} />
+      <path d={steps.join('')} />
     </svg>
   );
 }

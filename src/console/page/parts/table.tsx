@@ -8,6 +8,7 @@ import { go } from '../route.ts';
 const ROW_PX = 38;
 /** Of a longer table, only the visible rows are in the document. */
 const MAX_PLAIN_ROWS = 100;
+const NAME_END_LENGTH = 20;
 
 export interface Column<T> {
   readonly title: string;
@@ -15,8 +16,8 @@ export interface Column<T> {
   readonly sort?: (row: T) => string | number | null;
   /** In rem. Columns without a width share the rest. */
   readonly width?: number;
-  /** `number` is aligned right; `extra` is left out of a narrow table; `actions` has a title only for screen readers. */
-  readonly style?: 'number' | 'extra' | 'number extra' | 'actions';
+  /** `number` is aligned right; `extra` is left out of a narrow table; `minor` also of a half-wide one; `actions` has a title only for screen readers. */
+  readonly style?: 'number' | 'extra' | 'number extra' | 'number minor' | 'actions';
 }
 
 /** A sortable column of numbers. */
@@ -106,7 +107,7 @@ function Rows<T>({ label, rows, columns: given, keyOf, href, classOf, isHeavy }:
             >
               {columns.map(({ title, cell, style }, index) => (
                 <td key={title} class={style} onMouseEnter={showWhole}>
-                  {index === 0 && href ? <a href={href(row)}>{cell(row)}</a> : cell(row)}
+                  {index > 0 ? cell(row) : href ? <a href={href(row)}>{named(cell(row))}</a> : named(cell(row))}
                 </td>
               ))}
             </tr>
@@ -117,6 +118,17 @@ function Rows<T>({ label, rows, columns: given, keyOf, href, classOf, isHeavy }:
     </div>
   );
 }
+
+/** Long names often differ only at their end. A short table wraps them, and a long one shortens them in the middle. */
+const named = (cell: ComponentChildren): ComponentChildren =>
+  typeof cell === 'string' && cell.length > NAME_END_LENGTH ? (
+    <span class="name">
+      <span>{[...cell].slice(0, -NAME_END_LENGTH).join('')}</span>
+      <span>{[...cell].slice(-NAME_END_LENGTH).join('')}</span>
+    </span>
+  ) : (
+    cell
+  );
 
 function useVisible(count: number, isVirtual: boolean) {
   const scroller = useRef<HTMLDivElement>(null);
@@ -142,13 +154,15 @@ function useVisible(count: number, isVirtual: boolean) {
 }
 
 function follow({ target }: MouseEvent, href: string): void {
-  if ((target as Element).closest('a, button') === null && getSelection()?.isCollapsed !== false) go(href);
+  if ((target as Element).closest('a, button, input, label') === null && getSelection()?.isCollapsed !== false)
+    go(href);
 }
 
 /** Gives a cell whose text is cut off a tooltip. */
 function showWhole({ currentTarget }: MouseEvent): void {
   const cell = currentTarget as HTMLElement;
-  cell.title = cell.scrollWidth > cell.clientWidth ? cell.innerText : '';
+  const isCut = [cell, ...cell.querySelectorAll('.name > *')].some((each) => each.scrollWidth > each.clientWidth);
+  cell.title = isCut ? cell.textContent : '';
 }
 
 function moveFocus(event: KeyboardEvent): void {

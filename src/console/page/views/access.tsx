@@ -1,12 +1,13 @@
 import type { JSX } from 'preact';
 import type { AclRow, QuotaRow } from '../../api.ts';
-import { call, SLOW_MS, useCall } from '../calls.ts';
-import { bytes, NONE } from '../format.ts';
+import { call, SLOW_MS, useAllowed, useCall } from '../calls.ts';
+import { bytes, counted, NONE } from '../format.ts';
 import { confirm, Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
 import { Badge, Button, Card, Filter, Page, Tabs, useFilter } from '../parts/layout.tsx';
 import { Empty, Loaded } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { link } from '../route.ts';
+import { aclText, openAcl } from './new-acl.tsx';
 
 const TABS = { users: 'Users', acls: 'ACLs', quotas: 'Quotas' };
 
@@ -17,21 +18,26 @@ export function AccessPage({ tab }: { readonly tab: string }): JSX.Element {
       : tab === 'quotas'
         ? (['New quota', openQuota, Quotas] as const)
         : (['New user', openUser, Users] as const);
+  const mayChange = useAllowed('cluster')(tab === 'acls' ? 'createAcls' : tab === 'quotas' ? 'setQuota' : 'setUser');
   return (
     <Page
       title="Access"
       facts="Users, their rights and their quotas"
-      actions={<Button kind="primary" icon="plus" label={label} onClick={() => open()} />}
+      actions={mayChange && <Button kind="primary" icon="plus" label={label} onClick={() => open()} />}
     >
       <Tabs base={['access']} tabs={TABS} current={tab} />
       <div class="toolbar">
         <Filter label="Filter" />
       </div>
       <Card>
-        <List />
+        <List mayChange={mayChange} />
       </Card>
     </Page>
   );
+}
+
+interface ListProps {
+  readonly mayChange: boolean;
 }
 
 function openUser(known?: { readonly name: string; readonly mechanisms: readonly string[] }): void {
@@ -40,7 +46,7 @@ function openUser(known?: { readonly name: string; readonly mechanisms: readonly
     let warning: string | null = null;
     // All passwords of a user change, or the old one would still work.
     for (const mechanism of known?.mechanisms ?? [text('mechanism')])
-      ({ warning } = await call('setUser', { name, mechanism, password: text('password') }));
+      ({ warning } = await call('setUser', { name, mechanism, password: text('password'), isNew: known === undefined }));
     return known === undefined && warning !== null ? `Saved ${name}. ${warning}` : `Saved ${name}.`;
   };
   openDialog(
@@ -53,13 +59,31 @@ function openUser(known?: { readonly name: string; readonly mechanisms: readonly
   );
 }
 
-function Users(): JSX.Element {
+function UserLoss({ name }: { readonly name: string }): JSX.Element {
+  const isOwn = ({ principal }: { readonly principal: string }): boolean => principal === `User:${name}`;
+  const acls = useCall('acls', {}).data?.filter(isOwn);
+  const clients = useCall('clients', {}).data?.filter((each) => isOwn(each) && each.connections > 0);
+  return (
+    <ul class="loss">
+      {useCall('status', {}).data?.user === name && <li>You are signed in as this user.</li>}
+      {acls && <li>Its {counted(acls.length, 'ACL')} will stay.</li>}
+      <li>
+        {clients === undefined
+          ? 'Which clients use it is unknown.'
+          : `Connected clients that the console sees: ${clients.map(({ clientId, address }) => `${clientId} on ${address}`).join(', ') || 'none'}.`}
+      </li>
+    </ul>
+  );
+}
+
+function Users({ mayChange }: ListProps): JSX.Element {
   const matches = useFilter();
   const remove = (name: string): void =>
     confirm(
       'Delete user',
       <>
-        <code>{name}</code> will no longer be able to sign in. The ACLs stay.
+        <code>{name}</code> will no longer be able to sign in, and its password cannot be restored.
+        <UserLoss name={name} />
       </>,
       () => call('deleteUser', { name }).then(() => `Deleted ${name}.`),
     );
@@ -87,21 +111,22 @@ function Users(): JSX.Element {
               title: 'Actions',
               width: 5.5,
               style: 'actions',
-              cell: (user) => (
-                <>
-                  <Button
-                    kind="icon"
-                    icon="edit"
-                    label={`Change the password of ${user.name}`}
-                    onClick={() => openUser(user)}
-                  />
-                  <Button kind="icon" icon="trash" label={`Delete ${user.name}`} onClick={() => remove(user.name)} />
-                </>
-              ),
+              cell: (user) =>
+                mayChange && (
+                  <>
+                    <Button
+                      kind="icon"
+                      icon="edit"
+                      label={`Change the password of ${user.name}`}
+                      onClick={() => openUser(user)}
+                    />
+                    <Button kind="icon" icon="trash" label={`Delete ${user.name}`} onClick={() => remove(user.name)} />
+                  </>
+                ),
             },
           ]}
           empty={
-            <Empty title="No users" icon="access">
+            <Empty title={users.length > 0 ? 'No user matches' : 'No users'} icon="access">
               This list has the SCRAM users. Those of PLAIN are in the configs of the brokers.
             </Empty>
           }
@@ -111,79 +136,18 @@ function Users(): JSX.Element {
   );
 }
 
-const RESOURCES = ['Topic', 'Group', 'Cluster', 'TransactionalId', 'DelegationToken', 'User'];
-const OPERATIONS = [
-  'Read',
-  'Write',
-  'Describe',
-  'Create',
-  'Delete',
-  'Alter',
-  'DescribeConfigs',
-  'AlterConfigs',
-  'ClusterAction',
-  'IdempotentWrite',
-  'CreateTokens',
-  'DescribeTokens',
-  'TwoPhaseCommit',
-  'All',
-];
-
-async function createAcls({ text, all }: Values): Promise<string> {
-  const [principal, resourceType] = [text('principal').trim(), text('resourceType')];
-  const shared = {
-    principal: principal.includes(':') ? principal : `User:${principal}`,
-    resourceType,
-    resourceName: resourceType === 'Cluster' ? 'kafka-cluster' : text('resourceName'),
-    pattern: resourceType === 'Cluster' ? 'literal' : text('pattern'),
-    permission: text('permission'),
-    host: text('host').trim() || '*',
-  };
-  if (all('operation').length === 0) throw new Error('Choose at least one operation.');
-  await call('createAcls', { acls: all('operation').map((operation) => ({ ...shared, operation })) });
-  return 'Created the ACLs.';
-}
-
-function openAcl(): void {
-  openDialog(
-    'New ACL',
-    <Form action="Create" run={createAcls}>
-      <div class="fields">
-        <Field label="Principal" name="principal" placeholder="User:alice" required />
-        <Field label="Permission" name="permission" choices={{ allow: 'Allow', deny: 'Deny' }} />
-        <Field label="Host" name="host" placeholder="All hosts" />
-        <Field label="Resource" name="resourceType" choices={RESOURCES} />
-        <Field label="Match" name="pattern" choices={{ literal: 'Exact name', prefixed: 'Names with this prefix' }} />
-        <Field label="Name" name="resourceName" initial="*" hint="* stands for all." />
-      </div>
-      <fieldset>
-        <legend>Operations</legend>
-        {OPERATIONS.map((each) => (
-          <label key={each} class="check">
-            <input type="checkbox" name="operation" value={each} />
-            {each}
-          </label>
-        ))}
-      </fieldset>
-    </Form>,
-    'wide',
-  );
-}
-
-function Acls(): JSX.Element {
+function Acls({ mayChange }: ListProps): JSX.Element {
   const matches = useFilter();
-  const textOf = ({ permission, principal, operation, resourceType, resourceName }: AclRow): string =>
-    `${permission} ${principal} ${operation} on ${resourceType} ${resourceName}`;
   const remove = (acl: AclRow): void =>
-    confirm('Delete ACL', <code>{textOf(acl)}</code>, () => call('deleteAcl', acl).then(() => 'Deleted the ACL.'));
+    confirm('Delete ACL', <code>{aclText(acl)}</code>, () => call('deleteAcl', acl).then(() => 'Deleted the ACL.'));
   return (
     <Loaded from={useCall('acls', {}, SLOW_MS)}>
       {(acls) => (
         <Table
           label="ACLs"
           rows={acls
-            .filter((each) => matches(textOf(each)))
-            .sort((one, other) => textOf(one).localeCompare(textOf(other)))}
+            .filter((each) => matches(aclText(each)))
+            .sort((one, other) => aclText(one).localeCompare(aclText(other)))}
           keyOf={(each) => JSON.stringify(each)}
           columns={[
             { title: 'Principal', cell: ({ principal }) => principal, sort: ({ principal }) => principal },
@@ -216,12 +180,13 @@ function Acls(): JSX.Element {
               title: 'Actions',
               width: 3.5,
               style: 'actions',
-              cell: (each) => (
-                <Button kind="icon" icon="trash" label={`Delete: ${textOf(each)}`} onClick={() => remove(each)} />
-              ),
+              cell: (each) =>
+                mayChange && (
+                  <Button kind="icon" icon="trash" label={`Delete: ${aclText(each)}`} onClick={() => remove(each)} />
+                ),
             },
           ]}
-          empty={<Empty title="No ACLs" icon="access" />}
+          empty={<Empty title={acls.length > 0 ? 'No ACL matches' : 'No ACLs'} icon="access" />}
         />
       )}
     </Loaded>
@@ -247,7 +212,13 @@ function openQuota(known?: QuotaRow): void {
   const save = async ({ text, number }: Values): Promise<string> => {
     const named = Object.keys(ENTITIES).filter((type) => text(type) !== '');
     const entity = Object.fromEntries(named.map((type) => [type, text(type) === DEFAULT_ENTITY ? null : text(type)]));
-    await call('setQuota', { entity, name: text('name'), ...known, value: number('value') ?? 0 });
+    await call('setQuota', {
+      entity,
+      name: text('name'),
+      ...known,
+      value: number('value') ?? 0,
+      isNew: known === undefined,
+    });
     return 'Saved the quota.';
   };
   openDialog(
@@ -272,7 +243,7 @@ function openQuota(known?: QuotaRow): void {
   );
 }
 
-function Quotas(): JSX.Element {
+function Quotas({ mayChange }: ListProps): JSX.Element {
   const matches = useFilter();
   const remove = (quota: QuotaRow): void =>
     confirm(
@@ -302,25 +273,26 @@ function Quotas(): JSX.Element {
               title: 'Actions',
               width: 5.5,
               style: 'actions',
-              cell: (each) => (
-                <>
-                  <Button
-                    kind="icon"
-                    icon="edit"
-                    label={`Edit ${each.name} of ${entityText(each)}`}
-                    onClick={() => openQuota(each)}
-                  />
-                  <Button
-                    kind="icon"
-                    icon="trash"
-                    label={`Delete ${each.name} of ${entityText(each)}`}
-                    onClick={() => remove(each)}
-                  />
-                </>
-              ),
+              cell: (each) =>
+                mayChange && (
+                  <>
+                    <Button
+                      kind="icon"
+                      icon="edit"
+                      label={`Edit ${each.name} of ${entityText(each)}`}
+                      onClick={() => openQuota(each)}
+                    />
+                    <Button
+                      kind="icon"
+                      icon="trash"
+                      label={`Delete ${each.name} of ${entityText(each)}`}
+                      onClick={() => remove(each)}
+                    />
+                  </>
+                ),
             },
           ]}
-          empty={<Empty title="No quotas" icon="control" />}
+          empty={<Empty title={quotas.length > 0 ? 'No quota matches' : 'No quotas'} icon="control" />}
         />
       )}
     </Loaded>

@@ -2,8 +2,9 @@ import type { JSX } from 'preact';
 import type { ClientRow } from '../../api.ts';
 import { LIVE_MS, useCall } from '../calls.ts';
 import { ago, counted, NONE } from '../format.ts';
+import { GapNotice, None, useGap } from '../parts/gap.tsx';
 import { Card, Filter, Page, Toggle, useFilter, type Parent } from '../parts/layout.tsx';
-import { Empty, Loaded } from '../parts/states.tsx';
+import { Loaded } from '../parts/states.tsx';
 import { Table, type Column } from '../parts/table.tsx';
 import { useRoute } from '../route.ts';
 
@@ -60,6 +61,7 @@ const COLUMNS: readonly Column<ClientRow>[] = [
 export function ClientsPage(): JSX.Element {
   const clients = useCall('clients', {}, LIVE_MS);
   const [matches, { query }] = [useFilter(), useRoute()];
+  const gap = useGap('clientsGap');
   const connected = clients.data?.filter(({ connections }) => connections > 0).length;
   return (
     <Page
@@ -73,6 +75,7 @@ export function ClientsPage(): JSX.Element {
         )
       }
     >
+      {clients.data && <GapNotice gap={gap} />}
       <div class="toolbar">
         <Filter label="Filter clients" />
         <Toggle name="errors" label="Only with errors" />
@@ -97,7 +100,14 @@ export function ClientsPage(): JSX.Element {
                 JSON.stringify([clientId, software, principal, address])
               }
               columns={COLUMNS}
-              empty={<Empty title={all.length > 0 ? 'No client matches' : 'No clients are connected'} icon="clients" />}
+              empty={
+                <None
+                  gap={gap}
+                  what="clients"
+                  title={all.length > 0 ? 'No client matches' : 'No clients are connected'}
+                  icon="clients"
+                />
+              }
             />
           )}
         </Loaded>

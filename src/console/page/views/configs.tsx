@@ -1,12 +1,13 @@
 import type { JSX } from 'preact';
 import type { ConfigOwner, ConfigRow } from '../../api.ts';
-import { call, SLOW_MS, useCall } from '../calls.ts';
+import { call, SLOW_MS, useAllowed, useCall } from '../calls.ts';
 import { bytes, duration, NONE } from '../format.ts';
 import { confirm, Field, Form, openDialog } from '../parts/dialog.tsx';
 import { Badge, Button, Card, Filter, Toggle, useFilter } from '../parts/layout.tsx';
-import { Empty, Loaded } from '../parts/states.tsx';
+import { Empty, Loaded, Notice } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { useRoute } from '../route.ts';
+import { useTopicUse } from './topic-loss.tsx';
 
 /** Such as `7 d` for 604800000 ms. */
 function meaningOf({ name, value }: ConfigRow): string {
@@ -15,6 +16,19 @@ function meaningOf({ name, value }: ConfigRow): string {
   if (!/^\d{4,}$/.test(value ?? '')) return '';
   return name.endsWith('.ms') ? duration(Number(value)) : bytes(Number(value));
 }
+
+/** The configs of a topic by which a broker deletes records. */
+const DELETING = /^(cleanup\.policy|retention\.(ms|bytes)|remote\.(storage\.enable|log\.delete\.on\.disable))$/;
+
+const TopicUse = ({ topic }: { readonly topic: string }): JSX.Element => (
+  <>
+    <Notice>A change of this config can delete records of the topic for good.</Notice>
+    {useTopicUse(topic).facts}
+  </>
+);
+
+const lossBy = ({ type, name }: ConfigOwner, config: string): JSX.Element | false =>
+  type === 'topic' && DELETING.test(config) && <TopicUse topic={name} />;
 
 function openEdit(owner: ConfigOwner, { name: config, value, documentation, isSensitive }: ConfigRow): void {
   openDialog(
@@ -30,6 +44,7 @@ function openEdit(owner: ConfigOwner, { name: config, value, documentation, isSe
         initial={value ?? ''}
         hint={documentation}
       />
+      {lossBy(owner, config)}
     </Form>,
   );
 }
@@ -39,6 +54,7 @@ const openRevert = (owner: ConfigOwner, { name: config }: ConfigRow): void =>
     'Use the default',
     <>
       The {owner.type} will inherit <code>{config}</code> again.
+      {lossBy(owner, config)}
     </>,
     () => call('setConfig', { ...owner, config, value: null }).then(() => `Removed ${config}.`),
   );
@@ -46,6 +62,7 @@ const openRevert = (owner: ConfigOwner, { name: config }: ConfigRow): void =>
 export function Configs({ type, name }: ConfigOwner): JSX.Element {
   const owner = { type, name };
   const configs = useCall('configs', owner, SLOW_MS);
+  const mayChange = useAllowed(type === 'broker' ? 'cluster' : type, name)('setConfig');
   const [matches, isChangedOnly] = [useFilter(), useRoute().query['changed'] !== undefined];
   return (
     <>
@@ -99,7 +116,7 @@ export function Configs({ type, name }: ConfigOwner): JSX.Element {
                   style: 'actions',
                   cell: (each) => (
                     <>
-                      {each.isOwn && (
+                      {mayChange && each.isOwn && !each.isReadOnly && (
                         <Button
                           kind="icon"
                           icon="refresh"
@@ -107,7 +124,7 @@ export function Configs({ type, name }: ConfigOwner): JSX.Element {
                           onClick={() => openRevert(owner, each)}
                         />
                       )}
-                      {!each.isReadOnly && (
+                      {mayChange && !each.isReadOnly && (
                         <Button
                           kind="icon"
                           icon="edit"

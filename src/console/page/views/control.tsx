@@ -39,6 +39,7 @@ const ERRORS = [
 
 export function ControlPage(): JSX.Element {
   const control = useCall('control', {}, CONTROL_MS);
+  const mayChange = useCall('status', {}).data?.isReadOnly === false;
   return (
     <Page title="Control" facts="The clock, faults and requests of this test broker">
       {control.failure?.kind === 'token' ? (
@@ -48,8 +49,8 @@ export function ControlPage(): JSX.Element {
           {(state) => (
             <>
               <div class="pair">
-                <Clock {...state} />
-                <Faults {...state} />
+                <Clock {...state} mayChange={mayChange} />
+                <Faults {...state} mayChange={mayChange} />
               </div>
               <Requests {...state} />
             </>
@@ -75,28 +76,34 @@ const TokenForm = (): JSX.Element => (
   </div>
 );
 
-const Clock = ({ nowMs, aheadMs }: ControlState): JSX.Element => (
+type PartProps = ControlState & { readonly mayChange: boolean };
+
+const Clock = ({ nowMs, aheadMs, mayChange }: PartProps): JSX.Element => (
   <Card
     title="Clock"
     aside={aheadMs > 0 ? <Badge tone="warn">{duration(aheadMs)} ahead</Badge> : <Badge>Real time</Badge>}
   >
     <div class="clock">
       <strong>{time(nowMs).slice(0, -4)}</strong>
-      <Form
-        action="Advance"
-        canCancel={false}
-        run={({ text }) =>
-          call('advanceClock', { duration: text('duration') }).then(() => `Advanced the clock by ${text('duration')}.`)
-        }
-      >
-        <Field
-          label="Duration"
-          name="duration"
-          initial="1 hour"
-          suggestions={['1 minute', '1 hour', '1 day', '7 days']}
-          required
-        />
-      </Form>
+      {mayChange && (
+        <Form
+          action="Advance"
+          canCancel={false}
+          run={({ text }) =>
+            call('advanceClock', { duration: text('duration') }).then(
+              () => `Advanced the clock by ${text('duration')}.`,
+            )
+          }
+        >
+          <Field
+            label="Duration"
+            name="duration"
+            initial="1 hour"
+            suggestions={['1 minute', '1 hour', '1 day', '7 days']}
+            required
+          />
+        </Form>
+      )}
     </div>
   </Card>
 );
@@ -137,8 +144,8 @@ const openFault = (): void =>
 const removeFault = (id: number): void =>
   void call('removeFault', { id }).then(refresh, (error) => toast(failureOf(error).message));
 
-const Faults = ({ faults }: ControlState): JSX.Element => (
-  <Card title="Faults" aside={<Button icon="plus" label="New fault" onClick={openFault} />}>
+const Faults = ({ faults, mayChange }: PartProps): JSX.Element => (
+  <Card title="Faults" aside={mayChange && <Button icon="plus" label="New fault" onClick={openFault} />}>
     <Table
       label="Faults"
       rows={faults}
@@ -150,9 +157,8 @@ const Faults = ({ faults }: ControlState): JSX.Element => (
           title: 'Actions',
           width: 3.5,
           style: 'actions',
-          cell: ({ id }) => (
-            <Button kind="icon" icon="trash" label="Remove the fault" onClick={() => removeFault(id)} />
-          ),
+          cell: ({ id }) =>
+            mayChange && <Button kind="icon" icon="trash" label="Remove the fault" onClick={() => removeFault(id)} />,
         },
       ]}
       empty={

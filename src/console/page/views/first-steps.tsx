@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Status } from '../../api.ts';
+import { useAllowed } from '../calls.ts';
 import { Choice, Snippet } from '../parts/code.tsx';
 import { Button } from '../parts/layout.tsx';
 import { openNewTopic } from './topics.tsx';
@@ -30,20 +31,22 @@ type Language = keyof ReturnType<typeof examples>;
 
 /** Shown while the user sees no topic. */
 export function FirstSteps({
-  status: { bootstrapServers, isSecured, user },
+  status: { bootstrapServers, isSecured },
+  isLimited,
 }: {
   readonly status: Status;
+  /** Whether ACLs can hide topics. */
+  readonly isLimited: boolean;
 }): JSX.Element {
   const [language, setLanguage] = useState<Language>('Ottla');
+  const may = useAllowed('topics');
   const all = examples(bootstrapServers);
   return (
     <section class="card first-steps">
       <h2>Send your first record</h2>
       <p>
-        {user === null
-          ? 'The cluster is ready and has no topics yet.'
-          : `The cluster has no topic that ${user} may see.`}{' '}
-        This page changes as soon as there is one.
+        {isLimited ? 'The cluster has no topic that you may see.' : 'The cluster is ready and has no topics yet.'} This
+        page changes as soon as there is one.
       </p>
       <ol>
         <li>
@@ -61,10 +64,12 @@ export function FirstSteps({
           <Choice label="Client" choices={Object.keys(all) as Language[]} value={language} onChange={setLanguage} />
           <Snippet text={all[language]} what="the example" />
         </li>
-        <li>
-          <h3>Or start here</h3>
-          <Button kind="primary" icon="plus" label="New topic" onClick={openNewTopic} />
-        </li>
+        {may('createTopic') && (
+          <li>
+            <h3>Or start here</h3>
+            <Button kind="primary" icon="plus" label="New topic" onClick={openNewTopic} />
+          </li>
+        )}
       </ol>
     </section>
   );

@@ -1,24 +1,41 @@
 import type { JSX } from 'preact';
 import type { Group, History } from '../../api.ts';
-import { call, LIVE_MS, useCall } from '../calls.ts';
-import { count, counted, digits, numberRuns } from '../format.ts';
+import { call, LIVE_MS, useAllowed, useCall } from '../calls.ts';
+import { count, counted, digits, duration, NONE, numberRuns } from '../format.ts';
 import { confirm } from '../parts/dialog.tsx';
+import { None, useGap } from '../parts/gap.tsx';
 import { Badge, Button, Card, GroupState, Page, Tabs } from '../parts/layout.tsx';
 import { Bar, Plot } from '../parts/plot.tsx';
 import { Empty, Loaded } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { go, link } from '../route.ts';
 import { Configs } from './configs.tsx';
+import { DiagnosisCard } from './diagnosis.tsx';
 import { Rebalances } from './rebalances.tsx';
 import { openReset } from './reset.tsx';
 
 const TABS = { lag: 'Lag', members: 'Members', rebalances: 'Rebalances', configs: 'Configs' };
 
-const openDelete = (group: string): void =>
+const openDelete = ({ id: group, members, partitions }: Group): void =>
   confirm(
     'Delete group',
     <>
-      <code>{group}</code> and its offsets will be deleted.
+      <code>{group}</code> will be deleted with its offsets. This cannot be undone. Its consumers then start where their
+      auto.offset.reset says.
+      <ul class="loss">
+        {members.length > 0 && (
+          <li>
+            It has {counted(members.length, 'member')}:{' '}
+            {[...new Set(members.map(({ clientId }) => clientId))].join(', ')}. Stop them first.
+          </li>
+        )}
+        {[...new Set(partitions.map(({ topic }) => topic))].map((topic) => (
+          <li key={topic}>
+            {counted(partitions.filter((each) => each.topic === topic && each.offset !== null).length, 'offset')} in{' '}
+            <code>{topic}</code>
+          </li>
+        ))}
+      </ul>
     </>,
     async () => {
       await call('deleteGroup', { group });
@@ -30,6 +47,7 @@ const openDelete = (group: string): void =>
 export function GroupPage({ id, tab }: { readonly id: string; readonly tab: string }): JSX.Element {
   const loading = useCall('group', { group: id }, LIVE_MS);
   const group = loading.data;
+  const may = useAllowed('group', id);
   const facts = group && (
     <>
       <GroupState state={group.state} />
@@ -40,8 +58,8 @@ export function GroupPage({ id, tab }: { readonly id: string; readonly tab: stri
   );
   const actions = group && (
     <>
-      <Button label="Delete" kind="danger" onClick={() => openDelete(id)} />
-      <Button label="Reset offsets" kind="primary" icon="refresh" onClick={() => openReset(group)} />
+      {may('deleteGroup') && <Button label="Delete" kind="danger" onClick={() => openDelete(group)} />}
+      {may('reset') && <Button label="Reset offsets" kind="primary" icon="refresh" onClick={() => openReset(group)} />}
     </>
   );
   return (
@@ -52,7 +70,9 @@ export function GroupPage({ id, tab }: { readonly id: string; readonly tab: stri
       actions={actions}
     >
       <Tabs base={['groups', id]} tabs={TABS} current={tab} />
-      {tab === 'lag' && <Loaded from={loading}>{(data) => <Lag {...data} />}</Loaded>}
+      {tab === 'lag' && (
+        <Loaded from={loading}>{(data) => <Lag group={data} history={data.history} mayReset={may('reset')} />}</Loaded>
+      )}
       {tab === 'members' && (
         <Card>
           <Loaded from={loading}>{(data) => <Members {...data} />}</Loaded>
@@ -64,10 +84,25 @@ export function GroupPage({ id, tab }: { readonly id: string; readonly tab: stri
   );
 }
 
-function Lag({ kind, partitions, history }: Group & { readonly history: History }): JSX.Element {
+function Lag({
+  group,
+  history,
+  mayReset,
+}: {
+  readonly group: Group;
+  readonly history: History;
+  readonly mayReset: boolean;
+}): JSX.Element {
+  const { kind, partitions } = group;
+  const diagnosis = useCall('diagnosis', { group: group.id }, LIVE_MS);
+  const gap = useGap('topicsGap');
+  const times = new Map(
+    diagnosis.data?.partitions.map(({ topic, partition, behindMs }) => [`${topic}-${partition}`, behindMs]),
+  );
   const most = partitions.reduce((top, { lag }) => Math.max(top, lag ?? 0), 0);
   return (
     <>
+      <DiagnosisCard group={group} diagnosis={diagnosis} mayReset={mayReset} gap={gap} />
       <Card title="Lag over time">
         <Plot format={count} series={[{ label: 'Records behind', color: 'amber', history }]} />
       </Card>
@@ -93,9 +128,36 @@ function Lag({ kind, partitions, history }: Group & { readonly history: History 
             { title: kind === 'share' ? 'Start offset' : 'Committed', figure: ({ offset }) => offset, format: digits },
             { title: 'End offset', figure: ({ end }) => end, format: digits, style: 'number extra' },
             { title: 'Lag', figure: ({ lag }) => lag },
-            { title: 'Distribution', width: 10, style: 'extra', cell: ({ lag }) => <Bar share={(lag ?? 0) / most} /> },
+            {
+              title: 'Behind',
+              figure: ({ topic, partition }) => times.get(`${topic}-${partition}`),
+              format: (ms) => (typeof ms === 'number' ? duration(ms) : NONE),
+              style: 'number extra',
+            },
+            {
+              title: 'Distribution',
+              width: 8,
+              style: 'number minor',
+              cell: ({ lag }) => <Bar share={(lag ?? 0) / most} />,
+            },
+            {
+              title: 'Actions',
+              width: 3.5,
+              style: 'actions',
+              cell: ({ topic, partition, offset }) =>
+                mayReset && (
+                  <Button
+                    kind="icon"
+                    icon="refresh"
+                    label={`Reset ${topic}-${partition}`}
+                    onClick={() =>
+                      openReset(group, { topic, partitions: [partition], to: 'offset', value: offset ?? 0 })
+                    }
+                  />
+                ),
+            },
           ]}
-          empty={<Empty title="The group has no offsets and no assignment" />}
+          empty={<None gap={gap} what="partitions" title="The group has no offsets and no assignment" />}
         />
       </Card>
     </>

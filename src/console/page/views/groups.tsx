@@ -1,20 +1,22 @@
 import type { JSX } from 'preact';
 import { LIVE_MS, useCall } from '../calls.ts';
 import { counted } from '../format.ts';
+import { GapNotice, None, useGap } from '../parts/gap.tsx';
 import { Badge, Card, Filter, GroupState, Page, useFilter } from '../parts/layout.tsx';
 import { Sparkline } from '../parts/plot.tsx';
-import { Empty, Loaded, Notice, sentence } from '../parts/states.tsx';
+import { Loaded } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { link } from '../route.ts';
 
 export function GroupsPage(): JSX.Element {
   const groups = useCall('groups', {}, LIVE_MS);
-  const gap = useCall('groupsGap', {}, LIVE_MS).data;
+  const gap = useGap('groupsGap');
+  const topicsGap = useGap('topicsGap');
   const matches = useFilter();
   const rows = groups.data?.filter(({ id, kind, state, topics }) => matches(id, kind, state, ...topics));
   return (
-    <Page title="Groups" facts={rows && counted(rows.length, 'group')}>
-      {gap && <Notice>{sentence(gap)}</Notice>}
+    <Page title="Groups" facts={rows && counted(rows.length, gap === null ? 'group' : 'visible group')}>
+      <GapNotice gap={[gap, topicsGap].filter(Boolean).join('; ')} />
       <div class="toolbar">
         <Filter label="Filter by name, kind, state or topic" />
       </div>
@@ -52,11 +54,11 @@ export function GroupsPage(): JSX.Element {
               ]}
               empty={
                 all.length > 0 ? (
-                  <Empty title="No group matches" icon="search" />
+                  <None gap={gap} what="matching groups" title="No group matches" icon="search" />
                 ) : (
-                  <Empty title="No groups yet" icon="groups">
+                  <None gap={gap} what="groups" title="No groups yet" icon="groups">
                     A group appears when a consumer joins it or commits an offset.
-                  </Empty>
+                  </None>
                 )
               }
             />

@@ -1,15 +1,17 @@
 import type { JSX } from 'preact';
 import type { Overview, Status } from '../../api.ts';
-import { LIVE_MS, useCall } from '../calls.ts';
-import { bytes, count, counted, rate } from '../format.ts';
-import { Badge, Card, GroupState, Page, Stat } from '../parts/layout.tsx';
+import { LIVE_MS, useAllowed, useCall } from '../calls.ts';
+import { bytes, count, counted, rate, sumOf } from '../format.ts';
+import { GapNotice, None } from '../parts/gap.tsx';
+import { Badge, Button, Card, GroupState, Page, Stat } from '../parts/layout.tsx';
 import { Plot } from '../parts/plot.tsx';
-import { Empty, Loaded, Notice, sentence } from '../parts/states.tsx';
+import { Loaded, Notice, sentence } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { link } from '../route.ts';
 import { Configs } from './configs.tsx';
 import { FirstSteps } from './first-steps.tsx';
-import { ReplicaList } from './topic.tsx';
+import { Moves, openBalance, openDrain } from './moves.tsx';
+import { ReplicaList } from './topic-parts.tsx';
 
 export function OverviewPage({ status }: { readonly status: Status }): JSX.Element {
   const overview = useCall('overview', {}, LIVE_MS);
@@ -30,7 +32,13 @@ export function OverviewPage({ status }: { readonly status: Status }): JSX.Eleme
             {data.problems.length > 0 && (
               <Notice>{data.problems.map((problem) => `${sentence(problem)}.`).join(' ')}</Notice>
             )}
-            {data.topics === 0 ? <FirstSteps status={status} /> : <Traffic {...data} />}
+            <GapNotice gap={[data.topicsGap, data.groupsGap].filter(Boolean).join('; ')} />
+            <Moves />
+            {data.topics === 0 && data.problems.length === 0 ? (
+              <FirstSteps status={status} isLimited={data.topicsGap !== null} />
+            ) : (
+              <Traffic {...data} />
+            )}
             <Brokers {...data} />
           </>
         )}
@@ -51,9 +59,12 @@ function HealthBadge({ isHealthy, problems, unchecked }: Overview): JSX.Element 
 
 function Traffic(data: Overview): JSX.Element {
   const { brokers, troubled, troubledCount } = data;
-  const sum = (name: 'replicas' | 'inSync' | 'bytes'): number =>
-    brokers.reduce((all, each) => all + (each[name] ?? 0), 0);
-  const down = brokers.filter(({ isUp }) => !isUp).length;
+  const sum = (name: 'replicas' | 'inSync' | 'bytes'): number | null => sumOf(brokers.map((each) => each[name]));
+  const down = brokers.filter(({ isUp, isSilent }) => !isUp || isSilent).length;
+  // Only the controller takes a replica out of sync, and only after a while.
+  const isOutdated = data.isControllerSilent || brokers.some(({ isSilent }) => isSilent);
+  const isLimited = data.topicsGap !== null;
+  const lag = data.lag.values.at(-1) ?? null;
   return (
     <>
       <div class="stats">
@@ -62,17 +73,25 @@ function Traffic(data: Overview): JSX.Element {
         </Stat>
         <Stat
           label="Replicas in sync"
-          value={`${count(sum('inSync'))} of ${count(sum('replicas'))}`}
-          tone={troubledCount > 0 ? 'warn' : 'plain'}
+          value={isOutdated ? 'Unknown' : `${count(sum('inSync'))} of ${count(sum('replicas'))}`}
+          tone={troubledCount > 0 || isOutdated ? 'warn' : 'plain'}
         >
-          {troubledCount > 0 ? `${counted(troubledCount, 'partition')} affected` : 'none behind'}
+          {troubledCount > 0
+            ? `${counted(troubledCount, 'partition')} affected`
+            : isOutdated
+              ? 'a node does not answer'
+              : isLimited
+                ? 'of the topics that you see'
+                : 'none behind'}
         </Stat>
-        <Stat label="Topics" value={count(data.topics)}>
+        <Stat label={isLimited ? 'Visible topics' : 'Topics'} value={count(data.topics)}>
           {counted(data.partitions, 'partition')}
-          {brokers.some((each) => each.bytes !== null) && `, ${bytes(sum('bytes'))}`}
+          {sum('bytes') !== null && `, ${bytes(sum('bytes'))}`}
         </Stat>
-        <Stat label="Groups" value={count(data.groups)}>
-          {data.lag.values.at(-1) === null ? 'lag unknown' : `${count(data.lag.values.at(-1))} records behind`}
+        <Stat label={data.groupsGap === null ? 'Groups' : 'Visible groups'} value={count(data.groups)}>
+          {lag === null
+            ? 'lag unknown'
+            : `${isLimited || data.groupsGap !== null ? 'at least ' : ''}${count(lag)} records behind`}
         </Stat>
       </div>
       <div class="pair">
@@ -86,7 +105,12 @@ function Traffic(data: Overview): JSX.Element {
           />
         </Card>
         <Card title="Lag">
-          <Plot format={count} series={[{ label: 'All groups', color: 'amber', history: data.lag }]} />
+          <Plot
+            format={count}
+            series={[
+              { label: data.groupsGap === null ? 'All groups' : 'Visible groups', color: 'amber', history: data.lag },
+            ]}
+          />
         </Card>
         <Card title="Busiest topics" aside={<a href={link(['topics'])}>All topics</a>}>
           <Table
@@ -113,7 +137,7 @@ function Traffic(data: Overview): JSX.Element {
               { title: 'State', cell: ({ state }) => <GroupState state={state} />, width: 8 },
               { title: 'Lag', figure: ({ lag }) => lag },
             ]}
-            empty={<Empty title="No groups yet" icon="groups" />}
+            empty={<None gap={data.groupsGap} what="groups" title="No groups yet" icon="groups" />}
           />
         </Card>
       </div>
@@ -155,37 +179,51 @@ function Traffic(data: Overview): JSX.Element {
   );
 }
 
-const Brokers = ({ brokers }: Overview): JSX.Element => (
-  <Card title="Brokers">
-    <Table
-      label="Brokers"
-      rows={brokers}
-      keyOf={({ id }) => id}
-      href={({ id }) => link(['brokers', id])}
-      columns={[
-        { title: 'Broker', cell: ({ id }) => `Broker ${id}`, width: 7 },
-        {
-          title: 'State',
-          cell: ({ isUp }) => <Badge tone={isUp ? 'good' : 'bad'}>{isUp ? 'Running' : 'Down'}</Badge>,
-          width: 6.5,
-        },
-        {
-          title: 'Address',
-          cell: ({ address, rack }) => (
-            <>
-              <code>{address}</code> {rack !== null && <Badge>{rack}</Badge>}
-            </>
-          ),
-        },
-        { title: 'Leaders', figure: ({ leaders }) => leaders, style: 'number extra' },
-        { title: 'Replicas', figure: ({ replicas }) => replicas, style: 'number extra' },
-        { title: 'In sync', figure: ({ inSync }) => inSync, style: 'number extra' },
-        { title: 'Size', figure: (each) => each.bytes, format: bytes, style: 'number extra' },
-      ]}
-      empty={null}
-    />
-  </Card>
-);
+function Brokers({ brokers }: Overview): JSX.Element {
+  const mayMove = useAllowed('cluster')('startMoves') && brokers.length > 1;
+  return (
+    <Card title="Brokers" aside={mayMove && <Button label="Balance" onClick={openBalance} />}>
+      <Table
+        label="Brokers"
+        rows={brokers}
+        keyOf={({ id }) => id}
+        href={({ id }) => link(['brokers', id])}
+        columns={[
+          { title: 'Broker', cell: ({ id }) => `Broker ${id}`, width: 7 },
+          {
+            title: 'State',
+            cell: ({ isUp, isSilent }) => (
+              <Badge tone={isUp && !isSilent ? 'good' : 'bad'}>
+                {isSilent ? 'No answer' : isUp ? 'Running' : 'Down'}
+              </Badge>
+            ),
+            width: 7,
+          },
+          {
+            title: 'Address',
+            cell: ({ address, rack }) => (
+              <>
+                <code>{address}</code> {rack !== null && <Badge>{rack}</Badge>}
+              </>
+            ),
+          },
+          { title: 'Leaders', figure: ({ leaders }) => leaders, style: 'number extra' },
+          { title: 'Replicas', figure: ({ replicas }) => replicas, style: 'number extra' },
+          { title: 'In sync', figure: ({ inSync }) => inSync, style: 'number extra' },
+          { title: 'Size', figure: (each) => each.bytes, format: bytes, style: 'number extra' },
+          {
+            title: 'Actions',
+            width: 3.5,
+            style: 'actions',
+            cell: ({ id }) =>
+              mayMove && <Button kind="icon" icon="out" label={`Drain broker ${id}`} onClick={() => openDrain(id)} />,
+          },
+        ]}
+        empty={null}
+      />
+    </Card>
+  );
+}
 
 export const BrokerPage = ({ id }: { readonly id: string }): JSX.Element => (
   <Page title={`Broker ${id}`} parent={['Overview', link([])]}>

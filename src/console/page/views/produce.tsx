@@ -5,6 +5,7 @@ import { call, useCall } from '../calls.ts';
 import { bytes, indented } from '../format.ts';
 import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
 import { Button } from '../parts/layout.tsx';
+import { Notice, sentence, Skeleton } from '../parts/states.tsx';
 import { recordsChanged } from './record-events.ts';
 
 /** A longer original is sent unchanged, because a text area with it would freeze the page. */
@@ -14,8 +15,9 @@ type Part = 'key' | 'value';
 type Mode = 'text' | 'json' | 'schema' | 'base64' | 'null' | 'original';
 type Original = Content | null | undefined;
 
-function draftOf(original: Original): { readonly mode: Mode; readonly text: string } {
-  if (original === undefined) return { mode: 'text', text: '' };
+/** @param hasSchema whether the topic has a subject for the part */
+function draftOf(original: Original, hasSchema = false): { readonly mode: Mode; readonly text: string } {
+  if (original === undefined) return { mode: hasSchema ? 'schema' : 'text', text: '' };
   if (original === null) return { mode: 'null', text: '' };
   const { format, text, base64, schemaId } = original;
   if (base64.length > MAX_EDITED_LENGTH) return { mode: 'original', text: '' };
@@ -32,7 +34,8 @@ const isUnedited = (typed: string, text: string, lineEnd: string): boolean =>
 function contentOf({ text: field }: Values, part: Part, original: Original): NewContent {
   const [mode, text, subject] = [field(`${part}-mode`) as Mode, field(part), field(`${part}-subject`)];
   const draft = draftOf(original);
-  if (mode === 'null' || (part === 'key' && mode === 'text' && text === '' && !original)) return null;
+  if (mode === 'null' || (part === 'key' && (mode === 'text' || mode === 'schema') && text === '' && !original))
+    return null;
   if (original && mode === draft.mode && subject === '' && isUnedited(text, draft.text, '\n'))
     return { base64: original.base64 };
   if (mode === 'base64') return { base64: text };
@@ -52,21 +55,49 @@ function contentOf({ text: field }: Values, part: Part, original: Original): New
 
 /** @param original a record to send again */
 export const openProduce = (topic: string, original?: RecordDetail): void =>
-  openDialog(original ? 'Send again' : 'Produce a record', <Produce topic={topic} original={original} />, 'wide');
+  openDialog(original ? 'Send again' : 'Produce a record', <WithSubjects topic={topic} original={original} />, 'wide');
+
+interface ProduceProps {
+  readonly topic: string;
+  readonly original: RecordDetail | undefined;
+}
+
+/** The formats depend on the subjects, so the fields wait for them. */
+function WithSubjects(props: ProduceProps): JSX.Element {
+  const { data, failure } = useCall('subjects', {});
+  if ((data ?? failure) === undefined) return <Skeleton />;
+  const problem = data === undefined && failure?.kind !== 'off' ? failure?.message : undefined;
+  return <Produce {...props} subjects={data?.map(({ name }) => name) ?? []} problem={problem} />;
+}
+
+const PARTS = ['key', 'value'] as const;
 
 function Produce({
   topic,
   original,
-}: {
-  readonly topic: string;
-  readonly original: RecordDetail | undefined;
-}): JSX.Element {
-  const [modes, setModes] = useState({ key: draftOf(original?.key).mode, value: draftOf(original?.value).mode });
+  subjects,
+  problem,
+}: ProduceProps & { readonly subjects: readonly string[]; readonly problem: string | undefined }): JSX.Element {
+  const [drafts] = useState(() => ({
+    key: draftOf(original?.key, subjects.includes(`${topic}-key`)),
+    value: draftOf(original?.value, subjects.includes(`${topic}-value`)),
+  }));
+  const [modes, setModes] = useState({ key: drafts.key.mode, value: drafts.value.mode });
+  /** The subjects of the topic that the record does not follow. The user sees them before it is sent. */
+  const [ignored, setIgnored] = useState<readonly string[]>([]);
   const [headers, setHeaders] = useState(() => (original?.headers ?? []).map((_, id) => id));
   const [nextId, setNextId] = useState(headers.length);
-  const subjects = useCall('subjects', {}).data?.map(({ name }) => name);
-  const send = async (values: Values): Promise<string> => {
+  const send = async (values: Values): Promise<string | undefined> => {
     const { text, number } = values;
+    const lacking = PARTS.filter((part) => {
+      const content = contentOf(values, part, original?.[part]);
+      return (
+        content !== null && !('json' in content) && !('base64' in content && original?.[part]?.schemaId !== undefined)
+      );
+    })
+      .map((part) => `${text('topic').trim()}-${part}`)
+      .filter((subject) => subjects.includes(subject));
+    if (lacking.some((subject) => !ignored.includes(subject))) return void setIgnored(lacking);
     const place = await call('produce', {
       topic: text('topic').trim(),
       partition: number('partition'),
@@ -86,19 +117,24 @@ function Produce({
   };
   return (
     <Form
-      action="Send"
+      action={ignored.length > 0 ? 'Send without the schema' : 'Send'}
+      isDangerous={ignored.length > 0}
       run={send}
-      onInput={({ text }) => setModes({ key: text('key-mode') as Mode, value: text('value-mode') as Mode })}
+      onInput={({ text }) => {
+        setModes({ key: text('key-mode') as Mode, value: text('value-mode') as Mode });
+        setIgnored([]);
+      }}
     >
       <div class="fields">
         <Field label="Topic" name="topic" initial={topic} required />
         <Field label="Partition" name="partition" type="number" placeholder="By the key" />
       </div>
-      {(['key', 'value'] as const).map((part) => (
+      {PARTS.map((part) => (
         <PartFields
           key={part}
           part={part}
           mode={modes[part]}
+          draft={drafts[part]}
           original={original?.[part]}
           subjects={subjects}
           topic={topic}
@@ -134,6 +170,12 @@ function Produce({
           }}
         />
       </div>
+      {problem !== undefined && <Notice>Whether the topic has a schema is unknown. {sentence(problem)}</Notice>}
+      {ignored.map((subject) => (
+        <Notice key={subject}>
+          {subject} has a schema, which this record does not use. Consumers that expect it will stop at the record.
+        </Notice>
+      ))}
     </Form>
   );
 }
@@ -141,13 +183,14 @@ function Produce({
 interface PartProps {
   readonly part: Part;
   readonly mode: Mode;
+  readonly draft: ReturnType<typeof draftOf>;
   readonly original: Original;
   readonly subjects: readonly string[] | undefined;
   readonly topic: string;
 }
 
-function PartFields({ part, mode, original, subjects, topic }: PartProps): JSX.Element {
-  const [title, draft] = [part === 'key' ? 'Key' : 'Value', draftOf(original)];
+function PartFields({ part, mode, draft, original, subjects, topic }: PartProps): JSX.Element {
+  const title = part === 'key' ? 'Key' : 'Value';
   const choices = {
     ...(draft.mode === 'original' && { original: `Unchanged, ${bytes(((original?.base64.length ?? 0) * 3) / 4)}` }),
     text: 'Text',

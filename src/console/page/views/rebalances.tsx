@@ -35,8 +35,8 @@ export const Rebalances = ({ group }: { readonly group: string }): JSX.Element =
     <Loaded from={useCall('rebalances', { group }, LIVE_MS)}>
       {(changes) =>
         changes.length === 0 ? (
-          <Empty title="No rebalances" icon="groups">
-            The group has not changed since its broker started.
+          <Empty title="No rebalance is remembered" icon="groups">
+            A broker keeps the last 2,000 changes of its groups, until it stops.
           </Empty>
         ) : (
           <ol class="timeline" aria-label="Rebalances">

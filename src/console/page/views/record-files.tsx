@@ -1,10 +1,11 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Range, RecordQuery } from '../../api.ts';
-import { call, importRecords } from '../calls.ts';
+import { call, importRecords, useCall } from '../calls.ts';
 import { counted } from '../format.ts';
 import { saveFile } from '../parts/code.tsx';
 import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
+import { Notice, sentence } from '../parts/states.tsx';
 import { recordsChanged } from './record-events.ts';
 import { offsetsIn } from './record-list.ts';
 
@@ -17,14 +18,15 @@ function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
   const [share, setShare] = useState<number>();
   const [closing] = useState(() => new AbortController());
   useEffect(() => () => closing.abort(), []);
-  const run = async (): Promise<string> => {
+  const run = async ({ text }: Values): Promise<string> => {
+    const format = text('format') === 'csv' ? 'csv' : 'json';
     // The browser can move blobs to its disk.
     const parts: Blob[] = [];
     const gaps = new Set<string>();
     let [count, total] = [0, 0];
     let incarnation: string | undefined;
     for (let rest: readonly Range[] | undefined; rest?.length !== 0;) {
-      const step = await call('exportRecords', { ...query, rest }, closing.signal);
+      const step = await call('exportRecords', { ...query, format, rest }, closing.signal);
       if (step.incarnation !== (incarnation ??= step.incarnation))
         throw new Error('The topic was replaced during the export.');
       parts.push(new Blob([step.text]));
@@ -34,7 +36,10 @@ function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
       rest = step.rest;
       setShare(1 - offsetsIn(rest) / Math.max(1, total));
     }
-    saveFile(`${query.topic}.jsonl`, parts);
+    const name = query.topic + (gaps.size > 0 ? '.incomplete' : '');
+    // Without a byte-order mark, Excel does not read UTF-8.
+    if (format === 'csv') saveFile(`${name}.csv`, ['\ufeff', ...parts]);
+    else saveFile(`${name}.jsonl`, parts);
     if (gaps.size > 0)
       throw new Error(`The file has ${counted(count, 'record')}, and is incomplete. ${[...gaps].join('. ')}.`);
     return `Exported ${counted(count, 'record')}.`;
@@ -43,8 +48,16 @@ function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
     <Form action="Export" run={run}>
       <p>
         Saves all committed records of <code>{query.topic}</code> that match the current search, start and partition.
-        The file has the format of <code>ottla consume --json</code>, and keeps every byte.
       </p>
+      <Field
+        label="Format"
+        name="format"
+        initial={query.columns === undefined ? 'json' : 'csv'}
+        choices={{
+          json: 'JSON lines, as of ottla consume --json: keeps every byte',
+          csv: `CSV with place, time, key and ${query.columns === undefined ? 'value' : 'the columns'}`,
+        }}
+      />
       {share !== undefined && <progress aria-label="Export" value={share} />}
     </Form>
   );
@@ -54,15 +67,24 @@ async function send(topic: string, { data, text }: Values): Promise<string> {
   const file = data.get('file') as File;
   if (file.size > MAX_FILE_MIB * 2 ** 20)
     throw new Error(`The file is larger than ${MAX_FILE_MIB} MiB. Send it with: ottla produce ${topic} FILE --json`);
-  const options = { topic, encoding: text('encoding'), partitions: text('partitions'), timestamps: text('timestamps') };
+  const options = {
+    topic,
+    encoding: text('encoding'),
+    partitions: text('partitions'),
+    timestamps: text('timestamps'),
+    schemas: text('schemas') || 'ignore',
+  };
   const { count } = await importRecords(options, file).finally(recordsChanged);
   return `Imported ${counted(count, 'record')}.`;
 }
 
-export const openImport = (topic: string): void =>
-  openDialog(
-    'Import records',
-    <Form action="Import" run={(values) => send(topic, values)}>
+export const openImport = (topic: string): void => openDialog('Import records', <Import topic={topic} />);
+
+function Import({ topic }: { readonly topic: string }): JSX.Element {
+  const { data, failure } = useCall('subjects', {});
+  const hasSchema = data?.some(({ name }) => name === `${topic}-key` || name === `${topic}-value`);
+  return (
+    <Form action="Import" isBlocked={(data ?? failure) === undefined} run={(values) => send(topic, values)}>
       <Field
         label="File"
         name="file"
@@ -74,6 +96,17 @@ export const openImport = (topic: string): void =>
         <Field label="Partitions" name="partitions" choices={{ keep: 'As in the file', new: 'By the key' }} />
         <Field label="Timestamps" name="timestamps" choices={{ keep: 'As in the file', new: 'Now' }} />
         <Field label="Encoding" name="encoding" choices={{ '': 'UTF-8 or UTF-16', 'windows-1252': 'Windows-1252' }} />
+        {hasSchema && (
+          <Field
+            label="Records without a schema"
+            name="schemas"
+            choices={{ follow: "Use the topic's", ignore: 'Send as they are' }}
+          />
+        )}
       </div>
-    </Form>,
+      {failure && failure.kind !== 'off' && (
+        <Notice>Whether the topic has a schema is unknown. {sentence(failure.message)}</Notice>
+      )}
+    </Form>
   );
+}

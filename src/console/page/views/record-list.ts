@@ -3,6 +3,7 @@ import type { Failure, Range, RecordQuery, RecordRow, RecordStep } from '../../a
 import { call, failureOf, LIVE_MS, type Output } from '../calls.ts';
 
 const PAGE = 50;
+const MAX_NOTES = 6;
 const TAIL_MS = 500;
 /** Limits of the live tail: the records of one poll, and those in the list. */
 const TAIL_PAGE = 200;
@@ -26,6 +27,10 @@ export class RecordList {
   rest: readonly Range[] | undefined;
   total = 0;
   notes: readonly string[] = [];
+  /** Whether a step has left out records that it could not read. */
+  isIncomplete = false;
+  /** The titles of the fields of the rows. */
+  columns: readonly string[] = [];
   failure: Failure | undefined;
   /** Whether the live tail has left out records, so that the list cannot be continued. */
   hasGaps = false;
@@ -66,7 +71,8 @@ export class RecordList {
           continue;
         }
         if (this.#seen === undefined) [this.#seen, this.total] = [step.ranges, offsetsIn(step.ranges)];
-        [this.rest, this.notes, this.failure] = [step.rest, step.notes, undefined];
+        [this.rest, this.columns, this.failure] = [step.rest, step.columns, undefined];
+        this.#note(step);
         this.rows = this.#inOrder([...this.rows, ...step.rows]);
         limit -= step.rows.length;
         this.#changed();
@@ -124,8 +130,15 @@ export class RecordList {
     this.total += offsetsIn(first.ranges);
     this.hasGaps ||= rest.length > 0 || added.length + this.rows.length > MAX_TAIL_ROWS;
     if (added.length > 0) this.rows = [...this.#inOrder(added), ...this.rows].slice(0, MAX_TAIL_ROWS);
-    [this.failure, this.notes] = [undefined, first.notes];
+    this.failure = undefined;
+    this.#note(first);
     await this.#settle(first.stableEnds, signal);
+  }
+
+  /** The notes of earlier steps stay, because their records do. */
+  #note({ notes, gaps }: RecordStep): void {
+    this.notes = [...new Set([...this.notes, ...notes])].slice(0, MAX_NOTES);
+    this.isIncomplete ||= gaps.length > 0;
   }
 
   /** Reads the pending records again whose transactions have ended. */
@@ -152,6 +165,7 @@ export class RecordList {
     const isOther = incarnation !== (this.#incarnation ?? incarnation);
     this.#incarnation = incarnation;
     if (isOther) [this.rows, this.rest, this.#seen, this.hasGaps] = [[], undefined, undefined, false];
+    if (isOther) [this.notes, this.isIncomplete] = [[], false];
     return isOther;
   }
 

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
-import type { Content, Format, RecordPlace, RecordRow } from '../../api.ts';
+import type { Content, Format, RecordDetail, RecordPlace, RecordRow } from '../../api.ts';
 import { useCall } from '../calls.ts';
 import { bytes, indented, time } from '../format.ts';
 import { Choice, Code, Copy, saveFile } from '../parts/code.tsx';
@@ -20,8 +20,9 @@ export const FORMATS: Readonly<Record<Format, string>> = {
 };
 
 const HEX_COLUMNS = 12;
-const MAX_HEADERS = 200;
-const MAX_HEADER_LENGTH = 500;
+/** More headers, and longer values, appear on request. */
+const HEADERS_AT_ONCE = 200;
+const MAX_HEADER_LENGTH = 200;
 
 const STATES = {
   aborted: ['bad', 'Aborted', 'Its transaction was aborted, so read_committed consumers skip it.'],
@@ -55,7 +56,26 @@ function hexDump(all: Uint8Array): string {
   return [...lines, ...(all.length > MAX_DUMP_BYTES ? ['… download the bytes for the rest'] : [])].join('\n');
 }
 
-export function RecordPanel({ topic, partition, offset }: RecordPlace): JSX.Element {
+const UTF_8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+
+/** Each run of bytes that is not UTF-8 is read as Windows-1252, which includes Latin-1. */
+const asText = (content: Content): string =>
+  content.text ??
+  atob(content.base64).replace(/[\x80-\xff]+/g, (characters) => {
+    const run = Uint8Array.from(characters, (each) => each.charCodeAt(0));
+    try {
+      return UTF_8.decode(run);
+    } catch {
+      return new TextDecoder('windows-1252').decode(run);
+    }
+  });
+
+export function RecordPanel({
+  topic,
+  partition,
+  offset,
+  mayProduce,
+}: RecordPlace & { readonly mayProduce: boolean }): JSX.Element {
   const record = useCall('record', { topic, partition, offset });
   const close = (): void => replaceQuery({ record: undefined });
   useLayoutEffect(() => {
@@ -71,7 +91,9 @@ export function RecordPanel({ topic, partition, offset }: RecordPlace): JSX.Elem
           Partition {partition}, offset {offset}
         </h2>
         <div class="actions">
-          {record.data && <Button icon="send" label="Send again" onClick={() => openProduce(topic, record.data)} />}
+          {record.data && mayProduce && (
+            <Button icon="send" label="Send again" onClick={() => openProduce(topic, record.data)} />
+          )}
           <Copy
             what="the link"
             text={new URL(link(['topics', topic], { record: `${partition}-${offset}` }), location.href).href}
@@ -92,23 +114,7 @@ export function RecordPanel({ topic, partition, offset }: RecordPlace): JSX.Elem
             ))}
             <Part title="Key" content={key} file={`${name}.key`} />
             <Part title="Value" content={value} file={`${name}.value`} />
-            {headers.length > 0 && (
-              <h3>Headers{headers.length > MAX_HEADERS && ` (the first ${MAX_HEADERS} of ${headers.length})`}</h3>
-            )}
-            <dl class="headers">
-              {headers.slice(0, MAX_HEADERS).map(({ key, value }, at) => (
-                <div key={at}>
-                  <dt>{key}</dt>
-                  <dd>
-                    {value === null ? (
-                      <span class="muted">null</span>
-                    ) : (
-                      cut(value.text ?? hexOf(bytesOf(value, MAX_HEADER_LENGTH)))
-                    )}
-                  </dd>
-                </div>
-              ))}
-            </dl>
+            {headers.length > 0 && <Headers headers={headers} file={name} />}
           </div>
         )}
       </Loaded>
@@ -116,7 +122,67 @@ export function RecordPanel({ topic, partition, offset }: RecordPlace): JSX.Elem
   );
 }
 
-const cut = (text: string): string => (text.length > MAX_HEADER_LENGTH ? `${text.slice(0, MAX_HEADER_LENGTH)}…` : text);
+function Headers({ headers, file }: Pick<RecordDetail, 'headers'> & { readonly file: string }): JSX.Element {
+  const [shown, setShown] = useState(HEADERS_AT_ONCE);
+  return (
+    <>
+      <h3>Headers</h3>
+      <dl class="headers">
+        {headers.slice(0, shown).map(({ key, value }, at) => (
+          <Header key={at} name={key} content={value} file={`${file}.header-${at}`} />
+        ))}
+      </dl>
+      {headers.length > shown && (
+        <div class="more">
+          {shown} of {headers.length} headers
+          <Button label="Show more headers" onClick={() => setShown(shown + HEADERS_AT_ONCE)} />
+        </div>
+      )}
+    </>
+  );
+}
+
+function headerText(name: string, content: Content): string {
+  const { format, integer } = content;
+  if (format !== 'binary') return asText(content);
+  if (integer === undefined) return hexOf(bytesOf(content, MAX_HEADER_LENGTH));
+  return /timestamp$/i.test(name) ? `${integer} (${time(Number(integer))})` : integer;
+}
+
+function Header({
+  name,
+  content,
+  file,
+}: {
+  readonly name: string;
+  readonly content: Content | null;
+  readonly file: string;
+}): JSX.Element {
+  const [isOpen, setOpen] = useState(false);
+  const text = useMemo(() => content && headerText(name, content), [content]);
+  const isLong = (text?.length ?? 0) > MAX_HEADER_LENGTH;
+  return (
+    <div class={isOpen ? 'is-open' : ''}>
+      <dt>{name}</dt>
+      <dd>
+        {text === null ? (
+          <span class="muted">null</span>
+        ) : isOpen ? (
+          <Part title="Header" content={content} file={file} />
+        ) : (
+          <>
+            <bdi>{isLong ? `${text.slice(0, MAX_HEADER_LENGTH)}…` : text}</bdi>{' '}
+            {(isLong || content?.text === null) && (
+              <button type="button" class="is-link" aria-label={`${isLong ? 'Show all' : 'Bytes'} of ${name}`} onClick={() => setOpen(true)}>
+                {isLong ? 'Show all' : 'Bytes'}
+              </button>
+            )}
+          </>
+        )}
+      </dd>
+    </div>
+  );
+}
 
 function Part({
   title,
@@ -128,16 +194,24 @@ function Part({
   readonly file: string;
 }): JSX.Element {
   const format = content?.format ?? 'text';
-  const views = [...new Set([FORMATS[format], ...(format === 'json' ? ['Text'] : []), 'Hex'])];
-  const [view, setView] = useState(FORMATS[format]);
-  const isJson = view !== 'Hex' && view !== 'Text';
+  const views = [
+    ...new Set([
+      FORMATS[format],
+      ...(content?.schemaId === undefined ? ['Text'] : []),
+      'Hex',
+      ...(content?.integer === undefined ? [] : ['Integer']),
+    ]),
+  ];
+  const [view, setView] = useState(format === 'binary' && content?.integer !== undefined ? 'Integer' : FORMATS[format]);
+  const isJson = !['Hex', 'Text', 'Integer'].includes(view);
   const text = useMemo(() => {
     if (content === null) return '';
+    if (view === 'Integer') return content.integer ?? '';
     return view === 'Hex'
       ? hexDump(bytesOf(content, MAX_DUMP_BYTES + 1))
       : isJson
         ? indented(content.text ?? '')
-        : (content.text ?? '');
+        : asText(content);
   }, [content, view]);
   if (content === null)
     return (

@@ -1,9 +1,10 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { useLayoutEffect, useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Preview, RecordQuery, RecordRow } from '../../api.ts';
-import { bytes, count, counted, time, timeInput } from '../format.ts';
+import { useAllowed } from '../calls.ts';
+import { bytes, count, counted, NONE, time, timeInput } from '../format.ts';
 import { highlighted } from '../parts/code.tsx';
-import { valuesOf } from '../parts/dialog.tsx';
+import { Field, Form, openDialog, valuesOf } from '../parts/dialog.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Badge, Button, Card } from '../parts/layout.tsx';
 import { Empty, Notice, Problem, sentence, Skeleton } from '../parts/states.tsx';
@@ -13,12 +14,21 @@ import { FORMATS, RecordPanel, RecordState } from './record.tsx';
 import { recordsChanged, useRecordChanges } from './record-events.ts';
 import { openExport, openImport } from './record-files.tsx';
 import { offsetsIn, placeOf, useRecordList, type RecordList } from './record-list.ts';
+import { openResend } from './resend.tsx';
 
 const STARTS = { newest: 'Newest first', oldest: 'Oldest first', offset: 'From offset', time: 'From time' };
+/** The choices of a partition that follow from the exact key of a search. */
+const KEY_HASHES = { murmur2: 'Java, kafkajs', crc32: 'librdkafka', fnv1a: 'Sarama' };
 const MAX_LISTED_PARTITIONS = 2_000;
 
 function shown(preview: Preview): ComponentChildren {
-  const { format, text } = preview;
+  const { format, text, integer } = preview;
+  if (integer !== undefined)
+    return (
+      <>
+        <code>{integer}</code> <Badge>Integer</Badge> <code class="muted">{text}</code>
+      </>
+    );
   if (format === 'text') return <code>{text === '' ? <span class="muted">empty</span> : text}</code>;
   return (
     <>
@@ -39,7 +49,7 @@ const COLUMNS: readonly Column<RecordRow>[] = [
       </span>
     ),
   },
-  { title: 'Partition', width: 5, style: 'number extra', cell: ({ partition }) => partition },
+  { title: 'Partition', width: 5, style: 'number minor', cell: ({ partition }) => partition },
   { title: 'Offset', width: 6, style: 'number extra', cell: ({ offset }) => offset },
   {
     title: 'Key',
@@ -55,21 +65,111 @@ const COLUMNS: readonly Column<RecordRow>[] = [
       </>
     ),
   },
-  { title: 'Size', width: 5.5, style: 'number extra', cell: (each) => <span class="muted">{bytes(each.bytes)}</span> },
+  { title: 'Size', width: 5.5, style: 'number minor', cell: (each) => <span class="muted">{bytes(each.bytes)}</span> },
 ];
 
-export function Records({ topic, partitions }: { readonly topic: string; readonly partitions: number }): JSX.Element {
+/** The fields take the place of the value. */
+function columnsOf({ columns }: RecordList): Column<RecordRow>[] {
+  const fields = columns.map((title, at): Column<RecordRow> => ({
+    title,
+    cell: ({ fields, state }) => (
+      <>
+        {at === 0 && <RecordState state={state} />}{' '}
+        {typeof fields?.[at] === 'string' ? <code>{fields[at]}</code> : <span class="muted">{NONE}</span>}
+      </>
+    ),
+  }));
+  return COLUMNS.flatMap((column) => (column.title === 'Value' && fields.length > 0 ? fields : [column]));
+}
+
+const openColumns = (columns: string | undefined): void =>
+  openDialog(
+    'Columns',
+    <Form action="Show" run={async ({ text }) => void go(linkWith({ columns: text('columns').trim() }))}>
+      <Field
+        label="Fields"
+        name="columns"
+        initial={columns}
+        placeholder="$.id, $.customer.name, $.items[0].sku"
+        hint="Without fields, the list shows the whole value."
+      />
+    </Form>,
+  );
+
+interface RecordsProps {
+  readonly topic: string;
+  readonly partitions: number;
+  readonly mayProduce: boolean;
+}
+
+/** Asks for the rights only in a topic with dead letters. */
+function SendBack({
+  query,
+  chosen,
+}: {
+  readonly query: RecordQuery;
+  readonly chosen: readonly RecordRow[];
+}): JSX.Element | null {
+  const places = chosen.length === 0 ? undefined : chosen.map(({ partition, offset }) => ({ partition, offset }));
+  if (!useAllowed('topics')('resend')) return null;
+  return (
+    <div class="actions">
+      <Button
+        icon="send"
+        label={places ? `Send ${places.length} back` : 'Send back'}
+        onClick={() => openResend({ ...query, places })}
+      />
+      <span class="muted">
+        These are dead letters. Select some, or send all that match the search back to their topics.
+      </span>
+    </div>
+  );
+}
+
+export function Records({ topic, partitions, mayProduce }: RecordsProps): JSX.Element {
   const { query: given } = useRoute();
-  const { q, from = 'newest', at, partition, live, record } = given;
+  const { q, from = 'newest', at, partition, live, record, columns } = given;
+  const keyHash = Object.keys(KEY_HASHES).find((hash) => hash === partition);
   const query: RecordQuery = {
     topic,
     search: q,
-    partition: partition === undefined ? undefined : Number(partition),
+    partition: partition === undefined || keyHash !== undefined ? undefined : Number(partition),
+    keyHash,
+    columns,
     offset: from === 'offset' ? Number(at ?? 0) : undefined,
     timeMs: from === 'time' ? Number(at ?? 0) : undefined,
   };
   const isLive = live !== undefined && from === 'newest';
   const list = useRecordList(query, from === 'newest' ? 'newest' : 'oldest', isLive, useRecordChanges());
+  const [checked, setChecked] = useState<{ readonly list?: RecordList; readonly places: readonly string[] }>({
+    places: [],
+  });
+  const places = checked.list === list ? checked.places : [];
+  const hasDeadLetters = list.rows.some(({ origin }) => origin !== undefined);
+  const selection: Column<RecordRow> = {
+    title: 'Selection',
+    width: 2.5,
+    style: 'actions',
+    cell: (row) => {
+      const place = placeOf(row);
+      const toggle = (): void =>
+        setChecked({
+          list,
+          places: places.includes(place) ? places.filter((each) => each !== place) : [...places, place],
+        });
+      return (
+        row.origin !== undefined && (
+          <input
+            type="checkbox"
+            aria-label={`Select ${place}`}
+            title={`From ${row.origin}`}
+            checked={places.includes(place)}
+            onChange={toggle}
+          />
+        )
+      );
+    },
+  };
   const [, openPartition, openOffset] = /^(\d+)-(\d+)$/.exec(record ?? '') ?? [];
   return (
     <>
@@ -84,9 +184,11 @@ export function Records({ topic, partitions }: { readonly topic: string; readonl
           <span class={`dot ${isLive ? 'good' : ''}`} /> Live
         </button>
         <Button kind="icon" icon="refresh" label="Reload" onClick={recordsChanged} />
+        <Button kind="icon" icon="columns" label="Columns" onClick={() => openColumns(columns)} />
         <Button icon="download" label="Export" onClick={() => openExport(query)} />
-        <Button icon="upload" label="Import" onClick={() => openImport(topic)} />
+        {mayProduce && <Button icon="upload" label="Import" onClick={() => openImport(topic)} />}
       </div>
+      {hasDeadLetters && <SendBack query={query} chosen={list.rows.filter((row) => places.includes(placeOf(row)))} />}
       {list.notes.map((note) => (
         <Notice key={note}>{note}</Notice>
       ))}
@@ -100,13 +202,19 @@ export function Records({ topic, partitions }: { readonly topic: string; readonl
             keyOf={placeOf}
             href={(row) => linkWith({ record: placeOf(row) })}
             classOf={(row) => (placeOf(row) === record ? 'selected' : '')}
-            columns={COLUMNS}
+            columns={[...columnsOf(list), ...(hasDeadLetters ? [selection] : [])]}
             empty={<NoRecords list={list} isSearch={q !== undefined} isLive={isLive} />}
           />
           {list.rest !== undefined && <Footer list={list} isSearch={q !== undefined} />}
         </Card>
         {openOffset !== undefined && (
-          <RecordPanel key={record} topic={topic} partition={Number(openPartition)} offset={Number(openOffset)} />
+          <RecordPanel
+            key={record}
+            topic={topic}
+            partition={Number(openPartition)}
+            offset={Number(openOffset)}
+            mayProduce={mayProduce}
+          />
         )}
       </div>
     </>
@@ -156,7 +264,7 @@ function Search({ given, partitions }: { readonly given: Query; readonly partiti
           autocomplete="off"
           spellcheck={false}
           aria-label="Search records"
-          placeholder="Search: text  key:42  header:trace=7f  $.user.id=3"
+          placeholder="Search: text  key==42  $.total>100"
         />
         <kbd aria-hidden="true">/</kbd>
       </label>
@@ -173,11 +281,19 @@ function Search({ given, partitions }: { readonly given: Query; readonly partiti
       )}
       <select name="partition" aria-label="Partition" value={partition} onChange={changed}>
         <option value="">All partitions</option>
-        {[...new Set([...listed, partition])].filter(Boolean).map((each) => (
-          <option key={each} value={each}>
-            Partition {each}
-          </option>
-        ))}
+        {(/key\s*==/i.test(q) || partition in KEY_HASHES) &&
+          Object.entries(KEY_HASHES).map(([hash, clients]) => (
+            <option key={hash} value={hash}>
+              The key's: {clients}
+            </option>
+          ))}
+        {[...new Set([...listed, partition])]
+          .filter((each) => each !== '' && !(each in KEY_HASHES))
+          .map((each) => (
+            <option key={each} value={each}>
+              Partition {each}
+            </option>
+          ))}
       </select>
       <button>Search</button>
     </form>
@@ -195,19 +311,20 @@ function NoRecords({
 }): JSX.Element {
   if (list.failure !== undefined) return <Problem failure={list.failure} />;
   if (list.rest === undefined || list.isLoading) return <Skeleton />;
+  if (list.isIncomplete) return <Empty title="Nothing was found in the records that could be read" icon="warning" />;
   if (isLive) return <Empty title="Waiting for records">They appear here as they arrive.</Empty>;
-  if (!isSearch)
-    return <Empty title="No records">Produce one, import a file, or switch on Live to wait for them.</Empty>;
+  if (!isSearch) return <Empty title="No records">Switch on Live to wait for them.</Empty>;
   return (
     <Empty title={list.rest.length > 0 ? 'No match so far' : 'No record matches'} icon="search">
       All words must match. Try <code>key:42</code>, <code>value:"two words"</code>, <code>header:trace=7f</code>,{' '}
-      <code>$.user.id=3</code>, <code>is:tombstone</code> or <code>is:aborted</code>.
+      <code>key == 42</code>, <code>$.items[0].sku =~ /^B-/</code>, <code>$.total &gt; 100 or not has:$.total</code>,{' '}
+      <code>is:tombstone</code> or <code>is:aborted</code>.
     </Empty>
   );
 }
 
 function Footer({ list, isSearch }: { readonly list: RecordList; readonly isSearch: boolean }): JSX.Element {
-  const { rows, total, rest = [], isLoading, hasGaps } = list;
+  const { rows, total, rest = [], isLoading, hasGaps, isIncomplete } = list;
   const searched = total - offsetsIn(rest);
   return (
     <div class="more">
@@ -215,6 +332,7 @@ function Footer({ list, isSearch }: { readonly list: RecordList; readonly isSear
         {isSearch
           ? `${count(rows.length)} found in ${count(searched)} of ${counted(total, 'offset')}`
           : counted(rows.length, 'record')}
+        {isIncomplete && ', incomplete'}
         {hasGaps && '. The live tail has left out older records; reload to page through them.'}
       </span>
       {isLoading && isSearch && <progress aria-label="Search" max={total} value={searched} />}

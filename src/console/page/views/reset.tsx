@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Group, Reset } from '../../api.ts';
-import { call, useCall } from '../calls.ts';
-import { count, counted, digits, timeInput } from '../format.ts';
+import { call, LIVE_MS, useCall } from '../calls.ts';
+import { count, counted, digits, numbersIn, timeInput } from '../format.ts';
 import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
 import { Loaded, Notice } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
@@ -15,16 +15,22 @@ const TARGETS = {
   shift: 'A distance from the current offset',
 };
 
-export const openReset = (group: Group): void => openDialog('Reset offsets', <ResetForm group={group} />, 'wide');
+type Choice = Omit<Reset, 'group'>;
 
-function ResetForm({ group }: { readonly group: Group }): JSX.Element {
+export const openReset = (group: Group, initial: Choice = { to: 'earliest' }, title = 'Reset offsets'): void =>
+  openDialog(title, <ResetForm group={group} initial={initial} />, 'wide');
+
+function ResetForm({ group, initial }: { readonly group: Group; readonly initial: Choice }): JSX.Element {
   const [hourAgo] = useState(() => timeInput(Date.now() - 3_600_000));
-  const [reset, setReset] = useState<Reset>({ group: group.id, to: 'earliest' });
-  const plan = useCall('planReset', reset);
+  const [reset, setReset] = useState<Reset>({ group: group.id, ...initial });
+  const { members } = useCall('group', { group: group.id }, LIVE_MS).data ?? group;
+  // Consumers commit when they leave.
+  const plan = useCall('planReset', reset, undefined, members.length);
   const changed = ({ text, number }: Values): void => {
     const to = text('to') as Reset['to'];
     const value = to === 'time' ? new Date(text('time') || hourAgo).getTime() : (number(to) ?? 0);
-    setReset({ group: group.id, to, value, topic: text('topic').trim() || undefined });
+    const partitions = text('partitions').trim() === '' ? undefined : numbersIn(text('partitions'));
+    setReset({ group: group.id, to, value, topic: text('topic').trim() || undefined, partitions });
   };
   const apply = async (): Promise<string> => {
     const offsets = plan.data ?? [];
@@ -33,21 +39,25 @@ function ResetForm({ group }: { readonly group: Group }): JSX.Element {
   };
   return (
     <Form action="Reset" isDangerous isBlocked={plan.data === undefined} run={apply} onInput={changed}>
-      {group.members.length > 0 && (
+      {members.length > 0 && (
         <Notice>
-          The group has {counted(group.members.length, 'member')}. Stop its consumers before you reset its offsets.
+          The group has {counted(members.length, 'member')}. Stop its consumers before you reset its offsets.
         </Notice>
       )}
       <div class="fields">
         <Field
           label="Topic"
           name="topic"
+          initial={initial.topic}
           placeholder="All topics of the group"
           suggestions={[...new Set(group.partitions.map(({ topic }) => topic))]}
         />
-        <Field label="Reset to" name="to" choices={TARGETS} />
+        <Field label="Partitions" name="partitions" placeholder="All" initial={initial.partitions?.join(', ')} />
+        <Field label="Reset to" name="to" choices={TARGETS} initial={initial.to} />
         {reset.to === 'time' && <Field label="Time" name="time" type="datetime-local" initial={hourAgo} required />}
-        {reset.to === 'offset' && <Field label="Offset" name="offset" type="number" initial={0} required />}
+        {reset.to === 'offset' && (
+          <Field label="Offset" name="offset" type="number" initial={initial.value ?? 0} required />
+        )}
         {reset.to === 'shift' && (
           <Field
             label="Distance"

@@ -1,58 +1,74 @@
-import { diffLines } from 'diff';
 import type { JSX } from 'preact';
-import { useMemo } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import type { SchemaVersion } from '../../api.ts';
-import { call, SLOW_MS, useCall } from '../calls.ts';
-import { counted, indented } from '../format.ts';
+import { call, failureOf, SLOW_MS, useAllowed, useCall } from '../calls.ts';
+import { counted } from '../format.ts';
 import { Code, Copy } from '../parts/code.tsx';
 import { confirm, Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
+import { GapNotice, None, useGap } from '../parts/gap.tsx';
 import { Badge, Button, Card, Filter, Page, useFilter } from '../parts/layout.tsx';
-import { Empty, Loaded } from '../parts/states.tsx';
+import { Loaded } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { go, link, linkWith, useRoute } from '../route.ts';
+import { Difference, Refusal, refusalOf, textOf, type Refused } from './schema-difference.tsx';
 
 const TYPES: Readonly<Record<string, string>> = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
 const LEVELS = ['BACKWARD', 'BACKWARD_TRANSITIVE', 'FORWARD', 'FORWARD_TRANSITIVE', 'FULL', 'FULL_TRANSITIVE', 'NONE'];
-const MAX_DIFF_MS = 1_000;
 
-const textOf = ({ type, text }: SchemaVersion): string => (type === 'PROTOBUF' ? text.trimEnd() : indented(text));
+const openRegister = (latest?: SchemaVersion): void =>
+  openDialog(latest ? 'New version' : 'New subject', <Register latest={latest} />, 'wide');
 
-function openRegister(latest?: SchemaVersion): void {
-  const register = async ({ text }: Values): Promise<string> => {
+function Register({ latest }: { readonly latest: SchemaVersion | undefined }): JSX.Element {
+  const [refused, setRefused] = useState<Refused>();
+  const register = async ({ text }: Values): Promise<string | undefined> => {
     const subject = latest?.name ?? text('subject').trim();
-    const { id } = await call('registerSchema', {
-      subject,
-      type: text('type'),
-      text: text('text'),
-      references: latest?.references ?? [],
-    });
-    go(link(['schemas', subject]));
-    return `Registered as schema ${id}.`;
+    const schema = { type: text('type'), text: text('text') };
+    setRefused(undefined);
+    try {
+      const { id } = await call('registerSchema', {
+        subject,
+        ...schema,
+        references: latest?.references ?? [],
+        isNew: latest === undefined,
+      });
+      go(link(['schemas', subject]));
+      return `Registered as schema ${id}.`;
+    } catch (error) {
+      const refusal = latest && refusalOf(failureOf(error).message, schema, latest.version);
+      if (refusal === undefined) throw error;
+      return void setRefused(refusal);
+    }
   };
-  openDialog(
-    latest ? 'New version' : 'New subject',
+  return (
     <Form action="Register" run={register}>
       <div class="fields">
         {latest === undefined && <Field label="Subject" name="subject" placeholder="orders-value" required />}
         <Field label="Type" name="type" choices={TYPES} initial={latest?.type} />
       </div>
-      <Field label="Schema" name="text" rows={16} initial={latest && textOf(latest)} required />
-    </Form>,
-    'wide',
+      <Field label="Schema" name="text" rows={refused ? 7 : 16} initial={latest && textOf(latest)} required />
+      {latest && refused && <Refusal subject={latest.name} refused={refused} />}
+    </Form>
   );
 }
 
 export function SubjectsPage(): JSX.Element {
   const subjects = useCall('subjects', {}, SLOW_MS);
+  const may = useAllowed('subjects');
+  const topicsGap = useGap('topicsGap');
+  const gap = topicsGap && 'the registry can leave out the subjects of topics that you do not see';
   const matches = useFilter();
   return (
     <Page
       title="Schemas"
       facts={subjects.data && counted(subjects.data.length, 'subject')}
       actions={
-        subjects.data && <Button kind="primary" icon="plus" label="New subject" onClick={() => openRegister()} />
+        subjects.data &&
+        may('registerSchema') && (
+          <Button kind="primary" icon="plus" label="New subject" onClick={() => openRegister()} />
+        )
       }
     >
+      {subjects.data && <GapNotice gap={gap} />}
       <div class="toolbar">
         <Filter label="Filter subjects" />
       </div>
@@ -77,11 +93,11 @@ export function SubjectsPage(): JSX.Element {
               ]}
               empty={
                 all.length > 0 ? (
-                  <Empty title="No subject matches" icon="search" />
+                  <None gap={gap} what="matching subjects" title="No subject matches" icon="search" />
                 ) : (
-                  <Empty title="No schemas yet" icon="schemas">
+                  <None gap={gap} what="subjects" title="No schemas yet" icon="schemas">
                     Serializers register them on their first record.
-                  </Empty>
+                  </None>
                 )
               }
             />
@@ -111,11 +127,26 @@ const openCompatibility = (subject: string, current: string): void =>
     </Form>,
   );
 
-const openDelete = (subject: string): void =>
+function SubjectUse({ topic }: { readonly topic: string }): JSX.Element | null {
+  const exists = useCall('topic', { topic }).data !== undefined;
+  const groups = useCall('topicActivity', { topic }).data?.groups.map(({ id }) => id) ?? [];
+  return !exists ? null : (
+    <ul class="loss">
+      <li>
+        Producers of <code>{topic}</code> fail without it, unless they register their schema again.
+      </li>
+      {groups.length > 0 && <li>The topic is read by {groups.join(', ')}.</li>}
+    </ul>
+  );
+}
+
+const openDelete = (subject: string, versions: number): void =>
   confirm(
     'Delete subject',
     <>
-      All versions of <code>{subject}</code> will be deleted. Records with their ids stay readable.
+      <code>{subject}</code> will be deleted with its {counted(versions, 'version')}. Records with their ids stay
+      readable.
+      {/.-(key|value)$/.test(subject) && <SubjectUse topic={subject.replace(/-(key|value)$/, '')} />}
     </>,
     async () => {
       await call('deleteSubject', { subject });
@@ -154,10 +185,10 @@ function Subject({
       {compatibility !== null && <span>compatibility {compatibility}</span>}
     </>
   );
-  const actions = (
+  const actions = useAllowed('subject', subject)('registerSchema') && (
     <>
       <Button label="Compatibility" onClick={() => openCompatibility(subject, compatibility ?? '')} />
-      <Button label="Delete" kind="danger" onClick={() => openDelete(subject)} />
+      <Button label="Delete" kind="danger" onClick={() => openDelete(subject, versions.length)} />
       <Button
         label="New version"
         kind="primary"
@@ -211,41 +242,11 @@ function Subject({
             {base === undefined ? (
               <Code label="Schema" text={textOf(shown)} isJson />
             ) : (
-              <Difference shown={shown} base={base} />
+              <Difference subject={subject} shown={shown} base={base} />
             )}
           </Card>
         )}
       </Loaded>
     </Page>
-  );
-}
-
-function Difference({ shown, base }: { readonly shown: SchemaVersion; readonly base: number }): JSX.Element {
-  const older = useCall('schema', { subject: shown.name, version: base });
-  const parts = useMemo(
-    () => older.data && diffLines(`${textOf(older.data)}\n`, `${textOf(shown)}\n`, { timeout: MAX_DIFF_MS }),
-    [older.data, shown],
-  );
-  const marked = (text: string, mark: string): string => text.replace(/^(?=.|\n)/gm, mark);
-  return (
-    <Loaded from={older}>
-      {() =>
-        parts === undefined ? (
-          <Empty title="The versions differ too much to compare" />
-        ) : (
-          <pre class="code diff" tabIndex={0} role="group" aria-label="Differences">
-            {parts.map(({ added, removed, value }, at) =>
-              added ? (
-                <ins key={at}>{marked(value, '+ ')}</ins>
-              ) : removed ? (
-                <del key={at}>{marked(value, '- ')}</del>
-              ) : (
-                <span key={at}>{marked(value, '  ')}</span>
-              ),
-            )}
-          </pre>
-        )
-      }
-    </Loaded>
   );
 }

@@ -8,7 +8,7 @@ const range = (from: number | null | undefined, end: number | null | undefined):
   typeof from === 'number' && typeof end === 'number' && from < end ? `${digits(from)} to ${digits(end - 1)}` : 'none';
 
 const notUploaded = ({ start, end, tiers }: TieredPartitionRow): number | null =>
-  start === null || end === null ? null : Math.max(0, end - Math.max(start, tiers?.remoteEnd ?? 0));
+  start === null || end === null || !tiers ? null : Math.max(0, end - Math.max(start, tiers.remoteEnd ?? 0));
 
 /** The offsets in remote storage and on the leader's disk. Shows nothing for a topic without tiered storage. */
 export function Tiers({ rows }: { readonly rows: readonly TieredPartitionRow[] }): JSX.Element | null {
@@ -22,8 +22,8 @@ export function Tiers({ rows }: { readonly rows: readonly TieredPartitionRow[] }
         keyOf={({ partition }) => partition}
         columns={[
           { title: 'Partition', cell: ({ partition }) => partition, sort: ({ partition }) => partition, width: 6 },
-          { title: 'Remote offsets', cell: ({ start, tiers }) => range(start, tiers?.remoteEnd) },
-          { title: 'Local offsets', cell: ({ end, tiers }) => range(tiers?.localStart, end) },
+          { title: 'Remote offsets', cell: ({ start, tiers }) => (tiers ? range(start, tiers.remoteEnd) : 'unknown') },
+          { title: 'Local offsets', cell: ({ end, tiers }) => (tiers ? range(tiers.localStart, end) : 'unknown') },
           { title: 'Not uploaded', figure: notUploaded },
         ]}
         empty={null}

@@ -1,49 +1,23 @@
 import type { JSX } from 'preact';
-import type { PartitionRow, Replicas } from '../../api.ts';
-import { call, LIVE_MS, useCall } from '../calls.ts';
-import { bytes, counted, digits, rate } from '../format.ts';
-import { confirm, Field, Form, openDialog } from '../parts/dialog.tsx';
+import type { PartitionRow } from '../../api.ts';
+import { call, LIVE_MS, useAllowed, useCall } from '../calls.ts';
+import { bytes, counted, digits, rate, sumOf } from '../format.ts';
+import { Field, Form, openDialog } from '../parts/dialog.tsx';
+import { GapNotice, None, useGap } from '../parts/gap.tsx';
 import { Badge, Button, Card, GroupState, Page, Tabs } from '../parts/layout.tsx';
 import { Bar, Plot } from '../parts/plot.tsx';
-import { Empty, Loaded } from '../parts/states.tsx';
+import { Loaded } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
-import { go, link } from '../route.ts';
+import { link } from '../route.ts';
 import { Configs } from './configs.tsx';
+import { Moves, openMove, openReplicate } from './moves.tsx';
 import { openProduce } from './produce.tsx';
-import { recordsChanged } from './record-events.ts';
 import { Records } from './records.tsx';
 import { Tiers } from './tiers.tsx';
+import { openDelete, openEmpty } from './topic-loss.tsx';
+import { recordsIn, ReplicaList } from './topic-parts.tsx';
 
 const TABS = { records: 'Records', partitions: 'Partitions', consumers: 'Consumers', configs: 'Configs' };
-
-const recordsIn = ({ start, end }: PartitionRow): number | null =>
-  start === null || end === null ? null : end - start;
-
-const openEmpty = (topic: string): void =>
-  confirm(
-    'Empty topic',
-    <>
-      All records of <code>{topic}</code> will be deleted. Its partitions, configs and offsets stay.
-    </>,
-    async () => {
-      await call('emptyTopic', { topic });
-      recordsChanged();
-      return `Emptied ${topic}.`;
-    },
-  );
-
-const openDelete = (topic: string): void =>
-  confirm(
-    'Delete topic',
-    <>
-      <code>{topic}</code> and all its records will be deleted. This cannot be undone.
-    </>,
-    async () => {
-      await call('deleteTopic', { topic });
-      go(link(['topics']));
-      return `Deleted ${topic}.`;
-    },
-  );
 
 const openGrow = (topic: string, partitions: number): void =>
   openDialog(
@@ -68,15 +42,20 @@ const openGrow = (topic: string, partitions: number): void =>
 export function TopicPage({ topic, tab }: { readonly topic: string; readonly tab: string }): JSX.Element {
   const loading = useCall('topic', { topic }, LIVE_MS);
   const partitions = loading.data?.partitions;
-  const sum = (valueOf: (each: PartitionRow) => number | null): number =>
-    (partitions ?? []).reduce((all, each) => all + (valueOf(each) ?? 0), 0);
+  const may = useAllowed('topic', topic);
+  const records = sumOf(partitions?.map(recordsIn) ?? []);
+  const size = sumOf(partitions?.map((each) => each.bytes) ?? []);
+  const silent = partitions?.filter(({ end }) => end === null).length ?? 0;
   const facts = partitions ? (
     <>
-      <span>{counted(sum(recordsIn), 'record')}</span>
-      {partitions.some((each) => each.bytes !== null) && <span>{bytes(sum((each) => each.bytes))}</span>}
+      <span>{records === null ? 'number of records unknown' : counted(records, 'record')}</span>
+      {size !== null && <span>{bytes(size)}</span>}
       <span>{counted(partitions.length, 'partition')}</span>
       <span>{counted(partitions[0]?.replicas.length ?? 0, 'replica')}</span>
       {partitions.some(({ tiers }) => tiers !== undefined) && <Badge tone="info">Tiered</Badge>}
+      {loading.data?.isInternal && <Badge tone="info">Internal, protected</Badge>}
+      {silent > 0 && <Badge tone="bad">{counted(silent, 'partition')} unavailable</Badge>}
+      {loading.failure && <Badge tone="warn">Outdated</Badge>}
       {partitions.some(({ isr, replicas }) => isr.length < replicas.length) && (
         <Badge tone="warn">Under-replicated</Badge>
       )}
@@ -86,17 +65,18 @@ export function TopicPage({ topic, tab }: { readonly topic: string; readonly tab
   );
   const actions = partitions && (
     <>
-      <Button label="Empty" onClick={() => openEmpty(topic)} />
-      <Button label="Delete" kind="danger" onClick={() => openDelete(topic)} />
-      <Button label="Produce" kind="primary" icon="send" onClick={() => openProduce(topic)} />
+      {may('emptyTopic') && <Button label="Empty" onClick={() => openEmpty(topic)} />}
+      {may('deleteTopic') && <Button label="Delete" kind="danger" onClick={() => openDelete(topic)} />}
+      {may('produce') && <Button label="Produce" kind="primary" icon="send" onClick={() => openProduce(topic)} />}
     </>
   );
   return (
     <Page title={topic} parent={['Topics', link(['topics'])]} facts={facts} actions={actions}>
       <Tabs base={['topics', topic]} tabs={TABS} current={tab} />
-      {tab === 'records' && <Records topic={topic} partitions={partitions?.length ?? 0} />}
+      {tab === 'records' && <Records topic={topic} partitions={partitions?.length ?? 0} mayProduce={may('produce')} />}
+      {tab === 'partitions' && <Moves topic={topic} />}
       {tab === 'partitions' && (
-        <Loaded from={loading}>{({ partitions }) => <Partitions topic={topic} rows={partitions} />}</Loaded>
+        <Loaded from={loading}>{({ partitions }) => <Partitions topic={topic} rows={partitions} may={may} />}</Loaded>
       )}
       {tab === 'partitions' && <Tiers rows={partitions ?? []} />}
       {tab === 'consumers' && <Consumers topic={topic} />}
@@ -105,23 +85,29 @@ export function TopicPage({ topic, tab }: { readonly topic: string; readonly tab
   );
 }
 
-export const ReplicaList = ({ leader, replicas, isr }: Replicas): JSX.Element => (
-  <span class="badges">
-    {replicas.map((id) => (
-      <Badge key={id} tone={id === leader ? 'info' : isr.includes(id) && leader >= 0 ? 'plain' : 'bad'}>
-        {id}
-        {id === leader ? ' leader' : leader < 0 ? ' offline' : isr.includes(id) ? '' : ' out of sync'}
-      </Badge>
-    ))}
-  </span>
-);
-
-function Partitions({ topic, rows }: { readonly topic: string; readonly rows: readonly PartitionRow[] }): JSX.Element {
+function Partitions({
+  topic,
+  rows,
+  may,
+}: {
+  readonly topic: string;
+  readonly rows: readonly PartitionRow[];
+  readonly may: ReturnType<typeof useAllowed>;
+}): JSX.Element {
   const most = rows.reduce((top, each) => Math.max(top, recordsIn(each) ?? 0), 0);
   return (
     <Card
       title="Partitions"
-      aside={<Button icon="plus" label="Add partitions" onClick={() => openGrow(topic, rows.length)} />}
+      aside={
+        <div class="actions">
+          {may('startMoves') && (
+            <Button label="Replication factor" onClick={() => openReplicate(topic, rows[0]?.replicas.length ?? 1)} />
+          )}
+          {may('growTopic') && (
+            <Button icon="plus" label="Add partitions" onClick={() => openGrow(topic, rows.length)} />
+          )}
+        </div>
+      }
     >
       <Table
         label="Partitions"
@@ -141,6 +127,20 @@ function Partitions({ topic, rows }: { readonly topic: string; readonly rows: re
             style: 'extra',
             cell: (each) => <Bar share={(recordsIn(each) ?? 0) / most} />,
           },
+          {
+            title: 'Actions',
+            width: 3.5,
+            style: 'actions',
+            cell: ({ partition, replicas }) =>
+              may('startMoves') && (
+                <Button
+                  kind="icon"
+                  icon="transactions"
+                  label={`Move partition ${partition}`}
+                  onClick={() => openMove(topic, partition, replicas)}
+                />
+              ),
+          },
         ]}
         empty={null}
       />
@@ -148,29 +148,33 @@ function Partitions({ topic, rows }: { readonly topic: string; readonly rows: re
   );
 }
 
-const Consumers = ({ topic }: { readonly topic: string }): JSX.Element => (
-  <Loaded from={useCall('topicActivity', { topic }, LIVE_MS)}>
-    {({ produced, groups }) => (
-      <>
-        <Card title="Throughput">
-          <Plot format={rate} series={[{ label: 'Produced', color: 'teal', history: produced }]} />
-        </Card>
-        <Card title="Groups">
-          <Table
-            label="Groups"
-            rows={groups}
-            keyOf={({ id }) => id}
-            href={({ id }) => link(['groups', id])}
-            columns={[
-              { title: 'Group', cell: ({ id }) => id, sort: ({ id }) => id },
-              { title: 'State', cell: ({ state }) => <GroupState state={state} />, width: 11, style: 'extra' },
-              { title: 'Members', figure: ({ members }) => members },
-              { title: 'Lag', figure: ({ lag }) => lag },
-            ]}
-            empty={<Empty title="No group reads this topic" icon="groups" />}
-          />
-        </Card>
-      </>
-    )}
-  </Loaded>
-);
+function Consumers({ topic }: { readonly topic: string }): JSX.Element {
+  const gap = useGap('groupsGap');
+  return (
+    <Loaded from={useCall('topicActivity', { topic }, LIVE_MS)}>
+      {({ produced, groups }) => (
+        <>
+          <Card title="Throughput">
+            <Plot format={rate} series={[{ label: 'Produced', color: 'teal', history: produced }]} />
+          </Card>
+          <GapNotice gap={gap} />
+          <Card title="Groups">
+            <Table
+              label="Groups"
+              rows={groups}
+              keyOf={({ id }) => id}
+              href={({ id }) => link(['groups', id])}
+              columns={[
+                { title: 'Group', cell: ({ id }) => id, sort: ({ id }) => id },
+                { title: 'State', cell: ({ state }) => <GroupState state={state} />, width: 11, style: 'extra' },
+                { title: 'Members', figure: ({ members }) => members },
+                { title: 'Lag', figure: ({ lag }) => lag },
+              ]}
+              empty={<None gap={gap} what="groups of this topic" title="No group reads this topic" icon="groups" />}
+            />
+          </Card>
+        </>
+      )}
+    </Loaded>
+  );
+}

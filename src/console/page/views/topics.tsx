@@ -1,10 +1,11 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { call, LIVE_MS, useCall } from '../calls.ts';
+import { call, LIVE_MS, useAllowed, useCall } from '../calls.ts';
 import { bytes, counted, rate } from '../format.ts';
 import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
+import { GapNotice, None, useGap, type Gap } from '../parts/gap.tsx';
 import { Badge, Button, Card, Filter, Page, Toggle, useFilter } from '../parts/layout.tsx';
-import { Empty, Loaded } from '../parts/states.tsx';
+import { Loaded } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import type { TopicRow } from '../../api.ts';
 import { go, link, useRoute } from '../route.ts';
@@ -73,6 +74,9 @@ export const openNewTopic = (): void =>
 
 export function TopicsPage(): JSX.Element {
   const topics = useCall('topics', {}, LIVE_MS);
+  const gap = useGap('topicsGap');
+  const groupsGap = useGap('groupsGap');
+  const may = useAllowed('topics');
   const { query } = useRoute();
   const matches = useFilter();
   const rows = useMemo(
@@ -85,15 +89,18 @@ export function TopicsPage(): JSX.Element {
   return (
     <Page
       title="Topics"
-      facts={topics.data && counted(rows.length, 'topic')}
-      actions={<Button kind="primary" icon="plus" label="New topic" onClick={openNewTopic} />}
+      facts={topics.data && counted(rows.length, gap === null ? 'topic' : 'visible topic')}
+      actions={may('createTopic') && <Button kind="primary" icon="plus" label="New topic" onClick={openNewTopic} />}
     >
+      <GapNotice gap={[gap, groupsGap].filter(Boolean).join('; ')} />
       <div class="toolbar">
         <Filter label="Filter topics" />
         <Toggle name="internal" label="Show internal topics" />
       </div>
       <Card>
-        <Loaded from={topics}>{() => <TopicTable topics={rows} isFiltered={query['q'] !== undefined} />}</Loaded>
+        <Loaded from={topics}>
+          {() => <TopicTable topics={rows} gap={gap} isFiltered={query['q'] !== undefined} />}
+        </Loaded>
       </Card>
     </Page>
   );
@@ -102,12 +109,15 @@ export function TopicsPage(): JSX.Element {
 /** Asks for the figures only when the list is there, because they take longer. */
 function TopicTable({
   topics,
+  gap,
   isFiltered,
 }: {
+  readonly gap: Gap;
   readonly topics: readonly TopicRow[];
   readonly isFiltered: boolean;
 }): JSX.Element {
-  const { data } = useCall('topicFigures', {}, LIVE_MS);
+  const { data: last, failure } = useCall('topicFigures', {}, LIVE_MS);
+  const data = failure === undefined ? last : undefined;
   const rows = useMemo(() => {
     const figures = new Map(data?.map((each) => [each.name, each]));
     return topics.map((topic) => ({ ...figures.get(topic.name), ...topic }));
@@ -125,11 +135,13 @@ function TopicTable({
           width: 11,
           style: 'extra',
           sort: ({ offline, underReplicated }) => -offline * 1e6 - underReplicated,
-          cell: ({ offline, underReplicated }) =>
+          cell: ({ offline, underReplicated, records }) =>
             offline > 0 ? (
               <Badge tone="bad">{offline} without leader</Badge>
             ) : underReplicated > 0 ? (
               <Badge tone="warn">{underReplicated} under-replicated</Badge>
+            ) : records === null || failure !== undefined ? (
+              <Badge tone="warn">No answer</Badge>
             ) : (
               <span class="muted">In sync</span>
             ),
@@ -143,9 +155,11 @@ function TopicTable({
       ]}
       empty={
         isFiltered ? (
-          <Empty title="No topic matches" icon="search" />
+          <None gap={gap} what="matching topics" title="No topic matches" icon="search" />
         ) : (
-          <Empty title="No topics yet">Create one, or let a producer do it.</Empty>
+          <None gap={gap} what="topics" title="No topics yet">
+            Create one, or let a producer do it.
+          </None>
         )
       }
     />

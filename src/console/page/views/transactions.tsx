@@ -1,8 +1,9 @@
 import type { JSX } from 'preact';
 import type { Transaction } from '../../api.ts';
-import { call, LIVE_MS, useCall } from '../calls.ts';
+import { call, LIVE_MS, useAllowed, useCall } from '../calls.ts';
 import { counted, digits, duration, NONE, time, words } from '../format.ts';
 import { confirm } from '../parts/dialog.tsx';
+import { GapNotice, None, useGap } from '../parts/gap.tsx';
 import { Badge, Button, Card, Page } from '../parts/layout.tsx';
 import { Empty, Loaded } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
@@ -10,33 +11,47 @@ import { link } from '../route.ts';
 
 const MAX_SHOWN = 50;
 
-const openAbort = (id: string): void =>
+const openAbort = (id: string, blocks: Transaction['blocks']): void =>
   confirm(
     'Abort transaction',
     <>
-      The records of <code>{id}</code> will be aborted, and its producer will be fenced.
+      The records of <code>{id}</code> will be aborted, and its producer will be fenced. This cannot be undone.
+      <ul class="loss">
+        {blocks.slice(0, MAX_SHOWN).map(({ topic, partition, records, groups }) => (
+          <li key={`${topic}-${partition}`}>
+            <code>
+              {topic}-{partition}
+            </code>
+            : {records === null ? 'an unknown number of records' : `up to ${counted(records, 'record')}`}
+            {groups.length > 0 && `, read by ${groups.join(', ')}`}
+          </li>
+        ))}
+      </ul>
     </>,
     () => call('abortTransaction', { id }).then(() => `Aborted ${id}.`),
   );
 
 export function TransactionsPage(): JSX.Element {
   const transactions = useCall('transactions', {}, LIVE_MS);
+  const gap = useGap('transactionsGap');
   const open = transactions.data?.length;
   return (
     <Page
       title="Transactions"
       facts={
         open !== undefined &&
-        counted(open, 'open transaction') + (open > MAX_SHOWN ? `; these are the oldest ${MAX_SHOWN}` : '')
+        counted(open, gap === null ? 'open transaction' : 'visible open transaction') +
+          (open > MAX_SHOWN ? `; these are the oldest ${MAX_SHOWN}` : '')
       }
     >
+      <GapNotice gap={gap} />
       <Loaded from={transactions}>
         {(all) =>
           all.length === 0 ? (
             <Card>
-              <Empty title="No open transactions" icon="transactions">
-                No transaction holds back read_committed consumers.
-              </Empty>
+              <None gap={gap} what="open transactions" title="No open transactions" icon="transactions">
+                No coordinator has one. The page of a group also finds a transaction that hangs in a partition.
+              </None>
             </Card>
           ) : (
             all
@@ -53,7 +68,11 @@ export function TransactionsPage(): JSX.Element {
 const Open = ({ id, state, producerId, epoch, startMs, timeoutMs, blocks }: Transaction): JSX.Element => (
   <Card
     title={id}
-    aside={<Button kind="danger" label="Abort" disabled={state !== 'Ongoing'} onClick={() => openAbort(id)} />}
+    aside={
+      useAllowed('transaction', id)('abortTransaction') && (
+        <Button kind="danger" label="Abort" disabled={state !== 'Ongoing'} onClick={() => openAbort(id, blocks)} />
+      )
+    }
   >
     <div class="facts inset">
       <Badge tone="warn">{words(state)}</Badge>
@@ -76,7 +95,7 @@ const Open = ({ id, state, producerId, epoch, startMs, timeoutMs, blocks }: Tran
         { title: 'From offset', figure: ({ offset }) => (offset < 0 ? null : offset), format: digits },
         { title: 'Held back', figure: ({ records }) => records },
       ]}
-      empty={<Empty title="It has no partitions yet" />}
+      empty={<Empty title="It has no partitions that you may see" />}
     />
   </Card>
 );

@@ -1,5 +1,7 @@
+import { isDeepStrictEqual } from 'node:util';
 import { systemRandom } from '../../../base/index.ts';
 import {
+  aclWarnings,
   allSucceeded,
   alterQuotas,
   createAcls,
@@ -47,7 +49,7 @@ function withAdvice(error: Error): never {
 }
 
 export const accessCalls: Handlers<
-  'users' | 'setUser' | 'deleteUser' | 'acls' | 'createAcls' | 'deleteAcl' | 'quotas' | 'setQuota'
+  'users' | 'setUser' | 'deleteUser' | 'acls' | 'createAcls' | 'aclWarnings' | 'deleteAcl' | 'quotas' | 'setQuota'
 > = {
   users: async ({ client }) =>
     allSucceeded(await describeUsers(client)).map(({ user, credentials }) => ({
@@ -59,6 +61,8 @@ export const accessCalls: Handlers<
     const mechanism = input.oneOf('mechanism', SCRAM_MECHANISMS);
     const [user, password] = [input.text('name'), input.text('password')];
     if (password === '') throw new Refusal('invalid', 'the password is empty');
+    if (input.isSet('isNew') && (await describeUsers(client)).some((each) => each.user === user))
+      throw new Refusal('invalid', `the user ${user} exists already; its row has a button that changes the password`);
     await setPasswords(client, { [user]: password }, systemRandom, { mechanisms: [mechanism] });
     return { warning: (await unlimitedRightsWarning(client, user)) ?? null };
   },
@@ -77,13 +81,15 @@ export const accessCalls: Handlers<
       permission: nameOf(AclPermission, acl.permissionType),
     })),
 
-  async createAcls({ actionClient: client }, input) {
-    allSucceeded(await createAcls(client, input.list('acls').map(aclIn)).catch(withAdvice));
+  aclWarnings: async (_, input) => aclWarnings(input.list('acls').map(aclIn)),
+
+  async createAcls({ actionClient: client, sight }, input) {
+    allSucceeded(await createAcls(client, input.list('acls').map(aclIn)).catch(withAdvice).finally(() => sight.outdate()));
     return null;
   },
 
-  async deleteAcl({ actionClient: client }, input) {
-    allSucceeded(await deleteAcls(client, [aclIn(input)]));
+  async deleteAcl({ actionClient: client, sight }, input) {
+    allSucceeded(await deleteAcls(client, [aclIn(input)]).finally(() => sight.outdate()));
     return null;
   },
 
@@ -95,6 +101,15 @@ export const accessCalls: Handlers<
   async setQuota({ actionClient: client }, input) {
     const entity = input.map('entity', (names, type) => (names.has(type) ? names.text(type) : null));
     const values = { [input.text('name')]: input.has('value') ? input.number('value') : null };
+    if (input.isSet('isNew')) {
+      const same = (await describeQuotas(client)).find((each) => isDeepStrictEqual({ ...each.entity }, entity));
+      const limit = new Map(Object.entries(same?.values ?? {})).get(input.text('name'));
+      if (limit !== undefined)
+        throw new Refusal(
+          'invalid',
+          `this quota exists already, with the limit ${limit}; its row has a button that changes it`,
+        );
+    }
     allSucceeded(await alterQuotas(client, [{ entity, values }]));
     return null;
   },

@@ -1,8 +1,6 @@
 /** What only Ottla's own brokers tell. They do not check rights for it, so a request of Kafka does that first. */
 import type { BrokerActivity } from '../../../broker/index.ts';
-import { checked, groupBy } from '../../../client/index.ts';
-import { AclOperation } from '../../../metadata/index.ts';
-import { DescribeCluster } from '../../../wire/messages/index.ts';
+import { clusterRights, describeCluster, groupBy } from '../../../client/index.ts';
 import type { Handlers } from '../call.ts';
 import { readGroup } from '../group-kinds.ts';
 import { Refusal } from '../refusal.ts';
@@ -16,19 +14,30 @@ function activityOf({ target }: Session): Promise<readonly BrokerActivity[]> {
 const latest = <T>(items: readonly T[], timeOf: (item: T) => number | null | undefined): T =>
   items.reduce((one, other) => ((timeOf(other) ?? 0) > (timeOf(one) ?? 0) ? other : one));
 
-export const activityCalls: Handlers<'rebalances' | 'clients'> = {
+export const activityCalls: Handlers<'rebalances' | 'clients' | 'clientsGap'> = {
   async rebalances(session, input) {
-    const { id } = await readGroup(session.client, input.text('group'));
-    return (await activityOf(session))
+    const { groupId: id, coordinator } = await readGroup(session.client, input.text('group'));
+    const activity = await activityOf(session);
+    if (!activity.some(({ nodeId }) => nodeId === coordinator?.nodeId))
+      throw new Refusal(
+        'off',
+        `broker ${coordinator?.nodeId} coordinates the group, and only its own console has the rebalances`,
+      );
+    return activity
       .flatMap(({ changes }) => changes.filter(({ groupId }) => groupId === id))
       .sort((one, other) => one.atMs - other.atMs)
       .map(({ atMs, from, to, generation, reason }) => ({ atMs, from, to, generation, reason }));
   },
 
+  async clientsGap(session) {
+    const [activity, { brokers }] = await Promise.all([activityOf(session), describeCluster(session.client)]);
+    const others = brokers.map(({ nodeId }) => nodeId).filter((id) => !activity.some(({ nodeId }) => nodeId === id));
+    return others.length === 0 ? null : `the clients of these brokers are left out: ${others.join(', ')}`;
+  },
+
   async clients(session) {
     const activity = await activityOf(session);
-    const cluster = checked(await session.client.toAny(DescribeCluster, { includeClusterAuthorizedOperations: true }));
-    if ((cluster.clusterAuthorizedOperations & (1 << AclOperation.Describe)) === 0)
+    if (!(await clusterRights(session.client))('Describe'))
       throw new Refusal('denied', 'no ACL allows Describe on the cluster');
     const connections = activity.flatMap(({ nodeId, connections }) => connections.map((each) => ({ ...each, nodeId })));
     const clients = groupBy(connections, ({ clientId, software, principal, address }) =>

@@ -1,11 +1,12 @@
-import { occurrences } from '../../../base/index.ts';
-import { allSucceeded, alterConfigs, describeConfigs } from '../../../client/index.ts';
+import { isError, occurrences } from '../../../base/index.ts';
+import { allSucceeded, alterConfigs, describeConfigs, NO_CONTROLLER } from '../../../client/index.ts';
 import { configSource } from '../../../config/index.ts';
 import type { BrokerRow, ConfigOwner } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import type { Fields } from '../fields.ts';
 import { groupRow } from '../group-kinds.ts';
-import { groupsIn, isInternal } from '../sample.ts';
+import { checkConfigChange, isInternal, isProtectedConfig } from '../internal-topics.ts';
+import { groupsIn } from '../sample.ts';
 import { sumOf } from '../sums.ts';
 import { figuresOf } from './topics.ts';
 
@@ -32,8 +33,13 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
     return null;
   },
 
-  async overview({ sampler }) {
-    const [health, sample] = await Promise.all([sampler.health(), sampler.current()]);
+  async overview({ sampler, sight }) {
+    const [health, sample, topicsGap, groupsGap] = await Promise.all([
+      sampler.health(),
+      sampler.current(),
+      sight.topicsGap(),
+      sight.groupsGap(),
+    ]);
     const inSync = occurrences(sample.topics.flatMap((topic) => topic.partitions).flatMap(({ isr }) => isr));
     const brokers = health.brokers.map((broker): BrokerRow => {
       const stored = sample.directories?.filter(({ nodeId }) => nodeId === broker.id) ?? [];
@@ -41,6 +47,7 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
       return {
         ...broker,
         address: broker.address ?? '',
+        isSilent: health.silentBrokers.includes(broker.id),
         inSync: inSync.get(broker.id) ?? 0,
         bytes: stored.length === 0 ? null : sumOf(sizes),
       };
@@ -48,9 +55,15 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
     const topics = sample.topics.filter((topic) => !isInternal(topic));
     return {
       clusterId: health.clusterId,
-      isHealthy: health.isHealthy,
+      isHealthy: health.isHealthy && topicsGap === null,
       problems: health.problems,
-      unchecked: health.unchecked,
+      unchecked: [
+        ...health.unchecked,
+        ...(topicsGap === null ? [] : ['the partitions of topics that you may not describe']),
+      ],
+      isControllerSilent: health.problems.includes(NO_CONTROLLER),
+      topicsGap,
+      groupsGap: isError(sample.groups) ? `the groups cannot be listed: ${sample.groups.message}` : groupsGap,
       brokers,
       topics: topics.length,
       partitions: topics.reduce((sum, topic) => sum + topic.partitions.length, 0),
@@ -80,7 +93,7 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
         value,
         source: SOURCES[code] ?? 'default',
         isOwn: SOURCES[code] === owner.type,
-        isReadOnly: readOnly,
+        isReadOnly: readOnly || (owner.type === 'topic' && isProtectedConfig(owner.name, name)),
         isSensitive,
         // Apache Kafka's texts are HTML.
         documentation: (documentation ?? '').replace(/<\/?(a|b|br|code|em|i|li|ol|p|strong|ul)\b[^<>]*>/g, ''),
@@ -89,6 +102,7 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
 
   async setConfig({ actionClient: client }, input) {
     const name = input.text('config');
+    if (ownerIn(input).type === 'topic') checkConfigChange(input.text('name'), name);
     const change = input.has('value')
       ? ({ operation: 'set', name, value: input.text('value') } as const)
       : ({ operation: 'delete', name } as const);

@@ -1,16 +1,20 @@
 import { isError } from '../../../base/index.ts';
 import {
+  byPartition,
   deleteGroups,
+  diagnoseLag,
   groupToReset,
-  missingCoordinators,
+  partitionName,
   partitionsOf,
   planOffsetReset,
   resetOffsets,
+  type Client,
   type ResetStrategy,
+  type TopicPartition,
 } from '../../../client/index.ts';
 import type { Handlers } from '../call.ts';
 import { INT32_MAX, type Fields } from '../fields.ts';
-import { groupRow, readGroup } from '../group-kinds.ts';
+import { groupOf, groupRow, readGroup } from '../group-kinds.ts';
 import { leftOut, Refusal } from '../refusal.ts';
 import { changed } from './topics.ts';
 
@@ -24,7 +28,18 @@ function strategyIn(input: Fields): ResetStrategy {
   return to === 'shift' ? { to, by: input.whole('value', -Number.MAX_SAFE_INTEGER) } : { to };
 }
 
-export const groupCalls: Handlers<'groups' | 'groupsGap' | 'group' | 'planReset' | 'reset' | 'deleteGroup'> = {
+async function partitionsIn(client: Client, input: Fields): Promise<TopicPartition[] | undefined> {
+  if (input.has('partitions') && !input.has('topic')) throw new Refusal('invalid', 'single partitions need a topic');
+  if (!input.has('topic')) return undefined;
+  const topic = input.text('topic');
+  return input.has('partitions')
+    ? input.ids('partitions').map((partition) => ({ topic, partition }))
+    : partitionsOf(client, [topic]);
+}
+
+export const groupCalls: Handlers<
+  'groups' | 'groupsGap' | 'group' | 'diagnosis' | 'planReset' | 'reset' | 'deleteGroup'
+> = {
   async groups({ sampler }) {
     const { groups } = await sampler.current();
     if (isError(groups)) throw groups;
@@ -34,17 +49,23 @@ export const groupCalls: Handlers<'groups' | 'groupsGap' | 'group' | 'planReset'
     }));
   },
 
-  groupsGap: async ({ client }) => (await missingCoordinators(client, 'group'))?.detail ?? null,
+  groupsGap: ({ sight }) => sight.groupsGap(),
 
   async group({ client, sampler }, input) {
     const [group] = await Promise.all([readGroup(client, input.text('group')), sampler.current().catch(leftOut)]);
-    return { ...group, history: sampler.lagHistory(group.id) };
+    return { ...groupOf(group), history: sampler.lagHistory(group.groupId) };
+  },
+
+  async diagnosis({ client, sampler }, input) {
+    const atMs = client.clock.elapsed();
+    const group = await readGroup(client, input.text('group'));
+    return diagnoseLag(client, group, sampler.watch(group, atMs));
   },
 
   async planReset({ client }, input) {
     const strategy = strategyIn(input);
     const group = await groupToReset(client, input.text('group'));
-    const partitions = input.has('topic') ? await partitionsOf(client, [input.text('topic')]) : undefined;
+    const partitions = await partitionsIn(client, input);
     const plan = await planOffsetReset(client, group, strategy, partitions);
     if (plan.length === 0) throw new Refusal('invalid', 'the group has no offsets: choose a topic');
     return plan.map(({ topic, partition, offset, current = null, end }) => ({
@@ -62,8 +83,16 @@ export const groupCalls: Handlers<'groups' | 'groupsGap' | 'group' | 'planReset'
       topic: each.text('topic'),
       partition: each.whole('partition', 0, INT32_MAX),
       offset: each.whole('offset'),
+      current: each.optionalWhole('current', -1),
     }));
     const group = await groupToReset(session.actionClient, input.text('group'));
+    const shown = offsets.filter(({ current }) => current !== undefined);
+    if (shown.length > 0 && group.members.length === 0) {
+      const nowOf = byPartition(await planOffsetReset(session.actionClient, group, { to: 'current' }, shown));
+      const moved = shown.find((each) => nowOf(each)?.current !== each.current);
+      if (moved !== undefined)
+        throw new Refusal('invalid', `the offset of ${partitionName(moved)} has changed since the preview`);
+    }
     return changed(session, await resetOffsets(session.actionClient, group, offsets));
   },
 

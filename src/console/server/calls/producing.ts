@@ -6,15 +6,19 @@ import {
   JsonSplitter,
   readJsonRecord,
   type Item,
+  type JsonRecord,
+  type PartSchema,
   type Schemas,
 } from '../../../readable-records/index.ts';
-import { bytesOfBase64 } from '../../../serde/index.ts';
+import { bytesOfBase64, hasSchemaId, schemaHeaderOf, type Part } from '../../../serde/index.ts';
 import type { RecordPlace } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import { INT32_MAX, type Fields } from '../fields.ts';
+import { unprotected } from '../internal-topics.ts';
 import { pacing } from '../pacing.ts';
 import { checking, Refusal } from '../refusal.ts';
 import type { Session } from '../session.ts';
+import { hasSubject } from './schemas.ts';
 
 const CHUNK_BYTES = 64 * 1024;
 const AS_IN_RECORD = { encode: undefined, message: undefined };
@@ -40,7 +44,7 @@ async function bytesOf(record: Fields, name: string, schemas: Schemas): Promise<
 export const producingCalls: Handlers<'produce'> = {
   async produce(session, input) {
     const client = session.actionClient;
-    const [topic, schemas] = [input.text('topic'), session.schemas(new Set())];
+    const [topic, schemas] = [unprotected(input.text('topic')), session.schemas(new Set())];
     const headers = [];
     for (const header of input.list('headers'))
       headers.push({ key: header.text('key'), value: await bytesOf(header, 'value', schemas) });
@@ -57,14 +61,40 @@ async function* chunksOf(file: Buffer): AsyncGenerator<Buffer> {
   for (let at = 0; at < file.length; at += CHUNK_BYTES) yield file.subarray(at, at + CHUNK_BYTES);
 }
 
+/** Returns a function that reads a line again if its key or value lacks the schema that the topic has. */
+async function followingSchemas(
+  session: Session,
+  topic: string,
+  schemas: Schemas,
+): Promise<(record: JsonRecord, line: Buffer) => Promise<JsonRecord>> {
+  const schemaOf = async (part: Part): Promise<PartSchema> => {
+    const subject = `${topic}-${part}`;
+    return (await hasSubject(session, subject))
+      ? { encode: await schemas.encoder({ subject }), message: undefined }
+      : AS_IN_RECORD;
+  };
+  const ofTopic = { key: await schemaOf('key'), value: await schemaOf('value') };
+  return async (record, line) => {
+    const [key = AS_IN_RECORD, value = AS_IN_RECORD] = (['key', 'value'] as const).map((part) => {
+      const bytes = record[part];
+      return bytes === null || hasSchemaId(bytes, schemaHeaderOf(record.headers ?? [], part))
+        ? AS_IN_RECORD
+        : ofTopic[part];
+    });
+    return key === AS_IN_RECORD && value === AS_IN_RECORD ? record : readJsonRecord(line, schemas, { key, value });
+  };
+}
+
 /** Sends the records of a file in the format of `consume --json`. If one cannot be read, it sends none. */
 export async function importRecords(session: Session, options: Fields, file: Buffer): Promise<{ count: number }> {
-  const topic = options.text('topic');
+  const topic = unprotected(options.text('topic'));
   const encoding = options.all['encoding'] ? options.oneOf('encoding', ENCODINGS) : undefined;
   const keeps = (name: string): boolean => options.oneOf(name, ['keep', 'new']) === 'keep';
   const [keepsPartitions, keepsTimes] = [keeps('partitions'), keeps('timestamps')];
   const partitions = (await partitionsOf(session.actionClient, [topic])).length;
   const [schemas, pace] = [session.schemas(new Set()), pacing()];
+  const follows = options.all['schemas'] !== undefined && options.oneOf('schemas', ['follow', 'ignore']) === 'follow';
+  const withSchemas = follows ? await followingSchemas(session, topic, schemas) : undefined;
   let line = 1;
   async function* items(): AsyncGenerator<Item> {
     const splitter = new JsonSplitter();
@@ -74,7 +104,8 @@ export async function importRecords(session: Session, options: Fields, file: Buf
   async function forEachRecord(use: (record: ProducerRecord) => unknown): Promise<void> {
     for await (const item of items()) {
       line = item.line;
-      const record = await readJsonRecord(item.bytes, schemas, { key: AS_IN_RECORD, value: AS_IN_RECORD });
+      const given = await readJsonRecord(item.bytes, schemas, { key: AS_IN_RECORD, value: AS_IN_RECORD });
+      const record = (await withSchemas?.(given, item.bytes)) ?? given;
       const partition = keepsPartitions && partitions > 1 ? record.partition : undefined;
       if ((partition ?? 0) >= partitions) throw new Error(`${topic} has no partition ${partition}`);
       await use({ ...record, topic, partition, timestampMs: keepsTimes ? record.timestampMs : undefined });
@@ -105,5 +136,10 @@ export async function importRecords(session: Session, options: Fields, file: Buf
 /** The messages of `ottla produce` end with advice on its flags. */
 function withoutFlags(error: Error): never {
   if (error.name !== 'Error') throw error;
-  throw new Refusal('invalid', error.message.replace(/(, such as|; to send [^;]*,|, or give) (use )?--[a-z].*$/, ''));
+  throw new Refusal(
+    'invalid',
+    error.message
+      .replace(/^--(key|value)-schema/, 'the schema of the topic')
+      .replace(/(, such as|; to send [^;]*,|, or give) (use )?--[a-z].*$/, ''),
+  );
 }

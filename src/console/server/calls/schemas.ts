@@ -3,7 +3,8 @@ import { compareNames } from '../../../client/index.ts';
 import type { SchemaVersion, SubjectRow } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import type { Fields } from '../fields.ts';
-import { Refusal } from '../refusal.ts';
+import { failureOf, Refusal } from '../refusal.ts';
+import type { Session } from '../session.ts';
 
 interface Registered {
   readonly subject: string;
@@ -22,11 +23,23 @@ const rowOf = ({ subject: name, version, id, schemaType: type = 'AVRO' }: Regist
 });
 
 /** The subject as a part of a path. */
-function subjectIn(input: Fields): string {
-  const subject = input.text('subject');
+export function subjectPath(subject: string): string {
   // These would name another resource, such as the config of the whole registry.
   if (/^\.{0,2}$/.test(subject)) throw new Refusal('invalid', `a subject cannot be named "${subject}"`);
   return encodeURIComponent(Buffer.from(subject).toString());
+}
+
+const subjectIn = (input: Fields): string => subjectPath(input.text('subject'));
+
+/** Rejects if that is unknown. */
+export async function hasSubject(session: Session, subject: string): Promise<boolean> {
+  try {
+    await (await session.registry()).request('GET', `/subjects/${subjectPath(subject)}/versions`);
+    return true;
+  } catch (error) {
+    if (failureOf(error as Error).kind === 'missing') return false;
+    throw error;
+  }
 }
 
 export const schemaCalls: Handlers<
@@ -62,6 +75,11 @@ export const schemaCalls: Handlers<
   },
 
   async registerSchema(session, input) {
+    if (input.isSet('isNew') && (await hasSubject(session, input.text('subject'))))
+      throw new Refusal(
+        'invalid',
+        `the subject ${input.text('subject')} exists already; its page has a button for a new version`,
+      );
     const { id } = await (
       await session.registry()
     ).request<Registered>('POST', `/subjects/${subjectIn(input)}/versions`, {

@@ -1,3 +1,4 @@
+import { isError } from '../../../base/index.ts';
 import {
   allSucceeded,
   createPartitions,
@@ -15,8 +16,9 @@ import type { TopicFigures } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import { INT32_MAX } from '../fields.ts';
 import { groupRow } from '../group-kinds.ts';
+import { isInternal, unprotected } from '../internal-topics.ts';
 import { leftOut } from '../refusal.ts';
-import { groupsIn, isInternal, measureTopics, type Sample } from '../sample.ts';
+import { groupsIn, measureTopics, type Sample } from '../sample.ts';
 import type { Sampler } from '../sampler.ts';
 import type { Session } from '../session.ts';
 import { sumOf } from '../sums.ts';
@@ -32,12 +34,15 @@ export function figuresOf(sample: Sample, sampler: Sampler): TopicFigures[] {
       const most = lags.get(topic);
       lags.set(topic, error !== undefined || most === null ? null : Math.max(most ?? 0, lag));
     }
+  // A group that is missing or cannot be read may be the one that is furthest behind.
+  const isKnown =
+    !isError(sample.groups) && [sample.groups, ...sample.groups.groups].every(({ error }) => error === undefined);
   return sample.topics.map(({ name, partitions }) => ({
     name,
     records: sumOf(partitions.map(({ start, end }) => (start === null || end === null ? null : end - start))),
     bytes: sumOf(partitions.map(({ bytes }) => bytes)),
     rate: sampler.rateOf(name),
-    lag: lags.get(name) ?? null,
+    lag: isKnown ? (lags.get(name) ?? null) : null,
   }));
 }
 
@@ -49,7 +54,15 @@ export function changed({ sampler }: Session, outcomes: readonly Outcome[]): nul
 }
 
 export const topicCalls: Handlers<
-  'topics' | 'topicFigures' | 'topic' | 'topicActivity' | 'createTopic' | 'growTopic' | 'emptyTopic' | 'deleteTopic'
+  | 'topics'
+  | 'topicsGap'
+  | 'topicFigures'
+  | 'topic'
+  | 'topicActivity'
+  | 'createTopic'
+  | 'growTopic'
+  | 'emptyTopic'
+  | 'deleteTopic'
 > = {
   /** Needs one request, so that the list appears before its figures. */
   topics: async ({ client }) =>
@@ -62,20 +75,25 @@ export const topicCalls: Handlers<
       offline: topic.partitions.filter(({ leader }) => leader < 0).length,
     })),
 
+  topicsGap: ({ sight }) => sight.topicsGap(),
+
   topicFigures: async ({ sampler }) => figuresOf(await sampler.current(), sampler),
 
   async topic({ client }, input) {
     const described = allSucceeded(await describeTopics(client, [input.text('topic')]));
     const directories = await describeLogDirs(client, described[0]?.partitions).catch(leftOut);
     const [topic] = await measureTopics(client, described, directories);
-    return { id: topic?.id ?? '', partitions: await withTiers(client, topic) };
+    return { id: topic?.id ?? '', isInternal: described.some(isInternal), partitions: await withTiers(client, topic) };
   },
 
   async topicActivity({ sampler }, input) {
     const name = input.text('topic');
-    const groups = groupsIn(await sampler.current())
+    const sample = await sampler.current();
+    if (isError(sample.groups)) throw sample.groups;
+    const groups = groupsIn(sample)
       .map((group) => groupRow(group, name))
-      .filter(({ topics }) => topics.length > 0);
+      // An unavailable group may read this topic.
+      .filter(({ topics, members }) => topics.length > 0 || members === null);
     return { produced: sampler.history((point) => sampler.rateOf(name, point)), groups };
   },
 
@@ -90,12 +108,13 @@ export const topicCalls: Handlers<
   },
 
   async growTopic(session, input) {
-    const topic = { name: input.text('topic'), count: input.whole('partitions', 1, INT32_MAX) };
+    const topic = { name: unprotected(input.text('topic')), count: input.whole('partitions', 1, INT32_MAX) };
     return changed(session, await createPartitions(session.actionClient, [topic]));
   },
 
-  emptyTopic: async (session, input) => changed(session, await emptyTopic(session.actionClient, input.text('topic'))),
+  emptyTopic: async (session, input) =>
+    changed(session, await emptyTopic(session.actionClient, unprotected(input.text('topic')))),
 
   deleteTopic: async (session, input) =>
-    changed(session, await deleteTopics(session.actionClient, [input.text('topic')])),
+    changed(session, await deleteTopics(session.actionClient, [unprotected(input.text('topic'))])),
 };

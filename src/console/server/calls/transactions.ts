@@ -13,7 +13,7 @@ import { groupsIn } from '../sample.ts';
 /** A partition without a leader delays the list by about this time, ms. */
 const OFFSETS_MS = 1_000;
 
-export const transactionCalls: Handlers<'transactions' | 'abortTransaction'> = {
+export const transactionCalls: Handlers<'transactions' | 'transactionsGap' | 'abortTransaction'> = {
   async transactions({ client, sampler }) {
     const { transactions: open, errors } = await allTransactions(client, 'open');
     // Otherwise a coordinator that does not answer would look like one without open transactions.
@@ -44,6 +44,8 @@ export const transactionCalls: Handlers<'transactions' | 'abortTransaction'> = {
       }),
     }));
   },
+
+  transactionsGap: ({ sight }) => sight.transactionsGap(),
 
   async abortTransaction({ actionClient: client }, input) {
     await abortTransaction(client, input.text('id'));

@@ -1,0 +1,129 @@
+/** The rules that name the cause of a lag. */
+import { counted } from '../../../base/index.ts';
+import { groupBy, partitionName, type PartitionOffset } from '../../partitions.ts';
+import type { GroupLag, PartitionLag } from '../lag.ts';
+import { MIN_WATCH_MS, type LagWatch } from './lag-watch.ts';
+import type { NextRecord } from './next-records.ts';
+
+export interface LagCause {
+  readonly kind: 'no members' | 'rebalance loop' | 'open transaction' | 'stuck' | 'hot partition' | 'deleted records';
+  /** Whole sentences. */
+  readonly text: string;
+  /** The record at which the group waits. */
+  readonly record?: PartitionOffset;
+}
+
+export interface ExaminedPartition extends PartitionLag {
+  readonly start: number | undefined;
+  /** The first record that the group has not committed; undefined if that is unknown. */
+  readonly next: NextRecord | undefined;
+  /** Set if the group waits at the first record of an open transaction. */
+  readonly transaction: { readonly offset: number; readonly name: string } | undefined;
+}
+
+const LOOP_REBALANCES = 3;
+/** Longer than the default `session.timeout.ms`, after which a dead member no longer holds up a rebalance. */
+const LONG_REBALANCE_MS = 50_000;
+/** A hot partition has this share of its topic's lag, and this many records of lag. */
+const HOT_LAG_SHARE = 0.8;
+const HOT_MIN_LAG = 100;
+/** It gets this multiple of the average of the other partitions. */
+const HOT_FACTOR = 3;
+
+export function durationText(ms: number): string {
+  const units = [
+    [86_400_000, 'd'],
+    [3_600_000, 'h'],
+    [60_000, 'min'],
+  ] as const;
+  const [size, unit] = units.find(([size]) => ms >= size) ?? [1_000, 's'];
+  return `${Number((ms / size).toFixed(ms / size < 10 ? 1 : 0))} ${unit}`;
+}
+
+/** Two default intervals between commits: 30 s in Kafka Streams, 60 s in the sinks of Kafka Connect. */
+const stuckMsOf = ({ type, groupId, assignor }: GroupLag): number =>
+  groupId.startsWith('connect-') ? 120_000 : type === 'streams' || assignor === 'stream' ? 60_000 : MIN_WATCH_MS;
+
+export function causesOf(group: GroupLag, partitions: readonly ExaminedPartition[], watch: LagWatch): LagCause[] {
+  const behind = partitions.filter(({ lag = 0, next }) => lag > 0 && next !== null);
+  const waiting = behind.flatMap((each) => waitingCause(group, each, watch) ?? []);
+  const explained = new Set(waiting.flatMap(({ record }) => (record === undefined ? [] : partitionName(record))));
+  const hot = [...groupBy(partitions, ({ topic }) => topic).values()].flatMap(
+    (all) => hotCause(all, explained, watch) ?? [],
+  );
+  return [
+    ...(behind.length > 0 ? noMembers(group, watch) : []),
+    ...rebalanceLoop(watch),
+    ...waiting,
+    ...hot,
+    ...partitions.flatMap(deletedRecords),
+  ];
+}
+
+function noMembers({ members }: GroupLag, { rates }: LagWatch): LagCause[] {
+  if (members.length > 0 || (rates?.consumed ?? 0) > 0) return [];
+  return [{ kind: 'no members', text: 'The group has no members. Start its consumers.' }];
+}
+
+function rebalanceLoop({ rebalances, watchedMs, rebalancingMs }: LagWatch): LagCause[] {
+  const advice = 'Members may crash, or need longer than max.poll.interval.ms for their records.';
+  const finding =
+    rebalances >= LOOP_REBALANCES
+      ? `The group has rebalanced at least ${counted(rebalances, 'time')} in ${durationText(watchedMs)}.`
+      : rebalancingMs >= LONG_REBALANCE_MS && `The group has been rebalancing for ${durationText(rebalancingMs)}.`;
+  return finding === false ? [] : [{ kind: 'rebalance loop', text: `${finding} ${advice}` }];
+}
+
+function waitingCause(group: GroupLag, each: ExaminedPartition, watch: LagWatch): LagCause | undefined {
+  const { topic, partition, transaction, member, next, committed } = each;
+  if (transaction !== undefined) {
+    const { name, offset } = transaction;
+    const text = `${name} is open in ${partitionName(each)} from offset ${offset}. Consumers with read_committed wait there until it ends.`;
+    return { kind: 'open transaction', text, record: { topic, partition, offset } };
+  }
+  const standsMs = watch.standsForMs(each);
+  if (member === undefined || standsMs < stuckMsOf(group)) return undefined;
+  const offset = next?.offset ?? committed?.offset ?? 0;
+  const text =
+    `${member.clientId || member.memberId} on ${member.clientHost.replace(/^\//, '')} has committed nothing in ${partitionName(each)} ` +
+    `for at least ${durationText(standsMs)}. It may be stuck on the record at offset ${offset}, or on a later one of the same poll.`;
+  return { kind: 'stuck', text, record: { topic, partition, offset } };
+}
+
+const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);
+const percent = (share: number): string => `${Math.floor(share * 100)} %`;
+
+/** @param all the partitions of one topic */
+function hotCause(
+  all: readonly ExaminedPartition[],
+  explained: ReadonlySet<string>,
+  watch: LagWatch,
+): LagCause | undefined {
+  const hot = all.reduce((one, other) => ((other.lag ?? 0) > (one.lag ?? 0) ? other : one));
+  const { lag = 0 } = hot;
+  const lagShare = lag / sum(all.map((each) => each.lag ?? 0));
+  const isMeasured = all.every(({ error }) => error === undefined);
+  if (
+    all.length < 2 ||
+    !isMeasured ||
+    lag < HOT_MIN_LAG ||
+    lagShare < HOT_LAG_SHARE ||
+    explained.has(partitionName(hot))
+  )
+    return undefined;
+  const hasTraffic = sum(all.map((each) => watch.producedTo(each))) >= HOT_MIN_LAG;
+  const recordsOf = (each: ExaminedPartition): number =>
+    hasTraffic ? watch.producedTo(each) : (each.end ?? 0) - (each.start ?? 0);
+  const records = sum(all.map(recordsOf));
+  if (recordsOf(hot) <= (HOT_FACTOR * (records - recordsOf(hot))) / (all.length - 1)) return undefined;
+  const text =
+    `${partitionName(hot)} has ${percent(lagShare)} of the lag of its topic, and gets ${percent(recordsOf(hot) / records)} of its records. ` +
+    'A few keys may have most of the traffic.';
+  return { kind: 'hot partition', text };
+}
+
+function deletedRecords({ start = 0, committed, ...each }: ExaminedPartition): LagCause[] {
+  if (committed === undefined || committed.offset >= start) return [];
+  const text = `${partitionName(each)} starts at offset ${start}, so ${counted(start - committed.offset, 'offset')} that the group has not read are deleted.`;
+  return [{ kind: 'deleted records', text }];
+}

@@ -1,0 +1,137 @@
+/** Sends dead letters back to the topics in their headers. */
+import type { JSX } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import type { Range, Resending, ResendQuery } from '../../api.ts';
+import { call, failureOf } from '../calls.ts';
+import { counted } from '../format.ts';
+import { Form, openDialog } from '../parts/dialog.tsx';
+import { Notice, sentence } from '../parts/states.tsx';
+import { Table } from '../parts/table.tsx';
+import { toast } from '../parts/toast.tsx';
+import { offsetsIn } from './record-list.ts';
+
+/** The sum of the steps so far. */
+interface Tally extends Pick<Resending, 'sent' | 'skipped' | 'gaps' | 'ranges' | 'rest' | 'incarnation'> {
+  readonly count: number;
+}
+
+function added(before: Resending['sent'] = [], more: Resending['sent']): Resending['sent'] {
+  const sums = new Map(before);
+  for (const [name, count] of more) sums.set(name, (sums.get(name) ?? 0) + count);
+  return [...sums];
+}
+
+/** A step that has begun is awaited also after `signal`, because its records count. */
+async function inSteps(
+  name: 'planResend' | 'resend',
+  query: ResendQuery,
+  signal: AbortSignal,
+  onStep: (tally: Tally) => void,
+): Promise<void> {
+  for (let tally: Tally | undefined; tally?.rest.length !== 0 && !signal.aborted; onStep(tally)) {
+    const step: Resending = await call(name, {
+      ...query,
+      ...(tally && { rest: tally.rest, incarnation: tally.incarnation }),
+    });
+    if (step.failure !== undefined) throw new Error(step.failure);
+    const sent = added(tally?.sent, step.sent);
+    tally = {
+      ...step,
+      sent,
+      skipped: added(tally?.skipped, step.skipped),
+      gaps: [...new Set([...(tally?.gaps ?? []), ...step.gaps])],
+      ranges: tally?.ranges ?? step.ranges,
+      count: sent.reduce((sum, [, count]) => sum + count, 0),
+    };
+  }
+}
+
+function rangesAround(places: NonNullable<ResendQuery['places']>): Range[] {
+  const ranges = new Map<number, Range>();
+  for (const { partition, offset } of places) {
+    const known = ranges.get(partition) ?? { offset, end: 0 };
+    ranges.set(partition, { partition, offset: Math.min(known.offset, offset), end: Math.max(known.end, offset + 1) });
+  }
+  return [...ranges.values()];
+}
+
+export const openResend = (query: ResendQuery): void =>
+  openDialog('Send back', <Resend query={{ ...query, rest: query.places && rangesAround(query.places) }} />, 'wide');
+
+const Progress = ({ label, tally }: { readonly label: string; readonly tally: Tally | undefined }): JSX.Element => (
+  <progress aria-label={label} value={tally ? 1 - offsetsIn(tally.rest) / Math.max(1, offsetsIn(tally.ranges)) : 0} />
+);
+
+function Resend({ query }: { readonly query: ResendQuery }): JSX.Element {
+  const [closing] = useState(() => new AbortController());
+  const [plan, setPlan] = useState<Tally>();
+  const [problem, setProblem] = useState<string>();
+  // A second attempt would send the first records again.
+  const [sending, setSending] = useState<{ readonly tally?: Tally }>();
+  useEffect(() => {
+    inSteps('planResend', query, closing.signal, setPlan).catch((error) => setProblem(failureOf(error).message));
+    return () => closing.abort();
+  }, []);
+  const isPlanned = plan?.rest.length === 0;
+  const run = async (): Promise<string | undefined> => {
+    if (plan === undefined) return undefined;
+    let done: Tally | undefined;
+    const sentText = (): string => `Sent ${done?.count ?? 0} of ${counted(plan.count, 'record')} back.`;
+    setSending({});
+    // The ranges of the preview leave out the dead letters that arrive meanwhile, such as those that fail again.
+    const previewed = { ...query, rest: plan.ranges, incarnation: plan.incarnation };
+    await inSteps('resend', previewed, closing.signal, (tally) => setSending({ tally: (done = tally) })).catch(
+      (error) => {
+        throw new Error(`${sentText()} Then it failed, and more may have arrived: ${failureOf(error).message}`);
+      },
+    );
+    if (closing.signal.aborted) toast(`Stopped. ${sentText()}`);
+    else if (done?.count !== plan.count)
+      throw new Error([sentText(), 'The records have changed since the preview.', ...(done?.gaps ?? [])].join(' '));
+    return closing.signal.aborted ? undefined : sentText();
+  };
+  const chosen =
+    query.places === undefined
+      ? 'All dead letters that match the search, start and partition'
+      : 'The selected dead letters';
+  const handled = plan === undefined ? 0 : plan.count + plan.skipped.reduce((sum, [, count]) => sum + count, 0);
+  const absent = isPlanned ? (query.places?.length ?? handled) - handled : 0;
+  return (
+    <Form
+      action={`Send ${counted(plan?.count ?? 0, 'record')}`}
+      isBlocked={!isPlanned || plan.count === 0 || sending !== undefined}
+      run={run}
+    >
+      <p>
+        {chosen} go back to their original topic and partition, without the headers about the failure. Every group of
+        that topic gets them again. They also stay in <code>{query.topic}</code>.
+      </p>
+      {plan !== undefined && plan.count > 0 && (
+        <div class="card preview">
+          <Table
+            label="Preview"
+            rows={plan.sent}
+            keyOf={([topic]) => topic}
+            columns={[
+              { title: 'To the topic', cell: ([topic]) => topic },
+              { title: 'Records', figure: ([, count]) => count },
+            ]}
+            empty={null}
+          />
+        </div>
+      )}
+      {plan?.skipped.map(([reason, count]) => (
+        <Notice key={reason}>
+          Leaves out {counted(count, 'record')}: {reason}.
+        </Notice>
+      ))}
+      {absent > 0 && <Notice>Leaves out {counted(absent, 'record')}: aborted, pending or deleted.</Notice>}
+      {plan?.gaps.map((gap) => (
+        <Notice key={gap}>{gap}.</Notice>
+      ))}
+      {problem !== undefined && <Notice tone="bad">{sentence(problem)}</Notice>}
+      {!isPlanned && problem === undefined && <Progress label="Preview" tally={plan} />}
+      {sending !== undefined && <Progress label="Sending" tally={sending.tally} />}
+    </Form>
+  );
+}

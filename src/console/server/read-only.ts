@@ -1,0 +1,27 @@
+import type { Calls } from '../api.ts';
+import type { ConsoleTarget } from '../target.ts';
+import { Refusal } from './refusal.ts';
+
+/** The calls that change nothing. A call that is not listed counts as a change. */
+const READING: ReadonlySet<string> = new Set<keyof Calls>([
+  ...(['ping', 'allowed', 'overview', 'configs', 'clients', 'clientsGap', 'moves', 'planMoves'] as const),
+  ...(['topics', 'topicsGap', 'topicFigures', 'topic', 'topicActivity', 'records', 'record', 'exportRecords'] as const),
+  ...(['planResend', 'groups', 'groupsGap', 'group', 'diagnosis', 'rebalances', 'planReset'] as const),
+  ...([
+    'transactions',
+    'transactionsGap',
+    'subjects',
+    'subject',
+    'schema',
+    'users',
+    'acls',
+    'aclWarnings',
+    'quotas',
+  ] as const),
+  ...(['connectors', 'connector', 'connectorOffsets', 'connectorClasses', 'control', 'request'] as const),
+]);
+
+/** Throws a Refusal if the console is read-only and the call changes something. */
+export function checkReadOnly({ isReadOnly }: ConsoleTarget, call: string): void {
+  if (isReadOnly === true && !READING.has(call)) throw new Refusal('denied', 'this console is read-only');
+}

@@ -1,0 +1,117 @@
+/** Paths of fields in a value or key, such as `$.items[0].sku` and `$key.id`. */
+import { isPlainObject, parseExactJson } from '../../serde/index.ts';
+import type { ShownRecord } from '../shown-record.ts';
+
+/** A search, or a list of columns, is malformed. */
+export class FilterError extends Error {
+  override readonly name = 'FilterError';
+}
+
+export interface FieldPath {
+  readonly part: 'key' | 'value';
+  /** Names, and indexes of lists. A negative index counts from the end. */
+  readonly steps: readonly (string | number)[];
+}
+
+export const PATH_START = /^\$(key)?(?=[.[])/;
+const STEP = /\.((?:[^\s.[\]=<>~!,()"&|]|!(?![=~]))+)|\.?\[(?:(-?\d+)|\*|"([^"]*)"|'([^']*)')\]/y;
+
+/** Reads the path at the start of a text, and returns the rest. Throws FilterError. */
+export function readPath(text: string): readonly [FieldPath, rest: string] {
+  const start = PATH_START.exec(text);
+  if (start === null) throw new FilterError(`${text || 'an empty text'} is no field: write it like $.items[0].sku`);
+  const steps: (string | number)[] = [];
+  let end = (STEP.lastIndex = start[0].length);
+  for (let step; (step = STEP.exec(text)) !== null; end = STEP.lastIndex) {
+    const [, name, index, quoted = step[4]] = step;
+    const found = index === undefined ? (name ?? quoted) : Number(index);
+    if (found !== undefined) steps.push(found);
+  }
+  if (/^[.[\]]/.test(text.slice(end)))
+    throw new FilterError(
+      `the field ${text.split(/\s/)[0]} is malformed: write it like $.items[0].sku or $["odd name"]`,
+    );
+  return [{ part: start[1] === undefined ? 'value' : 'key', steps }, text.slice(end)];
+}
+
+/** Several conditions on one record parse it once. */
+const last: { bytes: Buffer | null; json: unknown } = { bytes: null, json: undefined };
+
+/** Undefined if the part is not JSON. */
+function jsonOf(record: ShownRecord, part: FieldPath['part']): unknown {
+  const decoded = part === 'key' ? record.decodedKey : record.decodedValue;
+  if (decoded !== undefined) return decoded.value;
+  const bytes = record[part];
+  if (bytes !== last.bytes) {
+    last.bytes = bytes;
+    last.json = bytes === null ? undefined : parsed(bytes);
+  }
+  return last.json;
+}
+
+const SPACE = 0x20;
+const BRACKETS = [0x7b, 0x5b];
+
+function parsed(bytes: Buffer): unknown {
+  // An exception for each record of a topic with plain text would take most of the time.
+  if (!BRACKETS.includes(bytes.find((byte) => byte > SPACE) ?? 0)) return undefined;
+  try {
+    return parseExactJson(bytes.toString());
+  } catch {
+    return undefined;
+  }
+}
+
+/** The values at a path. A name after a list applies to each of its elements. */
+export function valuesAt(record: ShownRecord, { part, steps }: FieldPath): unknown[] {
+  let values = [jsonOf(record, part)];
+  for (const step of steps) {
+    const next: unknown[] = [];
+    if (typeof step === 'number') {
+      for (const value of values) if (Array.isArray(value)) next.push(value.at(step));
+    } else {
+      for (const value of elementsOf(values))
+        if (isPlainObject(value) && Object.hasOwn(value, step)) next.push(value[step]);
+    }
+    values = next;
+  }
+  return values.includes(undefined) ? values.filter((value) => value !== undefined) : values;
+}
+
+/** Lists in lists count down to this depth. */
+const MAX_DEPTH = 32;
+
+/** Replaces lists by their elements. */
+export const elementsOf = (values: unknown[]): unknown[] =>
+  values.some(Array.isArray) ? values.flat(MAX_DEPTH) : values;
+
+/** A double keeps a number of this length exactly. */
+const MAX_PLAIN_DIGITS = 15;
+
+/**
+ * Returns a test that is false only if no value at the path passes. It looks at all members with the last name of the path in the
+ * text, which takes a fraction of the time of parsing.
+ */
+export function mayPass(
+  { part, steps }: FieldPath,
+  passes: (value: unknown) => boolean,
+): (record: ShownRecord) => boolean {
+  const name = steps.at(-1);
+  if (typeof name !== 'string' || !/^[\w-]+$/.test(name)) return () => true;
+  const member = new RegExp(
+    `"${name}"\\s*:\\s*(?:"([^"]*)"|(-?[\\d.]{1,${MAX_PLAIN_DIGITS}})(?![\\d.eE])|(true|false|null))?`,
+    'g',
+  );
+  return (record) => {
+    if ((part === 'key' ? record.decodedKey : record.decodedValue) !== undefined) return true;
+    const text = record[part]?.toString() ?? '';
+    // Escapes can hide a name, or change a value.
+    if (text.includes('\\')) return true;
+    member.lastIndex = 0;
+    for (let found; (found = member.exec(text)) !== null;) {
+      const value = found[2] === undefined ? (found[1] ?? found[3]) : Number(found[2]);
+      if (value === undefined || passes(value)) return true;
+    }
+    return false;
+  };
+}
