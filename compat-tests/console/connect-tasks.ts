@@ -14,7 +14,8 @@ export const connectTasks = (worker: ConnectWorker, folder: string): Task[] => [
       const file = join(folder, 'lines.txt');
       writeFileSync(file, 'first line\n');
       await visitor.open('connect');
-      await visitor.sees('The worker has no connectors');
+      // The start of a worker takes minutes on a busy machine.
+      await visitor.page.getByText('The worker has no connectors').waitFor({ timeout: 480_000 });
       await visitor.click('New connector');
       await visitor.fill({ Name: 'lines', Class: 'FileStreamSource', Config: `file=${file}` });
       await visitor.click('Validate');

@@ -1,6 +1,6 @@
 /** What the ACLs let the user of a client do and see (KIP-430). */
 import { ACL_WILDCARD, AclOperation, AclResource } from '../../metadata/index.ts';
-import { ErrorCode } from '../../wire/index.ts';
+import { ErrorCode, isRetriable } from '../../wire/index.ts';
 import {
   ConsumerGroupDescribe,
   DescribeCluster,
@@ -21,6 +21,7 @@ export type Rights = (operation: AclOperation) => boolean;
 
 /** The operations of a broker that does not tell them. It still checks each request. */
 const NOT_TOLD = -(2 ** 31);
+const METADATA_WITH_RIGHTS = 8;
 /** Only ACLs for all names apply to this one. */
 const ANY_NAME = '0-name-without-acls-of-its-own';
 
@@ -31,17 +32,25 @@ const rightsIn =
 
 /** Brokers tell none of them to a user without Describe on the cluster. */
 export async function clusterRights(client: Client): Promise<Rights> {
-  const cluster = checked(await client.toAny(DescribeCluster, { includeClusterAuthorizedOperations: true }));
-  return rightsIn(cluster.clusterAuthorizedOperations);
+  const body = { includeClusterAuthorizedOperations: true };
+  const cluster = await client.toAny(DescribeCluster, body).catch(asValue);
+  if (!isKafkaError(cluster)) return rightsIn(checked(cluster).clusterAuthorizedOperations);
+  if (cluster.code !== ErrorCode.UNSUPPORTED_VERSION) throw cluster;
+  // Before Apache Kafka 2.8, Metadata had them.
+  const older = await client.toAny(Metadata, (version) => ({
+    topics: [],
+    ...(version >= METADATA_WITH_RIGHTS && body),
+  }));
+  return rightsIn(older.clusterAuthorizedOperations);
 }
 
 const topicsWithRights = async (client: Client, names: readonly string[] | null) =>
   (
-    await client.toAny(Metadata, {
+    await client.toAny(Metadata, (version) => ({
       topics: names?.map((name) => ({ name })) ?? null,
       allowAutoTopicCreation: false,
-      includeTopicAuthorizedOperations: true,
-    })
+      includeTopicAuthorizedOperations: version >= METADATA_WITH_RIGHTS,
+    }))
   ).topics;
 
 /** The topic need not exist. */
@@ -96,8 +105,8 @@ export async function canBeHidden(client: Client, type: keyof typeof PROBES): Pr
   const acls = await describeAcls(client, { resourceType: AclResource[type] }).catch(asValue);
   if (isKafkaError(acls)) {
     if (acls.code === ErrorCode.SECURITY_DISABLED) return false;
-    if (acls.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) return true;
-    throw acls;
+    if (isRetriable(acls.code)) throw acls;
+    return true;
   }
   const names = new Set([ANY_NAME, ...acls.map(({ resourceName }) => resourceName)]);
   names.delete(ACL_WILDCARD);

@@ -91,7 +91,7 @@ function Traffic(data: Overview): JSX.Element {
         <Stat label={data.groupsGap === null ? 'Groups' : 'Visible groups'} value={count(data.groups)}>
           {lag === null
             ? 'lag unknown'
-            : `${isLimited || data.groupsGap !== null ? 'at least ' : ''}${count(lag)} records behind`}
+            : `${isLimited || data.groupsGap !== null ? 'at least ' : ''}${counted(lag, 'record')} behind`}
         </Stat>
       </div>
       <div class="pair">

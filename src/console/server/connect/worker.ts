@@ -45,9 +45,10 @@ export async function askWorker<T>(url: string, method: string, path: string, bo
   }
   const json = jsonOf(text);
   if (status < 300 && (json !== undefined || (text === '' && method !== 'GET'))) return json as T;
-  const message = isPlainObject(json) ? json['message'] : undefined;
+  // While a worker starts, its web server answers 404 without an error code.
+  const message = isPlainObject(json) && 'error_code' in json ? json['message'] : undefined;
   if (typeof message === 'string') throw new Refusal(kindOf(status), message);
-  const doubt = status === 401 || status === 403 ? '' : '; is it a worker of Kafka Connect?';
+  const doubt = status === 401 || status === 403 ? '' : ': it is still starting, or is no worker of Kafka Connect';
   throw new Refusal(doubt === '' ? 'denied' : 'gone', `${origin} answered with the status ${status}${doubt}`);
 }
 
