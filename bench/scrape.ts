@@ -9,12 +9,12 @@ import { once } from 'node:events';
 import { promisify } from 'node:util';
 import { freePort } from '../compat-tests/brokers.ts';
 import { killAtExit } from '../compat-tests/children.ts';
-import { ApiVersions, OffsetCommit } from '../src/wire/messages/index.ts';
-import { batchOf, createTopic, findCoordinator, produceTo } from '../test/kit/requests.ts';
+import { ApiVersions, OffsetCommit, Produce } from '../src/wire/messages/index.ts';
+import { batchOf, createTopic, findCoordinator } from '../test/kit/requests.ts';
 import { WireClient } from '../test/kit/wire-client.ts';
 
 const PARTITIONS = 10_000;
-const SCRAPES = 8;
+const SCRAPES = 6;
 const [topics = 1_000, groups = 100] = process.argv.slice(2).map(Number);
 
 const port = await freePort();
@@ -37,8 +37,13 @@ for (let index = 0; index < topics; index++) {
     committedMetadata: '',
   }));
   await createTopic(wire, name, partitions.length);
-  for (const { partitionIndex } of partitions)
-    await produceTo(wire, name, batchOf(['one']), { partition: partitionIndex });
+  const partitionData = partitions.map(({ partitionIndex }) => ({ index: partitionIndex, records: batchOf(['one']) }));
+  await wire.request(Produce, 9, {
+    transactionalId: null,
+    acks: 1,
+    timeoutMs: 60_000,
+    topicData: [{ name, partitionData }],
+  });
   await wire.request(OffsetCommit, 8, {
     groupId: `group-${index % groups}`,
     memberId: '',

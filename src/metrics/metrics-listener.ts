@@ -116,9 +116,11 @@ function inTurns(pieces: readonly Buffer[], clock: Clock): ReadableStream<Uint8A
   return new ReadableStream({
     pull: async (stream) => {
       if (next > 0) await new Promise<void>((goOn) => clock.endOfTurn(goOn));
-      const from = next;
-      for (let bytes = 0; next < pieces.length && bytes < BYTES_PER_TURN;) bytes += (pieces[next++] as Buffer).length;
-      stream.enqueue(Buffer.concat(pieces.slice(from, next)));
+      for (let bytes = 0; next < pieces.length && bytes < BYTES_PER_TURN; next++) {
+        const piece = pieces[next] as Buffer;
+        stream.enqueue(piece);
+        bytes += piece.length;
+      }
       if (next === pieces.length) stream.close();
     },
   });
