@@ -5,6 +5,8 @@ import type { Tally } from '../tally.ts';
 import type { Prometheus } from './prometheus.ts';
 
 const PAUSE_MS = 200;
+/** On a loaded machine, an alert needs this long to fire or to end. */
+const FIRING_MS = 180_000;
 
 /** A fault, and the alerts that it must cause. */
 export interface Incident {
@@ -29,25 +31,29 @@ export async function runIncidents(tally: Tally, prometheus: Prometheus, job: st
       eventually(async () => {
         deepStrictEqual(await firing(), []);
         deepStrictEqual(await prometheus.query(`min(min_over_time(up{job="${job}"}[2s])) == 1`), [{}]);
-      });
-    await tally.check(`${what}: ${alerts.join(', ')}`, async () => {
-      await untilSilent();
-      await cause?.();
-      const seen = new Set<string>();
-      try {
-        await eventually(async () => {
-          await keepUp?.();
-          for (const name of await firing()) seen.add(name);
-          deepStrictEqual(
-            alerts.filter((name) => !seen.has(name)),
-            [],
-            `only these fired: ${[...seen].join(', ')}`,
-          );
-        });
-      } finally {
-        await mend?.();
-      }
-      await untilSilent();
-    });
+      }, FIRING_MS);
+    await tally.check(
+      `${what}: ${alerts.join(', ')}`,
+      async () => {
+        await untilSilent();
+        await cause?.();
+        const seen = new Set<string>();
+        try {
+          await eventually(async () => {
+            await keepUp?.();
+            for (const name of await firing()) seen.add(name);
+            deepStrictEqual(
+              alerts.filter((name) => !seen.has(name)),
+              [],
+              `only these fired: ${[...seen].join(', ')}`,
+            );
+          }, FIRING_MS);
+        } finally {
+          await mend?.();
+        }
+        await untilSilent();
+      },
+      3 * FIRING_MS,
+    );
   }
 }

@@ -18,6 +18,7 @@ const tally = new Tally('monitoring');
 const folder = mkdtempSync(join(tmpdir(), 'ottla-monitoring-'));
 process.on('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));
 
+const startedMs = performance.now();
 const jobs = Object.entries({
   cluster: await startCluster(folder),
   disks: await startForDisks(folder),
@@ -26,6 +27,7 @@ const jobs = Object.entries({
 const prometheus = await startPrometheus(
   folder,
   Object.fromEntries(jobs.map(([job, { metricsPorts }]) => [job, metricsPorts])),
+  (performance.now() - startedMs) / 1_000,
 );
 
 await tally.check('each alert has an incident', () => {

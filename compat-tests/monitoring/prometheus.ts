@@ -9,25 +9,31 @@ import { prometheusPrograms } from '../toolchain.ts';
 export const RULES = join(repository, 'docs/monitoring/alerts.yml');
 
 /** The same conditions, with seconds instead of minutes. */
-const hurried = (rules: string): string =>
+const hurried = (rules: string, startSeconds: number): string =>
   rules
     .replaceAll(/for: \d+m/g, 'for: 1s')
+    .replace('ottla_failed_sign_ins_total[10m]) > 20', 'ottla_failed_sign_ins_total[10m]) > 0.2')
     .replaceAll('[10m]', '[6s]')
-    .replace('process_start_time_seconds < 600', 'process_start_time_seconds < 20');
+    .replace('process_start_time_seconds < 600', `process_start_time_seconds < ${Math.ceil(12 + 2 * startSeconds)}`);
 
 export interface Prometheus {
   /** The labels of the series that a query returns. Rejects if the query is invalid. */
   query(expression: string): Promise<Readonly<Record<string, string>>[]>;
 }
 
-/** Starts Prometheus on 127.0.0.1 until this process exits. @param jobs the ports of the metrics by job */
+/**
+ * Starts Prometheus on 127.0.0.1 until this process exits.
+ * @param jobs the ports of the metrics by job
+ * @param startSeconds how long the nodes took to start
+ */
 export async function startPrometheus(
   folder: string,
   jobs: Readonly<Record<string, readonly number[]>>,
+  startSeconds: number,
 ): Promise<Prometheus> {
   const programs = await prometheusPrograms();
   execFileSync(join(programs, 'promtool'), ['check', 'rules', RULES]);
-  writeFileSync(join(folder, 'alerts.yml'), hurried(readFileSync(RULES, 'utf8')));
+  writeFileSync(join(folder, 'alerts.yml'), hurried(readFileSync(RULES, 'utf8'), startSeconds));
   const config = {
     global: { scrape_interval: '1s', evaluation_interval: '500ms' },
     rule_files: ['alerts.yml'],
