@@ -9,9 +9,9 @@ import type { Replicas } from '../replication/index.ts';
 import type { ConnectionContext, Interceptor, KeptPorts, OwnRequests } from '../server/index.ts';
 import type { TieredStorage } from '../tiered/index.ts';
 import type { ConsoleAccess } from './console-access.ts';
+import type { CandidateNode } from './controller.ts';
 import type { RegistryListener } from './schema-registry.ts';
 import type { ListenerPlan } from './settings.ts';
-import type { CandidateNode } from './start-candidate.ts';
 
 /** The disk, clock, randomness and logger of a broker or controller; real or simulated. */
 export interface Environment {

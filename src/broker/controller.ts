@@ -41,6 +41,19 @@ export interface Controller extends ControllerAccess {
   close(): Promise<void>;
 }
 
+/** One of the controllers that share a store. */
+export interface CandidateNode extends Controller {
+  /** Whether it leads, and in which epoch. */
+  readonly activeEpoch: number | undefined;
+  /** Why it could not take over now; undefined if it leads or follows the store. */
+  problem(): string | undefined;
+  /**
+   * Resolves when the node has the cluster's id and knows an active controller. Its broker may then start in the same folder.
+   * Waits without a limit, as Apache Kafka's voters do, and rejects with the error of `failed`.
+   */
+  ready(): Promise<void>;
+}
+
 /** The operation SET of IncrementalAlterConfigs. */
 const SET = 0;
 

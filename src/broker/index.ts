@@ -12,9 +12,9 @@ export {
 } from './settings.ts';
 export type { Address, Broker, BrokerControls, Environment } from './broker.ts';
 export { startBroker } from './start-broker.ts';
-export type { Controller } from './controller.ts';
+export type { CandidateNode, Controller } from './controller.ts';
 export { startController } from './start-controller.ts';
-export { startCandidate, type CandidateNode, type CandidateSettings } from './start-candidate.ts';
+export { startCandidate, type CandidateSettings } from './start-candidate.ts';
 export { joinVoters } from './voter-agreement.ts';
 export { readSettingsOfAnyNode, type SettingsOfAnyNode } from './voter-settings.ts';
 export { managesEtcdByDefault } from './default-store.ts';

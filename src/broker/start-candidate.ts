@@ -10,7 +10,7 @@ import type { Environment } from './broker.ts';
 import { Cleanups } from './cleanups.ts';
 import { openControllerListener } from './controller-listener.ts';
 import { openControllerStore, type ControllerStore } from './controller-store.ts';
-import { CONTROLLER_LOGGERS as LOGGERS, controllerAccess, type Controller } from './controller.ts';
+import { CONTROLLER_LOGGERS as LOGGERS, controllerAccess, type CandidateNode } from './controller.ts';
 import { removeExpiredTokens } from './expired-tokens.ts';
 import { replicateInternalTopics } from './internal-replicas.ts';
 import { openSecurity } from './security.ts';
@@ -22,18 +22,6 @@ const READY_CHECK_MS = 20;
 export interface CandidateSettings extends Pick<NodeSettings, 'config' | 'controllerListeners' | 'controllerStore'> {
   /** In ascending order of their ids. */
   readonly voters: readonly Voter[];
-}
-
-export interface CandidateNode extends Controller {
-  /** Whether it leads, and in which epoch. */
-  readonly activeEpoch: number | undefined;
-  /** Why it could not take over now; undefined if it leads or follows the store. */
-  problem(): string | undefined;
-  /**
-   * Resolves when the node has the cluster's id and knows an active controller. Its broker may then start in the same folder.
-   * Waits without a limit, as Apache Kafka's voters do, and rejects with the error of `failed`.
-   */
-  ready(): Promise<void>;
 }
 
 interface CandidateExtras {
