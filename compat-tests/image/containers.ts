@@ -120,7 +120,8 @@ export class Container {
     const command = spec.command ?? (spec.entrypoint === undefined ? image.command : []);
     const program = this.#inRoot([...(spec.entrypoint ?? image.entrypoint), ...command]);
     const namespaces = ['--net', '--mount', '--uts', '--pid', '--fork'];
-    this.#process = spawn('unshare', [...namespaces, 'sh', '-ec', setUp, 'sh', ...program]);
+    // With a session of its own, a container gets its share of a busy machine, as under an engine.
+    this.#process = spawn('unshare', [...namespaces, 'sh', '-ec', setUp, 'sh', ...program], { detached: true });
     for (const stream of [this.#process.stdout, this.#process.stderr])
       stream.on('data', (chunk) => (this.log += String(chunk)));
     this.ended = once(this.#process, 'close').then(([code]) => {

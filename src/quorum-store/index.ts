@@ -1,12 +1,10 @@
-export { MemoryQuorum, type QuorumBackup, type QuorumCall, type QuorumFault } from './memory-quorum.ts';
+export { MemoryQuorum, type QuorumBackup, type QuorumFault } from './memory-quorum.ts';
 export {
   MAX_WRITE_BYTES,
   MAX_WRITE_OPERATIONS,
   type Entry,
   type KeyRange,
-  type KeyResult,
   type QuorumStore,
-  type RangeResult,
   type Unavailable,
   type Version,
   type Write,
