@@ -124,7 +124,6 @@ export {
 export { addVoter, removeVoter, unregisterController } from './admin/voters.ts';
 export {
   electLeaders,
-  electPreferredLeaders,
   listReassignments,
   moveReplicas,
   reassign,
