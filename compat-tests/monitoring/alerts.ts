@@ -30,7 +30,8 @@ export async function runIncidents(tally: Tally, prometheus: Prometheus, job: st
     const untilSilent = (): Promise<void> =>
       eventually(async () => {
         deepStrictEqual(await firing(), []);
-        deepStrictEqual(await prometheus.query(`min(min_over_time(up{job="${job}"}[2s])) == 1`), [{}]);
+        const lately = `up{job="${job}"}[${2 * prometheus.intervalSeconds}s]`;
+        deepStrictEqual(await prometheus.query(`min(min_over_time(${lately})) == 1`), [{}]);
       }, FIRING_MS);
     await tally.check(
       `${what}: ${alerts.join(', ')}`,

@@ -8,15 +8,19 @@ import { prometheusPrograms } from '../toolchain.ts';
 
 export const RULES = join(repository, 'docs/monitoring/alerts.yml');
 
+/** Seconds between scrapes, which is also their time limit: longer on a loaded machine. */
+const intervalOf = (startSeconds: number): number => Math.ceil(startSeconds / 10);
+
 /** The same conditions, with seconds instead of minutes. */
 const hurried = (rules: string, startSeconds: number): string =>
   rules
     .replaceAll(/for: \d+m/g, 'for: 1s')
     .replace('ottla_failed_sign_ins_total[10m]) > 20', 'ottla_failed_sign_ins_total[10m]) > 0.2')
-    .replaceAll('[10m]', '[6s]')
+    .replaceAll('[10m]', `[${6 * intervalOf(startSeconds)}s]`)
     .replace('process_start_time_seconds < 600', `process_start_time_seconds < ${Math.ceil(12 + 2 * startSeconds)}`);
 
 export interface Prometheus {
+  readonly intervalSeconds: number;
   /** The labels of the series that a query returns. Rejects if the query is invalid. */
   query(expression: string): Promise<Readonly<Record<string, string>>[]>;
 }
@@ -35,7 +39,7 @@ export async function startPrometheus(
   execFileSync(join(programs, 'promtool'), ['check', 'rules', RULES]);
   writeFileSync(join(folder, 'alerts.yml'), hurried(readFileSync(RULES, 'utf8'), startSeconds));
   const config = {
-    global: { scrape_interval: '1s', evaluation_interval: '500ms' },
+    global: { scrape_interval: `${intervalOf(startSeconds)}s`, evaluation_interval: '500ms' },
     rule_files: ['alerts.yml'],
     scrape_configs: Object.entries(jobs).map(([job, ports]) => ({
       job_name: job,
@@ -53,5 +57,5 @@ export async function startPrometheus(
     return data.result.map(({ metric }) => metric);
   };
   await eventually(() => query('up'));
-  return { query };
+  return { query, intervalSeconds: intervalOf(startSeconds) };
 }

@@ -1,4 +1,3 @@
-import type { Socket } from 'node:net';
 import type * as Authentication from '../authentication/index.ts';
 import type {
   HttpSignIn,
@@ -27,6 +26,8 @@ import { hasSasl, hasTls, ListenerKeys, type ConfigChanges } from './listener-ke
 import { listenerForHttp, UnusableConfigError, type ListenerPlan } from './settings.ts';
 
 const DEFAULT_PRINCIPAL_BUILDER = 'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder';
+
+type Socket = Parameters<TlsAcceptor['accept']>[0];
 
 interface Services {
   readonly clock: Clock;

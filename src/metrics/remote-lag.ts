@@ -11,7 +11,6 @@ import {
 } from '../client/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { Fetch } from '../wire/messages/index.ts';
-import type { GroupOffset } from './group-lags.ts';
 
 /** Each leader is asked once and briefly, so that a broker that is down does not fail the scrapes of the others. */
 const ONCE = { timeoutMs: 0 };
@@ -20,6 +19,11 @@ const PARTITIONS_PER_REQUEST = 250;
 /** The next request waits at most this long for the one before, ms. */
 const PATIENCE_MS = 50;
 const LAST_FETCH_WITH_NAMES = 12;
+
+interface GroupOffset extends TopicPartition {
+  readonly committed: number;
+  lag: number | undefined;
+}
 
 interface Sources {
   readonly access: BrokerAccess;
