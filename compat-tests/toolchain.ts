@@ -165,13 +165,13 @@ export const confluentRegistryPython = once(() =>
   ),
 );
 
-/** Installs confluent-kafka in a virtual environment, once per version. Returns the path of its `python`. */
-async function pythonWith(label: string, confluentKafka: string): Promise<string> {
-  const home = join(cache, `${label}-${confluentKafkaVersion}`);
+/** Installs a package in a virtual environment, once per version. Returns the path of its `python`. */
+async function pythonWith(label: string, name: string, version = confluentKafkaVersion): Promise<string> {
+  const home = join(cache, `${label}-${version}`);
   if (!existsSync(home)) {
     const fresh = `${home}.${process.pid}`;
     await run('python3', ['-m', 'venv', fresh]);
-    const packages = `${confluentKafka}==${confluentKafkaVersion}`;
+    const packages = `${name}==${version}`;
     await run(join(fresh, 'bin/python'), ['-m', 'pip', 'install', '-q', '--only-binary', ':all:', packages]);
     moveInPlace(fresh, home);
   }
@@ -396,6 +396,17 @@ export const etcdOfImage = once(() =>
     }
     return join(home, 'etcd');
   }),
+);
+
+export const helm = once(() =>
+  orMissing('helm (micromamba with conda-forge)', () => condaProgram('kubernetes-helm', '4.2.0', 'helm')),
+);
+
+/** The `python` of a virtual environment with kubernetes-validate, which has the schemas of Kubernetes. */
+export const kubernetesSchemas = once(() =>
+  orMissing('Python 3 with venv, and kubernetes-validate from PyPI', () =>
+    pythonWith('kubernetes-validate', 'kubernetes-validate', '1.37.0'),
+  ),
 );
 
 export const actionlint = once(() =>

@@ -37,3 +37,15 @@ jobs:
       - uses: ./.github/actions/compat-tools
       # As root, because the image's checks make namespaces and mounts.
       - run: sudo --preserve-env env "PATH=$PATH" .ci/run
+
+  kubernetes:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: helm/kind-action@v1
+        with:
+          cluster_name: ottla
+      - run: docker build -t ottla:ci . && kind load docker-image ottla:ci --name ottla
+      - run: helm install ottla charts/ottla --set image.tag=ci,replicaCount=3 --wait && helm test ottla
+      - run: kubectl rollout restart statefulset/ottla && kubectl rollout status statefulset/ottla --timeout 10m && helm test ottla

@@ -31,6 +31,8 @@ const LANES: readonly Steps[] = [
     BusyBox: toolchain.busybox,
     Prometheus: toolchain.prometheusPrograms,
     etcd: toolchain.etcdProgram,
+    helm: toolchain.helm,
+    'the schemas of Kubernetes': toolchain.kubernetesSchemas,
     MinIO: toolchain.minioProgram,
     'confluent-kafka': toolchain.confluentPython,
     'the serializers of confluent-kafka': toolchain.confluentRegistryPython,

@@ -8,7 +8,19 @@ const LONGEST = [
   ...['cluster', 'operations', 'behaviours-ottla', 'behaviours-apache', 'kafka-scripts', 'answers', 'streams'],
   'failover',
   ...['apache-tests', 'exactly-once', 'examples', 'apache-tools', 'artifacts', 'share', 'console', 'interchange'],
-  ...['tiered', 'package', 'clone', 'mirror-maker', 'image', 'debezium', 'robustness', 'connect', 'security', 'crash'],
+  ...[
+    'tiered',
+    'package',
+    'clone',
+    'mirror-maker',
+    'image',
+    'kubernetes',
+    'debezium',
+    'robustness',
+    'connect',
+    'security',
+    'crash',
+  ],
 ];
 
 /** The options of the long forms. */
@@ -23,6 +35,7 @@ const LONG: Readonly<Record<string, readonly string[]>> = {
   examples: ['--long'],
   'kafka-scripts': ['--long'],
   failover: ['--long'],
+  kubernetes: ['--long'],
   package: ['--long'],
   pitfalls: ['--broker', 'both'],
   robustness: ['--frames', '2000000'],

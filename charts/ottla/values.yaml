@@ -1,0 +1,128 @@
+# docs/operating/kubernetes.md describes the common cases.
+
+# 1, or 3 and more. The first three nodes hold the metadata; further ones are only brokers.
+replicaCount: 1
+
+image:
+  registry: ''
+  repository: ottla
+  # Empty for the version of the chart.
+  tag: ''
+  pullPolicy: IfNotPresent
+  # Names of Secrets.
+  pullSecrets: []
+
+nameOverride: ''
+fullnameOverride: ''
+clusterDomain: cluster.local
+
+# Configs of all nodes, such as `log.retention.hours: 24`.
+overrideConfiguration: {}
+extraEnvVars: []
+# The name of a Secret with further variables, such as the credentials for S3.
+extraEnvVarsSecret: ''
+
+listeners:
+  client:
+    # PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. The listeners between the nodes and for the outside have the same.
+    protocol: PLAINTEXT
+
+tls:
+  # A Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it.
+  existingSecret: ''
+  # Whether clients need a certificate: none, requested or required.
+  sslClientAuth: none
+
+sasl:
+  # A Secret with client-passwords (one for each user, with commas), inter-broker-password and controller-password.
+  existingSecret: ''
+  enabledMechanisms: PLAIN
+  client:
+    users: [user1]
+
+# Enforces ACLs. Needs SASL.
+authorization:
+  enabled: false
+  # Names of users that need no ACLs.
+  superUsers: []
+
+provisioning:
+  # Created after each install and upgrade unless they exist: name, partitions, replicationFactor, config.
+  topics: []
+
+schemaRegistry:
+  enabled: true
+
+# Without this, the console is reachable only by `kubectl port-forward`.
+console:
+  enabled: false
+  # The origin under which browsers reach it, such as https://kafka.example.com.
+  origin: ''
+
+tieredStorage:
+  # s3://bucket/prefix
+  location: ''
+
+# One Service for each node.
+externalAccess:
+  enabled: false
+  service:
+    # NodePort or LoadBalancer.
+    type: NodePort
+    # With NodePort: one port for each node.
+    nodePorts: []
+    # With NodePort: the host that clients use. Empty for the address of the pod's machine.
+    domain: ''
+    # With LoadBalancer: for each node, the name under which clients reach its Service.
+    loadBalancerNames: []
+    annotations: {}
+
+metrics:
+  serviceMonitor:
+    enabled: false
+    interval: 30s
+    labels: {}
+
+persistence:
+  # Without it, a deleted pod loses its data.
+  enabled: true
+  size: 8Gi
+  # Empty for the default class.
+  storageClass: ''
+
+resources:
+  requests:
+    cpu: 100m
+    memory: 256Mi
+
+# Created with 3 and more nodes.
+pdb:
+  create: true
+# hard: never two nodes on one machine. soft: preferably not. Empty: no rule.
+podAntiAffinityPreset: soft
+# `zone` takes broker.rack from the zone of the pod, and spreads the pods over the zones. Needs Kubernetes 1.35.
+brokerRackAssignment: ''
+# The time in which a stopping node hands over its partitions.
+terminationGracePeriodSeconds: 120
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1000
+  runAsGroup: 1000
+  fsGroup: 1000
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+containerSecurityContext:
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities:
+    drop: [ALL]
+
+serviceAccount:
+  # An existing account, such as one with rights for S3.
+  name: ''
+podAnnotations: {}
+podLabels: {}
+nodeSelector: {}
+tolerations: []
