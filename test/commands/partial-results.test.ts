@@ -53,6 +53,7 @@ test('a drain fails if the user cannot see all topics of the broker', async () =
   await json('topics create secret -p 2');
   await json('acls create -u other -o read -t secret');
   await until(async () => (await run('topics')).out === '');
+  expect(await run('cluster health --wait')).toMatchObject(failure(/not checked: the topics that this user may not/));
   expect(await run('cluster drain 2 --execute')).toMatchObject(failure(/these replicas stay.*secret-\d/));
 }, 60_000);
 

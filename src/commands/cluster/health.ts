@@ -1,4 +1,4 @@
-import { asValue, examineHealth, isKafkaError, type Health } from '../../client/index.ts';
+import { asValue, canBeHidden, examineHealth, isKafkaError, type Health } from '../../client/index.ts';
 import { isRetriable } from '../../wire/index.ts';
 import { counted } from '../output/text.ts';
 import type { Session } from '../session/session.ts';
@@ -18,6 +18,13 @@ export async function health(session: Session, { wait = false }: { readonly wait
   }
   if (isKafkaError(found)) throw found;
   session.progress.clear();
+  // Brokers leave such topics out of the metadata without an error.
+  if (found.problems.length === 0 && (await canBeHidden(client, 'Topic')))
+    found = {
+      ...found,
+      isHealthy: false,
+      unchecked: [...found.unchecked, 'the topics that this user may not describe'],
+    };
   for (const check of found.unchecked) session.output.fail(`not checked: ${check}`);
   if (!found.isHealthy) session.terminal.exitCode = 1;
   const hidden = found.partitions.length - SHOWN_PARTITIONS;
