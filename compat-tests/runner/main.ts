@@ -41,7 +41,7 @@ if (options.list) {
   console.log(known.join('\n'));
   process.exit();
 }
-const atOnce = setting('COMPAT_AT_ONCE', Math.min(Math.max(2, availableParallelism()), MAX_AT_ONCE));
+const atOnce = setting('COMPAT_AT_ONCE', Math.min(availableParallelism() + 1, MAX_AT_ONCE));
 const limitMs = setting('COMPAT_SUITE_SECONDS', options.long ? 7_200 : 1_500) * 1000;
 
 if (isBuildOld() && spawnSync('npm', ['run', '--silent', 'build'], { stdio: 'inherit' }).status !== 0) {
