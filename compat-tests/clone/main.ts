@@ -166,7 +166,7 @@ async function migrate(release: string, source: Source, folder: string, registry
 
 await withOttla(['--memory'], async (_, registry) => {
   for (const [release, start] of Object.entries(SOURCES)) {
-    if ((values.source ?? release) !== release) continue;
+    if (release !== (values.source ?? (values.long ? release : '4.4'))) continue;
     const folder = mkdtempSync(join(home, release));
     const source = await start(brokers, folder);
     await migrate(release, source, folder, registry).catch((error: unknown) => tally.fail(release, error));
