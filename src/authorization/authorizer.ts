@@ -59,6 +59,10 @@ export class Authorizer {
     this.#settings = settings;
   }
 
+  isSuperUser(principal: Principal): boolean {
+    return this.#settings.superUsers.has(principalText(principal));
+  }
+
   decide(
     client: AuthorizableClient,
     operation: AclOperation,

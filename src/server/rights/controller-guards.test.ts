@@ -4,6 +4,7 @@ import { AclOperation, AclPattern, AclPermission, AclResource, Acls, emptyImage 
 import { Authorizer } from '../../authorization/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { ConnectionContext } from '../connections/connection-context.ts';
+import { etcdRoutes } from '../etcd-routes.ts';
 import { describeControllers } from '../handlers/describe-cluster.ts';
 import { authorized } from './index.ts';
 
@@ -36,3 +37,26 @@ test.each([
     brokers: nodes,
   });
 });
+
+test.each([
+  ['ann', -1, ErrorCode.CLUSTER_AUTHORIZATION_FAILED],
+  ['ann', 0, ErrorCode.NONE],
+  ['admin', -1, ErrorCode.NONE],
+  ['ANONYMOUS', -1, ErrorCode.NONE],
+])(
+  'if everyone is allowed without ACLs, etcd gives %s at the metadata offset %i the error %i',
+  (name, offset, errorCode) => {
+    const served = (): never => ({ errorCode: ErrorCode.NONE }) as never;
+    const image = () => ({ ...emptyImage(''), position: { offset, epoch: 0 } });
+    const routes = authorized(etcdRoutes({ manage: served, tunnel: served }), {
+      authorizer: new Authorizer(() => Acls.EMPTY, { superUsers: new Set(['User:admin']), allowsWithoutAcl: true }),
+      ...{ image, createsMissing: () => false, deletesTopics: () => true, isController: true },
+      ...{ clock: new SimulatedClock(), logger: silentLogger, logsAllowed: () => false },
+    });
+    const principal = { type: 'User', name };
+    const connection = new ConnectionContext({ id: 1, listener: 'CONTROLLER', clientAddress: '10.0.0.1', principal });
+    const context = { version: 0, clientId: null, connection, maxReplyBytes: Infinity };
+    const responses = routes.map((route) => route.handle({}, context, route.preparation({}, context)));
+    expect(responses).toMatchObject([{ errorCode }, { errorCode }]);
+  },
+);

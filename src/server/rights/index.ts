@@ -62,7 +62,7 @@ export function authorized(routes: readonly Route[], services: AuthorizationServ
       ...shareGuards(services),
       ...streamsGuards,
       ...transactionGuards(services),
-      ...(services.isController === true ? controllerGuards : []),
+      ...(services.isController === true ? controllerGuards(services.image) : []),
     ].map((each) => [each.apiKey, each]),
   );
   return routes.map((route) => {

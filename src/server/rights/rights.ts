@@ -1,4 +1,4 @@
-import { AclOperation, AclResource, THIS_BROKER } from '../../metadata/index.ts';
+import { AclOperation, AclResource, ANONYMOUS, THIS_BROKER } from '../../metadata/index.ts';
 import { constantName, type AuthorizableClient, type Authorizer } from '../../authorization/index.ts';
 import type { AuthorizerLog } from './authorizer-log.ts';
 
@@ -37,6 +37,12 @@ export class Rights {
     this.#audit = options.audit;
     this.#context = options.context;
     this.#api = options.api;
+  }
+
+  /** Whether the client has signed in, and is no super user. */
+  get isOrdinaryUser(): boolean {
+    const { principal } = this.#context.connection;
+    return principal !== THIS_BROKER && principal.name !== ANONYMOUS.name && !this.#authorizer.isSuperUser(principal);
   }
 
   /** Whether the operation is allowed on a resource. A denial is logged. */
