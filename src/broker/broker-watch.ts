@@ -5,12 +5,13 @@
  * - Its port refuses connections. The system accepts them for a frozen or overloaded process, and a lost network is silent.
  * - That port was open for this node during the broker's registration. An advertised address may be meant for another network, and
  *   a broker opens its ports only after it is unfenced.
+ * - No other broker advertises that address. If all have localhost:9092, the port that answers is this node's own.
  *
  * A broker that is fenced by mistake returns with its next heartbeat. Its session alone counts from then on.
  */
 import { Backoff, isError, sleep, type Clock } from '../base/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
-import { isLoopback } from '../http/index.ts';
+import { formatAddress, isLoopback } from '../http/index.ts';
 import type { ControllerRequests, Endpoint, MetadataImage } from '../metadata/index.ts';
 import { portState, type Address, type Connect } from '../network/index.ts';
 import { readImitation, type ConnectionContext } from '../server/index.ts';
@@ -63,12 +64,17 @@ export class BrokerWatch {
     for (const { id, epoch } of this.#watched.values()) if (brokers.get(id)?.epoch !== epoch) this.#watched.delete(id);
     const between = this.#options.config.get('inter.broker.listener.name');
     const rank = ({ listener, host }: Endpoint): number => (listener === between ? 0 : isLoopback(host) ? 2 : 1);
-    for (const { id, epoch, fenced, endpoints } of brokers.values()) {
+    const owners = new Map<string, Set<number>>();
+    for (const { id, fenced, endpoints } of brokers.values())
+      if (!fenced || id === this.#options.nodeId)
+        for (const key of endpoints.map(formatAddress)) owners.set(key, (owners.get(key) ?? new Set<number>()).add(id));
+    for (const { id, epoch, fenced, endpoints: all } of brokers.values()) {
       if (id === this.#options.nodeId) continue;
+      const endpoints = all.filter((endpoint) => (owners.get(formatAddress(endpoint))?.size ?? 0) <= 1);
       const watched = this.#watched.get(id) ?? { id, epoch, isFenced: fenced, addresses: [] };
       this.#watched.set(id, watched);
       watched.isFenced = fenced;
-      watched.addresses = [...endpoints].sort((a, b) => rank(a) - rank(b));
+      watched.addresses = endpoints.sort((a, b) => rank(a) - rank(b));
       const { open } = watched;
       watched.open = endpoints.find(({ host, port }) => host === open?.host && port === open.port);
       void this.#probe(watched);

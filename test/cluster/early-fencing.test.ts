@@ -52,7 +52,7 @@ describe('the watch', () => {
       }
     };
     register(7);
-    return { ports, reports, register, heartbeat, pass, lead: () => watch.lead(leader) };
+    return { ports, reports, register, heartbeat, pass, watch, lead: () => watch.lead(leader) };
   }
 
   const REPORT = { brokerId: 1, brokerEpoch: 7 };
@@ -90,6 +90,25 @@ describe('the watch', () => {
     lead();
     await pass();
     expect(reports).toEqual(expected);
+  });
+
+  test("a port that is also this node's own says nothing about the broker", async () => {
+    const { ports, reports, pass, watch, lead } = watching({ kafka: 'ECONNREFUSED', localhost: 'open' });
+    const broker = (id: number, hosts: readonly string[]) =>
+      [
+        id,
+        { id, epoch: 8, fenced: false, endpoints: hosts.map((host) => ({ listener: host, host, port: 9092 })) },
+      ] as const;
+    const brokers = new Map([broker(1, ['kafka', 'localhost']), broker(100, ['localhost'])]);
+    watch.update({ brokers } as unknown as MetadataImage);
+    lead();
+    await pass();
+    Object.assign(ports, { kafka: 'open', localhost: 'ECONNREFUSED' });
+    await pass();
+    expect(reports).toEqual([]);
+    ports['kafka'] = 'ECONNREFUSED';
+    await pass();
+    expect(reports).toEqual([{ brokerId: 1, brokerEpoch: 8 }]);
   });
 
   test('only the connection of the latest heartbeat counts', async () => {
