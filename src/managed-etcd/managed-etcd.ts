@@ -7,7 +7,7 @@ import { checkEtcdProgram, EtcdProcess, ManagedEtcdError } from './etcd-process.
 import { MemberFolder } from './member-folder.ts';
 import { Membership } from './membership.ts';
 import { otherVoters, type Description, type OtherVoter, type VoterOptions } from './other-voter.ts';
-import { CLIENT_SOCKET, makeSocketFolder, peerSocket } from './sockets.ts';
+import { CLIENT_SOCKET, makeSocketFolder, peerSocket, touchSockets } from './sockets.ts';
 import { TunnelEntrance, TunnelExit, type TunnelRequest, type TunnelResponse } from './tunnel.ts';
 
 const NAME = "the voters' etcd";
@@ -23,6 +23,7 @@ const STEADY_MS = 30_000;
 const UPKEEP_MS = 10_000;
 /** etcd drops writes while its leadership moves, so they wait for that, up to this share of their time limit. */
 const HANDOVER_SHARE = 0.5;
+const TOUCH_MS = 3_600_000;
 
 export interface ManagedEtcdOptions extends VoterOptions {
   /** In a directory that this process has locked. */
@@ -230,9 +231,14 @@ export class ManagedEtcd implements EtcdServices {
       this.#wake();
     });
     let upkeepMs = 0;
+    let touchMs = 0;
     try {
       while (cause === undefined && !this.#isClosed) {
         await this.#observe();
+        if (clock.elapsed() >= touchMs) {
+          touchMs = clock.elapsed() + TOUCH_MS;
+          touchSockets(this.#socketFolder, clock.now());
+        }
         if (this.#role === 'leader' && clock.elapsed() >= upkeepMs) {
           upkeepMs = clock.elapsed() + UPKEEP_MS;
           await this.#membership.removeFormerVoters();

@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isFileError, writePrivateFiles, type Random } from '../base/index.ts';
+import { diskFileSystem, isFileError, writePrivateFiles, type Random } from '../base/index.ts';
 
 /** The path of a Unix socket has at most 103 bytes on macOS. */
 const MAX_FOLDER_BYTES = 80;
@@ -30,4 +30,14 @@ export function makeSocketFolder(dataFolder: string, random: Random): string | u
     }
   }
   return undefined;
+}
+
+/** Cleaners such as systemd-tmpfiles remove old files from /tmp, and do not recognize etcd's sockets as open by their relative paths. */
+export function touchSockets(folder: string, nowMs: number): void {
+  try {
+    for (const name of diskFileSystem.list(folder)) diskFileSystem.setModified(join(folder, name), nowMs);
+  } catch (error) {
+    // etcd removes its sockets when it ends.
+    if (!isFileError(error)) throw error;
+  }
 }
