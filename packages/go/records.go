@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"reflect"
 	"time"
 )
@@ -12,6 +13,7 @@ import (
 //
 // In Key, Value and the values of headers, a string is sent as UTF-8, a []byte as it is, [Null] as null, and anything
 // else as JSON. In a match, a map or struct is compared with the record's JSON, which can have more properties.
+// A field that omitempty leaves out must be missing or zero there, except in a wait with Count(0).
 // A value that JSON cannot hold, such as a struct with data in unexported fields, is an error.
 //
 // In a match, a *regexp.Regexp or a func(T) bool can stand for a key, a value, a header, or an element of a map or
@@ -151,8 +153,20 @@ func (b *Broker) WaitForEach(ctx context.Context, topic string, matches []Record
 }
 
 // read takes a Record, a []Record or nil as the match.
-func (b *Broker) read(ctx context.Context, operation string, parameters object, match any) (_ []ReceivedRecord, err error) {
-	e := encoder{predicates{}}
+func (b *Broker) read(ctx context.Context, operation string, parameters object, match any) ([]ReceivedRecord, error) {
+	// A zero field can mean zero or any value. Each call takes the meaning with which a wrong test cannot pass.
+	e := encoder{predicates{}, parameters["count"] != 0}
+	found, err := b.readWith(ctx, e, operation, maps.Clone(parameters), match)
+	if err != nil || len(found) > 0 || !e.predicates.hasOmitted() {
+		return found, err
+	}
+	if others, _ := b.readWith(ctx, encoder{predicates{}, false}, operation, parameters, match); len(others) > 0 {
+		return nil, errors.New("ottla: records differ from the match only in its zero fields; use a map or a function")
+	}
+	return found, nil
+}
+
+func (b *Broker) readWith(ctx context.Context, e encoder, operation string, parameters object, match any) (_ []ReceivedRecord, err error) {
 	switch match := match.(type) {
 	case Record:
 		parameters["match"], err = e.record(match)

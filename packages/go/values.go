@@ -26,7 +26,11 @@ type encoded struct {
 func Encoded(bytes []byte, err error) any { return encoded{bytes, err} }
 
 // encoder converts records to produce or, with predicates, matches.
-type encoder struct{ predicates predicates }
+type encoder struct {
+	predicates predicates
+	// comparesOmitted requires the zero value in the fields that the JSON of a match leaves out.
+	comparesOmitted bool
+}
 
 // content adds a key or value. The number 0 and the empty string are values too.
 func (e encoder) content(o object, name string, value any, hasSchema bool) error {
@@ -52,6 +56,9 @@ func (e encoder) content(o object, name string, value any, hasSchema bool) error
 		return err
 	}
 	text, err := marshal(prepared)
+	if err == nil && e.comparesOmitted {
+		text, err = e.predicates.withOmitted(reflect.ValueOf(value), text)
+	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
@@ -182,7 +189,11 @@ func (e encoder) check(v reflect.Value, place string, depth int) error {
 		if e.predicates == nil || !v.CanInterface() {
 			return nil
 		}
-		if text, _ := marshal(addressed(v)); string(text) == "{}" {
+		text, _ := marshal(addressed(v))
+		if string(text) == "{}" && e.comparesOmitted {
+			text, _ = predicates{}.withOmitted(v, text)
+		}
+		if string(text) == "{}" {
 			return fmt.Errorf("the JSON of %s (%v) is {}, which matches every object; use a map", place, v.Type())
 		}
 	}

@@ -115,8 +115,36 @@ func TestAValueThatWouldLoseSomethingIsRefused(t *testing.T) {
 	type optional struct {
 		Count int `json:",omitempty"`
 	}
-	_, err := broker.MatchingRecords(ctx, "values", ottla.Record{Value: optional{}})
+	_, err := broker.WaitForRecords(ctx, "values", ottla.Record{Value: optional{}}, ottla.Count(0))
 	equal(t, strings.Contains(fmt.Sprint(err), "matches every object"), true)
+}
+
+func TestAnOmittedFieldIsCompared(t *testing.T) {
+	type bill struct {
+		Drink string `json:"drink"`
+		Total int    `json:"total,omitempty"`
+		Paid  *bool  `json:"paid,omitzero"`
+	}
+	type embeddedBill struct{ bill }
+	broker, ctx := ottla.Start(t), t.Context()
+	for i, wrap := range []func(bill) any{
+		func(it bill) any { return it },
+		func(it bill) any { return &embeddedBill{it} },
+		func(it bill) any { return map[int][]any{7: {it}} },
+	} {
+		topic, match := fmt.Sprint("bills-", i), ottla.Record{Value: wrap(bill{Drink: "tea"})}
+		must(broker.Produce(ctx, topic, ottla.Record{Value: wrap(bill{"tea", 5, nil})}, ottla.Record{Value: wrap(bill{"tea", 0, new(bool)})}))
+		_, err := broker.WaitForRecords(ctx, topic, match, ottla.Timeout(time.Millisecond))
+		equal(t, strings.Contains(fmt.Sprint(err), "total is 5, expected missing or zero"), true)
+		_, err = broker.WaitForRecords(ctx, topic, match, ottla.Count(0))
+		equal(t, codeOf(err), "tooManyRecords")
+		_, err = broker.MatchingRecords(ctx, topic, match)
+		equal(t, strings.Contains(fmt.Sprint(err), "only in its zero fields"), true)
+		must(broker.Produce(ctx, topic, match))
+		equal(t, must(broker.WaitForRecords(ctx, topic, match, ottla.Exact()))[0].Offset, 2)
+	}
+	must(broker.Produce(ctx, "written", ottla.Record{Value: `{"drink":"tea","total":0.0,"paid":null}`}))
+	must(broker.WaitForRecords(ctx, "written", ottla.Record{Value: bill{Drink: "tea"}}))
 }
 
 func TestAFunctionGetsItsOwnType(t *testing.T) {

@@ -3,7 +3,7 @@ import { missingApis } from '../server/index.ts';
 import { settle } from './access/settling.ts';
 import { ENDING, lastTransaction, transactionalIdsIn } from './access/transactions.ts';
 import type { Contents } from './api/index.ts';
-import { fill } from './contents/fill.ts';
+import { fill, warnOfIgnored } from './contents/fill.ts';
 import { clearCommitted, isApplicationTopic } from './nodes/logs.ts';
 import { Nodes, type SavedNodes } from './nodes/nodes.ts';
 import { balance, letReplicasCatchUp, logEnds, outageOf, uncommitted } from './nodes/replication.ts';
@@ -50,6 +50,7 @@ export class Kit {
       await balance(nodes);
       if (saved === undefined) await nodes.prepare();
       await fill(nodes, contents);
+      warnOfIgnored(nodes.settings.logger, contents);
       await balance(nodes);
       this.#missing = await missingApis(staticProperties(nodes.first.settings), nodes.current.request);
       this.#initial = await this.save();

@@ -1,6 +1,6 @@
 import { randomUuid, systemRandom } from '../base/index.ts';
 import { formatAddress } from '../http/index.ts';
-import { createTopics } from './access/topics.ts';
+import { createTopics, TOPIC_PROPERTIES } from './access/topics.ts';
 import type { Snapshot, TestBroker } from './api/index.ts';
 import { openTestConsole } from './console.ts';
 import type { Kit } from './kit.ts';
@@ -9,6 +9,7 @@ import type { BrokerNode } from './nodes/broker-node.ts';
 import type { SavedNodes } from './nodes/nodes.ts';
 import { decoded } from './recording/recorder.ts';
 import { saveRecording, transcript } from './recording/recording-files.ts';
+import { warnOfUnknown } from './input/warnings.ts';
 import { recordMethods } from './records/record-methods.ts';
 import { withKnownGroups } from './waits/known-groups.ts';
 import { waitMethods } from './waits/waits.ts';
@@ -69,7 +70,15 @@ export function testBroker(kit: Kit): TestBroker {
     saveRequests: (path) => saveRecording(path, recorder.frames),
     openConsole: (port = 0) => openTestConsole(kit, { clock }, port),
 
-    createTopics: (...topics) => createTopics(nodes, topics),
+    async createTopics(...topics) {
+      await createTopics(nodes, topics);
+      warnOfUnknown(
+        nodes.settings.logger,
+        topics,
+        TOPIC_PROPERTIES,
+        (name) => `createTopics ignores ${name} in topics`,
+      );
+    },
     ...recordMethods(nodes, activity, nodes.settings.logger),
     ...waitMethods(kit),
 

@@ -9,7 +9,7 @@ import type { TestTarget } from './target.ts';
 
 const PAUSE_MS = 100;
 
-const PROPERTIES: PropertyTypes = { name: ['string'], partitions: ['number'], config: ['object'] };
+export const TOPIC_PROPERTIES: PropertyTypes = { name: ['string'], partitions: ['number'], config: ['object'] };
 
 /** Resolves when all available brokers know the topics. */
 export async function createTopics(target: TestTarget, topics: readonly TopicToCreate[]): Promise<void> {
@@ -52,7 +52,7 @@ export async function ensureTopic(target: TestTarget, name: string): Promise<voi
 
 export function newTopic(topic: TopicToCreate): NewTopic {
   const given = typeof topic === 'string' ? { name: topic } : topic;
-  checkSpelling('a topic', given, PROPERTIES);
+  checkSpelling('a topic', given, TOPIC_PROPERTIES);
   const { name, partitions, config } = given;
   if ((name as string | undefined) === undefined) throw new Error('a topic has no name');
   return { name, partitions, configs: Object.fromEntries(propertiesOf(config)) };

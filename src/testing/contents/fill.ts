@@ -1,4 +1,4 @@
-import { systemRandom } from '../../base/index.ts';
+import { systemRandom, type Logger } from '../../base/index.ts';
 import {
   allSucceeded,
   commitOffsets,
@@ -14,10 +14,12 @@ import type { Acl } from '../../metadata/index.ts';
 import { appendRecords, type RecordToAppend } from '../access/appending.ts';
 import { offsetsOfGroup } from '../access/groups.ts';
 import { withTargetOf, type TestTarget } from '../access/target.ts';
-import { createMissingTopics, newTopic } from '../access/topics.ts';
+import { createMissingTopics, newTopic, TOPIC_PROPERTIES } from '../access/topics.ts';
 import type { Contents, OffsetsToCommit, TopicToCreate } from '../api/index.ts';
 import { checkValues, checkWholeNumber } from '../input/checks.ts';
+import { warnOfUnknown } from '../input/warnings.ts';
 import { encodeRecords } from '../records/producing.ts';
+import { RECORD_PROPERTIES } from '../records/record-input.ts';
 import { aclsOf } from './acls.ts';
 import { ContentsError, readContents } from './contents-input.ts';
 import { addSchemas, type Undo } from './schemas.ts';
@@ -44,6 +46,15 @@ export async function fill(target: TestTarget, all: readonly Contents[]): Promis
         reasons.push(`a part of the contents remains in the data: ${(error as Error).message}`),
       );
     throw new ContentsError(reasons.join('\n'), { cause });
+  }
+}
+
+/** Names the properties of topics and records that `fill` does not use. */
+export function warnOfIgnored(logger: Logger, all: readonly Contents[]): void {
+  for (const { topics = [], records = {} } of all) {
+    warnOfUnknown(logger, topics, TOPIC_PROPERTIES, (name) => `${name} is ignored in the topics of the contents`);
+    for (const [topic, list] of Object.entries(records))
+      warnOfUnknown(logger, list, RECORD_PROPERTIES, (name) => `${name} is ignored in the records for ${topic}`);
   }
 }
 

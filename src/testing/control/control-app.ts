@@ -41,7 +41,7 @@ export function controlApp(broker: Subject, options: ControlAppOptions = {}): Ho
       const { broker: id = MAIN_BROKER, ...parameters } = read.parameters as { readonly broker?: string | number };
       for (const warning of read.warnings) logger.warn(`the control API: ${warning}`);
       const warned = (): object => {
-        const warnings = [...read.warnings, ...takeWarnings()];
+        const warnings = [...new Set([...read.warnings, ...takeWarnings()])];
         return warnings.length > 0 ? { warnings } : {};
       };
       try {

@@ -127,7 +127,12 @@ function moveInto(target: string, movable: object, given: Parameters): Parameter
 
 const predicates = about(
   'Conditions that the caller evaluates, by the text that stands for each in `match`',
-  mapOf(named('Predicate', closed(object({ kind: oneOf('pattern', 'value', 'record'), description: text })))),
+  mapOf(
+    named(
+      'Predicate',
+      closed(object({ kind: oneOf('pattern', 'value', 'record', 'zero', 'unset'), description: text })),
+    ),
+  ),
 );
 
 const question = named(

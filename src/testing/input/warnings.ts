@@ -1,4 +1,6 @@
 import { silentLogger, type Logger } from '../../base/index.ts';
+import { isPlainObject } from '../../serde/index.ts';
+import type { PropertyTypes } from './checks.ts';
 
 /** Warnings that nobody collects must not fill the memory. */
 const MAX_PENDING = 100;
@@ -22,4 +24,18 @@ export function warn(logger: Logger, text: string): void {
   if (pending !== undefined && pending.size < MAX_PENDING) pending.add(text);
   if (logger === silentLogger) process.emitWarning(text, 'OttlaWarning');
   else logger.warn(text);
+}
+
+/** Warns once of each unknown property in a list. It is no error, because the objects can come from other libraries. */
+export function warnOfUnknown(
+  logger: Logger,
+  list: readonly unknown[],
+  known: PropertyTypes,
+  textOf: (name: string) => string,
+): void {
+  const unknown = new Set<string>();
+  for (const each of list.filter(isPlainObject))
+    for (const name of Object.keys(each))
+      if (!Object.hasOwn(known, name) && each[name] !== undefined) unknown.add(name);
+  for (const name of unknown) warn(logger, textOf(name));
 }

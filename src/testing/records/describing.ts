@@ -14,7 +14,7 @@ const SHOWN_RECORDS = 3;
 const SHOWN_DIFFERENCES = 5;
 
 /** Like JSON, but short, and for every value. It contains no control characters. */
-function show(value: unknown, depth = 0): string {
+export function show(value: unknown, depth = 0): string {
   const text = depth > MAX_DEPTH ? '…' : showWhole(value, (part) => show(part, depth + 1));
   return text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}…` : text;
 }

@@ -5,6 +5,7 @@ import { inAnyOrder, inOrder } from './assigning.ts';
 import { describeMatch, describeRecords, NearestRecords } from './describing.ts';
 import { matcher } from './matching.ts';
 import { received, type ReadRecord } from './received.ts';
+import { WrongEncoding } from './wrong-encoding.ts';
 
 /** A topic has more records than a test allows, so waiting longer cannot help. */
 export class TooManyRecordsError extends Error {
@@ -15,6 +16,8 @@ export interface Expectation {
   /** Takes new records. Resolves to the expected ones when all are there. Rejects with TooManyRecordsError. */
   add(records: readonly ReadRecord[]): Promise<readonly ReadRecord[] | undefined>;
   missing(): Promise<string> | string;
+  /** The reason why the match cannot find its records. For a list, it is known after `missing`. */
+  wrongEncoding(): string | undefined;
 }
 
 export function expectation(
@@ -43,6 +46,7 @@ function countExpectation(
   const compare = matcher(match, topic);
   const found: ReadRecord[] = [];
   const nearest = new NearestRecords();
+  const encoding = new WrongEncoding();
   let seen = 0;
   return {
     async add(records) {
@@ -51,6 +55,7 @@ function countExpectation(
         const differences = 'then' in compared ? await compared : compared;
         if (differences.length === 0) found.push(record);
         else nearest.add(record, differences);
+        encoding.add(record, differences);
         seen++;
       }
       if (exact && found.length > count)
@@ -59,6 +64,7 @@ function countExpectation(
         );
       return found.length >= count ? found : undefined;
     },
+    wrongEncoding: () => encoding.describe(),
     missing: () =>
       `${topic} has ${found.length} of ${count} records ${describeMatch(match)}, and ${seen - found.length} others${nearest.describe()}`,
   };
@@ -72,6 +78,7 @@ function listExpectation(
   const matchers = Array.from(matches, (match) => matcher(match, topic));
   const assign = ordered ? inOrder(matchers) : inAnyOrder(matchers);
   const all: ReadRecord[] = [];
+  const encoding = new WrongEncoding();
   let assigned: readonly ReadRecord[] = [];
   return {
     async add(records) {
@@ -89,11 +96,16 @@ function listExpectation(
       }
       return assigned.length === matches.length ? assigned : undefined;
     },
+    wrongEncoding: () => encoding.describe(),
     async missing() {
       const match = matches[assigned.length] ?? {};
       const compare = matcher(match, topic);
       const nearest = new NearestRecords();
-      for (const record of all) nearest.add(record, await compare(record));
+      for (const record of all) {
+        const differences = await compare(record);
+        nearest.add(record, differences);
+        encoding.add(record, differences);
+      }
       const isSpread = ordered && all.some(({ partition }) => partition !== all[0]?.partition);
       const advice = isSpread ? '\nThe order is by partition, then by offset; `ordered: false` accepts any order.' : '';
       const place = `match ${assigned.length + 1} of ${matches.length}`;

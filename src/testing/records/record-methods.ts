@@ -5,12 +5,14 @@ import { TopicReader } from '../access/reading.ts';
 import type { TestTarget } from '../access/target.ts';
 import type { RecordMethods, RecordWaitOptions } from '../api/index.ts';
 import { checkType, type PropertyTypes } from '../input/checks.ts';
-import { warn } from '../input/warnings.ts';
+import { warn, warnOfUnknown } from '../input/warnings.ts';
 import { checkWaitOptions, type Activity } from '../waits/waiting.ts';
 import { expectation, expectsNone } from './expectations.ts';
 import { encodeRecords } from './producing.ts';
 import { decodeRecords, received, type ReadRecord } from './received.ts';
+import { RECORD_PROPERTIES } from './record-input.ts';
 import { hasRegistry, NO_REGISTRY } from './registry-access.ts';
+import { wrongTopic } from './wrong-topic.ts';
 
 const WAIT_OPTIONS: PropertyTypes<Exclude<keyof RecordWaitOptions, 'timeout'>> = {
   count: ['number'],
@@ -37,9 +39,17 @@ export function recordMethods(target: TestTarget, activity: Activity, logger: Lo
     async produce(topic, ...records) {
       checkType('topic', topic, ['string']);
       await target.ready();
-      return appendRecords(target, topic, await encodeRecords(target, topic, records.flat()));
+      const all = records.flat();
+      const encoded = await encodeRecords(target, topic, all);
+      warnOfUnknown(logger, all, RECORD_PROPERTIES, (name) => `produce ignores ${name} in records`);
+      return appendRecords(target, topic, encoded);
     },
-    records: async (topic) => (await decodeRecords(target, await new TopicReader(topic).next(target))).map(received),
+    async records(topic) {
+      const records = await decodeRecords(target, await new TopicReader(topic).next(target));
+      const doubt = wrongTopic(target, topic);
+      if (doubt !== undefined) warn(logger, doubt);
+      return records.map(received);
+    },
     async waitForRecords(topic, match = {}, options: InternalWaitOptions = {}) {
       checkWaitOptions('waitForRecords', options, WAIT_OPTIONS);
       const { timeout, during = expectsNone(match, options) ? timeout : 0 } = options;
@@ -60,14 +70,21 @@ export function recordMethods(target: TestTarget, activity: Activity, logger: Lo
       };
       // Records that cannot be decoded may match, so neither `.not` nor a wait for none must pass.
       const isUndecided = (): boolean => seen.encoded && !hasRegistry(target);
+      const doubtOf = (): string | undefined => wrongTopic(target, topic) ?? expected.wrongEncoding();
       try {
         const found = await activity.until(check, { timeout, missing: () => expected.missing() });
         if (watchMs > 0) await activity.watch(check, watchMs);
         if (found.length === 0 && isUndecided()) throw new Error(`${topic}: ${UNDECODED}`);
+        const doubt = found.length === 0 ? doubtOf() : undefined;
+        if (doubt !== undefined && expectsNone(match, options)) throw new Error(doubt);
+        // A read gets only a warning, because a test can repeat it until the records are there.
+        if (doubt !== undefined) warn(logger, doubt);
         return found.map(received);
       } catch (cause) {
-        if (!isError(cause, 'WaitTimeoutError') || !isUndecided()) throw cause;
-        throw new Error(`${cause.message}\n${UNDECODED}`, { cause });
+        if (!isError(cause, 'WaitTimeoutError')) throw cause;
+        // Not a WaitTimeoutError, which a test could take for the absence of records.
+        const doubt = isUndecided() ? UNDECODED : doubtOf();
+        throw doubt === undefined ? cause : new Error(`${cause.message}\n${doubt}`, { cause });
       }
     },
   };
