@@ -34,12 +34,13 @@ test('a wait for no records names the topic that a misspelt name resembles', asy
 
 test.each<[RecordMatch, RecordToProduce[]]>([
   [{ key: 7 }, [{ key: hex('00000008'), value: 'tea' }]],
-  [{ key: '7' }, ['7', '0000000000000007'].map((key, i) => ({ key: i === 0 ? 'x' : hex(key), value: 'tea' }))],
+  [{ key: '7' }, ['x', hex('0000000000000007')].map((key) => ({ key, value: 'tea' }))],
   [{ keyBytes: hex('00000007') }, [{ key: 7, value: 'tea' }]],
   [{ key: hex('00000007') }, [{ key: hex('0000000000000007'), value: 'tea' }]],
   [{ headers: { attempt: 2 } }, [{ headers: { attempt: hex('00000001') }, value: 'tea' }]],
   [{ value: { drink: 'tea', count: expect.any(Number), size: /L/ } }, [hex('0a03746561')]],
   [{ value: 7 }, ['"7"']],
+  [{ value: { id: 7 } }, ['{"id":"7"}']],
   ['{"count":1}', ['{"count": 1}']],
 ])('the match %j is refused for records with another encoding', async (match, records) => {
   const started = await broker({ records: { o: records } });

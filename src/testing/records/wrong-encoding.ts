@@ -1,7 +1,7 @@
 /** Finds a match that selects nothing only because the topic has another encoding, such as the text `7` for a 4-byte integer. */
 import { isUtf8 } from 'node:buffer';
 import { types } from 'node:util';
-import { exactJson, parseExactJson } from '../../serde/index.ts';
+import { exactJson, numberText, parseExactJson } from '../../serde/index.ts';
 import type { Difference } from './comparing.ts';
 import { show } from './describing.ts';
 import type { ReadRecord } from './received.ts';
@@ -38,8 +38,11 @@ function wantedBytes(wanted: unknown): Buffer | undefined {
   return Buffer.from(typeof wanted === 'string' ? wanted : exactJson(wanted));
 }
 
+const isQuoted = (text: unknown, number: unknown): boolean => typeof text === 'string' && text === numberText(number);
+
 /** `same` if both sides stand for the same, `binary` if text or JSON was compared with binary data. */
 function mismatchOf({ decoded }: ReadRecord, { path, actual, wanted }: Difference): 'same' | 'binary' | undefined {
+  if (isQuoted(actual, wanted) || isQuoted(wanted, actual)) return 'same';
   const whole = WHOLE.exec(path);
   if (whole === null || (whole[1] !== undefined && decoded?.[whole[1] as 'key' | 'value'] !== undefined))
     return undefined;
