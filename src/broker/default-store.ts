@@ -1,3 +1,4 @@
+import { readAuthorizerSettings } from '../authorization/index.ts';
 import { holdProcess } from '../base/index.ts';
 import { agreedVoters, emptyImage, hasCandidateFolder, hasQuorumState, metadataEndOffset } from '../metadata/index.ts';
 import { etcdRoutes } from '../server/index.ts';
@@ -9,6 +10,17 @@ import type { VoterSettings } from './voter-settings.ts';
 
 /** With fewer voters, etcd would stop at the loss of any of them. */
 const MIN_MANAGED_VOTERS = 3;
+/** Kafka's number of the security protocol. */
+const PLAINTEXT = 0;
+
+/** Such voters may sign in as ordinary users, whom a new voter keeps out of its etcd. They would wait for ever. */
+function mayLackRights({ config, controllerListeners }: VoterSettings): boolean {
+  const { settings } = readAuthorizerSettings(new Map(config.layers.flatMap(({ properties }) => [...properties])));
+  return (
+    settings?.allowsWithoutAcl === true &&
+    controllerListeners.some(({ securityProtocol }) => securityProtocol !== PLAINTEXT)
+  );
+}
 
 /**
  * Whether a voter without `ottla.controller.store` runs etcd, where that is the default. An existing folder starts as it did before;
@@ -22,6 +34,7 @@ export async function managesEtcdByDefault(settings: VoterSettings, environment:
   if (fs.info(etcdFolderOf(config)) !== undefined) return true;
   const wasVoter = agreedVoters(fs, folder).length > 0 || hasCandidateFolder(fs, folder) || hasQuorumState(fs, folder);
   if (wasVoter || metadataEndOffset(fs, folder) > 0) return false;
+  if (mayLackRights(settings)) return false;
   const { undecidedServices, votersRunEtcd } = await import('../managed-etcd/index.ts');
   const security = await openSecurity(config, controllerListeners, { ...environment, image: () => emptyImage('') });
   const self = { nodeId: config.get('node.id'), voters };
