@@ -42,8 +42,7 @@ export class Both {
     resultOf: (response: ControllerApis[Name]['response']) => unknown,
   ): Promise<void> {
     const response = await this.#wire.request(api, version, requestFor(this.apache.image));
-    // Safe: `api` and `name` are the same API.
-    const theirs = resultOf(response as unknown as ControllerApis[Name]['response']);
+    const theirs = resultOf(response);
     const mine = resultOf(this.ours.request(name, requestFor(this.ours.image)));
     this.apache.refresh();
     this.trace.push(`${what} → ${JSON.stringify(theirs)}`);

@@ -513,7 +513,10 @@ export interface Calls {
   setCompatibility: Call<OfSubject & { readonly level: string }>;
   deleteSubject: Call<OfSubject>;
   users: Call<Nothing, readonly UserRow[]>;
-  setUser: Call<Named & Creation & { readonly mechanism: string; readonly password: string }, { readonly warning: string | null }>;
+  setUser: Call<
+    Named & Creation & { readonly mechanism: string; readonly password: string },
+    { readonly warning: string | null }
+  >;
   deleteUser: Call<Named>;
   acls: Call<Nothing, readonly AclRow[]>;
   createAcls: Call<{ readonly acls: readonly AclRow[] }>;

@@ -50,7 +50,9 @@ export class Sessions {
     for (const [old, { usedMs }] of this.#entries) if (now - usedMs > IDLE_MS) this.#end(old);
     const entry = this.#entries.get(key);
     if (entry === undefined)
-      return hasPasswords ? undefined : this.#add(key, new Session(this.#target, this.#moveRun, { user: certified, address }));
+      return hasPasswords
+        ? undefined
+        : this.#add(key, new Session(this.#target, this.#moveRun, { user: certified, address }));
     entry.usedMs = now;
     this.#entries.delete(key);
     this.#entries.set(key, entry);

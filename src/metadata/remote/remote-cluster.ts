@@ -238,7 +238,7 @@ export class RemoteCluster implements Cluster {
     const pair = APIS[api] as MessagePair<Message, Message>;
     const response = await this.#channelOf(api).send(pair, request);
     if (api === 'alterPartition') await this.#untilStored(response as messages.AlterPartitionResponse);
-    return response as ControllerApis[Api]['response'];
+    return response;
   }
 
   /**

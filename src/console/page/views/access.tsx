@@ -46,7 +46,12 @@ function openUser(known?: { readonly name: string; readonly mechanisms: readonly
     let warning: string | null = null;
     // All passwords of a user change, or the old one would still work.
     for (const mechanism of known?.mechanisms ?? [text('mechanism')])
-      ({ warning } = await call('setUser', { name, mechanism, password: text('password'), isNew: known === undefined }));
+      ({ warning } = await call('setUser', {
+        name,
+        mechanism,
+        password: text('password'),
+        isNew: known === undefined,
+      }));
     return known === undefined && warning !== null ? `Saved ${name}. ${warning}` : `Saved ${name}.`;
   };
   openDialog(

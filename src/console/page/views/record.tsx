@@ -173,7 +173,12 @@ function Header({
           <>
             <bdi>{isLong ? `${text.slice(0, MAX_HEADER_LENGTH)}…` : text}</bdi>{' '}
             {(isLong || content?.text === null) && (
-              <button type="button" class="is-link" aria-label={`${isLong ? 'Show all' : 'Bytes'} of ${name}`} onClick={() => setOpen(true)}>
+              <button
+                type="button"
+                class="is-link"
+                aria-label={`${isLong ? 'Show all' : 'Bytes'} of ${name}`}
+                onClick={() => setOpen(true)}
+              >
                 {isLong ? 'Show all' : 'Bytes'}
               </button>
             )}

@@ -84,7 +84,11 @@ export const accessCalls: Handlers<
   aclWarnings: async (_, input) => aclWarnings(input.list('acls').map(aclIn)),
 
   async createAcls({ actionClient: client, sight }, input) {
-    allSucceeded(await createAcls(client, input.list('acls').map(aclIn)).catch(withAdvice).finally(() => sight.outdate()));
+    allSucceeded(
+      await createAcls(client, input.list('acls').map(aclIn))
+        .catch(withAdvice)
+        .finally(() => sight.outdate()),
+    );
     return null;
   },
 
