@@ -55,8 +55,13 @@ export async function moveToApacheControllers(operator: Operator): Promise<void>
   const { controller } = JSON.parse(await operator.run('health', '--wait', '--json')) as {
     readonly controller: number;
   };
-  await (voters.find(({ id }) => id === controller) ?? assert.fail(`node ${controller} is the controller`)).kill();
-  await electsLeaders(operator);
+  const leader = voters.find(({ id }) => id === controller) ?? assert.fail(`node ${controller} is the controller`);
+  await leader.kill();
+  await operator.restart(operator.broker(3), async () => {
+    await operator.untilProgress('without broker 3 and the former leader');
+    // A cluster with a dead voter is not healthy.
+    await leader.start();
+  });
 }
 
 function copyMetadata(from: ClusterNode, to: ClusterNode): void {
