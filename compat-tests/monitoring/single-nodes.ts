@@ -105,6 +105,8 @@ export async function startForClients(folder: string): Promise<{ metricsPorts: n
     // Its timestamp is in 1970.
     await produceTo(wire, 'orders', batchOf(['one']));
     await findCoordinator(wire, 'group', 'billing');
+    // For the panel of errors.
+    equal((await produceTo(wire, 'missing', batchOf(['one']))).errorCode, 3);
   });
   const commit = (groupId: string, count: number, committedOffset: number) =>
     eventually(async () => {
