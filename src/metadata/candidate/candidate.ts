@@ -201,7 +201,7 @@ export class Candidate implements ServedController {
   /** Follows the store once. If the leader has ended, takes over, and resolves when this node no longer leads. */
   async #look(): Promise<StoreProblem | undefined> {
     // Taken before the head is read, which must therefore contain them.
-    const seenByOthers = this.#others.map(({ name, state, last }) => ({ name, state, last }));
+    const seenByOthers = this.#others.map(({ name, state, last, problem }) => ({ name, state, last, problem }));
     const found = await this.#reader.head();
     if (this.#isClosed) return undefined;
     const problem = found.kind === 'head' ? await this.#follow(found.head) : undefined;
@@ -217,6 +217,13 @@ export class Candidate implements ServedController {
       const older = last?.clusterId === head.clusterId ? await this.#refuseOlder(head, last, name) : undefined;
       if (older !== undefined) return older;
     }
+    // A restored store looks whole to a node that has missed the same changes. Half of the voters must have missed them too.
+    const absent = seenByOthers.filter(({ state }) => state !== 'answers');
+    if (!this.#timer.hasWatchedLeader && absent.length > this.#options.voters.length / 2)
+      return unusable(
+        `half of the voters must confirm that ${this.#options.store.name} has their metadata, and this node waits for ` +
+          absent.map(({ name, problem: reason }) => `${name}: ${reason}`).join('; '),
+      );
     return this.#takeOver(found);
   }
 

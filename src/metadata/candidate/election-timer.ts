@@ -9,6 +9,8 @@ const MAX_SILENCE_MS = 12_000;
 const CAUTION_MS = 300_000;
 /** One look at the store counts for no more than this, because a stalled machine may have stalled the leader too. */
 const MAX_STEP_MS = 1_500;
+/** After a longer time without the store, this node may have missed changes that a restored store lacks. */
+const MAX_GAP_MS = 30_000;
 
 type Leader = Pick<OtherVoter, 'state' | 'last' | 'current'>;
 
@@ -19,6 +21,8 @@ export class ElectionTimer {
   #head: Head | undefined;
   #lookedAt: number;
   #wasRead = false;
+  #readAt = -Infinity;
+  #hasWatchedLeader = false;
   /** The time since the head has changed, and the part of it in which the store has answered. */
   #unchangedMs = 0;
   #unchangedInStoreMs = 0;
@@ -42,7 +46,11 @@ export class ElectionTimer {
     this.#lookedAt = nowMs;
     this.#wasRead = head !== undefined;
     const before = this.#head;
-    if (head === undefined || (head.epochId === before?.epochId && head.writes === before.writes)) return;
+    if (head === undefined) return;
+    const hasChanged = head.epochId !== before?.epochId || head.writes !== before.writes;
+    this.#hasWatchedLeader = nowMs - this.#readAt <= MAX_GAP_MS && (this.#hasWatchedLeader || hasChanged);
+    this.#readAt = nowMs;
+    if (!hasChanged) return;
     const leader = before && head.epochId !== before.epochId ? this.#voterOf(before.leaderId) : undefined;
     if (leader?.state === 'silent') this.#replaced = { leader, untilMs: nowMs + this.#silenceMs };
     this.#head = head;
@@ -58,7 +66,13 @@ export class ElectionTimer {
 
   /** Call it when this node no longer leads, with the time of its last write. */
   deposed(wroteAtMs: number): void {
+    this.#readAt = wroteAtMs;
     if (this.#clock.elapsed() - wroteAtMs <= this.#silenceMs + SILENCE_MS) this.#beCautious();
+  }
+
+  /** Whether this node has seen a leader write, and has read the store ever since. */
+  get hasWatchedLeader(): boolean {
+    return this.#hasWatchedLeader;
   }
 
   /** Whether the leader of the last head seems to have ended. */

@@ -113,6 +113,14 @@ describe('a takeover', () => {
     }),
   );
 
+  test('needs no other voter if the standby has seen the leader work', () =>
+    run({}, async (cluster) => {
+      await cluster.time.sleep(2_000);
+      const [survivor] = standbysOf(cluster);
+      for (const voter of cluster.voters) if (voter !== survivor) cluster.kill(voter);
+      expect(await createTopic(cluster, 'later')).toBe(ErrorCode.NONE);
+    }));
+
   test('waits longer after it has replaced a leader that was only slow', () =>
     run({}, async (cluster) => {
       const epoch = Number(cluster.leader?.candidate.activeEpoch);
@@ -188,6 +196,24 @@ describe('no node accepts a store that', () => {
       expect(problemsOf(cluster)[0]).toContain('a new cluster needs all voters, and this node waits for voter 13');
     }));
 
+  test('was restored while only a voter runs that has missed the same changes', () =>
+    run({}, async (cluster) => {
+      const [stale] = standbysOf(cluster);
+      await cluster.time.sleep(2_000);
+      cluster.kill(stale);
+      const backup = cluster.quorum.backup();
+      await createTopic(cluster, 'acknowledged');
+      await cluster.time.sleep(2_000);
+      for (const node of cluster.nodes) if (node !== stale) cluster.kill(node);
+      cluster.quorum.restore(backup);
+      await cluster.up(stale);
+      await cluster.time.sleep(LONG_MS);
+      expect(problemsOf(cluster)).toEqual([expect.stringContaining('half of the voters must confirm')]);
+      await cluster.up(cluster.voters.find((voter) => voter !== stale) as Machine);
+      await cluster.time.sleep(LONG_MS);
+      expect(problemsOf(cluster)).toEqual(Array(2).fill(expect.stringContaining('is older than')));
+    }));
+
   test('was restored, and has then grown beyond what the node had read', () =>
     run({}, async (cluster) => {
       const backup = cluster.quorum.backup();
@@ -195,9 +221,11 @@ describe('no node accepts a store that', () => {
       await cluster.time.sleep(2_000);
       for (const node of cluster.nodes) cluster.kill(node);
       cluster.quorum.restore(backup);
-      const [wiped, , witness] = cluster.voters as [Machine, Machine, Machine];
-      wiped.fs.removeTree(FOLDER);
-      await cluster.up(wiped);
+      const [one, other, witness] = cluster.voters as [Machine, Machine, Machine];
+      for (const wiped of [one, other]) {
+        wiped.fs.removeTree(FOLDER);
+        await cluster.up(wiped);
+      }
       await leaderOf(cluster);
       await cluster.leader?.candidate.request(
         'createAcls',
@@ -205,7 +233,7 @@ describe('no node accepts a store that', () => {
       );
       await cluster.up(witness);
       await cluster.time.sleep(LONG_MS);
-      expect(problemsOf(cluster)[1]).toContain('is older than the metadata that this node has seen');
+      expect(problemsOf(cluster)[2]).toContain('is older than the metadata that this node has seen');
       expect(topicsOf(witness)).toEqual(['lost']);
     }));
 
