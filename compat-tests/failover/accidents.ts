@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { diskFileSystem, randomUuid, systemClock, systemRandom } from '../../src/base/index.ts';
@@ -122,6 +122,13 @@ export async function etcdAccidents(stage: Stage): Promise<void> {
     for (const node of [one, two]) for (const pid of await node.etcdProcesses()) process.kill(pid, 'SIGKILL');
     await one.printed(/the etcd of this node has ended, and is started again/);
     await stage.assertWorks('after the restart of etcd');
+  });
+  await stage.step('an etcd whose sockets are removed gets new ones', async () => {
+    for (const node of [one, three]) {
+      for (const pid of await node.etcdProcesses()) rmSync(readlinkSync(`/proc/${pid}/cwd`), { recursive: true });
+      await node.printed(/is started again: its sockets in .* were removed/);
+    }
+    await stage.assertWorks('with new sockets');
   });
   await stage.step('an etcd with a damaged database is replaced', async () => {
     await two.kill();

@@ -35,7 +35,7 @@ export { MemoryFileSystem, type FaultHook, type FileOperation } from './memory-f
 export { nextTick } from './node-globals.ts';
 export { occurrences } from './occurrences.ts';
 export { PausableClock } from './pausable-clock.ts';
-export { writePrivateFiles } from './private-files.ts';
+export { renewPrivateFolder, writePrivateFiles } from './private-files.ts';
 export { diskTraffic, processStatus } from './process-status.ts';
 export { systemProcesses, type Processes, type RunningProcess } from './processes.ts';
 export { Progress } from './progress.ts';

@@ -1,3 +1,4 @@
+import { mkdirSync } from 'node:fs';
 import { diskFileSystem } from './disk-file-system.ts';
 
 /** Writes files that only their owner can read, and creates the folder if it is missing. Throws FileError. */
@@ -9,4 +10,10 @@ export function writePrivateFiles(folder: string, files: Readonly<Record<string,
   } finally {
     process.umask(before);
   }
+}
+
+/** Replaces a folder by an empty one that only this user can enter. Throws if another user has taken its name. */
+export function renewPrivateFolder(folder: string): void {
+  diskFileSystem.removeTree(folder);
+  mkdirSync(folder, { mode: 0o700 });
 }

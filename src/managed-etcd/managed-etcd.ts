@@ -1,5 +1,14 @@
 import { join } from 'node:path';
-import { Backoff, diskFileSystem, isFileError, messageOf, within, type Logger, type Random } from '../base/index.ts';
+import {
+  Backoff,
+  diskFileSystem,
+  isFileError,
+  messageOf,
+  renewPrivateFolder,
+  within,
+  type Logger,
+  type Random,
+} from '../base/index.ts';
 import { EtcdGateway, openEtcd, type QuorumStore, type Write, type WriteResult } from '../quorum-store/index.ts';
 import type { Infer, ManageEtcd } from '../wire/index.ts';
 import { EtcdCluster, type Role } from './etcd-cluster.ts';
@@ -152,6 +161,24 @@ export class ManagedEtcd implements EtcdServices {
     return this.#role === 'leader' || this.#role === 'follower';
   }
 
+  /** A cleaner of temporary files may remove the sockets. */
+  get #hasSockets(): boolean {
+    const names = ['.', ...this.#others.map(({ id }) => peerSocket(id))];
+    return names.every((name) => diskFileSystem.info(join(this.#socketFolder, name)) !== undefined);
+  }
+
+  /** Resolves to the obstacle, if any. */
+  async #renewSockets(): Promise<string | undefined> {
+    for (const entrance of this.#entrances.splice(0)) entrance.close();
+    try {
+      renewPrivateFolder(this.#socketFolder);
+      await this.#openEntrances();
+      return undefined;
+    } catch (error) {
+      return `${this.#socketFolder} does not take the sockets of etcd (${messageOf(error)})`;
+    }
+  }
+
   async #openEntrances(): Promise<void> {
     for (const { id, newClient } of this.#others) {
       const entrance = new TunnelEntrance(newClient, this.#options.clock);
@@ -191,7 +218,8 @@ export class ManagedEtcd implements EtcdServices {
     while (!this.#isClosed) {
       try {
         if (shortRuns >= MAX_SHORT_RUNS && (await this.#membership.renew()) === undefined) shortRuns = 0;
-        const obstacle = await this.#membership.prepare();
+        const obstacle =
+          (await this.#membership.prepare()) ?? (this.#hasSockets ? undefined : await this.#renewSockets());
         if (obstacle !== undefined) {
           this.#waitsFor(obstacle);
           await this.#pause(PAUSE_MS.waiting);
@@ -235,6 +263,7 @@ export class ManagedEtcd implements EtcdServices {
     try {
       while (cause === undefined && !this.#isClosed) {
         await this.#observe();
+        if (!this.#hasSockets) return `its sockets in ${this.#socketFolder} were removed`;
         if (clock.elapsed() >= touchMs) {
           touchMs = clock.elapsed() + TOUCH_MS;
           touchSockets(this.#socketFolder, clock.now());
