@@ -5,20 +5,19 @@ import { etcdRoutes } from '../server/index.ts';
 import type { Environment } from './broker.ts';
 import { etcdFolderOf } from './controller-store.ts';
 import { openSecurity } from './security.ts';
+import { SECURITY_PROTOCOL_ID } from './settings.ts';
 import { openVoterListener } from './voter-agreement.ts';
 import type { VoterSettings } from './voter-settings.ts';
 
 /** With fewer voters, etcd would stop at the loss of any of them. */
 const MIN_MANAGED_VOTERS = 3;
-/** Kafka's number of the security protocol. */
-const PLAINTEXT = 0;
 
 /** Such voters may sign in as ordinary users, whom a new voter keeps out of its etcd. They would wait for ever. */
 function mayLackRights({ config, controllerListeners }: VoterSettings): boolean {
   const { settings } = readAuthorizerSettings(new Map(config.layers.flatMap(({ properties }) => [...properties])));
   return (
     settings?.allowsWithoutAcl === true &&
-    controllerListeners.some(({ securityProtocol }) => securityProtocol !== PLAINTEXT)
+    controllerListeners.some(({ securityProtocol }) => securityProtocol !== SECURITY_PROTOCOL_ID.PLAINTEXT)
   );
 }
 

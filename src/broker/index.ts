@@ -4,6 +4,7 @@ export type { BrokerActivity } from './console-access.ts';
 export { openSecurity } from './security.ts';
 export type { RegistryListener } from './schema-registry.ts';
 export {
+  SECURITY_PROTOCOL_ID,
   UnusableConfigError,
   listenerForHttp,
   readNodeSettings,

@@ -73,7 +73,7 @@ export interface NodeSettings {
 }
 
 /** Kafka's numbers of security protocols. */
-const SECURITY_PROTOCOL_ID = { PLAINTEXT: 0, SSL: 1, SASL_PLAINTEXT: 2, SASL_SSL: 3 } as const;
+export const SECURITY_PROTOCOL_ID = { PLAINTEXT: 0, SSL: 1, SASL_PLAINTEXT: 2, SASL_SSL: 3 } as const;
 
 /**
  * Validates the configs of a node and adds the defaults. Throws UnusableConfigError.

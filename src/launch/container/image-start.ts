@@ -1,7 +1,13 @@
 /** What `ottla start` does in addition as the entry point of the image (docs/starting/docker.md). */
 import { hostname } from 'node:os';
 import { diskFileSystem, systemClock, systemRandom, type FileSystem, type Logger } from '../../base/index.ts';
-import { managesEtcdByDefault, UnusableConfigError, type Broker, type NodeSettings } from '../../broker/index.ts';
+import {
+  managesEtcdByDefault,
+  SECURITY_PROTOCOL_ID,
+  UnusableConfigError,
+  type Broker,
+  type NodeSettings,
+} from '../../broker/index.ts';
 import { controllerStoreConfigs, mergeProperties, type Properties } from '../../config/index.ts';
 import { formatAddress } from '../../http/index.ts';
 import { connectTcp } from '../../network/index.ts';
@@ -13,7 +19,7 @@ import { exitWith } from '../process/print-error.ts';
 import type { InitialContents } from '../running.ts';
 import { thisContainer } from './container.ts';
 import { containerNotes, isLoopback } from './container-notes.ts';
-import { PLAINTEXT, writeImageState } from './image-state.ts';
+import { writeImageState } from './image-state.ts';
 import { advertisesHostName, listenerConfigs } from './listener-configs.ts';
 import { refuseOtherQuorum } from './other-quorum.ts';
 import { queuedUsers } from './queued-users.ts';
@@ -51,7 +57,7 @@ export function openImage(
 /** An advertised PLAINTEXT address that other containers can use, preferably that for brokers. Empty if there is none. */
 function addressForContainers({ config, listeners }: NodeSettings): string {
   const usable = listeners.flatMap(({ name, securityProtocol, advertised }) =>
-    securityProtocol === PLAINTEXT && advertised !== undefined && !isLoopback(advertised.host)
+    securityProtocol === SECURITY_PROTOCOL_ID.PLAINTEXT && advertised !== undefined && !isLoopback(advertised.host)
       ? [{ name, ...advertised }]
       : [],
   );

@@ -1,10 +1,7 @@
 import { diskFileSystem, isFileError, type Logger } from '../../base/index.ts';
-import type { Broker, NodeSettings } from '../../broker/index.ts';
+import { SECURITY_PROTOCOL_ID, type Broker, type NodeSettings } from '../../broker/index.ts';
 import { formatAddress } from '../../http/index.ts';
 import type { Variables } from './variables.ts';
-
-/** Kafka's number of the security protocol. */
-export const PLAINTEXT = 0;
 
 /**
  * Writes two lines for the scripts of the image: the address of each broker's `/health`, and that of a PLAINTEXT listener. Each may be empty.
@@ -22,7 +19,7 @@ export function writeImageState(
     port === undefined ? '' : formatAddress({ host: ['', '0.0.0.0', '::'].includes(host) ? 'localhost' : host, port });
   const http = metrics.listener;
   const health = http?.hasTls === false ? brokers.map(({ metricsPort }) => local(http.host, metricsPort)) : [];
-  const plain = listeners.filter(({ securityProtocol }) => securityProtocol === PLAINTEXT);
+  const plain = listeners.filter(({ securityProtocol }) => securityProtocol === SECURITY_PROTOCOL_ID.PLAINTEXT);
   // The advertised port of another listener may exist only on the host.
   const listener = plain.find(({ port, advertised }) => advertised?.port === port) ?? plain[0];
   const bootstrap = listener === undefined ? '' : local(listener.host, brokers[0]?.openPorts?.get(listener.name));
