@@ -25,6 +25,8 @@ export interface CaseContext {
   readonly seed: number;
   /** Number of malformed frames. */
   readonly frames: number;
+  /** Only every Nth API gets long arrays. */
+  readonly arraysEvery: number;
   /** Number of idle connections. */
   readonly idleConnections: number;
   /** Prints a result, which docs/reference/limits.md may contain. */
@@ -222,14 +224,16 @@ export const cases: Readonly<Record<string, Case>> = {
     await sleep(3000);
     for (const connection of connections) connection.close();
   },
-  'arrays of fifty thousand elements in every API': async ({ port, broker, print }) => {
+  'arrays of fifty thousand elements': async ({ port, broker, seed, arraysEvery, print }) => {
     const client = await WireClient.connect(port);
     const { apiKeys } = await client.request(ApiVersions, 0, {});
     const request = { topics: [{ name: plainTopic, topicId: ZERO_UUID }], includeTopicAuthorizedOperations: false };
     const metadata = await client.request(Metadata, 12, request);
     client.close();
     const existing = { name: plainTopic, topicId: metadata.topics[0]?.topicId ?? '' };
-    const supported = new Set(apiKeys.map(({ apiKey }) => apiKey));
+    const supported = new Set(
+      apiKeys.map(({ apiKey }) => apiKey).filter((key) => key % arraysEvery === seed % arraysEvery),
+    );
     for (const { name, frame } of longArrays(existing, (apiKey) => supported.has(apiKey))) {
       const startMs = cpuMs(broker.pid);
       const response = await responseTo(port, frame);

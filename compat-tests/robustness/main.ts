@@ -3,6 +3,7 @@
  *   --seed N          selects other random frames
  *   --only TEXT       runs the cases whose name contains this text
  *   --frames N        number of malformed frames
+ *   --arrays-every N  sends long arrays only to every Nth API; the seed selects them
  *   --connections N   number of idle connections
  */
 import assert from 'node:assert/strict';
@@ -38,7 +39,8 @@ const { values: options } = parseArgs({
   options: {
     seed: { type: 'string', default: '1' },
     only: { type: 'string', default: '' },
-    frames: { type: 'string', default: '60000' },
+    frames: { type: 'string', default: '15000' },
+    'arrays-every': { type: 'string', default: '5' },
     connections: { type: 'string', default: '10000' },
   },
 });
@@ -123,6 +125,7 @@ async function runCases(broker: Broker): Promise<void> {
     random: new SeededRandom(seed),
     seed,
     frames: Number(options.frames),
+    arraysEvery: Number(options['arrays-every']),
     idleConnections: idleConnectionCount(),
     print: (result: string) => console.log(`   ${result}`),
   };
@@ -131,7 +134,7 @@ async function runCases(broker: Broker): Promise<void> {
     const startMs = Date.now();
     watch.takeRecentMiB();
     await ordinaryClient.takeReport();
-    const limitMs = 120_000 + Math.max(context.frames, context.idleConnections) * 10;
+    const limitMs = 600_000 + context.frames * 10;
     await tally.check(
       name,
       async () => {

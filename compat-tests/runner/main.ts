@@ -1,6 +1,6 @@
 /**
  * Runs the compat suites, several at a time, because most of them wait half of the time.
- *   compat-tests/run                       runs all suites but behaviours-apache
+ *   compat-tests/run                       runs the suites of CI
  *   compat-tests/run robustness main-job   runs some suites; `--list` prints the names of all
  *   compat-tests/run --all                 runs all suites
  *   compat-tests/run --long [SUITE..]      runs all suites, or some, in their long forms
@@ -18,7 +18,7 @@ import { repository } from '../brokers.ts';
 import { LIGHT_JVM, lightJava } from './light-java.ts';
 import { prepare } from './prepare.ts';
 import { runSuites } from './run-suites.ts';
-import { allSuites, ONLY_APACHE } from './suites.ts';
+import { allSuites, OPTIONAL } from './suites.ts';
 
 /** More suites would need more memory than a small machine has. */
 const MAX_AT_ONCE = 4;
@@ -57,7 +57,7 @@ await lightJava().then(
 );
 
 const isChosen = (name: string): boolean =>
-  names.length > 0 ? names.includes(name) : options.all || options.long || name !== ONLY_APACHE;
+  names.length > 0 ? names.includes(name) : options.all || options.long || !OPTIONAL.includes(name);
 const { passed, failed } = await runSuites(
   suites.filter(({ name }) => isChosen(name)),
   { logs: join(repository, 'compat-tests/.cache/logs'), atOnce, limitMs, print: console.log },

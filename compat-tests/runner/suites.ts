@@ -38,14 +38,17 @@ const LONG: Readonly<Record<string, readonly string[]>> = {
   kubernetes: ['--long'],
   package: ['--long'],
   pitfalls: ['--broker', 'both'],
-  robustness: ['--frames', '2000000'],
+  robustness: ['--frames', '2000000', '--arrays-every', '1'],
   share: ['--rounds', '5'],
   streams: ['--long'],
   tiered: ['--long'],
 };
 
-/** Runs no code of Ottla. It shows that the checks are right, and is needed only when they change. */
-export const ONLY_APACHE = 'behaviours-apache';
+/**
+ * Run only with `--all`, `--long`, or by name. `behaviours-apache` runs no code of Ottla. `apache-tools` compares printed output, and
+ * `kafka-scripts` runs most of these tools against Ottla too.
+ */
+export const OPTIONAL = ['behaviours-apache', 'apache-tools'];
 
 /** One suite for each folder with a file `run`, the longest first. */
 export function allSuites(isLong: boolean): Suite[] {
