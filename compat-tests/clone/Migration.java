@@ -19,6 +19,7 @@ public class Migration {
   static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
   static final int WORDS = 300;
   static final int KEYS = 10;
+  static final long HOUR_AGO = System.currentTimeMillis() - 3_600_000;
 
   interface Work {
     void run() throws Exception;
@@ -47,6 +48,7 @@ public class Migration {
         new NewTopic("words", 2, replicas),
         new NewTopic("counts", 1, replicas),
         new NewTopic("orders", 1, replicas),
+        new NewTopic("segments", 1, replicas).configs(Map.of("segment.ms", "150000")),
         new NewTopic("special", 1, replicas).configs(special),
         new NewTopic("table", 1, replicas).configs(Map.of("cleanup.policy", "compact", "segment.ms", "500", "min.cleanable.dirty.ratio", "0.01"))))
         .all().get();
@@ -58,7 +60,10 @@ public class Migration {
       try (var producer = producer(source, Map.of("compression.type", codec, "enable.idempotence", false))) {
         for (int i = 0; i < 50; i++) producer.send(new ProducerRecord<>("special", codec + i));
       }
-    admin.deleteRecords(Map.of(new TopicPartition("codecs", 0), RecordsToDelete.beforeOffset(5))).all().get();
+    writeMinutes(producers.get(0), 0, 9);
+    admin.deleteRecords(Map.of(
+        new TopicPartition("codecs", 0), RecordsToDelete.beforeOffset(5),
+        new TopicPartition("segments", 0), RecordsToDelete.beforeOffset(1))).all().get();
     var first = transactional(source, "first");
     var second = transactional(source, "second");
     var open = transactional(source, "open");
@@ -93,6 +98,13 @@ public class Migration {
       Thread.sleep(100);
     }
     end(open, true);
+    writeMinutes(producers.get(0), 9, 11);
+  }
+
+  /** Writes a record for each minute, so that every replica begins a segment at every third offset. */
+  static void writeMinutes(KafkaProducer<String, String> producer, int from, int to) throws Exception {
+    for (int minute = from; minute < to; minute++)
+      producer.send(new ProducerRecord<>("segments", 0, HOUR_AGO + minute * 60_000L, "key", "minute" + minute)).get();
   }
 
   static void write(KafkaProducer<String, String> producer, Random random, int count) throws Exception {

@@ -3,6 +3,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { diskFileSystem } from '../../src/base/index.ts';
+import { storedSegments } from '../../src/storage/inspection/index.ts';
 import { until } from '../../test/kit/until.ts';
 import { freePort } from '../brokers.ts';
 import { OTTLA } from '../cluster/cluster.ts';
@@ -138,6 +140,9 @@ async function migrate(release: string, source: Source, folder: string, registry
     await ended(load);
     assert.doesNotMatch(await ended(clone('--execute')), /Copied again|open transaction/);
     await ended(clone('--verify'));
+    // Retention deletes whole segments. The log start offset is 1, and this run has begun at 9.
+    const segments = storedSegments(diskFileSystem, join(data, values.long ? 'broker1' : '', 'segments-0'));
+    assert.deepEqual(segments, [1, 3, 6, 9], 'segments end as at the source');
   });
   await withOttla(['-d', data, ...layout], async (address, ownRegistry) => {
     await check('the Java applications run at Ottla', async () => {

@@ -1,17 +1,16 @@
 import { join } from 'node:path';
-import { partitionName } from '../client/index.ts';
+import { groupBy, partitionName, type CommittedOffset } from '../client/index.ts';
 import type { FolderServices } from '../new-cluster/index.ts';
 import { SCHEMAS_TOPIC } from '../registry/index.ts';
 import { GROUPS_TOPIC } from '../server/index.ts';
-import { CHECKPOINT, readOffsetCheckpoint } from '../storage/index.ts';
-import { storedBatches, storedSegments } from '../storage/inspection/index.ts';
+import { storedBatches } from '../storage/inspection/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import { decoded } from './decoded.ts';
 import type { CloneFolder } from './folder/clone-folder.ts';
 import type { CloneProgress } from './folder/progress-file.ts';
-import { offsetCommitsIn, type OffsetCommit } from './folder/served-writes.ts';
+import { offsetRecordsIn, storedLogStarts } from './folder/served-writes.ts';
 import { metadataLines, storedMetadata } from './folder/stored-metadata.ts';
-import { newMetadata } from './new-metadata.ts';
+import { INTERNAL_REPLICAS, newMetadata } from './new-metadata.ts';
 import { linesOf } from './omissions.ts';
 import type { ClonePlan } from './plan.ts';
 
@@ -25,12 +24,16 @@ export function compareState(
   const { brokers, controller } = folder.nodes;
   const directories = new Map(brokers.map(({ nodeId }) => [nodeId, '']));
   const metadata = newMetadata(plan, { generated: [], directories, usedProducerIds: 0, leaderEpoch: 0 }, random);
+  const topics = plan.topics.map(({ name }) => name);
+  const stored = storedMetadata(fs, controller, progress.clusterId);
+  const haveExpired = plan.groups.length > 0 && plan.askedAt >= (progress.finished?.offsetsExpireAt ?? 0);
   return [
     ...(plan.selection.skipsDenied
       ? []
       : linesOf(plan.omissions.denied).map((line) => `the user may not read ${line}`)),
     ...compareOffsets(plan, folder, progress),
-    ...compareLines(metadataLines(metadata), metadataLines(storedMetadata(fs, controller, progress.clusterId))),
+    ...compareLines(metadataLines(metadata, topics), metadataLines(stored, topics)),
+    ...(haveExpired ? ['the committed offsets of the folder have expired since the last run'] : []),
     ...compareGenerated(plan, folder),
   ];
 }
@@ -43,10 +46,7 @@ function compareLines(source: readonly string[], folder: readonly string[]): str
 
 function compareOffsets({ topics, deleted }: ClonePlan, { fs, nodes }: CloneFolder, progress: CloneProgress): string[] {
   const earlier = new Map(progress.topics.map((topic) => [topic.name, topic]));
-  const logStarts = nodes.brokers.map((node) => ({
-    ...node,
-    offsets: readOffsetCheckpoint(fs, join(node.folder, CHECKPOINT.logStart)),
-  }));
+  const logStarts = nodes.brokers.map((node) => ({ ...node, startOf: storedLogStarts(fs, node.folder) }));
   const ofPartitions = topics.flatMap(({ name: topic, sourceId, partitions }) => {
     const before = earlier.get(topic);
     if (before === undefined) return `only the source has the topic ${topic}`;
@@ -56,7 +56,7 @@ function compareOffsets({ topics, deleted }: ClonePlan, { fs, nodes }: CloneFold
       const { end } = before.partitions[each.partition] ?? {};
       const starts = logStarts
         .filter(({ nodeId }) => each.replicas.includes(nodeId))
-        .map(({ folder, offsets }) => Math.max(offsets.get(name) ?? 0, storedSegments(fs, join(folder, name))[0] ?? 0));
+        .map(({ startOf }) => startOf(name));
       const start = starts.find((offset) => offset !== each.start);
       if (end === undefined) return [];
       if (end !== each.lastStable)
@@ -78,19 +78,32 @@ function compareGenerated(plan: ClonePlan, { fs, nodes }: CloneFolder): string[]
       .list(folder)
       .filter((name) => name.startsWith(`${topic}-`))
       .flatMap((name) => [...storedBatches(fs, join(folder, name), 0)].filter((batch) => batch.isValid()));
-  const offsetLine = ({ groupId, topic, partition, offset, metadata }: OffsetCommit): string =>
+  const offsetLine = (
+    groupId: string,
+    { topic, partition, offset, metadata }: Omit<CommittedOffset, 'leaderEpoch'>,
+  ): string =>
     `offset ${offset} of group ${groupId} in ${topic}-${partition}${metadata === '' ? '' : ` with the metadata ${metadata}`}`;
   const schemaLine = ({ key, value }: { key: Buffer | null; value: Buffer | null }): string =>
     `schema record ${key?.toString()} ${value?.toString()}`;
   const expected = [
-    ...plan.groups.flatMap(({ id: groupId, offsets }) => offsets.map((each) => offsetLine({ ...each, groupId }))),
+    ...plan.groups.flatMap(({ id, offsets }) => offsets.map((each) => offsetLine(id, each))),
     ...(plan.schemas?.records.map(schemaLine) ?? []),
   ];
-  const stored = nodes.brokers.flatMap(({ folder }) => [
-    ...batchesOf(folder, GROUPS_TOPIC).flatMap((batch) => [...offsetCommitsIn(batch)].map(offsetLine)),
+  const linesIn = (folder: string): string[] => [
+    ...batchesOf(folder, GROUPS_TOPIC)
+      .flatMap((batch) => [...offsetRecordsIn(batch)])
+      .flatMap(({ value, ...key }) => (value === null ? [] : offsetLine(key.groupId, { ...key, ...value }))),
     ...(plan.schemas === undefined
       ? []
       : batchesOf(folder, SCHEMAS_TOPIC).flatMap((batch) => decoded(batch).map(schemaLine))),
-  ]);
-  return compareLines(expected, [...new Set(stored)]);
+  ];
+  const copies = groupBy(
+    nodes.brokers.flatMap(({ folder }) => [...new Set(linesIn(folder))]),
+    (line) => line,
+  );
+  const replicas = Math.min(INTERNAL_REPLICAS, nodes.brokers.length);
+  return [
+    ...compareLines(expected, [...copies.keys()]),
+    ...[...copies].flatMap(([line, { length }]) => (length < replicas ? `a replica lacks the ${line}` : [])),
+  ];
 }

@@ -16,11 +16,10 @@ import { CloneError } from './clone-error.ts';
 import type { CloneFolder } from './folder/clone-folder.ts';
 import type { CloneProgress, PartitionProgress } from './folder/progress-file.ts';
 import { metadataDigest } from './folder/stored-metadata.ts';
-import { generatedTopics, newMetadata, type GeneratedTopic } from './new-metadata.ts';
-import { PartitionCopy, type CopyContext } from './partition-copy.ts';
+import { generatedTopics, newMetadata, offsetsExpireAt, type GeneratedTopic } from './new-metadata.ts';
+import { INT32_MAX, PartitionCopy, type CopyContext } from './partition-copy.ts';
 import type { ClonePlan, PlannedPartition } from './plan.ts';
 import { readBatches } from './source/read-batches.ts';
-import { isCompacted, numberOf } from './source/topic-configs.ts';
 import { idOf } from './source/topics.ts';
 import { Transfer, type TransferOptions } from './transfer.ts';
 
@@ -28,6 +27,18 @@ import { Transfer, type TransferOptions } from './transfer.ts';
 const SAVE_INTERVAL_MS = 1_000;
 /** Leaves room for the ids of new producers among the integers that a number holds exactly. */
 const MAX_PRODUCER_ID = 2 ** 52;
+/**
+ * Retention deletes whole segments, so a record would expire earlier if its segment ended earlier than at the source. A log therefore
+ * rolls only where the source did, or at the largest size that a segment can have.
+ */
+const LOG_CONFIG: LogConfig = {
+  ...defaultLogConfig,
+  segmentBytes: INT32_MAX,
+  segmentMs: Number.MAX_SAFE_INTEGER,
+  maxMessageBytes: defaultLogConfig.segmentBytes,
+  retentionMs: -1,
+  cleanupPolicy: { delete: false, compact: false },
+};
 
 export const newOffsets = ({ kept, start, lastStable }: PlannedPartition): number => lastStable - (kept?.end ?? start);
 
@@ -94,11 +105,12 @@ class CloneWriter {
     const { clusterId } = this.#progress;
     folder.markUnfinished(this.#progress);
     this.#removeOutdated();
+    const now = clock.now();
     const generated = generatedTopics(
       this.#plan,
       brokers.map(({ nodeId }) => nodeId),
       random,
-      clock.now(),
+      now,
     );
     let bytes: number;
     try {
@@ -128,9 +140,12 @@ class CloneWriter {
     const records = newMetadata(this.#plan, written, random);
     checkMetaProperties(fs, random, controller.folder, { nodeId: controller.nodeId, clusterId });
     writeFirstLog(fs, controller.folder, records, clock.now());
+    const topics = [...generated, ...this.#plan.topics].map(({ name }) => name);
     const finished = {
       metadataEndOffset: metadataEndOffset(fs, controller.folder),
-      metadataDigest: metadataDigest(records),
+      metadataDigest: metadataDigest(records, topics),
+      topics,
+      offsetsExpireAt: offsetsExpireAt(this.#plan, now),
       logEnds: this.#logEnds,
     };
     folder.markFinished({ ...this.#progress, finished });
@@ -161,13 +176,11 @@ class CloneWriter {
 
   async #copyRecords(options: TransferOptions): Promise<number> {
     const { clock } = this.#services;
-    const all = this.#plan.topics.flatMap(({ id, configs, mayBeCompacted, partitions }, at) => {
-      const config = logConfigOf(configs);
+    const all = this.#plan.topics.flatMap(({ id, mayBeCompacted, partitions }, at) => {
       const progress = this.#progress.topics[at]?.partitions ?? [];
       return partitions.map((each) => ({
         ...each,
         id,
-        config,
         mayBeCompacted,
         progress: progress[each.partition] as PartitionProgress,
       }));
@@ -189,7 +202,7 @@ class CloneWriter {
       checkDisks: () => this.#checkDisks(),
     };
     const open = (each: (typeof all)[number]): PartitionCopy =>
-      new PartitionCopy(each, each.progress, this.#openLogs(each, each.id, each.config), context);
+      new PartitionCopy(each, each.progress, this.#openLogs(each, each.id), context);
     await readBatches(this.#client, all, open, transfer.readOptions);
     return transfer.bytes;
   }
@@ -212,11 +225,8 @@ class CloneWriter {
     if (changed !== undefined) throw new CloneError(`the topic ${changed.name} was deleted during the copy`);
   }
 
-  #writeGenerated({ name: topic, id, configs, partitions, records }: GeneratedTopic): void {
-    const config = logConfigOf(configs);
-    const logs = partitions.map(({ replicas }, partition) =>
-      this.#openLogs({ topic, partition, replicas }, id, config),
-    );
+  #writeGenerated({ name: topic, id, partitions, records }: GeneratedTopic): void {
+    const logs = partitions.map(({ replicas }, partition) => this.#openLogs({ topic, partition, replicas }, id));
     for (const [partition, record] of records)
       for (const log of logs[partition] ?? []) {
         appendRecord(log, 0, record);
@@ -232,11 +242,10 @@ class CloneWriter {
   #openLogs(
     { topic, partition, replicas }: TopicPartition & { readonly replicas: readonly number[] },
     topicId: string,
-    config: LogConfig,
   ): PartitionLog[] {
     try {
       return replicas.map((nodeId) =>
-        (this.#brokers.get(nodeId) as NewBroker).directory.openLog({ topic, topicId, partition, config }),
+        (this.#brokers.get(nodeId) as NewBroker).directory.openLog({ topic, topicId, partition, config: LOG_CONFIG }),
       );
     } catch (error) {
       if (!isError(error, 'CorruptSegmentError', 'TopicIdMismatchError')) throw error;
@@ -260,15 +269,3 @@ class CloneWriter {
     this.#savedAt = this.#services.clock.elapsed();
   }
 }
-
-/** Segments roll as at the source, so that retention later deletes the same records together. The clone itself applies none. */
-const logConfigOf = (configs: Readonly<Record<string, string>>): LogConfig => ({
-  ...defaultLogConfig,
-  segmentBytes: numberOf(configs, 'segment.bytes'),
-  segmentMs: numberOf(configs, 'segment.ms'),
-  segmentIndexBytes: numberOf(configs, 'segment.index.bytes'),
-  indexIntervalBytes: numberOf(configs, 'index.interval.bytes'),
-  maxMessageBytes: defaultLogConfig.segmentBytes,
-  retentionMs: -1,
-  cleanupPolicy: { delete: false, compact: isCompacted(configs) },
-});

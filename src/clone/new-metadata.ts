@@ -7,16 +7,21 @@ import { SCHEMAS_TOPIC } from '../registry/index.ts';
 import { GROUPS_TOPIC } from '../server/index.ts';
 import type { RecordInput } from '../wire/records/index.ts';
 import type { ClonePlan } from './plan.ts';
+import { DEFAULT_OFFSETS_RETENTION_MS } from './source/settings.ts';
 
 /** Apache Kafka's defaults. */
 const GROUPS_PARTITIONS = 50;
 const GROUPS_CONFIGS = { 'cleanup.policy': 'compact', 'compression.type': 'producer', 'segment.bytes': '104857600' };
-const INTERNAL_REPLICAS = 3;
+export const INTERNAL_REPLICAS = 3;
 
 /** A topic whose records each run writes anew. */
 export interface GeneratedTopic extends NewTopic {
   readonly records: Iterable<readonly [partition: number, record: RecordInput]>;
 }
+
+/** When committed offsets expire that are written now, ms since the epoch. */
+export const offsetsExpireAt = ({ selection, offsetsRetentionMs }: ClonePlan, now: number): number =>
+  selection.keepsRecords ? Number.MAX_SAFE_INTEGER : now + (offsetsRetentionMs ?? DEFAULT_OFFSETS_RETENTION_MS);
 
 export function generatedTopics(
   plan: ClonePlan,
@@ -35,11 +40,7 @@ export function generatedTopics(
     const partitions = Array.from({ length }, () => ({ replicas: place(INTERNAL_REPLICAS), leaderEpoch: 0 }));
     return { name, id: randomUuid(random), configs, partitions, records };
   };
-  const expireTimestamp = selection.keepsRecords
-    ? Number.MAX_SAFE_INTEGER
-    : offsetsRetentionMs === undefined
-      ? -1
-      : now + offsetsRetentionMs;
+  const expireTimestamp = selection.keepsRecords || offsetsRetentionMs !== undefined ? offsetsExpireAt(plan, now) : -1;
   const offsets = offsetRecords(groups, { partitions: GROUPS_PARTITIONS, topics, now, expireTimestamp });
   const ofSchemas = schemas?.records.map(
     (record) => [0, { ...record, timestampMs: record.timestampMs ?? now }] as const,

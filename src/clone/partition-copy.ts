@@ -1,4 +1,4 @@
-import { partitionName, type Client, type OffsetRange } from '../client/index.ts';
+import { partitionName, type Client, type FetchedPartition, type OffsetRange } from '../client/index.ts';
 import type { PartitionLog } from '../storage/index.ts';
 import { buildBatch, controlRecordKey, endTransactionMarker, type RecordBatch } from '../wire/records/index.ts';
 import { CloneError } from './clone-error.ts';
@@ -6,6 +6,7 @@ import type { PartitionProgress } from './folder/progress-file.ts';
 import type { PlannedPartition } from './plan.ts';
 import { identityOf, lastBatches } from './source/last-batches.ts';
 import type { BatchSink } from './source/read-batches.ts';
+import { SegmentEnds } from './source/segment-ends.ts';
 
 /** What the copies of all partitions share. */
 export interface CopyContext {
@@ -21,7 +22,7 @@ export interface CopyContext {
   readonly checkDisks: () => void;
 }
 
-const INT32_MAX = 2 ** 31 - 1;
+export const INT32_MAX = 2 ** 31 - 1;
 /** Apache Kafka's default. A broker forgets older producers at its start, and a long history has too many for the memory. */
 const PRODUCER_EXPIRATION_MS = 24 * 3600_000;
 const EXPIRATION_INTERVAL_BYTES = 16 * 1024 * 1024;
@@ -29,6 +30,7 @@ const EXPIRATION_INTERVAL_BYTES = 16 * 1024 * 1024;
 /** Appends the batches of one partition to the logs of its replicas, and keeps `progress` up to date. */
 export class PartitionCopy implements BatchSink {
   readonly range: OffsetRange;
+  readonly segmentEnds: SegmentEnds;
   readonly #name: string;
   readonly #mayBeCompacted: boolean;
   readonly #progress: PartitionProgress;
@@ -64,15 +66,17 @@ export class PartitionCopy implements BatchSink {
       end,
       leaderEpoch: copied?.last.leaderEpoch,
     };
+    this.segmentEnds = new SegmentEnds(copied && { ...copied.last, lastOffset: copied.end - 1 });
   }
 
-  add(batches: readonly RecordBatch[]): void {
+  add(batches: readonly RecordBatch[], _: FetchedPartition, beginsSegment: boolean): void {
     const [first] = batches;
     const last = batches.at(-1);
     if (first === undefined || last === undefined) return;
     const { start, copied } = this.#progress;
     // The log can start inside its first batch.
     if (copied === undefined) this.#startAt(Math.min(start, first.baseOffset));
+    if (beginsSegment) for (const log of this.#logs) log.roll();
     this.#context.beforeAppend(batches);
     const bytes = first.buffer.subarray(first.at, last.at + last.sizeInBytes);
     this.#append(bytes);

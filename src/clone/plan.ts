@@ -50,7 +50,7 @@ export interface ClonePlan extends Settings {
   readonly askedAt: number;
   readonly selection: Selection;
   readonly topics: readonly PlannedTopic[];
-  /** The topics of the last run that the source has deleted. */
+  /** The topics of the last run that the source has deleted, or that are now excluded from an incomplete folder. */
   readonly deleted: readonly string[];
   readonly groups: readonly Group[];
   /** Undefined unless the schemas come over HTTP. */
@@ -86,7 +86,7 @@ export async function planClone(
     omissions.miss(
       `schemas, if the source has a registry: the user can read no topic ${SCHEMAS_TOPIC}, so name it with --schema-registry`,
     );
-  const deleted = await deletedTopics(client, folder, sources, schemas !== undefined);
+  const deleted = await deletedTopics(client, folder, selection, sources, schemas !== undefined);
   const earlier = new Map(folder.earlier?.topics.map((topic) => [topic.name, topic]));
   const startOf = await startsOf(client, sources, selection, purpose === 'verify' ? earlier : undefined);
   const lasts = await lastBatches(
@@ -178,13 +178,19 @@ function refuseOtherClone(
 
 async function deletedTopics(
   client: Client,
-  { earlier, path }: CloneFolder,
+  { earlier, path, isFinished }: CloneFolder,
+  { excludedTopics }: Selection,
   sources: readonly SourceTopic[],
   replacesSchemas: boolean,
 ): Promise<string[]> {
   const names = new Set([...sources.map(({ name }) => name), ...(replacesSchemas ? [SCHEMAS_TOPIC] : [])]);
   const absent = (earlier?.topics ?? []).map(({ name }) => name).filter((name) => !names.has(name));
-  const existing = await stillExisting(client, absent);
+  // Otherwise, one topic that cannot be copied would keep the folder incomplete forever.
+  const isGivenUp = matcher(isFinished ? [] : excludedTopics);
+  const existing = await stillExisting(
+    client,
+    absent.filter((name) => !isGivenUp(name)),
+  );
   if (existing.length === 0) return absent;
   throw new CloneError(
     `${path} has topics that are no longer selected, or that the user may no longer read: ${shortened(existing).join(', ')}. Select them again, or choose another --data-dir`,

@@ -100,7 +100,7 @@ export function previewSections(plan: ClonePlan): string[] {
       'Copied again from the start:',
       shortened(recopied.map(({ partition, reason }) => `${partition}: ${reason}`)),
     ),
-    section('Removed from the folder, because the source has deleted them:', shortened(deleted)),
+    section('Removed from the folder, because they are excluded or the source has deleted them:', shortened(deleted)),
     ...omissionSections(plan),
   ];
 }

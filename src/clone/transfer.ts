@@ -34,14 +34,14 @@ export class Transfer {
   get readOptions(): ReadOptions {
     // Small responses keep a low rate even.
     const partitionMaxBytes = Math.ceil(Math.min(RESPONSE_BYTES, this.#options.bytesPerSecond / 8));
-    return { width: OPEN_PARTITIONS, partitionMaxBytes, pace: (bytes) => this.#pace(bytes) };
+    return { width: OPEN_PARTITIONS, partitionMaxBytes, pace: (...bytes) => this.#pace(...bytes) };
   }
 
-  async #pace(bytes: number): Promise<void> {
+  async #pace(bytes: number, repeatedBytes: number): Promise<void> {
     const { bytesPerSecond, signal, onProgress } = this.#options;
     this.bytes += bytes;
     onProgress(this.bytes, Math.min(1, this.offsets / Math.max(1, this.#total)));
-    this.#bucket.take(bytes, bytesPerSecond, this.#clock.elapsed());
+    this.#bucket.take(bytes + repeatedBytes, bytesPerSecond, this.#clock.elapsed());
     for (;;) {
       if (signal.aborted) throw new CloneError('interrupted');
       const waitMs = this.#bucket.excessMs(bytesPerSecond, this.#clock.elapsed());

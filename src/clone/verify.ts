@@ -74,8 +74,15 @@ async function compareRecords(
 ): Promise<ComparedRecords> {
   if (plan.topics.some(({ mayBeCompacted }) => mayBeCompacted))
     await Promise.all(COMPRESSION_TYPES.map((type) => prepareCompression(type)));
-  const partitions = plan.topics.flatMap(({ mayBeCompacted, partitions: all }) =>
-    all.flatMap((each) => (each.kept === undefined ? [] : { ...each, end: each.kept.end, mayBeCompacted })),
+  const earlier = new Map(progress.topics.map((topic) => [topic.name, topic]));
+  // The comparison includes the offsets after the last batch, for which the source has sent nothing to the last run.
+  const partitions = plan.topics.flatMap(({ name, sourceId, mayBeCompacted, partitions: all }) =>
+    all.flatMap((each) => {
+      const before = earlier.get(name);
+      const end = before?.partitions[each.partition]?.end ?? 0;
+      const isSameLog = before?.sourceId === sourceId && each.recopied === undefined && end <= each.lastStable;
+      return isSameLog && each.start < end ? { ...each, end, mayBeCompacted } : [];
+    }),
   );
   const transfer = new Transfer(
     partitions.reduce((sum, { start, end }) => sum + end - start, 0),
@@ -84,7 +91,6 @@ async function compareRecords(
   );
   const damaged = new Map<string, string>();
   const outdated = new Map<string, { offset: number; end: number }>();
-  const earlier = new Map(progress.topics.map((topic) => [topic.name, topic.partitions]));
   const open = ({
     topic,
     topicId,
@@ -125,7 +131,7 @@ async function compareRecords(
         const difference = comparisons.find((each) => each.difference !== undefined)?.difference;
         if (difference !== undefined) damaged.set(name, difference);
         for (const { outdatedOffset: offset } of comparisons)
-          if (offset !== undefined) outdated.set(name, { offset, end: earlier.get(topic)?.[partition]?.end ?? end });
+          if (offset !== undefined) outdated.set(name, { offset, end });
       },
     };
   };

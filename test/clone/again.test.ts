@@ -1,5 +1,5 @@
 /** Later runs, failures, and `--verify`. */
-import { mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { startCluster, type FaultRequest, type TestBroker } from '../../src/testing/index.ts';
@@ -237,6 +237,16 @@ describe('an incomplete clone', () => {
     expect(await clone.run('--verify')).toMatchObject(EQUAL);
   });
 
+  test('a topic that keeps failing can be excluded, but not one of a complete folder', async () => {
+    const { source, clone } = await cloned();
+    await source.produce('broken', { value: 'x' });
+    source.addFault({ api: 'Fetch', topic: 'broken', when: isCopying, error: 'CORRUPT_MESSAGE' });
+    expect(await clone.run('--execute --timeout 1s')).toMatchObject(failure(/--exclude-topic leaves out/));
+    expect(await clone.execute('--exclude-topic broken')).toMatch(/Removed from the folder.*\n {2}broken/);
+    await expectEqual(clone, source);
+    expect(await clone.run('--execute --exclude-topic .*')).toMatchObject(failure(/no longer selected.*: orders/));
+  });
+
   test('Ctrl-C ends the run with the exit code 130', async () => {
     const source = await largeSource();
     const clone = cloneOf(source);
@@ -283,6 +293,21 @@ describe('damage in the folder', () => {
     },
   );
 
+  test('--verify finds committed offsets that one replica lacks, or that have expired', async () => {
+    const clone = cloneOf(await broker({ topics: ['orders'], groups: { kitchen: { orders: 0 } } }));
+    await clone.execute('--brokers 2');
+    const folder = join(clone.folder, 'broker1');
+    for (const name of readdirSync(folder))
+      if (name.startsWith('__consumer_offsets')) rmSync(join(folder, name), { recursive: true });
+    const file = join(clone.folder, 'ottla-clone.json');
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/"offsetsExpireAt":\d+/, '"offsetsExpireAt":1'));
+    expect(await clone.run('--verify')).toMatchObject(
+      difference(/have expired since the last run\n.*a replica lacks the offset 0 of group kitchen/),
+    );
+    await clone.execute();
+    expect(await clone.run('--verify')).toMatchObject(EQUAL);
+  });
+
   test('a run copies a lost partition again', async () => {
     const { source, clone } = await cloned();
     rmSync(join(clone.folder, 'orders-0'), { recursive: true });
@@ -295,6 +320,9 @@ describe('refusals', () => {
   test.each([
     ['produce orders', /orders-0 has new records/],
     ['groups reset kitchen --to 3 --execute', /group kitchen has committed offsets/],
+    ['groups delete kitchen', /offsets of group kitchen were deleted/],
+    ['topics empty orders --before 2', /records of orders-0 were deleted/],
+    ['configs set -t orders retention.ms=86400000', /topics, configs, ACLs, quotas or users have changed/],
     ['topics create later', /topics, configs, ACLs, quotas or users have changed/],
     ['quotas set -u alice consumer_byte_rate=5', /topics, configs, ACLs, quotas or users have changed/],
   ])('a folder that has served `%s`', async (line, reason) => {
@@ -305,6 +333,47 @@ describe('refusals', () => {
     await copy.stop();
     for (const flag of ['--execute', '--verify']) expect(await clone.run(flag)).toMatchObject(failure(reason));
     expect(await contentOf(await broker({ dataDir: clone.folder }), 'orders')).toContain('4:v4');
+  });
+
+  test.each([
+    [['topics empty orders'], /records of orders-0 were deleted/],
+    [['topics delete orders', 'produce orders'], /topics, configs, ACLs, quotas or users have changed/],
+    [['configs set -t _schemas segment.ms=86400000'], /topics, configs, ACLs, quotas or users have changed/],
+  ])('a folder without groups that has served %j', async (lines, reason) => {
+    const schemas = { 'orders-value': { schema: '"string"' } };
+    const clone = cloneOf(await broker({ records: { orders: numbered(0, 5) }, schemas }));
+    await clone.execute();
+    await (await broker({ dataDir: clone.folder, schemaRegistry: true })).stop();
+    await clone.execute();
+    const copy = await broker({ dataDir: clone.folder });
+    for (const line of lines)
+      expect(await commandsFor(copy.bootstrapServers).run(line, { input: 'new\n' })).toMatchObject({ code: 0 });
+    await copy.stop();
+    expect(await clone.run('--execute')).toMatchObject(failure(reason));
+  });
+
+  test('a folder in which records and offsets have expired is not refused', async () => {
+    const records = { orders: [{ value: 'old', timestamp: Date.now() - 2 * 86_400_000 }] };
+    const topics = [{ name: 'orders', config: { 'retention.ms': 86_400_000 } }];
+    const source = await broker({ topics, records, groups: { kitchen: { orders: 1 } } });
+    const clone = cloneOf(source);
+    await clone.execute();
+    const copy = await broker({ dataDir: clone.folder });
+    const { json } = commandsFor(copy.bootstrapServers);
+    expect(await json('groups')).toHaveLength(1);
+    await copy.clock.advance('8d');
+    expect([await copy.records('orders'), await json('groups')]).toEqual([[], []]);
+    await copy.stop();
+    await clone.execute();
+    expect(await clone.run('--verify')).toMatchObject(EQUAL);
+  });
+
+  test('a damaged folder that was made startable by hand', async () => {
+    const { clone } = await cloned();
+    truncateSync(join(clone.folder, SEGMENT), 0);
+    await clone.run('--verify');
+    rmSync(join(clone.folder, 'ottla-clone.unfinished'));
+    expect(await clone.run('--execute')).toMatchObject(failure(/was removed, so Ottla may have served writes/));
   });
 
   test.each([undefined, 2])('a folder that was only read (brokers: %s) is not refused', async (brokers) => {

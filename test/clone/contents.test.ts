@@ -187,6 +187,22 @@ test('the records of a tiered topic are all in the folder', async () => {
   expect(await (await broker({ from: clone.folder })).records('orders')).toEqual(await source.records('orders'));
 });
 
+test('no record expires earlier than at the source, whose first segment begins before the log start offset', async () => {
+  const HOUR = 3_600_000;
+  const config = { 'segment.ms': 2.5 * HOUR, 'retention.ms': 10 * HOUR };
+  const source = await broker({ topics: [{ name: 'orders', config }] });
+  const first = Date.now() - 6 * HOUR;
+  for (const [index, record] of numbered(0, 6).entries())
+    await source.produce('orders', { ...record, timestamp: first + index * HOUR });
+  await commandsFor(source.bootstrapServers).json('topics empty orders --before 1');
+  const clone = cloneOf(source);
+  await clone.execute();
+  const copy = await broker({ from: clone.folder });
+  for (const each of [source, copy]) await each.clock.advance(7.5 * HOUR);
+  expect(await contentOf(source, 'orders')).toEqual(['3:v3', '4:v4', '5:v5']);
+  expect(await contentOf(copy, 'orders')).toContain('3:v3');
+});
+
 test('a registry is a source, with its ids, deleted versions, contexts and configs', async () => {
   const registry = (await broker({ schemaRegistry: true })).schemaRegistryUrl;
   const call = async (url: string | undefined, path: string, method = 'GET', body?: object): Promise<unknown> =>

@@ -62,7 +62,7 @@ export async function runClone(
   const records = recordsOf(options, (text) => commands.pointInTime(text, clock.now()));
   const path = resolve(session.terminal.cwd(), options.dataDir ?? DEFAULT_DATA_DIR);
   refuseFile(fs, path);
-  const folder = new CloneFolder(fs, path, options.brokers, (brokers) => nodesIn(path, brokers));
+  const folder = new CloneFolder(session.environment, path, options.brokers, (brokers) => nodesIn(path, brokers));
   try {
     const selection = {
       topics: options.topic ?? [],
@@ -125,7 +125,7 @@ async function copy(run: Run): Promise<void> {
     if (!folder.isMarkedUnfinished || isError(error, 'InvariantError', 'TypeError')) throw error;
     session.progress.clear();
     output.fail(
-      `${messageOf(error)}\n${name} is incomplete, and no broker starts from it. The same command continues.`,
+      `${messageOf(error)}\n${name} is incomplete, and no broker starts from it until a run succeeds. The same command continues; --exclude-topic leaves out a topic that keeps failing.`,
     );
     return session.reportInterruption();
   }

@@ -26,9 +26,13 @@ export class Fetcher {
     this.#lane = client.lane();
   }
 
-  /** Resolves to a result for each cursor, in their order. */
-  async fetch(send: Send, cursors: readonly Cursor[], maxWaitMs: number): Promise<Fetched[]> {
-    const { parts, isThrottled } = await fetchRanges(send, cursors, { ...this.#options, maxWaitMs }, this.#lane);
+  /**
+   * Resolves to a result for each cursor, in their order.
+   * @param limits for this request alone
+   */
+  async fetch(send: Send, cursors: readonly Cursor[], maxWaitMs: number, limits?: FetchOptions): Promise<Fetched[]> {
+    const options = { ...this.#options, ...limits, maxWaitMs };
+    const { parts, isThrottled } = await fetchRanges(send, cursors, options, this.#lane);
     const partOf = byPartition(parts);
     // The records of other partitions can fill a response.
     const isEmpty = !isThrottled && parts.every(({ records }) => !records?.length);

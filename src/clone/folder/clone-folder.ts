@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { isFileError, makeDurableDirectory, type DirectoryLock, type FileSystem } from '../../base/index.ts';
-import type { NewFolders } from '../../new-cluster/index.ts';
+import { metadataEndOffset } from '../../metadata/index.ts';
+import type { FolderServices, NewFolders } from '../../new-cluster/index.ts';
 import { UNFINISHED_CLONE } from '../../storage/index.ts';
 import { CloneError } from '../clone-error.ts';
 import { PROGRESS_FILE, readProgress, writeProgress, type CloneProgress } from './progress-file.ts';
@@ -24,7 +25,7 @@ export class CloneFolder {
    * Changes nothing but lock files. Throws CloneError if the folder has other content or has served writes, and FileError.
    * @param brokers by default as in the last run
    */
-  constructor(fs: FileSystem, path: string, brokers: number | undefined, layout: Layout) {
+  constructor({ fs, clock }: FolderServices, path: string, brokers: number | undefined, layout: Layout) {
     this.fs = fs;
     this.path = path;
     if (fs.info(join(path, PROGRESS_FILE)) === undefined) this.#refuseContent();
@@ -33,7 +34,7 @@ export class CloneFolder {
       this.earlier = readProgress(fs, path);
       this.brokers = brokers ?? this.earlier?.brokers;
       this.nodes = layout(this.brokers);
-      if (this.earlier !== undefined) this.#check(this.earlier);
+      if (this.earlier !== undefined) this.#check(this.earlier, clock.now());
     } catch (error) {
       this.close();
       throw error;
@@ -96,14 +97,19 @@ export class CloneFolder {
     return [...new Set([this.path, ...[this.nodes.controller, ...this.nodes.brokers].map(({ folder }) => folder)])];
   }
 
-  #check(earlier: CloneProgress): void {
+  #check(earlier: CloneProgress, now: number): void {
     const { fs, path } = this;
     if (this.brokers !== earlier.brokers) {
       const flag = earlier.brokers === undefined ? 'without --brokers' : `with --brokers ${earlier.brokers}`;
       throw new CloneError(`${path} was cloned ${flag}: do the same again, or choose another --data-dir`);
     }
     for (const folder of this.#folders) if (fs.info(folder) !== undefined) this.#lock(folder);
-    const write = servedWrite(fs, this.nodes, earlier);
+    const wasStartable = !this.isMarkedUnfinished && metadataEndOffset(fs, this.nodes.controller.folder) > 0;
+    if (earlier.finished === undefined && wasStartable)
+      throw new CloneError(
+        `${join(path, UNFINISHED_CLONE)} was removed, so Ottla may have served writes from ${path}: choose another --data-dir`,
+      );
+    const write = servedWrite(fs, this.nodes, earlier, now);
     if (write !== undefined)
       throw new CloneError(
         `Ottla has served writes from ${path}, so it is no longer a clone: ${write}. Choose another --data-dir`,

@@ -22,6 +22,8 @@ const COPIED = v.object({
     producerId: v.number(),
     records: v.number(),
     hasDeleteHorizon: v.boolean(),
+    sizeInBytes: v.number(),
+    maxTimestamp: v.number(),
   }),
   /** Since this time, ms since the epoch, the source may have compacted records that are not copied yet. */
   behindSince: v.number(),
@@ -59,6 +61,10 @@ const PROGRESS = v.object({
     v.object({
       metadataEndOffset: offset,
       metadataDigest: v.string(),
+      /** All that the run has written, also the internal ones. */
+      topics: v.array(v.string()),
+      /** When the committed offsets expire, ms since the epoch. */
+      offsetsExpireAt: v.number(),
       /** By partition; absent for 0. */
       logEnds: v.record(v.string(), offset),
     }),

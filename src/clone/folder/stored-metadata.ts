@@ -13,18 +13,25 @@ export function storedMetadata(fs: FileSystem, { nodeId, folder }: NodeFolder, c
 }
 
 /** A broker creates these topics without a write of a user. */
-export const isCreatedByBroker = (topic: string): boolean =>
+const isCreatedByBroker = (topic: string): boolean =>
   isInternalTopic(topic) || topic === SCHEMAS_TOPIC || topic === REMOTE_METADATA_TOPIC;
 
+/** Tells whether a broker has created a topic by itself. @param written the topics that the clone has written */
+function addedByBroker(written: readonly string[]): (topic: string) => boolean {
+  const names = new Set(written);
+  return (topic) => isCreatedByBroker(topic) && !names.has(topic);
+}
+
 /** A sorted line for each thing that users can change in the metadata. Leaders and epochs change with every start. */
-export function metadataLines(records: readonly MetadataRecord[]): string[] {
+export function metadataLines(records: readonly MetadataRecord[], written: readonly string[]): string[] {
+  const isAdded = addedByBroker(written);
   const names = new Map(
     records.flatMap(({ type, value }) => (type === 'TopicRecord' ? [[value.topicId, value.name]] : [])),
   );
   const lineOf = ({ type, value }: MetadataRecord): string | undefined => {
     if (type === 'PartitionRecord') {
       const topic = names.get(value.topicId) ?? '';
-      return isCreatedByBroker(topic)
+      return isAdded(topic)
         ? undefined
         : `partition ${topic}-${value.partitionId} on the brokers ${value.replicas.join()}`;
     }
@@ -32,7 +39,7 @@ export function metadataLines(records: readonly MetadataRecord[]): string[] {
       const { resourceType, resourceName, name } = value;
       if (resourceType !== ConfigResourceType.topic)
         return `config ${name}=${value.value} of ${resourceName || 'the cluster'}`;
-      return isCreatedByBroker(resourceName) ? undefined : `config ${name}=${value.value} of topic ${resourceName}`;
+      return isAdded(resourceName) ? undefined : `config ${name}=${value.value} of topic ${resourceName}`;
     }
     if (type === 'AccessControlEntryRecord') {
       const { principal, host, resourceName, resourceType, patternType, operation, permissionType } = value;
@@ -48,5 +55,12 @@ export function metadataLines(records: readonly MetadataRecord[]): string[] {
   return records.flatMap((record) => lineOf(record) ?? []).sort();
 }
 
-export const metadataDigest = (records: readonly MetadataRecord[]): string =>
-  nodeCrypto().createHash('sha256').update(metadataLines(records).join('\n')).digest('base64url');
+/** Also covers the ids of the topics, because a topic that was deleted and created again can have the same lines. */
+export function metadataDigest(records: readonly MetadataRecord[], written: readonly string[]): string {
+  const isAdded = addedByBroker(written);
+  const ids = records.flatMap(({ type, value }) =>
+    type === 'TopicRecord' && !isAdded(value.name) ? value.topicId : [],
+  );
+  const lines = [...ids.sort(), ...metadataLines(records, written)];
+  return nodeCrypto().createHash('sha256').update(lines.join('\n')).digest('base64url');
+}

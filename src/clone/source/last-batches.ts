@@ -2,13 +2,15 @@ import { partitionName, type Client, type FetchedPartition, type OffsetRange } f
 import type { RecordBatch } from '../../wire/records/index.ts';
 import { readBatches } from './read-batches.ts';
 
-/** The fields by which a later run recognizes a batch. */
+/** What a later run needs to know of a batch, mainly to recognize it. */
 export interface BatchIdentity {
   readonly crc: number;
   readonly leaderEpoch: number;
   readonly producerId: number;
   readonly records: number;
   readonly hasDeleteHorizon: boolean;
+  readonly sizeInBytes: number;
+  readonly maxTimestamp: number;
 }
 
 export const identityOf = (batch: RecordBatch): BatchIdentity => ({
@@ -17,6 +19,8 @@ export const identityOf = (batch: RecordBatch): BatchIdentity => ({
   producerId: batch.producerId,
   records: batch.recordCount,
   hasDeleteHorizon: batch.hasDeleteHorizon,
+  sizeInBytes: batch.sizeInBytes,
+  maxTimestamp: batch.maxTimestamp,
 });
 
 /** What the source has at the last offset that was copied. */

@@ -11,14 +11,17 @@ import {
   type OffsetRange,
   type TopicPartition,
 } from '../../client/index.ts';
-import { batchesOf, type RecordBatch } from '../../wire/records/index.ts';
+import type { RecordBatch } from '../../wire/records/index.ts';
 import { CloneError } from '../clone-error.ts';
+import { batchesIn, type SegmentEnds } from './segment-ends.ts';
 
 /** Receives the batches of one range, in order. */
 export interface BatchSink {
   readonly range: OffsetRange;
+  /** Without it, no batch is known to begin a segment. */
+  readonly segmentEnds?: SegmentEnds;
   /** The batches are adjacent in one buffer. There are none if the response has only batches after the range. */
-  add(batches: readonly RecordBatch[], response: FetchedPartition): void;
+  add(batches: readonly RecordBatch[], response: FetchedPartition, beginsSegment: boolean): void;
   /** The source has deleted the records before `offset`. Reading continues there. */
   deletedBefore(offset: number): void;
   /** The source has lost records that were read or listed. Reading ends. */
@@ -31,8 +34,8 @@ export interface ReadOptions {
   /** The number of partitions in one request. */
   readonly width: number;
   readonly partitionMaxBytes: number;
-  /** Called with the size of each response. The next request of that connection waits for it. */
-  readonly pace?: ((bytes: number) => Promise<void>) | undefined;
+  /** Called with the size of each response, and with the bytes read again for `SegmentEnds`. The next request waits for it. */
+  readonly pace?: ((bytes: number, repeatedBytes: number) => Promise<void>) | undefined;
 }
 
 /** These two limit the memory. With several requests under way, the source reads while this process writes. */
@@ -104,15 +107,17 @@ class Reading {
   }
 
   /** Returns whether the response had a whole batch that was not read before. */
-  add(response: FetchedPartition): boolean {
+  add(response: FetchedPartition, beginsSegment: boolean): boolean {
     const { cursor } = this;
-    const unread = [...batchesOf(response.records ?? Buffer.alloc(0))].filter((each) => each.lastOffset >= this.next);
+    const unread = [...batchesIn(response)].filter((each) => each.lastOffset >= this.next);
     const last = unread.at(-1);
     if (last === undefined) return false;
     this.sink.add(
       unread.filter(({ baseOffset }) => baseOffset < cursor.end),
       response,
+      beginsSegment,
     );
+    this.sink.segmentEnds?.passed(last);
     cursor.moveTo((this.next = Math.min(last.nextOffset, cursor.end)), last.partitionLeaderEpoch);
     return true;
   }
@@ -125,6 +130,7 @@ class QueueReader {
   readonly #isCancelled: () => boolean;
   readonly #fetcher: Fetcher;
   #uselessResponses = 0;
+  #repeatedBytes = 0;
 
   constructor(client: Client, options: ReadOptions, isCancelled: () => boolean) {
     this.#client = client;
@@ -144,7 +150,8 @@ class QueueReader {
         open = open.filter(({ isDone }) => !isDone);
         const ends = await Promise.allSettled(done.map(async ({ sink, next }) => sink.finish?.(next < sink.range.end)));
         for (const end of ends) if (end.status === 'rejected') throw end.reason;
-        await this.#options.pace?.(bytes);
+        await this.#options.pace?.(bytes, this.#repeatedBytes);
+        this.#repeatedBytes = 0;
       }
     } finally {
       this.#fetcher.close();
@@ -160,6 +167,20 @@ class QueueReader {
     let hasAdvanced = false;
     const errors = await this.#client.toLeaders([...byCursor.keys()], async (send, cursors) => {
       const results = await this.#fetcher.fetch(send, cursors, MAX_WAIT_MS);
+      const fetchAgain = async (cursor: Cursor, maxBytes: number): Promise<FetchedPartition | undefined> => {
+        const limits = { maxBytes, partitionMaxBytes: maxBytes };
+        const [result] = await this.#fetcher.fetch(send, [cursor], MAX_WAIT_MS, limits);
+        if (isKafkaError(result)) return undefined;
+        this.#repeatedBytes += result?.records?.length ?? 0;
+        return result;
+      };
+      const beginsSegment = await Promise.all(
+        cursors.map(async (cursor, at) => {
+          const result = results[at];
+          if (result === undefined || isKafkaError(result)) return false;
+          return byCursor.get(cursor)?.sink.segmentEnds?.isBefore(result, cursor, fetchAgain);
+        }),
+      );
       return cursors.map((cursor, at) => {
         const reading = byCursor.get(cursor) as Reading;
         const result = results[at];
@@ -167,7 +188,7 @@ class QueueReader {
         reading.reportLoss();
         if (result === undefined || isKafkaError(result)) return result;
         bytes += result.records?.length ?? 0;
-        if (reading.add(result)) hasAdvanced = true;
+        if (reading.add(result, beginsSegment[at] === true)) hasAdvanced = true;
         return undefined;
       });
     });

@@ -27,6 +27,7 @@ export interface Settings {
 }
 
 const OFFSETS_RETENTION = 'offsets.retention.minutes';
+export const DEFAULT_OFFSETS_RETENTION_MS = Number(brokerConfigs.get(OFFSETS_RETENTION)?.defaultValue) * 60_000;
 /** The configs of brokers that applications notice. */
 const NOTICED =
   /^(auto\.create\.topics\.enable|delete\.topic\.enable|num\.partitions|message\.max\.bytes|log\.retention\.\w+|offsets\.retention\.minutes|transaction\.max\.timeout\.ms|group\.[\w.]*(timeout\.ms|max\.size))$/;
@@ -49,12 +50,11 @@ export async function readSettings(client: Client, omissions: Omissions): Promis
   const quotas = await unlessRefused('quotas', describeQuotas(client));
   const configs = await unlessRefused(`the configs of the brokers, such as ${OFFSETS_RETENTION}`, configsOf(client));
   await nameUncopied(client, configs, omissions);
-  const minutes = Number(configs.find(({ name }) => name === OFFSETS_RETENTION)?.value);
+  const retentionMs = Number(configs.find(({ name }) => name === OFFSETS_RETENTION)?.value) * 60_000;
   return {
     acls: acls.filter((acl) => isKnownAcl(acl, omissions)),
     quotas: quotas.map((quota) => knownQuotas(quota, omissions)),
-    offsetsRetentionMs:
-      minutes > Number(brokerConfigs.get(OFFSETS_RETENTION)?.defaultValue) ? minutes * 60_000 : undefined,
+    offsetsRetentionMs: retentionMs > DEFAULT_OFFSETS_RETENTION_MS ? retentionMs : undefined,
   };
 }
 
