@@ -71,7 +71,10 @@ async function withOttla(
   );
   try {
     await printed(program, 'Ottla is ready');
-    await use(`127.0.0.1:${/is ready on [^ ]*?:(\d+)/.exec(program.lastOutput)?.[1]}`, `http://127.0.0.1:${port}`);
+    await use(
+      `127.0.0.1:${/Ottla is ready.*? on [^ ]*?:(\d+)/.exec(program.lastOutput)?.[1]}`,
+      `http://127.0.0.1:${port}`,
+    );
   } finally {
     await program.stop();
   }
