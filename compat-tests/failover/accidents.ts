@@ -157,7 +157,7 @@ export async function withJavaBroker(stage: Stage): Promise<void> {
     await java.launch();
     voters.brokers = [...voters.brokers, java];
     await until(
-      async () => (await voters.run('cluster', 'describe')).includes(java.machine.address),
+      async () => (await voters.run('cluster', 'health').catch(() => '')).includes(java.machine.address),
       'its start',
       180_000,
     );

@@ -10,7 +10,7 @@ import { untilBrokersKnow } from '../until-brokers-know.ts';
 import { ElectionTimer } from './election-timer.ts';
 import { fillStore, obstacleToFilling } from './fill-store.ts';
 import { HeadWriter } from './head-writer.ts';
-import { appendsBetween, encodeValue, epochKey, type Head } from './head.ts';
+import { appendsBetween, encodeValue, epochKey, NO_LEADER_ID, type Head } from './head.ts';
 import { Leadership } from './leadership.ts';
 import { hasMetadata, LogCopy, type Position } from './log-copy.ts';
 import type { CandidateOptions } from './options.ts';
@@ -22,6 +22,8 @@ import { StoreReader, unusable, type StoredHead, type StoreProblem } from './sto
 const PAUSE_MS = 500;
 /** Nodes that start together, and elections, cause problems that last less long. */
 const LOG_AFTER_MS = 3_000;
+/** Nodes whose lists of voters exclude each other must not take over from each other all the time. */
+const FORMER_VOTER_PAUSE_MS = 300_000;
 
 const IF_OLDER =
   'is older than the metadata that %s has seen, or was restored from a backup: correct ottla.controller.store, or run ' +
@@ -43,6 +45,8 @@ export class Candidate implements ServedController {
   /** The last epoch that this node has led or tried to. At the start, the last one that it has read. */
   #ownEpochId: string;
   #problem: { readonly reason: string; readonly sinceMs: number; logged: string | undefined } | undefined;
+  /** The last takeover from a leader that is not among this node's voters, on the monotonic clock. */
+  #replacedFormerVoterAt = -Infinity;
   #wake = (): void => {};
   #isClosed = false;
 
@@ -211,7 +215,9 @@ export class Candidate implements ServedController {
     if (problem !== undefined || this.#isClosed) return problem;
     const { head } = found;
     const isOwn = head.leaderId === this.#options.nodeId && head.epochId === this.#ownEpochId;
-    if ((!isOwn && !this.#timer.isDue) || seenByOthers.some(({ state }) => state === 'not asked')) return undefined;
+    const replacesFormerVoter = this.#replacesFormerVoter(head);
+    const isDue = isOwn || replacesFormerVoter || this.#timer.isDue;
+    if (!isDue || seenByOthers.some(({ state }) => state === 'not asked')) return undefined;
     // This node may have been wiped, or may have been down since the backup from which the store was restored.
     for (const { name, last } of seenByOthers) {
       const older = last?.clusterId === head.clusterId ? await this.#refuseOlder(head, last, name) : undefined;
@@ -224,7 +230,15 @@ export class Candidate implements ServedController {
         `half of the voters must confirm that ${this.#options.store.name} has their metadata, and this node waits for ` +
           absent.map(({ name, problem: reason }) => `${name}: ${reason}`).join('; '),
       );
+    if (replacesFormerVoter) this.#replacedFormerVoterAt = this.#options.clock.elapsed();
     return this.#takeOver(found);
+  }
+
+  /** While the list of voters changes, this node's broker has no address for a leader that is no longer in it. */
+  #replacesFormerVoter({ leaderId }: Head): boolean {
+    const { voters, clock } = this.#options;
+    const isFormer = leaderId !== NO_LEADER_ID && !voters.some(({ id }) => id === leaderId);
+    return isFormer && clock.elapsed() - this.#replacedFormerVoterAt >= FORMER_VOTER_PAUSE_MS;
   }
 
   async #follow(head: Head): Promise<StoreProblem | undefined> {

@@ -36,7 +36,8 @@ export interface Voter {
 /** Three brokers and three candidates on a store in memory. */
 export class FailoverCluster extends SimulatedCluster {
   readonly quorum = new MemoryQuorum(this.time.clock);
-  readonly voters: readonly Machine[];
+  /** A change applies to the nodes that start after it. */
+  voters: readonly Machine[];
   readonly #options: FailoverOptions;
   readonly #candidates = new Map<Machine, Voter>();
 

@@ -121,6 +121,16 @@ describe('a takeover', () => {
       expect(await createTopic(cluster, 'later')).toBe(ErrorCode.NONE);
     }));
 
+  test('replaces a leader that a restarted node no longer has among its voters', () =>
+    run({ isCombined: true }, async (cluster) => {
+      const former = await leaderOf(cluster);
+      const [restarted] = standbysOf(cluster);
+      await cluster.down(restarted);
+      cluster.voters = cluster.voters.filter((voter) => voter !== former);
+      await cluster.up(restarted);
+      expect(cluster.leader?.machine).toBe(restarted);
+    }));
+
   test('waits longer after it has replaced a leader that was only slow', () =>
     run({}, async (cluster) => {
       const epoch = Number(cluster.leader?.candidate.activeEpoch);
