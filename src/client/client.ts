@@ -84,6 +84,19 @@ export class Client {
     return this.#repeat(options, (deadline) => this.#view.refresh(topics, deadline, options.creates));
   }
 
+  /**
+   * Like `metadata`, but asks all brokers, so that one that is cut off from the controller cannot hide a new leader or a deleted
+   * topic. For the timeout of this call, other calls avoid the metadata of such a broker.
+   */
+  newestMetadata(
+    topics: readonly string[],
+    options: CallOptions & Pick<SendOptions, 'lane'> = {},
+  ): Promise<MetadataResponse> {
+    return this.#repeat(options, (deadline) =>
+      this.#view.refreshFromAll(topics, deadline, this.deadline(0), options.lane),
+    );
+  }
+
   /** Sends a request that every broker answers, or forwards to the controller. */
   toAny<Q extends Message, P extends Message>(
     api: MessagePair<Q, P>,
@@ -142,9 +155,9 @@ export class Client {
     return this.#view.leader(partition)?.nodeId ?? -1;
   }
 
-  /** The last known topic id and leader epoch. Sends no request. */
+  /** The last known topic id, leader and leader epoch. Sends no request. */
   knownLog(partition: TopicPartition): LogIdentity {
-    return this.#view.known(partition) ?? { topicId: ZERO_UUID, leaderEpoch: -1 };
+    return this.#view.known(partition) ?? { topicId: ZERO_UUID, leaderEpoch: -1, leaderId: -1 };
   }
 
   /** Opens separate connections, for requests that brokers hold. They close with the client at the latest. */

@@ -3,8 +3,9 @@ import { DescribeCluster, FindCoordinator, Metadata, type MetadataResponse } fro
 import type { Deadline } from './deadline.ts';
 import { asValue, checked, errorIn, isKafkaError, KafkaError, partOrError } from './kafka-error.ts';
 import type { Lane, Send } from './lane.ts';
+import { newestMetadata } from './newest-metadata.ts';
 import { partitionName, type TopicPartition } from './partitions.ts';
-import type { BrokerAddress, Transport } from './transport.ts';
+import { addressKey, type BrokerAddress, type Transport } from './transport.ts';
 
 export type CoordinatorType = 'group' | 'transaction';
 
@@ -15,9 +16,6 @@ export type Route = BrokerAddress | KafkaError;
 export interface LogIdentity {
   readonly topicId: string;
   readonly leaderEpoch: number;
-}
-
-interface Leader extends LogIdentity {
   readonly leaderId: number;
 }
 
@@ -31,10 +29,12 @@ export class ClusterView {
   readonly #lane: Lane;
   #brokers: ReadonlyMap<number, BrokerAddress> = new Map();
   /** The leader of each partition, or the error code of the topic. */
-  readonly #leaders = new Map<string, readonly Leader[] | number>();
+  readonly #leaders = new Map<string, readonly LogIdentity[] | number>();
   readonly #coordinators = { group: new Map<string, Route>(), transaction: new Map<string, Route>() };
   /** Selects the broker for requests that every broker can answer. It changes only after a failure. */
   #turn = 0;
+  /** The `addressKey` of the brokers that `refreshFromAll` has found behind. They are asked last, until they may have caught up. */
+  #outdated: { readonly keys: ReadonlySet<string>; readonly until: Deadline } | undefined;
   #wasReached = false;
 
   constructor(transport: Transport, lane: Lane) {
@@ -63,11 +63,14 @@ export class ClusterView {
   /** Tries each broker once, until one answers. */
   async #askInTurn<T>(deadline: Deadline, ask: (send: Send) => Promise<T>): Promise<T> {
     const candidates = [...this.#transport.bootstrap(), ...this.#brokers.values()];
-    const first = this.#turn;
+    const at = (turn: number) => candidates[turn % candidates.length] as BrokerAddress;
+    const outdated = this.#outdated?.until.leftMs === 0 ? undefined : this.#outdated?.keys;
+    const rank = (turn: number): number => Number(outdated?.has(addressKey(at(turn))) === true);
+    const turns = candidates.map((_, index) => this.#turn + index).sort((one, other) => rank(one) - rank(other));
     let failure: KafkaError | undefined;
-    for (let turn = first; turn < first + candidates.length; turn++) {
+    for (const turn of turns) {
       try {
-        const answer = await ask(this.#lane.sender(candidates[turn % candidates.length] as BrokerAddress, deadline));
+        const answer = await ask(this.#lane.sender(at(turn), deadline));
         this.#wasReached = true;
         return answer;
       } catch (error) {
@@ -87,16 +90,38 @@ export class ClusterView {
 
   /** @param names null for all topics */
   async refresh(names: readonly string[] | null, deadline: Deadline, creates = false): Promise<MetadataResponse> {
-    const topics = names && [...new Set(names)].map((name) => ({ name }));
-    const response = await this.#askInTurn(deadline, async (send) => {
-      if (this.#transport.reachesControllers === true) return describeControllers(send);
-      const answer = await send(Metadata, { topics, allowAutoTopicCreation: creates }, { isQuick: true });
-      if (answer.brokers.length > 0) return answer;
-      throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, undefined, 'the cluster has no active broker');
+    return this.#store(
+      await this.#askInTurn(deadline, (send) =>
+        this.#transport.reachesControllers === true ? describeControllers(send) : askMetadata(send, names, { creates }),
+      ),
+    );
+  }
+
+  /**
+   * Like `refresh`, with the newest metadata that any broker has.
+   * @param short limits the wait for each further broker, because it may be down
+   */
+  async refreshFromAll(
+    names: readonly string[],
+    deadline: Deadline,
+    short: Deadline,
+    lane?: Lane,
+  ): Promise<MetadataResponse> {
+    const ask = (send: Send) => askMetadata(send, names, { lane });
+    const first = await this.#askInTurn(deadline, ask);
+    const bootstrap = this.#transport.bootstrap();
+    if (first.brokers.length === 1 && bootstrap.length === 1) return this.#store(first);
+    const { metadata, outdated } = await newestMetadata(first, bootstrap, async (broker) => {
+      const response = await ask(this.#lane.sender(broker, short)).catch(asValue);
+      return isKafkaError(response) ? undefined : response;
     });
+    this.#outdated = { keys: outdated, until: deadline };
+    return this.#store(metadata);
+  }
+
+  #store(response: MetadataResponse): MetadataResponse {
     this.#brokers = new Map(response.brokers.map((broker) => [broker.nodeId, broker]));
     for (const { name, topicId, errorCode, partitions } of response.topics) {
-      partitions.sort((one, other) => one.partitionIndex - other.partitionIndex);
       this.#leaders.set(
         name ?? '',
         errorCode || partitions.map(({ leaderId, leaderEpoch }) => ({ leaderId, leaderEpoch, topicId })),
@@ -122,7 +147,7 @@ export class ClusterView {
     return this.#brokers.get(this.known(partition)?.leaderId ?? -1);
   }
 
-  known({ topic, partition }: TopicPartition): Leader | undefined {
+  known({ topic, partition }: TopicPartition): LogIdentity | undefined {
     const leaders = this.#leaders.get(topic);
     return typeof leaders === 'object' ? leaders[partition] : undefined;
   }
@@ -155,6 +180,20 @@ export class ClusterView {
     }
     return keys.map((key) => known.get(key) ?? (errorIn(undefined, `${type} ${key}`) as KafkaError));
   }
+}
+
+async function askMetadata(
+  send: Send,
+  names: readonly string[] | null,
+  { creates = false, lane }: { readonly creates?: boolean; readonly lane?: Lane | undefined },
+): Promise<MetadataResponse> {
+  const topics = names && [...new Set(names)].map((name) => ({ name }));
+  const response = await send(Metadata, { topics, allowAutoTopicCreation: creates }, { isQuick: true, lane });
+  if (response.brokers.length === 0)
+    throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, undefined, 'the cluster has no active broker');
+  for (const { partitions } of response.topics)
+    partitions.sort((one, other) => one.partitionIndex - other.partitionIndex);
+  return response;
 }
 
 const CONTROLLER_ENDPOINTS = 2;

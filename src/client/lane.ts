@@ -3,7 +3,7 @@ import type { NodeUnavailableError } from '../network/index.ts';
 import { ErrorCode, type Infer, type Input, type Message, type MessagePair } from '../wire/index.ts';
 import type { Deadline } from './deadline.ts';
 import { KafkaError } from './kafka-error.ts';
-import type { BrokerAddress, Channel, Transport } from './transport.ts';
+import { addressKey, type BrokerAddress, type Channel, type Transport } from './transport.ts';
 import { Wakeup } from './wakeup.ts';
 
 /** The body of a request, or a function that builds it for the negotiated version. */
@@ -13,7 +13,7 @@ export interface SendOptions {
   /** Such as the last version that names topics instead of their ids. */
   readonly maxVersion?: number;
   /** For a request that the broker may hold: the connections of `Client.lane`, so that it delays no other request. */
-  readonly lane?: Lane;
+  readonly lane?: Lane | undefined;
   /** The time for which the broker may hold the request, ms. It is added to the request timeout. */
   readonly waitMs?: number;
   /** For a request that every broker answers at once: it gets half of the time left, so that it can be repeated if it is lost. */
@@ -115,7 +115,7 @@ export class Lane {
 
   #peer(to: BrokerAddress): Peer {
     this.#checkOpen();
-    const key = `${to.host}:${to.port}`;
+    const key = addressKey(to);
     const peer = this.#peers.get(key) ?? {
       channel: this.#options.transport.open(to, this.#options),
       throttledUntil: -Infinity,

@@ -9,6 +9,8 @@ export interface BrokerAddress extends Address {
   readonly nodeId: number;
 }
 
+export const addressKey = ({ host, port }: Address): string => `${host}:${port}`;
+
 /** A connection to one broker that reopens itself. Rejects with NodeUnavailableError. */
 export type Channel = Pick<NodeClient, 'send' | 'versionOf' | 'close'>;
 

@@ -235,6 +235,37 @@ test('a retry without idempotence is reported', async () => {
   });
 });
 
+describe('a retry without idempotence', () => {
+  const TWICE = { code: 1, err: expect.stringContaining('may be in the log twice') };
+
+  test.each([
+    [{ close: 'before' }, 1, { code: 0, err: '' }],
+    [{ close: 'before' }, 2, { code: 0, err: '' }],
+    [{ error: 'NOT_LEADER_OR_FOLLOWER' }, 2, { code: 0, err: '' }],
+    [{ close: 'after' }, 2, TWICE],
+  ] as const)('after %j of request %i is reported only if the log has a copy', async (effect, call, result) => {
+    const kafka = await broker({ topics: ['o'] });
+    await kafka.produce('o', { value: 'earlier', timestamp: 1 });
+    kafka.addFault({ api: 'Produce', call, ...effect });
+    const { run } = commandsFor(kafka.bootstrapServers);
+    expect(await run('produce o -X acks=1 -X batch.size=1', { input: 'd\ne\nf' })).toMatchObject(result);
+    expect(await kafka.records('o')).toHaveLength(4 + result.code);
+  });
+
+  test('is reported if the first request can have arrived after it', async () => {
+    const kafka = await broker({ topics: ['o'] });
+    kafka.addFault({ api: 'Produce', close: 'before', times: 1 });
+    await onStage(kafka, async ({ client }) => {
+      const incidents: Incident[] = [];
+      const producer = new Producer(client, { acks: 'leader', onIncident: (each) => incidents.push(each) });
+      await producer.send([{ topic: 'o', key: null, value: Buffer.from('a') }]);
+      await kafka.produce('o', 'a');
+      await producer.confirm();
+      expect(incidents).toMatchObject([{ kind: 'repeated' }]);
+    });
+  });
+});
+
 test.each<['2.8' | '3.9', number[]]>([
   ['2.8', [-3, -4, -5, -6]],
   ['3.9', [-6]],

@@ -1,18 +1,22 @@
 /** `produce` ends with 0 only if the logs still have the records that they have acknowledged. */
 import { PassThrough } from 'node:stream';
 import { afterEach, describe, expect, test } from '@jest/globals';
+import { systemClock } from '../../src/base/index.ts';
+import { Client, networkTransport, parseBootstrapServers } from '../../src/client/index.ts';
 import { clientProgram } from '../../src/commands/index.ts';
-import { startCluster, type TestBroker, type TestCluster } from '../../src/testing/index.ts';
+import { connectTcp } from '../../src/network/index.ts';
+import { startCluster, type ClusterBroker, type TestBroker, type TestCluster } from '../../src/testing/index.ts';
+import { ApiVersions, Metadata } from '../../src/wire/messages/index.ts';
 import { broker } from '../kit/broker.ts';
 import { commandsFor, onTerminal } from '../kit/client-command.ts';
 
 const LOST = /^ottla: o-0: acknowledged records are lost, .* those at offsets? \d.* are missing$/m;
 
 /** Starts `produce o`, which runs until `end`. */
-function producing(kafka: TestBroker, flags = '') {
+function producing(kafka: TestBroker, flags = '', servers = kafka.bootstrapServers) {
   const stdin = new PassThrough();
   const ran = onTerminal(async (terminal) => {
-    const line = `produce o -b ${kafka.bootstrapServers}${flags}`;
+    const line = `produce o -b ${servers}${flags}`;
     await clientProgram(Object.assign(terminal, { stdin })).parseAsync(line.split(' '), { from: 'user' });
   });
   return {
@@ -20,7 +24,7 @@ function producing(kafka: TestBroker, flags = '') {
       stdin.write(`${value}\n`);
       await kafka.waitForRecords('o', { value }, { timeout: '1 min' });
     },
-    end: () => (stdin.end(), ran),
+    end: (last?: string) => (stdin.end(last), ran),
   };
 }
 
@@ -29,17 +33,53 @@ async function createAgain(kafka: TestBroker): Promise<void> {
   await kafka.createTopics('o');
 }
 
+const clientOf = (servers: string): Client =>
+  new Client({
+    transport: networkTransport(parseBootstrapServers(servers), connectTcp, 'client'),
+    clock: systemClock,
+    clientId: 'test',
+  });
+
+/** A broker with the version of Metadata that Apache Kafka 2.7 has. */
+async function withoutTopicIds(): Promise<TestBroker> {
+  const kafka = await broker({ topics: ['o'] });
+  const client = clientOf(kafka.bootstrapServers);
+  const { apiKeys } = await client.toAny(ApiVersions, { clientSoftwareName: 'a', clientSoftwareVersion: '1' });
+  client.close();
+  const older = apiKeys.map((each) => (each.apiKey === Metadata.request.apiKey ? { ...each, maxVersion: 9 } : each));
+  kafka.addFault({ api: 'ApiVersions', clientId: 'ottla', answer: { apiKeys: older } });
+  return kafka;
+}
+
 describe.each(['', ' -X acks=1'])('produce%s', (flags) => {
   test.each([
-    ['stays empty', []],
-    ['gets as many records from others', ['x']],
-  ])('fails if its topic is created again and %s', async (_, others) => {
-    const kafka = await broker({ topics: ['o'] });
+    ['stays empty', [], true],
+    ['gets as many records from others', ['x'], true],
+    ['stays empty, without topic ids', [], false],
+    ['gets as many records from others, without topic ids', ['x'], false],
+  ])('fails if its topic is created again and %s', async (_, others, hasIds) => {
+    const kafka = hasIds ? await broker({ topics: ['o'] }) : await withoutTopicIds();
     const producer = producing(kafka, flags);
     await producer.send('first');
     await createAgain(kafka);
     for (const value of others) await kafka.produce('o', { value, timestamp: 1 });
     expect(await producer.end()).toMatchObject({ code: 1, err: expect.stringMatching(LOST) });
+  });
+
+  test('fails if its topic is created again between two records with consecutive offsets', async () => {
+    const kafka = await broker({ topics: ['o'] });
+    const producer = producing(kafka, flags);
+    await producer.send('first');
+    await createAgain(kafka);
+    await kafka.produce('o', { value: 'x', timestamp: 1 });
+    expect(await producer.end('second')).toMatchObject({ code: 1, err: expect.stringMatching(LOST) });
+  });
+
+  test('succeeds without topic ids, also without the right to read', async () => {
+    const kafka = await withoutTopicIds();
+    expect(await producing(kafka, flags).end('a')).toMatchObject({ code: 0, err: '' });
+    kafka.addFault({ api: 'Fetch', clientId: 'ottla', error: 'TOPIC_AUTHORIZATION_FAILED' });
+    expect(await producing(kafka, flags).end('b')).toMatchObject({ code: 0, err: '' });
   });
 
   test('succeeds if its topic is created again before the first record', async () => {
@@ -54,6 +94,30 @@ describe.each(['', ' -X acks=1'])('produce%s', (flags) => {
     await createAgain(kafka);
     await producer.send('first');
     expect(await producer.end()).toMatchObject({ code: 0, err: '' });
+  });
+});
+
+test('consume notices a topic that was created again, without topic ids', async () => {
+  const kafka = await withoutTopicIds();
+  const { run } = commandsFor(kafka.bootstrapServers);
+  await kafka.produce('o', { value: 'old', timestamp: 1 });
+  expect(await run('consume o')).toEqual({ code: 0, out: 'old\n', err: '' });
+  let isHeld = true;
+  const held = kafka.addFault({
+    api: 'Fetch',
+    clientId: 'ottla',
+    when: ({ body }) => isHeld && JSON.stringify(body).includes('"fetchOffset":1'),
+    error: 'NOT_LEADER_OR_FOLLOWER',
+  });
+  const consuming = run('consume o --follow --max 2');
+  await held.wait(1, { timeout: '1 min' });
+  await createAgain(kafka);
+  await kafka.produce('o', 'missed', 'new');
+  isHeld = false;
+  expect(await consuming).toMatchObject({
+    code: 1,
+    out: 'old\nnew\n',
+    err: expect.stringContaining('o-0: the log no longer has the record that was read at offset 0'),
   });
 });
 
@@ -90,6 +154,65 @@ describe('in a cluster', () => {
     expect(await producer.end()).toMatchObject({ code: 1, err: expect.stringMatching(LOST) });
   });
 
+  /** The producer's bootstrap server is the leader. */
+  async function startAtLeader(flags = '') {
+    const config = { 'min.insync.replicas': 1, 'broker.session.timeout.ms': 600_000 };
+    cluster = await startCluster({ brokers: 2, config, topics: ['o'] });
+    const leader = await cluster.leader('o');
+    const producer = producing(cluster, flags, leader.address);
+    await producer.send('first');
+    return { producer, leader };
+  }
+
+  /** Makes a broker answer the commands as it does now, like one that gets no more news from the controller. */
+  async function freezeMetadata({ address, nodeId }: ClusterBroker): Promise<void> {
+    const client = clientOf(address);
+    const answer = await client.metadata(['o']);
+    client.close();
+    cluster.addFault({ api: 'Metadata', clientId: 'ottla', nodeId, answer });
+  }
+
+  test('produce with acks=1 fails if no follower copies its records', async () => {
+    const { producer, leader } = await startAtLeader(' -X acks=1 --timeout 1s');
+    cluster.cut(leader);
+    expect(await producer.end('second')).toMatchObject({
+      code: 1,
+      err: expect.stringMatching(/o-0: acknowledged records at offset 1 may be lost: .*have not copied them/),
+    });
+  });
+
+  test('produce does not believe one broker that still has the deleted topic', async () => {
+    const { producer, leader } = await startAtLeader(' --timeout 1s');
+    await freezeMetadata(leader);
+    await commandsFor(cluster.bootstrapServers).json('topics delete o -X client.id=other');
+    expect(await producer.end()).toMatchObject({
+      code: 1,
+      err: expect.stringMatching(/topic o: brokers \d and \d disagree whether it was deleted/),
+    });
+  });
+
+  test('commands find the new leader although their broker is cut off and believes that it leads', async () => {
+    const config = {
+      'min.insync.replicas': 1,
+      'broker.session.timeout.ms': 2_000,
+      'broker.heartbeat.interval.ms': 100,
+    };
+    cluster = await startCluster({ brokers: 2, config, topics: ['o'] });
+    const former = await cluster.leader('o');
+    const producer = producing(cluster, ' -X acks=1', former.address);
+    await producer.send('first');
+    await commandsFor(former.address).json('groups reset g --to earliest -t o --execute');
+    cluster.cut(former);
+    const { address } = await cluster.leader('o');
+    await commandsFor(address).run('produce o', { input: 'x\ny' });
+    await commandsFor(address).json('topics create later -r 1');
+    const { run, json } = commandsFor(former.address);
+    expect(await run('consume o')).toEqual({ code: 0, out: 'first\nx\ny\n', err: '' });
+    expect(await run('consume later')).toEqual({ code: 0, out: '', err: '' });
+    expect(await json('groups reset g --to latest -t o')).toMatchObject({ offsets: [{ new: 3 }] });
+    expect(await producer.end('second')).toMatchObject({ code: 1, err: expect.stringMatching(LOST) });
+  });
+
   test('clean elections lose nothing, and the check needs no right to read', async () => {
     const { producer, leader } = await start();
     cluster.addFault({ api: 'Fetch', clientId: 'ottla', error: 'TOPIC_AUTHORIZATION_FAILED' });
@@ -109,6 +232,7 @@ test.each([
   const producer = producing(kafka, ' --timeout 3s');
   await producer.send('first');
   await createAgain(kafka);
+  await kafka.produce('o', 'x');
   kafka.addFault({ api, clientId: 'ottla', ...(error === undefined ? { close: 'before' } : { error }) });
   expect(await producer.end()).toMatchObject({ code: 1, err: expect.stringMatching(message) });
 });

@@ -2,7 +2,7 @@ import { ErrorCode } from '../../wire/index.ts';
 import { DeleteRecords, ListOffsets, type ListOffsetsResponse } from '../../wire/messages/index.ts';
 import type { CallOptions, Client } from '../client.ts';
 import { isKafkaError, KafkaError, partOrError, type Outcome, type WithErrorCode } from '../kafka-error.ts';
-import type { Send } from '../lane.ts';
+import type { Send, SendOptions } from '../lane.ts';
 import {
   byPartition,
   byTopic,
@@ -41,7 +41,7 @@ export interface ListedOffset extends PartitionOffset, Outcome {
   readonly leaderEpoch: number;
 }
 
-export interface ListOffsetsOptions extends CallOptions {
+export interface ListOffsetsOptions extends CallOptions, Pick<SendOptions, 'lane'> {
   readonly isolation?: Isolation | undefined;
 }
 
@@ -52,7 +52,7 @@ export async function listOffsets(
   at: OffsetSpec,
   options: ListOffsetsOptions = {},
 ): Promise<ListedOffset[]> {
-  const query = { isolation: options.isolation, timeoutMs: client.requestTimeoutMs };
+  const query = { isolation: options.isolation, lane: options.lane, timeoutMs: client.requestTimeoutMs };
   const results = await client.toLeaders(partitions, (send, share) => listOffsetsFrom(send, share, at, query), options);
   return results.map((result, index) => {
     const { topic, partition } = partitions[index] as TopicPartition;
@@ -69,18 +69,19 @@ export async function listOffsetsFrom(
   send: Send,
   partitions: readonly TopicPartition[],
   at: OffsetSpec,
-  { isolation, timeoutMs }: { readonly isolation: Isolation | undefined; readonly timeoutMs: number },
+  { isolation, timeoutMs, lane }: Pick<ListOffsetsOptions, 'isolation' | 'lane'> & { readonly timeoutMs: number },
 ): Promise<(ListedPart | KafkaError)[]> {
   const timestamp = typeof at === 'number' ? at : TIMESTAMPS[at];
   // A broker refuses a partition that a request names twice.
   const distinct = new Map(partitions.map((each) => [partitionName(each), each])).values();
   const topics = byTopic(distinct, ({ partition }) => ({ partitionIndex: partition, timestamp }));
-  const response = await send(ListOffsets, (version) => {
+  const body = (version: number) => {
     const needed = FIRST_VERSIONS.get(timestamp) ?? 0;
     if (version >= needed) return { replicaId: -1, isolationLevel: isolationLevel(isolation), topics, timeoutMs };
     const detail = `the timestamp ${timestamp} needs version ${needed} of ListOffsets, but the broker has version ${version}`;
     throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, undefined, detail);
-  });
+  };
+  const response = await send(ListOffsets, body, { lane });
   return resultsFor(partitions, partitionsIn(response.topics));
 }
 

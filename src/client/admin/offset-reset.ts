@@ -65,6 +65,8 @@ export async function planOffsetReset(
   const committed: readonly PartitionOffset[] =
     shared ?? allSucceeded(await committedOffsets(client, [groupId])).flatMap(({ offsets }) => offsets);
   const chosen = partitions ?? (strategy.to === 'offsets' ? strategy.offsets : committed);
+  // A former leader that is cut off from the controller would name an old end.
+  await client.newestMetadata(chosen.map(({ topic }) => topic));
   const list = async (at: OffsetSpec) => allSucceeded(await listOffsets(client, chosen, at));
   const [starts, ends] = await Promise.all([list('earliest'), list('latest')]);
   const timed = strategy.to === 'time' ? await list(Math.max(0, strategy.timestampMs)) : [];

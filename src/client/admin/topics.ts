@@ -32,9 +32,16 @@ export interface TopicDescription extends TopicOutcome {
 
 /** Describes the named topics, or all including the internal ones. Sorted by name. */
 export async function describeTopics(client: Client, names?: readonly string[]): Promise<TopicDescription[]> {
-  const { topics } = await client.metadata(names ?? null);
-  return topics.map(described).sort((one, other) => compareNames(one.name, other.name));
+  return topicsIn(await client.metadata(names ?? null));
 }
+
+/** Like `describeTopics`, with `Client.newestMetadata`. */
+export async function describeNewestTopics(client: Client, names: readonly string[]): Promise<TopicDescription[]> {
+  return topicsIn(await client.newestMetadata(names));
+}
+
+const topicsIn = ({ topics }: MetadataResponse): TopicDescription[] =>
+  topics.map(described).sort((one, other) => compareNames(one.name, other.name));
 
 type TopicMetadata = MetadataResponse['topics'][number];
 

@@ -1,7 +1,8 @@
 /** Remembers where the records of a partition were acknowledged, and finds out whether the log still has them. */
+import { ZERO_UUID } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
-import { Metadata, OffsetForLeaderEpoch } from '../../wire/messages/index.ts';
-import { batchesOf, RecordBatch } from '../../wire/records/index.ts';
+import { OffsetForLeaderEpoch } from '../../wire/messages/index.ts';
+import { batchesOf, type RecordBatch } from '../../wire/records/index.ts';
 import { listOffsets, resultsFor } from '../admin/log-offsets.ts';
 import type { Client } from '../client.ts';
 import type { LogIdentity } from '../cluster-view.ts';
@@ -9,15 +10,19 @@ import { fetchRanges } from '../consumer/fetch-request.ts';
 import { offsetsText, type Incident } from '../incident.ts';
 import { isKafkaError, type KafkaError } from '../kafka-error.ts';
 import type { Lane } from '../lane.ts';
-import { byPartition, partitionName, type TopicPartition } from '../partitions.ts';
+import { partitionName, type TopicPartition } from '../partitions.ts';
 
-/** Batches that one leader has acknowledged without a pause. If the log has the last one, it has all. */
-interface Span extends LogIdentity {
+/** Identifies a batch. The checksum cannot, because a broker may compress a batch again or set its time. */
+type Mark = Pick<RecordBatch, 'baseOffset' | 'nextOffset' | 'recordCount' | 'producerId' | 'maxTimestamp'>;
+
+/** Batches that one leader has acknowledged without a pause. If the log has the first and the last one, it has all. */
+export interface Span extends LogIdentity {
   readonly start: number;
   readonly end: number;
   /** On the monotonic clock. */
   readonly acknowledgedAt: number;
-  readonly last: Pick<RecordBatch, 'baseOffset' | 'producerId' | 'maxTimestamp'>;
+  readonly first: Mark;
+  readonly last: Mark;
 }
 
 /** In a longer pause, the leader can change twice without an error that tells the producer, ms. */
@@ -38,16 +43,18 @@ export class Acknowledged implements TopicPartition {
     this.partition = partition;
   }
 
-  get isEmpty(): boolean {
-    return this.#spans.length === 0;
+  /** A copy, for `confirm`. */
+  get spans(): Span[] {
+    return [...this.#spans];
   }
 
   /**
    * Returns an incident if the offsets have gone back.
    * @param log as it was known before the request, so the batch may be in a later epoch or topic
    */
-  add(log: LogIdentity, sent: Buffer, baseOffset: number, now: number): Incident | undefined {
-    const { recordCount, producerId, maxTimestamp } = new RecordBatch(sent, 0);
+  add(log: LogIdentity, sent: RecordBatch, baseOffset: number, now: number): Incident | undefined {
+    const { recordCount, producerId, maxTimestamp } = sent;
+    const last = { baseOffset, nextOffset: baseOffset + recordCount, recordCount, producerId, maxTimestamp };
     const previous = this.#spans.at(-1);
     const hasGoneBack = previous !== undefined && baseOffset < previous.end;
     if (hasGoneBack) this.#spans = this.#spans.filter(({ end }) => end <= baseOffset);
@@ -57,16 +64,21 @@ export class Acknowledged implements TopicPartition {
     this.#spans.push({
       ...log,
       start: continues ? previous.start : baseOffset,
-      end: baseOffset + recordCount,
+      end: last.nextOffset,
       acknowledgedAt: now,
-      last: { baseOffset, producerId, maxTimestamp },
+      first: continues ? previous.first : last,
+      last,
     });
     return hasGoneBack ? this.#lost(`it ended at offset ${previous.end}, and continued at ${baseOffset}`) : undefined;
   }
 
   /** @param current undefined if the topic is missing */
-  async confirm(client: Client, lane: Lane, current: LogIdentity | undefined): Promise<Incident | undefined> {
-    const spans = [...this.#spans];
+  async confirm(
+    client: Client,
+    lane: Lane,
+    spans: readonly Span[],
+    current: LogIdentity | undefined,
+  ): Promise<Incident | undefined> {
     const missing: Span[] = [];
     let worst: Verdict = 'kept';
     for (const span of spans) {
@@ -84,24 +96,36 @@ export class Acknowledged implements TopicPartition {
     const end = (worst === 'lost' ? missing : spans).at(-1)?.end ?? 0;
     const offsets = offsetsText(missing[0]?.start ?? 0, end);
     if (worst === 'lost') return this.#lost(`some or all of those at ${offsets} are missing`);
-    const message = `${partitionName(this)}: acknowledged records at ${offsets} may be lost, because the leader or the topic has changed, and they cannot be checked: ${worst.doubt}`;
+    const message = `${partitionName(this)}: acknowledged records at ${offsets} may be lost, because the leader or the topic may have changed, and they cannot be checked: ${worst.doubt}`;
     return { kind: 'lost', message };
   }
 
   async #judge(client: Client, lane: Lane, span: Span, current: LogIdentity | undefined): Promise<Verdict> {
-    if (current !== undefined && isSameLog(span, current)) return 'kept';
-    const isSameTopic = span.topicId === current?.topicId;
-    if (isSameTopic && (await this.#hasEpochUpTo(client, lane, span))) return 'kept';
+    const isUnchanged = current !== undefined && isSameLog(span, current);
+    // Without an id, a topic that was created again looks like the old one.
+    const isSameTopic = span.topicId === current?.topicId && span.topicId !== ZERO_UUID;
+    if (isSameTopic && (isUnchanged || (await this.#hasEpochUpTo(client, lane, span)))) return 'kept';
     // The records may have been written after a change of which the producer did not know.
-    const batch = await this.#batchAt(client, lane, span.last.baseOffset);
+    const verdict = await this.#find(client, lane, span.last);
+    if (verdict === 'kept')
+      return span.first !== span.last && (await this.#find(client, lane, span.first)) === 'lost' ? 'lost' : 'kept';
+    if (verdict === 'lost') return verdict;
+    const logEnd = await this.#logEnd(client, lane);
+    if (logEnd === undefined) return verdict;
+    if (logEnd < span.end) return 'lost';
+    // On a broker without ids, offsets and epochs are all that a producer without the right to read can compare.
+    const hasNoIds = span.topicId === ZERO_UUID && current?.topicId === ZERO_UUID;
+    return hasNoIds && (isUnchanged || (await this.#hasEpochUpTo(client, lane, span))) ? 'kept' : verdict;
+  }
+
+  async #find(client: Client, lane: Lane, mark: Mark): Promise<Verdict> {
+    const batch = await this.#batchAt(client, lane, mark.baseOffset);
     if (isKafkaError(batch) && batch.code !== ErrorCode.OFFSET_OUT_OF_RANGE)
       return batch.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION ? 'lost' : { doubt: batch.message };
-    if (batch === undefined || isKafkaError(batch))
-      return (await this.#endsBefore(client, span.end))
-        ? 'lost'
-        : { doubt: 'the leader has no records at these offsets' };
-    if (batch.baseOffset >= span.end) return { doubt: 'compaction has removed the records at these offsets' };
-    return isLastBatch(batch, span) ? 'kept' : 'lost';
+    if (batch === undefined || isKafkaError(batch)) return { doubt: 'the leader has no records at these offsets' };
+    if (batch.magic < 2) return { doubt: 'the topic has an old message format' };
+    if (batch.baseOffset >= mark.nextOffset) return { doubt: 'compaction has removed the records at these offsets' };
+    return isMarked(batch, mark) ? 'kept' : 'lost';
   }
 
   /** Needs only the right to write (KIP-320). */
@@ -127,9 +151,9 @@ export class Acknowledged implements TopicPartition {
     return batch;
   }
 
-  async #endsBefore(client: Client, offset: number): Promise<boolean> {
-    const [end] = await listOffsets(client, [this], 'latest');
-    return end?.error === undefined && (end?.offset ?? Infinity) < offset;
+  async #logEnd(client: Client, lane: Lane): Promise<number | undefined> {
+    const [end] = await listOffsets(client, [this], 'latest', { lane });
+    return end?.error === undefined ? end?.offset : undefined;
   }
 
   #lost(detail: string): Incident {
@@ -141,36 +165,12 @@ export class Acknowledged implements TopicPartition {
 const isSameLog = (one: LogIdentity, other: LogIdentity): boolean =>
   one.topicId === other.topicId && one.leaderEpoch === other.leaderEpoch;
 
-/** The checksum cannot tell, because a broker may compress a batch again or set its time. */
-const isLastBatch = (batch: RecordBatch, { last, end }: Span): boolean =>
-  batch.baseOffset === last.baseOffset &&
-  batch.nextOffset === end &&
-  batch.producerId === last.producerId &&
-  (last.producerId >= 0 || batch.timestampType === 'LogAppendTime' || batch.maxTimestamp === last.maxTimestamp);
-
-/** Costs one request if no leader has changed. Rejects with KafkaError if the cluster does not answer it. */
-export async function confirmAll(client: Client, all: readonly Acknowledged[]): Promise<Incident[]> {
-  const written = all.filter(({ isEmpty }) => !isEmpty);
-  if (written.length === 0) return [];
-  // A quota can hold back the connections of the producer for minutes.
-  const lane = client.lane();
-  try {
-    const names = [...new Set(written.map(({ topic }) => topic))].map((name) => ({ name }));
-    const body = { topics: names, allowAutoTopicCreation: false };
-    const { topics } = await client.toAny(Metadata, body, { lane, isQuick: true });
-    const currentOf = byPartition(
-      topics.flatMap(({ name, topicId, partitions }) =>
-        partitions.map(({ partitionIndex, leaderEpoch }) => ({
-          topic: name ?? '',
-          partition: partitionIndex,
-          topicId,
-          leaderEpoch,
-        })),
-      ),
-    );
-    const incidents = await Promise.all(written.map((each) => each.confirm(client, lane, currentOf(each))));
-    return incidents.filter((incident) => incident !== undefined);
-  } finally {
-    lane.close();
-  }
-}
+/** Compaction keeps the offsets of a batch, but can remove the record with its greatest time. */
+const isMarked = (batch: RecordBatch, mark: Mark): boolean =>
+  batch.baseOffset === mark.baseOffset &&
+  batch.nextOffset === mark.nextOffset &&
+  batch.producerId === mark.producerId &&
+  (mark.producerId >= 0 ||
+    batch.timestampType === 'LogAppendTime' ||
+    batch.recordCount < mark.recordCount ||
+    batch.maxTimestamp === mark.maxTimestamp);

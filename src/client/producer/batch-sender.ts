@@ -1,14 +1,15 @@
 import { ErrorCode, isRetriable } from '../../wire/index.ts';
 import { InitProducerId, Produce } from '../../wire/messages/index.ts';
-import { incrementSequence, prepareCompression, type CompressionType } from '../../wire/records/index.ts';
+import { incrementSequence, prepareCompression, RecordBatch, type CompressionType } from '../../wire/records/index.ts';
 import { resultsFor } from '../admin/log-offsets.ts';
 import type { Client } from '../client.ts';
 import type { LogIdentity } from '../cluster-view.ts';
-import { offsetsText, type IncidentOptions } from '../incident.ts';
+import type { IncidentOptions } from '../incident.ts';
 import { checked, isKafkaError, KafkaError } from '../kafka-error.ts';
 import type { Send } from '../lane.ts';
-import { byTopic, partitionName } from '../partitions.ts';
+import { byTopic } from '../partitions.ts';
 import type { PartitionQueue, ProducerId } from './partition-queue.ts';
+import type { Appended } from './repeats.ts';
 import { LAST_VERSIONS, type Transactions } from './transactions.ts';
 
 export interface SenderOptions extends IncidentOptions {
@@ -38,6 +39,7 @@ const AFTER_APPEND: ReadonlySet<number> = new Set([
   ErrorCode.REQUEST_TIMED_OUT,
   ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  ErrorCode.KAFKA_STORAGE_ERROR,
 ]);
 
 interface Sent {
@@ -137,17 +139,24 @@ export class BatchSender {
       timeoutMs: this.#client.requestTimeoutMs,
       topicData,
     };
-    const { responses } = await send(Produce, body, options).catch((error: unknown) => {
-      queues.forEach(doubt);
+    let isSent = false;
+    // The lane asks for the body when it has a connection.
+    const sending = () => {
+      isSent = true;
+      return body;
+    };
+    const { responses } = await send(Produce, sending, options).catch((error: unknown) => {
+      if (isSent) queues.forEach(doubt);
       throw error;
     });
     const parts = responses.flatMap(({ name, partitionResponses }) =>
-      partitionResponses.map(({ index, errorCode, errorMessage, recordErrors, baseOffset }) => ({
+      partitionResponses.map(({ index, errorCode, errorMessage, recordErrors, baseOffset, logAppendTimeMs }) => ({
         topic: name,
         partition: index,
         errorCode: errorCode === ErrorCode.DUPLICATE_SEQUENCE_NUMBER ? ErrorCode.NONE : errorCode,
         errorMessage: recordErrors[0]?.batchIndexErrorMessage ?? errorMessage,
         baseOffset,
+        logAppendTimeMs,
       })),
     );
     return resultsFor(queues, parts).map((result, at) => {
@@ -156,25 +165,24 @@ export class BatchSender {
         if (AFTER_APPEND.has(result.code)) doubt(queue);
         return result;
       }
-      this.#checkOffsets(queue, requests[at] as Sent, result.baseOffset);
+      this.#checkOffsets(queue, requests[at] as Sent, result);
       queue.sequence = incrementSequence(queue.sequence, queue.first.tags.length);
       settle(queue, result.baseOffset);
       return undefined;
     });
   }
 
-  /** @param baseOffset -1 for a duplicate whose offset the leader no longer knows */
-  #checkOffsets(queue: PartitionQueue, { log, records }: Sent, baseOffset: number): void {
+  #checkOffsets(queue: PartitionQueue, { log, records }: Sent, appended: Appended): void {
     const { onIncident } = this.#options;
-    if (baseOffset < 0 || onIncident === undefined) return;
-    const { first, producer, acknowledged } = queue;
-    const loss = acknowledged.add(log, records, baseOffset, this.#client.clock.elapsed());
+    // The offset is -1 for a duplicate whose offset the leader no longer knows.
+    if (appended.baseOffset < 0 || onIncident === undefined) return;
+    const { first, producer, acknowledged, repeats } = queue;
+    const batch = new RecordBatch(records, 0);
+    const loss = acknowledged.add(log, batch, appended.baseOffset, this.#client.clock.elapsed());
     if (loss !== undefined) onIncident(loss);
     // A leader recognizes a repeated batch only by its producer id.
-    if (first.doubtfulAs !== undefined && first.doubtfulAs !== producer) {
-      const message = `${partitionName(queue)}: the records at ${offsetsText(baseOffset, baseOffset + first.tags.length)} were sent again without idempotence, and may be in the log twice`;
-      onIncident({ kind: 'repeated', message });
-    }
+    const repeat = repeats.add(batch, appended, first.doubtfulAs !== undefined && first.doubtfulAs !== producer);
+    if (repeat !== undefined) onIncident(repeat);
   }
 }
 

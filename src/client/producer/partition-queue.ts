@@ -1,6 +1,7 @@
 import { BatchBuilder, RecordBatch, recordsOf, type RecordInput } from '../../wire/records/index.ts';
 import type { PartitionOffset, TopicPartition } from '../partitions.ts';
 import { Acknowledged } from './acknowledged.ts';
+import { Repeats } from './repeats.ts';
 
 /** Gets the result of records. `tag` is the number that the caller gave to the record. */
 export interface Receipt {
@@ -67,6 +68,7 @@ export class PartitionQueue implements TopicPartition {
   producer: ProducerId | undefined;
   sequence = 0;
   readonly acknowledged: Acknowledged;
+  readonly repeats: Repeats;
   /** Lowered when the broker refuses a batch as too large. */
   maxBatchBytes = Infinity;
 
@@ -74,6 +76,7 @@ export class PartitionQueue implements TopicPartition {
     this.topic = topic;
     this.partition = partition;
     this.acknowledged = new Acknowledged(topic, partition);
+    this.repeats = new Repeats({ topic, partition });
   }
 
   get first(): PendingBatch {

@@ -3,11 +3,13 @@ import { ErrorCode } from '../../wire/index.ts';
 import type { RecordHeader, RecordInput } from '../../wire/records/index.ts';
 import type { Client } from '../client.ts';
 import { missingPartition } from '../cluster-view.ts';
+import type { Incident } from '../incident.ts';
 import { asValue, isKafkaError, KafkaError } from '../kafka-error.ts';
+import type { Lane } from '../lane.ts';
 import { groupBy, type PartitionOffset } from '../partitions.ts';
 import { Wakeup } from '../wakeup.ts';
-import { confirmAll } from './acknowledged.ts';
 import { BatchSender, type SenderOptions } from './batch-sender.ts';
+import { confirmAll } from './confirmation.ts';
 import { PendingBatch, type PartitionQueue, type Receipt } from './partition-queue.ts';
 import { PARTITIONERS, type Partitioner } from './partitioner.ts';
 import { TopicPartitions } from './topic-partitions.ts';
@@ -116,14 +118,18 @@ export class Producer {
 
   /**
    * Checks that the logs still have the acknowledged records, which an unclean election or the deletion of a topic removes. Tells
-   * `onIncident` of those that are lost or cannot be checked.
+   * `onIncident` of those that are lost, may be there twice, or cannot be checked.
    */
   async confirm(): Promise<void> {
     await this.#reconfirming;
     const error = await this.#confirm().catch(asValue);
-    if (error === undefined) return;
-    const message = `the records were acknowledged, but the check that the logs still have them failed: ${error.message}`;
-    this.#options.onIncident?.({ kind: 'lost', message });
+    if (error !== undefined) {
+      const message = `the records were acknowledged, but the check that the logs still have them failed: ${error.message}`;
+      this.#options.onIncident?.({ kind: 'lost', message });
+    }
+    await this.#check(async (lane) =>
+      (await Promise.all(this.#queues.map(({ repeats }) => repeats.confirm(this.#client, lane)))).flat(),
+    );
   }
 
   /** Appends records and resolves to their offsets. Rejects with the first error, which does not stop the producer. */
@@ -152,9 +158,23 @@ export class Producer {
     return places;
   }
 
-  async #confirm(): Promise<undefined> {
-    const all = [...this.#topics.values()].flatMap(({ acknowledged }) => acknowledged);
-    for (const incident of await confirmAll(this.#client, all)) this.#options.onIncident?.(incident);
+  get #queues(): PartitionQueue[] {
+    return [...this.#topics.values()].flatMap(({ queues }) => queues);
+  }
+
+  #confirm(): Promise<undefined> {
+    const all = this.#queues.map(({ acknowledged }) => acknowledged);
+    return this.#check((lane) => confirmAll(this.#client, lane, all, this.#options.acks ?? 'all'));
+  }
+
+  /** A check has its own connections, because a quota can hold back those of the producer for minutes. */
+  async #check(find: (lane: Lane) => Promise<readonly Incident[]>): Promise<undefined> {
+    const lane = this.#client.lane();
+    try {
+      for (const incident of await find(lane)) this.#options.onIncident?.(incident);
+    } finally {
+      lane.close();
+    }
   }
 
   #hasRoom(): boolean {

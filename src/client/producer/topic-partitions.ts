@@ -1,7 +1,6 @@
 import { isRetriable } from '../../wire/index.ts';
 import type { Client } from '../client.ts';
 import { checked } from '../kafka-error.ts';
-import type { Acknowledged } from './acknowledged.ts';
 import { PartitionQueue } from './partition-queue.ts';
 import type { Partitioner } from './partitioner.ts';
 
@@ -26,8 +25,9 @@ export class TopicPartitions {
     return this.#count;
   }
 
-  get acknowledged(): Acknowledged[] {
-    return this.#queues.flatMap(({ acknowledged }) => acknowledged);
+  /** Those that were used. */
+  get queues(): PartitionQueue[] {
+    return Object.values(this.#queues);
   }
 
   /** Reads the number of partitions. Lets the broker create a missing topic, and waits for it. */

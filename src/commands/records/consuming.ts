@@ -2,7 +2,9 @@ import {
   allSucceeded,
   byPartition,
   Consumer,
+  describeNewestTopics,
   describeTopics,
+  FirstRecords,
   offsetsAt,
   offsetsText,
   partitionName,
@@ -54,6 +56,7 @@ export class Consuming {
   /** The line before the first record. */
   readonly #head: string | undefined;
   readonly #selection: Select;
+  readonly #firsts: FirstRecords;
   readonly #warnedAt = new Map<string, number>();
   #showsProgress = true;
   #read = 0;
@@ -63,6 +66,7 @@ export class Consuming {
     this.#session = session;
     this.#client = client;
     this.#options = options;
+    this.#firsts = new FirstRecords(client);
     this.#reading = {
       ...readingOf(options, properties, client.clock.now(), session.output),
       onIncident: session.report,
@@ -104,6 +108,7 @@ export class Consuming {
     const start = last === undefined ? this.#reading.start : await this.#printLast(partitions, last, stop);
     if (last === undefined || this.#follows) await this.#printFrom(partitions, topics, start, stop);
     if (!this.#follows) this.#session.reportInterruption();
+    if (!stop.aborted) (await this.#firsts.confirm()).forEach(this.#session.report);
     // A topic that never came into being is not an empty one.
     const awaited = topics.filter((name) => !partitions.some(({ topic }) => topic === name));
     if (awaited.length > 0 && this.#left > 0 && !stop.aborted)
@@ -124,7 +129,7 @@ export class Consuming {
   }
 
   async #partitionsOf(names: readonly string[]): Promise<Partition[]> {
-    const topics = await describeTopics(this.#client, names);
+    const topics = await describeNewestTopics(this.#client, names);
     const awaited = topics.filter(({ error }) => this.#follows && error?.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     for (const { name } of awaited) this.#session.output.note(`Waiting for topic ${name}, which does not exist yet.`);
     return allSucceeded(topics.filter((each) => !awaited.includes(each))).flatMap(
@@ -242,6 +247,8 @@ export class Consuming {
     const deadline = this.#client.deadline();
     while (records.length === 0 && !stop.aborted) {
       const { positions } = consumer;
+      // A former leader that is cut off from the controller gets no more records.
+      await this.#client.newestMetadata(positions.map(({ topic }) => topic));
       const ends = await offsetsAt(this.#client, positions, 'latest', this.#reading.isolation);
       const behind = positions.filter(({ offset }, at) => offset < (ends[at] ?? 0));
       if (behind.length === 0) break;
@@ -259,6 +266,7 @@ export class Consuming {
 
   readonly #select = (records: readonly ConsumedRecord[]): Promise<readonly ShownRecord[]> => {
     this.#read += records.length;
+    this.#firsts.add(records);
     if (this.#showsProgress) this.#session.progress.show(`${counted(this.#read, 'record')} read`);
     return this.#selection(records);
   };
