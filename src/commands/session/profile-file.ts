@@ -32,7 +32,7 @@ export function readProfiles(sources: Sources): Profiles {
   } catch (error) {
     // The message of JSON.parse quotes the text, which has passwords.
     const cause = isError(error, 'SyntaxError')
-      ? 'expected {"profiles": {"NAME": {"PROPERTY": "TEXT"}}}'
+      ? 'expected {"profiles": {"NAME": {"PROPERTY": "TEXT"}}}, without comments and trailing commas'
       : messageOf(error);
     throw new UsageError(`the profiles in ${path} cannot be read: ${cause}`);
   }
