@@ -1,0 +1,132 @@
+/** Brokers, topics, configs and clients, and the figures of the overview. */
+
+/** Values over time; null where one is unknown. */
+export interface History {
+  readonly times: readonly number[];
+  readonly values: readonly (number | null)[];
+}
+
+export interface Replicas {
+  readonly topic: string;
+  readonly partition: number;
+  /** -1 without a leader. */
+  readonly leader: number;
+  readonly replicas: readonly number[];
+  readonly isr: readonly number[];
+}
+
+export interface BrokerRow {
+  readonly id: number;
+  readonly address: string;
+  readonly rack: string | null;
+  readonly isUp: boolean;
+  /** Whether it is registered as running, and does not answer. */
+  readonly isSilent: boolean;
+  readonly leaders: number;
+  readonly replicas: number;
+  readonly inSync: number;
+  readonly bytes: number | null;
+}
+
+export interface TopicRow {
+  readonly name: string;
+  readonly isInternal: boolean;
+  readonly partitions: number;
+  readonly replicas: number;
+  readonly underReplicated: number;
+  readonly offline: number;
+}
+
+/** Null where the user has no right to the figure, or no broker tells it. */
+export interface TopicFigures {
+  readonly name: string;
+  /** The distance between the first and the last offsets. */
+  readonly records: number | null;
+  /** Of the leaders. */
+  readonly bytes: number | null;
+  /** Records per second. */
+  readonly rate: number | null;
+  /** Of the group that is furthest behind. */
+  readonly lag: number | null;
+}
+
+export interface GroupRow {
+  readonly id: string;
+  readonly kind: string;
+  readonly state: string;
+  readonly members: number | null;
+  readonly topics: readonly string[];
+  readonly lag: number | null;
+}
+
+export interface Overview {
+  readonly clusterId: string;
+  readonly isHealthy: boolean;
+  readonly problems: readonly string[];
+  /** The checks that the cluster refused. */
+  readonly unchecked: readonly string[];
+  /** Without it, the states of brokers and replicas can be outdated. */
+  readonly isControllerSilent: boolean;
+  /** The reasons why the figures can lack topics and groups. */
+  readonly topicsGap: string | null;
+  readonly groupsGap: string | null;
+  readonly brokers: readonly BrokerRow[];
+  /** Without internal topics. */
+  readonly topics: number;
+  readonly partitions: number;
+  readonly groups: number;
+  readonly troubledCount: number;
+  readonly troubled: readonly (Replicas & { readonly problem: string })[];
+  readonly busiest: readonly TopicFigures[];
+  readonly slowest: readonly GroupRow[];
+  readonly produced: History;
+  readonly consumed: History;
+  readonly lag: History;
+}
+
+export interface PartitionRow extends Replicas {
+  readonly start: number | null;
+  readonly end: number | null;
+  readonly bytes: number | null;
+}
+
+export interface TieredPartitionRow extends PartitionRow {
+  /** Only in a topic with tiered storage, and null if unknown. Remote storage has the offsets from `start` to before `remoteEnd`. */
+  readonly tiers?: { readonly localStart: number; readonly remoteEnd: number | null } | null;
+}
+
+export interface Topic {
+  readonly id: string;
+  readonly isInternal: boolean;
+  readonly partitions: readonly TieredPartitionRow[];
+}
+
+export interface ConfigRow {
+  readonly name: string;
+  readonly value: string | null;
+  readonly source: string;
+  /** Whether this resource sets it, so that it can be removed. */
+  readonly isOwn: boolean;
+  readonly isReadOnly: boolean;
+  readonly isSensitive: boolean;
+  readonly documentation: string;
+}
+
+export interface ConfigOwner {
+  readonly type: 'topic' | 'broker' | 'group';
+  readonly name: string;
+}
+
+/** The connections with the same client id, software, user and address. */
+export interface ClientRow {
+  readonly clientId: string;
+  readonly software: string;
+  readonly principal: string;
+  readonly address: string;
+  readonly brokers: readonly number[];
+  readonly connections: number;
+  readonly requests: number;
+  readonly lastApi: string | null;
+  readonly lastMs: number | null;
+  readonly lastError: { readonly name: string; readonly api: string; readonly atMs: number } | null;
+}

@@ -1,0 +1,21 @@
+/** Connectors of Kafka Connect. */
+
+export interface ConnectorState {
+  readonly state: string;
+  readonly worker: string;
+  readonly trace: string | null;
+}
+
+export interface ConnectorRow extends ConnectorState {
+  readonly name: string;
+  readonly type: string;
+  readonly class: string;
+  readonly tasks: readonly (ConnectorState & { readonly id: number })[];
+}
+
+/** Secrets are masked. A mask that comes back unchanged keeps its secret. */
+export type ConnectorConfig = Readonly<Record<string, string | null>>;
+
+export interface ConnectorCheck {
+  readonly errors: readonly Readonly<Record<'config' | 'message' | 'documentation', string>>[];
+}

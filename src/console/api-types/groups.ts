@@ -1,0 +1,76 @@
+/** Groups and transactions. */
+import type { RecordPlace } from './records.ts';
+
+export interface Member {
+  readonly id: string;
+  readonly instanceId: string | null;
+  readonly clientId: string;
+  readonly host: string;
+  /** Partitions by topic; in a streams group, tasks by role and subtopology. */
+  readonly assignment: readonly { readonly name: string; readonly partitions: readonly number[] }[];
+}
+
+export interface Progress {
+  readonly topic: string;
+  readonly partition: number;
+  /** The committed offset; in a share group, the start offset. */
+  readonly offset: number | null;
+  readonly end: number | null;
+  readonly lag: number | null;
+  readonly clientIds: readonly string[];
+}
+
+export interface Group {
+  readonly id: string;
+  readonly kind: string;
+  readonly state: string;
+  readonly assignor: string;
+  readonly members: readonly Member[];
+  readonly partitions: readonly Progress[];
+}
+
+export interface Diagnosis {
+  /** The age of the oldest record that the group has not committed. */
+  readonly behindMs: number | null;
+  readonly trend: string;
+  readonly doneInMs: number | null;
+  readonly summary: string;
+  readonly causes: readonly { readonly kind: string; readonly text: string; readonly record?: RecordPlace }[];
+  readonly unchecked: readonly string[];
+  readonly partitions: readonly (Omit<RecordPlace, 'offset'> & { readonly behindMs: number | null })[];
+}
+
+export interface GroupChange {
+  readonly atMs: number;
+  readonly from: string;
+  readonly to: string;
+  readonly generation: number;
+  readonly reason: string;
+}
+
+export interface Reset {
+  readonly group: string;
+  readonly to: 'earliest' | 'latest' | 'offset' | 'time' | 'shift';
+  /** The offset, the time in ms, or the distance. */
+  readonly value?: number | undefined;
+  /** By default all partitions with an offset. */
+  readonly topic?: string | undefined;
+  /** Of `topic`; by default all. */
+  readonly partitions?: readonly number[] | undefined;
+}
+
+export interface PlannedReset extends RecordPlace {
+  readonly current: number | null;
+  readonly end: number;
+}
+
+export interface Transaction {
+  readonly id: string;
+  readonly state: string;
+  readonly producerId: number;
+  readonly epoch: number;
+  readonly startMs: number | null;
+  readonly timeoutMs: number;
+  /** From `offset` on, `records` offsets are hidden from read_committed consumers. */
+  readonly blocks: readonly (RecordPlace & { readonly records: number | null; readonly groups: readonly string[] })[];
+}
