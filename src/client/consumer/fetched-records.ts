@@ -46,6 +46,16 @@ export interface Decoded {
   readonly leaderEpoch: number;
 }
 
+export interface DecodeOptions {
+  /** With `read_committed`, returns the records of aborted transactions too, marked. */
+  readonly keepsAborted?: boolean | undefined;
+  /**
+   * Leaves out the records for which it returns false, before their objects are made. The first record of each piece stays, so that
+   * the caller sees the progress.
+   */
+  readonly sieve?: ((record: RecordCursor) => boolean) | undefined;
+}
+
 /** Limits of one piece. They bound the memory, also for highly compressed batches. */
 const MAX_RECORDS = 500;
 const MAX_BYTES = 1024 * 1024;
@@ -54,12 +64,29 @@ const MAX_BYTES = 1024 * 1024;
 export async function* decodeFetched(
   fetched: Pick<FetchedPartition, 'records' | 'abortedTransactions'>,
   range: OffsetRange,
-  keepsAborted = false,
+  { keepsAborted = false, sieve }: DecodeOptions = {},
 ): AsyncGenerator<Decoded, void> {
   const aborted = new AbortedTransactions(fetched);
   let records: ConsumedRecord[] = [];
   let { offset: next, leaderEpoch = -1 } = range;
   let bytes = 0;
+  let seen = 0;
+  /** Returns true if the piece is full, and false at the end of the batch or range. */
+  const fill = (cursor: RecordCursor, batch: RecordBatch, isVisible: boolean): boolean => {
+    const { topic, partition } = range;
+    const { timestampType, partitionLeaderEpoch: leaderEpoch } = batch;
+    while (cursor.next() && cursor.offset < range.end) {
+      if (cursor.offset < range.offset) continue;
+      if (seen++ === 0 || sieve === undefined || sieve(cursor)) {
+        const { offset, timestampMs, key, value } = cursor;
+        const headers = cursor.headers();
+        const record = { topic, partition, offset, timestampMs, timestampType, leaderEpoch, key, value, headers };
+        records.push(isVisible ? record : { ...record, isAborted: true });
+      }
+      if (seen === MAX_RECORDS) return true;
+    }
+    return false;
+  };
   try {
     for (const batch of batchesOf(fetched.records ?? Buffer.alloc(0))) {
       if (!batch.isValid()) throw new Error('the checksum is wrong');
@@ -68,11 +95,11 @@ export async function* decodeFetched(
       if (isVisible || (keepsAborted && !batch.isControl)) {
         const cursor = cursorOf(batch);
         bytes += cursor.bytes.length;
-        while (fill(records, cursor, batch, range, isVisible)) {
+        while (fill(cursor, batch, isVisible)) {
           next = cursor.offset + 1;
           leaderEpoch = batch.partitionLeaderEpoch;
           yield { records, next, leaderEpoch };
-          records = [];
+          [records, seen] = [[], 0];
         }
       }
       next = Math.min(Math.max(next, batch.nextOffset), range.end);
@@ -80,7 +107,7 @@ export async function* decodeFetched(
       if (next === range.end) break;
       if (bytes < MAX_BYTES) continue;
       yield { records, next, leaderEpoch };
-      [records, bytes] = [[], 0];
+      [records, bytes, seen] = [[], 0, 0];
     }
   } catch (error) {
     yield { records: records.filter(({ offset }) => offset < next), next, leaderEpoch };
@@ -92,27 +119,6 @@ export async function* decodeFetched(
 
 const cursorOf = (batch: RecordBatch): RecordCursor =>
   openRecords(batch, { maxBytes: MAX_DECOMPRESSED_BYTES, offsets: 'any offsets' });
-
-/** Returns true if `records` is full, and false at the end of the batch or range. */
-function fill(
-  records: ConsumedRecord[],
-  cursor: RecordCursor,
-  batch: RecordBatch,
-  range: OffsetRange,
-  isVisible: boolean,
-): boolean {
-  const { topic, partition } = range;
-  const { timestampType, partitionLeaderEpoch: leaderEpoch } = batch;
-  while (cursor.next() && cursor.offset < range.end) {
-    if (cursor.offset < range.offset) continue;
-    const { offset, timestampMs, key, value } = cursor;
-    const headers = cursor.headers();
-    const record = { topic, partition, offset, timestampMs, timestampType, leaderEpoch, key, value, headers };
-    records.push(isVisible ? record : { ...record, isAborted: true });
-    if (records.length === MAX_RECORDS) return true;
-  }
-  return false;
-}
 
 class AbortedTransactions {
   /** By descending first offset. */

@@ -7,13 +7,17 @@ import { groupBy, partitionName, type TopicPartition } from '../partitions.ts';
 import { Wakeup } from '../wakeup.ts';
 import { Cursor, type CursorOptions } from './cursor.ts';
 import type { FetchOptions } from './fetch-request.ts';
-import { decodeFetched, type ConsumedRecord, type Decoded, type OffsetRange } from './fetched-records.ts';
+import {
+  decodeFetched,
+  type ConsumedRecord,
+  type Decoded,
+  type DecodeOptions,
+  type OffsetRange,
+} from './fetched-records.ts';
 import { Fetcher } from './fetcher.ts';
 
-export interface ReaderOptions extends FetchOptions, CursorOptions {
+export interface ReaderOptions extends FetchOptions, CursorOptions, DecodeOptions {
   readonly maxWaitMs?: number | undefined;
-  /** With `read_committed`, returns the records of aborted transactions too, marked. */
-  readonly keepsAborted?: boolean | undefined;
   /** If set, the reader reports unavailable partitions and keeps trying. Otherwise it fails after the timeout of the client. */
   readonly onUnavailable?: ((error: KafkaError) => void) | undefined;
 }
@@ -167,7 +171,7 @@ export class Reader {
       if (isKafkaError(result)) return result;
       if (cursor.offset >= cursor.end) this.#unfinished.delete(cursor);
       else if (result === undefined) cursor.isBusy = false;
-      else this.#fetched.push({ cursor, pieces: decodeFetched(result, cursor.range, this.#options.keepsAborted) });
+      else this.#fetched.push({ cursor, pieces: decodeFetched(result, cursor.range, this.#options) });
       return undefined;
     });
   }

@@ -3,8 +3,16 @@ import { compileJavaPattern, unlessTimeout } from '../../regex/index.ts';
 import { compareNumbers, exactJson, numberText } from '../../serde/index.ts';
 import { contentOf, type ShownRecord } from '../shown-record.ts';
 import { elementsOf, FilterError, mayPass, valuesAt, type FieldPath } from './field-path.ts';
+import type { Probe, RawRecord } from './sieve.ts';
 
-export type Test = (record: ShownRecord) => boolean;
+export interface Test {
+  (record: ShownRecord): boolean;
+  /** Only for a condition that needs certain bytes. */
+  readonly probe?: Probe | undefined;
+}
+
+const probed = (probe: Probe | undefined, test: Test): Test => Object.assign(test, { probe });
+
 export type Operator = '==' | '!=' | '<' | '<=' | '>' | '>=' | '=~' | '!~';
 
 export interface Operand {
@@ -18,9 +26,17 @@ const DATE = /^\d{4}-\d\d/;
 const keyOf = ({ key, decodedKey }: ShownRecord): Buffer | null => contentOf(key, decodedKey);
 const valueOf = ({ value, decodedValue }: ShownRecord): Buffer | null => contentOf(value, decodedValue);
 
+const literalOf = (text: string): RegExp => new RegExp(text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'), 'i');
+
+/** Looks for the longest ASCII part of the text, because other letters have other bytes in another case. */
+function probeFor(text: string, part: keyof RawRecord): Probe {
+  const literal = literalOf(text.split(/[^ -~]+/).reduce((one, other) => (other.length > one.length ? other : one)));
+  return (record) => literal.test(record[part]);
+}
+
 /** Ignores letter case. The expression is a literal, so its time is bounded. */
 function containing(text: string): (bytes: Buffer | string | null) => boolean {
-  const literal = new RegExp(text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'), 'i');
+  const literal = literalOf(text);
   // In UTF-8, the bytes of ASCII characters occur in no other character, and Latin-1 is decoded faster.
   const encoding = /^[ -~]*$/.test(text) ? 'latin1' : 'utf8';
   return (bytes) => bytes !== null && literal.test(typeof bytes === 'string' ? bytes : bytes.toString(encoding));
@@ -29,12 +45,16 @@ function containing(text: string): (bytes: Buffer | string | null) => boolean {
 /** A part of the key, the value or a header. */
 export function textTest(text: string, scope?: 'key' | 'value'): Test {
   const contains = containing(text);
+  const probe = probeFor(text, scope ?? 'whole');
   if (scope !== undefined)
-    return scope === 'key' ? (record) => contains(keyOf(record)) : (record) => contains(valueOf(record));
-  return (record) =>
-    contains(valueOf(record)) ||
-    contains(keyOf(record)) ||
-    record.headers.some(({ key, value }) => contains(key) || contains(value));
+    return probed(probe, (record) => contains(scope === 'key' ? keyOf(record) : valueOf(record)));
+  return probed(
+    probe,
+    (record) =>
+      contains(valueOf(record)) ||
+      contains(keyOf(record)) ||
+      record.headers.some(({ key, value }) => contains(key) || contains(value)),
+  );
 }
 
 const headersNamed = (name: string): ((record: ShownRecord) => (Buffer | null)[]) => {
@@ -45,7 +65,7 @@ const headersNamed = (name: string): ((record: ShownRecord) => (Buffer | null)[]
 export function headerTest(name: string, part: string | undefined): Test {
   const valuesOf = headersNamed(name);
   const hasPart = part === undefined ? () => true : containing(part);
-  return (record) => valuesOf(record).some(hasPart);
+  return probed(probeFor(part ?? name, 'whole'), (record) => valuesOf(record).some(hasPart));
 }
 
 export function markTest(mark: string): Test {
@@ -83,15 +103,29 @@ export function comparison(subject: Subject, operator: Operator, operand: Operan
     : operator === '==' || operator === '!='
       ? equalTo(operand.text)
       : ordered(operator, operand);
-  if (!operator.startsWith('!')) {
-    const isCandidate = typeof subject === 'object' && 'steps' in subject ? mayPass(subject, passes) : () => true;
-    return (record) => isCandidate(record) && elementsOf(read(record)).some(passes);
-  }
-  return (record) => {
-    const values = read(record);
-    return values.length > 0 && !elementsOf(values).some(passes);
-  };
+  if (operator.startsWith('!'))
+    return (record) => {
+      const values = read(record);
+      return values.length > 0 && !elementsOf(values).some(passes);
+    };
+  const test: Test = (record) => elementsOf(read(record)).some(passes);
+  if (typeof subject === 'string' || 'header' in subject)
+    return probed(
+      operator === '==' ? probeFor(operand.text, typeof subject === 'string' ? subject : 'whole') : undefined,
+      test,
+    );
+  const isCandidate = mayPass(subject, passes, operator === '==' && isSpelledOut(operand.text) ? operand.text : '');
+  if (isCandidate === undefined) return test;
+  const { part } = subject;
+  // A sieve cannot pause between records, as a slow regular expression needs.
+  return probed(operator === '=~' ? undefined : (record) => isCandidate(record[part]), (record) => {
+    const isDecoded = (part === 'key' ? record.decodedKey : record.decodedValue) !== undefined;
+    return (isDecoded || isCandidate(record[part]?.toString('latin1') ?? '')) && test(record);
+  });
 }
+
+/** Whether JSON without escapes has only one way to write this value, unlike a number or an object. */
+const isSpelledOut = (text: string): boolean => /^\w[ -~]*$/.test(text) && !NUMBER.test(text);
 
 type Passes = (value: unknown) => boolean;
 

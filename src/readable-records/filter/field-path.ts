@@ -89,29 +89,34 @@ export const elementsOf = (values: unknown[]): unknown[] =>
 const MAX_PLAIN_DIGITS = 15;
 
 /**
- * Returns a test that is false only if no value at the path passes. It looks at all members with the last name of the path in the
- * text, which takes a fraction of the time of parsing.
+ * Returns a test of JSON, with one character for each byte, that is false only if no value at the path passes. It looks at all members
+ * with the last name of the path, which takes a fraction of the time of parsing. Undefined if the path has no plain last name.
+ * @param needed text that each passing value has
  */
 export function mayPass(
-  { part, steps }: FieldPath,
+  { steps }: FieldPath,
   passes: (value: unknown) => boolean,
-): (record: ShownRecord) => boolean {
+  needed: string,
+): ((json: string) => boolean) | undefined {
   const name = steps.at(-1);
-  if (typeof name !== 'string' || !/^[\w-]+$/.test(name)) return () => true;
+  if (typeof name !== 'string' || !/^[\w-]+$/.test(name)) return undefined;
   const member = new RegExp(
     `"${name}"\\s*:\\s*(?:"([^"]*)"|(-?[\\d.]{1,${MAX_PLAIN_DIGITS}})(?![\\d.eE])|(true|false|null))?`,
     'g',
   );
-  return (record) => {
-    if ((part === 'key' ? record.decodedKey : record.decodedValue) !== undefined) return true;
-    const text = record[part]?.toString() ?? '';
+  return (json) => {
     // Escapes can hide a name, or change a value.
-    if (text.includes('\\')) return true;
+    if (json.includes('\\')) return true;
+    if (!json.includes(needed)) return false;
     member.lastIndex = 0;
-    for (let found; (found = member.exec(text)) !== null;) {
-      const value = found[2] === undefined ? (found[1] ?? found[3]) : Number(found[2]);
+    for (let found; (found = member.exec(json)) !== null;) {
+      const text = found[1];
+      const value = text === undefined ? (found[2] === undefined ? found[3] : Number(found[2])) : fromUtf8(text);
       if (value === undefined || passes(value)) return true;
     }
     return false;
   };
 }
+
+const fromUtf8 = (bytes: string): string =>
+  /[\x80-\xff]/.test(bytes) ? Buffer.from(bytes, 'latin1').toString() : bytes;

@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { fc } from '../../../test/kit/fast-check.ts';
 import { isError } from '../../base/index.ts';
-import { csvOf, parseColumns, parseFilter, partitionsOfKeys, type ShownRecord } from '../index.ts';
+import { buildBatch, openRecords, RecordBatch } from '../../wire/records/index.ts';
+import { csvOf, parseColumns, parseFilter, partitionsOfKeys, sieveOf, type ShownRecord } from '../index.ts';
 
 const record = (key: string | null, value: string | null, headers: Record<string, string> = {}): ShownRecord => ({
   topic: 'orders',
@@ -173,6 +174,51 @@ test('a comparison gives the same result for the text of a value as for the deco
     },
   );
   fc.assert(property, { numRuns: 2_000 });
+});
+
+test('the sieve keeps every record that passes, and drops others', () => {
+  const texts = [
+    'a',
+    'Ü',
+    'über',
+    '1',
+    '"a":"',
+    '{"a":1}',
+    '{"a":"a"}',
+    '{"a":"über"}',
+    '{"b":{"a":[2]}}',
+    '{"\\u0061":1}',
+    '',
+  ];
+  const part = fc.option(fc.constantFrom(...texts));
+  const records = fc.array(fc.tuple(part, part, fc.dictionary(fc.constantFrom('h', 'A'), fc.constantFrom(...texts))), {
+    minLength: 1,
+  });
+  const condition = fc.constantFrom(
+    ...['"A"', '"ÜBER"', 'key:a', 'value:b', 'header:h', 'header:a=1', 'header:h == über', 'key == 1', 'value == ""'],
+    ...['$.a == 1', '$.a == a', '$.a == über', '$.b.a > 1', '$key.a >= 1', '$.a != 2', 'not $.a == 1', 'is:tombstone'],
+  );
+  let dropped = 0;
+  const property = fc.property(records, condition, fc.constantFrom('and', 'or'), condition, (given, ...search) => {
+    const all = given.map((parts) => record(...parts));
+    const { passes, probe = () => true } = parseFilter(search.join(' '));
+    const sieve = sieveOf(probe);
+    const cursor = openRecords(
+      new RecordBatch(
+        buildBatch({
+          baseOffset: 0,
+          records: all.map(({ key, value, headers }) => ({ key, value, headers, timestampMs: 0 })),
+        }),
+        0,
+      ),
+      { maxBytes: Infinity },
+    );
+    const left = all.filter(() => cursor.next() && !sieve(cursor));
+    dropped += left.length;
+    expect(left.filter(passes)).toEqual([]);
+  });
+  fc.assert(property, { numRuns: 2_000 });
+  expect(dropped).toBeGreaterThan(1_000);
 });
 
 describe('CSV', () => {

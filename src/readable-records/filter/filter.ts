@@ -4,6 +4,7 @@
  */
 import type { Test } from './conditions.ts';
 import { FilterError } from './field-path.ts';
+import type { Probe } from './sieve.ts';
 import { Tokenizer, type Token } from './tokens.ts';
 
 const MAX_LENGTH = 1_000;
@@ -14,13 +15,15 @@ export interface Filter {
   readonly passes: Test;
   /** Set if only records with one of these keys can pass. */
   readonly keys: readonly string[] | undefined;
+  /** Set if the bytes of a record can show that it does not pass. */
+  readonly probe?: Probe | undefined;
   /** Whether it has `is:aborted`. */
   readonly asksForAborted: boolean;
   /** Sentences about words that are searched as text, but look like something else. */
   readonly hints: readonly string[];
 }
 
-type Node = Pick<Filter, 'passes' | 'keys'>;
+type Node = Pick<Filter, 'passes' | 'keys' | 'probe'>;
 
 const isLogic = ({ kind }: Token): boolean => kind === 'and' || kind === 'or' || kind === 'not';
 const LOGIC_WORD = /^(and|or|not)$/i;
@@ -110,7 +113,10 @@ class Parser {
     while (this.#skips('or')) nodes.push(this.#all());
     if (nodes.length === 1) return nodes[0] as Node;
     const keys = nodes.every((node) => node.keys !== undefined) ? nodes.flatMap((node) => node.keys ?? []) : undefined;
-    return { passes: (record) => nodes.some(({ passes }) => passes(record)), keys };
+    const probes = nodes.flatMap(({ probe }) => probe ?? []);
+    const probe: Probe | undefined =
+      probes.length < nodes.length ? undefined : (record) => probes.some((each) => each(record));
+    return { passes: (record) => nodes.some(({ passes }) => passes(record)), keys, probe };
   }
 
   #all(): Node {
@@ -119,7 +125,9 @@ class Parser {
       nodes.push(this.#one());
     if (nodes.length === 1) return nodes[0] as Node;
     const keys = nodes.find((node) => node.keys !== undefined)?.keys;
-    return { passes: (record) => nodes.every(({ passes }) => passes(record)), keys };
+    const probes = nodes.flatMap(({ probe }) => probe ?? []);
+    const probe: Probe | undefined = probes.length === 0 ? undefined : (record) => probes.every((each) => each(record));
+    return { passes: (record) => nodes.every(({ passes }) => passes(record)), keys, probe };
   }
 
   #one(): Node {
@@ -134,7 +142,11 @@ class Parser {
     }
     const token = this.#tokens[this.#at++];
     if (token !== undefined && 'test' in token)
-      return { passes: token.test, keys: token.exactKey === undefined ? undefined : [token.exactKey] };
+      return {
+        passes: token.test,
+        probe: token.test.probe,
+        keys: token.exactKey === undefined ? undefined : [token.exactKey],
+      };
     const place = token === undefined ? `after ${this.#tokens.at(-1)?.text}` : `before ${token.text}`;
     throw new FilterError(`a condition is missing ${place}`);
   }

@@ -183,6 +183,11 @@ export class RecordCursor {
     return this.#keyAt;
   }
 
+  /** Position of the value, which has `valueBytes` bytes. */
+  get valueAt(): number {
+    return this.#valueAt;
+  }
+
   /** End position of the record. */
   get end(): number {
     return this.#position;
