@@ -40,16 +40,19 @@ export async function describeConfigs(
   resources: readonly ConfigResource[],
   {
     keepsOrder = false,
+    names,
     ...options
   }: {
     readonly keepsOrder?: boolean;
+    /** By default all configs. */
+    readonly names?: readonly string[];
     readonly includeSynonyms?: boolean;
     readonly includeDocumentation?: boolean;
   } = {},
 ): Promise<ResourceConfigs[]> {
   const responses = await toOwners(client, resources, DescribeConfigs, (share) => ({
     ...options,
-    resources: share.map((resource) => ({ ...onWire(resource), configurationKeys: null })),
+    resources: share.map((resource) => ({ ...onWire(resource), configurationKeys: names ?? null })),
   }));
   const partOf = byResource(responses.flatMap(({ results }) => results));
   return resources.map(({ type, name }) => {

@@ -1,5 +1,14 @@
 import { Command } from 'commander';
-import { listReassignments, partitionName, readLayout, reassign, unregisterBroker } from '../../client/index.ts';
+import {
+  asValue,
+  isKafkaError,
+  leftThrottle,
+  listReassignments,
+  partitionName,
+  readLayout,
+  reassign,
+  unregisterBroker,
+} from '../../client/index.ts';
 import { counted } from '../output/text.ts';
 import { defaultCommand, type Define } from '../session/action.ts';
 import { listOf, wholeNumber } from '../session/arguments.ts';
@@ -24,7 +33,7 @@ export function clusterCommand(define: Define): Command {
     moveFlags(command);
   define(cluster.command('reassignments'), reassignments)
     .description('list the reassignments in progress')
-    .option('--cancel', 'cancel them');
+    .option('--cancel', 'cancel them, and remove the throttle of an interrupted move');
   define(cluster.command('unregister'), unregister)
     .description('remove a drained and stopped broker from the cluster')
     .argument('<id>', 'the broker', wholeNumber(0));
@@ -36,12 +45,21 @@ async function reassignments(session: Session, { cancel = false }: { readonly ca
   const client = await session.client();
   const running = await listReassignments(client);
   if (!cancel || running.length === 0)
-    return session.output.list(running, (each) => ({ ...each }), 'No reassignment is in progress.');
-  const results = await reassign(
-    client,
-    running.map((each) => ({ ...each, replicas: null })),
-  );
-  await session.output.changes(results, (each) => `Cancelled the reassignment of ${partitionName(each)}.`);
+    await session.output.list(running, (each) => ({ ...each }), 'No reassignment is in progress.');
+  else {
+    const results = await reassign(
+      client,
+      running.map((each) => ({ ...each, replicas: null })),
+    );
+    await session.output.changes(results, (each) => `Cancelled the reassignment of ${partitionName(each)}.`);
+  }
+  const throttle = await leftThrottle(client).catch(asValue);
+  if (isKafkaError(throttle)) return session.output.note(`Whether a throttle is left is unknown: ${throttle.message}.`);
+  if (throttle.topics.length === 0) return;
+  const topics = throttle.topics.join(', ');
+  if (!cancel) return session.output.note(`An earlier move has left its throttle on ${topics}; --cancel removes it.`);
+  await throttle.remove();
+  session.output.note(`Removed the throttle of ${topics}.`);
 }
 
 async function unregister(session: Session, nodeId: number): Promise<void> {

@@ -1,8 +1,12 @@
+import { messageOf } from '../../../base/index.ts';
 import { configSource } from '../../../config/index.ts';
+import { ErrorCode } from '../../../wire/index.ts';
 import type { Client } from '../../client.ts';
 import { allSucceeded } from '../../kafka-error.ts';
 import { groupBy } from '../../partitions.ts';
 import { alterConfigs, describeConfigs, type ConfigChange, type ConfigResource } from '../configs.ts';
+import { listReassignments } from '../reassignments.ts';
+import { describeTopics } from '../topics.ts';
 import type { Move } from './placement.ts';
 
 const OWN_SOURCES: readonly number[] = [configSource.topic, configSource.dynamicBroker];
@@ -42,12 +46,72 @@ export async function throttled(
       const change: ConfigChange = { operation: value === null ? 'delete' : 'set', name: config, value };
       return { type, name, changes: [change] };
     });
-    allSucceeded(await alterConfigs(client, resources));
+    // A topic can be deleted while it moves.
+    const results = await alterConfigs(client, resources);
+    allSucceeded(results.filter(({ error }) => error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
   };
   try {
     await set(settings.map(({ value }) => value));
     await work();
   } finally {
-    await set(before);
+    await set(before).catch((cause: unknown) => {
+      const advice = 'remove it with `ottla cluster reassignments --cancel`';
+      throw new Error(`the throttle may still be set (${messageOf(cause)}); ${advice}`, { cause });
+    });
   }
+}
+
+const RATES = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate'];
+const REPLICAS = ['leader.replication.throttled.replicas', 'follower.replication.throttled.replicas'];
+
+export interface LeftThrottle {
+  /** The topics whose replicas it slows down when they catch up; none if no throttle is left. */
+  readonly topics: readonly string[];
+  readonly remove: () => Promise<void>;
+}
+
+/**
+ * Finds the throttle of a move whose process has ended early: topics list single replicas, and no reassignment is in progress.
+ * The list `*` is an operator's lasting choice, so it stays, and with it the rates.
+ */
+export async function leftThrottle(client: Client): Promise<LeftThrottle> {
+  const { brokers } = await client.metadata([]);
+  const rates = await ownConfigs(
+    client,
+    'broker',
+    brokers.map(({ nodeId }) => String(nodeId)),
+    RATES,
+  );
+  const isIdle = rates.length > 0 && (await listReassignments(client)).length === 0;
+  const names = isIdle ? (await describeTopics(client)).map(({ name }) => name) : [];
+  const lists = await ownConfigs(client, 'topic', names, REPLICAS);
+  const left = lists.filter(({ value }) => value !== '*');
+  const removed = left.length > 0 && left.length === lists.length ? [...left, ...rates] : left;
+  const resources = [...groupBy(removed, ({ type, name }) => `${type} ${name}`).values()].map((all) => ({
+    ...(all[0] as ConfigResource),
+    changes: all.map(({ config }): ConfigChange => ({ operation: 'delete', name: config })),
+  }));
+  return {
+    topics: [...new Set(left.map(({ name }) => name))],
+    remove: async () => void allSucceeded(await alterConfigs(client, resources)),
+  };
+}
+
+async function ownConfigs(
+  client: Client,
+  type: 'broker' | 'topic',
+  owners: readonly string[],
+  names: readonly string[],
+): Promise<(ConfigResource & { readonly config: string; readonly value: string })[]> {
+  const described = await describeConfigs(
+    client,
+    owners.map((name) => ({ type, name })),
+    { names },
+  );
+  return allSucceeded(described.filter(({ error }) => error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)).flatMap(
+    ({ name, configs }) =>
+      configs.flatMap(({ name: config, value, configSource }) =>
+        value && OWN_SOURCES.includes(configSource) ? { type, name, config, value } : [],
+      ),
+  );
 }
