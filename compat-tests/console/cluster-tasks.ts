@@ -1,5 +1,13 @@
 /** The tasks that need three brokers. */
-import { allSucceeded, createTopics, deleteTopics, Producer } from '../../src/client/index.ts';
+import {
+  allSucceeded,
+  alterConfigs,
+  createTopics,
+  deleteTopics,
+  leftThrottle,
+  Producer,
+} from '../../src/client/index.ts';
+import { until } from '../../test/kit/until.ts';
 import { post } from './served.ts';
 import type { Task } from './tasks.ts';
 
@@ -27,7 +35,22 @@ export const MOVING: Task = [
     await visitor.fill({ 'Brokers afterwards': '3, 1' });
     await visitor.seesRow('Preview', '3, 1');
     await visitor.submit('Move moved-0: done');
+    // What a console leaves if its process ends during a move.
+    const set = (name: string, value: string) => [
+      { operation: 'set', name: `follower.replication.throttled.${name}`, value } as const,
+    ];
+    allSucceeded(
+      await alterConfigs(client, [
+        { type: 'broker', name: '1', changes: set('rate', '1024') },
+        { type: 'topic', name: 'moved', changes: set('replicas', '0:1') },
+      ]),
+    );
+    await until(async () => (await leftThrottle(client)).topics.length > 0);
     await visitor.open('');
+    await visitor.sees('has left its throttle on moved');
+    await visitor.shoot('left-throttle');
+    await visitor.click('Remove the throttle');
+    await visitor.submit('Removed the throttle.');
     await visitor.click('Drain broker 3');
     await visitor.seesRow('Preview', 'moved-0');
     await visitor.submit('Drain broker 3: done');

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { allSucceeded, createTopics, offsetsAt, partitionsOf, Producer, readRanges } from '../../src/client/index.ts';
 import type { ConnectWorker } from '../connect-worker.ts';
 import type { Task } from './tasks.ts';
 
@@ -21,7 +22,7 @@ export const connectTasks = (worker: ConnectWorker, folder: string): Task[] => [
       await visitor.click('Validate');
       await visitor.sees('Missing required configuration "topic"');
       await visitor.shoot('new-connector');
-      await visitor.fill({ Config: `file=${file}\ntopic=lines\ndb.password=${SECRET}` });
+      await visitor.fill({ Config: `file=${file}\ntopic=lines\ndb.password=${SECRET}\nnote=undeclared` });
       await visitor.submit('Saved lines.');
       await visitor.seesRow('Tasks', 'Running');
       await visitor.click('Edit');
@@ -31,6 +32,7 @@ export const connectTasks = (worker: ConnectWorker, folder: string): Task[] => [
       await visitor.submit('Saved lines.');
       await visitor.open('connect/lines/config');
       await visitor.sees('batch.size');
+      await visitor.sees('undeclared');
       assert.match(await (await fetch(`${worker.url}/connectors/lines/config`)).text(), new RegExp(SECRET));
       await visitor.open('connect');
       await visitor.click('New connector');
@@ -56,6 +58,23 @@ export const connectTasks = (worker: ConnectWorker, folder: string): Task[] => [
       await visitor.shoot('connector-offsets');
       await visitor.click('Reset offsets');
       await visitor.submit('The connector has no offsets');
+    },
+  ],
+  [
+    "protects the worker's topics under any name",
+    async ({ visitor, client }) => {
+      for (const kind of ['config', 'offset', 'status']) {
+        const topic = `copy-of-${kind}`;
+        allSucceeded(await createTopics(client, [{ name: topic, configs: { 'cleanup.policy': 'compact' } }]));
+        const partitions = await partitionsOf(client, [`connect-${kind}`]);
+        const ends = await offsetsAt(client, partitions, 'latest', undefined);
+        const ranges = partitions.map((each, at) => ({ ...each, offset: 0, end: ends[at] ?? 0 }));
+        for await (const records of readRanges(client, ranges))
+          await new Producer(client).send(records.map(({ key, value }) => ({ topic, key, value })));
+        await visitor.open(`topics/${topic}`);
+        await visitor.sees(topic, visitor.page.locator('h1'));
+        await visitor.sees('Internal, protected');
+      }
     },
   ],
   [

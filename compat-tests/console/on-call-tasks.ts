@@ -85,6 +85,11 @@ export const ON_CALL_TASKS: readonly Task[] = [
       await visitor.seesRow('Preview', 'sales', '3');
       await visitor.shoot('send-back');
       await visitor.submit('Sent 3 of 3 records back.');
+      await visitor.click('Send back');
+      await visitor.sees('Leaves out 3 records: sent back before.');
+      await visitor.shoot('sent-before');
+      await visitor.dialog.getByLabel('Send these too').check();
+      await visitor.seesRow('Preview', 'sales', '3');
       await visitor.open('topics/sales?partition=2&q=failed');
       await visitor.sees('3 found');
     },
@@ -122,12 +127,15 @@ export const ON_CALL_TASKS: readonly Task[] = [
       ]);
       await visitor.sees('The transaction checkout-7 is open in jobs-1');
       await visitor.shoot('diagnosis');
-      await visitor.click('Skip it');
+      await visitor.click('Skip a record');
       await visitor.sees('Stop its consumers');
-      await visitor.seesRow('Preview', 'jobs-0', 'skips 1');
+      await visitor.fill({ 'Offset of the record that fails': '2' });
+      await visitor.sees('This also skips 1 offset before it');
       await visitor.shoot('skip');
+      await visitor.fill({ 'Offset of the record that fails': '1' });
+      await visitor.seesRow('Uncommitted records', 'poison', 'Skipped');
       await consumer.disconnect();
-      await visitor.submit('Reset 1 offset.');
+      await visitor.submit('continues at offset 2 of jobs-0');
       await visitor.click('Reset jobs-0');
       await visitor.fill({ 'Reset to': { choose: 'The earliest offset' } });
       await visitor.seesOnly('Preview', 'reads 2 again');

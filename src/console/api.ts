@@ -134,6 +134,9 @@ export interface Calls {
   /** `throttle` is in bytes per second. */
   startMoves: Call<{ readonly goal: MoveGoal; readonly digest: string; readonly throttle?: number | undefined }>;
   stopMoves: Call<Nothing>;
+  /** The topics that have the throttle of an interrupted move. */
+  leftThrottle: Call<Nothing, readonly string[]>;
+  removeThrottle: Call<Nothing>;
   connectors: Call<Nothing, readonly ConnectorRow[]>;
   connector: Call<Named, ConnectorRow & { readonly config: ConnectorConfig }>;
   connectorClasses: Call<Nothing, readonly string[]>;

@@ -3,6 +3,7 @@ export { csvOf, parseColumns, type Column } from './columns.ts';
 export { originOf, revived } from './dead-letters.ts';
 export { parseFilter } from './filter/filter.ts';
 export { KEY_HASHES, keyPartitionNote, partitionsOfKeys } from './filter/key-partitions.ts';
+export { sieveOf } from './filter/sieve.ts';
 export { checkText, jsonIn, readJsonRecord, type JsonRecord, type PartSchema } from './json-record.ts';
 export { isBlank, JsonSplitter, type Item } from './json-splitter.ts';
 export { findLast, lastRecords, MAX_LAST, nextWindow, sizeOf, type RecordSource } from './last-records.ts';
@@ -10,4 +11,5 @@ export { cleanText, ENCODINGS, LF, Parts, readLines, type Encoding } from './lin
 export { jsonOf } from './record-json.ts';
 export { isDecodeError, schemaChoice, Schemas } from './schemas.ts';
 export { selection, type Filters, type Select } from './selection.ts';
+export { knownStateOf, SENT_BACK_TOPIC, statesOf, type TopicState } from './state-topics.ts';
 export { contentOf, type ShownRecord } from './shown-record.ts';

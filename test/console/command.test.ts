@@ -71,6 +71,16 @@ test('with an authorizer and no sign-in, the ready message names the console as 
   expect(await post(`${url}/api/clients`)).toMatchObject({ kind: 'denied' });
 });
 
+test('a start passes --console-read-only and --console-connect to its console', async () => {
+  const worker = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+  await once(worker, 'listening');
+  const workerUrl = `http://127.0.0.1:${(worker.address() as AddressInfo).port}`;
+  const url = await urlOf(ottla([...START, '--console-read-only', '--console-connect', workerUrl]));
+  expect(await post(`${url}/api/createTopic`)).toMatchObject({ message: 'this console is read-only' });
+  expect(await post(`${url}/api/connectors`)).toMatchObject({ message: expect.stringContaining(workerUrl) });
+  worker.close();
+});
+
 test('flags that contradict each other are refused by name', async () => {
   const run = ottla([...START, '--no-console', '--console-port', '0']);
   expect(await run.ended).toBe(2);

@@ -1,7 +1,4 @@
 /** What the console refuses, and that it never takes unknown for fine. */
-import { createServer } from 'node:http';
-import { once } from 'node:events';
-import type { AddressInfo } from 'node:net';
 import { expect, test } from '@jest/globals';
 import { startCluster, type TestBrokerOptions } from '../../src/testing/index.ts';
 import { broker } from '../kit/broker.ts';
@@ -50,11 +47,76 @@ test('no call changes the records of an internal topic, and they can be read', a
   expect(rows).toMatchObject([{ key: { text: expect.stringContaining('"topic":"orders"') } }]);
 });
 
+test('the topics of a registry and of Kafka Connect are protected under any name, also from a pattern', async () => {
+  const records = {
+    'x-registry': { key: '{"keytype":"NOOP","magic":0}', value: null },
+    'x-settings': { key: 'connector-lines', value: '{"properties":{"name":"lines"}}' },
+    'x-places': { key: '["lines",{"filename":"a"}]', value: '{"position":11}' },
+    'x-states': { key: 'status-task-lines-0', value: '{"state":"RUNNING","trace":null,"worker_id":"w"}' },
+    'x-todo': { key: 'task-17', value: '{"title":"an ordinary record"}' },
+  };
+  const { own, call } = await started({});
+  for (const [topic, record] of Object.entries(records)) {
+    await call('createTopic', { topic, partitions: 3, configs: { 'cleanup.policy': 'compact' } });
+    await own.produce(topic, record);
+  }
+  const kept = Object.keys(records).slice(0, -1).sort();
+  for (const topic of kept) {
+    await expect(call('deleteTopic', { topic })).rejects.toThrow('does not change it');
+    expect(await call('allowed', { scope: 'topic', name: topic })).toEqual(['setConfig', 'startMoves']);
+    expect(await call('topic', { topic })).toMatchObject({ isInternal: true });
+  }
+  await commandsFor(own.bootstrapServers).run('topics delete --match x-.* --execute');
+  expect((await call('topics', {})).map(({ name }) => name)).toEqual(kept);
+});
+
+test('the throttle of an interrupted move is shown and can be removed, and a lasting one stays', async () => {
+  const { own, call } = await started({ topics: ['orders', 'bulk'] });
+  const { run } = commandsFor(own.bootstrapServers);
+  const node = { type: 'broker', name: String((await call('overview', {})).brokers[0]?.id) } as const;
+  const list = (name: string, value: string | null) =>
+    call('setConfig', { type: 'topic', name, config: 'follower.replication.throttled.replicas', value });
+  const rates = async () =>
+    (await call('configs', node)).filter(({ name, isOwn }) => isOwn && name.includes('throttled'));
+  await call('setConfig', { ...node, config: 'follower.replication.throttled.rate', value: '1024' });
+  await list('orders', '0:1');
+  await list('bulk', '*');
+  expect(await call('leftThrottle', {})).toEqual(['orders']);
+  await call('removeThrottle', {});
+  expect(await call('leftThrottle', {})).toEqual([]);
+  expect(await rates()).toHaveLength(1);
+  await list('bulk', '0:1');
+  expect((await run('cluster reassignments')).err).toContain('has left its throttle on bulk');
+  expect((await run('cluster reassignments --cancel')).err).toContain('Removed the throttle of bulk');
+  expect(await rates()).toEqual([]);
+});
+
+test('a search finds each record by its bytes or its decoded value, among many that it does not decode', async () => {
+  const filler = Array.from({ length: 1_200 }, (_, id) => ({ key: `k${id}`, value: `{"id":${id},"city":"Bonn"}` }));
+  const { own, call } = await started({ schemaRegistry: true, topics: ['orders'] });
+  await call('registerSchema', { subject: 'orders-value', ...AVRO });
+  await own.produce('orders', filler);
+  await call('produce', {
+    topic: 'orders',
+    key: null,
+    value: { json: '{"id":777}', schema: 'orders-value' },
+    headers: [],
+  });
+  await own.produce('orders', filler);
+  for (const search of ['777', '$.id == 777', 'value:777 not key:x']) {
+    for (const order of ['newest', 'oldest'] as const) {
+      const { rows } = await call('records', { topic: 'orders', search, order, limit: 500 });
+      expect(rows.map(({ offset }) => offset).sort((one, other) => one - other)).toEqual([777, 1_200, 1_978]);
+    }
+    expect(await call('exportRecords', { topic: 'orders', search })).toMatchObject({ count: 3 });
+  }
+});
+
 test('a read-only console refuses every change before it looks at the input', async () => {
   const own = await broker({ records: { orders: ['a'] } });
   const { call, post } = await consoleFor(own.bootstrapServers, { isReadOnly: true });
   const changes = `createTopic growTopic emptyTopic deleteTopic setConfig produce importRecords resend reset deleteGroup abortTransaction
-    registerSchema setCompatibility deleteSubject setUser deleteUser createAcls deleteAcl setQuota startMoves stopMoves checkConnector
+    registerSchema setCompatibility deleteSubject setUser deleteUser createAcls deleteAcl setQuota startMoves stopMoves removeThrottle checkConnector
     saveConnector controlConnector setConnectorOffsets deleteConnector addFault removeFault advanceClock`;
   for (const name of changes.split(/\s+/))
     await expect(post(name, '{"topic":"orders"}')).rejects.toThrow('denied: this console is read-only');
@@ -162,6 +224,8 @@ test('a reset is no traffic, and is refused if the offset has moved since its pr
   const offsets = await call('planReset', { group: 'billing', to: 'latest', topic: 'orders', partitions: [0] });
   await call('reset', { group: 'billing', offsets });
   await expect(call('reset', { group: 'billing', offsets })).rejects.toThrow('has changed since the preview');
+  const first = [{ topic: 'orders', partition: 0, offset: 0, current: null }];
+  await expect(call('reset', { group: 'billing', offsets: first })).rejects.toThrow('has changed since the preview');
   await until(async () => (await points()).length > 1);
   expect(await points()).toEqual([null, 0]);
 });
@@ -176,47 +240,6 @@ test('an import follows the schema of its topic', async () => {
   await send((await call('exportRecords', { topic: 'orders' })).text);
   const { rows } = await call('records', { topic: 'orders', order: 'oldest', limit: 5 });
   expect(rows.map(({ value }) => value)).toEqual(Array(2).fill({ format: 'avro', text: '{"id":1}' }));
-});
-
-test('dead letters go back to their partitions without the headers of the failure, and never as a tombstone', async () => {
-  const { own, call } = await started({ topics: [{ name: 'orders', partitions: 2 }, 'dead'] });
-  await own.produce('orders', { partition: 0, key: 'k', value: 'shared', headers: { trace: '1' } });
-  const ofShareGroup = (offset: string) => ({
-    value: null,
-    headers: { '__dlq.errors.topic': 'orders', '__dlq.errors.partition': '0', '__dlq.errors.offset': offset },
-  });
-  await own.produce('dead', [
-    {
-      value: 'spring',
-      headers: {
-        'kafka_dlt-original-topic': 'orders',
-        'kafka_dlt-original-partition': Buffer.from([0, 0, 0, 1]),
-        trace: '2',
-      },
-    },
-    { value: 'connect', headers: { '__connect.errors.topic': 'orders', '__connect.errors.partition': '1' } },
-    ofShareGroup('0'),
-    ofShareGroup('99'),
-    { value: 'a', headers: { '__connect.errors.topic': 'typo' } },
-    { value: 'b' },
-  ]);
-  const plan = await call('planResend', { topic: 'dead' });
-  expect(plan.sent).toEqual([['orders', 3]]);
-  expect(plan.skipped.map(([reason]) => reason).join()).toMatch(/original is deleted.*typo.*no header names/);
-  expect(await own.records('orders')).toHaveLength(1);
-  await own.produce('dead', { value: 'later', headers: { '__connect.errors.topic': 'orders' } });
-  expect(await call('resend', { topic: 'dead', rest: plan.ranges })).toMatchObject({ sent: plan.sent });
-  const { out } = await commandsFor(own.bootstrapServers).run('consume orders --format %p,%v,%h\\n');
-  expect(out.trim().split('\n').sort()).toEqual([
-    '0,shared,trace=1',
-    '0,shared,trace=1',
-    '1,connect,',
-    '1,spring,trace=2',
-  ]);
-  expect(await call('planResend', { topic: 'dead', places: [{ partition: 0, offset: 1 }] })).toMatchObject({
-    sent: [['orders', 1]],
-    skipped: [],
-  });
 });
 
 test('an exact key reads only its partition, in the console and in consume', async () => {
@@ -263,47 +286,4 @@ test('an ACL that will not match gets a warning, in the console and from the com
   expect((await commandsFor(own.bootstrapServers).run('acls create -u user:bob -o Read -t orders-*')).err).toContain(
     warnings[1],
   );
-});
-
-test('no secret of a connector reaches the page, and a mask keeps its secret', async () => {
-  const config = {
-    'connector.class': 'Sink',
-    pin: 'declared-1',
-    'db.password': 'named-2',
-    url: 'jdbc:x://u:inside-3@db/a',
-    topics: 'orders',
-  };
-  const trace = 'failed for declared-1, named-2 and inside-3';
-  const status = { connector: { state: 'RUNNING' }, tasks: [{ id: 0, state: 'FAILED', trace }] };
-  const answers: Record<string, unknown> = {
-    'GET /connectors': ['sink'],
-    'GET /connectors?expand=status&expand=info': { sink: { status, info: { config } } },
-    'GET /connectors/sink/config': config,
-    'GET /connectors/sink/status': status,
-    'GET /connector-plugins/Sink/config': [{ name: 'pin', type: 'PASSWORD' }],
-    'PUT /connector-plugins/Sink/config/validate': { configs: [] },
-  };
-  let saved = '';
-  const worker = createServer((request, response) => {
-    const line = `${request.method} ${request.url}`;
-    request.on('data', (body: Buffer) => line === 'PUT /connectors/sink/config' && (saved += body.toString()));
-    request.on('end', () => response.end(JSON.stringify(answers[line] ?? {})));
-  }).listen(0, '127.0.0.1');
-  await once(worker, 'listening');
-  try {
-    const connectUrl = `http://127.0.0.1:${(worker.address() as AddressInfo).port}`;
-    const { call } = await consoleFor((await broker({})).bootstrapServers, { connectUrl });
-    const shown = await call('connector', { name: 'sink' });
-    expect(JSON.stringify([shown, await call('connectors', {})])).not.toMatch(/declared-1|named-2|inside-3/);
-    await call('saveConnector', { name: 'sink', config: { ...shown.config, topics: 'other' } });
-    expect(JSON.parse(saved)).toEqual({ ...config, topics: 'other', name: 'sink' });
-    const moved = { ...shown.config, topics: shown.config['pin'] ?? '' };
-    await expect(call('saveConnector', { name: 'sink', config: moved })).rejects.toThrow(
-      'enter the whole value of topics',
-    );
-    await expect(call('connector', { name: '..' })).rejects.toThrow(/^invalid/);
-  } finally {
-    worker.closeAllConnections();
-    worker.close();
-  }
 });

@@ -1,8 +1,8 @@
 /** `ottla topics delete --match` */
 import { InvalidArgumentError } from 'commander';
 import { deleteTopics, describeTopics } from '../../client/index.ts';
+import { statesOf } from '../../readable-records/index.ts';
 import { compileJavaPattern, type JavaPattern } from '../../regex/index.ts';
-import { DEFAULT_SCHEMAS_TOPIC } from '../../serde/index.ts';
 import { counted } from '../output/text.ts';
 import { PREVIEW } from '../session/action.ts';
 import type { Session } from '../session/session.ts';
@@ -17,13 +17,17 @@ export async function deleteMatching(session: Session, pattern: JavaPattern, exe
   const { output } = session;
   const client = await session.client();
   const matching = (await describeTopics(client)).filter(({ name }) => pattern.matches(name));
-  // Brokers do not mark the registry's topic as internal, but it has the only copy of all schemas.
-  const isKept = ({ name, isInternal }: (typeof matching)[number]): boolean =>
-    isInternal || name === DEFAULT_SCHEMAS_TOPIC;
+  // Brokers do not mark the topics of a schema registry and of Kafka Connect as internal, but they have the only copy of their state.
+  const states = await statesOf(
+    client,
+    matching.map(({ name }) => name),
+  );
+  const isKept = ({ isInternal }: (typeof matching)[number], at: number): boolean =>
+    isInternal || states[at]?.contents !== undefined;
   const kept = matching.filter(isKept).map(({ name }) => name);
   if (kept.length > 0) output.note(`A pattern does not delete internal topics: ${kept.join(', ')}.`);
   const topics = matching
-    .filter((each) => !isKept(each))
+    .filter((each, at) => !isKept(each, at))
     .map(({ name, partitions }) => ({ name, partitions: partitions.length }));
   if (topics.length === 0) output.note('No topic matches. The regular expression must match the whole name.');
   if (!executes)

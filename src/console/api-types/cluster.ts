@@ -98,6 +98,8 @@ export interface TieredPartitionRow extends PartitionRow {
 export interface Topic {
   readonly id: string;
   readonly isInternal: boolean;
+  /** The reason why it is unknown whether a schema registry or Kafka Connect keeps its state in the topic. */
+  readonly doubt: string | null;
   readonly partitions: readonly TieredPartitionRow[];
 }
 

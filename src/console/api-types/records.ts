@@ -87,6 +87,8 @@ export interface RecordStep {
 export interface ResendQuery extends RecordQuery {
   /** Limits it to these records. */
   readonly places?: readonly Omit<RecordPlace, 'topic'>[] | undefined;
+  /** Includes the dead letters that were, or may have been, sent back before. */
+  readonly again?: boolean;
   /** That of the preview. */
   readonly incarnation?: string | undefined;
 }
@@ -95,6 +97,8 @@ export interface ResendQuery extends RecordQuery {
 export interface Resending extends RecordStep {
   readonly sent: readonly (readonly [topic: string, count: number])[];
   readonly skipped: readonly (readonly [reason: string, count: number])[];
+  /** Those that may arrive twice. `sent` has them only with `again`. */
+  readonly repeats: readonly (readonly [reason: string, count: number])[];
   readonly failure?: string;
 }
 

@@ -47,6 +47,8 @@ const DECODERS = new Map<string, () => Decode | Promise<Decode>>([
   ],
 ]);
 
+export const hasDecoder = (topic: string): boolean => DECODERS.has(topic);
+
 /** @param decodeOthers is not used for these topics, whose bytes often look as if they began with a schema id */
 export async function withInternalDecoded(
   topic: string,

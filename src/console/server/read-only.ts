@@ -4,7 +4,17 @@ import { Refusal } from './refusal.ts';
 
 /** The calls that change nothing. A call that is not listed counts as a change. */
 const READING: ReadonlySet<string> = new Set<keyof Calls>([
-  ...(['ping', 'allowed', 'overview', 'configs', 'clients', 'clientsGap', 'moves', 'planMoves'] as const),
+  ...([
+    'ping',
+    'allowed',
+    'overview',
+    'configs',
+    'clients',
+    'clientsGap',
+    'moves',
+    'planMoves',
+    'leftThrottle',
+  ] as const),
   ...(['topics', 'topicsGap', 'topicFigures', 'topic', 'topicActivity', 'records', 'record', 'exportRecords'] as const),
   ...(['planResend', 'groups', 'groupsGap', 'group', 'diagnosis', 'rebalances', 'planReset'] as const),
   ...([

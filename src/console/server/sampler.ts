@@ -36,6 +36,8 @@ interface Point {
   readonly lag: number | null;
   readonly rates: ReadonlyMap<string, number | null> | undefined;
   readonly lags: ReadonlyMap<string, number | null> | undefined;
+  /** Otherwise `lags` has zeros, and lacks the groups of a coordinator that did not answer. */
+  readonly hasAllGroups: boolean;
 }
 
 /** Takes samples of a cluster while a user looks at it, and keeps their history. */
@@ -91,7 +93,10 @@ export class Sampler {
   }
 
   lagHistory(group: string, count?: number): History {
-    return this.history(({ lags }) => (lags?.has(group) === false ? 0 : (lags?.get(group) ?? null)), count);
+    return this.history(
+      ({ lags, hasAllGroups }) => (lags?.has(group) === false && hasAllGroups ? 0 : (lags?.get(group) ?? null)),
+      count,
+    );
   }
 
   /** Adds a newer state of a group to what the samples have shown. @param atMs `Clock.elapsed` before it was read */
@@ -140,16 +145,19 @@ export class Sampler {
     this.#plotted = { sample, resets };
     const listed = isError(sample.groups) ? undefined : sample.groups;
     const totals = groupsIn(sample).map(({ groupId, total }) => ({ groupId, ...total }));
-    const lags = listed && withoutZeros(totals.map(({ groupId, lag = 0, error }) => [groupId, error ? null : lag]));
+    const hasAllGroups = listed !== undefined && listed.error === undefined;
+    const allLags = totals.map(({ groupId, lag = 0, error }) => [groupId, error ? null : lag] as const);
+    const lags = listed && (hasAllGroups ? withoutZeros(allLags) : new Map(allLags));
     const rates = before && producedBetween(before, sample);
     const internal = new Set(sample.topics.filter(isInternal).map(({ name }) => name));
     this.#points.push({
       atMs: sample.atMs,
       produced: rates ? sumOf([...rates].map(([name, rate]) => (internal.has(name) ? 0 : rate))) : null,
-      consumed: before && listed && listed.error === undefined ? consumedBetween(before, sample) : null,
+      consumed: before && hasAllGroups ? consumedBetween(before, sample) : null,
       lag: listed ? (totalLag([{ lag: 0, error: listed.error }, ...totals]).lag ?? null) : null,
       rates,
       lags,
+      hasAllGroups,
     });
     let values = 0;
     const outdated = this.#points.findLastIndex(

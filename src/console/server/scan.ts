@@ -4,6 +4,7 @@ import {
   describeTopics,
   missingPartition,
   offsetsAt,
+  partitionName,
   readRanges,
   type Client,
   type ConsumedRecord,
@@ -11,6 +12,7 @@ import {
   type OffsetRange,
   type PartitionDescription,
   type Position,
+  type ReaderOptions,
 } from '../../client/index.ts';
 import {
   KEY_HASHES,
@@ -18,13 +20,14 @@ import {
   parseFilter,
   partitionsOfKeys,
   selection,
+  sieveOf,
   sizeOf,
   type RecordSource,
   type ShownRecord,
 } from '../../readable-records/index.ts';
 import type { Range, RecordStep } from '../api.ts';
 import { INT32_MAX, type Fields } from './fields.ts';
-import { withInternalDecoded } from './internal-records.ts';
+import { hasDecoder, withInternalDecoded } from './internal-records.ts';
 import { pacing } from './pacing.ts';
 import type { Session } from './session.ts';
 
@@ -39,6 +42,8 @@ export interface Scan extends Pick<RecordSource, 'read' | 'select'> {
   readonly client: Client;
   /** The reasons why records can be missing. */
   readonly gaps: Set<string>;
+  /** The options of all its readers. */
+  readonly reading: ReaderOptions;
   readonly ranges: readonly OffsetRange[];
   /** The last stable offset of a partition. */
   readonly stableEnd: (partition: number) => number;
@@ -80,12 +85,17 @@ export async function scanOf(session: Session, input: Fields, client = session.c
   // A regular expression can take long for a small record.
   const paceBytes = searchIn(input).includes('~') ? 0 : PACE_BYTES;
   const looksInside = searchIn(input) !== '' || input.has('columns');
+  const reading = {
+    onIncident: ({ message }: Incident): void => void gaps.add(message),
+    sieve: filter.probe === undefined || hasDecoder(topic) ? undefined : sieveOf(filter.probe),
+  };
   return {
     client,
+    reading,
     ranges,
     gaps,
     stableEnd,
-    read: (some) => readAll(client, some, stableEnd, gaps),
+    read: (some) => readAll(client, some, stableEnd, reading),
     async select(records) {
       await pace();
       const shown = await withInternalDecoded(topic, records, decode);
@@ -117,7 +127,7 @@ async function rangesOf(
   gaps: Set<string>,
 ): Promise<Pick<Scan, 'ranges' | 'stableEnd'>> {
   const partitions = wanted.filter(({ leader }) => leader >= 0).map(({ topic, partition }) => ({ topic, partition }));
-  const offline = wanted.filter(({ leader }) => leader < 0).map(({ partition }) => partition);
+  const offline = wanted.filter(({ leader }) => leader < 0).map(partitionName);
   if (offline.length > 0) gaps.add(`Partitions without a leader are left out: ${offline.join(', ')}`);
   const from: Position = input.has('timeMs') ? { timestampMs: input.whole('timeMs') } : 'earliest';
   const [starts, ends] = await Promise.all([
@@ -139,23 +149,17 @@ async function rangesOf(
   return { ranges, stableEnd: (partition) => stable.get(partition) ?? 0 };
 }
 
-const notingIn =
-  (gaps: Set<string>) =>
-  ({ message }: Incident): void =>
-    void gaps.add(message);
-
 /** Brokers name the aborted transactions only to read_committed consumers, which see nothing after the last stable offset. */
 async function* readAll(
   client: Client,
   ranges: readonly OffsetRange[],
   stableEnd: Scan['stableEnd'],
-  gaps: Set<string>,
+  reading: ReaderOptions,
 ): AsyncGenerator<ConsumedRecord[]> {
   const stable = ranges.map((each) => ({ ...each, end: Math.min(each.end, stableEnd(each.partition)) }));
   const pending = ranges.map((each) => ({ ...each, offset: Math.max(each.offset, stableEnd(each.partition)) }));
-  const onIncident = notingIn(gaps);
-  yield* readRanges(client, stable, { isolation: 'read_committed', keepsAborted: true, onIncident });
-  yield* readRanges(client, pending, { onIncident });
+  yield* readRanges(client, stable, { ...reading, isolation: 'read_committed', keepsAborted: true });
+  yield* readRanges(client, pending, reading);
 }
 
 /** A search asks before each round. */
@@ -174,7 +178,7 @@ export function stopOf({ clock }: Client, minRounds = MIN_ROUNDS): RecordSource[
  * @param use resolves to whether the step can take more
  */
 export async function stepThroughCommitted(
-  { client, gaps, ...scan }: Scan,
+  { client, gaps, reading, ...scan }: Scan,
   use: (records: readonly ShownRecord[]) => boolean | Promise<boolean>,
 ): Promise<RecordStep> {
   const ranges = scan.ranges.map((each) => ({ ...each, end: Math.min(each.end, scan.stableEnd(each.partition)) }));
@@ -185,7 +189,7 @@ export async function stepThroughCommitted(
       );
   const stop = stopOf(client);
   const next = new Map<number, number>();
-  for await (const records of readRanges(client, ranges, { isolation: 'read_committed', onIncident: notingIn(gaps) })) {
+  for await (const records of readRanges(client, ranges, { ...reading, isolation: 'read_committed' })) {
     const hasRoom = await use(await scan.select(records));
     for (const { partition, offset } of records.slice(-1)) next.set(partition, offset + 1);
     if (hasRoom && !stop.aborted) continue;

@@ -1,4 +1,4 @@
-import { diskFileSystem, systemClock, systemRandom } from '../../base/index.ts';
+import { diskFileSystem, systemClock, systemRandom, type Slots } from '../../base/index.ts';
 import {
   asValue,
   Client,
@@ -18,6 +18,7 @@ import { Schemas } from '../../readable-records/index.ts';
 import { httpTransport, RegistryClient, registryTls } from '../../serde/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { ConsoleTarget } from '../target.ts';
+import type { DeclaredSecrets } from './connect/declared-secrets.ts';
 import type { MoveRun } from './move-run.ts';
 import { Refusal } from './refusal.ts';
 import { Sampler } from './sampler.ts';
@@ -45,6 +46,14 @@ export interface Identity {
   readonly address: string;
 }
 
+/** What all sessions of a console have in common. */
+export interface SharedState {
+  readonly moveRun: MoveRun;
+  /** One step of dead letters is sent at a time, so that each sees the notes of the one before. */
+  readonly resending: Slots;
+  readonly declaredSecrets: DeclaredSecrets;
+}
+
 const hasCertificate = ({ user, password }: Identity): boolean => user !== undefined && password === undefined;
 
 /** Only the browser has the key of its certificate. A connection without it would have the rights of `User:ANONYMOUS`. */
@@ -65,15 +74,18 @@ export class Session {
   readonly sight: Sight;
   /** The last search, and the offsets of its next round. */
   search: { readonly query: string; offsets: number | undefined } | undefined;
-  /** The same for all sessions. */
   readonly moveRun: MoveRun;
+  readonly resending: Slots;
+  readonly declaredSecrets: DeclaredSecrets;
   readonly #transport: Transport;
   #registry: Promise<RegistryClient> | undefined;
 
-  constructor(target: ConsoleTarget, moveRun: MoveRun, identity: Identity) {
+  constructor(target: ConsoleTarget, { moveRun, resending, declaredSecrets }: SharedState, identity: Identity) {
     this.target = target;
     this.identity = identity;
     this.moveRun = moveRun;
+    this.resending = resending;
+    this.declaredSecrets = declaredSecrets;
     this.#transport = transportOf(target, identity);
     this.client = new Client({ ...CLIENT, transport: this.#transport, timeoutMs: VIEW_MS });
     this.actionClient = this.newActionClient();

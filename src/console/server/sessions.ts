@@ -1,9 +1,10 @@
-import { isError, systemClock, systemRandom } from '../../base/index.ts';
+import { isError, Slots, systemClock, systemRandom } from '../../base/index.ts';
 import type { HttpClient } from '../../http/index.ts';
 import type { ConsoleTarget } from '../target.ts';
+import { DeclaredSecrets } from './connect/declared-secrets.ts';
 import { MoveRun } from './move-run.ts';
 import { Refusal } from './refusal.ts';
-import { checkPassword, Session, VIEW_MS } from './session.ts';
+import { checkPassword, Session, VIEW_MS, type SharedState } from './session.ts';
 
 /** A further session ends the one that was unused for longest. */
 const MAX_SESSIONS = 100;
@@ -22,7 +23,11 @@ interface Entry {
 /** The sessions of a console: one for each sign-in, or without passwords one for each certificate and address. */
 export class Sessions {
   readonly #target: ConsoleTarget;
-  readonly #moveRun = new MoveRun();
+  readonly #shared: SharedState = {
+    moveRun: new MoveRun(),
+    resending: new Slots(1),
+    declaredSecrets: new DeclaredSecrets(),
+  };
   /** In the order of their last use. */
   readonly #entries = new Map<string, Entry>();
 
@@ -35,7 +40,7 @@ export class Sessions {
     if (this.#target.mechanisms === undefined) throw new Refusal('off', 'this console has no sign-in');
     await checkPassword(this.#target, { user, password, address });
     const token = systemRandom.bytes(32).toString('base64url');
-    this.#add(token, new Session(this.#target, this.#moveRun, { user, password, address }));
+    this.#add(token, new Session(this.#target, this.#shared, { user, password, address }));
     return token;
   }
 
@@ -52,7 +57,7 @@ export class Sessions {
     if (entry === undefined)
       return hasPasswords
         ? undefined
-        : this.#add(key, new Session(this.#target, this.#moveRun, { user: certified, address }));
+        : this.#add(key, new Session(this.#target, this.#shared, { user: certified, address }));
     entry.usedMs = now;
     this.#entries.delete(key);
     this.#entries.set(key, entry);
@@ -69,7 +74,7 @@ export class Sessions {
   }
 
   close(): void {
-    this.#moveRun.stop();
+    this.#shared.moveRun.stop();
     for (const key of this.#entries.keys()) this.#end(key);
   }
 

@@ -1,4 +1,6 @@
-import { canBeHidden, missingCoordinators, type Client } from '../../client/index.ts';
+import { asValue, canBeHidden, missingCoordinators, type Client } from '../../client/index.ts';
+import type { TopicState } from '../../readable-records/index.ts';
+import { stateOf } from './internal-topics.ts';
 
 /** The brokers may log each check as a denial, so its result is kept for this time, ms. */
 const KEPT_MS = 30_000;
@@ -6,10 +8,11 @@ const KEPT_MS = 30_000;
 const NOUNS = { Topic: 'topics', Group: 'groups', TransactionalId: 'transactions' } as const;
 type Resource = keyof typeof NOUNS;
 
-/** Tells why the lists of a user can be incomplete. Each method resolves to null if the list is complete. */
+/** Tells what a user cannot see. Each gap is the reason why a list can be incomplete, or null if it is complete. */
 export class Sight {
   readonly #client: Client;
   readonly #known = new Map<Resource, { readonly isLimited: boolean; readonly atMs: number }>();
+  #topic: { readonly name: string; readonly state: Promise<TopicState>; readonly atMs: number } | undefined;
 
   constructor(client: Client) {
     this.#client = client;
@@ -30,9 +33,20 @@ export class Sight {
     );
   }
 
+  /** Whether the topic is an internal one, for the views of its page. A change examines it again. */
+  stateOf(name: string): Promise<TopicState> {
+    const atMs = this.#client.clock.elapsed();
+    if (this.#topic?.name !== name || atMs - this.#topic.atMs > KEPT_MS) {
+      const state = stateOf(this.#client, name).catch((error: unknown) => ({ doubt: asValue(error).message }));
+      this.#topic = { name, state, atMs };
+    }
+    return this.#topic.state;
+  }
+
   /** The user has changed the ACLs. */
   outdate(): void {
     this.#known.clear();
+    this.#topic = undefined;
   }
 
   async #hidden(type: Resource): Promise<string | null> {

@@ -5,7 +5,7 @@ import { GapNotice, type Gap } from '../parts/gap.tsx';
 import { Badge, Button, Card, type Tone } from '../parts/layout.tsx';
 import { Loaded, Notice, sentence } from '../parts/states.tsx';
 import { link } from '../route.ts';
-import { openReset } from './reset.tsx';
+import { openSkip } from './skip.tsx';
 
 const MAX_CAUSES = 10;
 const TONES: Readonly<Record<string, Tone>> = {
@@ -38,8 +38,6 @@ interface Props {
 export function DiagnosisCard({ group, diagnosis, mayReset, gap }: Props): JSX.Element {
   // With hidden topics, the trend is only that of the others.
   const trend = diagnosis.failure === undefined && gap === null ? diagnosis.data?.trend : undefined;
-  const skip = ({ topic, partition, offset }: RecordPlace): void =>
-    openReset(group, { topic, partitions: [partition], to: 'offset', value: offset + 1 }, 'Skip the record');
   return (
     <Card
       title="Diagnosis"
@@ -58,7 +56,7 @@ export function DiagnosisCard({ group, diagnosis, mayReset, gap }: Props): JSX.E
                   {kind === 'open transaction' && <a href={link(['transactions'])}>Transactions</a>}
                   {kind === 'rebalance loop' && <a href={link(['groups', group.id, 'rebalances'])}>Rebalances</a>}
                   {record && kind === 'stuck' && mayReset && group.kind !== 'share' && (
-                    <Button label="Skip it" onClick={() => skip(record)} />
+                    <Button label="Skip a record" onClick={() => openSkip(group, record)} />
                   )}
                 </div>
               </div>

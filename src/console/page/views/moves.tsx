@@ -132,6 +132,27 @@ function Run({ goal, state, moved, total, reason = '' }: MoveProgress): JSX.Elem
   );
 }
 
+/** It asks each broker, and a throttle is rarely left. */
+const THROTTLE_MS = 30_000;
+const MAX_NAMED = 5;
+
+export function LeftThrottle(): JSX.Element | null {
+  const topics = useCall('leftThrottle', {}, THROTTLE_MS).data ?? [];
+  const may = useAllowed('cluster');
+  if (topics.length === 0) return null;
+  const names = topics.slice(0, MAX_NAMED).join(', ') + (topics.length > MAX_NAMED ? ', …' : '');
+  const remove = (): void =>
+    confirm('Remove the throttle', `The replicas of ${names} will catch up at full speed.`, () =>
+      call('removeThrottle', {}).then(() => 'Removed the throttle.'),
+    );
+  return (
+    <Notice>
+      An earlier move has left its throttle on {names}. It slows down replicas that catch up.{' '}
+      {may('setConfig') && <Button label="Remove the throttle" onClick={remove} />}
+    </Notice>
+  );
+}
+
 /** Shows nothing while no replica has moved. @param topic limits it to this one */
 export function Moves({ topic }: { readonly topic?: string }): JSX.Element | null {
   const loading = useCall('moves', {}, LIVE_MS);

@@ -10,7 +10,7 @@ import { Table } from '../parts/table.tsx';
 import { link } from '../route.ts';
 import { Configs } from './configs.tsx';
 import { FirstSteps } from './first-steps.tsx';
-import { Moves, openBalance, openDrain } from './moves.tsx';
+import { LeftThrottle, Moves, openBalance, openDrain } from './moves.tsx';
 import { ReplicaList } from './topic-parts.tsx';
 
 export function OverviewPage({ status }: { readonly status: Status }): JSX.Element {
@@ -33,6 +33,7 @@ export function OverviewPage({ status }: { readonly status: Status }): JSX.Eleme
               <Notice>{data.problems.map((problem) => `${sentence(problem)}.`).join(' ')}</Notice>
             )}
             <GapNotice gap={[data.topicsGap, data.groupsGap].filter(Boolean).join('; ')} />
+            <LeftThrottle />
             <Moves />
             {data.topics === 0 && data.problems.length === 0 ? (
               <FirstSteps status={status} isLimited={data.topicsGap !== null} />

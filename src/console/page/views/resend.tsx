@@ -11,7 +11,7 @@ import { toast } from '../parts/toast.tsx';
 import { offsetsIn } from './record-list.ts';
 
 /** The sum of the steps so far. */
-interface Tally extends Pick<Resending, 'sent' | 'skipped' | 'gaps' | 'ranges' | 'rest' | 'incarnation'> {
+interface Tally extends Pick<Resending, 'sent' | 'skipped' | 'repeats' | 'gaps' | 'ranges' | 'rest' | 'incarnation'> {
   readonly count: number;
 }
 
@@ -20,6 +20,8 @@ function added(before: Resending['sent'] = [], more: Resending['sent']): Resendi
   for (const [name, count] of more) sums.set(name, (sums.get(name) ?? 0) + count);
   return [...sums];
 }
+
+const sumOf = (counts: Resending['sent']): number => counts.reduce((sum, [, count]) => sum + count, 0);
 
 /** A step that has begun is awaited also after `signal`, because its records count. */
 async function inSteps(
@@ -39,9 +41,10 @@ async function inSteps(
       ...step,
       sent,
       skipped: added(tally?.skipped, step.skipped),
+      repeats: added(tally?.repeats, step.repeats),
       gaps: [...new Set([...(tally?.gaps ?? []), ...step.gaps])],
       ranges: tally?.ranges ?? step.ranges,
-      count: sent.reduce((sum, [, count]) => sum + count, 0),
+      count: sumOf(sent),
     };
   }
 }
@@ -65,21 +68,32 @@ const Progress = ({ label, tally }: { readonly label: string; readonly tally: Ta
 function Resend({ query }: { readonly query: ResendQuery }): JSX.Element {
   const [closing] = useState(() => new AbortController());
   const [plan, setPlan] = useState<Tally>();
+  const [again, setAgain] = useState(false);
   const [problem, setProblem] = useState<string>();
   // A second attempt would send the first records again.
   const [sending, setSending] = useState<{ readonly tally?: Tally }>();
+  useEffect(() => () => closing.abort(), []);
   useEffect(() => {
-    inSteps('planResend', query, closing.signal, setPlan).catch((error) => setProblem(failureOf(error).message));
-    return () => closing.abort();
-  }, []);
+    const planning = new AbortController();
+    const show = (tally: Tally): void => void (planning.signal.aborted || setPlan(tally));
+    inSteps('planResend', { ...query, again }, planning.signal, show).catch((error) =>
+      setProblem(failureOf(error).message),
+    );
+    return () => planning.abort();
+  }, [again]);
   const isPlanned = plan?.rest.length === 0;
+  const toggleAgain = (): void => {
+    setPlan(undefined);
+    setProblem(undefined);
+    setAgain(!again);
+  };
   const run = async (): Promise<string | undefined> => {
     if (plan === undefined) return undefined;
     let done: Tally | undefined;
     const sentText = (): string => `Sent ${done?.count ?? 0} of ${counted(plan.count, 'record')} back.`;
     setSending({});
     // The ranges of the preview leave out the dead letters that arrive meanwhile, such as those that fail again.
-    const previewed = { ...query, rest: plan.ranges, incarnation: plan.incarnation };
+    const previewed = { ...query, again, rest: plan.ranges, incarnation: plan.incarnation };
     await inSteps('resend', previewed, closing.signal, (tally) => setSending({ tally: (done = tally) })).catch(
       (error) => {
         throw new Error(`${sentText()} Then it failed, and more may have arrived: ${failureOf(error).message}`);
@@ -87,14 +101,20 @@ function Resend({ query }: { readonly query: ResendQuery }): JSX.Element {
     );
     if (closing.signal.aborted) toast(`Stopped. ${sentText()}`);
     else if (done?.count !== plan.count)
-      throw new Error([sentText(), 'The records have changed since the preview.', ...(done?.gaps ?? [])].join(' '));
+      throw new Error(
+        [
+          sentText(),
+          'Since the preview, records have changed or were sent back by somebody else.',
+          ...(done?.gaps ?? []),
+        ].join(' '),
+      );
     return closing.signal.aborted ? undefined : sentText();
   };
   const chosen =
     query.places === undefined
       ? 'All dead letters that match the search, start and partition'
       : 'The selected dead letters';
-  const handled = plan === undefined ? 0 : plan.count + plan.skipped.reduce((sum, [, count]) => sum + count, 0);
+  const handled = plan === undefined ? 0 : plan.count + sumOf(plan.skipped) + (again ? 0 : sumOf(plan.repeats));
   const absent = isPlanned ? (query.places?.length ?? handled) - handled : 0;
   return (
     <Form
@@ -125,6 +145,17 @@ function Resend({ query }: { readonly query: ResendQuery }): JSX.Element {
           Leaves out {counted(count, 'record')}: {reason}.
         </Notice>
       ))}
+      {plan?.repeats.map(([reason, count]) => (
+        <Notice key={reason}>
+          {again ? 'Includes' : 'Leaves out'} {counted(count, 'record')}: {reason}.
+        </Notice>
+      ))}
+      {(again || (isPlanned && plan.repeats.length > 0)) && (
+        <label class="check">
+          <input type="checkbox" checked={again} disabled={sending !== undefined} onChange={toggleAgain} />
+          Send these too, although they may arrive twice
+        </label>
+      )}
       {absent > 0 && <Notice>Leaves out {counted(absent, 'record')}: aborted, pending or deleted.</Notice>}
       {plan?.gaps.map((gap) => (
         <Notice key={gap}>{gap}.</Notice>

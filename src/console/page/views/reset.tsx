@@ -17,8 +17,8 @@ const TARGETS = {
 
 type Choice = Omit<Reset, 'group'>;
 
-export const openReset = (group: Group, initial: Choice = { to: 'earliest' }, title = 'Reset offsets'): void =>
-  openDialog(title, <ResetForm group={group} initial={initial} />, 'wide');
+export const openReset = (group: Group, initial: Choice = { to: 'earliest' }): void =>
+  openDialog('Reset offsets', <ResetForm group={group} initial={initial} />, 'wide');
 
 function ResetForm({ group, initial }: { readonly group: Group; readonly initial: Choice }): JSX.Element {
   const [hourAgo] = useState(() => timeInput(Date.now() - 3_600_000));

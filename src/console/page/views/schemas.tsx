@@ -60,7 +60,7 @@ export function SubjectsPage(): JSX.Element {
   return (
     <Page
       title="Schemas"
-      facts={subjects.data && counted(subjects.data.length, 'subject')}
+      facts={subjects.data && counted(subjects.data.length, gap === null ? 'subject' : 'visible subject')}
       actions={
         subjects.data &&
         may('registerSchema') && (

@@ -22,7 +22,7 @@ export function useTopicUse(topic: string): { readonly isShown: boolean; readonl
   const facts = (
     <>
       <Loaded from={contents}>
-        {({ partitions }) => {
+        {({ partitions, doubt }) => {
           const records = sumOf(partitions.map(recordsIn));
           const size = sumOf(partitions.map((each) => each.bytes));
           return (
@@ -30,6 +30,8 @@ export function useTopicUse(topic: string): { readonly isShown: boolean; readonl
               It has <strong>{records === null ? 'an unknown number of records' : counted(records, 'record')}</strong>
               {size !== null && ` (${bytes(size)})`} in {counted(partitions.length, 'partition')}.
               {subjects?.map(({ name }) => ` The subject ${name} stays.`)}
+              {doubt !== null &&
+                ` Whether a schema registry or Kafka Connect keeps its state in it is unknown: ${doubt}.`}
             </p>
           );
         }}

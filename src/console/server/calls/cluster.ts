@@ -5,7 +5,7 @@ import type { BrokerRow, ConfigOwner } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import type { Fields } from '../fields.ts';
 import { groupRow } from '../group-kinds.ts';
-import { checkConfigChange, isInternal, isProtectedConfig } from '../internal-topics.ts';
+import { isDeletingConfig, isInternal, unprotected } from '../internal-topics.ts';
 import { groupsIn } from '../sample.ts';
 import { sumOf } from '../sums.ts';
 import { figuresOf } from './topics.ts';
@@ -83,8 +83,9 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
     };
   },
 
-  async configs({ client }, input) {
+  async configs({ client, sight }, input) {
     const owner = ownerIn(input);
+    const isProtected = owner.type === 'topic' && (await sight.stateOf(owner.name)).contents !== undefined;
     const described = allSucceeded(await describeConfigs(client, [owner], { includeDocumentation: true }));
     return described
       .flatMap(({ configs }) => configs)
@@ -93,7 +94,7 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
         value,
         source: SOURCES[code] ?? 'default',
         isOwn: SOURCES[code] === owner.type,
-        isReadOnly: readOnly || (owner.type === 'topic' && isProtectedConfig(owner.name, name)),
+        isReadOnly: readOnly || (isProtected && isDeletingConfig(name)),
         isSensitive,
         // Apache Kafka's texts are HTML.
         documentation: (documentation ?? '').replace(/<\/?(a|b|br|code|em|i|li|ol|p|strong|ul)\b[^<>]*>/g, ''),
@@ -102,7 +103,7 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
 
   async setConfig({ actionClient: client }, input) {
     const name = input.text('config');
-    if (ownerIn(input).type === 'topic') checkConfigChange(input.text('name'), name);
+    if (ownerIn(input).type === 'topic' && isDeletingConfig(name)) await unprotected(client, input.text('name'));
     const change = input.has('value')
       ? ({ operation: 'set', name, value: input.text('value') } as const)
       : ({ operation: 'delete', name } as const);

@@ -83,13 +83,13 @@ export const groupCalls: Handlers<
       topic: each.text('topic'),
       partition: each.whole('partition', 0, INT32_MAX),
       offset: each.whole('offset'),
-      current: each.optionalWhole('current', -1),
+      current: each.all['current'] === null ? null : each.optionalWhole('current', -1),
     }));
     const group = await groupToReset(session.actionClient, input.text('group'));
     const shown = offsets.filter(({ current }) => current !== undefined);
     if (shown.length > 0 && group.members.length === 0) {
       const nowOf = byPartition(await planOffsetReset(session.actionClient, group, { to: 'current' }, shown));
-      const moved = shown.find((each) => nowOf(each)?.current !== each.current);
+      const moved = shown.find((each) => (nowOf(each)?.current ?? null) !== each.current);
       if (moved !== undefined)
         throw new Refusal('invalid', `the offset of ${partitionName(moved)} has changed since the preview`);
     }

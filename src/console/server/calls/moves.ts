@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import {
   clusterRights,
   describeLogDirs,
+  leftThrottle,
   listReassignments,
   partitionName,
   previewMoves,
@@ -38,7 +39,9 @@ async function checkAlter(client: Client): Promise<void> {
   if (!(await clusterRights(client))('Alter')) throw new Refusal('denied', 'no ACL allows Alter on the cluster');
 }
 
-export const moveCalls: Handlers<'moves' | 'planMoves' | 'startMoves' | 'stopMoves'> = {
+export const moveCalls: Handlers<
+  'moves' | 'planMoves' | 'startMoves' | 'stopMoves' | 'leftThrottle' | 'removeThrottle'
+> = {
   async moves({ client, moveRun }) {
     const running = await listReassignments(client);
     const directories = running.length === 0 ? [] : await describeLogDirs(client, running).catch(leftOut);
@@ -75,6 +78,17 @@ export const moveCalls: Handlers<'moves' | 'planMoves' | 'startMoves' | 'stopMov
   async stopMoves({ actionClient, moveRun }) {
     await checkAlter(actionClient);
     moveRun.stop();
+    return null;
+  },
+
+  // Between two rounds, a run has a throttle and no reassignment.
+  leftThrottle: async ({ client, moveRun }) =>
+    moveRun.progress?.state === 'running' ? [] : (await leftThrottle(client)).topics,
+
+  async removeThrottle({ actionClient: client, moveRun }) {
+    if (moveRun.progress?.state === 'running' || (await listReassignments(client)).length > 0)
+      throw new Refusal('invalid', 'replicas are moving, so the throttle is in use');
+    await (await leftThrottle(client)).remove();
     return null;
   },
 };

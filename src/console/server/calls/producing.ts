@@ -44,7 +44,7 @@ async function bytesOf(record: Fields, name: string, schemas: Schemas): Promise<
 export const producingCalls: Handlers<'produce'> = {
   async produce(session, input) {
     const client = session.actionClient;
-    const [topic, schemas] = [unprotected(input.text('topic')), session.schemas(new Set())];
+    const [topic, schemas] = [await unprotected(client, input.text('topic')), session.schemas(new Set())];
     const headers = [];
     for (const header of input.list('headers'))
       headers.push({ key: header.text('key'), value: await bytesOf(header, 'value', schemas) });
@@ -87,7 +87,7 @@ async function followingSchemas(
 
 /** Sends the records of a file in the format of `consume --json`. If one cannot be read, it sends none. */
 export async function importRecords(session: Session, options: Fields, file: Buffer): Promise<{ count: number }> {
-  const topic = unprotected(options.text('topic'));
+  const topic = await unprotected(session.actionClient, options.text('topic'));
   const encoding = options.all['encoding'] ? options.oneOf('encoding', ENCODINGS) : undefined;
   const keeps = (name: string): boolean => options.oneOf(name, ['keep', 'new']) === 'keep';
   const [keepsPartitions, keepsTimes] = [keeps('partitions'), keeps('timestamps')];

@@ -11,7 +11,6 @@ import {
 import type { RegistryRequestError } from '../../../serde/index.ts';
 import type { Calls } from '../../api.ts';
 import type { Handlers } from '../call.ts';
-import { isInternalName } from '../internal-topics.ts';
 import type { Session } from '../session.ts';
 import { subjectPath } from './schemas.ts';
 
@@ -30,9 +29,9 @@ async function onCluster({ client }: Session): Promise<Allowed> {
   };
 }
 
-async function onTopic({ client }: Session, topic: string): Promise<Allowed> {
+async function onTopic({ client, sight }: Session, topic: string): Promise<Allowed> {
   const [may, cluster] = await Promise.all([topicRights(client, topic), clusterRights(client)]);
-  const isOrdinary = !isInternalName(topic);
+  const isOrdinary = (await sight.stateOf(topic)).contents === undefined;
   return {
     deleteTopic: isOrdinary && may('Delete'),
     emptyTopic: isOrdinary && may('Delete'),

@@ -1,4 +1,4 @@
-import { isError } from '../../../base/index.ts';
+import { isError, within } from '../../../base/index.ts';
 import {
   allSucceeded,
   createPartitions,
@@ -12,13 +12,14 @@ import {
   totalLag,
   type Outcome,
 } from '../../../client/index.ts';
+import type { TopicState } from '../../../readable-records/index.ts';
 import type { TopicFigures } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import { INT32_MAX } from '../fields.ts';
 import { groupRow } from '../group-kinds.ts';
 import { isInternal, unprotected } from '../internal-topics.ts';
 import { leftOut } from '../refusal.ts';
-import { groupsIn, measureTopics, type Sample } from '../sample.ts';
+import { FIGURE_MS, groupsIn, measureTopics, type Sample } from '../sample.ts';
 import type { Sampler } from '../sampler.ts';
 import type { Session } from '../session.ts';
 import { sumOf } from '../sums.ts';
@@ -79,11 +80,19 @@ export const topicCalls: Handlers<
 
   topicFigures: async ({ sampler }) => figuresOf(await sampler.current(), sampler),
 
-  async topic({ client }, input) {
+  async topic({ client, sight }, input) {
     const described = allSucceeded(await describeTopics(client, [input.text('topic')]));
     const directories = await describeLogDirs(client, described[0]?.partitions).catch(leftOut);
     const [topic] = await measureTopics(client, described, directories);
-    return { id: topic?.id ?? '', isInternal: described.some(isInternal), partitions: await withTiers(client, topic) };
+    // A broker that has just failed would delay the page.
+    const late: TopicState = { doubt: 'its records have not arrived yet' };
+    const { contents, doubt = null } = await within(client.clock, FIGURE_MS, sight.stateOf(input.text('topic')), late);
+    return {
+      id: topic?.id ?? '',
+      isInternal: described.some(isInternal) || contents !== undefined,
+      doubt,
+      partitions: await withTiers(client, topic),
+    };
   },
 
   async topicActivity({ sampler }, input) {
@@ -108,13 +117,22 @@ export const topicCalls: Handlers<
   },
 
   async growTopic(session, input) {
-    const topic = { name: unprotected(input.text('topic')), count: input.whole('partitions', 1, INT32_MAX) };
+    const topic = {
+      name: await unprotected(session.actionClient, input.text('topic')),
+      count: input.whole('partitions', 1, INT32_MAX),
+    };
     return changed(session, await createPartitions(session.actionClient, [topic]));
   },
 
   emptyTopic: async (session, input) =>
-    changed(session, await emptyTopic(session.actionClient, unprotected(input.text('topic')))),
+    changed(
+      session,
+      await emptyTopic(session.actionClient, await unprotected(session.actionClient, input.text('topic'))),
+    ),
 
   deleteTopic: async (session, input) =>
-    changed(session, await deleteTopics(session.actionClient, [unprotected(input.text('topic'))])),
+    changed(
+      session,
+      await deleteTopics(session.actionClient, [await unprotected(session.actionClient, input.text('topic'))]),
+    ),
 };

@@ -8,6 +8,8 @@ import { Refusal } from '../refusal.ts';
 const READ_MS = 10_000;
 const CHANGE_MS = 100_000;
 
+export type Ask = <T>(method: string, path: string, body?: unknown) => Promise<T>;
+
 const send = httpSender(() => ({}));
 
 const kindOf = (status: number): Failure['kind'] =>

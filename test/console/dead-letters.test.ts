@@ -1,0 +1,102 @@
+import { expect, test } from '@jest/globals';
+import type { TestBrokerOptions } from '../../src/testing/index.ts';
+import { broker } from '../kit/broker.ts';
+import { commandsFor } from '../kit/client-command.ts';
+import { callsTo, consoleFor, signedIn } from '../kit/console.ts';
+
+async function started(options: TestBrokerOptions) {
+  const own = await broker(options);
+  return { own, ...callsTo(await own.openConsole()) };
+}
+
+const letter = (value: string) => ({ value, headers: { '__connect.errors.topic': 'orders' } });
+
+test('dead letters go back to their partitions without the headers of the failure, and never as a tombstone', async () => {
+  const { own, call } = await started({ topics: [{ name: 'orders', partitions: 2 }, 'dead'] });
+  await own.produce('orders', { partition: 0, key: 'k', value: 'shared', headers: { trace: '1' } });
+  const ofShareGroup = (offset: string) => ({
+    value: null,
+    headers: { '__dlq.errors.topic': 'orders', '__dlq.errors.partition': '0', '__dlq.errors.offset': offset },
+  });
+  await own.produce('dead', [
+    {
+      value: 'spring',
+      headers: {
+        'kafka_dlt-original-topic': 'orders',
+        'kafka_dlt-original-partition': Buffer.from([0, 0, 0, 1]),
+        trace: '2',
+      },
+    },
+    { value: 'connect', headers: { '__connect.errors.topic': 'orders', '__connect.errors.partition': '1' } },
+    ofShareGroup('0'),
+    ofShareGroup('99'),
+    { value: 'a', headers: { '__connect.errors.topic': 'typo' } },
+    { value: 'b' },
+  ]);
+  const plan = await call('planResend', { topic: 'dead' });
+  expect(plan.sent).toEqual([['orders', 3]]);
+  expect(plan.skipped.map(([reason]) => reason).join()).toMatch(/original is deleted.*typo.*no header names/);
+  expect(await own.records('orders')).toHaveLength(1);
+  await own.produce('dead', { value: 'later', headers: { '__connect.errors.topic': 'orders' } });
+  expect(await call('resend', { topic: 'dead', rest: plan.ranges })).toMatchObject({ sent: plan.sent });
+  const { out } = await commandsFor(own.bootstrapServers).run('consume orders --format %p,%v,%h\\n');
+  expect(out.trim().split('\n').sort()).toEqual([
+    '0,shared,trace=1',
+    '0,shared,trace=1',
+    '1,connect,',
+    '1,spring,trace=2',
+  ]);
+  expect(await call('planResend', { topic: 'dead', places: [{ partition: 0, offset: 1 }], again: true })).toMatchObject(
+    {
+      sent: [['orders', 1]],
+      skipped: [],
+    },
+  );
+});
+
+test('no console sends a dead letter back twice unless it is asked to, also at the same moment', async () => {
+  const { own, call } = await started({ topics: ['orders', 'dead'] });
+  await own.produce('dead', ['a', 'b', 'c'].map(letter));
+  const selected = { topic: 'dead', places: [{ partition: 0, offset: 1 }] };
+  await Promise.all([call('resend', selected), call('resend', selected)]);
+  const other = await consoleFor(own.bootstrapServers);
+  const expected = { sent: [['orders', 2]], repeats: [['sent back before', 1]] };
+  expect(await other.call('planResend', { topic: 'dead' })).toMatchObject(expected);
+  expect(await other.call('resend', { topic: 'dead' })).toMatchObject(expected);
+  expect(await own.records('orders')).toHaveLength(3);
+  expect(await call('resend', { ...selected, again: true })).toMatchObject({ sent: [['orders', 1]] });
+  await call('deleteTopic', { topic: 'dead' });
+  await call('createTopic', { topic: 'dead', configs: {} });
+  await own.produce('dead', letter('new'));
+  expect(await call('planResend', { topic: 'dead' })).toMatchObject({ sent: [['orders', 1]], repeats: [] });
+});
+
+test('after a failure, the preview tells the delivered dead letters from the doubtful ones', async () => {
+  const { own, call } = await started({ topics: ['dead'] });
+  await call('createTopic', { topic: 'orders', configs: { 'max.message.bytes': '1000' } });
+  await own.produce('dead', ['a', 'b'.repeat(2_000)].map(letter));
+  expect((await call('resend', { topic: 'dead' })).failure).toContain('at least 1 record');
+  expect(await call('planResend', { topic: 'dead' })).toMatchObject({
+    sent: [],
+    repeats: [
+      ['sent back before', 1],
+      [expect.stringContaining('may have sent them'), 1],
+    ],
+  });
+});
+
+test('a user without rights on the notes sends dead letters only after a confirmation', async () => {
+  const own = await broker({
+    security: true,
+    topics: ['orders', 'dead'],
+    users: { operator: 'word' },
+    acls: ['orders', 'dead'].map((topic) => ({ principal: 'operator', operations: ['Read', 'Write'], topic })),
+  });
+  await own.produce('dead', letter('a'));
+  const { call } = await signedIn(await own.openConsole(), 'operator', 'word');
+  expect(await call('resend', { topic: 'dead' })).toMatchObject({
+    sent: [],
+    repeats: [[expect.stringMatching(/is unknown.*_ottla_sent_back/), 1]],
+  });
+  expect(await call('resend', { topic: 'dead', again: true })).toMatchObject({ sent: [['orders', 1]] });
+});
