@@ -13,6 +13,7 @@ import { UNKNOWN_TOKEN, type Founding, type MemberFolder } from './member-folder
 import type { Description, Finding, OtherVoter, VoterOptions } from './other-voter.ts';
 
 const LOST_QUORUM = 'If most voters have lost their folders, see docs/operating/etcd.md';
+const LEFT_OUT = 'If this lasts, check that the others reach this node, and that no second process has its node.id';
 
 export interface MembershipOptions extends VoterOptions {
   readonly folder: MemberFolder;
@@ -160,6 +161,9 @@ export class Membership {
       const foreign = `it belongs to another etcd cluster than ${folder.path}; remove the folder that is wrong`;
       return `${others[at]?.name}: ${this.#isForeign(description) ? foreign : state}`;
     });
-    return `etcd needs most of its members. ${states.join('; ')}. ${LOST_QUORUM}`;
+    const runsElsewhere = findings.some(({ description }) => description?.hasLeader === true);
+    return runsElsewhere
+      ? `etcd runs without this node. ${states.join('; ')}. ${LEFT_OUT}`
+      : `etcd needs most of its members. ${states.join('; ')}. ${LOST_QUORUM}`;
   }
 }

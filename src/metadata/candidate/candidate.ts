@@ -4,6 +4,7 @@ import { NotCoordinatorError } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { Quorum } from '../cluster.ts';
 import type { ControllerApi, ControllerApis } from '../controller/index.ts';
+import { MetadataLogError } from '../metadata-log-error.ts';
 import { STATIC_VOTERS } from '../quorum-voters.ts';
 import type { Election, ServedController, ServedLog } from '../served-controller.ts';
 import { untilBrokersKnow } from '../until-brokers-know.ts';
@@ -42,8 +43,10 @@ export class Candidate implements ServedController {
   readonly #others: readonly OtherVoter[];
   readonly #timer: ElectionTimer;
   #leadership: Leadership | undefined;
-  /** The last epoch that this node has led or tried to. At the start, the last one that it has read. */
-  #ownEpochId: string;
+  /** The last epoch that this process has led or tried to. */
+  #ownEpochId: string | undefined;
+  /** The heads with this node as the leader that it has read since its start. Undefined once it has seen another leader, or has led. */
+  #headsWithOwnId: Set<string> | undefined = new Set();
   #problem: { readonly reason: string; readonly sinceMs: number; logged: string | undefined } | undefined;
   /** The last takeover from a leader that is not among this node's voters, on the monotonic clock. */
   #replacedFormerVoterAt = -Infinity;
@@ -55,7 +58,6 @@ export class Candidate implements ServedController {
     const { store, clock, voters, nodeId } = options;
     this.#options = options;
     this.publisher = this.#copy = new LogCopy(options);
-    this.#ownEpochId = this.#copy.position.epochId;
     this.#reader = new StoreReader(store, clock);
     this.#others = voters.filter(({ id }) => id !== nodeId).map((voter) => new OtherVoter(voter, options));
     this.#timer = new ElectionTimer(clock, (id) => this.#others.find((other) => other.id === id));
@@ -214,6 +216,7 @@ export class Candidate implements ServedController {
     if (found.kind !== 'head') return found;
     if (problem !== undefined || this.#isClosed) return problem;
     const { head } = found;
+    this.#refuseSecondProcess(head);
     const isOwn = head.leaderId === this.#options.nodeId && head.epochId === this.#ownEpochId;
     const replacesFormerVoter = this.#replacesFormerVoter(head);
     const isDue = isOwn || replacesFormerVoter || this.#timer.isDue;
@@ -232,6 +235,17 @@ export class Candidate implements ServedController {
       );
     if (replacesFormerVoter) this.#replacedFormerVoterAt = this.#options.clock.elapsed();
     return this.#takeOver(found);
+  }
+
+  /** A copy of the leader's folder must not take the cluster from it. A killed process can have left one late write, but not two. */
+  #refuseSecondProcess({ leaderId, epochId, writes }: Head): void {
+    const { nodeId, store, folder } = this.#options;
+    if (leaderId !== nodeId || this.#ownEpochId !== undefined) this.#headsWithOwnId = undefined;
+    if ((this.#headsWithOwnId?.add(`${epochId} ${writes}`).size ?? 0) <= 2) return;
+    throw new MetadataLogError(
+      `another process with node.id ${nodeId} is the active controller in ${store.name}: stop that one, or, if ${folder} is a ` +
+        'copy, give it another prefix in ottla.controller.store',
+    );
   }
 
   /** While the list of voters changes, this node's broker has no address for a leader that is no longer in it. */

@@ -145,6 +145,18 @@ describe('a takeover', () => {
     }));
 });
 
+test("a copy of the leader's folder ends, and leaves the cluster to the original", () =>
+  run({}, async (cluster) => {
+    const original = await leaderOf(cluster);
+    const epoch = cluster.leader?.candidate.activeEpoch;
+    const copy = Object.assign(cluster.newMachine(original.nodeId), { fs: original.fs.copy() });
+    cluster.voters = cluster.voters.map((voter) => (voter === original ? copy : voter));
+    await cluster.up(copy);
+    await cluster.time.sleep(LONG_MS);
+    expect(copy.failure?.message).toContain(`another process with node.id ${original.nodeId} is the active controller`);
+    expect([cluster.leader?.machine, cluster.leader?.candidate.activeEpoch]).toEqual([original, epoch]);
+  }));
+
 test('the quorum lists all voters with their progress, and a standby names the leader', () =>
   run({}, async (cluster) => {
     const { clock } = cluster.time;
