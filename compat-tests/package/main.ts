@@ -120,12 +120,19 @@ async function check({ sample, version, node }: Job): Promise<void> {
   );
 }
 
+/** @param nodes oldest first */
+function nodesFor<T>({ short, isForNewestNode }: Sample, nodes: readonly T[]): readonly T[] {
+  if (options.long) return nodes.slice(isForNewestNode === true ? -1 : 0);
+  if (short === undefined) return [];
+  return short === 'oldest' ? nodes.slice(0, 1) : nodes.slice(-1);
+}
+
 try {
   await install();
   await tally.check('the package contains the licences of all bundled packages', checkLicences);
   await tally.check('the manual in the package has no dead links', checkLinks);
   const nodes = await Promise.all(NODE_VERSIONS.map(async (version) => ({ version, node: await nodeBinary(version) })));
-  for (const { version, node } of nodes)
+  for (const { version, node } of options.long ? nodes : nodes.slice(-1))
     await tally.check(
       `Node ${version} accepts the code cache of its first start`,
       () => checkCodeCache(node),
@@ -133,7 +140,7 @@ try {
     );
   const jobs = samples
     .filter(({ name }) => name.includes(options.only))
-    .flatMap((sample) => nodes.slice(sample.isForNewestNode === true ? -1 : 0).map((node) => ({ sample, ...node })));
+    .flatMap((sample) => nodesFor(sample, nodes).map((node) => ({ sample, ...node })));
   const worker = async (): Promise<void> => {
     for (let job = jobs.shift(); job !== undefined; job = jobs.shift()) await check(job);
   };

@@ -11,6 +11,8 @@ export interface Sample {
   readonly command: readonly string[];
   /** Runs only with the newest version of Node. */
   readonly isForNewestNode?: boolean;
+  /** The version of Node with which it runs without `--long`; by default, none. */
+  readonly short?: 'oldest' | 'newest';
 }
 
 const jest = ['../node_modules/jest/bin/jest.js'];
@@ -163,17 +165,20 @@ function documented(section: string): string {
 export const samples: readonly Sample[] = [
   {
     name: 'Jest, the example of docs/testing/testing.md',
+    short: 'newest',
     files: { 'package.json': commonJs, 'orders.test.js': documented('Jest') },
     command: jest,
     isForNewestNode: true,
   },
   {
     name: 'Jest, CommonJS',
+    short: 'oldest',
     files: { 'package.json': commonJs, 'orders.test.js': commonJsImports + jestTests },
     command: jest,
   },
   {
     name: 'Jest, ES modules',
+    short: 'newest',
     files: {
       'package.json': esModules,
       'orders.test.js': `${esModuleImports}\nimport { jest } from '@jest/globals';${jestTests}`,
@@ -193,6 +198,7 @@ export const samples: readonly Sample[] = [
   },
   {
     name: 'Vitest',
+    short: 'oldest',
     files: {
       'package.json': esModules,
       'orders.test.js': `${esModuleImports}\nimport { afterAll, test, vi } from 'vitest';${vitestTests}`,
@@ -201,6 +207,7 @@ export const samples: readonly Sample[] = [
   },
   {
     name: 'node:test, CommonJS',
+    short: 'newest',
     files: {
       'package.json': commonJs,
       'orders.test.js': `${commonJsImports}\nconst { after: afterAll, mock, test } = require('node:test');${nodeTests}`,
@@ -209,6 +216,7 @@ export const samples: readonly Sample[] = [
   },
   {
     name: 'node:test, ES modules',
+    short: 'oldest',
     files: {
       'package.json': esModules,
       'orders.test.js': `${esModuleImports}\nimport { after as afterAll, mock, test } from 'node:test';${nodeTests}`,
@@ -217,6 +225,7 @@ export const samples: readonly Sample[] = [
   },
   {
     name: 'ts-jest, matchers',
+    short: 'newest',
     files: {
       'package.json': JSON.stringify({
         private: true,
@@ -230,6 +239,7 @@ export const samples: readonly Sample[] = [
   },
   {
     name: 'Vitest, matchers',
+    short: 'newest',
     files: {
       'package.json': esModules,
       'tsconfig.json': JSON.stringify({ compilerOptions: { ...compilerOptions, module: 'node16' } }),
@@ -241,6 +251,7 @@ export const samples: readonly Sample[] = [
   },
   {
     name: 'TypeScript, matchers of Vitest',
+    short: 'newest',
     files: {
       'package.json': esModules,
       'tsconfig.json': JSON.stringify({
@@ -253,6 +264,9 @@ export const samples: readonly Sample[] = [
   },
   types('moduleResolution node10', commonJs, { module: 'commonjs', moduleResolution: 'node10' }),
   types('moduleResolution node16, CommonJS', commonJs, { module: 'node16', moduleResolution: 'node16' }),
-  types('moduleResolution node16, ES modules', esModules, { module: 'node16', moduleResolution: 'node16' }),
+  {
+    ...types('moduleResolution node16, ES modules', esModules, { module: 'node16', moduleResolution: 'node16' }),
+    short: 'newest',
+  },
   types('moduleResolution bundler', esModules, { module: 'esnext', moduleResolution: 'bundler' }),
 ];
