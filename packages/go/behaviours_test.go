@@ -26,8 +26,13 @@ type row struct {
 	TopicConfig     map[string]string
 	Records, Later  []map[string]any
 	KillsController *struct{ TimeoutMs time.Duration }
-	Expire          string
-	Wait            *struct {
+	Read            *struct {
+		Topic       string
+		Match       map[string]any
+		ThenCreates bool
+	}
+	Expire string
+	Wait   *struct {
 		Match               map[string]any
 		List                []map[string]any
 		Count               *int
@@ -139,6 +144,13 @@ func (r row) act(ctx context.Context, broker *ottla.Broker) (offsets []int64, fa
 	}
 	if r.Records != nil {
 		must(broker.Produce(ctx, "orders", recordsOf(r.Records...)...))
+	}
+	if r.Read != nil {
+		must(broker.MatchingRecords(ctx, r.Read.Topic, recordsOf(r.Read.Match)[0]))
+		if r.Read.ThenCreates {
+			check(broker.CreateTopics(ctx, ottla.Topic{Name: r.Read.Topic}))
+		}
+		check(broker.CheckReads(ctx))
 	}
 	if r.Expire != "" {
 		must(broker.AdvanceClockAndExpire(ctx, time.Minute, r.Expire))

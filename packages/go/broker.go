@@ -2,6 +2,7 @@ package ottla
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"slices"
 	"sync/atomic"
@@ -35,12 +36,32 @@ func connect(ctx context.Context, process *process, fork string) (*Broker, error
 	return broker, nil
 }
 
-// Close stops the broker and its forks, and waits until they have ended. It can be called repeatedly.
+// Close stops the broker and its forks, and waits until they have ended. It can be called repeatedly. It returns the
+// error of [Broker.CheckReads].
 func (b *Broker) Close() error {
+	mistake := b.checkAtEnd()
 	if b.fork == "" {
 		b.process.stop()
 	} else if !b.isClosed.Swap(true) && !b.process.hasEnded() {
-		return b.call(context.Background(), "stop", object{}, nil)
+		return errors.Join(mistake, b.call(context.Background(), "stop", object{}, nil))
+	}
+	return mistake
+}
+
+// checkAtEnd asks the broker only after a warning, which each doubtful read gets.
+func (b *Broker) checkAtEnd() error {
+	b.process.mutex.Lock()
+	hasWarned := len(b.process.warnings) > 0
+	b.process.mutex.Unlock()
+	if !hasWarned || b.isClosed.Load() || b.process.hasEnded() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), stopLimit)
+	defer cancel()
+	var refusal *Error
+	if errors.As(b.CheckReads(ctx), &refusal) && refusal.Code == "failed" {
+		b.process.mistake.Store(refusal)
+		return refusal
 	}
 	return nil
 }

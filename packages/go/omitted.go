@@ -1,88 +1,50 @@
 package ottla
 
 import (
-	"bytes"
-	"cmp"
 	"encoding/json"
+	"fmt"
 	"reflect"
-	"strings"
+	"slices"
 )
 
-// withOmitted adds to the JSON of a match a condition for each field that omitempty or omitzero has left out.
-// Otherwise Order{Total: 0} would match every total.
-func (p predicates) withOmitted(v reflect.Value, text []byte) ([]byte, error) {
-	var tree any
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	decoder.UseNumber()
-	if err := decoder.Decode(&tree); err != nil {
-		return nil, err
+// omittedWarning is for a struct that has matched only because omitempty or omitzero left a field out of its JSON.
+// That is no error: Order{Drink: "tea"} is the usual way to compare only some fields, and it equals
+// Order{Drink: "tea", Total: 0}.
+func omittedWarning(match Record, found []ReceivedRecord) []string {
+	wanted := reflect.Indirect(reflect.ValueOf(match.Value))
+	if wanted.Kind() != reflect.Struct {
+		return nil
 	}
-	before := len(p)
-	if p.addOmitted(v, tree); len(p) == before {
-		return text, nil
+	var fields []string
+	for _, record := range found {
+		text, actual := record.ValueBytes, reflect.New(wanted.Type())
+		if record.DecodedValue != nil {
+			text, _ = marshal(record.DecodedValue)
+		}
+		// The fields that fit are decoded despite an error.
+		_ = json.Unmarshal(text, actual.Interface())
+		fields = append(fields, uncomparedField(wanted, actual.Elem()))
 	}
-	return marshal(tree)
+	if len(fields) == 0 || slices.Contains(fields, "") {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s of the %v in a match is zero and omitted from its JSON, so it was not compared, and "+
+		"the record has another value; to require zero, use a map or a function", fields[0], wanted.Type())}
 }
 
-// addOmitted walks through a value and its decoded JSON.
-func (p predicates) addOmitted(v reflect.Value, tree any) {
-	list, _ := tree.([]any)
-	fields, _ := tree.(map[string]any)
-	switch {
-	case !v.IsValid() || list == nil && fields == nil:
-	case v.Kind() != reflect.Interface && hasMarshaler(v):
-	case v.Kind() == reflect.Interface || v.Kind() == reflect.Pointer:
-		p.addOmitted(v.Elem(), tree)
-	case v.Kind() == reflect.Slice || v.Kind() == reflect.Array:
-		for i, each := range list {
-			p.addOmitted(v.Index(i), each)
-		}
-	case v.Kind() == reflect.Map:
-		for key, each := range v.Seq2() {
-			p.addOmitted(each, fields[nameOfKey(key)])
-		}
-	case v.Kind() == reflect.Struct:
-		p.addOmittedFields(v, fields)
+// uncomparedField returns the name of a field that is zero only in the match, or "".
+func uncomparedField(wanted, actual reflect.Value) string {
+	if wanted.Kind() != reflect.Struct || actual.Kind() != reflect.Struct || hasMarshaler(wanted) {
+		return ""
 	}
-}
-
-func (p predicates) addOmittedFields(v reflect.Value, fields map[string]any) {
-	for i := range v.NumField() {
-		field, value := v.Type().Field(i), v.Field(i)
-		name, options, _ := strings.Cut(field.Tag.Get("json"), ",")
-		isEmbedded := field.Anonymous && name == "" && reflect.Indirect(value).Kind() == reflect.Struct
-		name = cmp.Or(name, field.Name)
-		switch inner, isWritten := fields[name]; {
-		case field.Tag.Get("json") == "-":
-		case isEmbedded:
-			p.addOmittedFields(reflect.Indirect(value), fields)
-		case !field.IsExported():
-		case isWritten:
-			p.addOmitted(value, inner)
-		case !strings.Contains(options, "omit"):
-		case value.Kind() == reflect.Pointer || value.Kind() == reflect.Interface:
-			fields[name] = p.put("unset", "nil", nil)
-		default:
-			fields[name] = p.put("zero", "zero", nil)
+	for i := range wanted.NumField() {
+		name, one, other := wanted.Type().Field(i).Name, wanted.Field(i), actual.Field(i)
+		if inner := uncomparedField(reflect.Indirect(one), reflect.Indirect(other)); inner != "" {
+			return name + "." + inner
+		}
+		if one.IsZero() && !other.IsZero() {
+			return name
 		}
 	}
-}
-
-// nameOfKey returns the name that the key of a map has in JSON.
-func nameOfKey(key reflect.Value) string {
-	if key.Kind() == reflect.String || !key.CanInterface() {
-		return key.String()
-	}
-	text, _ := marshal(key.Interface())
-	return strings.Trim(string(text), `"`)
-}
-
-// hasOmitted tells whether the match has a condition of withOmitted.
-func (p predicates) hasOmitted() bool {
-	for _, each := range p {
-		if each.answer == nil {
-			return true
-		}
-	}
-	return false
+	return ""
 }

@@ -16,7 +16,13 @@ type predicates map[string]predicate
 type predicate struct {
 	Kind        string `json:"kind"`
 	Description string `json:"description"`
-	answer      func(question) bool
+	answer      func(question) verdict
+}
+
+type verdict struct {
+	holds bool
+	// misfit says why a function could not get the value.
+	misfit error
 }
 
 type question struct {
@@ -25,7 +31,7 @@ type question struct {
 	Record    ReceivedRecord  `json:"record"`
 }
 
-func (p predicates) put(kind, description string, answer func(question) bool) string {
+func (p predicates) put(kind, description string, answer func(question) verdict) string {
 	name := rand.Text()
 	p[name] = predicate{kind, description, answer}
 	return name
@@ -38,9 +44,9 @@ func (p predicates) add(condition reflect.Value, place string, isWhole bool) (st
 		return "", fmt.Errorf("%s is a nil %v", place, t)
 	}
 	if pattern, is := condition.Interface().(*regexp.Regexp); is {
-		return p.put("pattern", "/"+pattern.String()+"/", func(q question) bool {
+		return p.put("pattern", "/"+pattern.String()+"/", func(q question) verdict {
 			var text string
-			return json.Unmarshal(q.Value, &text) == nil && pattern.MatchString(text)
+			return verdict{holds: json.Unmarshal(q.Value, &text) == nil && pattern.MatchString(text)}
 		}), nil
 	}
 	if t.NumIn() != 1 || t.IsVariadic() || t.NumOut() != 1 || t.Out(0).Kind() != reflect.Bool {
@@ -49,9 +55,12 @@ func (p predicates) add(condition reflect.Value, place string, isWhole bool) (st
 	if t.In(0) == reflect.TypeFor[ReceivedRecord]() {
 		return "", fmt.Errorf("%s is a function of the record, which belongs in Where", place)
 	}
-	return p.put("value", t.String(), func(q question) bool {
+	return p.put("value", t.String(), func(q question) verdict {
 		argument, fits := decode(q.Value, t.In(0), isWhole)
-		return fits && condition.Call([]reflect.Value{argument})[0].Bool()
+		if !fits && string(q.Value) != "null" {
+			return verdict{misfit: fmt.Errorf("%s is %.100s, which a %v cannot take", place, q.Value, t)}
+		}
+		return verdict{holds: fits && condition.Call([]reflect.Value{argument})[0].Bool()}
 	}), nil
 }
 
@@ -64,7 +73,7 @@ func decode(value json.RawMessage, t reflect.Type, isWhole bool) (reflect.Value,
 	read := func(text []byte) bool {
 		decoder := json.NewDecoder(bytes.NewReader(text))
 		decoder.UseNumber()
-		return json.Valid(text) && decoder.Decode(target.Interface()) == nil
+		return json.Valid(text) && decoder.Decode(target.Interface()) == nil && !isOtherStruct(text, t)
 	}
 	var text string
 	isText := isWhole && json.Unmarshal(value, &text) == nil
@@ -72,4 +81,25 @@ func decode(value json.RawMessage, t reflect.Type, isWhole bool) (reflect.Value,
 		return reflect.ValueOf([]byte(text)), true
 	}
 	return target.Elem(), read(value) || isText && read([]byte(text))
+}
+
+// isOtherStruct tells whether t is a struct without any field of the JSON object, which would decode as its zero value.
+func isOtherStruct(text []byte, t reflect.Type) bool {
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	var fields map[string]json.RawMessage
+	hasUnmarshaler := reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]())
+	if t.Kind() != reflect.Struct || hasUnmarshaler || json.Unmarshal(text, &fields) != nil {
+		return false
+	}
+	for name := range fields {
+		one, _ := marshal(object{name: nil})
+		decoder := json.NewDecoder(bytes.NewReader(one))
+		decoder.DisallowUnknownFields()
+		if decoder.Decode(reflect.New(t).Interface()) == nil {
+			return false
+		}
+	}
+	return len(fields) > 0
 }

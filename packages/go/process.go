@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -37,6 +38,8 @@ type process struct {
 	keys     string
 	security *Security
 	report   func(warning string)
+	// mistake is kept for the end of the test, because a deferred Close drops its error.
+	mistake atomic.Pointer[Error]
 
 	mutex    sync.Mutex
 	lines    []string

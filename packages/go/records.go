@@ -1,10 +1,10 @@
 package ottla
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"reflect"
 	"time"
 )
@@ -13,11 +13,12 @@ import (
 //
 // In Key, Value and the values of headers, a string is sent as UTF-8, a []byte as it is, [Null] as null, and anything
 // else as JSON. In a match, a map or struct is compared with the record's JSON, which can have more properties.
-// A field that omitempty leaves out must be missing or zero there, except in a wait with Count(0).
+// A field that omitempty leaves out is not compared; there is a warning if the record has another value in it.
 // A value that JSON cannot hold, such as a struct with data in unexported fields, is an error.
 //
 // In a match, a *regexp.Regexp or a func(T) bool can stand for a key, a value, a header, or an element of a map or
-// slice in them. The function gets what is at its place, decoded as T; a value of another type does not match.
+// slice in them. The function gets what is at its place, decoded as T. A value of another type does not match,
+// and is an error if the result is empty without its record.
 type Record struct {
 	Key       any
 	Value     any
@@ -102,7 +103,7 @@ func (e encoder) record(r Record) (object, error) {
 	if r.Where != nil && e.predicates == nil {
 		err = errors.Join(err, errors.New("a record to produce cannot have Where"))
 	} else if r.Where != nil {
-		result["where"] = e.predicates.put("record", "a function", func(q question) bool { return r.Where(q.Record) })
+		result["where"] = e.predicates.put("record", "a function", func(q question) verdict { return verdict{holds: r.Where(q.Record)} })
 	}
 	if err != nil {
 		return nil, fmt.Errorf("ottla: %w", err)
@@ -142,6 +143,13 @@ func (b *Broker) MatchingRecords(ctx context.Context, topic string, match Record
 	return b.read(ctx, "records", object{"topic": topic}, match)
 }
 
+// CheckReads returns an error if [Broker.Records] or [Broker.MatchingRecords] has found nothing because its topic is
+// misspelt, or its match has another encoding. They cannot tell, because the application may still create the topic.
+// [Start], [Broker.ReportTo] and [Broker.Close] call it at the end.
+func (b *Broker) CheckReads(ctx context.Context) error {
+	return b.call(ctx, "checkReads", object{}, nil)
+}
+
 // WaitForRecords waits for matching records; earlier ones count too. It takes [Count], [Exact] and [During].
 func (b *Broker) WaitForRecords(ctx context.Context, topic string, match Record, options ...WaitOption) ([]ReceivedRecord, error) {
 	return b.read(ctx, "waitForRecords", object{"topic": topic}.with(options), match)
@@ -154,19 +162,38 @@ func (b *Broker) WaitForEach(ctx context.Context, topic string, matches []Record
 
 // read takes a Record, a []Record or nil as the match.
 func (b *Broker) read(ctx context.Context, operation string, parameters object, match any) ([]ReceivedRecord, error) {
-	// A zero field can mean zero or any value. Each call takes the meaning with which a wrong test cannot pass.
-	e := encoder{predicates{}, parameters["count"] != 0}
-	found, err := b.readWith(ctx, e, operation, maps.Clone(parameters), match)
-	if err != nil || len(found) > 0 || !e.predicates.hasOmitted() {
-		return found, err
+	var misfit error
+	found, err := b.readWith(ctx, operation, parameters, match, func(v verdict) bool {
+		misfit = cmp.Or(misfit, v.misfit)
+		return v.holds
+	})
+	if err != nil && misfit != nil {
+		return nil, fmt.Errorf("%w\n%v", err, misfit)
 	}
-	if others, _ := b.readWith(ctx, encoder{predicates{}, false}, operation, parameters, match); len(others) > 0 {
-		return nil, errors.New("ottla: records differ from the match only in its zero fields; use a map or a function")
+	if len(found) == 0 && misfit != nil {
+		// A record that differs in another property does not matter.
+		mayHold := func(v verdict) bool { return v.holds || v.misfit != nil }
+		undecided, err := b.readWith(ctx, "records", object{"topic": parameters["topic"]}, match, mayHold)
+		if err != nil {
+			return nil, err
+		}
+		if len(undecided) > 0 {
+			return nil, fmt.Errorf("ottla: it is unknown whether a record matches: %w; correct the type, or use Where", misfit)
+		}
 	}
-	return found, nil
+	switch match := match.(type) {
+	case Record:
+		b.process.warn(omittedWarning(match, found))
+	case []Record:
+		for i := range found {
+			b.process.warn(omittedWarning(match[i], found[i:i+1]))
+		}
+	}
+	return found, err
 }
 
-func (b *Broker) readWith(ctx context.Context, e encoder, operation string, parameters object, match any) (_ []ReceivedRecord, err error) {
+func (b *Broker) readWith(ctx context.Context, operation string, parameters object, match any, decide func(verdict) bool) (_ []ReceivedRecord, err error) {
+	e := encoder{predicates{}}
 	switch match := match.(type) {
 	case Record:
 		parameters["match"], err = e.record(match)
@@ -191,7 +218,7 @@ func (b *Broker) readWith(ctx context.Context, e encoder, operation string, para
 	for err == nil && result.Wait != "" {
 		answers := make([]bool, len(result.Questions))
 		for i, each := range result.Questions {
-			answers[i] = e.predicates[each.Predicate].answer(each)
+			answers[i] = decide(e.predicates[each.Predicate].answer(each))
 		}
 		next := object{"wait": result.Wait, "answers": answers}
 		result = step{}

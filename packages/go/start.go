@@ -109,11 +109,16 @@ func Start(t testing.TB, options ...Option) *Broker {
 	return broker
 }
 
-// ReportTo logs the last requests of clients at the end of the test if it has failed. [Start] does that by itself.
+// ReportTo fails the test at its end for an error of [Broker.CheckReads], and logs the last requests of clients if it
+// has failed. [Start] does that by itself.
 func (b *Broker) ReportTo(t testing.TB) {
 	t.Cleanup(func() {
 		// The test may have closed the broker.
 		_, _ = b.Warnings(t.Context())
+		_ = b.checkAtEnd()
+		if mistake := b.process.mistake.Swap(nil); mistake != nil {
+			t.Error(mistake)
+		}
 		if !t.Failed() {
 			return
 		}

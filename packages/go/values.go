@@ -26,11 +26,7 @@ type encoded struct {
 func Encoded(bytes []byte, err error) any { return encoded{bytes, err} }
 
 // encoder converts records to produce or, with predicates, matches.
-type encoder struct {
-	predicates predicates
-	// comparesOmitted requires the zero value in the fields that the JSON of a match leaves out.
-	comparesOmitted bool
-}
+type encoder struct{ predicates predicates }
 
 // content adds a key or value. The number 0 and the empty string are values too.
 func (e encoder) content(o object, name string, value any, hasSchema bool) error {
@@ -56,9 +52,6 @@ func (e encoder) content(o object, name string, value any, hasSchema bool) error
 		return err
 	}
 	text, err := marshal(prepared)
-	if err == nil && e.comparesOmitted {
-		text, err = e.predicates.withOmitted(reflect.ValueOf(value), text)
-	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
@@ -131,7 +124,15 @@ func (e encoder) prepare(v reflect.Value, place string, depth int) (any, error) 
 		}
 		return list, nil
 	}
-	return addressed(v), e.check(v, place, depth)
+	if err := e.check(v, place, depth); err != nil {
+		return nil, err
+	}
+	if e.predicates != nil && reflect.Indirect(v).Kind() == reflect.Struct && !hasMarshaler(v) {
+		if text, _ := marshal(addressed(v)); string(text) == "{}" {
+			return nil, fmt.Errorf("the JSON of %s (%v) is {}, which matches every object; use a map", place, v.Type())
+		}
+	}
+	return addressed(v), nil
 }
 
 // addressed keeps the methods with a pointer receiver, which encoding/json calls for the elements of a slice.
@@ -183,19 +184,7 @@ func (e encoder) check(v reflect.Value, place string, depth int) error {
 			}
 		}
 	case reflect.Struct:
-		if err := e.checkFields(v, place, depth, map[string]bool{}); err != nil {
-			return err
-		}
-		if e.predicates == nil || !v.CanInterface() {
-			return nil
-		}
-		text, _ := marshal(addressed(v))
-		if string(text) == "{}" && e.comparesOmitted {
-			text, _ = predicates{}.withOmitted(v, text)
-		}
-		if string(text) == "{}" {
-			return fmt.Errorf("the JSON of %s (%v) is {}, which matches every object; use a map", place, v.Type())
-		}
+		return e.checkFields(v, place, depth, map[string]bool{})
 	}
 	return nil
 }

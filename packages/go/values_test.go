@@ -119,32 +119,62 @@ func TestAValueThatWouldLoseSomethingIsRefused(t *testing.T) {
 	equal(t, strings.Contains(fmt.Sprint(err), "matches every object"), true)
 }
 
-func TestAnOmittedFieldIsCompared(t *testing.T) {
+func TestAnOmittedFieldIsNotComparedButGetsAWarning(t *testing.T) {
+	type customer struct {
+		Name string `json:"name,omitempty"`
+	}
 	type bill struct {
-		Drink string `json:"drink"`
-		Total int    `json:"total,omitempty"`
-		Paid  *bool  `json:"paid,omitzero"`
+		Drink    string   `json:"drink"`
+		Total    int      `json:"total,omitempty"`
+		Customer customer `json:"customer"`
 	}
-	type embeddedBill struct{ bill }
 	broker, ctx := ottla.Start(t), t.Context()
-	for i, wrap := range []func(bill) any{
-		func(it bill) any { return it },
-		func(it bill) any { return &embeddedBill{it} },
-		func(it bill) any { return map[int][]any{7: {it}} },
+	must(broker.Produce(ctx, "bills", ottla.Record{Value: bill{"tea", 5, customer{"Ann"}}}))
+	must(broker.WaitForRecords(ctx, "bills", ottla.Record{Value: bill{"tea", 5, customer{"Ann"}}}))
+	equal(t, len(must(broker.Warnings(ctx))), 0)
+	must(broker.WaitForRecords(ctx, "bills", ottla.Record{Value: bill{Drink: "tea"}}))
+	must(broker.WaitForEach(ctx, "bills", []ottla.Record{{Value: &bill{Drink: "tea", Total: 5}}}))
+	warnings := must(broker.Warnings(ctx))
+	equal(t, strings.HasPrefix(warnings[0], "Total of") && strings.HasPrefix(warnings[1], "Customer.Name of"), true)
+}
+
+func TestAFunctionOfAnotherTypeCannotTellThatThereIsNoRecord(t *testing.T) {
+	broker, ctx := ottla.Start(t), t.Context()
+	must(broker.Produce(ctx, "orders", ottla.Record{Key: "a", Value: embedding{Count: 3}}, ottla.Record{Key: "b", Value: 7}, ottla.Record{Value: ottla.Null}))
+	for _, value := range []any{
+		func(bool) bool { return true },
+		func(it struct{ Total int }) bool { return it.Total > 0 },
+		map[string]any{"Count": func(string) bool { return true }},
 	} {
-		topic, match := fmt.Sprint("bills-", i), ottla.Record{Value: wrap(bill{Drink: "tea"})}
-		must(broker.Produce(ctx, topic, ottla.Record{Value: wrap(bill{"tea", 5, nil})}, ottla.Record{Value: wrap(bill{"tea", 0, new(bool)})}))
-		_, err := broker.WaitForRecords(ctx, topic, match, ottla.Timeout(time.Millisecond))
-		equal(t, strings.Contains(fmt.Sprint(err), "total is 5, expected missing or zero"), true)
-		_, err = broker.WaitForRecords(ctx, topic, match, ottla.Count(0))
-		equal(t, codeOf(err), "tooManyRecords")
-		_, err = broker.MatchingRecords(ctx, topic, match)
-		equal(t, strings.Contains(fmt.Sprint(err), "only in its zero fields"), true)
-		must(broker.Produce(ctx, topic, match))
-		equal(t, must(broker.WaitForRecords(ctx, topic, match, ottla.Exact()))[0].Offset, 2)
+		_, ofWait := broker.WaitForRecords(ctx, "orders", ottla.Record{Key: "a", Value: value}, ottla.Count(0))
+		_, ofRead := broker.MatchingRecords(ctx, "orders", ottla.Record{Key: "a", Value: value})
+		equal(t, strings.Count(fmt.Sprint(ofWait, ofRead), "cannot take"), 2)
 	}
-	must(broker.Produce(ctx, "written", ottla.Record{Value: `{"drink":"tea","total":0.0,"paid":null}`}))
-	must(broker.WaitForRecords(ctx, "written", ottla.Record{Value: bill{Drink: "tea"}}))
+	must(broker.WaitForRecords(ctx, "orders", ottla.Record{Key: "b", Value: func(n int) bool { return n > 7 }}, ottla.Count(0)))
+}
+
+// failures records the errors of a test instead of failing it.
+type failures struct {
+	*testing.T
+	text string
+}
+
+func (f *failures) Error(args ...any) { f.text += fmt.Sprint(args...) }
+
+func TestAReadOfAMisspeltTopicFailsTheTestAtItsEnd(t *testing.T) {
+	for _, closes := range []bool{false, true} {
+		var inner failures
+		t.Run("", func(t *testing.T) {
+			inner.T = t
+			broker := ottla.Start(&inner)
+			if closes {
+				defer broker.Close()
+			}
+			must(broker.Produce(t.Context(), "orders", ottla.Record{Value: "tea"}))
+			must(broker.Records(t.Context(), "ordrs"))
+		})
+		equal(t, strings.Contains(inner.text, "a read of ordrs"), true)
+	}
 }
 
 func TestAFunctionGetsItsOwnType(t *testing.T) {

@@ -86,10 +86,11 @@ export class Kit {
   }
 
   restore(saved: SavedNodes): Promise<void> {
-    const { faults, history, consumers, returning } = this.traffic;
+    const { faults, history, consumers, returning, emptyReads } = this.traffic;
     return this.nodes.exclusively(async () => {
       this.nodes.checkFits(saved);
       faults.end();
+      emptyReads.noteTopics();
       const disconnected = returning.beforeReset();
       await this.nodes.replace(saved, () => {
         disconnected();
@@ -118,10 +119,12 @@ export class Kit {
   }
 
   async stop(): Promise<void> {
+    const mistake = this.traffic.emptyReads.takeMistake();
     const stopped = this.nodes.stop();
     this.traffic.faults.end();
     this.activity.changed();
     await Promise.all([stopped, ...this.consoles.map((each) => each.close())]);
+    if (mistake !== undefined) throw mistake;
   }
 
   #outage(): string | undefined {

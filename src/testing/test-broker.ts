@@ -79,7 +79,7 @@ export function testBroker(kit: Kit): TestBroker {
         (name) => `createTopics ignores ${name} in topics`,
       );
     },
-    ...recordMethods(nodes, activity, nodes.settings.logger),
+    ...recordMethods(nodes, activity, traffic.emptyReads, nodes.settings.logger),
     ...waitMethods(kit),
 
     stop: () => kit.stop(),

@@ -1,8 +1,13 @@
 import { expect, test } from '@jest/globals';
 import { RecordingLogger } from '../../src/base/index.ts';
-import { controlApp } from '../../src/testing/control/control-app.ts';
-import { matchers, type BrokerMatchers, type RecordMatch, type RecordToProduce } from '../../src/testing/index.ts';
-import { broker } from '../kit/broker.ts';
+import {
+  matchers,
+  type BrokerMatchers,
+  type ReceivedRecord,
+  type RecordMatch,
+  type RecordToProduce,
+} from '../../src/testing/index.ts';
+import { broker, client, deleteTopic } from '../kit/broker.ts';
 
 expect.extend(matchers);
 const expectNot = (subject: unknown) => expect(subject).not as unknown as BrokerMatchers;
@@ -27,6 +32,7 @@ test('a wait for no records names the topic that a misspelt name resembles', asy
   await expect(started.waitForRecords('dead letters', [])).rejects.toThrow('cannot exist');
   expect(await started.records('ordrs')).toEqual([]);
   expect(JSON.stringify(logger)).toContain('but orders does');
+  expect(() => started.checkReads()).toThrow('never created');
   await started.createTopics('order');
   for (const topic of ['order', 'orders-dlt', 'orders-retry', 'retry-2', 'retry-10', 'topicB', 'hold', 'bills'])
     expect(await started.waitForRecords(topic, {}, none)).toEqual([]);
@@ -55,30 +61,42 @@ test.each<[RecordMatch, RecordToProduce[]]>([
   [{ key: hex('00000007') }, [{ key: hex('00000008'), value: 'tea' }]],
   [hex('ff'), ['tea']],
   [/tea/, [hex('ff')]],
+  [{ value: { id: /x/ } }, ['{"id":7}', '{"id":"a"}']],
   [{ key: 7 }, ['tea']],
 ])('the match %j can tell that there is no record', async (match, records) => {
   const started = await broker({ records: { o: records } });
   expect(await started.waitForRecords('o', match, none)).toEqual([]);
 });
 
-test('an omitted field is zero, or has the default of its schema', async () => {
-  const schema =
-    'syntax = "proto3"; message Order { enum Size { SMALL = 0; LARGE = 1; } Size size = 1; int64 total = 2; repeated string extras = 3; Order next = 4; map<string, string> tags = 5; }';
-  const values = [{ size: 'LARGE' }, { total: 5 }, { extras: ['milk'] }, { next: {} }, { tags: { a: 'b' } }, {}];
-  const started = await broker({
-    schemas: { 'o-value': { schemaType: 'PROTOBUF', schema } },
-    records: { o: values.map((value) => ({ value, schema: true })) },
-  });
-  const response = await controlApp(started).request('/records', {
-    method: 'POST',
-    headers: { host: 'localhost', 'content-type': 'application/json' },
-    body: JSON.stringify({
-      topic: 'o',
-      match: { value: { size: 'z', total: 'z', extras: 'z', tags: 'z', next: 'u' } },
-      predicates: { z: { kind: 'zero', description: '' }, u: { kind: 'unset', description: '' } },
-    }),
-  });
-  expect(await response.json()).toMatchObject({ records: [{ offset: 5 }] });
+test('stop rejects after a read of a misspelt topic, also after a reset, and has stopped the broker', async () => {
+  const started = await broker({ topics: ['orders'] });
+  await started.records('ordrs');
+  await started.reset();
+  await expect(started.stop()).rejects.toThrow('a read of ordrs found nothing');
+  await expect(started.records('orders')).rejects.toThrow('stopped');
+});
+
+test('a read is right if its topic or its records come later, even if they are gone at the end', async () => {
+  const started = await broker({ records: { orders: [hex('ff')] } });
+  for (const topic of ['order', 'Orders']) await started.records(topic);
+  await started.waitForRecords('orders', 'tea', { count: 0, exact: false });
+  await started.produce('orders', 'tea');
+  await started.waitForRecords('orders', 'tea');
+  await started.createTopics('order');
+  await deleteTopic(await client(started), 'order');
+  await started.createTopics('Orders');
+  await started.reset();
+  await expect(started.stop()).resolves.toBeUndefined();
+});
+
+test('a function without return is refused, but one can return undefined', async () => {
+  const started = await broker({ records: { o: ['tea'] } });
+  const forgetful = (record: ReceivedRecord): void => {
+    record.value?.includes('tea');
+  };
+  for (const match of [forgetful, { where: forgetful }] as unknown as RecordMatch[])
+    await expect(expectNot(started).toHaveRecord('o', match)).rejects.toThrow('has no return');
+  await expectNot(started).toHaveRecord('o', (record) => record.key?.includes('tea') as boolean);
 });
 
 test('an unknown property of a record or topic gets a warning', async () => {

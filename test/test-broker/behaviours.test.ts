@@ -1,6 +1,6 @@
 /**
  * Runs packages/behaviours.json, as the tests of the packages for Python, Java and Go do. A row starts a broker, creates the topic
- * `orders` if it has `topicConfig`, produces `records`, and then expires a group or waits, while `later` is produced. The `outcome`
+ * `orders` if it has `topicConfig`, produces `records`, and then reads, expires a group or waits, while `later` is produced. The `outcome`
  * is `passes`, `fails` (the condition is false) or `refused` (any other error).
  */
 import { readFileSync } from 'node:fs';
@@ -25,6 +25,8 @@ interface Row {
   readonly topicConfig?: Record<string, string>;
   readonly records?: RecordToProduce[];
   readonly later?: RecordToProduce[];
+  /** Reads a topic, creates it if asked, and checks the reads as the end of a test does. */
+  readonly read?: { topic: string; match?: RecordMatch; thenCreates?: boolean };
   readonly expire?: string;
   readonly wait?: { match?: RecordMatch; list?: RecordMatch[]; timeoutMs?: number; duringMs?: number };
   readonly outcome: 'passes' | 'fails' | 'refused';
@@ -62,6 +64,14 @@ async function act(broker: TestBroker, row: Row): Promise<number[] | undefined> 
   }
   if (row.topicConfig !== undefined) await broker.createTopics({ name: 'orders', config: row.topicConfig });
   if (row.records !== undefined) await broker.produce('orders', row.records);
+  if (row.read !== undefined) {
+    const { topic, match, thenCreates } = row.read;
+    await (match === undefined
+      ? broker.records(topic)
+      : broker.waitForRecords(topic, match, { count: 0, exact: false }));
+    if (thenCreates === true) await broker.createTopics(topic);
+    broker.checkReads();
+  }
   if (row.expire !== undefined) await broker.clock.advance('1 minute', { expire: [row.expire] });
   if (row.wait === undefined) return undefined;
   const { match, list, timeoutMs, duringMs, ...others } = row.wait;

@@ -40,6 +40,11 @@ def act(broker: Broker, row: Any) -> list[int] | None:
         broker.create_topics(Topic("orders", config=row["topicConfig"]))
     if "records" in row:
         broker.produce("orders", row["records"])
+    if "read" in row:
+        broker.records(row["read"]["topic"], row["read"].get("match"))
+        if "thenCreates" in row["read"]:
+            broker.create_topics(row["read"]["topic"])
+        broker.check_reads()
     if "expire" in row:
         broker.advance_clock("1 minute", expire=[row["expire"]])
     if "wait" not in row:

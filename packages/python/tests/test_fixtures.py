@@ -1,10 +1,11 @@
 import socket
 from pathlib import Path
+from typing import Any
 
 import pytest
 from confluent_kafka import Producer
 
-from ottla import Broker
+from ottla import Broker, OttlaError, OttlaWarning, start
 
 
 def test_a_marker_adds_options_and_gets_the_fixed_port_and_an_unused_folder(
@@ -47,6 +48,67 @@ def test_a_failed_test_shows_its_own_requests_and_an_idle_marker_gets_a_warning(
     result = pytester.runpytest("-W", "default")
     result.stdout.fnmatch_lines(["*The last requests to localhost*", "* b → ApiVersions v0*", "*has no effect*"])
     result.stdout.no_fnmatch_line("* a → ApiVersions*")
+
+
+def test_misspelt_names_and_an_ignored_marker_fail_their_own_tests(pytester: pytest.Pytester) -> None:
+    pytester.makeini("[pytest]\nmarkers = ottla2(brokers): of another plug-in")
+    pytester.makepyfile("""
+        import pytest
+
+        def test_topic(ottla):
+            ottla.produce("orders", "tea")
+            assert ottla.fork().records("ordrs") == []
+
+        @pytest.mark.otla(brokers=3)
+        def test_marker(ottla):
+            pass
+
+        @pytest.mark.ottla(brokers=3)
+        def test_session(ottla_session):
+            pass
+
+        @pytest.mark.ottla2(brokers=3)
+        @pytest.mark.otlp(port=4317)
+        def test_right(ottla):
+            assert ottla.records("orders") == []
+    """)
+    result = pytester.runpytest("-W", "ignore")
+    result.assert_outcomes(passed=2, failed=1, errors=2)
+    result.stdout.fnmatch_lines(["*a read of ordrs*", "*pytest.mark.otla is unknown*", "*cannot change ottla_session*"])
+    pytester.makeconftest("import pytest\n@pytest.fixture\ndef otla_options(): return {}")
+    pytester.runpytest("-W", "ignore", "-k", "right").stdout.fnmatch_lines(["E*no test uses the fixture otla_options*"])
+
+
+def test_the_end_of_a_broker_checks_its_reads() -> None:
+    broker = start()
+    broker.produce("orders", "tea")
+    with pytest.warns(OttlaWarning):
+        broker.records("ordrs")
+    with pytest.raises(OttlaError, match="a read of ordrs"), broker:
+        pass
+    assert not broker.is_running
+
+
+@pytest.mark.parametrize(
+    ("name", "value"),
+    [
+        ("schema_registry", "no"),
+        ("security", "false"),
+        ("strict", "0"),
+        ("remote_storage", "no"),
+        ("brokers", True),
+        ("controllers", 1.5),
+        ("port", None),
+        ("config", {"cleanup.policy": {"compact"}}),
+        ("contents", {"topics": []}),
+        ("release", True),
+        ("data_dir", False),
+        ("flags", "--strict"),
+    ],
+)
+def test_an_option_of_another_type_is_refused(name: str, value: Any) -> None:
+    with pytest.raises(TypeError, match=f"the option {name} must be"):
+        start(**{name: value})
 
 
 def test_the_fixture_has_the_names_of_the_module(ottla: Broker) -> None:

@@ -114,7 +114,7 @@ def test_a_match_can_be_a_pattern_or_a_function_with_a_verdict(ottla: Broker) ->
     async def is_tea(_: object) -> bool:
         return False
 
-    for wrong in (is_tea, lambda record: record.value.startswith):
+    for wrong in (is_tea, lambda record: record.value.startswith, lambda record: None):
         with pytest.raises(TypeError, match="a function in a match must"):
             ottla.wait_for_records("orders", wrong)
 

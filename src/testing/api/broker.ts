@@ -158,7 +158,7 @@ export interface TestBroker extends RecordMethods, WaitMethods {
   /** Creates topics. They are ready for use when the promise resolves. */
   createTopics(...topics: readonly TopicToCreate[]): Promise<void>;
 
-  /** Closes all connections and unlocks the data directory. Can be called repeatedly. */
+  /** Closes all connections and unlocks the data directory. Can be called repeatedly. Afterwards it rejects if `checkReads` would throw. */
   stop(): Promise<void>;
   /** For `await using broker = await startBroker()`. */
   [Symbol.asyncDispose](): Promise<void>;

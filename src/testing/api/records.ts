@@ -138,6 +138,11 @@ export interface RecordMethods {
    */
   records(topic: string): Promise<readonly ReceivedRecord[]>;
   /**
+   * For the end of a test: throws if a read has found nothing because its topic is misspelt, or its match has another encoding than
+   * the records. `stop` checks that too.
+   */
+  checkReads(): void;
+  /**
    * Resolves to the matching records when there are `count` of them, or one for each match of a list. Earlier records count too.
    */
   waitForRecords(

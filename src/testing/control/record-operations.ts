@@ -1,6 +1,6 @@
 import { isPlainObject } from '../../serde/index.ts';
 import type { Content, ReceivedRecord, RecordToProduce } from '../api/index.ts';
-import { operation, type Operations, type Parameters } from './operation.ts';
+import { MAIN_BROKER, operation, type Operations, type Parameters } from './operation.ts';
 import { startWait, type Step } from './predicates.ts';
 import {
   about,
@@ -127,12 +127,7 @@ function moveInto(target: string, movable: object, given: Parameters): Parameter
 
 const predicates = about(
   'Conditions that the caller evaluates, by the text that stands for each in `match`',
-  mapOf(
-    named(
-      'Predicate',
-      closed(object({ kind: oneOf('pattern', 'value', 'record', 'zero', 'unset'), description: text })),
-    ),
-  ),
+  mapOf(named('Predicate', closed(object({ kind: oneOf('pattern', 'value', 'record'), description: text })))),
 );
 
 const question = named(
@@ -182,6 +177,20 @@ export const recordOperations: Operations = {
       wanted === undefined
         ? stepInJson({ records: await broker.records(topic) })
         : stepInJson(await startWait(broker, waits, { topic, match: wanted, count: 0, exact: false, ...rest })),
+  }),
+  checkReads: operation({
+    does: 'For the end of a test: fails if `records` has found nothing because of a misspelt topic or another encoding; includes all forks',
+    run(broker, _, { brokers }) {
+      const errors: unknown[] = [];
+      // All are checked, so that no mistake remains for the next test.
+      for (const each of broker === brokers.get(MAIN_BROKER) ? brokers.values() : [broker])
+        try {
+          each.checkReads();
+        } catch (error) {
+          errors.push(error);
+        }
+      if (errors.length > 0) throw errors[0];
+    },
   }),
   waitForRecords: operation({
     ...reading,

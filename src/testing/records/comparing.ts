@@ -4,7 +4,6 @@ import { withoutByteOrderMark } from '../../base/index.ts';
 import { parseTime } from '../../base/index.ts';
 import { exactJson, isPlainObject, isSameNumber, numberText, parseExactJson, type Decoded } from '../../serde/index.ts';
 import type { AsymmetricMatcher } from '../api/index.ts';
-import { isOmitted, withDefaults } from './omitted-fields.ts';
 import { isAsymmetric, isWithoutJson, kindOf } from './record-input.ts';
 
 export interface Difference {
@@ -138,23 +137,6 @@ export function bytesComparison(path: string, wanted: unknown): Comparison<Buffe
   };
 }
 
-/** An omitted field can also have the default of its schema, such as the first name of an enum. */
-function decodedComparison(path: string, wanted: unknown, { normalize, type }: Decoded): Comparison {
-  const absent = type === 'JSON' ? undefined : null;
-  const compare = valueComparison(path, normalize(wanted), absent);
-  let compareDefaults: Comparison | undefined;
-  return (actual) => {
-    const differences = compare(actual);
-    if (!differences.some((each) => isOmitted(each.wanted))) return differences;
-    compareDefaults ??= valueComparison(path, normalize(withDefaults(wanted)), absent);
-    const others = compareDefaults(actual);
-    // The default of a map is {}, which matches every map.
-    const isDefault = (at: Difference): boolean =>
-      !isPlainObject(at.actual) && !others.some((other) => `${other.path}.`.startsWith(`${at.path}.`));
-    return differences.filter((each) => !isOmitted(each.wanted) || !isDefault(each));
-  };
-}
-
 /** Compares a key or value, which can have a schema. */
 export function contentComparison(
   path: string,
@@ -166,8 +148,9 @@ export function contentComparison(
   return (bytes, decoded) => {
     if (decoded === undefined || wanted === null) return plain(bytes);
     if (isAboutBytes && plain(bytes).length === 0) return SAME;
-    const { normalize, value } = decoded;
-    const compare = bySchema.get(normalize) ?? decodedComparison(path, wanted, decoded);
+    const { normalize, type, value } = decoded;
+    const compare =
+      bySchema.get(normalize) ?? valueComparison(path, normalize(wanted), type === 'JSON' ? undefined : null);
     bySchema.set(normalize, compare);
     return compare(types.isRegExp(wanted) && typeof value !== 'string' ? exactJson(value) : value);
   };

@@ -39,11 +39,18 @@ const PROPERTIES = { ...RECORD_PROPERTIES, partition: ANY, where: ANY };
 /** The difference of a record that a function has rejected. */
 const REJECTED: readonly Difference[] = [{ path: '', actual: false, wanted: true }];
 
+/** By its source, because undefined is also the result of a right function such as `(it) => it.key?.startsWith('a')`. */
+function lacksReturn(condition: RecordPredicate): boolean {
+  const source = String(condition);
+  return source.endsWith('}') && !/\b(return|throw)\b|\[native code\]/.test(source);
+}
+
 /** Throws for an invalid match, also if the topic has no records. */
 export function matcher(match: RecordMatch, topic: string): Matcher {
   if (isAsymmetric(match)) return (record) => (passes(match, received(record)) ? SAME : REJECTED);
   if (typeof match === 'function') {
     if (types.isGeneratorFunction(match)) throw new Error('a match cannot be a generator function');
+    if (lacksReturn(match)) throw new Error('the function of a match has no return, so it would match no record');
     return async (record) => ((await match(received(record))) ? SAME : REJECTED);
   }
   if (typeof match === 'string' || types.isRegExp(match) || types.isUint8Array(match))

@@ -3,10 +3,12 @@ import { hasSchemaId, isPlainObject } from '../../serde/index.ts';
 import { appendRecords } from '../access/appending.ts';
 import { TopicReader } from '../access/reading.ts';
 import type { TestTarget } from '../access/target.ts';
-import type { RecordMethods, RecordWaitOptions } from '../api/index.ts';
+import type { RecordMatch, RecordMethods, RecordWaitOptions } from '../api/index.ts';
 import { checkType, type PropertyTypes } from '../input/checks.ts';
 import { warn, warnOfUnknown } from '../input/warnings.ts';
+import type { EmptyReads } from '../traffic/empty-reads.ts';
 import { checkWaitOptions, type Activity } from '../waits/waiting.ts';
+import { describeMatch } from './describing.ts';
 import { expectation, expectsNone } from './expectations.ts';
 import { encodeRecords } from './producing.ts';
 import { decodeRecords, received, type ReadRecord } from './received.ts';
@@ -34,7 +36,28 @@ export interface InternalWaitOptions extends RecordWaitOptions {
 const hasOnlyUndefined = (match: unknown): boolean =>
   isPlainObject(match) && Object.keys(match).length > 0 && Object.values(match).every((each) => each === undefined);
 
-export function recordMethods(target: TestTarget, activity: Activity, logger: Logger): RecordMethods {
+export function recordMethods(
+  target: TestTarget,
+  activity: Activity,
+  emptyReads: EmptyReads,
+  logger: Logger,
+): RecordMethods {
+  const topicDoubt = (topic: string): string | undefined =>
+    emptyReads.hasExisted(topic) ? undefined : wrongTopic(target, topic);
+
+  function noteRead(topic: string): void {
+    const doubt = topicDoubt(topic);
+    if (doubt === undefined) return;
+    warn(logger, doubt);
+    emptyReads.doubtTopic(topic, doubt);
+  }
+
+  function noteMatch(read: string, doubt: string | undefined): void {
+    if (doubt === undefined) return emptyReads.trustMatch(read);
+    warn(logger, doubt);
+    emptyReads.doubtMatch(read, doubt);
+  }
+
   return {
     async produce(topic, ...records) {
       checkType('topic', topic, ['string']);
@@ -46,9 +69,12 @@ export function recordMethods(target: TestTarget, activity: Activity, logger: Lo
     },
     async records(topic) {
       const records = await decodeRecords(target, await new TopicReader(topic).next(target));
-      const doubt = wrongTopic(target, topic);
-      if (doubt !== undefined) warn(logger, doubt);
+      noteRead(topic);
       return records.map(received);
+    },
+    checkReads() {
+      const mistake = emptyReads.takeMistake();
+      if (mistake !== undefined) throw mistake;
     },
     async waitForRecords(topic, match = {}, options: InternalWaitOptions = {}) {
       checkWaitOptions('waitForRecords', options, WAIT_OPTIONS);
@@ -70,15 +96,16 @@ export function recordMethods(target: TestTarget, activity: Activity, logger: Lo
       };
       // Records that cannot be decoded may match, so neither `.not` nor a wait for none must pass.
       const isUndecided = (): boolean => seen.encoded && !hasRegistry(target);
-      const doubtOf = (): string | undefined => wrongTopic(target, topic) ?? expected.wrongEncoding();
+      const doubtOf = (): string | undefined => topicDoubt(topic) ?? expected.wrongEncoding();
       try {
         const found = await activity.until(check, { timeout, missing: () => expected.missing() });
         if (watchMs > 0) await activity.watch(check, watchMs);
         if (found.length === 0 && isUndecided()) throw new Error(`${topic}: ${UNDECODED}`);
         const doubt = found.length === 0 ? doubtOf() : undefined;
         if (doubt !== undefined && expectsNone(match, options)) throw new Error(doubt);
-        // A read gets only a warning, because a test can repeat it until the records are there.
-        if (doubt !== undefined) warn(logger, doubt);
+        noteRead(topic);
+        for (const each of [match].flat() as RecordMatch[])
+          noteMatch(`${topic} ${describeMatch(each)}`, found.length === 0 ? expected.wrongEncoding() : undefined);
         return found.map(received);
       } catch (cause) {
         if (!isError(cause, 'WaitTimeoutError')) throw cause;

@@ -40,9 +40,10 @@ function wantedBytes(wanted: unknown): Buffer | undefined {
 
 const isQuoted = (text: unknown, number: unknown): boolean => typeof text === 'string' && text === numberText(number);
 
-/** `same` if both sides stand for the same, `binary` if text or JSON was compared with binary data. */
+/** `same` if both sides stand for the same, `binary` if text or JSON was compared with binary data, or a pattern with a number. */
 function mismatchOf({ decoded }: ReadRecord, { path, actual, wanted }: Difference): 'same' | 'binary' | undefined {
   if (isQuoted(actual, wanted) || isQuoted(wanted, actual)) return 'same';
+  if (types.isRegExp(wanted) && numberText(actual) !== undefined) return 'binary';
   const whole = WHOLE.exec(path);
   if (whole === null || (whole[1] !== undefined && decoded?.[whole[1] as 'key' | 'value'] !== undefined))
     return undefined;
@@ -71,6 +72,8 @@ export class WrongEncoding {
     this.#note('key', record.key, record.decoded?.key !== undefined);
     this.#note('value', record.value, record.decoded?.value !== undefined);
     for (const { key, value } of record.headers) this.#note(`headers.${key}`, value, false);
+    for (const { path, actual, wanted } of differences)
+      if (types.isRegExp(wanted) && typeof actual === 'string') this.#readable.add(path);
     const binary: string[] = [];
     for (const difference of differences) {
       const mismatch = mismatchOf(record, difference);

@@ -11,6 +11,7 @@ import { Recorder } from '../recording/recorder.ts';
 import type { Activity } from '../waits/waiting.ts';
 import { ConnectedMembers } from './connected-members.ts';
 import { Consumers } from './consumers.ts';
+import { EmptyReads } from './empty-reads.ts';
 import { Exchange } from './exchange.ts';
 import { GroupHistory } from './group-history.ts';
 import { RetentionWarning } from './retention-warning.ts';
@@ -39,6 +40,7 @@ export class Traffic implements BrokerHooks {
   readonly consumers: Consumers;
   readonly history: GroupHistory;
   readonly returning: ReturningClients;
+  readonly emptyReads: EmptyReads;
   readonly faults: Faults;
   readonly usedProducerIds: Set<number>;
   readonly #activity: Activity;
@@ -54,6 +56,7 @@ export class Traffic implements BrokerHooks {
     this.consumers = new Consumers(names);
     this.history = new GroupHistory(clock, config.get('group.initial.rebalance.delay.ms'));
     this.returning = new ReturningClients(logger);
+    this.emptyReads = new EmptyReads(image);
     this.faults = new Faults({
       activity,
       names,
@@ -66,7 +69,7 @@ export class Traffic implements BrokerHooks {
     this.#activity = activity;
     this.#isCluster = settings.controller !== undefined;
     const retention = new RetentionWarning(config, logger, () => ({ image: image(), now: clock.now() }));
-    this.#observers = [this.members, this.consumers, this.history, this.returning, retention];
+    this.#observers = [this.members, this.consumers, this.history, this.returning, this.emptyReads, retention];
   }
 
   readonly onGroupEvent = (event: GroupEvent): void => {

@@ -133,6 +133,7 @@ class AsyncBroker(ModuleNames):
     advance_clock = _awaitable(Broker.advance_clock)
     produce = _awaitable(Broker.produce)
     records = _awaitable(Broker.records)
+    check_reads = _awaitable(Broker.check_reads)
     wait_for_records = _awaitable(Broker.wait_for_records)
     wait_for_topic = _awaitable(Broker.wait_for_topic)
     wait_for_group = _awaitable(Broker.wait_for_group)

@@ -84,6 +84,7 @@ class Broker(ModuleNames):
         self._process = process
         self._control = control
         self._is_stopped = False
+        self._has_unchecked_reads = False
         overview = control.overview()
         self.bootstrap_servers: str = overview["bootstrapServers"]
         self.addresses: list[str] = overview["addresses"]
@@ -112,6 +113,8 @@ class Broker(ModuleNames):
                 elif isinstance(error, AssertionError) and hasattr(error, "add_note") and (text := self.transcript()):
                     error.add_note(f"The last requests to {self.bootstrap_servers}:\n{text}")
         finally:
+            # The failure of the test is the better report.
+            self._has_unchecked_reads &= error is None
             self.stop()
 
     def __repr__(self) -> str:
@@ -127,12 +130,16 @@ class Broker(ModuleNames):
         return self._process.output
 
     def stop(self) -> None:
-        """Stops the broker and its forks, and waits until they have ended. Can be called repeatedly."""
-        if self._control.fork is None:
-            self._process.stop()
-        elif self.is_running:
-            self._control.call("stop")
-        self._is_stopped = True
+        """Stops the broker and its forks after `check_reads`, and waits until they have ended. Can be repeated."""
+        try:
+            if self._has_unchecked_reads and self.is_running:
+                self.check_reads()
+        finally:
+            if self._control.fork is None:
+                self._process.stop()
+            elif self.is_running:
+                self._control.call("stop")
+            self._is_stopped = True
 
     def clear(self) -> None:
         """Removes records, faults and recorded requests. Clients stay connected."""
@@ -152,6 +159,8 @@ class Broker(ModuleNames):
     def fork(self, snapshot: Snapshot | None = None) -> Broker:
         """Starts another broker with the state of this one or of a snapshot."""
         fork = self._control.call("fork", {"snapshot": snapshot and snapshot.id})
+        # The fork can end with this broker.
+        self._has_unchecked_reads = True
         return Broker(self._process, Control(self._control.port, fork["broker"]))
 
     def create_topics(self, *topics: str | Topic) -> None:
@@ -193,6 +202,15 @@ class Broker(ModuleNames):
         """The committed records of a topic by partition and offset, or those that match."""
         __tracebackhide__ = True
         return self._read("records", topic, match, {"key": key_serializer, "value": value_serializer}, {})
+
+    def check_reads(self) -> None:
+        """Raises if `records` has found nothing because its topic is misspelt, or its match has another encoding.
+
+        The fixtures and `stop` call it. `records` cannot tell, because the application may still create the topic.
+        """
+        __tracebackhide__ = True
+        self._has_unchecked_reads = False
+        self._control.call("checkReads")
 
     def wait_for_records(
         self,
@@ -241,6 +259,7 @@ class Broker(ModuleNames):
             answers = [predicates.answer(each) for each in answer["questions"]]
             step = {"wait": answer["wait"], "answers": answers}
             answer = self._control.call("wait/answer", step, seconds_of(options))
+        self._has_unchecked_reads |= not answer["records"]
         return [received_record(each) for each in answer["records"]]
 
     def wait_for_topic(self, topic: str, *, timeout: Duration | None = None) -> None:

@@ -42,7 +42,7 @@ class Predicates:
         if isinstance(condition, re.Pattern):
             if not isinstance(condition.pattern, str):
                 raise TypeError("a pattern is compared with text; for bytes, use a function of the record")
-            self._functions[name] = condition.search
+            self._functions[name] = lambda text: condition.search(text) is not None
             self.described[name] = {"kind": "pattern", "description": f"/{condition.pattern}/"}
         else:
             self._functions[name] = condition
@@ -56,9 +56,10 @@ class Predicates:
         if inspect.iscoroutine(result):
             result.close()
             raise TypeError("a function in a match must not be async")
-        # NumPy has its own boolean. Any other object would be true for every record.
-        if result and not isinstance(result, re.Match) and type(result).__name__ not in ("bool", "bool_"):
-            raise TypeError(f"a function in a match must return a bool, not {type(result).__name__}")
+        # NumPy has its own boolean. Another object could be true for every record, and None for none.
+        if type(result).__name__ not in ("bool", "bool_"):
+            advice = "add the missing return, or use bool(...)" if result is None else "use bool(...)"
+            raise TypeError(f"a function in a match must return a bool, not {type(result).__name__}; {advice}")
         return bool(result)
 
 

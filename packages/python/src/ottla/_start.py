@@ -6,6 +6,7 @@ from typing import TypeAlias
 
 from ._broker import Broker
 from ._control import Control
+from ._options import check_options
 from ._process import Process
 from ._values import Configs
 
@@ -40,11 +41,12 @@ def start(
         strict: turns off the intended differences from Apache Kafka.
         flags: other flags of `ottla start`.
     """
+    check_options(locals())
     config = config or {}
     words = [
         "--memory" if data_dir is None else f"--data-dir={os.fspath(data_dir)}",
         "--schema-registry-port=0" if schema_registry else "--no-schema-registry",
-        *(f"--config={name}={_config_text(name, each)}" for name, each in config.items()),
+        *(f"--config={name}={_config_text(each)}" for name, each in config.items()),
         *(f"--contents={file}" for file in files_of(contents)),
     ]
     if "listeners" not in config or port != 0:
@@ -75,9 +77,7 @@ def files_of(contents: _Path | Sequence[_Path]) -> list[str]:
     return [os.fspath(file) for file in ([contents] if isinstance(contents, str | os.PathLike) else contents)]
 
 
-def _config_text(name: str, value: object) -> str:
-    if value is None:
-        raise TypeError(f"the config {name} is None")
+def _config_text(value: object) -> str:
     if isinstance(value, list | tuple):
-        return ",".join(_config_text(name, each) for each in value)
+        return ",".join(map(_config_text, value))
     return str(value).lower() if isinstance(value, bool) else str(value)

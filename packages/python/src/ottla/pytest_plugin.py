@@ -1,8 +1,11 @@
 """The fixtures. Each process of pytest-xdist has its own brokers."""
 
+import inspect
+import re
 import warnings
-from collections.abc import Generator, Iterator, Mapping
+from collections.abc import Generator, Iterable, Iterator, Mapping
 from contextlib import suppress
+from difflib import SequenceMatcher
 from typing import Any
 
 import pytest
@@ -10,6 +13,7 @@ import pytest
 from ._async import AsyncBroker
 from ._broker import Broker
 from ._control import OttlaError
+from ._options import OPTIONS, check_options
 from ._start import files_of, start
 from ._warnings import OttlaWarning
 
@@ -55,6 +59,7 @@ def _is_fixed(options: _Options) -> bool:
 
 def _merged(options: _Options, added: _Options) -> _Options:
     """Configs, contents and flags add up; other options are replaced."""
+    check_options(added)
     result = {**options, **added}
     if "config" in result:
         result["config"] = {**(options.get("config") or {}), **(added.get("config") or {})}
@@ -64,6 +69,35 @@ def _merged(options: _Options, added: _Options) -> _Options:
     if "flags" in result:
         result["flags"] = [*options.get("flags", ()), *added.get("flags", ())]
     return result
+
+
+def _with_markers(options: _Options, markers: Iterable[pytest.Mark]) -> _Options:
+    """The first marker takes precedence."""
+    options = _merged({}, options)
+    for marker in reversed(list(markers)):
+        if marker.args:
+            raise TypeError("pytest.mark.ottla takes only keywords, such as brokers=3")
+        options = _merged(options, marker.kwargs)
+    return options
+
+
+def _is_misspelt(name: str, meant: str, similarity: float) -> bool:
+    return name != meant and SequenceMatcher(None, name.lower(), meant).ratio() >= similarity
+
+
+def _misspelt_options(session: pytest.Session) -> str | None:
+    """An unused fixture whose name resembles ottla_options. pytest has no public list of all fixtures."""
+    modules = {*session.config.pluginmanager.get_plugins(), *(getattr(item, "module", None) for item in session.items)}
+    for module in filter(inspect.ismodule, modules):
+        for name, value in vars(module).items():
+            # Before pytest 8.4, a fixture is a function with this attribute.
+            is_fixture = "Fixture" in type(value).__name__ or (
+                inspect.isfunction(value) and hasattr(value, "_pytestfixturefunction")
+            )
+            is_similar = is_fixture and _is_misspelt(name, "ottla_options", 0.92)
+            if is_similar and not any(name in getattr(item, "fixturenames", ()) for item in session.items):
+                return name
+    return None
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -93,12 +127,32 @@ def pytest_runtest_teardown(item: pytest.Item) -> Iterator[None]:
 
 
 def pytest_runtest_call(item: pytest.Item) -> None:
-    item.stash.setdefault(_IS_MARKER_USED, False)
+    is_used = item.stash.setdefault(_IS_MARKER_USED, False)
+    fixtures = getattr(item, "funcargs", {})
+    if not is_used and "ottla_session" in fixtures:
+        options = fixtures["ottla_options"]
+        own = [marker for marker in item.own_markers if marker.name == "ottla"]
+        if _with_markers(options, own) != _with_markers(options, []):
+            raise TypeError("pytest.mark.ottla cannot change ottla_session; use the fixture ottla, or ottla_options")
+
+
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    """pytest only warns of an unknown marker, and the test would run without its options."""
+    for marker in item.iter_markers():
+        if marker.name == "ottla" or not marker.kwargs:
+            continue
+        has_our_options = "ottla" in marker.name.lower() and marker.kwargs.keys() <= OPTIONS.keys()
+        if has_our_options or _is_misspelt(marker.name, "ottla", 0.8):
+            registered = {re.split(r"[:(]", line)[0].strip() for line in item.config.getini("markers")}
+            if marker.name not in registered:
+                raise TypeError(f"pytest.mark.{marker.name} is unknown; write pytest.mark.ottla, or register it")
 
 
 @pytest.fixture(scope="session")
-def ottla_options() -> _Options:
+def ottla_options(request: pytest.FixtureRequest) -> _Options:
     """Options of `ottla.start` for all tests. Override this fixture in conftest.py."""
+    if name := _misspelt_options(request.session):
+        raise TypeError(f"no test uses the fixture {name}; the options of the broker come from ottla_options")
     return {}
 
 
@@ -112,6 +166,7 @@ def _ottla_brokers() -> Iterator[_Brokers]:
 @pytest.fixture(scope="session")
 def ottla_session(ottla_options: _Options, _ottla_brokers: _Brokers) -> Iterator[Broker]:
     """A broker for an application that stays connected over all tests. It is never reset."""
+    check_options(ottla_options)
     _ottla_brokers.make_room(ottla_options)
     with start(**ottla_options) as broker:
         yield broker
@@ -123,15 +178,10 @@ def ottla(request: pytest.FixtureRequest, ottla_options: _Options, _ottla_broker
     request.node.stash[_IS_MARKER_USED] = True
     if hasattr(request, "param"):
         raise TypeError("the fixture ottla takes no parameter; use pytest.param(..., marks=pytest.mark.ottla(...))")
-    options = _merged({}, ottla_options)
-    for marker in reversed(list(request.node.iter_markers("ottla"))):
-        if marker.args:
-            raise TypeError("pytest.mark.ottla takes only keywords, such as brokers=3")
-        options = _merged(options, marker.kwargs)
-    broker = _ottla_brokers.get(options)
+    broker = _ottla_brokers.get(_with_markers(ottla_options, request.node.iter_markers("ottla")))
     yield broker
     if broker.is_running:
-        broker.report_warnings()
+        broker.check_reads()
 
 
 @pytest.fixture

@@ -105,7 +105,10 @@ public final class Ottla implements AutoCloseable {
         return List.copyOf(control.warnings());
     }
 
-    /** Logs new warnings, and attaches the last requests to the failure of a test, if it is not null. */
+    /**
+     * For the end of a test: logs new warnings, and attaches the last requests to its failure, if that is not null.
+     * Throws like {@link #checkReads}.
+     */
     public void report(Throwable failure) {
         try {
             String text = failure == null ? "" : transcript();
@@ -116,19 +119,24 @@ public final class Ottla implements AutoCloseable {
         } catch (OttlaException error) {
             // The test has stopped the broker, so there is nothing to report.
         }
+        checkAtEnd();
     }
 
     public Cluster cluster() {
         return new Cluster(control);
     }
 
-    /** Stops the broker and its forks, and waits until they have ended. Can be called repeatedly. */
+    /** Stops the broker and its forks after {@link #checkReads}, and waits until they have ended. Can be repeated. */
     @Override
     public void close() {
-        if (control.fork() == null) {
-            process.stop();
-        } else if (!isClosed.getAndSet(true) && process.isRunning()) {
-            control.call("stop");
+        try {
+            checkAtEnd();
+        } finally {
+            if (control.fork() == null) {
+                process.stop();
+            } else if (!isClosed.getAndSet(true) && process.isRunning()) {
+                control.call("stop");
+            }
         }
     }
 
@@ -202,6 +210,14 @@ public final class Ottla implements AutoCloseable {
         return read("records", Json.of("topic", topic), predicates -> match.properties(topic, predicates));
     }
 
+    /**
+     * Throws if {@code records} has found nothing because its topic is misspelt, or its match has another encoding. It
+     * cannot tell at once, because the application may still create the topic. The end of a test calls this.
+     */
+    public void checkReads() {
+        control.call("checkReads");
+    }
+
     /** Waits for matching records; earlier ones count too. Takes a count, exact and during of {@link Wait}. */
     public List<ReceivedRecord> waitForRecords(String topic, TestRecord match, Wait... options) {
         return read("waitForRecords", Json.of("topic", topic).with(options),
@@ -270,6 +286,13 @@ public final class Ottla implements AutoCloseable {
     /** Removes the recorded requests, which {@link #reset} and {@link #restore} keep. */
     public void clearRequests() {
         control.call("clearRequests");
+    }
+
+    /** Asks the broker only after a warning, which each doubtful read gets. */
+    private void checkAtEnd() {
+        if (!control.warnings().isEmpty() && !isClosed.get() && process.isRunning()) {
+            checkReads();
+        }
     }
 
     private Time advance(Duration duration, Object expire) {

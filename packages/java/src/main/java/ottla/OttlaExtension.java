@@ -97,12 +97,7 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
     @Override
     public void afterEach(ExtensionContext context) {
         try {
-            if (broker != null) {
-                broker.report(context.getExecutionException().orElse(null));
-            }
-            if (turn.isHeldByCurrentThread() && beforeTest != null) {
-                broker.restore(beforeTest);
-            }
+            reportAndRestore(context);
         } finally {
             if (turn.isHeldByCurrentThread()) {
                 turn.unlock();
@@ -116,13 +111,26 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
         if (owner != context) {
             return;
         }
-        if (broker != null) {
-            broker.close();
-        }
+        Ottla started = broker;
         broker = null;
         state = null;
         beforeTest = null;
         owner = null;
+        if (started != null) {
+            started.close();
+        }
+    }
+
+    private void reportAndRestore(ExtensionContext context) {
+        try {
+            if (broker != null) {
+                broker.report(context.getExecutionException().orElse(null));
+            }
+        } finally {
+            if (turn.isHeldByCurrentThread() && beforeTest != null) {
+                broker.restore(beforeTest);
+            }
+        }
     }
 
     private void runForClass(Invocation<Void> method, ExtensionContext context) throws Throwable {

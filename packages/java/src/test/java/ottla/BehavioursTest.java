@@ -88,6 +88,14 @@ class BehavioursTest {
         if (row.has("records")) {
             ottla.produce("orders", Json.list(row, "records", BehavioursTest::record));
         }
+        if (row.has("read")) {
+            JsonObject read = row.getObject("read");
+            ottla.records(read.getString("topic"), record(read.getObject("match", new JsonObject())));
+            if (read.has("thenCreates")) {
+                ottla.createTopics(read.getString("topic"));
+            }
+            ottla.checkReads();
+        }
         if (row.has("expire")) {
             ottla.advanceClockAndExpire(Duration.ofMinutes(1), row.getString("expire"));
         }

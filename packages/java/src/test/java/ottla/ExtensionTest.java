@@ -71,6 +71,21 @@ class ExtensionTest {
         }
     }
 
+    @ExtendWith(OttlaExtension.class)
+    static class Misspelt {
+        @RepeatedTest(2)
+        void passesUntilItsEnd(Ottla ottla) {
+            ottla.createTopics("orders");
+            assertEquals(List.of(), ottla.records("ordrs"));
+        }
+    }
+
+    @Test
+    void aReadOfAMisspeltTopicFailsEachTest() {
+        List<Throwable> failures = Launch.of(Map.of(), Misspelt.class).failures();
+        assertEquals(2, failures.stream().filter(it -> it.getMessage().contains("a read of ordrs")).count());
+    }
+
     @Test
     void parallelTestsAndNestedClassesSeeOnlyTheirOwnRecords() {
         String prefix = "junit.jupiter.execution.parallel.";

@@ -4,6 +4,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Adapts broker properties that were written for Spring's broker, whose listeners are EXTERNAL and CONTROLLER. */
@@ -43,6 +47,16 @@ final class BrokerConfigs {
             }
         }
         return configs;
+    }
+
+    /** The ports that these adapted configs require for clients. */
+    static Set<Integer> fixedPorts(Map<String, String> configs, int port, int count) {
+        String listeners = configs.getOrDefault(LISTENERS, ":" + port).replaceAll("CONTROLLER://[^,]*", "");
+        return Pattern.compile(":(\\d{1,5})\\s*(,|$)").matcher(listeners).results()
+                .map(found -> Integer.parseInt(found.group(1)))
+                .filter(first -> first != 0)
+                .flatMap(first -> IntStream.range(first, first + count).boxed())
+                .collect(Collectors.toSet());
     }
 
     private static boolean namesExternal(Map.Entry<String, String> config) {

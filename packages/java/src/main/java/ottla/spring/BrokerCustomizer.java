@@ -8,8 +8,10 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
+import org.springframework.test.annotation.DirtiesContext.HierarchyMode;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.MergedContextConfiguration;
+import org.springframework.test.context.cache.DefaultCacheAwareContextLoaderDelegate;
 
 /** Adds the beans. A record, because Spring reuses a context for tests with equal customizers. */
 record BrokerCustomizer(EmbeddedKafka annotation) implements ContextCustomizer {
@@ -19,6 +21,9 @@ record BrokerCustomizer(EmbeddedKafka annotation) implements ContextCustomizer {
     public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
         // Started now, because the definitions of other beans need the addresses.
         OttlaKafkaBroker broker = AnnotatedBroker.start(annotation, context.getEnvironment()::resolvePlaceholders);
+        // As @DirtiesContext does, so Spring creates the context again if a later class needs it.
+        broker.belongsToContext(() ->
+                new DefaultCacheAwareContextLoaderDelegate().closeContext(configuration, HierarchyMode.CURRENT_LEVEL));
         BeanDefinitionRegistry beans = (BeanDefinitionRegistry) context.getBeanFactory();
         beans.registerBeanDefinition(
                 EmbeddedKafkaBroker.BEAN_NAME, new RootBeanDefinition(OttlaKafkaBroker.class, () -> broker));

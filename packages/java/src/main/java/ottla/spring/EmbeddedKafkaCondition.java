@@ -1,5 +1,6 @@
 package ottla.spring;
 
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
+import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
@@ -65,11 +67,18 @@ public final class EmbeddedKafkaCondition
         Throwable failure = context.getExecutionException().orElse(null);
         if (started(context) != null) {
             started(context).broker().report(failure);
-        } else if (failure != null && hasSpringContext(context)) {
+        } else if (hasSpringContext(context)) {
+            ofSpringContext(context).ifPresent(ottla -> ottla.report(failure));
+        }
+    }
+
+    private static Optional<Ottla> ofSpringContext(ExtensionContext context) {
+        try {
             ApplicationContext beans = SpringExtension.getApplicationContext(context);
-            if (beans.containsBean(BrokerCustomizer.BEAN_NAME)) {
-                beans.getBean(BrokerCustomizer.BEAN_NAME, Ottla.class).report(failure);
-            }
+            return Optional.of(beans.getBean(BrokerCustomizer.BEAN_NAME, Ottla.class));
+        } catch (IllegalStateException | NoSuchBeanDefinitionException error) {
+            // The test has closed its context, or a nested class has one without a broker.
+            return Optional.empty();
         }
     }
 

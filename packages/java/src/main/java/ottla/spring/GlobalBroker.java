@@ -13,6 +13,8 @@ import org.junit.platform.launcher.TestPlan;
 public final class GlobalBroker implements TestExecutionListener {
     private static final String PREFIX = "spring.kafka.embedded.";
     private static final String OF_SPRING = "spring.kafka.global.embedded.enabled";
+    private static final String ENABLED = "ottla.global.embedded.enabled";
+    private static final String REGISTRY = "ottla.global.embedded.schema-registry";
     private static volatile OttlaKafkaBroker running;
 
     private OttlaKafkaBroker own;
@@ -32,7 +34,7 @@ public final class GlobalBroker implements TestExecutionListener {
     @Override
     public void testPlanExecutionStarted(TestPlan plan) {
         ConfigurationParameters parameters = plan.getConfigurationParameters();
-        boolean isEnabled = parameters.getBoolean("ottla.global.embedded.enabled").orElse(false);
+        boolean isEnabled = isOn(parameters, ENABLED);
         if (parameters.getBoolean(OF_SPRING).orElse(false)) {
             // Spring's own listener cannot be turned off from here, but it starts nothing without Apache Kafka.
             if (getClass().getClassLoader().getResource("kafka/server/KafkaConfig.class") == null) {
@@ -58,6 +60,11 @@ public final class GlobalBroker implements TestExecutionListener {
     }
 
     private static OttlaKafkaBroker start(ConfigurationParameters parameters) {
+        for (String name : parameters.keySet()) {
+            if (name.startsWith("ottla.global.") && !name.equals(ENABLED) && !name.equals(REGISTRY)) {
+                throw new IllegalArgumentException("there is no " + name + ", only " + ENABLED + " and " + REGISTRY);
+            }
+        }
         String location = parameters.get(PREFIX + "broker.properties.location").orElse("");
         OttlaKafkaBroker broker = new OttlaKafkaBroker(
                         list(parameters, "count").mapToInt(Integer::parseInt).findFirst().orElse(1),
@@ -68,7 +75,7 @@ public final class GlobalBroker implements TestExecutionListener {
         if (ports.length > 0) {
             broker.kafkaPorts(ports);
         }
-        if (parameters.getBoolean("ottla.global.embedded.schema-registry").orElse(false)) {
+        if (isOn(parameters, REGISTRY)) {
             broker.schemaRegistry();
         }
         if (!parameters.getBoolean(PREFIX + "kraft").orElse(true)) {
@@ -77,6 +84,15 @@ public final class GlobalBroker implements TestExecutionListener {
         parameters.get("spring.embedded.kafka.brokers.property").ifPresent(broker::brokerListProperty);
         broker.afterPropertiesSet();
         return broker;
+    }
+
+    /** JUnit would take any text but "true" for false. */
+    private static boolean isOn(ConfigurationParameters parameters, String name) {
+        String text = parameters.get(name).orElse("false").trim();
+        if (!text.matches("(?i)true|false")) {
+            throw new IllegalArgumentException(name + " must be true or false, not " + text);
+        }
+        return Boolean.parseBoolean(text);
     }
 
     private static Stream<String> list(ConfigurationParameters parameters, String name) {

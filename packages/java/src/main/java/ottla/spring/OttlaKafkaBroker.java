@@ -3,6 +3,7 @@ package ottla.spring;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -41,7 +42,11 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
     /** The values that the system properties had before the start. */
     private final Map<String, String> replaced = new HashMap<>();
     private boolean hasSchemaRegistry;
-    private volatile int firstPort;
+    private int firstPort;
+    /** The ports that were asked for, as opposed to free ones. */
+    private volatile Set<Integer> fixedPorts = Set.of();
+    /** Removes the broker's context from Spring's cache and closes it; null for a broker without one. */
+    private volatile Runnable closeContext;
     private String addressProperty = "spring.kafka.bootstrap-servers";
     private Duration adminTimeout = Duration.ofSeconds(DEFAULT_ADMIN_TIMEOUT);
     private volatile Ottla ottla;
@@ -119,7 +124,9 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
         if (ottla != null) {
             return;
         }
-        Map<String, String> adapted = BrokerConfigs.adapted(configs, freePort());
+        Map<String, String> adapted = BrokerConfigs.adapted(configs, firstPort);
+        fixedPorts = BrokerConfigs.fixedPorts(adapted, firstPort, count);
+        freeFixedPorts();
         OttlaBuilder options = Ottla.builder().port(adapted.containsKey("listeners") ? 0 : firstPort);
         if (count != 1) {
             options.brokers(count);
@@ -151,8 +158,9 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
             }
         });
         RUNNING.remove(this);
-        ottla.close();
+        Ottla started = ottla;
         ottla = null;
+        started.close();
     }
 
     /** Calls the function with a new admin client, and closes that. */
@@ -186,17 +194,27 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
         }
     }
 
-    /** Spring's broker in KRaft mode ignores the ports, so test classes can have the same ones. */
-    private int freePort() {
-        boolean isTaken = RUNNING.stream()
-                .filter(other -> other.firstPort != 0)
-                .anyMatch(other -> firstPort < other.firstPort + other.count && other.firstPort < firstPort + count);
-        if (isTaken) {
-            Warnings.warn("the broker of an earlier test class still has port " + firstPort + ", so this one takes a "
-                    + "free port; if clients use the fixed address, add @DirtiesContext to these classes");
-            firstPort = 0;
+    void belongsToContext(Runnable close) {
+        closeContext = close;
+    }
+
+    /**
+     * Spring's broker in KRaft mode ignores the ports, so test classes can have the same ones. On another port, a
+     * client with the fixed address would reach the earlier broker, and a wait for no records would pass on this one.
+     */
+    private void freeFixedPorts() {
+        for (OttlaKafkaBroker other : RUNNING) {
+            if (Collections.disjoint(fixedPorts, other.fixedPorts)) {
+                continue;
+            }
+            if (other.closeContext == null) {
+                throw new IllegalStateException("another embedded broker still has the ports " + other.fixedPorts
+                        + "; remove the fixed ports, or stop that broker first, for example with @DirtiesContext");
+            }
+            other.closeContext.run();
+            // A context that failed to start is not in the cache.
+            other.destroy();
         }
-        return firstPort;
     }
 
     @Override

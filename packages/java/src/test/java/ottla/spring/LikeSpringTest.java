@@ -2,8 +2,10 @@ package ottla.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +58,49 @@ class LikeSpringTest {
         }
     }
 
+    @SpringJUnitConfig
+    @EmbeddedKafka(topics = "orders", brokerProperties = "listeners=PLAINTEXT://localhost:${fixed.port}")
+    static class OnFixedPort {
+        @Test
+        void runs(@Autowired Ottla ottla) {
+            assertEquals("localhost:" + System.getProperty("fixed.port"), ottla.bootstrapServers());
+            ottla.waitForTopic("orders");
+        }
+    }
+
+    @SpringJUnitConfig
+    @DirtiesContext
+    @EmbeddedKafka(topics = "bills", brokerProperties = "listeners=PLAINTEXT://localhost:${fixed.port}")
+    static class OnSamePort {
+        @Test
+        void misspells(@Autowired Ottla ottla) {
+            assertEquals("localhost:" + System.getProperty("fixed.port"), ottla.bootstrapServers());
+            ottla.records("bils");
+        }
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket probe = new ServerSocket(0)) {
+            return probe.getLocalPort();
+        }
+    }
+
+    @Test
+    void aContextTakesItsPortFromACachedOneWhichStartsAgainLater() throws IOException {
+        System.setProperty("fixed.port", String.valueOf(freePort()));
+        assertEquals(new Launch(1, List.of()), Launch.of(Map.of(), OnFixedPort.class));
+        assertTrue(Launch.of(Map.of(), OnSamePort.class).failures().get(0).getMessage().contains("a read of bils"));
+        assertEquals(new Launch(1, List.of()), Launch.of(Map.of(), OnFixedPort.class));
+    }
+
+    @Test
+    void aWrongParameterOfTheGlobalBrokerStartsNone() {
+        for (String name : List.of("schema-registry", "schemaRegistry")) {
+            var global = Map.of("ottla.global.embedded.enabled", "true", "ottla.global.embedded." + name, "yes");
+            assertTrue(Launch.of(global, OfGlobalBroker.class).failures().toString().contains("no global broker"));
+        }
+    }
+
     @Test
     void theGlobalBrokerAndEachAnnotationApply() {
         var global = Map.of("ottla.global.embedded.enabled", "true", "spring.kafka.embedded.topics", "orders, bills");
@@ -65,11 +110,8 @@ class LikeSpringTest {
     }
 
     @Test
-    void brokersWithTheSamePortsAndSpringsListenersStart() throws Exception {
-        int port;
-        try (ServerSocket probe = new ServerSocket(0)) {
-            port = probe.getLocalPort();
-        }
+    void brokersWithSpringsListenersStartAndATakenPortIsRefused() throws Exception {
+        int port = freePort();
         OttlaKafkaBroker first = new OttlaKafkaBroker(1, 1).kafkaPorts(port)
                 .brokerProperty("listener.security.protocol.map", "EXTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT");
         OttlaKafkaBroker second = new OttlaKafkaBroker(1, 1).kafkaPorts(port);
@@ -77,7 +119,9 @@ class LikeSpringTest {
                 .brokerProperty("listeners", "EXTERNAL://localhost:0,CONTROLLER://localhost:0");
         List<OttlaKafkaBroker> all = List.of(first, second, cluster);
         try {
-            all.forEach(OttlaKafkaBroker::afterPropertiesSet);
+            first.afterPropertiesSet();
+            cluster.afterPropertiesSet();
+            assertThrows(IllegalStateException.class, second::afterPropertiesSet);
             assertTrue(first.getBrokersAsString().endsWith(":" + port));
             assertEquals(Set.of("orders"), cluster.doWithAdminFunction(
                     admin -> admin.listTopics().names().toCompletionStage().toCompletableFuture().join()));
