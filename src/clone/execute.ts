@@ -20,6 +20,7 @@ import { generatedTopics, newMetadata, offsetsExpireAt, type GeneratedTopic } fr
 import { INT32_MAX, PartitionCopy, type CopyContext } from './partition-copy.ts';
 import type { ClonePlan, PlannedPartition } from './plan.ts';
 import { readBatches } from './source/read-batches.ts';
+import { numberOf } from './source/topic-configs.ts';
 import { idOf } from './source/topics.ts';
 import { Transfer, type TransferOptions } from './transfer.ts';
 
@@ -42,8 +43,15 @@ const LOG_CONFIG: LogConfig = {
 
 export const newOffsets = ({ kept, start, lastStable }: PlannedPartition): number => lastStable - (kept?.end ?? start);
 
+interface Cloned {
+  /** Read from the source. */
+  readonly bytes: number;
+  /** The compacted partitions in which the source may have removed a tombstone before it was read. */
+  readonly unconfirmed: readonly string[];
+}
+
 /**
- * Makes the folder a cluster with the content of the plan, and resolves to the number of bytes read. After a failure, no broker
+ * Makes the folder a cluster with the content of the plan. After a failure, no broker
  * starts from the folder, and the next run continues. Rejects with CloneError, KafkaError, FileError or LogDirectoryError.
  */
 export async function executeClone(
@@ -52,7 +60,7 @@ export async function executeClone(
   folder: CloneFolder,
   services: FolderServices,
   options: TransferOptions,
-): Promise<number> {
+): Promise<Cloned> {
   if (plan.omissions.denied.size > 0 && !plan.selection.skipsDenied)
     throw new CloneError(
       'nothing was written, because the user may not read all of the source: add the rights, select less, or add --skip-denied',
@@ -68,6 +76,7 @@ class CloneWriter {
   readonly #progress: CloneProgress;
   readonly #brokers = new Map<number, NewBroker>();
   readonly #logEnds: Record<string, number> = {};
+  readonly #unconfirmed: string[] = [];
   #leaderEpoch = 0;
   #savedAt = 0;
 
@@ -98,7 +107,7 @@ class CloneWriter {
     };
   }
 
-  async write(options: TransferOptions): Promise<number> {
+  async write(options: TransferOptions): Promise<Cloned> {
     const { fs, clock, random } = this.#services;
     const folder = this.#folder;
     const { brokers, controller } = folder.nodes;
@@ -149,7 +158,7 @@ class CloneWriter {
       logEnds: this.#logEnds,
     };
     folder.markFinished({ ...this.#progress, finished });
-    return bytes;
+    return { bytes, unconfirmed: this.#unconfirmed };
   }
 
   /** Removes the metadata log, its copies, and every log that is not continued. */
@@ -176,12 +185,13 @@ class CloneWriter {
 
   async #copyRecords(options: TransferOptions): Promise<number> {
     const { clock } = this.#services;
-    const all = this.#plan.topics.flatMap(({ id, mayBeCompacted, partitions }, at) => {
+    const all = this.#plan.topics.flatMap(({ id, configs, mayBeCompacted, partitions }, at) => {
       const progress = this.#progress.topics[at]?.partitions ?? [];
       return partitions.map((each) => ({
         ...each,
         id,
         mayBeCompacted,
+        deleteRetentionMs: numberOf(configs, 'delete.retention.ms'),
         progress: progress[each.partition] as PartitionProgress,
       }));
     });
@@ -192,6 +202,7 @@ class CloneWriter {
     );
     const context: CopyContext = {
       client: this.#client,
+      clock,
       askedAt: this.#plan.askedAt,
       beforeAppend: (batches) => this.#reserveProducerIds(batches),
       advanced: (offsets) => {
@@ -199,6 +210,7 @@ class CloneWriter {
         if (clock.elapsed() - this.#savedAt >= SAVE_INTERVAL_MS) this.#save();
       },
       finished: (log) => this.#finished(log),
+      unconfirmed: (name) => this.#unconfirmed.push(name),
       checkDisks: () => this.#checkDisks(),
     };
     const open = (each: (typeof all)[number]): PartitionCopy =>

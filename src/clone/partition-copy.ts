@@ -1,3 +1,4 @@
+import type { Clock } from '../base/index.ts';
 import { partitionName, type Client, type FetchedPartition, type OffsetRange } from '../client/index.ts';
 import type { PartitionLog } from '../storage/index.ts';
 import { buildBatch, controlRecordKey, endTransactionMarker, type RecordBatch } from '../wire/records/index.ts';
@@ -11,6 +12,7 @@ import { SegmentEnds } from './source/segment-ends.ts';
 /** What the copies of all partitions share. */
 export interface CopyContext {
   readonly client: Client;
+  readonly clock: Clock;
   /** When the offsets of the plan were listed, ms since the epoch. */
   readonly askedAt: number;
   /** Called before batches are appended. */
@@ -18,6 +20,8 @@ export interface CopyContext {
   /** Called with the number of offsets by which the copy has advanced. */
   readonly advanced: (offsets: number) => void;
   readonly finished: (log: PartitionLog) => void;
+  /** Called for a partition that was read so late that a tombstone may have come and gone. */
+  readonly unconfirmed: (name: string) => void;
   /** Throws the error of a failed write. */
   readonly checkDisks: () => void;
 }
@@ -33,6 +37,9 @@ export class PartitionCopy implements BatchSink {
   readonly segmentEnds: SegmentEnds;
   readonly #name: string;
   readonly #mayBeCompacted: boolean;
+  readonly #deleteRetentionMs: number;
+  /** Since this time, the copy has values whose tombstones it has not read yet. */
+  readonly #exposedSince: number;
   readonly #progress: PartitionProgress;
   readonly #logs: readonly PartitionLog[];
   readonly #first: PartitionLog;
@@ -40,7 +47,7 @@ export class PartitionCopy implements BatchSink {
   #bytesSinceExpiration = 0;
 
   constructor(
-    planned: PlannedPartition & { readonly mayBeCompacted: boolean },
+    planned: PlannedPartition & { readonly mayBeCompacted: boolean; readonly deleteRetentionMs: number },
     progress: PartitionProgress,
     logs: readonly PartitionLog[],
     context: CopyContext,
@@ -48,6 +55,7 @@ export class PartitionCopy implements BatchSink {
     const { topic, topicId, partition, start, lastStable: end, kept } = planned;
     this.#name = partitionName(planned);
     this.#mayBeCompacted = planned.mayBeCompacted;
+    this.#deleteRetentionMs = planned.deleteRetentionMs;
     this.#progress = progress;
     this.#logs = logs;
     this.#first = logs[0] as PartitionLog;
@@ -58,6 +66,7 @@ export class PartitionCopy implements BatchSink {
     if (kept !== undefined && !logs.every(isIntact)) this.#restart(start);
     const { copied } = progress;
     if (copied !== undefined) for (const log of logs) log.truncateTo(copied.end);
+    this.#exposedSince = copied?.behindSince ?? context.clock.now();
     this.range = {
       topic,
       topicId,
@@ -107,6 +116,8 @@ export class PartitionCopy implements BatchSink {
       throw new CloneError(
         `${this.#name}: the source sends no records from offset ${copied?.end ?? start} to its end at ${end}, although the topic is not compacted. If they do not exist, produce a record there`,
       );
+    const isLate = this.#context.clock.now() - this.#exposedSince > this.#deleteRetentionMs;
+    if (this.#mayBeCompacted && isLate && this.range.offset < end) this.#context.unconfirmed(this.#name);
     if (copied === undefined) this.#startAt(start);
     const markers = await this.#openTransactions();
     const partitionLeaderEpoch = Math.max(0, this.#first.latestEpoch);

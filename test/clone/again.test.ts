@@ -172,6 +172,26 @@ describe('compaction', () => {
     await expectEqual(clone, source);
   });
 
+  test('a partition that was read for longer than delete.retention.ms is named', async () => {
+    const { produce, clone } = await compacted(1);
+    await produce('a'.padEnd(300));
+    await produce('b'.padEnd(300));
+    expect(await clone.execute('--throttle 1024')).toMatch(/tombstones may be missing.*\n {2}orders-0/);
+    expect(await clone.execute()).not.toContain('may be missing');
+  });
+
+  test('--verify finds records after the last copied batch, which the source has not sent', async () => {
+    const { source, produce, clone } = await compacted(10 ** 12);
+    await produce('a1');
+    await clone.execute();
+    await produce('b1');
+    const file = join(clone.folder, 'ottla-clone.json');
+    writeFileSync(file, readFileSync(file, 'utf8').replace('"end":1,"copied"', '"end":2,"copied"'));
+    expect(await clone.run('--verify')).toMatchObject(difference(/the folder lacks offset 1/));
+    await clone.execute();
+    await expectEqual(clone, source);
+  });
+
   test('--verify finds a key whose tombstone was never copied', async () => {
     // The clock of the source runs ahead, so the clone does not know that a day has passed.
     const { source, produce, compact, clone } = await compacted(86_400_000);

@@ -118,9 +118,9 @@ async function copy(run: Run): Promise<void> {
   if (!output.isJson) await output.result(summary, ...preview);
   else if (plan.omissions.denied.size > 0) output.note(omissionSections(plan).join('\n'));
   const startedMs = environment.clock.elapsed();
-  let bytes: number;
+  let cloned: Awaited<ReturnType<typeof executeClone>>;
   try {
-    bytes = await executeClone(source.client, plan, folder, environment, transferOptions(run, 'Copied'));
+    cloned = await executeClone(source.client, plan, folder, environment, transferOptions(run, 'Copied'));
   } catch (error) {
     if (!folder.isMarkedUnfinished || isError(error, 'InvariantError', 'TypeError')) throw error;
     session.progress.clear();
@@ -130,10 +130,15 @@ async function copy(run: Run): Promise<void> {
     return session.reportInterruption();
   }
   session.progress.clear();
+  const { bytes, unconfirmed } = cloned;
   const seconds = ((environment.clock.elapsed() - startedMs) / 1000).toFixed(1);
   const brokers = folder.brokers === undefined ? '' : ` --brokers ${folder.brokers}`;
   await output.result(
-    { ...summary, copiedBytes: bytes },
+    { ...summary, copiedBytes: bytes, unconfirmed },
+    section(
+      '\nRead for longer than delete.retention.ms, so tombstones may be missing. Run --verify, which finds that:',
+      shortened(unconfirmed),
+    ),
     `\nCopied ${bytesText(bytes)} in ${seconds} s. Run the same command for newer records, or start the cluster:\n  ottla start --data-dir ${name}${brokers}`,
   );
 }

@@ -49,6 +49,8 @@ export const idOf = ({ id }: TopicDescription): string | undefined => (id === ZE
 
 /** The selected topics that the user may read, with their current offsets. `_schemas` is selected unless it is excluded. */
 export async function readTopics(client: Client, selection: Selection, omissions: Omissions): Promise<SourceTopic[]> {
+  // A former leader that is cut off from the controller would name old log end offsets.
+  await client.newestMetadata((await describeTopics(client)).map(({ name }) => name));
   const replicas = await replicaSizes(client);
   const chosen = await chooseTopics(client, new Set(replicas.map(({ topic }) => topic)), selection, omissions);
   const hasRecords = ({ name }: TopicDescription): boolean =>
