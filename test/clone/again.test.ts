@@ -165,18 +165,20 @@ describe('compaction', () => {
   test('a partition is copied again if a tombstone may have come and gone', async () => {
     const { source, produce, compact, clone } = await compacted(0);
     await produce('a1', 'b1');
-    await clone.execute();
+    await clone.run('--execute');
     await produce('a');
     await compact();
-    expect(await clone.execute()).toContain('tombstones may be gone');
+    expect((await clone.run('--execute')).out).toContain('tombstones may be gone');
     await expectEqual(clone, source);
   });
 
-  test('a partition that was read for longer than delete.retention.ms is named', async () => {
+  test('a partition that was read for longer than delete.retention.ms is named, and the exit code is 1', async () => {
     const { produce, clone } = await compacted(1);
     await produce('a'.padEnd(300));
     await produce('b'.padEnd(300));
-    expect(await clone.execute('--throttle 1024')).toMatch(/tombstones may be missing.*\n {2}orders-0/);
+    expect(await clone.run('--execute --throttle 1024')).toMatchObject(
+      failure(/tombstones may be missing in orders-0/),
+    );
     expect(await clone.execute()).not.toContain('may be missing');
   });
 

@@ -135,12 +135,12 @@ async function copy(run: Run): Promise<void> {
   const brokers = folder.brokers === undefined ? '' : ` --brokers ${folder.brokers}`;
   await output.result(
     { ...summary, copiedBytes: bytes, unconfirmed },
-    section(
-      '\nRead for longer than delete.retention.ms, so tombstones may be missing. Run --verify, which finds that:',
-      shortened(unconfirmed),
-    ),
     `\nCopied ${bytesText(bytes)} in ${seconds} s. Run the same command for newer records, or start the cluster:\n  ottla start --data-dir ${name}${brokers}`,
   );
+  if (unconfirmed.length > 0)
+    output.fail(
+      `tombstones may be missing in ${shortened(unconfirmed).join(', ')}, which took longer to read than delete.retention.ms: --verify finds that`,
+    );
 }
 
 async function verify(run: Run): Promise<void> {
