@@ -6,6 +6,7 @@
  */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { freePort } from '../compat-tests/brokers.ts';
 import { killAtExit } from '../compat-tests/children.ts';
@@ -63,6 +64,9 @@ async function longestRequestMs(work: Promise<unknown>): Promise<number> {
   }
   return longest;
 }
+
+// For comparison, because the broker's periodic work and this process delay requests too.
+console.log(`no scrape: longest request ${(await longestRequestMs(sleep(3_000))).toFixed(1)} ms`);
 
 // Another process reads the page, so that this one is free to measure.
 const curl = ['-sf', '-o', '/dev/null', '-w', '%{size_download} bytes in %{time_total} s'];

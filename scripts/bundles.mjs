@@ -34,7 +34,13 @@ const apart = {
   'schema-process': { entry: 'src/registry/schema-process/main.ts', imported: /\/schema-process\/main\.ts$/ },
   authentication: { entry: 'src/authentication/index.ts', imported: /\/authentication\/index\.ts$/ },
   candidate: { entry: 'src/metadata/candidate/index.ts', imported: /\/candidate\/index\.ts$/ },
-  'metrics-page': { entry: 'src/metrics/broker-page.ts', imported: /\/broker-page\.ts$/ },
+  // `require` blocks the event loop for a shorter time than `import()`, which first scans a bundle for its exports.
+  'metrics-page': {
+    entry: 'src/metrics/broker-page.ts',
+    imported: /\/broker-page\.ts$/,
+    supported: { 'dynamic-import': false },
+  },
+  'process-metrics': { entry: 'src/metrics/process-metrics.ts', imported: /\/process-metrics\.ts$/ },
   lag: { entry: 'src/metrics/remote-lag.ts', imported: /\/remote-lag\.ts$/ },
   releases: { entry: 'src/server/imitation/releases.ts', imported: /\/releases\.ts$/ },
   share: { entry: 'src/share/index.ts', imported: /\/share\/index\.ts$/ },
@@ -82,9 +88,15 @@ const testingApart = {
 /** Bundles each module into its own file. Returns the texts by path in `folder`, and the metafiles. */
 async function buildApart(modules, folder, options) {
   const built = await Promise.all(
-    Object.entries(modules).map(async ([name, { entry, mainFields }]) => ({
+    Object.entries(modules).map(async ([name, { entry, mainFields, supported = options.supported }]) => ({
       name,
-      ...(await build({ ...options, mainFields, entryPoints: [entry], plugins: [testingApart, loadedApart] })),
+      ...(await build({
+        ...options,
+        mainFields,
+        supported,
+        entryPoints: [entry],
+        plugins: [testingApart, loadedApart],
+      })),
     })),
   );
   return {
@@ -121,11 +133,11 @@ async function bundles() {
     entryPoints: ['src/cli/main.ts'],
     plugins: [testingApart, loadedApart],
   });
-  // Loading the many files of Hono would block the event loop for longer.
+  // Loading the many files of Hono or prom-client would block the event loop for longer.
   const programApart = await buildApart({ ...apart, ...apartForCommand }, 'cli', {
     ...forProgram,
     banner,
-    external: externalBut('commander', 'jose', 'hono'),
+    external: externalBut('commander', 'jose', 'hono', 'prom-client'),
   });
   const page = await consolePage(root);
   const body = program.outputFiles[0].text.replaceAll(/(?<![\w$.])import\(/g, '__import(');

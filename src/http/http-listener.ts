@@ -5,10 +5,16 @@ import { assert, listen, systemClock, type Clock, type Logger } from '../base/in
 import { browserRefusal, corsHeaders, isPreflight, type BrowserRules } from './browser-guard.ts';
 import type { HttpAddress, HttpEndpoint } from './http-address.ts';
 import { HttpConnection } from './http-connection.ts';
-import { noHttpSecurity, unauthorized, type HttpClient, type HttpSecurity } from './http-security.ts';
+import { noHttpSecurity, UNAUTHORIZED, type HttpClient, type HttpSecurity } from './http-security.ts';
+import { sendPlain, type PlainResponse } from './plain-response.ts';
 
 /** Answers a request: the `fetch` of a Hono app, which finds the client in `context.env`. */
 export type RequestHandler = (request: Request, client: HttpClient) => Response | Promise<Response>;
+
+/** Answers a request without a body. It needs no library besides `node:http`. */
+type PlainHandler = (method: string, path: string) => PlainResponse | Promise<PlainResponse>;
+
+type Respond = (request: IncomingMessage, response: ServerResponse) => Promise<void>;
 
 export interface HttpListenerOptions {
   /** Name in log messages, such as `the schema registry`. */
@@ -28,7 +34,7 @@ export interface HttpListenerOptions {
   /** Whether the handler serves pages, whose requests pass the guard. */
   readonly hasPages?: boolean;
   /** Called for the first connection. */
-  readonly load: () => Promise<RequestHandler>;
+  readonly load: () => Promise<RequestHandler | { readonly plain: PlainHandler }>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -130,45 +136,63 @@ export class HttpListener {
     return false;
   }
 
-  #answer(request: Request, incoming: IncomingMessage, handle: RequestHandler): Promise<Response> {
-    const { signIn } = this.#options.security ?? noHttpSecurity;
+  /** Calls `handle` if the client may use the listener. */
+  #answer<T>(incoming: IncomingMessage, handle: (client: HttpClient) => T | Promise<T>, refuse: () => T): Promise<T> {
+    const { name, logger, security: { signIn } = noHttpSecurity } = this.#options;
     const address = (incoming.socket.remoteAddress ?? '').replace(/^::ffff:/, '');
     const connection = this.#bySocket.get(incoming.socket);
     assert(connection !== undefined, 'a request arrives on an accepted connection');
-    return connection.serve(incoming, () =>
-      signIn === undefined
-        ? handle(request, { address, user: connection.user })
-        : this.#answerUser(request, address, signIn, handle),
-    );
+    return connection.serve(incoming, async () => {
+      if (signIn === undefined) return handle({ address, user: connection.user });
+      const { authorization } = incoming.headers;
+      if (authorization === undefined) return refuse();
+      const result = await signIn(authorization, { address, listener: name.replace(/^the /, '') });
+      if ('user' in result) return handle({ address, user: result.user });
+      logger.info(`${name}: ${result.reason}`, { address });
+      return refuse();
+    });
   }
 
-  async #answerUser(
-    request: Request,
-    address: string,
-    signIn: NonNullable<HttpSecurity['signIn']>,
-    handle: RequestHandler,
-  ): Promise<Response> {
-    const authorization = request.headers.get('authorization');
-    if (authorization === null) return unauthorized();
+  #plainResponder(handle: PlainHandler): Respond {
     const { name, logger } = this.#options;
-    const result = await signIn(authorization, { address, listener: name.replace(/^the /, '') });
-    if ('user' in result) return handle(request, { address, user: result.user });
-    logger.info(`${name}: ${result.reason}`, { address });
-    return unauthorized();
+    return async (request, response) => {
+      const { method = '', url = '' } = request;
+      // A request to a proxy has a whole URL.
+      const path = url.replace(/^https?:\/\/[^/?]*|\?.*/g, '');
+      try {
+        await sendPlain(
+          await this.#answer(
+            request,
+            () => handle(method, path),
+            () => UNAUTHORIZED,
+          ),
+          response,
+        );
+      } catch (error) {
+        logger.error(`${name} cannot be shown`, { error });
+        if (response.headersSent) return;
+        await sendPlain({ status: 500, headers: {}, body: `${name} cannot be shown; see the log\n` }, response);
+      }
+    };
+  }
+
+  async #fetchResponder(handle: RequestHandler): Promise<Respond> {
+    // Node loads the classes of `fetch` on first use.
+    await inOwnTurn(() => Response);
+    const { getRequestListener } = await inOwnTurn(() => import('@hono/node-server'));
+    const refuse = (): Response => new Response(UNAUTHORIZED.body, UNAUTHORIZED);
+    return getRequestListener(
+      (request, { incoming }) => this.#answer(incoming as IncomingMessage, (client) => handle(request, client), refuse),
+      // A test broker runs in the process of its user, whose `Request` and `Response` must stay Node's.
+      { overrideGlobalObjects: false },
+    );
   }
 
   async #load(): Promise<(socket: Socket) => void> {
     const { load, listener, security, timeoutMs, keepsAlive, hasPages } = this.#options;
     const { createServer: createHttpServer } = await inOwnTurn(() => import('node:http'));
-    // Node loads the classes of `fetch` on first use.
-    await inOwnTurn(() => Response);
-    const { getRequestListener } = await inOwnTurn(() => import('@hono/node-server'));
     const handle = await inOwnTurn(load);
-    const respond = getRequestListener(
-      (request, { incoming }) => this.#answer(request, incoming as IncomingMessage, handle),
-      // A test broker runs in the process of its user, whose `Request` and `Response` must stay Node's.
-      { overrideGlobalObjects: false },
-    );
+    const respond = 'plain' in handle ? this.#plainResponder(handle.plain) : await this.#fetchResponder(handle);
     const rules: BrowserRules = {
       allowedOrigins: listener.allowedOrigins ?? [],
       hostNames: [listener.host.toLowerCase(), hostname().toLowerCase()],

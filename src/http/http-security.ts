@@ -26,8 +26,8 @@ export interface HttpSecurity {
 export const noHttpSecurity: HttpSecurity = { secure: undefined, signIn: undefined };
 
 /** The response to a request without a valid user, as of Confluent's REST interfaces. */
-export const unauthorized = (): Response =>
-  Response.json(
-    { error_code: 401, message: 'Unauthorized' },
-    { status: 401, headers: { 'www-authenticate': 'Basic realm="Ottla", charset="UTF-8"' } },
-  );
+export const UNAUTHORIZED = {
+  status: 401,
+  headers: { 'content-type': 'application/json', 'www-authenticate': 'Basic realm="Ottla", charset="UTF-8"' },
+  body: JSON.stringify({ error_code: 401, message: 'Unauthorized' }),
+} as const;

@@ -11,4 +11,5 @@ export { HttpListener, type HttpListenerOptions, type RequestHandler } from './h
 export { httpSender, type HttpRequest, type SendHttpRequest } from './http-request.ts';
 export type { HttpClient, HttpSecurity } from './http-security.ts';
 export { readHttpSettings, withPort, type HttpConfigs, type HttpSettings } from './http-settings.ts';
+export type { PlainResponse } from './plain-response.ts';
 export { readBody } from './request-body.ts';

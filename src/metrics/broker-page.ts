@@ -8,6 +8,7 @@ import { exporterFamilies } from './kafka-names/exporter-families.ts';
 import { jmxFamilies } from './kafka-names/jmx-families.ts';
 import { partitionFamilies } from './kafka-names/partition-families.ts';
 import { LagAges } from './lag-ages.ts';
+import { nextTurn } from './next-turn.ts';
 import { metricsPage, type MetricsPage } from './page.ts';
 import { partitionCountFamilies, partitionCounts, PartitionCounts } from './partition-counts.ts';
 import { requestFamilies } from './request-families.ts';
@@ -52,14 +53,20 @@ export function brokerPage(sources: MetricsSources, settings: MetricsSettings): 
         ])),
     leftOutFamily(leftOut),
   ];
+  const { clock } = sources;
   return metricsPage(families, {
-    clock: sources.clock,
+    clock,
+    // Each step begins with a whole slice of work, so it gets a turn of its own.
     prepare: async () => {
+      await nextTurn(clock);
       remote = sources.remote();
       transactions = await transactionCounts(sources.transactions);
       const maxOffsets = kafkaNames?.maxSeries ?? maxSeries;
+      await nextTurn(clock);
       groups = await groupLags(sources, { maxOffsets, countsMembers: kafkaNames !== undefined });
+      await nextTurn(clock);
       await ages.addTo(groups);
+      await nextTurn(clock);
       partitions = await partitionCounts(sources);
     },
   });

@@ -4,6 +4,7 @@ import type { ShardSet } from '../coordinator/index.ts';
 import type { GroupApi, GroupApis, GroupReply, GroupRequest, RequestContext } from '../groups/index.ts';
 import type { Replicas } from '../replication/index.ts';
 import { ErrorCode } from '../wire/index.ts';
+import { nextTurn } from './next-turn.ts';
 import { shareLags } from './share-lags.ts';
 
 /** The shards of the group coordinator. */
@@ -61,10 +62,12 @@ export async function groupLags(sources: LagSources, wanted: Wanted): Promise<Gr
         if (each.lag !== undefined) continue;
         const led = sources.replicas.leader(each.topic, each.partition);
         if (typeof led === 'number') remote.push(each);
-        else each.lag = Math.max(0, led.highWatermark - each.committed);
+        // The high watermark of a new leader may be too low, which would hide a lag.
+        else if (!led.isHighWatermarkStale) each.lag = Math.max(0, led.highWatermark - each.committed);
         yield;
       }
   }
+  await nextTurn(sources.clock);
   await inSlices(sources.clock, localLags());
   if (remote.length > 0) await (await import('./remote-lag.ts')).addRemoteLags(remote, sources);
   return groups;
@@ -81,6 +84,12 @@ async function committedOffsets({ groups: shards, clock }: LagSources, wanted: W
     for (const { groupId, groupState: state = '', groupType: type = '' } of listed?.groups ?? []) {
       const request = { groupId, memberId: null, memberEpoch: -1, topics: null, requireStable: false };
       const committed = collected <= wanted.maxOffsets ? await ask('offsetFetch', request) : undefined;
+      inThisTurn += OFFSETS_PER_TURN / GROUPS_PER_TURN;
+      for (const { partitions } of committed?.topics ?? []) inThisTurn += partitions.length;
+      if (inThisTurn >= OFFSETS_PER_TURN) {
+        inThisTurn = 0;
+        await nextTurn(clock);
+      }
       const offsets: GroupOffset[] = [];
       for (const { name: topic = '', partitions } of committed?.topics ?? [])
         for (const { partitionIndex: partition, committedOffset } of partitions)
@@ -88,10 +97,6 @@ async function committedOffsets({ groups: shards, clock }: LagSources, wanted: W
       const members = wanted.countsMembers ? await countMembers(ask, groupId, type) : undefined;
       figures.push({ groupId, state, type, members, offsets });
       collected += offsets.length;
-      inThisTurn += offsets.length + OFFSETS_PER_TURN / GROUPS_PER_TURN;
-      if (inThisTurn < OFFSETS_PER_TURN) continue;
-      inThisTurn = 0;
-      await new Promise<void>((done) => clock.endOfTurn(done));
     }
   }
   return figures;

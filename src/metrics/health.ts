@@ -17,7 +17,7 @@ export interface HealthSources {
   readonly isFenced: () => boolean;
   /** Why the broker has no active controller. */
   readonly controllerProblem: () => string | undefined;
-  /** Why the controller of this node could not take over. */
+  /** Why the controller of this node cannot lead or take over. */
   readonly standbyProblem: () => string | undefined;
 }
 
@@ -35,7 +35,7 @@ export function health(sources: HealthSources): Health {
   const reasons = [
     ...failures,
     ...(controller === undefined ? [] : [`there is no active controller: ${controller}`]),
-    ...(standby === undefined ? [] : [`this node could not become the controller: ${standby}`]),
+    ...(standby === undefined ? [] : [`this node cannot work as the controller: ${standby}`]),
   ];
   return { status: failures.length > 0 ? 'failing' : reasons.length > 0 ? 'degraded' : 'serving', reasons };
 }

@@ -1,3 +1,4 @@
+import { nextTurn } from './next-turn.ts';
 import type { MetricsPage } from './page.ts';
 import type { MetricsSettings } from './settings.ts';
 import type { MetricsSources } from './sources.ts';
@@ -10,6 +11,9 @@ export type { MetricsSources } from './sources.ts';
 
 /** Creates the metrics page of a broker. Call it on the first scrape, because it loads the code of the page. */
 export async function openMetricsPage(sources: MetricsSources, settings: MetricsSettings): Promise<MetricsPage> {
+  // The end of this turn comes before the next input is read.
+  for (let turns = 0; turns < 2; turns++) await nextTurn(sources.clock);
   const { brokerPage } = await import('./broker-page.ts');
+  await nextTurn(sources.clock);
   return brokerPage(sources, settings);
 }

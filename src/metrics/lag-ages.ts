@@ -1,11 +1,14 @@
 import { inSlices, within } from '../base/index.ts';
 import { batchesOf } from '../wire/records/index.ts';
 import type { GroupFigures, GroupOffset, LagSources } from './group-lags.ts';
+import { nextTurn } from './next-turn.ts';
 import type { RemoteBatches } from './remote-lag.ts';
 
 /** Limits of one scrape, because each look-up reads a batch. */
 const MAX_LOOK_UPS = 100;
 const MAX_WAIT_MS = 1_000;
+/** A read from memory does not end the turn of the event loop. */
+const LOOK_UPS_PER_TURN = 10;
 /** A read returns the first batch whatever its size; this has room for several transaction markers. */
 const READ_BYTES = 1_024;
 /** Reads of one look-up that may find only markers. */
@@ -47,7 +50,8 @@ export class LagAges {
     keepFirst(chosen);
     const reader = new BatchReader(this.#sources);
     const lookUps = async (): Promise<void> => {
-      for (const { offset } of chosen) {
+      for (const [index, { offset }] of chosen.entries()) {
+        if (index % LOOK_UPS_PER_TURN === 0) await nextTurn(clock);
         if (reader.isClosed) return;
         // A log that fails or is deleted meanwhile leaves the age unknown.
         const found = await lookUp(offset, reader).catch(() => undefined);

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { get } from 'node:http';
 import { connect } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import { Readable } from 'node:stream';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { until } from '../../test/kit/until.ts';
 import { RecordingLogger, SimulatedClock } from '../base/index.ts';
@@ -13,12 +14,15 @@ afterEach(async () => {
   for (const listener of opened.splice(0)) await listener.close();
 });
 
+const pageOf = (pieces: Iterable<string>) =>
+  Promise.resolve({ contentType: 'text/plain', render: () => Promise.resolve(Readable.from(pieces)) });
+
 async function listen(options: Partial<MetricsListenerOptions> = {}) {
   const clock = new SimulatedClock();
   const logger = new RecordingLogger();
   const listener = new MetricsListener({
     listener: { host: '127.0.0.1', port: 0 },
-    page: () => Promise.resolve({ contentType: 'text/plain', render: () => Promise.resolve([Buffer.from('a 1\n')]) }),
+    page: () => pageOf(['a 1\n']),
     health: () => ({ status: 'serving', reasons: [] }),
     reasonsNotReady: () => [],
     clock,
@@ -40,6 +44,7 @@ function getPage(
       let body = '';
       response.on('data', (chunk: Buffer) => (body += chunk.toString()));
       response.on('end', () => done({ status: response.statusCode, body }));
+      response.on('error', failed);
     }).on('error', failed);
   });
 }
@@ -49,7 +54,7 @@ describe('the metrics listener', () => {
     let loaded = 0;
     const page = () => {
       loaded++;
-      return Promise.resolve({ contentType: 'text/plain', render: () => Promise.resolve([Buffer.from('a 1\n')]) });
+      return pageOf(['a 1\n']);
     };
     const { port } = await listen({ page });
     expect((await getPage(port, '/health')).status).toBe(200);
@@ -81,6 +86,34 @@ describe('the metrics listener', () => {
     const { port, logger } = await listen({ page: () => Promise.reject(new Error('no figures')) });
     expect((await getPage(port, '/metrics')).status).toBe(500);
     expect(logger.lines.map(({ message }) => message)).toEqual(['metrics cannot be shown']);
+  });
+
+  test('closes the connection if the rendering fails after the first piece', async () => {
+    function* pieces() {
+      yield 'a 1\n';
+      throw new Error('no figures');
+    }
+    const { port, logger } = await listen({ page: () => pageOf(pieces()) });
+    await expect(getPage(port, '/metrics')).rejects.toThrow();
+    expect(logger.lines.map(({ message }) => message)).toEqual(['metrics cannot be shown']);
+  });
+
+  test('renders only as much as the client reads, and stops when it leaves', async () => {
+    let hasEnded = false;
+    function* endless() {
+      try {
+        for (;;) yield 'a 1\n'.repeat(10_000);
+      } finally {
+        hasEnded = true;
+      }
+    }
+    const { port } = await listen({ page: () => pageOf(endless()) });
+    const slow = connect({ host: '127.0.0.1', port });
+    slow.write('GET /metrics HTTP/1.1\r\nHost: a\r\n\r\n');
+    await once(slow, 'readable');
+    expect((await getPage(port, '/health')).status).toBe(200);
+    slow.destroy();
+    await until(() => hasEnded, 'the rendering ends');
   });
 
   test('closes connections after 30 s', async () => {

@@ -1,5 +1,5 @@
 import type { Clock, Logger } from '../base/index.ts';
-import { HttpListener, type HttpListenerOptions, type HttpSecurity, type RequestHandler } from '../http/index.ts';
+import { HttpListener, type HttpListenerOptions, type HttpSecurity, type PlainResponse } from '../http/index.ts';
 import type { Health } from './health.ts';
 import type { MetricsPage } from './page.ts';
 
@@ -8,8 +8,7 @@ const MAX_CONNECTIONS = 32;
 /** Time that a client has to send its request, and to read the response, ms. */
 const DEADLINE_MS = 30_000;
 
-/** Bytes of a page that are sent in one turn of the event loop. */
-const BYTES_PER_TURN = 256 * 1024;
+const TEXT = { 'content-type': 'text/plain; charset=UTF-8' };
 
 /** The page at `/`. */
 const CONTENTS = `<!doctype html>
@@ -49,7 +48,7 @@ export class MetricsListener {
       maxConnections: MAX_CONNECTIONS,
       keepsAlive: false,
       timeoutMs: DEADLINE_MS,
-      load: () => this.#load(),
+      load: () => Promise.resolve({ plain: (method, path) => this.#answer(method, path) }),
       clock,
       logger,
     });
@@ -79,49 +78,42 @@ export class MetricsListener {
     return this.#http.close();
   }
 
-  async #load(): Promise<RequestHandler> {
-    const { Hono } = await import('hono');
-    const app = new Hono();
-    app.get('/metrics', async (context) => {
-      this.#page ??= this.#options.page();
-      const page = await this.#page;
-      const pieces = await page.render();
-      const length = pieces.reduce((sum, piece) => sum + piece.length, 0);
-      const headers = { 'content-type': page.contentType, 'content-length': String(length) };
-      return context.body(inTurns(pieces, this.#options.clock), 200, headers);
-    });
-    app.get('/health', (context) => {
-      const health = this.#options.health();
-      return context.json(health, health.status === 'serving' ? 200 : 503);
-    });
-    app.get('/ready', (context) => {
-      const reasons = this.#options.reasonsNotReady();
-      return context.json({ ready: reasons.length === 0, reasons }, reasons.length === 0 ? 200 : 503);
-    });
-    app.get('/live', (context) => context.json({ live: true }));
-    for (const path of ['/metrics', '/health', '/ready', '/live'])
-      app.all(path, (context) => context.text('only GET and HEAD are allowed\n', 405, { allow: 'GET, HEAD' }));
-    app.get('/', (context) => context.html(CONTENTS));
-    app.notFound((context) => context.text('not found; use /metrics or /health\n', 404));
-    app.onError((error, context) => {
-      this.#options.logger.error('metrics cannot be shown', { error });
-      return context.text('the metrics could not be rendered; see the log\n', 500);
-    });
-    return app.fetch;
+  async #answer(method: string, path: string): Promise<PlainResponse> {
+    const page = this.#pageAt(path);
+    if (page === undefined) return { status: 404, headers: TEXT, body: 'not found; use /metrics or /health\n' };
+    if (method === 'GET' || method === 'HEAD') return page();
+    return { status: 405, headers: { ...TEXT, allow: 'GET, HEAD' }, body: 'only GET and HEAD are allowed\n' };
+  }
+
+  #pageAt(path: string): (() => PlainResponse | Promise<PlainResponse>) | undefined {
+    switch (path) {
+      case '/metrics':
+        return async () => {
+          const page = await (this.#page ??= this.#options.page());
+          return { status: 200, headers: { 'content-type': page.contentType }, body: await page.render() };
+        };
+      case '/health':
+        return () => {
+          const health = this.#options.health();
+          return verdict(health.status === 'serving', health);
+        };
+      case '/ready':
+        return () => {
+          const reasons = this.#options.reasonsNotReady();
+          return verdict(reasons.length === 0, { ready: reasons.length === 0, reasons });
+        };
+      case '/live':
+        return () => verdict(true, { live: true });
+      case '/':
+        return () => ({ status: 200, headers: { 'content-type': 'text/html; charset=UTF-8' }, body: CONTENTS });
+      default:
+        return undefined;
+    }
   }
 }
 
-function inTurns(pieces: readonly Buffer[], clock: Clock): ReadableStream<Uint8Array> {
-  let next = 0;
-  return new ReadableStream({
-    pull: async (stream) => {
-      if (next > 0) await new Promise<void>((goOn) => clock.endOfTurn(goOn));
-      for (let bytes = 0; next < pieces.length && bytes < BYTES_PER_TURN; next++) {
-        const piece = pieces[next] as Buffer;
-        stream.enqueue(piece);
-        bytes += piece.length;
-      }
-      if (next === pieces.length) stream.close();
-    },
-  });
-}
+const verdict = (isGood: boolean, body: object): PlainResponse => ({
+  status: isGood ? 200 : 503,
+  headers: { 'content-type': 'application/json' },
+  body: JSON.stringify(body),
+});

@@ -1,11 +1,15 @@
-import type { Clock } from '../base/index.ts';
+import { Slots, type Clock } from '../base/index.ts';
 import { counter, gauge, type Family, type Labels, type Sample } from './family.ts';
+import { nextTurn } from './next-turn.ts';
 
 /** The metrics in the text format of Prometheus. */
 export interface MetricsPage {
   readonly contentType: string;
-  /** Renders the page in pieces, one per turn of the event loop. Concurrent calls share one result. */
-  render(): Promise<readonly Buffer[]>;
+  /**
+   * Collects the data, which concurrent calls share. Each piece of the page is rendered when it is requested, because whole pages
+   * of many MB would cause full garbage collections.
+   */
+  render(): Promise<AsyncIterable<string>>;
 }
 
 /** Maximum number of lines rendered in one turn of the event loop. */
@@ -23,16 +27,15 @@ export async function metricsPage(
   families: readonly Family[],
   { clock, prepare }: { readonly clock: Clock; readonly prepare: () => Promise<void> },
 ): Promise<MetricsPage> {
-  const turn = (): Promise<void> => new Promise((done) => clock.endOfTurn(done));
-  await turn();
-  const { Registry, collectDefaultMetrics } = await import('prom-client');
-  await turn();
-  const registry = new Registry();
-  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 60_000 });
-  // Remove prom-client's event loop metrics: they reset with each scrape and need a timer.
-  // `ottla_event_loop_delay_seconds` works with any number of scrapers.
-  for (const { name } of registry.getMetricsAsArray())
-    if (name.startsWith('nodejs_eventloop_lag')) registry.removeSingleMetric(name);
+  const turns = new Slots(1);
+  /** All scrapes together get one call in each turn of the event loop. */
+  const inTurn = <T>(work: () => T | Promise<T>): Promise<T> =>
+    turns.run(async () => {
+      await nextTurn(clock);
+      return work();
+    });
+  const { processMetrics } = await inTurn(() => import('./process-metrics.ts'));
+  const ofProcess = await inTurn(processMetrics);
   let renderings = 0;
   let longestSliceMs = 0;
   const own: Family[] = [
@@ -44,34 +47,29 @@ export async function metricsPage(
       () => longestSliceMs / 1_000,
     ),
   ];
-  const render = async (): Promise<Buffer[]> => {
-    renderings++;
-    await prepare();
-    const pieces: Buffer[] = [];
-    const slice = async (work: () => string | Promise<string>): Promise<void> => {
-      await turn();
+  const slice = (work: () => string | Promise<string>): Promise<string> =>
+    inTurn(async () => {
       const startedMs = clock.elapsed();
       const text = await work();
-      if (text !== '') pieces.push(Buffer.from(text));
       longestSliceMs = Math.max(longestSliceMs, clock.elapsed() - startedMs);
-    };
-    for (const { name } of registry.getMetricsAsArray())
-      await slice(async () => {
-        const text = await registry.getSingleMetricAsString(name);
-        // Omit metrics without values.
-        return text.split('\n', 3).length > 2 ? `${text}\n\n` : '';
-      });
+      return text;
+    });
+  async function* pieces(): AsyncGenerator<string, void, undefined> {
+    for (const metric of ofProcess) yield slice(metric);
     for (const family of own) {
       const texts = familyTexts(family);
       for (let next: IteratorResult<string, string> | undefined; next?.done !== true;)
-        await slice(() => (next = texts.next()).value);
+        yield slice(() => (next = texts.next()).value);
     }
-    return pieces;
-  };
-  let rendering: Promise<Buffer[]> | undefined;
+  }
+  let preparing: Promise<void> | undefined;
   return {
-    contentType: registry.contentType,
-    render: () => (rendering ??= render().finally(() => (rendering = undefined))),
+    contentType: 'text/plain; version=0.0.4; charset=utf-8',
+    render: async () => {
+      renderings++;
+      await (preparing ??= prepare().finally(() => (preparing = undefined)));
+      return pieces();
+    },
   };
 }
 
