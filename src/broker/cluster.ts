@@ -24,7 +24,7 @@ export interface OpenedCluster {
   readonly leave: () => Promise<void>;
   /** Sends a client's request to the active controller on another node; undefined if the controller is on this one. */
   readonly forward: Forward | undefined;
-  /** Why this broker has had no active controller for longer than an election takes; undefined if it has one. */
+  /** Why this broker has no active controller, also during an election; undefined if it has one. */
   readonly controllerProblem: () => string | undefined;
   /** The id of the last known active controller; undefined during an election. */
   readonly controllerId: () => number | undefined;

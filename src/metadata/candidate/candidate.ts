@@ -25,6 +25,8 @@ const PAUSE_MS = 500;
 const LOG_AFTER_MS = 3_000;
 /** Nodes whose lists of voters exclude each other must not take over from each other all the time. */
 const FORMER_VOTER_PAUSE_MS = 300_000;
+/** A leader writes twice a second. After this time without a write, it reports a problem. */
+const STALLED_MS = 2_000;
 
 const IF_OLDER =
   'is older than the metadata that %s has seen, or was restored from a backup: correct ottla.controller.store, or run ' +
@@ -80,9 +82,12 @@ export class Candidate implements ServedController {
     return this.#leadership?.isActive === true;
   }
 
-  /** Why this node could not take over now; undefined if it leads or follows the store, and in the first seconds. */
+  /** Why this node could not commit metadata now; undefined if it writes to the store or follows it. */
   get problem(): string | undefined {
-    return this.#problem?.logged === undefined ? undefined : this.#problem.reason;
+    if (this.#leadership === undefined) return this.#problem?.reason;
+    const { clock, store } = this.#options;
+    const silentMs = clock.elapsed() - this.#leadership.wroteAtMs;
+    return silentMs < STALLED_MS ? undefined : `${store.name} has taken no write for ${Math.floor(silentMs / 1_000)} s`;
   }
 
   /** Whether the node's broker may open the folder: it has the cluster's id, and its log will not be needed to fill the store. */

@@ -151,7 +151,7 @@ function quorum() {
   };
   const topics = (): string[] => [...store.publisher.image.topics].map(({ name }) => name).sort();
   const problems = (): string[] => logger.lines.filter(({ level }) => level === 'error').map(({ message }) => message);
-  return { controllers, store, pass, topics, problems, failures };
+  return { controllers, observer, store, pass, topics, problems, failures };
 }
 
 describe('a broker that reads the metadata log', () => {
@@ -203,6 +203,19 @@ describe('a broker that reads the metadata log', () => {
     await pass(200);
     expect([topics(), store.log.endOffset]).toEqual([['one', 'three', 'two'], 41]);
   });
+});
+
+test('a broker has a problem as soon as a fetch fails, and a lasting one when an election would be over', async () => {
+  const { controllers, observer, pass } = quorum();
+  controllers.fetched = ({ fetchOffset }) =>
+    fetchOffset === 0 ? { records: batch(0, 2, topic('one', ID.a)), highWatermark: 1 } : undefined;
+  await pass(100);
+  expect(observer.currentProblem).toBeUndefined();
+  for (const { port } of BOOTSTRAP) controllers.down.add(port);
+  await pass(2_500);
+  expect([observer.currentProblem, observer.lastingProblem]).toEqual([expect.any(String), undefined]);
+  await pass(3_000);
+  expect(observer.lastingProblem).toEqual(expect.any(String));
 });
 
 describe('one message names the problem, and the broker keeps trying', () => {

@@ -78,10 +78,14 @@ export class Observer {
     return this.#problem?.message ?? this.#connectionProblem;
   }
 
+  /** Why the last fetch brought no metadata; undefined if it succeeded. */
+  get currentProblem(): string | undefined {
+    return this.#isFollowing ? undefined : (this.problem ?? 'the controllers have no leader');
+  }
+
   /** Why no controller has sent metadata for longer than an election takes; undefined if one has. */
   get lastingProblem(): string | undefined {
-    if (this.#isFollowing || this.#options.clock.elapsed() - this.#lastAnswerAt < LOG_AFTER_MS) return undefined;
-    return this.problem ?? 'the controllers have no leader';
+    return this.#options.clock.elapsed() - this.#lastAnswerAt < LOG_AFTER_MS ? undefined : this.currentProblem;
   }
 
   /** Whether the last fetch succeeded, which shows that the active controller has all metadata of this broker. */

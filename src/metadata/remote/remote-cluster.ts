@@ -198,7 +198,7 @@ export class RemoteCluster implements Cluster {
   async leave(): Promise<void> {
     const { isOfVoter, clock, logger } = this.#options;
     const check = (): void => {
-      if (this.controllerProblem === undefined) return;
+      if (this.#observer.lastingProblem === undefined) return;
       logger.warn('no controller is active; stopping although this broker may still lead partitions');
       this.#lifecycle.close();
     };
@@ -207,9 +207,9 @@ export class RemoteCluster implements Cluster {
     stop?.();
   }
 
-  /** Why no controller has been active for longer than an election takes; undefined if one is. */
+  /** Why this broker has no active controller, also during an election; undefined if it has one. */
   get controllerProblem(): string | undefined {
-    return this.#observer.lastingProblem;
+    return this.#observer.currentProblem;
   }
 
   /** The id of the last known active controller; undefined during an election. */

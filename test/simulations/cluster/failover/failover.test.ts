@@ -187,7 +187,11 @@ test('without the store, clients go on and combined nodes can stop', () =>
   run({ isCombined: true }, async (cluster) => {
     const client = new SimulatedClient(cluster);
     await client.createTopic([[1, 2, 3]]);
+    expect(problemsOf(cluster)).toEqual([undefined, undefined, undefined]);
     cluster.quorum.isAbsent = true;
+    // The leader has not resigned yet.
+    await cluster.time.sleep(2_500);
+    expect(problemsOf(cluster)).toEqual(Array(3).fill(expect.stringContaining('the store in memory')));
     await cluster.time.sleep(LONG_MS);
     expect(problemsOf(cluster)).toEqual(Array(3).fill('the store in memory cannot be reached'));
     expect((await client.produce(0, 'tea')).errorCode).toBe(ErrorCode.NONE);
