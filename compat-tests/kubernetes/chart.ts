@@ -1,6 +1,7 @@
 /** Renders the chart. The types have the fields of Kubernetes' objects that `release.ts` obeys. */
-import { execFileSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { parseAllDocuments } from 'yaml';
 import { repository } from '../brokers.ts';
 import { helm } from '../toolchain.ts';
@@ -58,10 +59,16 @@ interface Objects {
 
 export type Rendered = Omit<Objects, 'Job'> & Partial<Objects>;
 
-/** Throws with helm's message. */
-export async function renderText(values: object, kubernetes = '1.35.0'): Promise<string> {
+/** Rejects with helm's message. */
+export async function renderText(
+  values: object,
+  kubernetes = '1.35.0',
+  { flags = [], env }: { readonly flags?: readonly string[]; readonly env?: NodeJS.ProcessEnv } = {},
+): Promise<string> {
   const args = ['template', RELEASE, CHART, '--namespace', NAMESPACE, '--kube-version', kubernetes, '--values', '-'];
-  return execFileSync(await helm(), args, { input: JSON.stringify(values), encoding: 'utf8', stdio: 'pipe' });
+  const rendering = promisify(execFile)(await helm(), [...args, ...flags], { env: { ...process.env, ...env } });
+  rendering.child.stdin?.end(JSON.stringify(values));
+  return (await rendering).stdout;
 }
 
 /** The last object of each kind. */

@@ -5,6 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repository } from '../brokers.ts';
 import { helm, kubernetesSchemas } from '../toolchain.ts';
+import { renderUpgrade } from './api-server.ts';
 import { CHART, render, renderText } from './chart.ts';
 
 export const SECURED = {
@@ -66,6 +67,16 @@ export const fileChecks: Readonly<Record<string, (scratch: string) => Promise<vo
 
   async 'mistakes in the values are refused by name'() {
     for (const [values, message] of MISTAKES) await assert.rejects(renderText(values, '1.34.0'), message);
+  },
+
+  async 'an upgrade between one node and a cluster is refused while the StatefulSet exists'(scratch) {
+    const [one, three] = [{}, { replicaCount: 3 }];
+    await assert.rejects(renderUpgrade(one, three, scratch), /kubectl delete statefulset -n shop ottla`/);
+    await assert.rejects(renderUpgrade({ persistence: { enabled: false } }, three, scratch), /would lose its data/);
+    await assert.rejects(renderUpgrade(three, one, scratch), /cannot go below 3/);
+    await renderUpgrade(undefined, three, scratch);
+    await renderUpgrade(one, one, scratch);
+    await renderUpgrade(three, { replicaCount: 4 }, scratch);
   },
 
   async 'a fourth node restarts no other'() {

@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { output } from '../image/image.ts';
 import { inNamespaces, runChecks } from '../image/namespaces.ts';
 import { Tally } from '../tally.ts';
 import { helm, kubernetesSchemas } from '../toolchain.ts';
@@ -20,6 +21,7 @@ if (values.inside === undefined) {
   await Promise.all([helm(), kubernetesSchemas()]);
   await inNamespaces();
 } else {
+  output('ip', 'link', 'set', 'lo', 'up');
   const tally = new Tally('kubernetes');
   for (const [name, check] of Object.entries(fileChecks))
     if (name.includes(values.only)) await tally.check(name, () => check(values.inside ?? ''), LIMIT_MS);

@@ -83,7 +83,48 @@ export const podChecks: Checks = {
   },
 };
 
+/** Installs one node, lets `grow` make it three, and takes the first volume away. */
+async function assertGrows(release: Release, grow: () => Promise<void>): Promise<void> {
+  await release.upgrade({ ...THREE, replicaCount: 1 });
+  const before = new Load(clientOf(release), 'orders');
+  await before.advances();
+  await before.stop();
+  await sh(release.pod(0), 'ottla groups reset billing --topic orders --to earliest --execute');
+  await grow();
+  await sh(
+    release.pod(0),
+    'ottla topics replicate orders --replication-factor 3 --execute && ottla cluster health --wait',
+  );
+  await release.replace([0], 'SIGKILL', 'deleted');
+  await release.test();
+  before.assertStored(await sh(release.pod(0), "ottla consume orders --format '%s\\n'"));
+  assert.match(await sh(release.pod(0), 'ottla groups describe billing'), /orders/);
+}
+
 export const longPodChecks: Checks = {
+  async 'one node grows to three after its StatefulSet is deleted'(network) {
+    const release = new Release(network);
+    await assertGrows(release, async () => {
+      await release.deleteStatefulSet();
+      await release.upgrade(THREE);
+    });
+  },
+
+  async 'one node grows to three without helm when its pod is deleted, and does not run alone afterwards'(network) {
+    const release = new Release(network);
+    await assertGrows(release, async () => {
+      await release.apply(THREE);
+      await release.pod(1).printed(/voter 0 .* runs without ottla.controller.store/);
+      await release.replace([0], 'SIGTERM');
+      for (const ordinal of [1, 2]) await release.ready(ordinal);
+      await release.deleteStatefulSet();
+      await release.apply({ ...THREE, replicaCount: 1 });
+      await release.pod(0).printed(/belongs to a cluster whose controllers share a store/);
+      await release.deleteStatefulSet();
+      await release.upgrade(THREE);
+    });
+  },
+
   async 'three nodes survive each deleted volume and a cold start, and grow to four'(network) {
     const release = new Release(network);
     await release.upgrade(THREE);

@@ -43,15 +43,28 @@ export class Release {
   /** `helm upgrade --install --wait`. New pods start together; changed ones are replaced from the highest ordinal down. */
   async upgrade(values: object, afterEachPod: () => Promise<void> = () => Promise.resolve()): Promise<void> {
     const [before, count] = [this.#rendered?.StatefulSet.spec.template, this.pods.length];
-    this.#rendered = await render(values);
-    const { replicas, template } = this.#rendered.StatefulSet.spec;
-    for (let ordinal = count; ordinal < replicas; ordinal++) await this.#create(ordinal);
+    await this.apply(values);
+    const { StatefulSet, Job } = this.#current;
+    const { replicas, template } = StatefulSet.spec;
     for (let ordinal = count; ordinal < replicas; ordinal++) await this.ready(ordinal);
     for (let ordinal = isDeepStrictEqual(before, template) ? -1 : count - 1; ordinal >= 0; ordinal--) {
       await this.replace([ordinal], 'SIGTERM');
       await afterEachPod();
     }
-    if (this.#rendered.Job !== undefined) await this.#complete('provisioning', this.#rendered.Job.spec.template.spec);
+    if (Job !== undefined) await this.#complete('provisioning', Job.spec.template.spec);
+  }
+
+  /** `kubectl apply` of the rendered chart: only starts the missing pods. */
+  async apply(values: object): Promise<void> {
+    this.#rendered = await render(values);
+    const { replicas } = this.#rendered.StatefulSet.spec;
+    for (let ordinal = this.pods.length; ordinal < replicas; ordinal++) await this.#create(ordinal);
+  }
+
+  /** `kubectl delete statefulset`, which keeps the volumes. */
+  async deleteStatefulSet(): Promise<void> {
+    await Promise.all(this.pods.map((pod) => pod.stop('SIGTERM')));
+    for (const pod of this.pods.splice(0)) this.#network.forget(pod);
   }
 
   /** `helm test` */

@@ -19,6 +19,23 @@
 {{- if and (gt $count 1) (not .Values.persistence.enabled) }}
 {{- fail "a cluster needs persistence.enabled: each upgrade would replace all its disks" }}
 {{- end }}
+{{- /* A rolling update cannot change the voters: new ones wait for the first pod, which is replaced only when they are ready. */}}
+{{- $name := include "ottla.fullname" . }}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- $isCluster := false }}
+{{- range (first .spec.template.spec.containers).env }}
+{{- if eq .name "VOTER_COUNT" }}{{ $isCluster = ne .value "1" }}{{ end }}
+{{- end }}
+{{- if and (not $isCluster) (gt $count 1) }}
+{{- if not .spec.volumeClaimTemplates }}
+{{- fail "replicaCount cannot grow from 1 without persistence: the node would lose its data. Install a new release" }}
+{{- end }}
+{{- fail (printf "replicaCount cannot grow from 1 while the node runs. Run `kubectl delete statefulset -n %s %s`, which keeps the volume, and repeat this upgrade" $.Release.Namespace $name) }}
+{{- end }}
+{{- if and $isCluster (eq $count 1) }}
+{{- fail "replicaCount cannot go below 3 in a cluster: the first three nodes hold its metadata" }}
+{{- end }}
+{{- end }}
 {{- if and .Values.brokerRackAssignment (semverCompare "<1.35.0-0" .Capabilities.KubeVersion.Version) }}
 {{- fail "brokerRackAssignment needs Kubernetes 1.35, which copies the zone of a machine to its pods" }}
 {{- end }}
