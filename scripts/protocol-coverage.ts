@@ -14,7 +14,7 @@ import { checkedRights } from './checked-rights.ts';
 const file = fileURLToPath(new URL('../docs/reference/protocol.md', import.meta.url));
 
 /** Placeholder for the services: routes are created, but their handlers never run. */
-const placeholder = { levels: { audit: { isOn: false } } } as Services;
+const placeholder = { levels: {} } as Services;
 
 const range = ([low, high]: readonly [number, number]): string => (low === high ? `${low}` : `${low}-${high}`);
 

@@ -3,6 +3,7 @@ import type { Logger } from './logger.ts';
 import { TokenBucket } from './token-bucket.ts';
 
 const KIB = 1024;
+const MESSAGE = 'audit';
 
 /**
  * Each kind of event has its own share of the log, so that a flood of one kind hides no other. A client without rights cannot
@@ -11,6 +12,7 @@ const KIB = 1024;
 const BUDGETS = {
   change: { burstBytes: 16 * KIB * KIB, bytesPerSecond: 500 },
   commit: { burstBytes: KIB * KIB, bytesPerSecond: 100 },
+  records: { burstBytes: KIB * KIB, bytesPerSecond: 100 },
   refusal: { burstBytes: 256 * KIB, bytesPerSecond: 100 },
   signIn: { burstBytes: 256 * KIB, bytesPerSecond: 100 },
 } as const;
@@ -62,23 +64,17 @@ interface Share {
 /** Writes one line with the message `audit` for each event, and counts the events above its limits in a line each minute. */
 export class AuditLog {
   readonly figures = { failedSignIns: 0, leftOut: 0 };
-  readonly #sink: Logger | undefined;
+  readonly #sink: Logger;
   readonly #clock: Clock;
   readonly #shares = new Map<Kind, Share>();
   #timer: Timer | undefined;
 
-  /** @param sink undefined turns the log off */
-  constructor(sink: Logger | undefined, clock: Clock) {
+  constructor(sink: Logger, clock: Clock) {
     this.#sink = sink;
     this.#clock = clock;
   }
 
-  get isOn(): boolean {
-    return this.#sink !== undefined;
-  }
-
   write({ kind, action, resource, principal, address, client, result, details }: AuditEvent): void {
-    if (this.#sink === undefined) return;
     const { bytesPerSecond } = BUDGETS[kind];
     const share = this.#shareOf(kind);
     const now = this.#clock.elapsed();
@@ -93,7 +89,7 @@ export class AuditLog {
       details: details && limited(details),
     };
     share.bucket.take(LINE_OVERHEAD + Buffer.byteLength(JSON.stringify(fields)), bytesPerSecond, now);
-    this.#sink.info('audit', fields);
+    this.#sink.info(MESSAGE, fields);
   }
 
   failedSignIn({ user, address, listener, reason }: FailedSignIn): void {
@@ -114,7 +110,7 @@ export class AuditLog {
     this.#timer?.cancel();
     this.#timer = undefined;
     for (const { leftOut } of this.#shares.values()) {
-      for (const { sender, count } of leftOut.values()) this.#sink?.warn('audit', { ...sender, leftOut: count });
+      for (const { sender, count } of leftOut.values()) this.#sink.warn(MESSAGE, { ...sender, leftOut: count });
       leftOut.clear();
     }
   }
@@ -139,6 +135,14 @@ export class AuditLog {
     this.#timer ??= this.#clock.after(SUMMARY_MS, () => this.flush());
   }
 }
+
+/** The same logger without the lines of audit logs. */
+export const withoutAudit = (logger: Logger): Logger => ({
+  debug: (message, fields) => logger.debug(message, fields),
+  info: (message, fields) => void (message === MESSAGE || logger.info(message, fields)),
+  warn: (message, fields) => void (message === MESSAGE || logger.warn(message, fields)),
+  error: (message, fields) => logger.error(message, fields),
+});
 
 const clipped = (text: string): string =>
   text.length <= MAX_TEXT_LENGTH ? text : `${text.slice(0, MAX_TEXT_LENGTH)}…`;

@@ -27,7 +27,7 @@ export { holdProcess } from './hold-process.ts';
 export { Histogram } from './histogram.ts';
 export { nodeCrypto, nodeZlib } from './lazy-modules.ts';
 export { listen, probePort, type Listening } from './listen.ts';
-export type { AuditDetails, AuditLog } from './audit-log.ts';
+export { withoutAudit, type AuditDetails, type AuditLog } from './audit-log.ts';
 export { LOG_LEVELS, LogLevels, ROOT_LOGGER, type LoggerLevel } from './log-levels.ts';
 export { RecordingLogger, silentLogger, type LogFields, type Logger, type LogLevel } from './logger.ts';
 export { FileSystemFigures, measuredFileSystem } from './measured-file-system.ts';

@@ -20,7 +20,7 @@ const severity: Readonly<Record<LogLevel, number>> = {
 
 /** The named loggers of a broker, each with a level that can change at runtime. All write to one logger. */
 export class LogLevels {
-  /** Follows the level at the start, so that no client can turn it off. */
+  /** Ignores the levels, so that neither a quiet log nor a client turns it off. */
   readonly audit: AuditLog;
   readonly #sink: Logger;
   readonly #repeats: RepeatLimit;
@@ -29,7 +29,7 @@ export class LogLevels {
 
   /** @param names the loggers besides the root */
   constructor(sink: Logger, names: readonly string[], rootLevel: LoggerLevel = 'INFO', clock: Clock = systemClock) {
-    this.audit = new AuditLog(LOG_LEVELS.indexOf(rootLevel) <= severity.info ? sink : undefined, clock);
+    this.audit = new AuditLog(sink, clock);
     this.#repeats = new RepeatLimit(sink, clock);
     this.#sink = sink;
     this.#own = new Map([[ROOT_LOGGER, rootLevel]]);

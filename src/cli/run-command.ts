@@ -14,6 +14,7 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   '--console-port': 'port for the web console (default none)',
   '--secure':
     'require TLS and a password; write the keys and settings for clients to this folder (default a temporary one)',
+  '--no-audit-log': 'leave changes and failed sign-ins out of the log, which has them at the levels info and debug',
   '--log-format': 'format of log messages',
   '--control': 'host:port for the control API (default a free port of this machine)',
 };

@@ -113,6 +113,7 @@ export function startCommand(): Command {
         'format of log messages (default text in a terminal, json elsewhere)',
       ).choices(LOG_FORMATS),
     )
+    .option('--no-audit-log', 'leave changes and failed sign-ins out of the log, which has them at every level')
     .allowExcessArguments()
     .action((_: unknown, command: Command) => {
       const [argument] = command.args;

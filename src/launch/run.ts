@@ -22,7 +22,7 @@ export async function runWithBrokers(given: LaunchOptions, words: readonly strin
   const options = withDefaults(given);
   await launch(options, testKit, [], (plan, running, { stopping }, readyMessage) => {
     // Standard output belongs to the command.
-    if (options.logLevel === 'info' || options.logLevel === 'debug') process.stderr.write(readyMessage);
+    if (isVerbose(options)) process.stderr.write(readyMessage);
     const { host, token } = options.control;
     const { isSecured, ...addresses } = clientAddresses(plan, running);
     const variables = clientVariables(inherited, {
@@ -34,6 +34,8 @@ export async function runWithBrokers(given: LaunchOptions, words: readonly strin
     stopping.follow(new UserCommand(words, variables));
   });
 }
+
+const isVerbose = ({ logLevel }: LaunchOptions): boolean => logLevel === 'info' || logLevel === 'debug';
 
 const isWildcard = (host: string): boolean => ['', '0.0.0.0', '::'].includes(host);
 
@@ -47,6 +49,7 @@ function withDefaults(options: LaunchOptions): LaunchOptions & { readonly contro
     ...(schemaRegistry && !config.has(registryConfigs.listener) && { schemaRegistryPort: 0 }),
     control: { host: '127.0.0.1', port: 0 },
     ...options,
+    auditLog: options.auditLog !== false && isVerbose(options),
     metrics: options.metrics && (metricsPort !== undefined || config.has(metricsConfigs.listener)),
     console: options.console !== false && (options.consolePort ?? options.consoleHost) !== undefined,
     ...(secure === true && { secure: temporaryFolder() }),

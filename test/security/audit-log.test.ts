@@ -3,16 +3,19 @@ import { describe, expect, test } from '@jest/globals';
 import { STANDARD_AUTHORIZER } from '../../src/authorization/index.ts';
 import { RecordingLogger } from '../../src/base/index.ts';
 import { startCluster, type TestBrokerOptions } from '../../src/testing/index.ts';
+import { encodeRequestFrame } from '../../src/wire/index.ts';
 import {
   CreateTopics,
   IncrementalAlterConfigs,
   Metadata,
   OffsetCommit,
+  Produce,
   SaslAuthenticate,
   SaslHandshake,
 } from '../../src/wire/messages/index.ts';
 import { batchOf, broker, client, createTopic, fetchFrom, findCoordinator, produceTo } from '../kit/broker.ts';
 import { commandsFor } from '../kit/client-command.ts';
+import { until } from '../kit/until.ts';
 
 const auditOf = ({ lines }: RecordingLogger) =>
   lines.filter(({ message }) => message === 'audit').map(({ fields }) => fields);
@@ -157,6 +160,54 @@ test('the schema registry logs writes, but no look-ups', async () => {
     { action: 'POST', resource: 'SchemaRegistry:/subjects/orders-value/versions', address: '127.0.0.1', result: 'ok' },
     { action: 'DELETE', result: 'HTTP_404', details: { permanent: 'true' } },
   ]);
+});
+
+describe('a record that a client writes to _schemas', () => {
+  const WRITTEN = { action: 'Produce', resource: 'Topic:_schemas', principal: 'User:ANONYMOUS' };
+  const partitionData = () => [{ index: 0, records: batchOf([['key', 'secret-1']]) }];
+
+  test('is logged with its offset, whether the request has the name or the id of the topic', async () => {
+    const { started, taken } = await watched();
+    const wire = await client(started);
+    await createTopic(wire, '_schemas');
+    const { topics } = await wire.request(Metadata, 12, { topics: [{ name: '_schemas' }] });
+    taken();
+    await produceTo(wire, '_schemas', batchOf(['secret-1']));
+    const topicData = [{ topicId: topics[0]?.topicId ?? '', partitionData: partitionData() }];
+    await wire.request(Produce, 13, { transactionalId: null, acks: -1, timeoutMs: 30_000, topicData });
+    const lines = taken();
+    expect(lines).toMatchObject(
+      [0, 1].map((offset) => ({ ...WRITTEN, result: 'ok', details: { partition: 0, offset } })),
+    );
+    expect(JSON.stringify(lines)).not.toContain('secret-1');
+  });
+
+  test('has an unknown result with acks=0', async () => {
+    const { started, taken } = await watched();
+    const wire = await client(started);
+    await createTopic(wire, '_schemas');
+    taken();
+    const request = {
+      transactionalId: null,
+      acks: 0,
+      timeoutMs: 0,
+      topicData: [{ name: '_schemas', partitionData: partitionData() }],
+    };
+    wire.send(Buffer.concat(encodeRequestFrame(Produce.request, 9, { correlationId: 0, clientId: 'test' }, request)));
+    const lines: unknown[] = [];
+    await until(() => lines.push(...taken()) > 0, 'a line is logged');
+    expect(lines).toMatchObject([{ ...WRITTEN, result: 'unknown' }]);
+  });
+
+  test('is logged if it is denied, like one for the committed offsets', async () => {
+    const { started, taken } = await watched({ config: rights('User:admin') });
+    const wire = await client(started);
+    for (const topic of ['_schemas', '__consumer_offsets']) await produceTo(wire, topic, batchOf(['one']));
+    expect(taken()).toMatchObject([
+      { ...WRITTEN, result: 'TOPIC_AUTHORIZATION_FAILED' },
+      { ...WRITTEN, resource: 'Topic:__consumer_offsets', result: 'TOPIC_AUTHORIZATION_FAILED' },
+    ]);
+  });
 });
 
 test('in a cluster, a forwarded change is logged once', async () => {

@@ -2,6 +2,7 @@ import {
   LogLevels,
   ROOT_LOGGER,
   systemClock,
+  withoutAudit,
   type LogFields,
   type Logger,
   type LoggerLevel,
@@ -15,6 +16,8 @@ type LogFormat = (typeof LOG_FORMATS)[number];
 export interface LogOptions {
   readonly logLevel: LogLevel;
   readonly logFormat?: LogFormat;
+  /** False with `--no-audit-log`. */
+  readonly auditLog?: boolean;
 }
 
 interface OpenedLog {
@@ -25,12 +28,12 @@ interface OpenedLog {
 }
 
 /** @param fields added to each message */
-export function openLog({ logLevel, logFormat }: LogOptions, fields: LogFields = {}): OpenedLog {
+export function openLog({ logLevel, logFormat, auditLog = true }: LogOptions, fields: LogFields = {}): OpenedLog {
   const output = consoleLogger(logFormat, fields);
   const level = logLevel.toUpperCase() as LoggerLevel;
   return {
     logger: new LogLevels(output, [], level).logger(ROOT_LOGGER),
-    forBroker: { logger: output, logLevel: level },
+    forBroker: { logger: auditLog ? output : withoutAudit(output), logLevel: level },
   };
 }
 

@@ -54,5 +54,6 @@ export function brokerArguments(
       .flatMap(([name, value]) => ['--config', `${name}=${value}`]),
     ...flag('--log-level', options.logLevel),
     ...flag('--log-format', options.logFormat),
+    ...(options.auditLog === false ? ['--no-audit-log'] : []),
   ];
 }
