@@ -3,7 +3,7 @@ import { hasSchemaId, isPlainObject } from '../../serde/index.ts';
 import { appendRecords } from '../access/appending.ts';
 import { TopicReader } from '../access/reading.ts';
 import type { TestTarget } from '../access/target.ts';
-import type { RecordMatch, RecordMethods, RecordWaitOptions } from '../api/index.ts';
+import type { RecordMethods, RecordWaitOptions } from '../api/index.ts';
 import { checkType, type PropertyTypes } from '../input/checks.ts';
 import { warn, warnOfUnknown } from '../input/warnings.ts';
 import type { EmptyReads } from '../traffic/empty-reads.ts';
@@ -104,7 +104,7 @@ export function recordMethods(
         const doubt = found.length === 0 ? doubtOf() : undefined;
         if (doubt !== undefined && expectsNone(match, options)) throw new Error(doubt);
         noteRead(topic);
-        for (const each of [match].flat() as RecordMatch[])
+        for (const each of [match].flat())
           noteMatch(`${topic} ${describeMatch(each)}`, found.length === 0 ? expected.wrongEncoding() : undefined);
         return found.map(received);
       } catch (cause) {
