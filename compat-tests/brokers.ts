@@ -18,6 +18,9 @@ export const FOLDER = '{folder}';
 /** Placeholder for the broker's port, for configs with several listeners. */
 export const PORT = '{port}';
 
+/** Runs Ottla with `--control`, and prints its findings before each stop or kill. */
+const WITH_FINDINGS = process.env['OTTLA_COMPAT_FINDINGS'] === '1';
+
 const running = new Set<Broker>();
 process.on('exit', () => running.forEach((broker) => broker.abandon()));
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => process.exit(1));
@@ -35,6 +38,7 @@ export class Broker {
   private otherCommand: readonly string[] | undefined;
   private child: ChildProcess | undefined;
   private output = '';
+  private controlPort: number | undefined;
 
   private constructor(
     kind: BrokerKind,
@@ -150,6 +154,8 @@ export class Broker {
 
   /** Starts the process. Returns whether it responded within 90 s. */
   private async tryUp(): Promise<boolean> {
+    const isControlled = WITH_FINDINGS && this.kind === 'ottla' && this.otherCommand === undefined;
+    this.controlPort = isControlled ? await freePort() : undefined;
     const [command, ...args] = this.command();
     const startedMs = performance.now();
     const child = spawn(command, args, { detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
@@ -174,6 +180,7 @@ export class Broker {
     const child = this.child;
     if (child === undefined || !this.isRunning) return child?.exitCode ?? null;
     const exited = new Promise<number | null>((resolve) => child.once('exit', resolve));
+    if (this.controlPort !== undefined) console.log(`FINDINGS ${await findingsAt(this.controlPort)}`);
     signalGroup(this.pid, signal);
     const killTimer = setTimeout(() => signalGroup(this.pid, 'SIGKILL'), 30_000);
     const code = await exited;
@@ -197,7 +204,22 @@ export class Broker {
     const where = this.configs.some((config) => config.startsWith('log.dirs=')) ? [] : ['--data-dir', data];
     const hasListeners = this.configs.some((config) => config.startsWith('listeners='));
     const at = hasListeners ? [] : ['--host', 'localhost', '--port', String(this.port)];
-    return [process.execPath, main, 'start', ...at, ...where, ...configs];
+    const control = this.controlPort === undefined ? [] : ['--control', `127.0.0.1:${this.controlPort}`];
+    return [process.execPath, main, 'start', ...at, ...where, ...configs, ...control];
+  }
+}
+
+async function findingsAt(controlPort: number): Promise<string> {
+  try {
+    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{}' };
+    const response = await fetch(`http://127.0.0.1:${controlPort}/findings`, {
+      ...request,
+      signal: AbortSignal.timeout(60_000),
+    });
+    const { text, error } = (await response.json()) as { readonly text?: string; readonly error?: string };
+    return text ?? `unknown: ${error}`;
+  } catch (error) {
+    return `unknown: ${String(error)}`;
   }
 }
 

@@ -3,33 +3,42 @@ import { isError } from '../base/index.ts';
 import { formatAddress, type HttpAddress } from '../http/index.ts';
 import { printError } from '../launch/index.ts';
 import { controlAddress, controlEndpoint, controlTokenOption } from './control-options.ts';
+import { allowOption, checkKinds } from './finding-options.ts';
 
 const EXIT_FAILED = 1;
 
-/** `ottla explain group NAME`: sends a request to the control API of a broker that was started with `--control`. */
+/** `ottla explain`: sends a request to the control API of a broker that was started with `--control`. */
 export function explainCommand(): Command {
-  return new Command('explain')
-    .description('explain what happened in a broker that was started with --control')
-    .addCommand(
-      new Command('group')
-        .description('show why a consumer group rebalanced, how long it took, and which member was last')
-        .argument('<name>', 'the group id')
+  const group = new Command('group')
+    .description('show why a consumer group rebalanced, how long it took, and which member was last')
+    .argument('<name>', 'the group id')
+    .action((name: string, _, command: Command) => printText(command, 'explain', { group: name }));
+  const findings = new Command('findings')
+    .description('show what clients have done that would hurt in production (docs/testing/findings.md)')
+    .addOption(allowOption('--allow'))
+    .action(async ({ allow }: { readonly allow?: readonly string[] }, command: Command) => {
+      await checkKinds(command, allow);
+      await printText(command, 'findings', { allow });
+    });
+  const explain = new Command('explain').description(
+    'explain what happened in a broker that was started with --control',
+  );
+  for (const command of [group, findings])
+    explain.addCommand(
+      command
         .requiredOption('--control <address>', 'the address given to `ottla start --control`', controlAddress)
-        .addOption(controlTokenOption())
-        .action(explainGroup),
+        .addOption(controlTokenOption()),
     );
+  return explain;
 }
 
-async function explainGroup(
-  group: string,
-  { control }: { readonly control: HttpAddress },
-  command: Command,
-): Promise<void> {
+async function printText(command: Command, operation: string, parameters: object): Promise<void> {
+  const { control } = command.opts<{ readonly control: HttpAddress }>();
   const token = controlEndpoint(command)?.token;
   const url = `http://${formatAddress(control)}`;
   try {
-    const body = JSON.stringify({ group });
-    const response = await fetch(`${url}/explain`, {
+    const body = JSON.stringify(parameters);
+    const response = await fetch(`${url}/${operation}`, {
       method: 'POST',
       headers: { 'content-type': 'application/json', ...(token !== undefined && { authorization: `Bearer ${token}` }) },
       body,

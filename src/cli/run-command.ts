@@ -1,5 +1,6 @@
 import { Command, type Option } from 'commander';
 import { runWithBrokers } from '../launch/index.ts';
+import { allowOption, checkKinds } from './finding-options.ts';
 import { launchOptions, startCommand, testKit } from './start-command.ts';
 
 /** The flags of `start` that have other defaults here. */
@@ -27,11 +28,20 @@ export function runCommand(): Command {
   // Standard input belongs to the command.
   const options = startCommand().options.filter(({ hidden, long }) => !hidden && long !== '--stop-with-stdin');
   for (const option of options) command.addOption(adapted(option));
-  return command.action((words: string[]) => {
+  command
+    .option(
+      '--fail-on-findings',
+      'exit with 3 if the command succeeds, but its clients have findings (docs/testing/findings.md)',
+    )
+    .addOption(allowOption('--allow-findings'))
+    .option('--findings-junit <file>', 'write the findings as JUnit XML');
+  return command.action(async (words: string[]) => {
     // Otherwise a flag such as --secure could take the program as its value.
     if (process.argv.at(-words.length - 1) !== '--')
       command.error('error: write -- before the command: ottla run -- npm test');
-    return runWithBrokers(launchOptions(command), words, testKit);
+    const launched = launchOptions(command);
+    await checkKinds(command, launched.allowFindings);
+    return runWithBrokers(launched, words, testKit);
   });
 }
 

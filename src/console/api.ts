@@ -12,7 +12,7 @@ import type {
   TopicRow,
 } from './api-types/cluster.ts';
 import type { ConnectorCheck, ConnectorConfig, ConnectorRow } from './api-types/connect.ts';
-import type { ControlState } from './api-types/control.ts';
+import type { ControlState, FindingRow } from './api-types/control.ts';
 import type { Diagnosis, Group, GroupChange, PlannedReset, Reset, Transaction } from './api-types/groups.ts';
 import type { MoveGoal, MoveProgress, PlannedMoves, ReassignmentRow } from './api-types/moves.ts';
 import type {
@@ -149,6 +149,7 @@ export interface Calls {
   setConnectorOffsets: Call<Named & { readonly json: string | null }>;
   deleteConnector: Call<Named>;
   control: Call<Nothing, ControlState>;
+  findings: Call<Nothing, readonly FindingRow[]>;
   request: Call<{ readonly id: number }, { readonly request: string; readonly answer: string }>;
   addFault: Call<{ readonly rule: Readonly<Record<string, string | number>> }>;
   removeFault: Call<{ readonly id: number }>;

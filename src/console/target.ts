@@ -2,13 +2,14 @@ import type { BrokerActivity } from '../broker/index.ts';
 import type { LocalBroker } from '../client/index.ts';
 import type { Properties } from '../config/index.ts';
 import type { HttpSecurity } from '../http/index.ts';
-import type { ControlState } from './api.ts';
+import type { ControlState, FindingRow } from './api.ts';
 
 /** The requests, faults and clock of a test broker. The methods throw errors whose messages are meant for the user. */
 export interface ConsoleControl {
   /** That of the control API. Without one, only this machine has control. */
   readonly token: string | undefined;
   state(): ControlState;
+  findings(): Promise<readonly FindingRow[]>;
   /** The number of resets. Each takes offsets back, and keeps the ids of topics. */
   resets(): number;
   /** Undefined if it is no longer recorded. */

@@ -31,7 +31,8 @@ export async function runWithBrokers(given: LaunchOptions, words: readonly strin
       controlToken: token,
       secureFolder: isSecured && typeof options.secure === 'string' ? resolve(options.secure) : undefined,
     });
-    stopping.follow(new UserCommand(words, variables));
+    const report = running.watchFindings?.(options);
+    stopping.follow(new UserCommand(words, variables), report);
   });
 }
 

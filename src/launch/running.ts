@@ -6,7 +6,7 @@ import type { ConsoleTarget } from '../console/index.ts';
 import type { HttpEndpoint, HttpSecurity } from '../http/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
 import type { Plan } from './plan/plan.ts';
-import type { ControlEndpoint } from './plan/start-options.ts';
+import type { ControlEndpoint, FindingFlags } from './plan/start-options.ts';
 import type { Stoppable, Stopping } from './process/stopping.ts';
 
 /** The process of the command. A runner calls `stopping.started` as soon as a signal must stop its nodes cleanly. */
@@ -33,6 +33,8 @@ export interface RunningBrokers extends Pick<Stoppable, 'close'> {
   readonly consoleTarget: () => ConsoleTarget;
   readonly security: (endpoint: HttpEndpoint) => HttpSecurity | undefined | Promise<HttpSecurity | undefined>;
   readonly contentsTarget: () => ContentsTarget | Promise<ContentsTarget>;
+  /** Only for brokers of the test kit. Returns the function that reports the findings, and gives the exit code for that of a command. */
+  readonly watchFindings?: (flags: FindingFlags) => (code: number) => Promise<number>;
 }
 
 /** The module `testing`, which is in a higher layer. Each function loads its code on the first call. */

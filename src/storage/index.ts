@@ -35,6 +35,7 @@ export type {
   VerificationGuard,
 } from './segments/log-types.ts';
 export { PartitionLog } from './partition-log.ts';
+export type { PiecewiseRead } from './piecewise-read.ts';
 export { isSameTopicId } from './segments/partition-metadata.ts';
 export { isInPageCache, isSameRead, type ReadPlan } from './read-plan.ts';
 export { TopicIdMismatchError } from './loading.ts';

@@ -21,6 +21,12 @@ export class PiecewiseRead implements StreamedBytes {
     this.#checks = plan.parts.map((part) => new HeaderCheck(part, epochs));
   }
 
+  /** The first requested offset, and the one after the last complete batch. */
+  get offsets(): readonly [from: number, to: number] {
+    const { parts, endOffset } = this.#plan;
+    return [parts[0]?.fromOffset ?? endOffset, endOffset];
+  }
+
   /** Returns 0 if the bytes were removed or are damaged. @throws FileError */
   read(target: Buffer): number | Promise<number> {
     const part = this.#plan.parts[this.#part];

@@ -77,6 +77,7 @@ function controlOf(kit: Kit, { clock }: Pick<TestBroker, 'clock'>, token: string
       faults: [...faults.active].map((fault) => ({ id: idOf(fault), rule: fault.text, count: fault.count })),
       requests: recorder.frames.slice(-SHOWN_REQUESTS).flatMap(rowsOf).reverse(),
     }),
+    findings: () => kit.traffic.findings.list([]),
     request(id) {
       const frames = recorder.frames.find((each) => ids.get(each) === id);
       return frames && decoded(frames);

@@ -12,6 +12,8 @@ export * from './api/index.ts';
 /** @internal For the command. */
 export { startControlled } from './control/controlled.ts';
 /** @internal For the command. */
+export { FINDING_KINDS } from './findings/kinds.ts';
+/** @internal For the command. */
 export { readRecording, transcript } from './recording/recording-files.ts';
 export { matchers, type BrokerMatchers, type MatcherOptions } from './records/matchers.ts';
 

@@ -34,6 +34,7 @@ export class Kit {
       activity: this.activity,
       clock: { now: () => this.nodes.clock.now() },
       image: () => this.nodes.latestImage,
+      nodes: () => this.nodes,
     });
     this.nodes = new Nodes(settings, this.traffic);
   }
@@ -48,6 +49,7 @@ export class Kit {
     try {
       await nodes.start(saved);
       await balance(nodes);
+      this.traffic.findings.noteOldRecords();
       if (saved === undefined) await nodes.prepare();
       await fill(nodes, contents);
       warnOfIgnored(nodes.settings.logger, contents);
@@ -78,7 +80,9 @@ export class Kit {
     if (settings.brokers[0]?.remoteStorage !== undefined && !hasMemoryStore(settings))
       throw new Error('a fork would delete remote segments of this broker: use remote storage in memory');
     const state = saved ?? (await this.save());
-    return new Kit(forkSettings(settings), this.traffic.usedProducerIds).#start([], state);
+    const fork = await new Kit(forkSettings(settings), this.traffic.usedProducerIds).#start([], state);
+    fork.traffic.findings.keepIn(this.traffic.findings.archive);
+    return fork;
   }
 
   async reset(): Promise<void> {
@@ -89,12 +93,14 @@ export class Kit {
     const { faults, history, consumers, returning, emptyReads } = this.traffic;
     return this.nodes.exclusively(async () => {
       this.nodes.checkFits(saved);
+      await this.traffic.findings.keep();
       faults.end();
       emptyReads.noteTopics();
       const disconnected = returning.beforeReset();
       await this.nodes.replace(saved, () => {
         disconnected();
         this.restores++;
+        this.traffic.findings.reset();
         for (const each of [history, consumers, this.clearedTransactions]) each.clear();
       });
       await balance(this.nodes);
@@ -104,6 +110,7 @@ export class Kit {
   clear(): Promise<void> {
     const { nodes, traffic } = this;
     return nodes.exclusively(async () => {
+      await traffic.findings.keep();
       // First, because consumers that a fault has kept waiting would read the old records when it ends.
       for (const { broker } of nodes.brokerNodes) if (broker !== undefined) clearCommitted(broker);
       traffic.faults.end();
@@ -115,11 +122,13 @@ export class Kit {
       await settle(() => uncommitted(nodes, ends));
       nodes.clearLogs(ends);
       traffic.recorder.clear();
+      traffic.findings.observation.clear();
     });
   }
 
   async stop(): Promise<void> {
     const mistake = this.traffic.emptyReads.takeMistake();
+    if (this.traffic.findings.archive !== undefined) await this.traffic.findings.end();
     const stopped = this.nodes.stop();
     this.traffic.faults.end();
     this.activity.changed();

@@ -3,6 +3,7 @@ import { formatAddress } from '../http/index.ts';
 import { createTopics, TOPIC_PROPERTIES } from './access/topics.ts';
 import type { Snapshot, TestBroker } from './api/index.ts';
 import { openTestConsole } from './console.ts';
+import { findingMethods } from './findings/findings.ts';
 import type { Kit } from './kit.ts';
 import { brokerClock } from './nodes/broker-clock.ts';
 import type { BrokerNode } from './nodes/broker-node.ts';
@@ -35,7 +36,7 @@ export function testBroker(kit: Kit): TestBroker {
   const { nodes, activity, traffic } = kit;
   const { faults, history, recorder } = traffic;
   const addresses = nodes.brokerNodes.map((node) => formatAddress(addressOf(node)));
-  const clock = withKnownGroups(brokerClock(nodes, traffic.members, activity), kit);
+  const clock = withKnownGroups(brokerClock(nodes, traffic, activity), kit);
   return {
     addresses,
     bootstrapServers: addresses.join(),
@@ -81,6 +82,7 @@ export function testBroker(kit: Kit): TestBroker {
     },
     ...recordMethods(nodes, activity, traffic.emptyReads, nodes.settings.logger),
     ...waitMethods(kit),
+    ...findingMethods(traffic.findings),
 
     stop: () => kit.stop(),
     [Symbol.asyncDispose]: () => kit.stop(),

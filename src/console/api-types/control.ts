@@ -1,4 +1,4 @@
-/** Requests, faults and the clock of a test broker. */
+/** Requests, faults, findings and the clock of a test broker. */
 
 export interface RequestRow {
   readonly id: number;
@@ -16,4 +16,14 @@ export interface ControlState {
   readonly faults: readonly { readonly id: number; readonly rule: string; readonly count: number }[];
   /** The newest first. */
   readonly requests: readonly RequestRow[];
+}
+
+/** What a client of a test broker has done that would hurt in production. */
+export interface FindingRow {
+  readonly kind: string;
+  readonly severity: 'error' | 'warning';
+  readonly message: string;
+  readonly fix: string;
+  readonly count: number;
+  readonly client: { readonly id: string } | null;
 }

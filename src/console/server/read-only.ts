@@ -28,7 +28,7 @@ const READING: ReadonlySet<string> = new Set<keyof Calls>([
     'aclWarnings',
     'quotas',
   ] as const),
-  ...(['connectors', 'connector', 'connectorOffsets', 'connectorClasses', 'control', 'request'] as const),
+  ...(['connectors', 'connector', 'connectorOffsets', 'connectorClasses', 'control', 'findings', 'request'] as const),
 ]);
 
 /** Throws a Refusal if the console is read-only and the call changes something. */

@@ -26,7 +26,15 @@ export interface ConsoleFlags {
   readonly consoleConnect?: string | undefined;
 }
 
-export interface StartOptions extends ConsoleFlags {
+/** Only `ottla run` has these. */
+export interface FindingFlags {
+  readonly failOnFindings?: true;
+  readonly allowFindings?: readonly string[];
+  /** The path of a file. */
+  readonly findingsJunit?: string;
+}
+
+export interface StartOptions extends ConsoleFlags, FindingFlags {
   readonly host?: string;
   readonly port?: number;
   readonly dataDir?: string;

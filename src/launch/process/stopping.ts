@@ -69,13 +69,24 @@ export class Stopping {
     void broker.failed?.then((error) => this.#fail(broker, error));
   }
 
-  /** From now on, signals go to the command, which can still use the broker. Its end stops the broker, and gives the exit code. */
-  follow(command: UserCommand): void {
+  /**
+   * From now on, signals go to the command, which can still use the broker. Its end stops the broker, and gives the exit code.
+   * @param report runs between the two, and can change the code
+   */
+  follow(command: UserCommand, report?: (code: number) => Promise<number>): void {
     this.#command = command;
     if (process.platform !== 'win32')
       for (const signal of ['SIGQUIT', 'SIGUSR2'] as const) process.on(signal, () => command.signal(signal));
     if (this.isRequested) command.signal('SIGTERM');
-    void command.ended.then(async (code) => {
+    const reported = command.ended.then(async (code) => {
+      try {
+        return (await report?.(code)) ?? code;
+      } catch (error) {
+        printError(error as Error, 'the findings could not be reported: ');
+        return code === 0 ? EXIT_FAILED : code;
+      }
+    });
+    void reported.then(async (code) => {
       try {
         if (this.#broker !== undefined) await this.#close(this.#broker);
         process.exit(code);

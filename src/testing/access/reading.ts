@@ -36,6 +36,8 @@ export class TopicReader {
   /** Sorted by partition and offset. Empty if the topic does not exist yet. */
   async next(target: TestTarget): Promise<StoredRecord[]> {
     await target.ready();
+    const topicId = target.image().topics.byName(this.#topic)?.id;
+    if (topicId !== undefined) target.readTopicIds?.add(topicId);
     const positions = partitionsOfTopic(target, this.#topic).map((each) => ({
       ...each,
       offset: this.#positions[each.partition] ?? 0,

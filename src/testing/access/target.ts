@@ -14,6 +14,8 @@ export interface TestTarget {
   readonly clock: Pick<Clock, 'now'>;
   /** Undefined if there is none. Throws if it has no running broker. */
   readonly schemaRegistry: Broker['schemaRegistry'];
+  /** Gets the ids of the topics whose records the test reads. */
+  readonly readTopicIds?: Set<string>;
   /** The brokers of this process that run and reach the controller. */
   brokers(): readonly Broker[];
   /** The latest metadata. Throws if the target is stopped. */

@@ -1,5 +1,6 @@
 import type { Contents } from './contents.ts';
 import type { Fault, FaultDecision, FaultRule } from './faults.ts';
+import type { FindingMethods } from './findings.ts';
 import type { RecordedRequest } from './recording.ts';
 import type { RecordMethods } from './records.ts';
 import type { Configs, TopicToCreate } from './topics.ts';
@@ -102,7 +103,7 @@ export interface BrokerClock {
   advance(duration: string | number, options?: AdvanceOptions): Promise<void>;
 }
 
-export interface TestBroker extends RecordMethods, WaitMethods {
+export interface TestBroker extends RecordMethods, WaitMethods, FindingMethods {
   /** Defined with `security: true`. */
   readonly security: TestSecurity | undefined;
   readonly port: number;

@@ -3,6 +3,7 @@ export * from './broker.ts';
 export * from './cluster.ts';
 export * from './contents.ts';
 export * from './faults.ts';
+export * from './findings.ts';
 export * from './recording.ts';
 export * from './records.ts';
 export * from './topics.ts';

@@ -2,6 +2,7 @@
 import type { FaultRule } from '../api/index.ts';
 import { REMOTE_STORAGE_FAULTS } from '../faults/fault-checks.ts';
 import { clusterOperations } from './cluster-operations.ts';
+import { findingOperations } from './finding-operations.ts';
 import { MAIN_BROKER, operation, type Operations, type Subject } from './operation.ts';
 import { recordOperations } from './record-operations.ts';
 import {
@@ -236,5 +237,6 @@ export const operations: Operations = {
   ...waits,
   ...faults,
   ...debugging,
+  ...findingOperations,
   ...clusterOperations,
 };

@@ -5,6 +5,7 @@ import type { ControlEndpoint, ControlledPlan, RunningBrokers } from '../../laun
 import { ListenError } from '../../server/index.ts';
 import { consoleTarget } from '../console.ts';
 import { readContents } from '../contents/contents-input.ts';
+import { watchFindings } from '../findings/run-report.ts';
 import { keepWarnings } from '../input/warnings.ts';
 import { Kit } from '../kit.ts';
 import { testBroker } from '../test-broker.ts';
@@ -48,6 +49,7 @@ export async function startControlled(
       consoleTarget: () => consoleTarget(kit, controlled, token),
       security: nodes.current.forConsole.security,
       contentsTarget: () => nodes.current,
+      watchFindings: (flags) => watchFindings(kit.traffic.findings, flags),
       async close() {
         await http.close();
         await controlled.stop();

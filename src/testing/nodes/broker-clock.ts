@@ -2,14 +2,14 @@ import { milliseconds } from '../../base/index.ts';
 import { ENDING, transactionalIdsIn } from '../access/transactions.ts';
 import type { AdvanceOptions, BrokerClock } from '../api/index.ts';
 import { ANY, checkSpelling } from '../input/checks.ts';
-import type { ConnectedMembers } from '../traffic/connected-members.ts';
+import type { Traffic } from '../traffic/traffic.ts';
 import type { Activity } from '../waits/waiting.ts';
 import { scheduleCompaction } from './logs.ts';
 import type { Nodes } from './nodes.ts';
 import { letReplicasCatchUp } from './replication.ts';
 
 /** The clock of all brokers of a test: real time plus all advances. */
-export function brokerClock(nodes: Nodes, members: ConnectedMembers, activity: Activity): BrokerClock {
+export function brokerClock(nodes: Nodes, { members, findings }: Traffic, activity: Activity): BrokerClock {
   return {
     now: () => nodes.clock.now(),
     get ahead() {
@@ -21,6 +21,7 @@ export function brokerClock(nodes: Nodes, members: ConnectedMembers, activity: A
       if (expire !== true && !Array.isArray(expire)) throw new Error('expire must be true or a list of groups');
       const ms = milliseconds(duration);
       await nodes.exclusively(async () => {
+        await findings.observation.inspect();
         // A write of a coordinator that waits for followers would time out.
         await letReplicasCatchUp(nodes);
         if (expire !== true)

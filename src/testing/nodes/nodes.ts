@@ -38,6 +38,10 @@ export class Nodes implements TestTarget {
   readonly client: Client = helperClient(inProcessTransport(() => this.brokers(), THIS_BROKER));
   /** Real time plus all advances. */
   readonly clock = { aheadMs: 0, now: (): number => systemClock.now() + this.clock.aheadMs };
+  readonly readTopicIds = new Set<string>();
+  /** When a node or the network has last changed its state, and when the clock was last advanced; by `systemClock.elapsed`. */
+  changedMs = -Infinity;
+  advancedMs = -Infinity;
   readonly #controllers: Controllers | undefined;
   readonly #network = new NodeNetwork((address) => this.#listenerAt(address));
   readonly #registry = new PortForwarder(() => this.brokers()[0]?.schemaRegistryPort);
@@ -217,6 +221,7 @@ export class Nodes implements TestTarget {
 
   advance(ms: number): void {
     this.clock.aheadMs += ms;
+    this.advancedMs = systemClock.elapsed();
     for (const { process } of this.brokerNodes) process?.advance(ms);
   }
 
@@ -252,6 +257,7 @@ export class Nodes implements TestTarget {
   }
 
   #changed(): void {
+    this.changedMs = systemClock.elapsed();
     [this.#preferred] = this.brokers();
     this.#network.changed();
     this.#registry.targetChanged();

@@ -1,5 +1,13 @@
 import { silentLogger } from '../../base/index.ts';
-import type { ReceivedRecord, RecordMatch, RecordWaitOptions, TestBroker, WaitOptions } from '../api/index.ts';
+import type {
+  FindingOptions,
+  ReceivedRecord,
+  RecordMatch,
+  RecordWaitOptions,
+  TestBroker,
+  WaitOptions,
+} from '../api/index.ts';
+import { describeFindings } from '../findings/describing.ts';
 import { checkType } from '../input/checks.ts';
 import { warn } from '../input/warnings.ts';
 import { describeRecords } from './describing.ts';
@@ -24,6 +32,8 @@ export interface BrokerMatchers<R = Promise<void>> {
   /** Passes if the group is stable. */
   toHaveGroup(group: string, options?: GroupOptions): R;
   toHaveZeroLag(group: string, options?: LagOptions): R;
+  /** Passes if clients have done nothing that would hurt in production, except for the allowed kinds. It does not wait. */
+  toHaveNoFindings(options?: FindingOptions): R;
 }
 
 interface MatcherContext {
@@ -36,12 +46,20 @@ interface MatcherResult {
 }
 
 /** A test broker or a test cluster. */
-type Subject = Pick<TestBroker, 'waitForTopic' | 'waitForRecords' | 'waitForGroup' | 'waitForZeroLag' | 'transcript'>;
+type Subject = Pick<
+  TestBroker,
+  'waitForTopic' | 'waitForRecords' | 'waitForGroup' | 'waitForZeroLag' | 'transcript' | 'findings'
+>;
 
 const SHOWN_REQUESTS = 10;
 
 /** The errors which mean that a condition is false. By name, because the broker can come from another copy of this module. */
 const VERDICTS: ReadonlySet<unknown> = new Set(['WaitTimeoutError', 'TooManyRecordsError']);
+
+function checkSubject(subject: unknown): void {
+  if (typeof (subject as Partial<Subject> | null | undefined)?.waitForRecords !== 'function')
+    throw new Error(`expect() needs a test broker or a test cluster, but got ${kindOf(subject)}`);
+}
 
 /**
  * Turns a wait into a matcher. An error that is no verdict fails the test, also after `.not`.
@@ -53,8 +71,7 @@ async function resultOf(
   options: MatcherOptions,
   wait: (options: WaitOptions) => Promise<string>,
 ): Promise<MatcherResult> {
-  if (typeof (subject as Partial<Subject> | null | undefined)?.waitForRecords !== 'function')
-    throw new Error(`expect() needs a test broker or a test cluster, but got ${kindOf(subject)}`);
+  checkSubject(subject);
   checkType('options', options, ['object']);
   const { during, ...ofWait } = options;
   if (!isNot && during !== undefined) throw new Error('during is for matchers after .not; use timeout');
@@ -120,5 +137,10 @@ export const matchers = {
     return resultOf(this, broker, options, (wait) =>
       broker.waitForZeroLag(group, wait).then(() => `no lag of ${group}`),
     );
+  },
+  async toHaveNoFindings(broker: Subject, options: FindingOptions = {}): Promise<MatcherResult> {
+    checkSubject(broker);
+    const findings = await broker.findings(options);
+    return { pass: findings.length === 0, message: () => `the broker has ${describeFindings(findings)}` };
   },
 };

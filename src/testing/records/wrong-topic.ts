@@ -21,7 +21,7 @@ const wordsOf = (name: string): string[] =>
   (name.match(/[A-Z]+(?![a-z])|[A-Z]?[a-z]+|\d+/g) ?? []).map((word) => word.toLowerCase());
 
 /** Whether two names differ only in case, separators and one slip. `retry-1` and `retry-2`, or `topicA` and `topicB`, do not. */
-function isMisspelt(one: string, other: string): boolean {
+export function isMisspelt(one: string, other: string): boolean {
   const words = wordsOf(one);
   const others = wordsOf(other);
   if (words.join('') === others.join('')) return true;

@@ -3,9 +3,11 @@ import type { BrokerConfig } from '../../config/index.ts';
 import type { GroupEvent } from '../../groups/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import type { StoreFault, StoreOperation } from '../../object-store/index.ts';
-import type { Interceptor } from '../../server/index.ts';
+import type { Interceptor, RunRequest } from '../../server/index.ts';
 import { Faults } from '../faults/faults.ts';
+import { Findings } from '../findings/findings.ts';
 import type { BrokerHooks } from '../nodes/broker-node.ts';
+import type { Nodes } from '../nodes/nodes.ts';
 import { hasMemoryStore, type KitSettings } from '../nodes/settings.ts';
 import { Recorder } from '../recording/recorder.ts';
 import type { Activity } from '../waits/waiting.ts';
@@ -31,6 +33,7 @@ export interface TrafficOptions {
   /** Undefined while the nodes start or stop. */
   readonly image: () => MetadataImage | undefined;
   readonly usedProducerIds: Set<number>;
+  readonly nodes: () => Nodes;
 }
 
 /** The path of each request of a client, on any broker: recorder, observers, faults, and then the handler. */
@@ -42,12 +45,13 @@ export class Traffic implements BrokerHooks {
   readonly returning: ReturningClients;
   readonly emptyReads: EmptyReads;
   readonly faults: Faults;
+  readonly findings: Findings;
   readonly usedProducerIds: Set<number>;
   readonly #activity: Activity;
   readonly #observers: readonly Observer[];
   readonly #isCluster: boolean;
 
-  constructor({ settings, activity, clock, image, usedProducerIds }: TrafficOptions) {
+  constructor({ settings, activity, clock, image, usedProducerIds, nodes }: TrafficOptions) {
     const { brokers, logger, isInMemory } = settings;
     const config = brokers[0]?.config as BrokerConfig;
     const names = (topicId: string): string | undefined => image()?.topics.byId(topicId)?.name;
@@ -65,6 +69,7 @@ export class Traffic implements BrokerHooks {
       hasMemoryStore: hasMemoryStore(settings),
       logger,
     });
+    this.findings = new Findings(nodes, this.faults);
     this.usedProducerIds = usedProducerIds;
     this.#activity = activity;
     this.#isCluster = settings.controller !== undefined;
@@ -74,6 +79,7 @@ export class Traffic implements BrokerHooks {
 
   readonly onGroupEvent = (event: GroupEvent): void => {
     this.history.changed(event);
+    this.findings.observation.groupChanged(event);
     this.#activity.changed();
   };
 
@@ -90,12 +96,14 @@ export class Traffic implements BrokerHooks {
       const exchange = Exchange.read(frame, connection);
       if (exchange === undefined) return run();
       for (const observer of this.#observers) observer.requested(exchange);
-      return this.faults.intercept(nodeId, exchange, (change, other) =>
+      const runObserved: RunRequest = (change, other) =>
         run((given) => {
           const reply = change === undefined ? given : change(given);
           for (const observer of this.#observers) observer.answered?.(exchange, reply);
           return reply;
-        }, other),
+        }, other);
+      return this.findings.observation.observe(nodeId, exchange, runObserved, (next) =>
+        this.faults.intercept(nodeId, exchange, next),
       );
     });
     return this.recorder.recorded(observed, this.#isCluster ? nodeId : undefined);

@@ -3,6 +3,7 @@
 from ._async import AsyncBroker, AsyncFault, start_async
 from ._broker import Broker, BrokerTime, Fault, Snapshot
 from ._control import ConditionError, OttlaError
+from ._findings import Finding
 from ._security import Security
 from ._start import start
 from ._values import (
@@ -29,6 +30,7 @@ __all__ = [
     "ConditionError",
     "Duration",
     "Fault",
+    "Finding",
     "GroupMember",
     "Header",
     "OttlaError",

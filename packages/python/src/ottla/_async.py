@@ -140,6 +140,8 @@ class AsyncBroker(ModuleNames):
     wait_for_zero_lag = _awaitable(Broker.wait_for_zero_lag)
     wait_for_transaction = _awaitable(Broker.wait_for_transaction)
     clear_faults = _awaitable(Broker.clear_faults)
+    findings = _awaitable(Broker.findings)
+    assert_no_findings = _awaitable(Broker.assert_no_findings)
     explain = _awaitable(Broker.explain)
     requests = _awaitable(Broker.requests)
     transcript = _awaitable(Broker.transcript)

@@ -10,6 +10,7 @@ from datetime import datetime, timedelta, timezone
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple, TypeAlias
 
 from ._control import BLOCKED, ConditionError, Control, OttlaError, is_in_event_loop, seconds_of, without_none
+from ._findings import Finding, finding
 from ._process import Process
 from ._records import Encoder, Predicates, is_list
 from ._security import Security, client_settings
@@ -341,6 +342,20 @@ class Broker(ModuleNames):
 
     def clear_faults(self) -> None:
         self._control.call("clearFaults")
+
+    def findings(self, *, allow: Sequence[str] = ()) -> list[Finding]:
+        """What clients have done that would hurt in production, except for the allowed kinds."""
+        return [finding(each) for each in self._findings(allow)["findings"]]
+
+    def assert_no_findings(self, *, allow: Sequence[str] = ()) -> None:
+        """Raises `ConditionError` if there are findings other than the allowed kinds."""
+        __tracebackhide__ = True
+        answer = self._findings(allow)
+        if answer["findings"]:
+            raise ConditionError(answer["text"], "findings")
+
+    def _findings(self, allow: Sequence[str]) -> Any:
+        return self._control.call("findings", {"allow": [allow] if isinstance(allow, str) else list(allow)})
 
     def explain(self, group: str) -> str:
         """One line for each state change of a group, with its reason."""

@@ -36,7 +36,7 @@ class OttlaError(Exception):
 
 
 class ConditionError(OttlaError, AssertionError):
-    """The condition of a wait is false: `code` is `timeout` or `tooManyRecords`."""
+    """The condition of a wait is false: `code` is `timeout` or `tooManyRecords`. Or it is `findings`."""
 
 
 def is_in_event_loop() -> bool:

@@ -10,6 +10,7 @@ import { Empty, Loaded } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { toast } from '../parts/toast.tsx';
 import { linkWith, replaceQuery, useRoute } from '../route.ts';
+import { Findings } from './findings.tsx';
 
 const CONTROL_MS = 1_000;
 const APIS = [
@@ -41,7 +42,7 @@ export function ControlPage(): JSX.Element {
   const control = useCall('control', {}, CONTROL_MS);
   const mayChange = useCall('status', {}).data?.isReadOnly === false;
   return (
-    <Page title="Control" facts="The clock, faults and requests of this test broker">
+    <Page title="Control" facts="The clock, faults, findings and requests of this test broker">
       {control.failure?.kind === 'token' ? (
         <TokenForm />
       ) : (
@@ -52,6 +53,7 @@ export function ControlPage(): JSX.Element {
                 <Clock {...state} mayChange={mayChange} />
                 <Faults {...state} mayChange={mayChange} />
               </div>
+              <Findings />
               <Requests {...state} />
             </>
           )}

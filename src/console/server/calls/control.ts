@@ -26,28 +26,31 @@ export function checkControl(
 /** `checkControl` has passed. */
 const controlOf = ({ target }: Session): ConsoleControl => target.control as ConsoleControl;
 
-export const controlCalls: Handlers<'control' | 'request' | 'addFault' | 'removeFault' | 'advanceClock'> = {
-  control: async (session) => controlOf(session).state(),
+export const controlCalls: Handlers<'control' | 'findings' | 'request' | 'addFault' | 'removeFault' | 'advanceClock'> =
+  {
+    control: async (session) => controlOf(session).state(),
 
-  async request(session, input) {
-    const found = controlOf(session).request(input.whole('id'));
-    if (found === undefined) throw new Refusal('missing', 'the request is no longer recorded');
-    return { request: JSON.stringify(found.request ?? null), answer: JSON.stringify(found.answer ?? null) };
-  },
+    findings: (session) => controlOf(session).findings(),
 
-  async addFault(session, input) {
-    await checking(() => controlOf(session).addFault(input.object('rule').all));
-    return null;
-  },
+    async request(session, input) {
+      const found = controlOf(session).request(input.whole('id'));
+      if (found === undefined) throw new Refusal('missing', 'the request is no longer recorded');
+      return { request: JSON.stringify(found.request ?? null), answer: JSON.stringify(found.answer ?? null) };
+    },
 
-  async removeFault(session, input) {
-    controlOf(session).removeFault(input.whole('id'));
-    return null;
-  },
+    async addFault(session, input) {
+      await checking(() => controlOf(session).addFault(input.object('rule').all));
+      return null;
+    },
 
-  async advanceClock(session, input) {
-    await checking(() => controlOf(session).advance(input.text('duration')));
-    session.sampler.outdate();
-    return null;
-  },
-};
+    async removeFault(session, input) {
+      controlOf(session).removeFault(input.whole('id'));
+      return null;
+    },
+
+    async advanceClock(session, input) {
+      await checking(() => controlOf(session).advance(input.text('duration')));
+      session.sampler.outdate();
+      return null;
+    },
+  };

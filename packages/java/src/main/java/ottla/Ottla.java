@@ -260,6 +260,19 @@ public final class Ottla implements AutoCloseable {
         control.call("clearFaults");
     }
 
+    /** What clients have done that would hurt in production, except for the allowed kinds. */
+    public List<Finding> findings(String... allow) {
+        return Json.list(control.call("findings", Json.of("allow", List.of(allow))), "findings", Finding::of);
+    }
+
+    /** Throws an {@link AssertionError} if there are findings other than the allowed kinds. */
+    public void assertNoFindings(String... allow) {
+        JsonObject answer = control.call("findings", Json.of("allow", List.of(allow)));
+        if (!answer.getArray("findings").isEmpty()) {
+            throw new AssertionError(answer.getString("text"));
+        }
+    }
+
     /** One line for each state change of a group, with its reason. */
     public String explain(String group) {
         return control.call("explain", Json.of("group", group)).getString("text");

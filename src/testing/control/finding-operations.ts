@@ -1,0 +1,40 @@
+import { describeFindings } from '../findings/describing.ts';
+import { FINDING_KINDS } from '../findings/kinds.ts';
+import { operation, type Operations } from './operation.ts';
+import { about, integer, listOf, named, object, oneOf, orNull, text, whole } from './schema.ts';
+
+const kind = named('FindingKind', oneOf(...FINDING_KINDS));
+
+const evidence = object(
+  {
+    offsets: listOf(object({ partition: whole, offset: whole })),
+    requests: listOf(object({ at: text, api: text, version: integer, nodeId: whole, connection: whole })),
+  },
+  { topic: text, group: text, transactionalId: text, kind },
+);
+
+const finding = named(
+  'Finding',
+  object({
+    kind,
+    severity: oneOf('error', 'warning'),
+    message: text,
+    fix: text,
+    count: whole,
+    client: orNull(object({ id: text, library: text })),
+    evidence,
+  }),
+);
+
+export const findingOperations: Operations = {
+  findings: operation({
+    does: 'Returns what clients have done that would hurt in production',
+    takes: { allow: about('Leaves out these kinds', listOf(kind)) },
+    gives: { findings: listOf(finding), text: about('The findings for the output of a failed test', text) },
+    hasConditions: true,
+    run: async (broker, { allow = [] }) => {
+      const findings = await broker.findings({ allow });
+      return { findings, text: describeFindings(findings) };
+    },
+  }),
+};

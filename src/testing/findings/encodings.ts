@@ -1,0 +1,164 @@
+/** `wrong-encoding`: the subjects `TOPIC-key` and `TOPIC-value` say what a topic holds. */
+import { isError, messageOf, systemClock, within } from '../../base/index.ts';
+import { SCHEMAS_TOPIC } from '../../registry/index.ts';
+import {
+  hasSchemaId,
+  schemaHeaderOf,
+  Serde,
+  type Decoded,
+  type Encoder,
+  type Part,
+  type RegistryClient,
+} from '../../serde/index.ts';
+import { RecordBatch } from '../../wire/records/index.ts';
+import type { Nodes } from '../nodes/nodes.ts';
+import { registryOf } from '../records/registry-access.ts';
+import { FIXES } from './fixes.ts';
+import type { Report } from './report.ts';
+import { cursorOf, placeName } from './stored-records.ts';
+import type { WrittenRange } from './written-range.ts';
+
+const MAX_HELD_BYTES = 32 * 1024 * 1024;
+const REGISTRY_TIMEOUT_MS = 20_000;
+const PARTS: readonly Part[] = ['key', 'value'];
+
+interface Misfit {
+  readonly text: string;
+  readonly isProven: boolean;
+}
+
+export class Encodings {
+  readonly #nodes: Nodes;
+  readonly #report: Report;
+  #held: { readonly range: WrittenRange; readonly batch: RecordBatch }[] = [];
+  #heldBytes = 0;
+
+  constructor(nodes: Nodes, report: Report) {
+    this.#nodes = nodes;
+    this.#report = report;
+  }
+
+  get hasRegistry(): boolean {
+    return this.#nodes.first.settings.schemaRegistry !== undefined;
+  }
+
+  /** Whether a schema may be registered. */
+  get isUsed(): boolean {
+    return this.hasRegistry && this.#nodes.latestImage?.topics.byName(SCHEMAS_TOPIC) !== undefined;
+  }
+
+  get isDue(): boolean {
+    return this.#heldBytes > MAX_HELD_BYTES / 8;
+  }
+
+  /** Keeps a copy for `check`, which must wait for the registry. */
+  hold(range: WrittenRange, batch: RecordBatch): void {
+    if (this.#heldBytes > MAX_HELD_BYTES)
+      return this.#report.blind(
+        'wrong-encoding',
+        `more than ${MAX_HELD_BYTES >> 20} MiB were deleted before their check`,
+      );
+    this.#held.push({ range, batch: new RecordBatch(Buffer.from(batch.bytes)) });
+    this.#heldBytes += batch.sizeInBytes;
+  }
+
+  clear(): void {
+    this.#held = [];
+    this.#heldBytes = 0;
+  }
+
+  async check(): Promise<void> {
+    if (this.#held.length === 0) return;
+    const held = this.#held;
+    this.clear();
+    try {
+      const registry = registryOf(this.#nodes);
+      const listed = await within(
+        systemClock,
+        REGISTRY_TIMEOUT_MS,
+        registry.request<string[]>('GET', '/subjects'),
+        undefined,
+      );
+      if (listed === undefined) throw new Error('it does not respond');
+      const subjects = new Set(listed);
+      const schemas = new Schemas(registry);
+      for (const { range, batch } of held)
+        for (const part of PARTS)
+          if (subjects.has(`${range.topic.name}-${part}`)) await this.#checkBatch(schemas, range, batch, part);
+    } catch (error) {
+      this.#report.blind('wrong-encoding', `the schema registry could not be used: ${messageOf(error)}`);
+    }
+  }
+
+  async #checkBatch(schemas: Schemas, range: WrittenRange, batch: RecordBatch, part: Part): Promise<void> {
+    const { topic, partition, request } = range;
+    const subject = `${topic.name}-${part}`;
+    for (const cursor = cursorOf(batch); cursor.next();) {
+      const { offset, [part]: bytes } = cursor;
+      const misfit = bytes && (await schemas.misfitOf(subject, bytes, schemaHeaderOf(cursor.headers(), part)));
+      if (!misfit) continue;
+      this.#report.add({
+        kind: 'wrong-encoding',
+        severity: misfit.isProven ? 'error' : 'warning',
+        client: request.client,
+        message:
+          `The ${part} at offset ${offset} of ${placeName(range)} ${misfit.isProven ? 'does' : 'may'} not fit the ` +
+          `subject ${subject}: ${misfit.text}.`,
+        fix: FIXES.serializer,
+        topic: topic.name,
+        offsets: [{ partition, offset }],
+        requests: [request],
+      });
+    }
+  }
+}
+
+/** Asks the registry once about each schema. */
+class Schemas {
+  readonly #registry: RegistryClient;
+  readonly #serde: Serde;
+  readonly #subjects = new Map<number, readonly string[]>();
+  readonly #encoders = new Map<number, Encoder>();
+
+  constructor(registry: RegistryClient) {
+    this.#registry = registry;
+    this.#serde = new Serde(registry);
+  }
+
+  async misfitOf(subject: string, bytes: Buffer, header: Buffer | undefined): Promise<Misfit | undefined> {
+    if (!hasSchemaId(bytes, header)) return { text: 'it has no schema id', isProven: true };
+    let decoded: Decoded | undefined;
+    try {
+      decoded = await this.#serde.decode(bytes, header);
+    } catch (error) {
+      if (isError(error, 'DecodeError')) return { text: error.message, isProven: true };
+      throw error;
+    }
+    // An id of another context of the registry is unknown in the default one.
+    if (decoded === undefined) return { text: 'its schema id is not registered', isProven: false };
+    return (await this.#invalidJson(decoded)) ?? this.#otherSubject(subject, decoded.schemaId);
+  }
+
+  /** Only the encoder of a JSON Schema validates. */
+  async #invalidJson({ type, schemaId: id, value, json }: Decoded): Promise<Misfit | undefined> {
+    if (type !== 'JSON') return undefined;
+    const encode = this.#encoders.get(id) ?? (await this.#serde.encoder({ id }));
+    this.#encoders.set(id, encode);
+    try {
+      encode(value, json);
+      return undefined;
+    } catch (error) {
+      return { text: messageOf(error), isProven: true };
+    }
+  }
+
+  /** A subject that is named after a record type can belong to any topic. */
+  async #otherSubject(subject: string, id: number): Promise<Misfit | undefined> {
+    const subjects =
+      this.#subjects.get(id) ??
+      (await this.#registry.request<string[]>('GET', `/schemas/ids/${id}/subjects?deleted=true`));
+    this.#subjects.set(id, subjects);
+    const isOfOthers = subjects.length > 0 && subjects.every((each) => each !== subject && /-(key|value)$/.test(each));
+    return isOfOthers ? { text: `its schema ${id} belongs to ${subjects.join(', ')}`, isProven: false } : undefined;
+  }
+}

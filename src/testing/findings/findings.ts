@@ -1,0 +1,106 @@
+/** Finds what the clients of a test do that would hurt in production (docs/testing/findings.md). */
+import { holdProcess, sleep, systemClock, within } from '../../base/index.ts';
+import { ENDING, transactionalIdsIn } from '../access/transactions.ts';
+import type { Finding, FindingKind, FindingMethods } from '../api/index.ts';
+import type { Faults } from '../faults/faults.ts';
+import type { Nodes } from '../nodes/nodes.ts';
+import { logEnds } from '../nodes/replication.ts';
+import { describeFindings } from './describing.ts';
+import { allowedKinds, withoutAllowed } from './kinds.ts';
+import { Observation } from './observation.ts';
+import type { Report } from './report.ts';
+import { placeKey } from './stored-records.ts';
+
+/** The longest wait for the markers of aborted transactions. */
+const MARKERS_MS = 2_000;
+const RECHECK_MS = 5;
+
+/** Gets the findings of some brokers before a test forgets them. Only `ottla run` has one, because the last check takes time. */
+export interface Archive {
+  readonly report: Report;
+  readonly sources: Set<Findings>;
+}
+
+export class Findings {
+  readonly #nodes: () => Nodes;
+  readonly #faults: Faults;
+  readonly #oldEnds = new Map<string, number>();
+  #observation: Observation | undefined;
+  #archive: Archive | undefined;
+
+  /** @param nodes is called at the first request, because the nodes need the traffic for their start */
+  constructor(nodes: () => Nodes, faults: Faults) {
+    this.#nodes = nodes;
+    this.#faults = faults;
+  }
+
+  get observation(): Observation {
+    return (this.#observation ??= new Observation(this.#nodes(), this.#faults, this.#oldEnds));
+  }
+
+  /** Call it after the start: the records of a data folder or a snapshot are not those of the test. */
+  noteOldRecords(): void {
+    for (const { topic: name, topicId: id, partition, offset } of logEnds(this.#nodes()))
+      if (offset > 0) this.#oldEnds.set(placeKey({ topic: { name, id }, partition }), offset);
+  }
+
+  async list(allow: readonly FindingKind[]): Promise<Finding[]> {
+    await this.#nodes().ready();
+    return withoutAllowed(await this.#current(), allow);
+  }
+
+  get archive(): Archive | undefined {
+    return this.#archive;
+  }
+
+  keepIn(archive: Archive | undefined): void {
+    this.#archive = archive;
+    archive?.sources.add(this);
+  }
+
+  /** Call it before a clear or a reset. */
+  async keep(): Promise<void> {
+    const archive = this.#archive;
+    if (archive !== undefined) for (const finding of await this.#current()) archive.report.merge(finding);
+  }
+
+  /** Gives the last findings to the archive. */
+  async end(): Promise<void> {
+    await this.keep();
+    this.#archive?.sources.delete(this);
+    this.#archive = undefined;
+  }
+
+  /** Forgets everything about the clients, whose connections are closed. */
+  reset(): void {
+    this.#observation = undefined;
+  }
+
+  async #current(): Promise<Finding[]> {
+    const { observation } = this;
+    await holdProcess(this.#awaitMarkers(observation.abortedMs + MARKERS_MS));
+    return holdProcess(observation.findings());
+  }
+
+  async #awaitMarkers(untilMs: number): Promise<void> {
+    for (let leftMs; (leftMs = untilMs - systemClock.elapsed()) > 0; await sleep(systemClock, RECHECK_MS)) {
+      // During an outage, the transaction is not aborted in the logs yet.
+      const ending = transactionalIdsIn(this.#nodes(), ENDING).catch(() => []);
+      if ((await within(systemClock, leftMs, ending, [])).length === 0) return;
+    }
+  }
+}
+
+class FindingsError extends Error {
+  override name = 'FindingsError';
+}
+
+export function findingMethods(findings: Findings): FindingMethods {
+  return {
+    findings: async (options = {}) => findings.list(allowedKinds(options)),
+    async assertNoFindings(options = {}) {
+      const found = await findings.list(allowedKinds(options));
+      if (found.length > 0) throw new FindingsError(describeFindings(found));
+    },
+  };
+}

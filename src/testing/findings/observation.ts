@@ -1,0 +1,176 @@
+/** The checks of one state of the brokers, from a start or a reset to the next reset. */
+import { systemClock } from '../../base/index.ts';
+import type { GroupEvent } from '../../groups/index.ts';
+import type { BegunRequest, RunRequest } from '../../server/index.ts';
+import { DeleteRecords, DeleteTopics } from '../../wire/messages/index.ts';
+import type { Finding } from '../api/index.ts';
+import type { Faults } from '../faults/faults.ts';
+import type { Nodes } from '../nodes/nodes.ts';
+import type { Exchange } from '../traffic/exchange.ts';
+import { AutomaticTopics } from './automatic-topics.ts';
+import type { Check, Outcome } from './check.ts';
+import { Clients, type Link, type SeenRequest } from './clients.ts';
+import { Encodings } from './encodings.ts';
+import { Members } from './members.ts';
+import { checkVersion } from './old-versions.ts';
+import { Producers } from './producers.ts';
+import { Reads } from './reads.ts';
+import { Report } from './report.ts';
+import { Retries } from './retries.ts';
+import { Skips } from './skips.ts';
+import { StoredRecords } from './stored-records.ts';
+import { Transactions } from './transactions.ts';
+import { Writes } from './writes.ts';
+
+export class Observation {
+  readonly #nodes: Nodes;
+  readonly #report = new Report();
+  readonly #stored: StoredRecords;
+  readonly #clients = new Clients((link) => this.#closed(link));
+  readonly #writes: Writes;
+  readonly #members: Members;
+  readonly #transactions: Transactions;
+  readonly #checks: readonly Check[];
+  readonly #checksByApi = new Map<number, Check[]>();
+  #order = 0;
+
+  /** @param oldEnds the log end offsets before the test, by `placeKey` */
+  constructor(nodes: Nodes, faults: Faults, oldEnds: ReadonlyMap<string, number>) {
+    const stored = new StoredRecords(nodes, faults);
+    const context = { report: this.#report, stored };
+    const transactions = new Transactions(context, () => nodes.clock.now());
+    const reads = new Reads(context, (place) => transactions.hasRecords(place));
+    const members = new Members(context, {
+      isCalmSince: (ms) => nodes.changedMs < ms && nodes.brokers().length === nodes.brokerNodes.length,
+      hasAdvancedSince: (ms) => nodes.advancedMs >= ms,
+    });
+    this.#nodes = nodes;
+    this.#stored = stored;
+    this.#writes = new Writes(context, new Encodings(nodes, this.#report));
+    this.#members = members;
+    this.#transactions = transactions;
+    this.#checks = [
+      this.#writes,
+      new Retries(context),
+      new Producers(context),
+      transactions,
+      reads,
+      members,
+      new Skips(context, { reads, members, oldEnds }),
+      new AutomaticTopics(context, () => new Set([...reads.topicIds(), ...nodes.readTopicIds])),
+    ];
+    for (const check of this.#checks)
+      for (const { request } of check.apis)
+        this.#checksByApi.set(request.apiKey, [...(this.#checksByApi.get(request.apiKey) ?? []), check]);
+  }
+
+  get abortedMs(): number {
+    return this.#transactions.abortedMs;
+  }
+
+  /**
+   * Shows a request and its outcome to the checks.
+   * @param applyFaults passes the request on to the function that it gets, or holds, changes or answers it
+   */
+  observe(
+    nodeId: number,
+    exchange: Exchange,
+    run: RunRequest,
+    applyFaults: (run: RunRequest) => BegunRequest,
+  ): BegunRequest {
+    const link = this.#clients.linkOf(exchange, nodeId);
+    const request: SeenRequest = {
+      api: exchange.api.name,
+      version: exchange.version,
+      client: link.client,
+      link,
+      order: ++this.#order,
+      arrivedMs: systemClock.elapsed(),
+      atMs: this.#nodes.clock.now(),
+    };
+    const outcomes = this.#requested(exchange, request);
+    // Stays false if a fault holds, changes or answers the request.
+    let isPlain = false;
+    let hasReturned = false;
+    const begun = applyFaults((change, frame) => {
+      isPlain = !hasReturned && change === undefined && frame === undefined;
+      this.#beforeDeletion(exchange);
+      for (const outcome of outcomes) outcome.handled?.();
+      return run((result) => {
+        const response = change === undefined ? result : change(result);
+        for (const outcome of outcomes) outcome.answered?.(result, response);
+        if (isPlain) for (const outcome of outcomes) outcome.ended?.(!link.context.isClosed);
+        return response;
+      }, frame);
+    });
+    hasReturned = true;
+    if (!isPlain) followFault(request, begun, outcomes);
+    return begun;
+  }
+
+  groupChanged(event: GroupEvent): void {
+    this.#members.changed(event);
+  }
+
+  /** Checks the records that are in the logs now. Call it before retention or compaction can delete some. */
+  async inspect(): Promise<void> {
+    await this.#writes.scan();
+    for (const check of this.#checks) check.inspect?.();
+  }
+
+  async findings(): Promise<Finding[]> {
+    await this.inspect();
+    const standing = new Report();
+    for (const check of this.#checks) check.standing?.(standing);
+    const all = new Report();
+    for (const finding of [...this.#report.findings, ...standing.findings]) all.merge(finding);
+    return all.findings;
+  }
+
+  clear(): void {
+    for (const check of this.#checks) check.clear?.();
+    this.#report.clear();
+  }
+
+  #requested(exchange: Exchange, request: SeenRequest): Outcome[] {
+    checkVersion(this.#report, exchange, request);
+    const outcomes: Outcome[] = [];
+    for (const check of this.#checksByApi.get(exchange.api.apiKey) ?? []) {
+      const outcome = check.requested(exchange, request);
+      if (outcome !== undefined) outcomes.push(outcome);
+    }
+    return outcomes;
+  }
+
+  #beforeDeletion(exchange: Exchange): void {
+    const deletion = exchange.bodyOf(DeleteTopics.request);
+    const named =
+      exchange.bodyOf(DeleteRecords.request)?.topics ??
+      (deletion && [...deletion.topics, ...deletion.topicNames.map((name) => ({ name }))]);
+    if (named === undefined) return;
+    this.#writes.scanNow(new Set(named.flatMap((each) => this.#stored.topicOf(each)?.id ?? [])));
+    for (const check of this.#checks) check.inspect?.();
+  }
+
+  #closed(link: Link): void {
+    const node = this.#nodes.brokerNodes.find(({ nodeId }) => nodeId === link.nodeId);
+    if (link.disturbedRequests > 0 || node?.state !== 'running') link.isBroken = true;
+    for (const check of this.#checks) check.closed?.(link);
+  }
+}
+
+/** The client is not to blame for what happens until this request has ended. */
+function followFault({ client, link }: SeenRequest, begun: BegunRequest, outcomes: readonly Outcome[]): void {
+  client.disturbedRequests++;
+  link.disturbedRequests++;
+  const end = (isDelivered: boolean): void => {
+    client.disturbedRequests--;
+    link.disturbedRequests--;
+    client.disturbedAtMs = systemClock.elapsed();
+    link.isBroken ||= !isDelivered;
+    for (const outcome of outcomes) outcome.ended?.(isDelivered);
+  };
+  const answered = (): void => end(begun.closing === undefined && !link.context.isClosed);
+  if (begun.reply instanceof Promise) begun.reply.then(answered, () => end(false));
+  else answered();
+}

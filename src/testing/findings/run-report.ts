@@ -1,0 +1,37 @@
+/** The findings of `ottla run`: those of all tests of its command, also from before a reset and from forks. */
+import { dirname, resolve } from 'node:path';
+import { diskFileSystem } from '../../base/index.ts';
+import type { FindingFlags } from '../../launch/index.ts';
+import type { FindingKind } from '../api/index.ts';
+import { describeFindings } from './describing.ts';
+import type { Archive, Findings } from './findings.ts';
+import { junitXml } from './junit.ts';
+import { allowedKinds, withoutAllowed } from './kinds.ts';
+import { Report } from './report.ts';
+
+const EXIT_FINDINGS = 3;
+
+/**
+ * Throws FileError before the command has run if the report cannot be written. Returns the function that reports after the command,
+ * and turns its exit code into that of the run.
+ */
+export function watchFindings(findings: Findings, flags: FindingFlags): (code: number) => Promise<number> {
+  const allow = allowedKinds({ allow: (flags.allowFindings ?? []) as readonly FindingKind[] });
+  const path = flags.findingsJunit && resolve(flags.findingsJunit);
+  if (path) {
+    diskFileSystem.makeDirectory(dirname(path));
+    // The report of an earlier run must not stand for one that is killed.
+    diskFileSystem.replaceFile(path, '');
+    diskFileSystem.remove(path);
+  }
+  const archive: Archive = { report: new Report(), sources: new Set() };
+  findings.keepIn(archive);
+  return async (code) => {
+    for (const source of archive.sources) await source.end();
+    const found = withoutAllowed(archive.report.findings, allow);
+    if (found.length > 0)
+      await new Promise((written) => process.stderr.write(`ottla: ${describeFindings(found)}\n`, written));
+    if (path) diskFileSystem.replaceFile(path, junitXml(archive.report.findings, allow));
+    return code === 0 && found.length > 0 && flags.failOnFindings === true ? EXIT_FINDINGS : code;
+  };
+}

@@ -1,0 +1,112 @@
+/** The checks read records from the logs when findings are asked for, so that producing costs nearly nothing. */
+import { messageOf } from '../../base/index.ts';
+import type { Topic } from '../../metadata/index.ts';
+import type { PartitionLog } from '../../storage/index.ts';
+import { MAX_DECOMPRESSED_BYTES, openRecords, type RecordBatch, type RecordCursor } from '../../wire/records/index.ts';
+import type { FindingKind } from '../api/index.ts';
+import type { Faults } from '../faults/faults.ts';
+import { isApplicationTopic, logOf } from '../nodes/logs.ts';
+import type { Nodes } from '../nodes/nodes.ts';
+import type { Report } from './report.ts';
+
+/** A partition of a topic that is not created again meanwhile. */
+export interface Place {
+  readonly topic: Pick<Topic, 'name' | 'id'>;
+  readonly partition: number;
+}
+
+export const placeName = ({ topic, partition }: Place): string => `${topic.name}-${partition}`;
+export const placeKey = ({ topic, partition }: Place): string => `${topic.id} ${partition}`;
+
+export const cursorOf = (batch: RecordBatch): RecordCursor =>
+  openRecords(batch, { maxBytes: MAX_DECOMPRESSED_BYTES, offsets: 'any offsets' });
+
+/** A topic as requests and responses name it. */
+interface NamedTopic {
+  readonly name?: string | null | undefined;
+  readonly topic?: string | undefined;
+  readonly topicId?: string | undefined;
+}
+
+export class StoredRecords {
+  readonly #nodes: Nodes;
+  readonly #faults: Faults;
+
+  constructor(nodes: Nodes, faults: Faults) {
+    this.#nodes = nodes;
+    this.#faults = faults;
+  }
+
+  /** Undefined for a topic that does not exist or belongs to the broker. */
+  topicOf({ name, topic, topicId = '' }: NamedTopic): Topic | undefined {
+    const topics = this.#nodes.latestImage?.topics;
+    const given = name || topic;
+    const found = given ? topics?.byName(given) : topics?.byId(topicId);
+    return found !== undefined && isApplicationTopic({ topic: found.name }) ? found : undefined;
+  }
+
+  /** False during a start, whose last steps come after the listeners are open. */
+  get hasMetadata(): boolean {
+    return this.#nodes.latestImage !== undefined;
+  }
+
+  topics(): Topic[] {
+    return [...(this.#nodes.latestImage?.topics ?? [])].filter(({ name }) => isApplicationTopic({ topic: name }));
+  }
+
+  isDeleted({ topic }: Place): boolean {
+    const topics = this.#nodes.latestImage?.topics;
+    return topics !== undefined && topics.byId(topic.id) === undefined;
+  }
+
+  /** The log of the leader; undefined if there is none. */
+  logOf({ topic, partition }: Place): PartitionLog | undefined {
+    const leader = this.#nodes.latestImage?.topics.partition(topic.name, partition)?.leader;
+    const broker = this.#nodes.brokerNodes.find(({ nodeId }) => nodeId === leader)?.broker;
+    const log = broker && logOf(broker, { topic: topic.name, partition });
+    return log?.topicId === topic.id && !log.isOffline ? log : undefined;
+  }
+
+  /** Like `logOf`, but undefined while a fault waits for a disk operation, which a read of a check must not trigger. */
+  readableLogOf(place: Place): PartitionLog | undefined {
+    return [...this.#faults.active].some(({ rule }) => rule.disk !== undefined) ? undefined : this.logOf(place);
+  }
+
+  /** Returns undefined, and reports the check as blind, if the log cannot be read. */
+  read<T>(place: Place, blind: readonly [Report, FindingKind], read: (log: PartitionLog) => T): T | undefined {
+    const [report, kind] = blind;
+    const log = this.readableLogOf(place);
+    try {
+      if (log !== undefined) return read(log);
+      report.blind(kind, `${place.topic.name} ${this.isDeleted(place) ? 'was deleted' : 'could not be read'}`);
+    } catch (error) {
+      report.blind(kind, `${place.topic.name} could not be read: ${messageOf(error)}`);
+    }
+    return undefined;
+  }
+}
+
+/** The batches with records that a log still has between two offsets, without markers. */
+export function* dataBatches(log: PartitionLog, from: number, to: number): Generator<RecordBatch, void, undefined> {
+  const start = Math.max(from, log.logStartOffset, log.localStartOffset);
+  for (const batch of log.batches(start, log.logEndOffset)) {
+    if (batch.baseOffset >= to || start >= to) return;
+    if (!batch.isControl && batch.recordCount > 0) yield batch;
+  }
+}
+
+export const isAborted = (log: PartitionLog, batch: RecordBatch): boolean =>
+  batch.isTransactional &&
+  log
+    .abortedTransactions(batch.baseOffset, batch.baseOffset + 1)
+    .some(({ producerId }) => producerId === batch.producerId);
+
+/** The first offset between the two that a consumer with `read_committed` would get a record for. */
+export function firstRecordIn(log: PartitionLog, from: number, to: number): number | undefined {
+  for (const batch of dataBatches(log, from, Math.min(to, log.lastStableOffset))) {
+    if (isAborted(log, batch)) continue;
+    for (const cursor = cursorOf(batch); cursor.next();)
+      if (cursor.offset >= Math.max(from, log.logStartOffset) && cursor.offset < to) return cursor.offset;
+  }
+  return undefined;
+}

@@ -1,0 +1,19 @@
+import type { SeenRequest } from './clients.ts';
+import type { Place } from './stored-records.ts';
+
+/** A time in which a topic keeps its number of partitions. */
+export interface Layout {
+  readonly partitions: number;
+  /** A client that was here before this time may still use an earlier number. */
+  readonly sinceMs: number;
+}
+
+/** Consecutive offsets that one connection has written. */
+export interface WrittenRange extends Place {
+  from: number;
+  to: number;
+  /** The first of its requests. */
+  readonly request: SeenRequest;
+  /** Undefined if the keys of these records say nothing. */
+  readonly layout: Layout | undefined;
+}

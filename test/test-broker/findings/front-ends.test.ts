@@ -1,0 +1,137 @@
+/** The ways to get findings, and when they are forgotten. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, describe, expect, test } from '@jest/globals';
+import { controlApp } from '../../../src/testing/control/control-app.ts';
+import { matchers, type FindingOptions, type TestBroker } from '../../../src/testing/index.ts';
+import { Produce } from '../../../src/wire/messages/index.ts';
+import { batchOf, client } from '../../kit/broker.ts';
+import { COMMAND, endAll, ottla, SHELL } from '../../kit/command.ts';
+import { broker, kindsOf } from './stage.ts';
+
+afterEach(endAll);
+
+const headers = { 'content-type': 'application/json', host: 'localhost' };
+
+async function writeUnsafely(started: TestBroker, ...clientIds: string[]): Promise<void> {
+  const wire = await client(started);
+  const topicData = [{ name: 'orders', partitionData: [{ index: 0, records: batchOf(['coffee']) }] }];
+  for (const clientId of clientIds) await wire.request(Produce, 9, { acks: 1, timeoutMs: 1_000, topicData }, clientId);
+}
+
+/** Each resolves to the text of the failure, or to nothing if the test would pass. */
+const FRONT_ENDS: Readonly<Record<string, (started: TestBroker, options: FindingOptions) => Promise<string>>> = {
+  assertNoFindings: (started, options) => started.assertNoFindings(options).then(() => '', String),
+  toHaveNoFindings: (started, options) =>
+    matchers.toHaveNoFindings(started, options).then(({ pass, message }) => (pass ? '' : message()), String),
+  'the control API': async (started, options) => {
+    const response = await controlApp(started).request('/findings', {
+      method: 'POST',
+      headers,
+      body: JSON.stringify(options),
+    });
+    const { findings, text, error } = (await response.json()) as { findings?: []; text?: string; error?: string };
+    return findings?.length === 0 ? '' : (text ?? error ?? '');
+  },
+};
+
+test.each(Object.entries(FRONT_ENDS))('%s fails for a finding, unless its kind is allowed', async (_, failureOf) => {
+  const started = await broker({ topics: ['orders'] });
+  expect(await failureOf(started, {})).toBe('');
+  await writeUnsafely(started, 'shop\x1b[2J\x9b');
+  expect(await failureOf(started, { allow: ['read-aborted'] })).toMatch(
+    /warning unsafe-acks, client "shop\\u001b\[2J\\u009b"\n.*orders with acks=1.*\n {2}Fix: Set acks=all.\n {2}Request: .* Produce v9/,
+  );
+  expect(await failureOf(started, { allow: ['unsafe-acks'] })).toBe('');
+  expect(await failureOf(started, { allow: ['unsafe-ack' as 'unsafe-acks'] })).toMatch(/read-aborted/);
+  expect(await failureOf(started, { allowed: [] } as FindingOptions)).toMatch(/has no allowed/);
+});
+
+test.each(['clear', 'reset'] as const)('%s forgets the findings, and asking does not', async (forget) => {
+  const started = await broker({ topics: ['orders'] });
+  await writeUnsafely(started, 'shop');
+  expect([await kindsOf(started), await kindsOf(started)]).toEqual([['warning unsafe-acks'], ['warning unsafe-acks']]);
+  await started[forget]();
+  expect(await kindsOf(started)).toEqual([]);
+  await writeUnsafely(started, 'shop');
+  expect(await started.findings()).toMatchObject([{ count: 1 }]);
+});
+
+test('keeps 100 findings of a kind, and says that there are more', async () => {
+  const started = await broker({ topics: ['orders'] });
+  await writeUnsafely(started, ...Array.from({ length: 120 }, (_, at) => `shop ${at}`));
+  const findings = await started.findings();
+  expect([findings.length, findings.at(-1)]).toMatchObject([
+    101,
+    { kind: 'incomplete', count: 20, evidence: { kind: 'unsafe-acks' } },
+  ]);
+});
+
+test('a stopped broker refuses, instead of reporting nothing', async () => {
+  const started = await broker();
+  await started.stop();
+  await expect(started.findings()).rejects.toThrow('the broker is stopped');
+});
+
+test('the console shows the findings', async () => {
+  const started = await broker({ topics: ['orders'] });
+  await writeUnsafely(started, 'shop');
+  const response = await fetch(`${await started.openConsole()}/api/findings`, { method: 'POST' });
+  expect(await response.json()).toMatchObject([{ kind: 'unsafe-acks', client: { id: 'shop' } }]);
+});
+
+(process.platform === 'linux' ? describe : describe.skip)('ottla run', () => {
+  const APPLICATION = `
+    const { Kafka, logLevel } = require('kafkajs');
+    const producer = new Kafka({ clientId: '<shop>', brokers: [process.env.KAFKA_BROKERS], logLevel: logLevel.NOTHING }).producer();
+    producer.connect().then(() => producer.send({ topic: 'orders', acks: 1, messages: [{ value: 'coffee' }] })).then(() => producer.disconnect())`;
+  const RESET = `fetch(process.env.OTTLA_CONTROL_URL + '/reset', { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{}' })`;
+  const node = (code: string): string[] => ['--', process.execPath, '--eval', code];
+
+  test('fails for a finding from before a reset, prints it, and writes JUnit XML', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'ottla-findings-'));
+    const path = join(folder, 'reports/findings.xml');
+    const flags = ['--fail-on-findings', '--findings-junit', path, '--allow-findings', 'read-aborted'];
+    const run = ottla(['run', ...flags, ...node(`${APPLICATION}.then(() => ${RESET})`)]);
+    expect([await run.ended, run.output()]).toEqual([
+      3,
+      expect.stringMatching(/ottla: 1 finding.*\n\nwarning unsafe-acks/),
+    ]);
+    const xml = readFileSync(path, 'utf8');
+    rmSync(folder, { recursive: true });
+    expect(xml).toMatch(/tests="14" failures="1" errors="0" skipped="1"/);
+    expect(xml).toMatch(/name="unsafe-acks"><failure type="warning".*&#60;shop&#62;/);
+  }, 120_000);
+
+  test('passes with an allowed kind, which ottla explain findings still shows', async () => {
+    const script = `"$0" --eval "$1" && "$0" "${COMMAND}" explain findings --control "\${OTTLA_CONTROL_URL#http://}"`;
+    const run = ottla([
+      'run',
+      '--fail-on-findings',
+      '--allow-findings',
+      'unsafe-acks',
+      '--',
+      SHELL,
+      '-c',
+      script,
+      process.execPath,
+      APPLICATION,
+    ]);
+    expect([await run.ended, run.output()]).toEqual([0, expect.stringMatching(/^1 finding.*\n\nwarning unsafe-acks/m)]);
+    expect(run.output()).not.toContain('ottla: 1 finding');
+  }, 120_000);
+
+  test.each([
+    { flags: ['--allow-findings', 'unsafe-ack'], code: 2, says: "no kind of finding 'unsafe-ack'" },
+    { flags: ['--findings-junit', join(COMMAND, 'findings.xml')], code: 1, says: 'main.js' },
+  ])(
+    'refuses $flags.0 before the command runs',
+    async ({ flags, code, says }) => {
+      const run = ottla(['run', ...flags, '--', 'echo', 'has run']);
+      expect([await run.ended, run.output()]).toEqual([code, expect.stringContaining(says)]);
+      expect(run.output()).not.toContain('has run');
+    },
+    120_000,
+  );
+});
