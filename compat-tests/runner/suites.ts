@@ -42,6 +42,7 @@ const LONG: Readonly<Record<string, readonly string[]>> = {
   share: ['--rounds', '5'],
   streams: ['--long'],
   tiered: ['--long'],
+  turbulence: ['--long'],
 };
 
 /**

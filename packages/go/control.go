@@ -94,7 +94,7 @@ func (b *Broker) call(ctx context.Context, operation string, parameters object, 
 
 // The operations that inspect or tidy up.
 var ofCleanup = strings.Fields(`transcript requests explain records checkReads warnings brokers controllers clear reset restore clearFaults
-	findings clearRequests fault/remove heal broker/resume broker/restart controller/resume controller/restart`)
+	findings clearRequests stopTurbulence fault/remove heal broker/resume broker/restart controller/resume controller/restart`)
 
 // forCleanup lets these operations run with a context that is already canceled, as that of a test is in its Cleanup.
 func forCleanup(ctx context.Context, operation string) (context.Context, context.CancelFunc) {

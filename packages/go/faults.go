@@ -37,6 +37,10 @@ type FaultRule struct {
 	NoAnswer bool
 	// Throttle asks the client to pause.
 	Throttle time.Duration
+	// MaxBytes limits a Fetch response. Its first batch is always whole.
+	MaxBytes int
+	// Event happens before the request is handled: "leaderMoves", "coordinatorMoves" or "memberExpires".
+	Event string
 	// Disk makes "read", "write" or "sync" fail.
 	Disk string
 	// RemoteStorage makes the remote storage in memory "unreachable", "denied", "full", "slow", "absent" or "damaged".
@@ -58,7 +62,7 @@ func (b *Broker) AddFault(ctx context.Context, rule FaultRule) (*Fault, error) {
 		set("call", rule.Call).set("times", rule.Times).set("probability", rule.Probability).set("seed", rule.Seed).
 		set("error", rule.Error).set("delay", rule.Delay).set("close", rule.Close).set("truncate", rule.Truncate).
 		set("answer", rule.Answer).set("throttle", rule.Throttle).set("disk", rule.Disk).
-		set("remoteStorage", rule.RemoteStorage)
+		set("maxBytes", rule.MaxBytes).set("event", rule.Event).set("remoteStorage", rule.RemoteStorage)
 	if rule.NoAnswer && rule.Answer != nil {
 		return nil, errors.New("ottla: a fault has Answer or NoAnswer, not both")
 	} else if rule.NoAnswer {

@@ -1,7 +1,8 @@
 import { Command, type Option } from 'commander';
-import { runWithBrokers } from '../launch/index.ts';
+import { repeatRuns, runWithBrokers } from '../launch/index.ts';
 import { allowOption, checkKinds } from './finding-options.ts';
 import { launchOptions, startCommand, testKit } from './start-command.ts';
+import { repeatOption } from './turbulence-options.ts';
 
 /** The flags of `start` that have other defaults here. */
 const DESCRIPTIONS: Readonly<Record<string, string>> = {
@@ -18,6 +19,8 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   '--no-audit-log': 'leave changes and failed sign-ins out of the log, which has them at the levels info and debug',
   '--log-format': 'format of log messages',
   '--control': 'host:port for the control API (default a free port of this machine)',
+  '--turbulence': 'often do what a healthy cluster does rarely; a number or random (docs/testing/turbulence.md)',
+  '--faults': 'a JSON list of fault rules, such as turbulence prints',
 };
 
 export function runCommand(): Command {
@@ -34,14 +37,16 @@ export function runCommand(): Command {
       'exit with 3 if the command succeeds, but its clients have findings (docs/testing/findings.md)',
     )
     .addOption(allowOption('--allow-findings'))
-    .option('--findings-junit <file>', 'write the findings as JUnit XML');
+    .option('--findings-junit <file>', 'write the findings as JUnit XML')
+    .addOption(repeatOption());
   return command.action(async (words: string[]) => {
     // Otherwise a flag such as --secure could take the program as its value.
     if (process.argv.at(-words.length - 1) !== '--')
       command.error('error: write -- before the command: ottla run -- npm test');
     const launched = launchOptions(command);
     await checkKinds(command, launched.allowFindings);
-    return runWithBrokers(launched, words, testKit);
+    const { repeat = 1 } = command.opts<{ repeat?: number }>();
+    return repeat > 1 ? repeatRuns(launched, repeat, words) : runWithBrokers(launched, words, testKit);
   });
 }
 

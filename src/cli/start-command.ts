@@ -14,6 +14,7 @@ import {
 } from '../launch/index.ts';
 import { consoleOptions, parsePort } from './console-options.ts';
 import { controlAddress, controlEndpoint, controlTokenOption } from './control-options.ts';
+import { faultsOption, turbulenceOption } from './turbulence-options.ts';
 import { unknownVariables } from './unknown-variables.ts';
 
 /** Imported on first use, because most starts need neither. */
@@ -98,6 +99,8 @@ export function startCommand(): Command {
       controlAddress,
     )
     .addOption(controlTokenOption())
+    .addOption(turbulenceOption())
+    .addOption(faultsOption())
     .option(
       '--stop-with-stdin',
       'stop when standard input is closed, for example because the test that started the broker was killed',
@@ -118,7 +121,11 @@ export function startCommand(): Command {
     .action((_: unknown, command: Command) => {
       const [argument] = command.args;
       if (argument !== undefined) command.error(refusalOf(argument));
-      return launch(launchOptions(command), testKit, unknownVariables(process.env));
+      const options = launchOptions(command);
+      for (const name of ['turbulence', 'faults'] as const)
+        if (options[name] !== undefined && options.control === undefined)
+          command.error(`error: --${name} is for tests: add --control 127.0.0.1:0, or use ottla run`);
+      return launch(options, testKit, unknownVariables(process.env));
     });
 }
 

@@ -27,6 +27,7 @@ export { gatherConfigs, METADATA_PARTITIONS, setChoices } from './plan/start-set
 export { MAX_CONTROLLERS, TEST_CONTROLLER, testClusterNodes, testDefaults } from './plan/test-nodes.ts';
 export { consoleLogger, LOG_FORMATS, openLog } from './process/open-log.ts';
 export { printError } from './process/print-error.ts';
+export { repeatRuns } from './repeat.ts';
 export { runWithBrokers } from './run.ts';
 export { fenceEarlierBrokers } from './runners/cluster-controller.ts';
 export type { ContentsTarget, ControlledPlan, InitialContents, RunningBrokers, TestKit } from './running.ts';

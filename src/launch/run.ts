@@ -7,6 +7,7 @@ import { metricsConfigs } from '../metrics/index.ts';
 import { registryConfigs } from '../registry/index.ts';
 import { clientVariables } from './ending/client-variables.ts';
 import { clientAddresses } from './ending/ready-message.ts';
+import { reportTurbulence } from './ending/report-turbulence.ts';
 import { launch } from './launch.ts';
 import type { ControlEndpoint, LaunchOptions } from './plan/start-options.ts';
 import { UserCommand } from './process/user-command.ts';
@@ -32,7 +33,9 @@ export async function runWithBrokers(given: LaunchOptions, words: readonly strin
       secureFolder: isSecured && typeof options.secure === 'string' ? resolve(options.secure) : undefined,
     });
     const report = running.watchFindings?.(options);
-    stopping.follow(new UserCommand(words, variables), report);
+    stopping.follow(new UserCommand(words, variables), async (code) =>
+      reportTurbulence(running, (await report?.(code)) ?? code),
+    );
   });
 }
 

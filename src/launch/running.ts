@@ -30,6 +30,9 @@ export interface RunningBrokers extends Pick<Stoppable, 'close'> {
   readonly request: Broker['request'];
   readonly registryPort: number | undefined;
   readonly controlPort?: number;
+  /** The seed and what was done; undefined without turbulence. */
+  readonly describeTurbulence?: () => string | undefined;
+  readonly hasHadClients?: () => boolean;
   readonly consoleTarget: () => ConsoleTarget;
   readonly security: (endpoint: HttpEndpoint) => HttpSecurity | undefined | Promise<HttpSecurity | undefined>;
   readonly contentsTarget: () => ContentsTarget | Promise<ContentsTarget>;
@@ -50,6 +53,8 @@ export interface ControlledPlan extends Plan {
   readonly logLevel?: LoggerLevel | undefined;
   /** The warnings about the settings, which are already in the log. */
   readonly notes?: readonly string[];
+  readonly turbulenceSeed?: number | undefined;
+  readonly faultsFile?: string | undefined;
   /**
    * Changes a cluster at its first start, before it gets its contents.
    * @param previousSize the number of its brokers before this start

@@ -1,14 +1,18 @@
+import { messageOf } from '../base/index.ts';
 import type { OpenConsole } from '../console/index.ts';
 import { missingApis } from '../server/index.ts';
 import { settle } from './access/settling.ts';
 import { ENDING, lastTransaction, transactionalIdsIn } from './access/transactions.ts';
 import type { Contents } from './api/index.ts';
+import { ContentsError } from './contents/contents-input.ts';
 import { fill, warnOfIgnored } from './contents/fill.ts';
+import { Events } from './faults/events.ts';
 import { clearCommitted, isApplicationTopic } from './nodes/logs.ts';
 import { Nodes, type SavedNodes } from './nodes/nodes.ts';
 import { balance, letReplicasCatchUp, logEnds, outageOf, uncommitted } from './nodes/replication.ts';
 import { forkSettings, hasMemoryStore, staticProperties, type KitSettings } from './nodes/settings.ts';
 import { Traffic } from './traffic/traffic.ts';
+import { Turbulence } from './turbulence/turbulence.ts';
 import { Activity } from './waits/waiting.ts';
 
 /** The parts of a test broker or cluster, and the changes of its whole state. */
@@ -19,6 +23,7 @@ export class Kit {
   /** The identities of the transactions that had ended at the last `clear`. A wait must not report them to the next test. */
   readonly clearedTransactions = new Set<string>();
   readonly consoles: OpenConsole[] = [];
+  readonly #events = new Events(() => this.nodes);
   #missing: readonly string[] = [];
   /** The number of calls of `restore` that have replaced the nodes. */
   restores = 0;
@@ -27,11 +32,16 @@ export class Kit {
 
   /** @param usedProducerIds shared with forks, because each can restore the snapshots of the others */
   private constructor(settings: KitSettings, usedProducerIds: Set<number>) {
-    this.activity = new Activity({ ready: () => this.nodes.ready(), outage: () => this.#outage() });
+    this.activity = new Activity({
+      ready: () => this.nodes.ready(),
+      outage: () => this.#outage(),
+      turbulenceSeed: () => this.traffic.faults.turbulence?.seed,
+    });
     this.traffic = new Traffic({
       settings,
       usedProducerIds,
       activity: this.activity,
+      events: this.#events,
       clock: { now: () => this.nodes.clock.now() },
       image: () => this.nodes.latestImage,
       nodes: () => this.nodes,
@@ -56,6 +66,7 @@ export class Kit {
       await balance(nodes);
       this.#missing = await missingApis(staticProperties(nodes.first.settings), nodes.current.request);
       this.#initial = await this.save();
+      this.#startFaults();
       return this;
     } catch (error) {
       await nodes.stop();
@@ -103,7 +114,9 @@ export class Kit {
         this.traffic.findings.reset();
         for (const each of [history, consumers, this.clearedTransactions]) each.clear();
       });
+      await this.#events.idle();
       await balance(this.nodes);
+      this.#startFaults();
     });
   }
 
@@ -123,6 +136,7 @@ export class Kit {
       nodes.clearLogs(ends);
       traffic.recorder.clear();
       traffic.findings.observation.clear();
+      this.#startFaults();
     });
   }
 
@@ -134,6 +148,18 @@ export class Kit {
     this.activity.changed();
     await Promise.all([stopped, ...this.consoles.map((each) => each.close())]);
     if (mistake !== undefined) throw mistake;
+  }
+
+  /** Begins the faults and the turbulence that the options ask for. */
+  #startFaults(): void {
+    const { initialFaults = [], turbulenceSeed } = this.nodes.settings;
+    const { faults } = this.traffic;
+    try {
+      for (const rule of initialFaults) faults.add(rule);
+    } catch (cause) {
+      throw new ContentsError(`--faults: ${messageOf(cause)}`, { cause });
+    }
+    faults.turbulence = turbulenceSeed === undefined ? undefined : new Turbulence(turbulenceSeed);
   }
 
   #outage(): string | undefined {
@@ -155,6 +181,7 @@ export class Kit {
         await node.start();
       }),
     );
+    await this.#events.idle();
     await balance(nodes);
   }
 

@@ -12,6 +12,7 @@ import { decoded } from './recording/recorder.ts';
 import { saveRecording, transcript } from './recording/recording-files.ts';
 import { warnOfUnknown } from './input/warnings.ts';
 import { recordMethods } from './records/record-methods.ts';
+import { turbulenceMethods, withTurbulence } from './turbulence/turbulence-methods.ts';
 import { withKnownGroups } from './waits/known-groups.ts';
 import { waitMethods } from './waits/waits.ts';
 
@@ -63,10 +64,11 @@ export function testBroker(kit: Kit): TestBroker {
 
     addFault: (rule) => faults.add(rule),
     clearFaults: () => faults.clear(),
+    ...turbulenceMethods(kit),
 
     explain: (group) => history.explain(group).join('\n') || `nothing has happened to group ${group}`,
     requests: (last = Infinity) => recorder.last(last).flatMap((frames) => decoded(frames) ?? []),
-    transcript: (last = 20) => transcript(recorder.last(last)),
+    transcript: (last = 20) => withTurbulence(transcript(recorder.last(last)), kit),
     clearRequests: () => recorder.clear(),
     saveRequests: (path) => saveRecording(path, recorder.frames),
     openConsole: (port = 0) => openTestConsole(kit, { clock }, port),

@@ -9,6 +9,8 @@ export const DEFAULT_DATA_DIR = './data';
 export const DEFAULT_METRICS_PORT = 9404;
 /** The port of Confluent's Schema Registry. */
 export const DEFAULT_REGISTRY_PORT = 8081;
+/** Fits the integers of the packages for other languages. */
+export const MAX_TURBULENCE_SEED = 2 ** 31 - 1;
 
 /** The address of the control API, with the token that its requests need. */
 export interface ControlEndpoint extends HttpAddress {
@@ -64,6 +66,10 @@ export interface StartOptions extends ConsoleFlags, FindingFlags {
   readonly contents?: readonly string[];
   /** Address of the control API for tests. */
   readonly control?: ControlEndpoint;
+  /** The seed. Only with `control`, like `faults`. */
+  readonly turbulence?: number;
+  /** A JSON file with fault rules. */
+  readonly faults?: string;
   readonly brokers?: number;
   /** Only with `brokers` and `control`; more than one also needs `memory`. */
   readonly controllers?: number;

@@ -7,8 +7,10 @@ import { updateMinIsr } from './cluster-controller.ts';
 export function runControlled(plan: StartPlan, control: ControlEndpoint, host: Host): Promise<RunningBrokers> {
   const prepare: ControlledPlan['prepare'] = (controller, size) => updateMinIsr(controller, size, plan, host.logger);
   const { logger, logLevel } = host.environment;
+  const { turbulence: turbulenceSeed, faults: faultsFile } = plan.options;
+  if (turbulenceSeed !== undefined) host.logger.info(`turbulence has the seed ${turbulenceSeed}`);
   const starting = host.testKit.startControlled(
-    { ...plan, logger, logLevel, prepare, notes: plan.settings.notes },
+    { ...plan, logger, logLevel, prepare, notes: plan.settings.notes, turbulenceSeed, faultsFile },
     control,
     plan.options.contents ?? [],
   );

@@ -4,6 +4,7 @@ import type { FindingMethods } from './findings.ts';
 import type { RecordedRequest } from './recording.ts';
 import type { RecordMethods } from './records.ts';
 import type { Configs, TopicToCreate } from './topics.ts';
+import type { TurbulenceMethods, TurbulenceOptions } from './turbulence.ts';
 import type { WaitMethods } from './waits.ts';
 
 declare global {
@@ -70,6 +71,8 @@ export interface TestBrokerOptions extends Contents {
    * false.
    */
   readonly stampRecords?: boolean;
+  /** Starts with turbulence, as `startTurbulence` does. After `clear`, `reset` and `restore` it begins again with the same seed. */
+  readonly turbulence?: TurbulenceOptions;
   /** By default, the broker logs nothing, and warnings about the test are process warnings of Node.js. */
   readonly logger?: TestLogger;
 }
@@ -103,7 +106,7 @@ export interface BrokerClock {
   advance(duration: string | number, options?: AdvanceOptions): Promise<void>;
 }
 
-export interface TestBroker extends RecordMethods, WaitMethods, FindingMethods {
+export interface TestBroker extends RecordMethods, WaitMethods, FindingMethods, TurbulenceMethods {
   /** Defined with `security: true`. */
   readonly security: TestSecurity | undefined;
   readonly port: number;
@@ -147,7 +150,7 @@ export interface TestBroker extends RecordMethods, WaitMethods, FindingMethods {
   explain(group: string): string;
   /** The last requests of clients with their answers, oldest first; a thousand at most. */
   requests(last?: number): readonly RecordedRequest[];
-  /** The same as text, for the output of a failed test. */
+  /** The same as text, for the output of a failed test. It ends with what turbulence has done. */
   transcript(last?: number): string;
   /** Removes the recorded requests, which `reset` and `restore` keep. */
   clearRequests(): void;

@@ -52,6 +52,13 @@ export interface FaultEffect {
   readonly answer?: false | object;
   /** Asks the client to pause for this time (`throttleTimeMs`). */
   readonly throttle?: string | number;
+  /** Limits a Fetch response to this many bytes of records. Its first batch is always whole, so 1 returns one batch. */
+  readonly maxBytes?: number;
+  /**
+   * Happens just before the request is handled: its partitions get other leaders, its coordinator moves, or its member is removed
+   * from its group. Where no other broker can take over, the request gets the error that follows from a move.
+   */
+  readonly event?: 'leaderMoves' | 'coordinatorMoves' | 'memberExpires';
   /** Makes this disk operation fail with EIO; `topic` and `partition` select the files. Data must be in memory. */
   readonly disk?: 'read' | 'write' | 'sync';
   /**

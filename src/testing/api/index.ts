@@ -7,4 +7,5 @@ export * from './findings.ts';
 export * from './recording.ts';
 export * from './records.ts';
 export * from './topics.ts';
+export * from './turbulence.ts';
 export * from './waits.ts';

@@ -1,7 +1,6 @@
 /** The operations of the HTTP control API: methods of a test broker with their names, parameters and results. */
-import type { FaultRule } from '../api/index.ts';
-import { REMOTE_STORAGE_FAULTS } from '../faults/fault-checks.ts';
 import { clusterOperations } from './cluster-operations.ts';
+import { faultRule } from './fault-rule.ts';
 import { findingOperations } from './finding-operations.ts';
 import { MAIN_BROKER, operation, type Operations, type Subject } from './operation.ts';
 import { recordOperations } from './record-operations.ts';
@@ -18,13 +17,12 @@ import {
   number,
   object,
   oneOf,
-  only,
   orNull,
   text,
   whole,
-  type Schema,
   type TypeOf,
 } from './schema.ts';
+import { turbulenceOperations } from './turbulence-operations.ts';
 
 /** The response to `GET /`. */
 export const overview = object(
@@ -143,29 +141,6 @@ const waits: Operations = {
   }),
 };
 
-const faultRule = {
-  api: either(text, listOf(text)),
-  version: whole,
-  clientId: text,
-  topic: text,
-  partition: whole,
-  group: text,
-  transactionalId: text,
-  nodeId: whole,
-  call: about('Changes only the n-th matching request, from 1', whole),
-  times: whole,
-  probability: number,
-  seed: number,
-  error: about('The name or number of an error of Kafka', either(text, integer)),
-  delay: duration,
-  close: oneOf('before', 'after'),
-  truncate: about('Sends only this many bytes of the response', whole),
-  answer: either(only(false), mapOf(anyJson('A field of the response'))),
-  throttle: duration,
-  disk: oneOf('read', 'write', 'sync'),
-  remoteStorage: oneOf(...REMOTE_STORAGE_FAULTS),
-} satisfies Record<Exclude<keyof FaultRule, 'when'>, Schema>;
-
 const faults: Operations = {
   addFault: operation({
     does: 'Makes requests fail; the parameters are the fault rule',
@@ -236,6 +211,7 @@ export const operations: Operations = {
   ...recordOperations,
   ...waits,
   ...faults,
+  ...turbulenceOperations,
   ...debugging,
   ...findingOperations,
   ...clusterOperations,

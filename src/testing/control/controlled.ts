@@ -5,6 +5,7 @@ import type { ControlEndpoint, ControlledPlan, RunningBrokers } from '../../laun
 import { ListenError } from '../../server/index.ts';
 import { consoleTarget } from '../console.ts';
 import { readContents } from '../contents/contents-input.ts';
+import { readFaults } from '../faults/faults-file.ts';
 import { watchFindings } from '../findings/run-report.ts';
 import { keepWarnings } from '../input/warnings.ts';
 import { Kit } from '../kit.ts';
@@ -25,7 +26,8 @@ export async function startControlled(
   files: readonly string[],
 ): Promise<RunningBrokers> {
   const takeWarnings = keepWarnings(settings.logger, settings.notes ?? []);
-  const kit = await Kit.start(settings, files.map(readContents));
+  const initialFaults = settings.faultsFile === undefined ? undefined : readFaults(settings.faultsFile);
+  const kit = await Kit.start({ ...settings, initialFaults }, files.map(readContents));
   const { nodes } = kit;
   const controlled = nodes.isCluster ? testCluster(kit) : testBroker(kit);
   const http = new HttpListener({
@@ -50,6 +52,8 @@ export async function startControlled(
       security: nodes.current.forConsole.security,
       contentsTarget: () => nodes.current,
       watchFindings: (flags) => watchFindings(kit.traffic.findings, flags),
+      describeTurbulence: () => kit.traffic.faults.turbulence?.describe(),
+      hasHadClients: () => kit.traffic.recorder.hasRecorded,
       async close() {
         await http.close();
         await controlled.stop();

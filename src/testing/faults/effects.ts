@@ -47,6 +47,7 @@ export function applyEffect(rule: FaultRule, request: SelectedRequest, run: RunR
   if (rule.answer === false) return { ready: undefined, reply: request.ended().then(closed), timing: undefined };
   if (rule.answer !== undefined) return answered(exchange, throttled(rule.answer));
   if (rule.error !== undefined) return fail(rule, request, runs, throttled);
+  if (rule.maxBytes !== undefined) return runs(undefined, limitedFetch(exchange, rule.maxBytes));
   const begun = runs();
   if (rule.close === 'after') return { ...begun, reply: Promise.resolve(begun.reply).then(closed) };
   if (rule.truncate === undefined) return begun;
@@ -84,6 +85,15 @@ function fail(
   const failed = entryErrors(api, version, withPartitions(body, names, fails) as Struct, errorCode);
   const frame = encodeRequestFrame(api.request, version, { correlationId, clientId }, handled as Struct);
   return run((reply) => withTopicsOf(reply, failed), Buffer.concat(frame).subarray(4));
+}
+
+/** Undefined if the request is malformed. */
+function limitedFetch(exchange: Exchange, most: number): Buffer | undefined {
+  const { version, correlationId, clientId } = exchange;
+  const body = exchange.bodyOf(Fetch.request);
+  if (body === undefined) return undefined;
+  const request = { ...body, maxBytes: Math.min(body.maxBytes, most) };
+  return Buffer.concat(encodeRequestFrame(Fetch.request, version, { correlationId, clientId }, request)).subarray(4);
 }
 
 /** Each topic, partition, group or resource of the request gets the error, or the response as a whole if there is none. */

@@ -24,6 +24,8 @@ export const faultProperties: PropertyTypes<Exclude<keyof FaultRule, 'when'>> = 
   truncate: ['number'],
   answer: ['boolean', 'object'],
   throttle: ['string', 'number'],
+  maxBytes: ['number'],
+  event: ['string'],
   disk: ['string'],
   remoteStorage: ['string'],
 };
@@ -46,15 +48,37 @@ const OF_REMOTE_STORAGE: ReadonlySet<string> = new Set(
 );
 
 /** Minimum values of integers. */
-const MINIMUMS = { call: 1, times: 1, truncate: 0 } as const;
+const MINIMUMS = { call: 1, times: 1, truncate: 0, maxBytes: 1 } as const;
 
 /** A rule can have only one of these effects. */
-const EXCLUSIVE: readonly (keyof FaultEffect)[] = ['error', 'close', 'truncate', 'answer', 'disk', 'remoteStorage'];
+const EXCLUSIVE: readonly (keyof FaultEffect)[] = [
+  'error',
+  'close',
+  'truncate',
+  'answer',
+  'maxBytes',
+  'event',
+  'disk',
+  'remoteStorage',
+];
 const EFFECTS: readonly (keyof FaultEffect)[] = [...EXCLUSIVE, 'delay', 'throttle'];
 
 export const REMOTE_STORAGE_FAULTS = ['unreachable', 'denied', 'full', 'slow', 'absent', 'damaged'] as const;
 
+export const EVENTS = ['leaderMoves', 'coordinatorMoves', 'memberExpires'] as const;
+
+const OF_TRANSACTIONS = ['AddPartitionsToTxn', 'AddOffsetsToTxn', 'EndTxn'];
+const OF_MEMBERS = ['OffsetCommit', 'TxnOffsetCommit', 'Heartbeat', 'ConsumerGroupHeartbeat', 'JoinGroup', 'SyncGroup'];
+/** The APIs that an effect can change. */
+const APIS_OF = {
+  maxBytes: ['Fetch'],
+  leaderMoves: ['Produce', 'Fetch', 'ListOffsets'],
+  coordinatorMoves: [...OF_MEMBERS, ...OF_TRANSACTIONS],
+  memberExpires: OF_MEMBERS,
+};
+
 const VALUES = {
+  event: EVENTS,
   close: ['before', 'after'],
   disk: ['read', 'write', 'sync'],
   remoteStorage: REMOTE_STORAGE_FAULTS,
@@ -74,7 +98,7 @@ export function checkRule(rule: FaultRule): void {
   if (error !== undefined) errorCodeOf(error);
   for (const duration of [delay, throttle]) if (duration !== undefined) milliseconds(duration);
   if (!(probability >= 0 && probability <= 1)) throw new Error(`probability is ${probability}: it must be from 0 to 1`);
-  for (const name of ['close', 'disk', 'remoteStorage'] as const) {
+  for (const name of ['close', 'event', 'disk', 'remoteStorage'] as const) {
     const values: readonly string[] = VALUES[name];
     if (rule[name] !== undefined && !values.includes(rule[name]))
       throw new Error(`${name} must be ${values.join(' or ')}`);
@@ -84,6 +108,9 @@ export function checkRule(rule: FaultRule): void {
     if (!Number.isInteger(value) || value < least)
       throw new Error(`${name} is ${value}: it must be a whole number of at least ${least}`);
   }
+  const limited = rule.maxBytes === undefined ? rule.event : 'maxBytes';
+  if (limited !== undefined && (api === undefined || chosen.some(({ name }) => !APIS_OF[limited].includes(name))))
+    throw new Error(`a fault with ${limited} needs the api ${APIS_OF[limited].join(' or ')}`);
   if (disk !== undefined) refuseOthers('a disk fault', rule, OF_DISK);
   if (rule.remoteStorage !== undefined) refuseOthers('a fault of remote storage', rule, OF_REMOTE_STORAGE);
   if (typeof answer === 'object') checkAnswer(answer, chosen);
@@ -97,8 +124,9 @@ function refuseOthers(what: string, rule: FaultRule, supported: ReadonlySet<stri
 
 /** Checks what the function of a fault has returned for a request. */
 export function checkDecided(effect: FaultRule, api: string): void {
-  const { error, delay, close, truncate, answer, throttle, topic, partition } = faultProperties;
-  checkProperties('its result', effect, { error, delay, close, truncate, answer, throttle, topic, partition });
+  const { error, delay, close, truncate, answer, throttle, maxBytes, event, topic, partition } = faultProperties;
+  const allowed = { error, delay, close, truncate, answer, throttle, maxBytes, event, topic, partition };
+  checkProperties('its result', effect, allowed);
   checkRule({ ...effect, api });
 }
 

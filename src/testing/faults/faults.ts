@@ -7,17 +7,20 @@ import { checkWholeNumber } from '../input/checks.ts';
 import { warn } from '../input/warnings.ts';
 import { Exchange } from '../traffic/exchange.ts';
 import { postponed } from '../traffic/postponing.ts';
+import type { Turbulence } from '../turbulence/turbulence.ts';
 import { checkWaitOptions, type Activity } from '../waits/waiting.ts';
 import { ActiveFault } from './active-fault.ts';
 import { applyEffect, CLOSED } from './effects.ts';
+import type { Events } from './events.ts';
 import { FetchedPartitions } from './fetched-partitions.ts';
 import { partitionsIn, type TopicNames, type TopicPartition } from './partitions.ts';
-import { isIn, matches } from './selecting.ts';
+import { isAt, isIn, matches } from './selecting.ts';
 import { ShareFetches } from './share-fetches.ts';
 import { selectsOperation, storeFaultOf } from './store-faults.ts';
 
 export interface FaultsOptions {
   readonly activity: Activity;
+  readonly events: Events;
   readonly names: TopicNames;
   readonly nodeIds: readonly number[];
   readonly isInMemory: boolean;
@@ -27,6 +30,8 @@ export interface FaultsOptions {
 
 /** Applies the faults of a test to the requests of clients and to the files of brokers. */
 export class Faults {
+  /** Decides about the requests that no fault changes. It stays after its stop, for its report. */
+  turbulence: Turbulence | undefined;
   readonly #options: FaultsOptions;
   readonly #active = new Set<ActiveFault>();
   readonly #fetched: FetchedPartitions;
@@ -34,6 +39,8 @@ export class Faults {
   /** Each function releases a request that is delayed or gets no answer. */
   readonly #held = new Set<() => void>();
   readonly #failedDisks = new Set<number>();
+  /** The number of calls of `end`. */
+  #ends = 0;
 
   constructor(options: FaultsOptions) {
     this.#options = options;
@@ -87,6 +94,8 @@ export class Faults {
   /** Removes all faults at the end of a test, and releases the requests that they hold. */
   end(): void {
     this.clear();
+    this.turbulence?.stop();
+    this.#ends++;
     for (const release of this.#held) release();
   }
 
@@ -121,7 +130,8 @@ export class Faults {
     // Fetch requests are read even without faults, because a later one can affect the partitions of an existing fetch session.
     const fetch = exchange.bodyOf(Fetch.request);
     const fetched = fetch && this.#fetched.of(exchange.connection, fetch);
-    if (this.#active.size === 0) return run();
+    const turbulence = this.turbulence?.isOn === true ? this.turbulence : undefined;
+    if (this.#active.size === 0 && turbulence === undefined) return run();
     const partitions = fetched ?? shareFetch?.partitions ?? partitionsIn(exchange.body, this.#options.names);
     for (const fault of this.#active) {
       const isOfRequests = (fault.rule.disk ?? fault.rule.remoteStorage) === undefined;
@@ -132,7 +142,8 @@ export class Faults {
       this.#shareFetches.changed(exchange, rule);
       return this.#begin(rule, exchange, run, partitions);
     }
-    return run();
+    const rule = turbulence?.ruleFor(exchange, partitions);
+    return rule === undefined ? run() : this.#begin(rule, exchange, run, partitions);
   }
 
   /** An error in the function of a test must reach the test, not look like a fault to the client. */
@@ -150,9 +161,21 @@ export class Faults {
   #begin(rule: FaultRule, exchange: Exchange, run: RunRequest, partitions: readonly TopicPartition[]): BegunRequest {
     const request = { exchange, partitions, names: this.#options.names, ended: () => this.#hold(Infinity) };
     const delayMs = milliseconds(rule.delay ?? 0);
-    if (delayMs === 0) return applyEffect(rule, request, run);
-    const begun = postponed(this.#hold(delayMs), exchange.frame, run, (frame, runKept) =>
-      applyEffect(rule, { ...request, exchange: Exchange.read(frame, exchange.connection) ?? exchange }, runKept),
+    const { event } = rule;
+    if (delayMs === 0 && event === undefined) return applyEffect(rule, request, run);
+    const kept = Exchange.read(Buffer.from(exchange.frame), exchange.connection) ?? exchange;
+    let effect = rule;
+    const due = async (): Promise<void> => {
+      const ends = this.#ends;
+      if (delayMs > 0) await this.#hold(delayMs);
+      // The end of a test releases the request, and its event must not disturb the next test.
+      if (event === undefined || this.#ends !== ends) return;
+      const selected = partitions.filter((at) => isAt(rule, at));
+      const error = await this.#options.events.cause(event, kept, selected);
+      if (error !== undefined) effect = { ...rule, error };
+    };
+    const begun = postponed(due(), kept.frame, run, (_, runKept) =>
+      applyEffect(effect, { ...request, exchange: kept }, runKept),
     );
     return rule.truncate === undefined ? begun : { ...begun, closing: CLOSED };
   }

@@ -24,6 +24,7 @@ import { usersOf } from '../contents/fill.ts';
 import { addImpliedConfigs } from '../contents/implied-configs.ts';
 import { secure } from '../nodes/security.ts';
 import { hasMemoryStore, type KitSettings } from '../nodes/settings.ts';
+import { seedOf } from '../turbulence/turbulence.ts';
 import { checkSpelling, checkValues, type PropertyTypes } from './checks.ts';
 import { propertiesOf } from './properties.ts';
 import { warn } from './warnings.ts';
@@ -41,6 +42,7 @@ const OPTIONS: PropertyTypes<keyof TestBrokerOptions> = {
   security: ['boolean'],
   files: ['array'],
   stampRecords: ['boolean'],
+  turbulence: ['object'],
   logger: ['object'],
 };
 
@@ -132,6 +134,9 @@ async function settingsOf(
   if (hasMemoryStore(nodes) && dataDir !== undefined)
     throw new Error('remote storage in memory would lose records of dataDir: give remoteStorage a folder');
   for (const note of nodes.brokers[0]?.notes ?? []) warn(logger, note);
+  const turbulenceSeed = options.turbulence && seedOf(options.turbulence);
+  // Jest and Vitest do not tell a broker that a test has failed, and without the seed nobody could repeat it.
+  if (turbulenceSeed !== options.turbulence?.seed) warn(logger, `turbulence has the random seed ${turbulenceSeed}`);
   return {
     settings: {
       ...nodes,
@@ -139,6 +144,7 @@ async function settingsOf(
       isPreloaded: options.from !== undefined,
       logger,
       security,
+      turbulenceSeed,
     },
     contents,
   };

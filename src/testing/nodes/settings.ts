@@ -1,9 +1,11 @@
 import type { NodeSettings } from '../../broker/index.ts';
 import type { Properties } from '../../config/index.ts';
 import { withPorts, type ControlledPlan, type Plan } from '../../launch/index.ts';
-import type { TestSecurity } from '../api/index.ts';
+import type { FaultRule, TestSecurity } from '../api/index.ts';
 
 export interface KitSettings extends ControlledPlan {
+  /** Those of `--faults`. */
+  readonly initialFaults?: readonly FaultRule[] | undefined;
   readonly security?: TestSecurity | undefined;
 }
 

@@ -30,6 +30,8 @@ export class Recorder {
   readonly #clock: Pick<Clock, 'now'>;
   #frames: RecordedFrames[] = [];
   #bytes = 0;
+  /** Whether any request has arrived, also before a `clear`. */
+  hasRecorded = false;
 
   constructor(clock: Pick<Clock, 'now'>) {
     this.#clock = clock;
@@ -79,6 +81,7 @@ export class Recorder {
   }
 
   #keep(recorded: RecordedFrames): void {
+    this.hasRecorded = true;
     this.#frames.push(recorded);
     this.#bytes += recorded.request.length;
     this.#trim();

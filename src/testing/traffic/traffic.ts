@@ -4,6 +4,7 @@ import type { GroupEvent } from '../../groups/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import type { StoreFault, StoreOperation } from '../../object-store/index.ts';
 import type { Interceptor, RunRequest } from '../../server/index.ts';
+import type { Events } from '../faults/events.ts';
 import { Faults } from '../faults/faults.ts';
 import { Findings } from '../findings/findings.ts';
 import type { BrokerHooks } from '../nodes/broker-node.ts';
@@ -29,6 +30,7 @@ interface Observer {
 export interface TrafficOptions {
   readonly settings: KitSettings;
   readonly activity: Activity;
+  readonly events: Events;
   readonly clock: Pick<Clock, 'now'>;
   /** Undefined while the nodes start or stop. */
   readonly image: () => MetadataImage | undefined;
@@ -51,7 +53,7 @@ export class Traffic implements BrokerHooks {
   readonly #observers: readonly Observer[];
   readonly #isCluster: boolean;
 
-  constructor({ settings, activity, clock, image, usedProducerIds, nodes }: TrafficOptions) {
+  constructor({ settings, activity, events, clock, image, usedProducerIds, nodes }: TrafficOptions) {
     const { brokers, logger, isInMemory } = settings;
     const config = brokers[0]?.config as BrokerConfig;
     const names = (topicId: string): string | undefined => image()?.topics.byId(topicId)?.name;
@@ -63,6 +65,7 @@ export class Traffic implements BrokerHooks {
     this.emptyReads = new EmptyReads(image);
     this.faults = new Faults({
       activity,
+      events,
       names,
       nodeIds,
       isInMemory,

@@ -29,6 +29,8 @@ export interface Watched {
   ready(): Promise<void>;
   /** The reason why a request may get no answer, if there is one. */
   outage(): string | undefined;
+  /** Undefined without turbulence. */
+  turbulenceSeed(): number | undefined;
 }
 
 export interface UntilOptions {
@@ -86,7 +88,9 @@ export class Activity {
       if (systemClock.elapsed() >= end) break;
       await this.#next();
     }
-    throw new WaitTimeoutError(`${after}: ${await this.#unlessStuck(missing(timeoutMs), end, after)}`);
+    const seed = this.#watched.turbulenceSeed();
+    const under = seed === undefined ? '' : ` under turbulence with the seed ${seed}`;
+    throw new WaitTimeoutError(`${after}${under}: ${await this.#unlessStuck(missing(timeoutMs), end, after)}`);
   }
 
   /** Repeats `check` for this time, and once more at its end. Rejects like `until`, but never for the timeout. */

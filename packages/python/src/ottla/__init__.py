@@ -6,6 +6,7 @@ from ._control import ConditionError, OttlaError
 from ._findings import Finding
 from ._security import Security
 from ._start import start
+from ._turbulence import Turbulence
 from ._values import (
     ClusterBroker,
     ClusterController,
@@ -42,6 +43,7 @@ __all__ = [
     "Security",
     "Snapshot",
     "Topic",
+    "Turbulence",
     "start",
     "start_async",
 ]

@@ -142,6 +142,8 @@ class AsyncBroker(ModuleNames):
     clear_faults = _awaitable(Broker.clear_faults)
     findings = _awaitable(Broker.findings)
     assert_no_findings = _awaitable(Broker.assert_no_findings)
+    start_turbulence = _awaitable(Broker.start_turbulence)
+    stop_turbulence = _awaitable(Broker.stop_turbulence)
     explain = _awaitable(Broker.explain)
     requests = _awaitable(Broker.requests)
     transcript = _awaitable(Broker.transcript)

@@ -14,6 +14,7 @@ from ._findings import Finding, finding
 from ._process import Process
 from ._records import Encoder, Predicates, is_list
 from ._security import Security, client_settings
+from ._turbulence import Turbulence, turbulence_of
 from ._values import (
     ClusterBroker,
     ClusterController,
@@ -312,6 +313,8 @@ class Broker(ModuleNames):
         truncate: int | None = None,
         answer: Literal[False] | Mapping[str, Any] | None = None,
         throttle: Duration | None = None,
+        max_bytes: int | None = None,
+        event: Literal["leaderMoves", "coordinatorMoves", "memberExpires"] | None = None,
         disk: Literal["read", "write", "sync"] | None = None,
         remote_storage: Literal["unreachable", "denied", "full", "slow", "absent", "damaged"] | None = None,
     ) -> Fault:
@@ -335,6 +338,8 @@ class Broker(ModuleNames):
             "truncate": truncate,
             "answer": answer,
             "throttle": throttle,
+            "maxBytes": max_bytes,
+            "event": event,
             "disk": disk,
             "remoteStorage": remote_storage,
         }
@@ -356,6 +361,14 @@ class Broker(ModuleNames):
 
     def _findings(self, allow: Sequence[str]) -> Any:
         return self._control.call("findings", {"allow": [allow] if isinstance(allow, str) else list(allow)})
+
+    def start_turbulence(self, seed: int | None = None) -> int:
+        """Makes the broker often do what a healthy cluster does rarely. Returns the seed, by default a random one."""
+        return int(self._control.call("startTurbulence", {"seed": seed})["seed"])
+
+    def stop_turbulence(self) -> Turbulence:
+        """Ends the turbulence. Can be repeated."""
+        return turbulence_of(self._control.call("stopTurbulence"))
 
     def explain(self, group: str) -> str:
         """One line for each state change of a group, with its reason."""

@@ -49,6 +49,7 @@ OPTIONS: Mapping[str, tuple[str, Callable[[Any], bool]]] = {
     "remote_storage": ("True, False, a folder or s3://bucket/prefix", _is_store),
     "release": ('text such as "2.8"', lambda it: it is None or isinstance(it, str) or str(it)[:1].isdigit()),
     "strict": ("True or False", _is_switch),
+    "turbulence": ('a number or "random"', lambda it: it in (None, "random") or _is_count(it)),
     "port": ("a number", _is_count),
     "data_dir": ("a path", lambda it: it is None or _is_path(it)),
     "flags": ("a list of text", lambda it: it == "" or _is_list(it)),

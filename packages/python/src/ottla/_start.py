@@ -2,7 +2,7 @@
 
 import os
 from collections.abc import Sequence
-from typing import TypeAlias
+from typing import Literal, TypeAlias
 
 from ._broker import Broker
 from ._control import Control
@@ -24,6 +24,7 @@ def start(
     remote_storage: bool | _Path = False,
     release: str | None = None,
     strict: bool = False,
+    turbulence: int | Literal["random"] | None = None,
     port: int = 0,
     data_dir: _Path | None = None,
     flags: Sequence[str] = (),
@@ -39,6 +40,7 @@ def start(
         remote_storage: for tiered topics: True for one in memory, a folder, or s3://bucket/prefix.
         release: offers the APIs of an older Apache Kafka, such as "2.8".
         strict: turns off the intended differences from Apache Kafka.
+        turbulence: the seed of turbulence, which begins again after `clear` and `reset`.
         flags: other flags of `ottla start`.
     """
     check_options(locals())
@@ -63,6 +65,8 @@ def start(
         words.append(f"--as={release}")
     if strict:
         words.append("--strict")
+    if turbulence is not None:
+        words.append(f"--turbulence={turbulence}")
     process = Process([*words, *flags], is_secure=security)
     try:
         broker = Broker(process, Control(process.control_port))

@@ -108,6 +108,16 @@ public final class FaultRule {
         return with("throttle", throttle);
     }
 
+    /** Limits a Fetch response. Its first batch is always whole. */
+    public FaultRule maxBytes(int bytes) {
+        return with("maxBytes", bytes);
+    }
+
+    /** Lets "leaderMoves", "coordinatorMoves" or "memberExpires" happen before the request is handled. */
+    public FaultRule event(String event) {
+        return with("event", event);
+    }
+
     /** Makes {@code read}, {@code write} or {@code sync} fail. */
     public FaultRule disk(String operation) {
         return with("disk", operation);
@@ -116,6 +126,15 @@ public final class FaultRule {
     /** Makes the remote storage in memory "unreachable", "denied", "full", "slow", "absent" or "damaged". */
     public FaultRule remoteStorage(String failure) {
         return with("remoteStorage", failure);
+    }
+
+    @Override
+    public String toString() {
+        return json.properties().toString();
+    }
+
+    static FaultRule of(Map<String, Object> properties) {
+        return new FaultRule(new Json(properties));
     }
 
     Json json() {

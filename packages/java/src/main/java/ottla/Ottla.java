@@ -273,6 +273,20 @@ public final class Ottla implements AutoCloseable {
         }
     }
 
+    /** Makes the broker often do what a healthy cluster does rarely. Returns the random seed. */
+    public int startTurbulence() {
+        return control.call("startTurbulence").getInt("seed");
+    }
+
+    public void startTurbulence(int seed) {
+        control.call("startTurbulence", Json.of("seed", seed));
+    }
+
+    /** Ends the turbulence. Can be repeated. */
+    public Turbulence stopTurbulence() {
+        return Turbulence.of(control.call("stopTurbulence"));
+    }
+
     /** One line for each state change of a group, with its reason. */
     public String explain(String group) {
         return control.call("explain", Json.of("group", group)).getString("text");

@@ -77,6 +77,16 @@ public final class OttlaBuilder {
         return flags("--strict");
     }
 
+    /** Starts with turbulence, which begins again after {@link Ottla#clear} and {@link Ottla#reset}. */
+    public OttlaBuilder turbulence(int seed) {
+        return flags("--turbulence=" + seed);
+    }
+
+    /** With a random seed, which a failed test prints. */
+    public OttlaBuilder turbulence() {
+        return flags("--turbulence=random");
+    }
+
     /** The port of the first broker; the others get the following ones. */
     public OttlaBuilder port(int first) {
         port = first;

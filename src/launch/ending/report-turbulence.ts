@@ -1,0 +1,19 @@
+import { printError } from '../process/print-error.ts';
+import type { RunningBrokers } from '../running.ts';
+
+const EXIT_FAILED = 1;
+
+/** For the end of `ottla run`: prints what turbulence has done if the command has failed. Returns the exit code. */
+export function reportTurbulence({ describeTurbulence, hasHadClients }: RunningBrokers, code: number): number {
+  const done = describeTurbulence?.();
+  if (done === undefined) return code;
+  if (code !== 0) process.stderr.write(`${done}\n`);
+  if (code !== 0 || hasHadClients?.() === true) return code;
+  printError(
+    new Error(
+      'turbulence has tested nothing, because no client has connected. Use the address in KAFKA_BOOTSTRAP_SERVERS, ' +
+        'or give the option turbulence to the brokers that the tests start themselves (docs/testing/turbulence.md)',
+    ),
+  );
+  return EXIT_FAILED;
+}

@@ -1,0 +1,35 @@
+/** `ottla run --repeat`: each run is a process of its own, so that it leaves nothing to the next one. */
+import { constants } from 'node:os';
+import { MAX_TURBULENCE_SEED, type LaunchOptions } from './plan/start-options.ts';
+import { UserCommand } from './process/user-command.ts';
+
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
+
+const say = (text: string): void => void process.stderr.write(`ottla: ${text}\n`);
+
+/** Runs this command again and again, with consecutive seeds. Exits with the code of the first run that fails. */
+export async function repeatRuns(
+  { turbulence }: LaunchOptions,
+  times: number,
+  words: readonly string[],
+): Promise<void> {
+  const own = process.argv.slice(1, -words.length - 1);
+  let run: UserCommand | undefined;
+  let received: NodeJS.Signals | undefined;
+  for (const signal of SIGNALS) process.on(signal, () => run?.signal((received = signal)));
+  if (process.platform !== 'win32') process.on('SIGUSR2', () => run?.signal('SIGUSR2'));
+  for (let i = 0; i < times; i++) {
+    const seed = turbulence === undefined ? undefined : (turbulence + i) % (MAX_TURBULENCE_SEED + 1);
+    const name = `run ${i + 1} of ${times}${seed === undefined ? '' : ` with --turbulence ${seed}`}`;
+    say(name);
+    // Of two equal flags, the later one counts.
+    const flags = ['--repeat=1', ...(seed === undefined ? [] : [`--turbulence=${seed}`])];
+    run = new UserCommand([process.execPath, ...process.execArgv, ...own, ...flags, '--', ...words], process.env);
+    const code = await run.ended;
+    if (code === 0 && received === undefined) continue;
+    say(`${name} ${received === undefined ? `failed with the exit code ${code}` : `was ended by ${received}`}`);
+    process.exit(code === 0 && received !== undefined ? 128 + constants.signals[received] : code);
+  }
+  say(`all ${times} runs passed`);
+  process.exit(0);
+}

@@ -1,0 +1,42 @@
+import type { FaultRule } from '../api/index.ts';
+import { EVENTS, REMOTE_STORAGE_FAULTS } from '../faults/fault-checks.ts';
+import {
+  about,
+  anyJson,
+  duration,
+  either,
+  integer,
+  listOf,
+  mapOf,
+  number,
+  oneOf,
+  only,
+  text,
+  whole,
+  type Schema,
+} from './schema.ts';
+
+export const faultRule = {
+  api: either(text, listOf(text)),
+  version: whole,
+  clientId: text,
+  topic: text,
+  partition: whole,
+  group: text,
+  transactionalId: text,
+  nodeId: whole,
+  call: about('Changes only the n-th matching request, from 1', whole),
+  times: whole,
+  probability: number,
+  seed: number,
+  error: about('The name or number of an error of Kafka', either(text, integer)),
+  delay: duration,
+  close: oneOf('before', 'after'),
+  truncate: about('Sends only this many bytes of the response', whole),
+  answer: either(only(false), mapOf(anyJson('A field of the response'))),
+  throttle: duration,
+  maxBytes: about('Limits a Fetch response; its first batch is always whole', whole),
+  event: about('Happens just before the request is handled', oneOf(...EVENTS)),
+  disk: oneOf('read', 'write', 'sync'),
+  remoteStorage: oneOf(...REMOTE_STORAGE_FAULTS),
+} satisfies Record<Exclude<keyof FaultRule, 'when'>, Schema>;

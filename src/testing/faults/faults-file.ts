@@ -1,0 +1,22 @@
+import { messageOf } from '../../base/index.ts';
+import type { FaultRule } from '../api/index.ts';
+import { ContentsError, readFile } from '../contents/contents-input.ts';
+import { checkType } from '../input/checks.ts';
+import { readJson } from '../input/saved-json.ts';
+import { checkRule } from './fault-checks.ts';
+
+/** Reads the JSON list of `--faults`. Throws ContentsError with the path and the reason. */
+export function readFaults(path: string): readonly FaultRule[] {
+  let place = '';
+  try {
+    const rules = readJson(path, readFile(path)) as readonly FaultRule[];
+    checkType(path, rules, ['array']);
+    for (const [i, rule] of rules.entries()) {
+      place = `${path}, rule ${i + 1}: `;
+      checkRule(rule);
+    }
+    return rules;
+  } catch (cause) {
+    throw new ContentsError(place + messageOf(cause), { cause });
+  }
+}
