@@ -68,7 +68,11 @@ async function commit(
   if (guard !== undefined) {
     // During the coordinator's check, the transaction may have ended and the verification of another one started.
     const now = leader.log.producerChecks.startVerification(batch);
-    if (now !== undefined && now !== guard) return errorForAll(ErrorCode.INVALID_TXN_STATE);
+    if (now !== undefined && now !== guard) {
+      // A replica that has become a follower can lose its guards too. INVALID_TXN_STATE would end the producer.
+      const hasMoved = replicas.leader(groups.topic, partition) !== leader;
+      return errorForAll(hasMoved ? ErrorCode.NOT_COORDINATOR : ErrorCode.INVALID_TXN_STATE);
+    }
   }
   const answer = await groups.request('txnOffsetCommit', groupId, request, context);
   return typeof answer === 'number' ? errorForAll(answer) : [...answer.topics];
