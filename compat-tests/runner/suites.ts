@@ -47,9 +47,9 @@ const LONG: Readonly<Record<string, readonly string[]>> = {
 
 /**
  * Run only with `--all`, `--long`, or by name. `behaviours-apache` runs no code of Ottla. `apache-tools` compares printed output, and
- * `kafka-scripts` runs most of these tools against Ottla too.
+ * `kafka-scripts` runs most of these tools against Ottla too. `turbulence` runs 70 applications at once, which time out on an overloaded machine.
  */
-export const OPTIONAL = ['behaviours-apache', 'apache-tools'];
+export const OPTIONAL = ['behaviours-apache', 'apache-tools', 'turbulence'];
 
 /** One suite for each folder with a file `run`, the longest first. */
 export function allSuites(isLong: boolean): Suite[] {
