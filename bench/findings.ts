@@ -13,10 +13,11 @@ import { Produce } from '../src/wire/messages/index.ts';
 import { buildBatch } from '../src/wire/records/index.ts';
 
 const PARTITIONS = 6;
-const ROUNDS = 5;
+/** The first round warms up, and does not count. */
+const ROUNDS = 8;
 const LOADS = [
-  { recordsInBatch: 1, requests: 30_000 },
-  { recordsInBatch: 100, requests: 9_000 },
+  { recordsInBatch: 1, requests: 6_000 },
+  { recordsInBatch: 100, requests: 2_400 },
 ];
 
 const cpuMs = (): number => (process.cpuUsage().user + process.cpuUsage().system) / 1000;
@@ -27,7 +28,8 @@ async function serve(dist: string): Promise<void> {
   const { startBroker } = createRequire(import.meta.url)(resolve(dist, 'testing/index.cjs')) as typeof Testing;
   const broker = await startBroker({ topics: [{ name: 'orders', partitions: PARTITIONS }] });
   process.on('message', (message) => {
-    const work = message === 'findings' && 'findings' in broker ? broker.findings() : Promise.resolve();
+    const isCheck = message === 'findings' && 'findings' in broker;
+    const work = isCheck ? broker.findings() : message === 'clear' ? broker.clear() : Promise.resolve();
     void work.then(() => process.send?.(cpuMs()));
   });
   process.send?.(broker.port);
@@ -50,16 +52,20 @@ function frames(recordsInBatch: number): Buffer {
   return Buffer.concat(requests.flat());
 }
 
-async function measure(
-  dist: string,
-  { recordsInBatch, requests }: (typeof LOADS)[number],
-): Promise<readonly [number, number]> {
+async function start(dist: string) {
   const child = fork(process.argv[1] ?? '', [dist]);
   const next = async (): Promise<number> => ((await once(child, 'message')) as [number])[0];
   const ask = (message: string): Promise<number> => (child.send(message), next());
-  const socket = connect(await next(), '127.0.0.1').setNoDelay();
+  return { dist, child, port: await next(), ask };
+}
+
+async function measure(
+  { port, ask }: Awaited<ReturnType<typeof start>>,
+  { recordsInBatch, requests }: (typeof LOADS)[number],
+): Promise<readonly [number, number]> {
+  const socket = connect(port, '127.0.0.1').setNoDelay();
   const round = frames(recordsInBatch);
-  const startMs = await ask('time');
+  const startMs = await ask('clear');
   let responses = 0;
   let received = 0;
   socket.write(round);
@@ -75,21 +81,24 @@ async function measure(
   }
   const producedMs = await ask('time');
   const checkedMs = await ask('findings');
-  child.kill('SIGKILL');
   return [producedMs - startMs, checkedMs - producedMs];
 }
 
-const builds = process.argv.slice(2);
-if (process.send !== undefined) await serve(builds[0] ?? '');
-else
+if (process.send !== undefined) await serve(process.argv[2] ?? '');
+else {
+  const builds = await Promise.all(process.argv.slice(2).map(start));
   for (const load of LOADS) {
     const results = builds.map((): (readonly [number, number])[] => []);
     for (let round = 0; round < ROUNDS; round++)
-      for (const [at, dist] of builds.entries()) results[at]?.push(await measure(dist, load));
+      for (const [at, build] of builds.entries()) results[at]?.push(await measure(build, load));
     console.log(`${load.requests} requests with ${load.recordsInBatch} records, CPU ms`);
-    for (const [at, times] of results.entries()) {
+    for (const [at, [, ...times]] of results.entries()) {
       const producing = times.map(([ms]) => Math.round(ms));
       const checking = Math.round(median(times.map(([, ms]) => ms)));
-      console.log(`  ${builds[at]}: producing ${median(producing)} (${producing.join(' ')}), findings() ${checking}`);
+      console.log(
+        `  ${builds[at]?.dist}: producing ${median(producing)} (${producing.join(' ')}), findings() ${checking}`,
+      );
     }
   }
+  for (const { child } of builds) child.kill('SIGKILL');
+}
