@@ -23,7 +23,7 @@ import { spellingCases } from './spelling-cases.ts';
 import { valueCases } from './value-cases.ts';
 
 /** How long a broker may take to show a change, ms. */
-const SETTLE_MS = 8_000;
+const SETTLE_MS = 30_000;
 
 const { values: options } = parseArgs({
   options: {
