@@ -87,7 +87,9 @@ async function fill(
     `compression.type=${values.compression}`,
     ...configs,
   ];
-  await promisify(execFile)(reference, ['tool', 'org.apache.kafka.tools.ProducerPerformance', ...load, ...properties]);
+  const args = ['tool', 'org.apache.kafka.tools.ProducerPerformance', ...load, ...properties];
+  // The producer logs a warning for each partition that has no leader yet.
+  await promisify(execFile)(reference, args, { maxBuffer: Infinity });
 }
 
 /** Resolves to the duration in seconds. */
