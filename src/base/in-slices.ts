@@ -1,4 +1,5 @@
 import type { Clock } from './clock.ts';
+import { nextTurn } from './next-turn.ts';
 
 /** Maximum time that a slice blocks the event loop, ms. */
 const SLICE_MS = 4;
@@ -16,7 +17,7 @@ export function inSlices(clock: Clock, steps: Iterator<void>): Promise<void> | u
     return false;
   };
   const rest = async (): Promise<void> => {
-    do await new Promise<void>((goOn) => clock.endOfTurn(goOn));
+    do await nextTurn(clock);
     while (!slice());
   };
   return slice() ? undefined : rest();
@@ -48,7 +49,7 @@ export async function awaitInSlices<T, R>(
 ): Promise<R[]> {
   const results: R[] = [];
   for (let from = 0; from < items.length; from += CALLS_PER_SLICE) {
-    if (from > 0) await new Promise<void>((goOn) => clock.endOfTurn(goOn));
+    if (from > 0) await nextTurn(clock);
     results.push(...(await Promise.all(items.slice(from, from + CALLS_PER_SLICE).map((item) => call(item)))));
   }
   return results;

@@ -1,4 +1,4 @@
-import { asError, assert, type Clock, type Logger, type Timer } from '../base/index.ts';
+import { asError, assert, nextTurn, type Clock, type Logger, type Timer } from '../base/index.ts';
 import type { Log } from './log.ts';
 import type { Input, Machine, Moment, Outcome, DeepReadonly, RequestId } from './machine.ts';
 import { UncommittedKeys } from './uncommitted-keys.ts';
@@ -134,7 +134,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
           next = at.offset + 1;
           this.#replay(record, at.offset);
         }
-        await new Promise<void>((resolve) => this.#clock.endOfTurn(resolve));
+        await nextTurn(this.#clock);
       }
       this.#checkNotClosed();
     } catch (cause) {

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
 import { hostname } from 'node:os';
-import { assert, listen, systemClock, type Clock, type Logger } from '../base/index.ts';
+import { assert, listen, nextTurn, systemClock, type Clock, type Logger } from '../base/index.ts';
 import { browserRefusal, corsHeaders, isPreflight, type BrowserRules } from './browser-guard.ts';
 import type { HttpAddress, HttpEndpoint } from './http-address.ts';
 import { HttpConnection } from './http-connection.ts';
@@ -217,6 +217,6 @@ export class HttpListener {
 async function inOwnTurn<T>(load: () => T | Promise<T>): Promise<T> {
   const loaded = await load();
   // The end of this turn can come before the next input is read.
-  for (let turns = 0; turns < 2; turns++) await new Promise<void>((goOn) => systemClock.endOfTurn(goOn));
+  for (let turns = 0; turns < 2; turns++) await nextTurn(systemClock);
   return loaded;
 }

@@ -1,4 +1,5 @@
 /** The page `/metrics`. This module is bundled into a separate file: see scripts/bundles.mjs. */
+import { nextTurn } from '../base/index.ts';
 import { brokerFamilies, topicFamilies } from './broker-families.ts';
 import { clusterFamilies } from './cluster-families.ts';
 import type { Family } from './family.ts';
@@ -8,7 +9,6 @@ import { exporterFamilies } from './kafka-names/exporter-families.ts';
 import { jmxFamilies } from './kafka-names/jmx-families.ts';
 import { partitionFamilies } from './kafka-names/partition-families.ts';
 import { LagAges } from './lag-ages.ts';
-import { nextTurn } from './next-turn.ts';
 import { metricsPage, type MetricsPage } from './page.ts';
 import { partitionCountFamilies, partitionCounts, PartitionCounts } from './partition-counts.ts';
 import { requestFamilies } from './request-families.ts';

@@ -1,10 +1,9 @@
-import { inSlices, type Clock } from '../base/index.ts';
+import { inSlices, nextTurn, type Clock } from '../base/index.ts';
 import type { BrokerAccess } from '../client/index.ts';
 import type { ShardSet } from '../coordinator/index.ts';
 import type { GroupApi, GroupApis, GroupReply, GroupRequest, RequestContext } from '../groups/index.ts';
 import type { Replicas } from '../replication/index.ts';
 import { ErrorCode } from '../wire/index.ts';
-import { nextTurn } from './next-turn.ts';
 import { shareLags } from './share-lags.ts';
 
 /** The shards of the group coordinator. */

@@ -1,4 +1,4 @@
-import { nextTurn } from './next-turn.ts';
+import { nextTurn } from '../base/index.ts';
 import type { MetricsPage } from './page.ts';
 import type { MetricsSettings } from './settings.ts';
 import type { MetricsSources } from './sources.ts';

@@ -1,7 +1,6 @@
-import { inSlices, within } from '../base/index.ts';
+import { inSlices, nextTurn, within } from '../base/index.ts';
 import { batchesOf } from '../wire/records/index.ts';
 import type { GroupFigures, GroupOffset, LagSources } from './group-lags.ts';
-import { nextTurn } from './next-turn.ts';
 import type { RemoteBatches } from './remote-lag.ts';
 
 /** Limits of one scrape, because each look-up reads a batch. */

@@ -1,6 +1,5 @@
-import { Slots, type Clock } from '../base/index.ts';
+import { nextTurn, Slots, type Clock } from '../base/index.ts';
 import { counter, gauge, type Family, type Labels, type Sample } from './family.ts';
-import { nextTurn } from './next-turn.ts';
 
 /** The metrics in the text format of Prometheus. */
 export interface MetricsPage {

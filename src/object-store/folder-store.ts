@@ -2,8 +2,9 @@ import { createHash } from 'node:crypto';
 import { dirname, join, resolve } from 'node:path';
 import {
   assert,
-  isFileError,
   isError,
+  isFileError,
+  nextTurn,
   sleep,
   type Clock,
   type DirectoryLock,
@@ -136,7 +137,7 @@ export class FolderStore implements ObjectStore {
       });
       yield page;
       if (!page.ok || hasEnded) return;
-      await new Promise<void>((done) => this.#clock.endOfTurn(done));
+      await nextTurn(this.#clock);
     }
   }
 

@@ -16,7 +16,7 @@ import {
   type S3Client,
   type StorageClass,
 } from '@aws-sdk/client-s3';
-import type { Clock } from '../base/index.ts';
+import { nextTurn, type Clock } from '../base/index.ts';
 import {
   absent,
   conflict,
@@ -312,7 +312,7 @@ class S3Store implements ObjectStore {
     for (let at = 0; at < bytes.length; at += HASH_BYTES) {
       const before = this.#clock.elapsed();
       if (at > 0 && before >= yieldAt) {
-        await new Promise<void>((done) => this.#clock.endOfTurn(done));
+        await nextTurn(this.#clock);
         const now = this.#clock.elapsed();
         yieldAt = now + Math.min(MAX_HASH_MS, (now - before) / 4);
       }

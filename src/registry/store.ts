@@ -2,7 +2,7 @@
  * The state of the registry, and the only partition of `_schemas`. Other registries may write to the partition too, so the state
  * is brought up to date with it before each read and change.
  */
-import { messageOf, type Clock, type Logger } from '../base/index.ts';
+import { messageOf, nextTurn, type Clock, type Logger } from '../base/index.ts';
 import { isKafkaError, type ConsumedRecord } from '../client/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { registryRecordSerializer } from './records.ts';
@@ -134,7 +134,7 @@ export class RegistryStore {
         bytes += key.length + (value?.length ?? 0);
         if (bytes < SLICE_BYTES) continue;
         bytes = 0;
-        await new Promise<void>((next) => this.#options.clock.endOfTurn(next));
+        await nextTurn(this.#options.clock);
       }
     }
   }

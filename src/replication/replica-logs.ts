@@ -1,4 +1,4 @@
-import { isError, isFileError, type Clock } from '../base/index.ts';
+import { isError, isFileError, nextTurn, type Clock } from '../base/index.ts';
 import {
   directoryOf,
   LOST,
@@ -189,7 +189,7 @@ export class ReplicaLogs {
 
   async #report(assignments: readonly Assignment[]): Promise<void> {
     const { clock, logger, assign } = this.#options;
-    await new Promise<void>((resolve) => clock.endOfTurn(resolve));
+    await nextTurn(clock);
     await assign(assignments).catch((error: unknown) =>
       logger.warn('cannot report the log directories of replicas to the controller', {
         count: assignments.length,

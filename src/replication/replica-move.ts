@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../base/index.ts';
+import { nextTurn, type Clock, type Timer } from '../base/index.ts';
 import type { LogDirectory, PartitionLog, ReadPlan } from '../storage/index.ts';
 import { errorName } from '../wire/index.ts';
 import { batchAt } from '../wire/records/index.ts';
@@ -161,7 +161,7 @@ export class ReplicaMove {
   /** Yields to the event loop, or waits longer if the rate is limited. */
   async #pause(copiedBytes: number): Promise<void> {
     const { clock, bytesPerSecond } = this.#options;
-    if (bytesPerSecond() === undefined) return new Promise((resolve) => clock.endOfTurn(resolve));
+    if (bytesPerSecond() === undefined) return nextTurn(clock);
     const startMs = clock.elapsed();
     for (let isOver = false; !isOver && !this.#isStopped;) {
       const pauseMs = (copiedBytes / Math.max(bytesPerSecond() ?? Infinity, 1)) * 1000;
@@ -174,7 +174,7 @@ export class ReplicaMove {
 
   /** Replaces the log at the start of a turn, when no planned read is outstanding. */
   async #replaceInNextTurn(): Promise<PartitionLog | undefined> {
-    await new Promise<void>((resolve) => this.#options.clock.endOfTurn(resolve));
+    await nextTurn(this.#options.clock);
     return this.#isStopped ? undefined : this.#replace();
   }
 

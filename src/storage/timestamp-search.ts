@@ -1,4 +1,4 @@
-import { assert, type Clock } from '../base/index.ts';
+import { assert, nextTurn, type Clock } from '../base/index.ts';
 import {
   MAX_DECOMPRESSED_BYTES,
   isCompressionReady,
@@ -19,7 +19,8 @@ export async function findTimestamp(
   clock: Clock,
 ): Promise<TimestampOffset | undefined> {
   for (const [index, segment] of view.segments.entries()) {
-    if (index > 0) await yieldToEventLoop(clock);
+    // Loading the indexes of many segments may block for long.
+    if (index > 0) await nextTurn(clock);
     // Retention may have deleted the segment in the meantime.
     if (segment.isRemoved || segment.largestTimestamp().timestampMs < timestampMs) continue;
     const end = endOfReadable(view, index, view.writtenEndOffset);
@@ -60,7 +61,7 @@ export async function findMaxTimestamp(view: ReadView, clock: Clock): Promise<Ti
   let greatest = { timestampMs: -1, offset: -1 };
   // Starts with the active segment, which may get batches during the search that are not written yet.
   for (const segment of view.segments.toReversed()) {
-    if (segment !== view.segments.at(-1)) await yieldToEventLoop(clock);
+    if (segment !== view.segments.at(-1)) await nextTurn(clock);
     if (segment.isRemoved) continue;
     const largest = segment.largestTimestamp();
     if (largest.timestampMs < Math.max(greatest.timestampMs, 0)) continue;
@@ -71,11 +72,6 @@ export async function findMaxTimestamp(view: ReadView, clock: Clock): Promise<Ti
   const scan = best.scan(best.positionOf(greatest.offset, best.size), best.size);
   const batch = scan.next();
   return batch && firstRecord(batch, 0, batch.maxTimestamp);
-}
-
-/** Yields to the event loop: loading the indexes of many segments may block for long. */
-function yieldToEventLoop(clock: Clock): Promise<void> {
-  return new Promise((done) => clock.endOfTurn(done));
 }
 
 /** The first record of the batch from offset `from` on with a timestamp of at least `timestampMs`. */

@@ -1,4 +1,4 @@
-import { randomUuid, ZERO_UUID, type Random } from '../../base/index.ts';
+import { nextTurn, randomUuid, ZERO_UUID, type Random } from '../../base/index.ts';
 import { ErrorCode, isRetriable } from '../../wire/index.ts';
 import { committedOffsets } from '../admin/group-offsets.ts';
 import type { TopicDescription } from '../admin/topics.ts';
@@ -218,7 +218,7 @@ export class Consumer {
   async #revoke(partitions: readonly TopicPartition[]): Promise<void> {
     this.#reader.stop(partitions);
     // Records that the reader has just returned reach `poll` within this turn.
-    await new Promise<void>((done) => this.#client.clock.endOfTurn(done));
+    await nextTurn(this.#client.clock);
     if (this.#unprocessed !== undefined && !this.#isClosed) await this.#handedBack.wait();
     const isRevoked = byPartition(partitions);
     const failure = await this.#commitLast(this.positions.filter(isRevoked));

@@ -1,4 +1,4 @@
-import { systemClock } from '../../base/index.ts';
+import { nextTurn, systemClock } from '../../base/index.ts';
 
 /** The time for which a long call may keep the event loop from the broker's clients, ms. */
 const SLICE_MS = 4;
@@ -8,7 +8,7 @@ export function pacing(): () => Promise<void> {
   let sinceMs = systemClock.elapsed();
   return async () => {
     if (systemClock.elapsed() - sinceMs < SLICE_MS) return;
-    await new Promise<void>((goOn) => systemClock.endOfTurn(goOn));
+    await nextTurn(systemClock);
     sinceMs = systemClock.elapsed();
   };
 }

@@ -1,5 +1,5 @@
 /** kafka-producer-perf-test (Kafka's ProducerPerformance). */
-import { holdProcess, sleep } from '../../base/index.ts';
+import { holdProcess, nextTurn, sleep } from '../../base/index.ts';
 import { numberIn, Producer, producerOptions, Transactions } from '../../client/index.ts';
 import { misuse } from '../failures.ts';
 import { exceptionText } from '../java/exceptions.ts';
@@ -115,7 +115,7 @@ class ProducerPerformance {
       }
       const aheadMs = this.#perSecond < 0 ? 0 : startedAt + (1_000 * index) / this.#perSecond - sentAt;
       if (aheadMs < TURN_MS && sentAt - turnAt < TURN_MS) continue;
-      await holdProcess(aheadMs < TURN_MS ? new Promise<void>((done) => clock.endOfTurn(done)) : sleep(clock, aheadMs));
+      await holdProcess(aheadMs < TURN_MS ? nextTurn(clock) : sleep(clock, aheadMs));
       turnAt = clock.elapsed();
     }
     await producer.flush();

@@ -1,6 +1,6 @@
 /** Reads requests and writes responses of the REST API. */
 import type { Context } from 'hono';
-import type { Clock } from '../../base/index.ts';
+import { nextTurn, type Clock } from '../../base/index.ts';
 import { MAX_BODY_BYTES } from '../limits.ts';
 import { readBody } from '../../http/index.ts';
 import { RegistryError } from '../registry-error.ts';
@@ -96,7 +96,7 @@ export function replyList<T>(
   let next = 0;
   const pieces = new ReadableStream<Uint8Array>({
     pull: async (stream) => {
-      await new Promise<void>((goOn) => clock.endOfTurn(goOn));
+      await nextTurn(clock);
       let piece = next === 0 ? '[' : '';
       for (; next < items.length && piece.length < PIECE_LENGTH; next++)
         piece += (next === 0 ? '' : ',') + JSON.stringify(bodyOfItem(items[next] as T));

@@ -1,4 +1,4 @@
-import { TokenBucket, type Clock, type Timer } from '../../base/index.ts';
+import { nextTurn, TokenBucket, type Clock, type Timer } from '../../base/index.ts';
 
 /** The cleaner yields to the event loop after this time. */
 const SLICE_MS = 2;
@@ -43,7 +43,7 @@ export class CleaningPace {
   /** Yields to other work on the event loop. */
   async rest(): Promise<void> {
     const from = this.#clock.elapsed();
-    await new Promise<void>((done) => this.#clock.endOfTurn(done));
+    await nextTurn(this.#clock);
     if (this.#clock.elapsed() - from > BUSY_MS) await this.#pause(STAND_BACK_MS);
     this.#sliceStart = this.#clock.elapsed();
   }

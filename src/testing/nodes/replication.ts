@@ -1,5 +1,5 @@
 /** Tells how far the brokers of a test have got with metadata, leaders and replicas. */
-import { systemClock } from '../../base/index.ts';
+import { nextTurn, systemClock } from '../../base/index.ts';
 import { partitionName, type TopicPartition } from '../../client/index.ts';
 import type { PartitionLeader } from '../../replication/index.ts';
 import { ElectLeaders } from '../../wire/messages/index.ts';
@@ -73,7 +73,7 @@ export function uncommitted(
 
 /** Gives queued writes and followers a moment. Does not fail, because the test may have cut a follower off. */
 export async function letReplicasCatchUp(nodes: Nodes, ofFollowers?: FollowerOffset): Promise<void> {
-  await new Promise<void>((done) => systemClock.endOfTurn(done));
+  await nextTurn(systemClock);
   if (!nodes.isCluster) return;
   const ends = logEnds(nodes);
   const endMs = systemClock.elapsed() + CATCH_UP_MS;

@@ -1,0 +1,5 @@
+import type { Clock } from './clock.ts';
+
+/** Resolves at the end of this turn of the event loop, so that other work can run. */
+export const nextTurn = (clock: Pick<Clock, 'endOfTurn'>): Promise<void> =>
+  new Promise((goOn) => clock.endOfTurn(goOn));
