@@ -70,6 +70,25 @@ test('the topics of a registry and of Kafka Connect are protected under any name
   expect((await call('topics', {})).map(({ name }) => name)).toEqual(kept);
 });
 
+test('a compacted topic whose records cannot be read keeps them, also from a pattern', async () => {
+  const topic = 'x-settings';
+  const own = await broker({ topics: [{ name: topic, config: { 'cleanup.policy': 'compact' } }] });
+  const { call } = await consoleFor(own.bootstrapServers);
+  await own.produce(topic, { key: 'a', value: 'b' });
+  const changes = [
+    () => call('deleteTopic', { topic }),
+    () => call('emptyTopic', { topic }),
+    () => call('setConfig', { type: 'topic', name: topic, config: 'cleanup.policy', value: 'delete' }),
+  ];
+  own.addFault({ api: 'Fetch', topic, error: 'TOPIC_AUTHORIZATION_FAILED' });
+  for (const change of changes) await expect(change()).rejects.toThrow('may have the state');
+  expect(await commandsFor(own.bootstrapServers).run('topics delete --match x-.* --execute')).toMatchObject({
+    code: 1,
+  });
+  own.clearFaults();
+  expect(await own.records(topic)).toHaveLength(1);
+});
+
 test('the throttle of an interrupted move is shown and can be removed, and a lasting one stays', async () => {
   const { own, call } = await started({ topics: ['orders', 'bulk'] });
   const { run } = commandsFor(own.bootstrapServers);

@@ -26,8 +26,13 @@ export async function deleteMatching(session: Session, pattern: JavaPattern, exe
     isInternal || states[at]?.contents !== undefined;
   const kept = matching.filter(isKept).map(({ name }) => name);
   if (kept.length > 0) output.note(`A pattern does not delete internal topics: ${kept.join(', ')}.`);
+  for (const [at, { name }] of matching.entries())
+    if (states[at]?.doubt !== undefined)
+      output.fail(
+        `${name} may have the state of a schema registry or of Kafka Connect (${states[at].doubt}): delete it by its name`,
+      );
   const topics = matching
-    .filter((each, at) => !isKept(each, at))
+    .filter((each, at) => !isKept(each, at) && states[at]?.doubt === undefined)
     .map(({ name, partitions }) => ({ name, partitions: partitions.length }));
   if (topics.length === 0) output.note('No topic matches. The regular expression must match the whole name.');
   if (!executes)

@@ -103,7 +103,8 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
 
   async setConfig({ actionClient: client }, input) {
     const name = input.text('config');
-    if (ownerIn(input).type === 'topic' && isDeletingConfig(name)) await unprotected(client, input.text('name'));
+    if (ownerIn(input).type === 'topic' && isDeletingConfig(name))
+      await unprotected(client, input.text('name'), { deletes: true });
     const change = input.has('value')
       ? ({ operation: 'set', name, value: input.text('value') } as const)
       : ({ operation: 'delete', name } as const);

@@ -15,7 +15,7 @@ import {
 import type { TopicState } from '../../../readable-records/index.ts';
 import type { TopicFigures } from '../../api.ts';
 import type { Handlers } from '../call.ts';
-import { INT32_MAX } from '../fields.ts';
+import { INT32_MAX, type Fields } from '../fields.ts';
 import { groupRow } from '../group-kinds.ts';
 import { isInternal, unprotected } from '../internal-topics.ts';
 import { leftOut } from '../refusal.ts';
@@ -53,6 +53,9 @@ export function changed({ sampler }: Session, outcomes: readonly Outcome[]): nul
   allSucceeded(outcomes);
   return null;
 }
+
+const deletable = ({ actionClient }: Session, input: Fields): Promise<string> =>
+  unprotected(actionClient, input.text('topic'), { deletes: true });
 
 export const topicCalls: Handlers<
   | 'topics'
@@ -125,14 +128,8 @@ export const topicCalls: Handlers<
   },
 
   emptyTopic: async (session, input) =>
-    changed(
-      session,
-      await emptyTopic(session.actionClient, await unprotected(session.actionClient, input.text('topic'))),
-    ),
+    changed(session, await emptyTopic(session.actionClient, await deletable(session, input))),
 
   deleteTopic: async (session, input) =>
-    changed(
-      session,
-      await deleteTopics(session.actionClient, [await unprotected(session.actionClient, input.text('topic'))]),
-    ),
+    changed(session, await deleteTopics(session.actionClient, [await deletable(session, input)])),
 };
