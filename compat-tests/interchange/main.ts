@@ -42,7 +42,9 @@ interface Turn {
 /** Runs Turn.java. */
 async function runTurn(broker: Broker, number: number): Promise<Turn> {
   const classPath = await compiledJava([join(import.meta.dirname, 'Turn.java')]);
-  const args = ['-Xmx512m', '-XX:+UseSerialGC', '-cp', classPath, 'Turn', broker.address, String(number)];
+  // The client logs to stdout, also errors that Turn.java retries.
+  const options = ['-Xmx512m', '-XX:+UseSerialGC', '-Dlog4j2.level=OFF'];
+  const args = [...options, '-cp', classPath, 'Turn', broker.address, String(number)];
   const { stdout } = await run('java', args, { maxBuffer: 1 << 28, timeout: 120_000 });
   const lines = stdout.trim().split('\n');
   const border = lines.indexOf('written');
