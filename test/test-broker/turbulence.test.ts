@@ -5,6 +5,7 @@ import { ErrorCode } from '../../src/wire/index.ts';
 import { FindCoordinator, JoinGroup, OffsetCommit, Produce, SyncGroup } from '../../src/wire/messages/index.ts';
 import { batchesOf } from '../../src/wire/records/index.ts';
 import { batchOf, broker, client, fetchFrom, findCoordinator, produceTo } from '../kit/broker.ts';
+import { eventually } from '../kit/until.ts';
 import type { WireClient } from '../kit/wire-client.ts';
 
 const topics = [{ name: 'orders', partitions: 2 }];
@@ -152,11 +153,13 @@ describe('the fault', () => {
       logger: { ...silentLogger },
     });
     try {
+      await cluster.waitForReplicas(undefined, { timeout: '30 s' });
       const leader = await cluster.leader('orders');
       const wire = await client(leader);
       cluster.addFault({ api: 'Produce', event: 'leaderMoves', times: 1 });
       expect((await produceTo(wire, 'orders', batchOf(['coffee']))).errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-      expect(await cluster.leader('orders')).not.toBe(leader);
+      // A slow move goes on after its request has got the error.
+      await eventually(async () => expect(await cluster.leader('orders')).not.toBe(leader));
 
       const coordinator = (): Promise<{ port: number }> => wire.request(FindCoordinator, 3, { key: 'kitchen' });
       await findCoordinator(wire, 'group', 'kitchen');
@@ -164,10 +167,11 @@ describe('the fault', () => {
       const first = await coordinator();
       cluster.addFault({ api: 'OffsetCommit', event: 'coordinatorMoves', times: 1 });
       expect(await commit(await client(first))).toBe(ErrorCode.NOT_COORDINATOR);
-      expect((await coordinator()).port).not.toBe(first.port);
+      await eventually(async () => expect((await coordinator()).port).not.toBe(first.port));
 
       await cluster.clear();
-      expect([await cluster.leader('orders'), (await coordinator()).port]).toEqual([leader, first.port]);
+      expect(await cluster.leader('orders')).toBe(leader);
+      await eventually(async () => expect((await coordinator()).port).toBe(first.port));
     } finally {
       await cluster.stop();
     }

@@ -1,6 +1,5 @@
 /** Finds what the clients of a test do that would hurt in production (docs/testing/findings.md). */
-import { holdProcess, sleep, systemClock, within } from '../../base/index.ts';
-import { ENDING, transactionalIdsIn } from '../access/transactions.ts';
+import { holdProcess } from '../../base/index.ts';
 import type { Finding, FindingKind, FindingMethods } from '../api/index.ts';
 import type { Faults } from '../faults/faults.ts';
 import type { Nodes } from '../nodes/nodes.ts';
@@ -10,10 +9,6 @@ import { allowedKinds, withoutAllowed } from './kinds.ts';
 import { Observation } from './observation.ts';
 import type { Report } from './report.ts';
 import { placeKey } from './stored-records.ts';
-
-/** The longest wait for the markers of aborted transactions. */
-const MARKERS_MS = 2_000;
-const RECHECK_MS = 5;
 
 /** Gets the findings of some brokers before a test forgets them. Only `ottla run` has one, because the last check takes time. */
 export interface Archive {
@@ -76,18 +71,8 @@ export class Findings {
     this.#observation = undefined;
   }
 
-  async #current(): Promise<Finding[]> {
-    const { observation } = this;
-    await holdProcess(this.#awaitMarkers(observation.abortedMs + MARKERS_MS));
-    return holdProcess(observation.findings());
-  }
-
-  async #awaitMarkers(untilMs: number): Promise<void> {
-    for (let leftMs; (leftMs = untilMs - systemClock.elapsed()) > 0; await sleep(systemClock, RECHECK_MS)) {
-      // During an outage, the transaction is not aborted in the logs yet.
-      const ending = transactionalIdsIn(this.#nodes(), ENDING).catch(() => []);
-      if ((await within(systemClock, leftMs, ending, [])).length === 0) return;
-    }
+  #current(): Promise<Finding[]> {
+    return holdProcess(this.observation.findings());
   }
 }
 

@@ -15,7 +15,7 @@ import { BoundedMap } from './bounded-map.ts';
 import type { Check, CheckContext, Outcome } from './check.ts';
 import type { Link, SeenRequest } from './clients.ts';
 import { FIXES } from './fixes.ts';
-import type { Observed, Report } from './report.ts';
+import type { Observed } from './report.ts';
 
 const MAX_MEMBERS = 50_000;
 /** A request that arrives this soon after the removal of its member has waited in the socket, because the broker's process stood still. */
@@ -37,8 +37,10 @@ interface Joining {
 export interface Member extends Joining {
   readonly joined: SeenRequest;
   last: SeenRequest;
-  /** Whether it has got a response to its last request that lets it go on. */
+  /** Whether its last response has let it go on, and it does not wait for one to JoinGroup or SyncGroup. */
   isServed: boolean;
+  /** Whether its last request has no response yet. */
+  isWaiting: boolean;
 }
 
 /** What else can keep a member from its coordinator. */
@@ -80,6 +82,11 @@ export class Members implements Check {
     this.#clientIds = new BoundedMap(MAX_MEMBERS, () => this.#blind());
   }
 
+  /** After this time, `inspect` reports or has dismissed all removals so far. */
+  get decidedMs(): number {
+    return ([...this.#removals.values()].at(-1)?.atMs ?? -Infinity) + STALL_MS;
+  }
+
   memberOf(groupId: string, memberId: string): Member | undefined {
     return this.#members.get(keyOf(groupId, memberId));
   }
@@ -103,7 +110,11 @@ export class Members implements Check {
     const joining = joiningOf(exchange);
     if (joining !== undefined) this.#joins(joining, request);
     let member = this.memberOf(groupId, memberId);
-    if (member !== undefined) Object.assign(member, { last: request, isServed: false });
+    if (member !== undefined) {
+      member.last = request;
+      member.isWaiting = true;
+      if (followsRebalance(request)) member.isServed = false;
+    }
     let errorCode: number | undefined;
     return {
       answered: (_, response) => {
@@ -112,12 +123,14 @@ export class Members implements Check {
         if (joining === undefined || !given || (code !== ErrorCode.NONE && code !== ErrorCode.MEMBER_ID_REQUIRED))
           return;
         if (!this.#noteClient(groupId, request.client.id)) return;
-        member = { ...joining, joined: request, last: request, isServed: false };
+        member = { ...joining, joined: request, last: request, isServed: false, isWaiting: true };
         this.#members.set(keyOf(groupId, given), member);
       },
       ended: (isDelivered) => {
         const goesOn = errorCode === ErrorCode.NONE || errorCode === ErrorCode.REBALANCE_IN_PROGRESS;
-        if (member?.last === request) member.isServed = isDelivered && goesOn;
+        if (member?.last !== request) return;
+        member.isServed = isDelivered && goesOn;
+        member.isWaiting = false;
       },
     };
   }
@@ -135,10 +148,6 @@ export class Members implements Check {
       this.#context.report.add(finding);
       this.#removals.delete(key);
     }
-  }
-
-  standing(report: Report): void {
-    for (const { finding } of this.#removals.values()) report.add(finding);
   }
 
   clear(): void {
@@ -161,10 +170,10 @@ export class Members implements Check {
       this.#context.report.blind(kind, `only ${MAX_MEMBERS} members of groups are kept`);
   }
 
-  #returns(key: string, { arrivedMs, api }: SeenRequest): void {
+  #returns(key: string, request: SeenRequest): void {
     const removal = this.#removals.get(key);
-    if (removal === undefined || arrivedMs - removal.atMs > STALL_MS) return;
-    if (removal.isOfSession || api === 'JoinGroup' || api === 'SyncGroup') this.#removals.delete(key);
+    if (removal === undefined || request.arrivedMs - removal.atMs > STALL_MS) return;
+    if (removal.isOfSession || followsRebalance(request)) this.#removals.delete(key);
   }
 
   #leaves(key: string, reason: string | null, request: SeenRequest): void {
@@ -195,7 +204,8 @@ export class Members implements Check {
   #removed(key: string, isOfSession: boolean): void {
     const member = this.#members.get(key);
     this.#members.delete(key);
-    if (member === undefined || !member.isServed) return;
+    // A heartbeat that has just arrived shows a live session, but does not follow a rebalance.
+    if (member === undefined || !member.isServed || (isOfSession && member.isWaiting)) return;
     const { groupId, last, pollIntervalMs } = member;
     const { link, client } = last;
     const nowMs = systemClock.elapsed();
@@ -225,6 +235,8 @@ export class Members implements Check {
 }
 
 const keyOf = (groupId: string, memberId: string): string => `${memberId} ${groupId}`;
+
+const followsRebalance = ({ api }: SeenRequest): boolean => api === 'JoinGroup' || api === 'SyncGroup';
 
 function slowMember({ groupId, last }: Member, severity: Observed['severity'], what: string): Observed {
   return {

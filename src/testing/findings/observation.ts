@@ -1,8 +1,9 @@
 /** The checks of one state of the brokers, from a start or a reset to the next reset. */
-import { systemClock } from '../../base/index.ts';
+import { sleep, systemClock, within } from '../../base/index.ts';
 import type { GroupEvent } from '../../groups/index.ts';
 import type { BegunRequest, RunRequest } from '../../server/index.ts';
 import { DeleteRecords, DeleteTopics } from '../../wire/messages/index.ts';
+import { ENDING, transactionalIdsIn } from '../access/transactions.ts';
 import type { Finding } from '../api/index.ts';
 import type { Faults } from '../faults/faults.ts';
 import type { Nodes } from '../nodes/nodes.ts';
@@ -22,6 +23,10 @@ import { StoredRecords } from './stored-records.ts';
 import { Transactions } from './transactions.ts';
 import { Writes } from './writes.ts';
 
+/** The longest wait for the markers of transactions. */
+const MARKERS_MS = 5_000;
+const RECHECK_MS = 5;
+
 export class Observation {
   readonly #nodes: Nodes;
   readonly #report = new Report();
@@ -29,7 +34,7 @@ export class Observation {
   readonly #clients = new Clients((link) => this.#closed(link));
   readonly #writes: Writes;
   readonly #members: Members;
-  readonly #transactions: Transactions;
+  readonly #reads: Reads;
   readonly #checks: readonly Check[];
   readonly #checksByApi = new Map<number, Check[]>();
   #order = 0;
@@ -48,7 +53,7 @@ export class Observation {
     this.#stored = stored;
     this.#writes = new Writes(context, new Encodings(nodes, this.#report));
     this.#members = members;
-    this.#transactions = transactions;
+    this.#reads = reads;
     this.#checks = [
       this.#writes,
       new Retries(context),
@@ -62,10 +67,6 @@ export class Observation {
     for (const check of this.#checks)
       for (const { request } of check.apis)
         this.#checksByApi.set(request.apiKey, [...(this.#checksByApi.get(request.apiKey) ?? []), check]);
-  }
-
-  get abortedMs(): number {
-    return this.#transactions.abortedMs;
   }
 
   /**
@@ -119,8 +120,11 @@ export class Observation {
   }
 
   async findings(): Promise<Finding[]> {
-    await this.inspect();
     const standing = new Report();
+    const { decidedMs } = this.#members;
+    if (!(await this.#awaitMarkers())) standing.blind('read-aborted', 'a transaction is still being ended');
+    while (systemClock.elapsed() <= decidedMs) await sleep(systemClock, RECHECK_MS);
+    await this.inspect();
     for (const check of this.#checks) check.standing?.(standing);
     const all = new Report();
     for (const finding of [...this.#report.findings, ...standing.findings]) all.merge(finding);
@@ -130,6 +134,21 @@ export class Observation {
   clear(): void {
     for (const check of this.#checks) check.clear?.();
     this.#report.clear();
+  }
+
+  /** The markers of a transaction follow the response to its end. Resolves to false if some that matter are still missing. */
+  async #awaitMarkers(): Promise<boolean> {
+    const untilMs = systemClock.elapsed() + MARKERS_MS;
+    let ending: readonly string[] | undefined;
+    while (this.#reads.awaitsMarkers && ending?.length !== 0) {
+      const leftMs = untilMs - systemClock.elapsed();
+      if (leftMs <= 0) return false;
+      const listing = transactionalIdsIn(this.#nodes, ENDING).catch(() => undefined);
+      const ids = await within(systemClock, leftMs, listing, undefined);
+      if (ids !== undefined) ending = ending?.filter((id) => ids.includes(id)) ?? ids;
+      await sleep(systemClock, RECHECK_MS);
+    }
+    return true;
   }
 
   #requested(exchange: Exchange, request: SeenRequest): Outcome[] {

@@ -78,6 +78,15 @@ export class Reads implements Check {
     return [];
   }
 
+  /** Whether a consumer without `read_committed` was sent records of a transaction that has no marker yet. */
+  get awaitsMarkers(): boolean {
+    return [...this.#readers.values()].some((reader) => {
+      const end = reader.uncommitted?.sent.ranges.at(-1)?.[1];
+      if (end === undefined || !this.#hasTransactions(reader)) return false;
+      return end > (this.#context.stored.logOf(reader)?.lastStableOffset ?? Infinity);
+    });
+  }
+
   /** The ids of the topics that clients have fetched. */
   topicIds(): Set<string> {
     return new Set([...this.#readers.values()].map(({ topic }) => topic.id));

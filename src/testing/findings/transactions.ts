@@ -44,7 +44,6 @@ export class Transactions implements Check {
   readonly #producers: BoundedMap<string, Producer>;
   /** The topics with transactional records, by id. */
   readonly #topicIds = new Set<string>();
-  #abortedMs = -Infinity;
 
   /** @param now the broker's time */
   constructor(context: CheckContext, now: () => number) {
@@ -53,11 +52,6 @@ export class Transactions implements Check {
     this.#producers = new BoundedMap(MAX_PRODUCERS, (limit) =>
       context.report.blind('open-transaction', `only ${limit} transactional ids are kept`),
     );
-  }
-
-  /** When a client has last aborted a transaction. Its markers follow the response. */
-  get abortedMs(): number {
-    return this.#abortedMs;
   }
 
   hasRecords({ topic }: Place): boolean {
@@ -75,7 +69,6 @@ export class Transactions implements Check {
       this.#reportIfProven(producer);
       producer.open = undefined;
     }
-    if (end?.committed === false) this.#abortedMs = request.arrivedMs;
     if (init === undefined) producer?.links.set(request.link.nodeId, request.link);
     else
       return {

@@ -3,7 +3,13 @@ import { connect, type Socket } from 'node:net';
 import { describe, expect, test } from '@jest/globals';
 import { Kafka, logLevel, type ConsumerConfig, type ConsumerRunConfig, type KafkaConfig } from 'kafkajs';
 import type { TestBroker } from '../../../src/testing/index.ts';
-import { ConsumerGroupHeartbeat, JoinGroup, LeaveGroup } from '../../../src/wire/messages/index.ts';
+import {
+  ConsumerGroupHeartbeat,
+  Heartbeat,
+  JoinGroup,
+  LeaveGroup,
+  Metadata,
+} from '../../../src/wire/messages/index.ts';
 import { client, findCoordinator } from '../../kit/broker.ts';
 import { Clients, PATIENT, send } from '../../kit/kafkajs-clients.ts';
 import { eventually, until } from '../../kit/until.ts';
@@ -154,13 +160,27 @@ describe('poll-interval-exceeded', () => {
   const removed = (started: TestBroker): Promise<void> =>
     until(() => /session timeout/.test(started.explain('kitchen')), 'a timeout');
 
+  /** A member that sends nothing after its JoinGroup request. */
+  async function join(started: TestBroker, timeouts = {}) {
+    const wire = await client(started);
+    await findCoordinator(wire, 'group', 'kitchen');
+    const { memberId, generationId } = await wire.request(JoinGroup, 3, {
+      groupId: 'kitchen',
+      sessionTimeoutMs: 60_000,
+      rebalanceTimeoutMs: 60_000,
+      memberId: '',
+      protocolType: 'consumer',
+      protocols: [{ name: 'range', metadata: Buffer.alloc(0) }],
+      ...timeouts,
+    });
+    return { wire, memberId, generationId };
+  }
+
   test('is found when a handler outlasts the session', async () => {
     const started = await broker({ config, records: { orders: ['coffee'] } });
     let found: string[] = [];
-    const eachMessage = async (): Promise<void> => {
-      await removed(started);
-      found = await kindsOf(started);
-    };
+    const eachMessage = (): Promise<void> =>
+      until(async () => (found = await kindsOf(started)).length > 0, 'a finding');
     await cook(started, { config: { sessionTimeout: 500 }, run: { eachMessage } });
     await until(() => found.length > 0, 'a finding');
     expect(found).toEqual(['warning poll-interval-exceeded']);
@@ -187,13 +207,28 @@ describe('poll-interval-exceeded', () => {
     ]);
   });
 
-  test('is not found when a fault keeps the heartbeats away', async () => {
-    const started = await broker({ config, topics: ['orders'] });
-    await cook(started, { config: { sessionTimeout: 500 } });
-    started.addFault({ api: 'Fetch', answer: false });
+  test('is found when the removal comes while a heartbeat waits for its response', async () => {
+    const started = await broker();
+    const { wire, memberId, generationId } = await join(started, { rebalanceTimeoutMs: 100 });
+    // The process stands still between the arrival of the heartbeat and its handler.
+    const standStill = (): boolean => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 150) === 'ok';
+    started.addFault({ api: 'Heartbeat', answer: false, when: standStill });
+    await wire.request(Heartbeat, 4, { groupId: 'kitchen', memberId, generationId });
+    await eventually(async () => expect(await kindsOf(started)).toEqual(['warning poll-interval-exceeded']));
+  });
+
+  test.each([
+    { clientId: 'test', expected: [] },
+    { clientId: 'other', expected: ['warning poll-interval-exceeded'] },
+  ])('for a silent member while a fault holds a request of the client $clientId', async ({ clientId, expected }) => {
+    const started = await broker({ config });
+    const held = started.addFault({ api: 'Metadata', answer: false });
+    const closed = (await client(started)).request(Metadata, 9, { topics: [] }, clientId).catch(() => {});
+    await held.wait(1, PATIENT);
+    await join(started, { sessionTimeoutMs: 100 });
     await removed(started);
-    expect(await kindsOf(started)).toEqual([]);
-    await started.clear();
+    expect(await kindsOf(started)).toEqual(expected);
+    await Promise.all([started.clear(), closed]);
   });
 
   test('is not found when an advance of the clock ends the session', async () => {
@@ -209,18 +244,7 @@ describe('poll-interval-exceeded', () => {
     { reason: 'the consumer is being closed', expected: [] },
   ])("for a member that leaves with Java's reason: $reason", async ({ reason, expected }) => {
     const started = await broker();
-    const wire = await client(started);
-    await findCoordinator(wire, 'group', 'kitchen');
-    const protocols = [{ name: 'range', metadata: Buffer.alloc(0) }];
-    const join = {
-      groupId: 'kitchen',
-      sessionTimeoutMs: 30_000,
-      rebalanceTimeoutMs: 30_000,
-      memberId: '',
-      protocolType: 'consumer',
-      protocols,
-    };
-    const { memberId } = await wire.request(JoinGroup, 9, join);
+    const { wire, memberId } = await join(started);
     await wire.request(LeaveGroup, 5, { groupId: 'kitchen', members: [{ memberId, reason }] });
     expect(await kindsOf(started)).toEqual(expected);
   });
@@ -241,12 +265,18 @@ describe('left-without-leaving', () => {
       sockets.push(socket);
       return socket;
     };
-    // The handler never returns, so the consumer does nothing more, like one whose process was killed.
-    const eachMessage = (): Promise<void> => new Promise(() => sockets.forEach((socket) => socket.destroy()));
+    let release = (): void => {};
+    const released = new Promise<void>((done) => (release = done));
+    // Until the handler returns, the consumer does nothing more, like one whose process was killed.
+    const eachMessage = (): Promise<void> => {
+      for (const socket of sockets) socket.end();
+      return released;
+    };
     await cook(started, { kafka: { socketFactory }, run: { eachMessage } });
-    consumers.pop();
     await timedOut(started);
-    expect(await started.findings()).toMatchObject([
+    const findings = await started.findings();
+    release();
+    expect(findings).toMatchObject([
       {
         kind: 'left-without-leaving',
         fix: expect.stringContaining('consumer.disconnect()'),

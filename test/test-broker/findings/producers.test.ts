@@ -175,7 +175,7 @@ describe('duplicate-write', () => {
   });
 
   test('is found in a cluster', async () => {
-    const cluster = await broker({ topics: ['orders'] }, startCluster);
+    const cluster = await broker({ topics: ['orders'], config: { 'broker.session.timeout.ms': 60_000 } }, startCluster);
     cluster.addFault(LOST);
     await send(await new Clients(cluster).producer(), 'orders', 'coffee');
     expect(await kindsOf(cluster)).toEqual(['warning duplicate-write']);
