@@ -18,10 +18,12 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -196,10 +198,16 @@ public final class Clients {
         }
     }
 
-    /** Stops the producer until "resume", and waits until all its records have an answer. */
-    private void pause() {
+    /** Stops the producer until "resume", and waits until all its records have an answer, and no transaction lacks a marker. */
+    private void pause() throws Exception {
         sending.acquireUninterruptibly();
         while (acknowledged.get() + failed.get() < IntStream.of(next).sum()) sleep(ROUND_MS);
+        while (readCount() < acknowledged.get() || hasUnfinishedTransaction()) sleep(ROUND_MS);
+    }
+
+    private boolean hasUnfinishedTransaction() throws Exception {
+        var unfinished = List.of(TransactionState.ONGOING, TransactionState.PREPARE_COMMIT, TransactionState.PREPARE_ABORT);
+        return !admin.listTransactions(new ListTransactionsOptions().filterStates(unfinished)).all().get().isEmpty();
     }
 
     /** Returns a hash of a record with its partition and offset. */

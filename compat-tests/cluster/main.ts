@@ -91,6 +91,7 @@ async function wipeLastLeader(cluster: Cluster, clients: Clients): Promise<void>
       await clients.run('require-both-copies');
       await clients.run('settle');
       // After a restart Apache Kafka knows only the last batch of a producer, so it would write earlier unacknowledged ones again.
+      // Its coordinator also skips the marker of a partition without a leader (KAFKA-20734), so the next one would decide there.
       const hasJavaBroker = others.some(({ kind }) => kind === 'apache');
       if (hasJavaBroker) await clients.run('pause');
       await Promise.all(others.map((broker) => broker.kill()));
