@@ -185,7 +185,7 @@ export { Consumer, type ConsumerOptions } from './consumer/consumer.ts';
 export { Cursor } from './consumer/cursor.ts';
 export { Fetcher } from './consumer/fetcher.ts';
 export type { ConsumedRecord, FetchedPartition, OffsetRange } from './consumer/fetched-records.ts';
-export { FirstRecords } from './consumer/first-records.ts';
+export { ReadSamples } from './consumer/read-samples.ts';
 export { offsetsAt, type Position } from './consumer/positions.ts';
 export { readRanges, type ReaderOptions } from './consumer/reader.ts';
 export { ClassicMember } from './group/classic-member.ts';

@@ -2,7 +2,7 @@
 import { PassThrough } from 'node:stream';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { systemClock } from '../../src/base/index.ts';
-import { Client, networkTransport, parseBootstrapServers } from '../../src/client/index.ts';
+import { Client, networkTransport, parseBootstrapServers, readRanges, ReadSamples } from '../../src/client/index.ts';
 import { clientProgram } from '../../src/commands/index.ts';
 import { connectTcp } from '../../src/network/index.ts';
 import { startCluster, type ClusterBroker, type TestBroker, type TestCluster } from '../../src/testing/index.ts';
@@ -33,11 +33,11 @@ async function createAgain(kafka: TestBroker): Promise<void> {
   await kafka.createTopics('o');
 }
 
-const clientOf = (servers: string): Client =>
+const clientOf = (servers: string, clientId = 'test'): Client =>
   new Client({
     transport: networkTransport(parseBootstrapServers(servers), connectTcp, 'client'),
     clock: systemClock,
-    clientId: 'test',
+    clientId,
   });
 
 /** A broker with the version of Metadata that Apache Kafka 2.7 has. */
@@ -82,6 +82,22 @@ describe.each(['', ' -X acks=1'])('produce%s', (flags) => {
     expect(await producing(kafka, flags).end('b')).toMatchObject({ code: 0, err: '' });
   });
 
+  test.each([
+    ['older', () => 1],
+    ['later', () => Date.now() + 60_000],
+  ])(
+    'fails without topic ids and the right to read, if its topic is created again with %s records',
+    async (_, time) => {
+      const kafka = await withoutTopicIds();
+      kafka.addFault({ api: 'Fetch', clientId: 'ottla', error: 'TOPIC_AUTHORIZATION_FAILED' });
+      const producer = producing(kafka, flags);
+      await producer.send('first');
+      await createAgain(kafka);
+      await kafka.produce('o', { value: 'x', timestamp: time() });
+      expect(await producer.end()).toMatchObject({ code: 1, err: expect.stringContaining('offset 0 may be lost') });
+    },
+  );
+
   test('succeeds if its topic is created again before the first record', async () => {
     const kafka = await broker({ topics: ['o'] });
     const opened = kafka.addFault({
@@ -119,6 +135,42 @@ test('consume notices a topic that was created again, without topic ids', async 
     out: 'old\nnew\n',
     err: expect.stringContaining('o-0: the log no longer has the record that was read at offset 0'),
   });
+});
+
+test('consume --follow notices it too if a signal ends it', async () => {
+  const kafka = await withoutTopicIds();
+  await kafka.produce('o', { value: 'old', timestamp: 1 });
+  const held = kafka.addFault({
+    api: 'Fetch',
+    clientId: 'ottla',
+    when: ({ body }) => JSON.stringify(body).includes('"fetchOffset":1'),
+    error: 'NOT_LEADER_OR_FOLLOWER',
+  });
+  let signal = (): void => {};
+  const consuming = commandsFor(kafka.bootstrapServers).run('consume o --follow', {
+    once: (_, listener) => void (signal = listener),
+  });
+  await held.wait(1, { timeout: '1 min' });
+  await createAgain(kafka);
+  await kafka.produce('o', 'missed');
+  signal();
+  expect(await consuming).toMatchObject({ code: 1, out: 'old\n', err: expect.stringContaining('at offset 0') });
+});
+
+test('a long read finds a topic that was created again after retention has removed the first record', async () => {
+  const kafka = await withoutTopicIds();
+  const client = clientOf(kafka.bootstrapServers, 'ottla');
+  const samples = new ReadSamples(client);
+  await kafka.produce('o', { value: 'a', timestamp: 1 }, { value: 'b', timestamp: 2 });
+  for await (const records of readRanges(client, [{ topic: 'o', partition: 0, offset: 0, end: 2 }]))
+    samples.add(records);
+  expect(await samples.confirm()).toEqual([]);
+  await createAgain(kafka);
+  await kafka.produce('o', 'c', 'missed');
+  await commandsFor(kafka.bootstrapServers).json('topics empty o --before 1');
+  expect(await samples.confirm()).toMatchObject([{ message: expect.stringContaining('read at offset 1') }]);
+  expect(await samples.confirm()).toEqual([]);
+  client.close();
 });
 
 describe('in a cluster', () => {

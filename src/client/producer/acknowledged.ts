@@ -1,5 +1,5 @@
 /** Remembers where the records of a partition were acknowledged, and finds out whether the log still has them. */
-import { ZERO_UUID } from '../../base/index.ts';
+import { ZERO_UUID, type Clock } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { OffsetForLeaderEpoch } from '../../wire/messages/index.ts';
 import { batchesOf, type RecordBatch } from '../../wire/records/index.ts';
@@ -11,6 +11,7 @@ import { offsetsText, type Incident } from '../incident.ts';
 import { isKafkaError, type KafkaError } from '../kafka-error.ts';
 import type { Lane } from '../lane.ts';
 import { partitionName, type TopicPartition } from '../partitions.ts';
+import type { Appended } from './repeats.ts';
 
 /** Identifies a batch. The checksum cannot, because a broker may compress a batch again or set its time. */
 type Mark = Pick<RecordBatch, 'baseOffset' | 'nextOffset' | 'recordCount' | 'producerId' | 'maxTimestamp'>;
@@ -23,6 +24,8 @@ export interface Span extends LogIdentity {
   readonly acknowledgedAt: number;
   readonly first: Mark;
   readonly last: Mark;
+  /** The greatest timestamp that the last batch has in the log, and the latest one that an earlier record can have, ms. */
+  readonly times: readonly [stored: number, acknowledged: number];
 }
 
 /** In a longer pause, the leader can change twice without an error that tells the producer, ms. */
@@ -52,7 +55,13 @@ export class Acknowledged implements TopicPartition {
    * Returns an incident if the offsets have gone back.
    * @param log as it was known before the request, so the batch may be in a later epoch or topic
    */
-  add(log: LogIdentity, sent: RecordBatch, baseOffset: number, now: number): Incident | undefined {
+  add(
+    log: LogIdentity,
+    sent: RecordBatch,
+    { baseOffset, logAppendTimeMs }: Appended,
+    clock: Clock,
+  ): Incident | undefined {
+    const now = clock.elapsed();
     const { recordCount, producerId, maxTimestamp } = sent;
     const last = { baseOffset, nextOffset: baseOffset + recordCount, recordCount, producerId, maxTimestamp };
     const previous = this.#spans.at(-1);
@@ -68,6 +77,8 @@ export class Acknowledged implements TopicPartition {
       acknowledgedAt: now,
       first: continues ? previous.first : last,
       last,
+      times:
+        logAppendTimeMs >= 0 ? [logAppendTimeMs, logAppendTimeMs] : [maxTimestamp, Math.max(maxTimestamp, clock.now())],
     });
     return hasGoneBack ? this.#lost(`it ended at offset ${previous.end}, and continued at ${baseOffset}`) : undefined;
   }
@@ -113,9 +124,16 @@ export class Acknowledged implements TopicPartition {
     const logEnd = await this.#logEnd(client, lane);
     if (logEnd === undefined) return verdict;
     if (logEnd < span.end) return 'lost';
-    // On a broker without ids, offsets and epochs are all that a producer without the right to read can compare.
+    // On a broker without ids, offsets, epochs and times are all that a producer without the right to read can compare.
     const hasNoIds = span.topicId === ZERO_UUID && current?.topicId === ZERO_UUID;
-    return hasNoIds && (isUnchanged || (await this.#hasEpochUpTo(client, lane, span))) ? 'kept' : verdict;
+    const isInPlace = hasNoIds && (isUnchanged || (await this.#hasEpochUpTo(client, lane, span)));
+    return isInPlace && (await this.#hasTimeOf(client, lane, span)) ? 'kept' : verdict;
+  }
+
+  /** Needs only the right to write. The records of a topic that was created again are later ones, or copies of older ones. */
+  async #hasTimeOf(client: Client, lane: Lane, { end, times: [stored, acknowledged] }: Span): Promise<boolean> {
+    const [found] = await listOffsets(client, [this], stored, { lane });
+    return found !== undefined && found.offset >= 0 && found.offset < end && found.timestamp <= acknowledged;
   }
 
   async #find(client: Client, lane: Lane, mark: Mark): Promise<Verdict> {

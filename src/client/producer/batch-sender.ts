@@ -178,7 +178,7 @@ export class BatchSender {
     if (appended.baseOffset < 0 || onIncident === undefined) return;
     const { first, producer, acknowledged, repeats } = queue;
     const batch = new RecordBatch(records, 0);
-    const loss = acknowledged.add(log, batch, appended.baseOffset, this.#client.clock.elapsed());
+    const loss = acknowledged.add(log, batch, appended, this.#client.clock);
     if (loss !== undefined) onIncident(loss);
     // A leader recognizes a repeated batch only by its producer id.
     const repeat = repeats.add(batch, appended, first.doubtfulAs !== undefined && first.doubtfulAs !== producer);

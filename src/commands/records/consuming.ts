@@ -1,14 +1,15 @@
 import {
   allSucceeded,
+  asValue,
   byPartition,
   Consumer,
   describeNewestTopics,
   describeTopics,
-  FirstRecords,
   offsetsAt,
   offsetsText,
   partitionName,
   readRanges,
+  ReadSamples,
   type Client,
   type ConsumedRecord,
   type OffsetRange,
@@ -56,7 +57,7 @@ export class Consuming {
   /** The line before the first record. */
   readonly #head: string | undefined;
   readonly #selection: Select;
-  readonly #firsts: FirstRecords;
+  readonly #samples: ReadSamples;
   readonly #warnedAt = new Map<string, number>();
   #showsProgress = true;
   #read = 0;
@@ -66,7 +67,7 @@ export class Consuming {
     this.#session = session;
     this.#client = client;
     this.#options = options;
-    this.#firsts = new FirstRecords(client);
+    this.#samples = new ReadSamples(client);
     this.#reading = {
       ...readingOf(options, properties, client.clock.now(), session.output),
       onIncident: session.report,
@@ -108,7 +109,8 @@ export class Consuming {
     const start = last === undefined ? this.#reading.start : await this.#printLast(partitions, last, stop);
     if (last === undefined || this.#follows) await this.#printFrom(partitions, topics, start, stop);
     if (!this.#follows) this.#session.reportInterruption();
-    if (!stop.aborted) (await this.#firsts.confirm()).forEach(this.#session.report);
+    // A signal is the usual end of --follow, which then has the exit code 0.
+    if (this.#follows || !stop.aborted) await this.#confirmSamples();
     // A topic that never came into being is not an empty one.
     const awaited = topics.filter((name) => !partitions.some(({ topic }) => topic === name));
     if (awaited.length > 0 && this.#left > 0 && !stop.aborted)
@@ -229,6 +231,8 @@ export class Consuming {
         const shown = (await this.#select(records)).slice(0, this.#left);
         if (shown.length > 0 && !(await this.#print(this.#format(shown), shown.length))) break;
         consumer.processed(this.#left === 0 ? (shown.at(-1) ?? last) : last);
+        // If this check fails, the next one covers its records too.
+        if (this.#samples.isDue) await this.#confirmSamples().catch(asValue);
       }
       if (group !== undefined && consumer.isAtEnd) this.#noteOtherMembers(partitions, consumer);
     } catch (error) {
@@ -237,6 +241,10 @@ export class Consuming {
       throw error;
     }
     await consumer.close();
+  }
+
+  async #confirmSamples(): Promise<void> {
+    (await this.#samples.confirm()).forEach(this.#session.report);
   }
 
   /** Resolves to no records at the end. A slow or stopped broker does not make the topics idle. */
@@ -266,7 +274,7 @@ export class Consuming {
 
   readonly #select = (records: readonly ConsumedRecord[]): Promise<readonly ShownRecord[]> => {
     this.#read += records.length;
-    this.#firsts.add(records);
+    this.#samples.add(records);
     if (this.#showsProgress) this.#session.progress.show(`${counted(this.#read, 'record')} read`);
     return this.#selection(records);
   };
