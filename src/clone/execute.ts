@@ -20,7 +20,7 @@ import { generatedTopics, newMetadata, offsetsExpireAt, type GeneratedTopic } fr
 import { INT32_MAX, PartitionCopy, type CopyContext } from './partition-copy.ts';
 import type { ClonePlan, PlannedPartition } from './plan.ts';
 import { readBatches } from './source/read-batches.ts';
-import { numberOf } from './source/topic-configs.ts';
+import { hasRetention, numberOf } from './source/topic-configs.ts';
 import { idOf } from './source/topics.ts';
 import { Transfer, type TransferOptions } from './transfer.ts';
 
@@ -30,7 +30,7 @@ const SAVE_INTERVAL_MS = 1_000;
 const MAX_PRODUCER_ID = 2 ** 52;
 /**
  * Retention deletes whole segments, so a record would expire earlier if its segment ended earlier than at the source. A log therefore
- * rolls only where the source did, or at the largest size that a segment can have.
+ * rolls only where the source did, or, if the user accepts it, at the largest size that a segment can have.
  */
 const LOG_CONFIG: LogConfig = {
   ...defaultLogConfig,
@@ -192,6 +192,7 @@ class CloneWriter {
         id,
         mayBeCompacted,
         deleteRetentionMs: numberOf(configs, 'delete.retention.ms'),
+        maySplit: this.#plan.selection.splitsSegments || !hasRetention(configs),
         progress: progress[each.partition] as PartitionProgress,
       }));
     });

@@ -26,6 +26,14 @@ export interface CopyContext {
   readonly checkDisks: () => void;
 }
 
+/** What the configs of a topic mean for its copy. */
+interface TopicRules {
+  readonly mayBeCompacted: boolean;
+  readonly deleteRetentionMs: number;
+  /** Whether a full segment may end where the source shows no end. */
+  readonly maySplit: boolean;
+}
+
 export const INT32_MAX = 2 ** 31 - 1;
 /** Apache Kafka's default. A broker forgets older producers at its start, and a long history has too many for the memory. */
 const PRODUCER_EXPIRATION_MS = 24 * 3600_000;
@@ -38,6 +46,7 @@ export class PartitionCopy implements BatchSink {
   readonly #name: string;
   readonly #mayBeCompacted: boolean;
   readonly #deleteRetentionMs: number;
+  readonly #maySplit: boolean;
   /** Since this time, the copy has values whose tombstones it has not read yet. */
   readonly #exposedSince: number;
   readonly #progress: PartitionProgress;
@@ -47,7 +56,7 @@ export class PartitionCopy implements BatchSink {
   #bytesSinceExpiration = 0;
 
   constructor(
-    planned: PlannedPartition & { readonly mayBeCompacted: boolean; readonly deleteRetentionMs: number },
+    planned: PlannedPartition & TopicRules,
     progress: PartitionProgress,
     logs: readonly PartitionLog[],
     context: CopyContext,
@@ -56,6 +65,7 @@ export class PartitionCopy implements BatchSink {
     this.#name = partitionName(planned);
     this.#mayBeCompacted = planned.mayBeCompacted;
     this.#deleteRetentionMs = planned.deleteRetentionMs;
+    this.#maySplit = planned.maySplit;
     this.#progress = progress;
     this.#logs = logs;
     this.#first = logs[0] as PartitionLog;
@@ -86,8 +96,9 @@ export class PartitionCopy implements BatchSink {
     // The log can start inside its first batch.
     if (copied === undefined) this.#startAt(Math.min(start, first.baseOffset));
     if (beginsSegment) for (const log of this.#logs) log.roll();
-    this.#context.beforeAppend(batches);
     const bytes = first.buffer.subarray(first.at, last.at + last.sizeInBytes);
+    if (!this.#maySplit) this.#refuseSplit(bytes.length, last.lastOffset);
+    this.#context.beforeAppend(batches);
     this.#append(bytes);
     const behindSince = copied?.behindSince ?? this.#context.askedAt;
     this.#progress.copied = { start, end: last.nextOffset, last: identityOf(last), behindSince };
@@ -168,6 +179,15 @@ export class PartitionCopy implements BatchSink {
       const records = [{ timestampMs, key, value: endTransactionMarker(Math.max(0, coordinatorEpoch)) }];
       return { records, producerId, producerEpoch, isTransactional: true, isControl: true };
     });
+  }
+
+  /** Retention would delete the first part of a split segment while the source still has all of it. */
+  #refuseSplit(bytes: number, lastOffset: number): void {
+    const [baseOffset, size] = this.#first.segmentSizes.at(-1) ?? [0, 0];
+    if (size === 0 || (size + bytes <= this.#first.config.segmentBytes && lastOffset - baseOffset <= INT32_MAX)) return;
+    throw new CloneError(
+      `${this.#name}: a segment is full at offset ${this.#first.logEndOffset}, and the source does not show where its own segments end. Records that have passed their retention could therefore be deleted earlier than at the source. Add --split-segments to accept that, or --keep-records`,
+    );
   }
 
   #restart(start: number): void {

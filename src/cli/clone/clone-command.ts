@@ -20,6 +20,7 @@ export function cloneCommand(commands: typeof Commands, terminal: Commands.Termi
     ),
     new Option('--no-records', 'only topics, configs, schemas, groups, ACLs and quotas'),
     new Option('--keep-records', 'turn retention and compaction off, so that nothing expires'),
+    new Option('--split-segments', 'go on if a segment is full and the source does not show where its own ends'),
     new Option('--skip-denied', 'go on without what the user may not read'),
   ];
   const command = new Command('clone')

@@ -35,6 +35,7 @@ export interface CloneOptions {
   readonly records: boolean;
   readonly keepRecords?: true;
   readonly skipDenied?: true;
+  readonly splitSegments?: true;
   readonly schemaRegistry?: string;
 }
 
@@ -72,6 +73,7 @@ export async function runClone(
       // A forgotten flag must not let records expire.
       keepsRecords: options.keepRecords ?? folder.earlier?.selection.keepsRecords ?? false,
       skipsDenied: options.skipDenied ?? false,
+      splitsSegments: options.splitSegments ?? folder.earlier?.selection.splitsSegments ?? false,
     };
     const hasRegistry = (await session.properties()).has('schema.registry.url');
     const isFallback = options.schemaRegistry === undefined && folder.earlier?.usesRegistry !== true;

@@ -66,6 +66,11 @@ export function clonedConfigs(
 export const isCompacted = (configs: Readonly<Record<string, string>>): boolean =>
   configs['cleanup.policy']?.includes('compact') === true;
 
+/** Whether retention deletes segments of a topic with these configs. */
+export const hasRetention = (configs: Readonly<Record<string, string>>): boolean =>
+  configs['cleanup.policy']?.includes('delete') !== false &&
+  (numberOf(configs, 'retention.ms') >= 0 || numberOf(configs, 'retention.bytes') >= 0);
+
 /** The value of a numeric config in the new cluster. */
 export const numberOf = (configs: Readonly<Record<string, string>>, name: string): number =>
   Math.min(Number(configs[name] ?? topicConfigs.get(name)?.defaultValue), Number.MAX_SAFE_INTEGER);
