@@ -30,6 +30,7 @@ import type { MetadataRecord } from './record.ts';
 import { featureRecords } from './snapshot-records.ts';
 import { untilBrokersKnow } from './until-brokers-know.ts';
 import { refuseOtherControllers } from './voter-folder.ts';
+import { WaitingCandidates } from './waiting-candidates.ts';
 
 export interface LocalControllerOptions {
   readonly fs: FileSystem;
@@ -66,6 +67,7 @@ export type ControllerShard = Shard<
 
 /** The controller on this node: the only voter of the quorum, and so always its leader. */
 export class LocalController {
+  readonly waitingCandidates: WaitingCandidates;
   readonly #options: LocalControllerOptions;
   readonly #store: MetadataStore;
   readonly #epoch: number;
@@ -95,6 +97,7 @@ export class LocalController {
 
   private constructor(options: LocalControllerOptions) {
     this.#options = options;
+    this.waitingCandidates = new WaitingCandidates(options.clock);
     const { fs, clock, logger, directory, nodeId } = options;
     refuseOtherControllers(fs, dirname(directory), nodeId);
     const { config } = BrokerConfig.from(options.config);
@@ -222,7 +225,7 @@ export class LocalController {
       leaderEpoch: this.#epoch,
       highWatermark: log.committedOffset,
       logEndOffset: log.endOffset,
-      standbys: [],
+      standbys: this.waitingCandidates.replicas,
       observers: this.#server?.observers ?? [],
     };
   }

@@ -2,6 +2,7 @@ import type { Voter } from '../config/index.ts';
 import type { ControllerRequests, Quorum } from './cluster.ts';
 import type { ImagePublisher } from './image-publisher.ts';
 import type { LogServer } from './log-server.ts';
+import type { WaitingCandidates } from './waiting-candidates.ts';
 
 export type ServedLog = Pick<LogServer, 'fetch' | 'fetchSnapshot'>;
 
@@ -17,6 +18,8 @@ export interface ServedController extends ControllerRequests {
   readonly publisher: Pick<ImagePublisher, 'image' | 'subscribe'>;
   /** Undefined for the only controller, which is always active. */
   readonly election?: Election;
+  /** Undefined for a candidate. */
+  readonly waitingCandidates?: Pick<WaitingCandidates, 'add'>;
   serveLog(): ServedLog;
   /** Only for the active controller. */
   quorum(): Quorum;

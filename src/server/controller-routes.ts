@@ -6,7 +6,7 @@ import {
   type LeaderAddress,
   type ServedController,
 } from '../metadata/index.ts';
-import { ErrorCode, errorResponse } from '../wire/index.ts';
+import { AnnounceCandidate, ErrorCode, errorResponse } from '../wire/index.ts';
 import { AlterConfigs, IncrementalAlterConfigs } from '../wire/messages/index.ts';
 import { audited } from './audit/audited.ts';
 import type { ConnectionContext } from './connections/connection-context.ts';
@@ -80,7 +80,7 @@ export function controllerRoutes(services: ControllerServices): Route[] {
       }),
   };
   const log = controller.serveLog();
-  const { election } = controller;
+  const { election, waitingCandidates } = controller;
   const isActive = (): boolean => election === undefined || election.activeId() === nodeId;
   /** A standby returns an error, after which brokers and tools look for the active controller. */
   const whenActive = (served: Route): Route => ({
@@ -128,6 +128,13 @@ export function controllerRoutes(services: ControllerServices): Route[] {
     allocateProducerIds({ cluster }),
     envelope({ forwardable: (apiKey) => forwarded.find((each) => each.apiKey === apiKey), answer }),
   ];
+  if (waitingCandidates !== undefined)
+    ofActive.push(
+      route(AnnounceCandidate, {}, (request) => {
+        if (request.nodeId !== nodeId) waitingCandidates.add(request.nodeId);
+        return { errorCode: ErrorCode.NONE };
+      }),
+    );
   const list: Route[] = [
     ...ofActive.map(whenActive),
     ...services.voterRoutes,

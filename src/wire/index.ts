@@ -40,6 +40,7 @@ export { compatibleVersion, decodeCompatible, decodeVersioned, encodeVersioned }
 export { WireError } from './wire-error.ts';
 export { Writer } from './writer.ts';
 export { entryErrors, errorResponse, isErrorCode } from './error-response.ts';
+export { AnnounceCandidate } from './announce-candidate.ts';
 export { DescribeCandidate } from './describe-candidate.ts';
 export { DescribeVoter } from './describe-voter.ts';
 export { ManageEtcd, TunnelEtcd } from './managed-etcd.ts';

@@ -2,7 +2,7 @@ import { Backoff, isError, sleep, type Clock } from '../../base/index.ts';
 import type { Voter } from '../../config/index.ts';
 import { formatAddress } from '../../http/index.ts';
 import { NodeClient, type NodeUnavailableError } from '../../network/index.ts';
-import { DescribeCandidate, ErrorCode, errorName, type Infer } from '../../wire/index.ts';
+import { AnnounceCandidate, DescribeCandidate, ErrorCode, errorName, type Infer } from '../../wire/index.ts';
 import type { CandidateOptions } from './options.ts';
 
 /** The pause between requests: after a change, which others often follow, and at most. */
@@ -33,6 +33,7 @@ export class OtherVoter {
   /** The wall clock time at which this node's copy last had no more than the voter has now; -1 if unknown. */
   lastCaughtUpMs = -1;
   #target: { readonly endOffset: number; readonly nowMs: number } | undefined;
+  readonly #ownId: number;
   readonly #client: NodeClient;
   readonly #clock: Clock;
   #isClosed = false;
@@ -40,6 +41,7 @@ export class OtherVoter {
   constructor(voter: Voter, { nodeId, connect, clock }: CandidateOptions) {
     this.id = voter.id;
     this.name = `voter ${voter.id} at ${formatAddress(voter)}`;
+    this.#ownId = nodeId;
     this.#clock = clock;
     this.#client = new NodeClient({ host: voter.host, port: voter.port, clientId: `voter-${nodeId}`, connect, clock });
   }
@@ -62,6 +64,7 @@ export class OtherVoter {
         pauses.reset();
         onChanged();
       }
+      if (this.state === 'without store') await this.#announce();
       await sleep(this.#clock, pauses.nextMs());
     }
   }
@@ -81,6 +84,15 @@ export class OtherVoter {
       if (reason === 'no common version') this.#fail('without store', 'it runs without ottla.controller.store');
       else this.#fail(reason === 'no connection' ? 'gone' : 'silent', message);
       return reason;
+    }
+  }
+
+  /** Lets the only controller list this node, so that `cluster health` shows an unfinished move. Other voters lack the API. */
+  async #announce(): Promise<void> {
+    try {
+      await this.#client.send(AnnounceCandidate, { nodeId: this.#ownId }, { timeoutMs: TIMEOUT_MS });
+    } catch (error) {
+      if (!isError(error, 'NodeUnavailableError')) throw error;
     }
   }
 

@@ -1,7 +1,8 @@
 /**
  * DescribeQuorum v0-2: the leader, voters and observers of the metadata log, and their end offsets (KIP-595, KIP-836).
  *
- * - This node is the leader. Other voters exist only with `ottla.controller.store`. Brokers on other nodes are the observers.
+ * - This node is the leader. Other voters exist only with `ottla.controller.store`, on this node or on them.
+ *   Brokers on other nodes are the observers.
  * - v2 has the directory id and endpoints of voters (KIP-853). With kraft.version 0, voters have no directory id, and their
  *   endpoints are those in `controller.quorum.voters`, if it is set.
  */

@@ -1,5 +1,12 @@
 import type { MetadataImage } from '../../metadata/index.ts';
-import { DescribeCandidate, errorResponse, ManageEtcd, TunnelEtcd, type MessagePair } from '../../wire/index.ts';
+import {
+  AnnounceCandidate,
+  DescribeCandidate,
+  errorResponse,
+  ManageEtcd,
+  TunnelEtcd,
+  type MessagePair,
+} from '../../wire/index.ts';
 import {
   AllocateProducerIds,
   AlterPartition,
@@ -41,6 +48,7 @@ export const controllerGuards = (image: () => MetadataImage): Guard[] => [
   needs('ClusterAction', AllocateProducerIds),
   needs('ClusterAction', Envelope),
   needs('ClusterAction', DescribeCandidate),
+  needs('ClusterAction', AnnounceCandidate),
   ofEtcd(ManageEtcd, image),
   ofEtcd(TunnelEtcd, image),
 ];

@@ -295,6 +295,24 @@ test('a wiped voter reads a snapshot and a batch that each take several writes',
     expect(['inSnapshot39', 'inLog19'].map((name) => image && hasLargeConfig(image, name))).toEqual([true, true]);
   }));
 
+test('the only controller lists the voters that wait for its move as not caught up, until they are gone', () =>
+  run({ startsNothing: true }, async (cluster) => {
+    const [other, controller] = cluster.voters as [Machine, Machine];
+    const lagging = async (): Promise<number[] | undefined> =>
+      (await new SimulatedClient(cluster).send(1, DescribeQuorum, QUORUM))?.topics[0]?.partitions[0]?.currentVoters
+        .filter(({ lastCaughtUpTimestamp }) => lastCaughtUpTimestamp === -1)
+        .map(({ replicaId }) => replicaId);
+    await cluster.upAlone(controller);
+    await Promise.all(cluster.brokers.map((broker) => cluster.up(broker)));
+    expect(await lagging()).toEqual([]);
+    await cluster.up(other);
+    await cluster.time.sleep(2_000);
+    expect(await lagging()).toEqual([other.nodeId]);
+    await cluster.down(other);
+    await cluster.time.sleep(61_000);
+    expect(await lagging()).toEqual([]);
+  }));
+
 test('the only controller moves into a store and out again, while its brokers run', () =>
   run({ startsNothing: true }, async (cluster) => {
     const [other, controller] = cluster.voters as [Machine, Machine];
