@@ -72,7 +72,9 @@ export async function renderText(
 }
 
 /** The last object of each kind. */
-export async function render(values: object): Promise<Rendered> {
-  const objects = parseAllDocuments(await renderText(values)).map((each) => each.toJS() as { kind: string });
+export const render = async (values: object): Promise<Rendered> => objectsIn(await renderText(values));
+
+export function objectsIn(text: string): Rendered {
+  const objects = parseAllDocuments(text).map((each) => each.toJS() as { kind: string });
   return Object.fromEntries(objects.map((each) => [each.kind, each])) as unknown as Rendered;
 }

@@ -76,7 +76,8 @@ export const fileChecks: Readonly<Record<string, (scratch: string) => Promise<vo
     await assert.rejects(renderUpgrade(three, one, scratch), /cannot go below 3/);
     await renderUpgrade(undefined, three, scratch);
     await renderUpgrade(one, one, scratch);
-    await renderUpgrade(three, { replicaCount: 4 }, scratch);
+    assert.doesNotMatch(await renderUpgrade(three, { replicaCount: 4 }, scratch), /pre-upgrade/);
+    assert.match(await renderUpgrade({ replicaCount: 4 }, three, scratch), /pre-upgrade/);
   },
 
   async 'a fourth node restarts no other'() {

@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { issueCertificate } from '../../src/authentication/certificates/certificate.ts';
 import { systemClock, systemRandom } from '../../src/base/index.ts';
 import { sh, type Checks } from '../image/compose-checks.ts';
+import { renderUpgrade } from './api-server.ts';
+import { objectsIn } from './chart.ts';
 import { SECURED } from './file-checks.ts';
 import { clientOf, Load } from './load.ts';
 import { DOMAIN, HOST_IP, Release } from './release.ts';
@@ -125,7 +127,9 @@ export const longPodChecks: Checks = {
     });
   },
 
-  async 'three nodes survive each deleted volume and a cold start, and grow to four'(network) {
+  async 'three nodes survive each deleted volume and a cold start, grow to four, and shrink only after a drain'(
+    network,
+  ) {
     const release = new Release(network);
     await release.upgrade(THREE);
     const load = new Load(clientOf(release), 'orders');
@@ -137,5 +141,9 @@ export const longPodChecks: Checks = {
     await release.upgrade({ ...THREE, replicaCount: 4 });
     await sh(release.pod(3), 'ottla cluster balance --execute');
     await assertNothingLost(release, load);
+    const { Job } = objectsIn(await renderUpgrade({ replicaCount: 4 }, { replicaCount: 3 }, network.folder));
+    await assert.rejects(release.hook(Job), /Broker 3 still has \d+ replicas/);
+    await sh(release.pod(0), 'ottla cluster drain 3 --execute');
+    await release.hook(Job);
   },
 };

@@ -67,6 +67,11 @@ export class Release {
     for (const pod of this.pods.splice(0)) this.#network.forget(pod);
   }
 
+  /** Runs a job that helm starts before an upgrade. */
+  hook(job: Rendered['Job']): Promise<void> {
+    return this.#complete('hook', (job ?? assert.fail('the upgrade has no job')).spec.template.spec);
+  }
+
   /** `helm test` */
   test(): Promise<void> {
     return this.#complete('test', this.#current.Pod.spec);

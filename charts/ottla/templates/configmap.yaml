@@ -61,6 +61,8 @@ data:
   server.properties: {{ include "ottla.properties" . | trim | toJson }}
   start: |
     {{- .Files.Get "files/start" | replace "\r" "" | trim | nindent 4 }}
+  drained: |
+    {{- .Files.Get "files/drained" | replace "\r" "" | trim | nindent 4 }}
   provisioning: |
     {{- include "ottla.waitForNodes" . | nindent 4 }}
     {{- range .Values.provisioning.topics }}
