@@ -122,8 +122,12 @@ export class Nodes implements TestTarget {
   get latestImage(): MetadataImage | undefined {
     const active = this.activeController?.controller;
     if (active !== undefined) return active.image();
-    const images = this.brokerNodes.flatMap(({ broker }) => broker?.image() ?? []);
-    return images.sort((one, other) => other.position.offset - one.position.offset)[0];
+    let latest: MetadataImage | undefined;
+    for (const { broker } of this.brokerNodes) {
+      const image = broker?.image();
+      if (image !== undefined && image.position.offset > (latest?.position.offset ?? -Infinity)) latest = image;
+    }
+    return latest;
   }
 
   image(): MetadataImage {

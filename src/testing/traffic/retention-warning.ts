@@ -12,6 +12,8 @@ export class RetentionWarning {
   readonly #logger: Logger;
   readonly #clusterNow: () => { readonly image: MetadataImage | undefined; readonly now: number };
   readonly #warned = new Set<string>();
+  /** To resolve the configs of a topic costs a tenth of a small Produce request. */
+  #known: { readonly image: MetadataImage; readonly retentionsMs: Map<string, number> } | undefined;
 
   constructor(
     config: BrokerConfig,
@@ -36,20 +38,24 @@ export class RetentionWarning {
           [...batchesOf(records ?? Buffer.alloc(0))].map(({ maxTimestamp }) => maxTimestamp),
         ),
       );
-      if (this.#isExpired(topic, newest, now, image)) this.#warn(topic, newest, now);
+      if (newest >= 0 && newest < now - this.#retentionMs(topic, image)) this.#warn(topic, newest, now);
     }
   }
 
-  #isExpired(topic: string, timestamp: number, now: number, { configs }: MetadataImage): boolean {
-    const config = topicConfig(this.#config, configs.of(ConfigResourceType.topic, topic));
-    const retentionMs = config.get('retention.ms');
-    return (
-      timestamp >= 0 &&
-      retentionMs >= 0 &&
+  /** Infinity if retention ignores the timestamps of producers. */
+  #retentionMs(topic: string, image: MetadataImage): number {
+    if (this.#known?.image !== image) this.#known = { image, retentionsMs: new Map() };
+    const { retentionsMs } = this.#known;
+    const known = retentionsMs.get(topic);
+    if (known !== undefined) return known;
+    const config = topicConfig(this.#config, image.configs.of(ConfigResourceType.topic, topic));
+    const isByTimestamp =
+      config.get('retention.ms') >= 0 &&
       config.get('cleanup.policy').includes('delete') &&
-      config.get('message.timestamp.type') === 'CreateTime' &&
-      timestamp < now - retentionMs
-    );
+      config.get('message.timestamp.type') === 'CreateTime';
+    const retentionMs = isByTimestamp ? config.get('retention.ms') : Infinity;
+    if (image.topics.byName(topic) !== undefined) retentionsMs.set(topic, retentionMs);
+    return retentionMs;
   }
 
   #warn(topic: string, timestamp: number, now: number): void {
