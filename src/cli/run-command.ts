@@ -46,6 +46,10 @@ export function runCommand(): Command {
     const launched = launchOptions(command);
     await checkKinds(command, launched.allowFindings);
     const { repeat = 1 } = command.opts<{ repeat?: number }>();
+    if (repeat > 1 && launched.findingsJunit !== undefined && launched.failOnFindings !== true)
+      command.error(
+        'error: with --repeat, --findings-junit needs --fail-on-findings: a later run would overwrite the findings',
+      );
     return repeat > 1 ? repeatRuns(launched, repeat, words) : runWithBrokers(launched, words, testKit);
   });
 }

@@ -18,6 +18,10 @@ export class OffsetRanges {
     ];
   }
 
+  deleteBefore(offset: number): void {
+    this.#ranges = this.#ranges.filter(([, to]) => to > offset).map(([from, to]) => [Math.max(from, offset), to]);
+  }
+
   /** The parts of these ranges that are not in the set. */
   missingOf(wanted: readonly OffsetRange[]): OffsetRange[] {
     return wanted.flatMap(([from, to]) => {

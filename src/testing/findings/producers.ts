@@ -53,7 +53,7 @@ export class Producers implements Check {
     // Java numbers the ids of its producers.
     const key = `${topic} ${request.client.id.replace(/-\d+$/, '')}`;
     const recent = (this.#shortLived.get(key) ?? []).filter(
-      ({ arrivedMs }) => request.arrivedMs - arrivedMs < CHURN.withinMs,
+      ({ arrivedMs }) => Math.abs(request.arrivedMs - arrivedMs) < CHURN.withinMs,
     );
     const [first = request] = recent;
     if (recent.push(request) < CHURN.connections) return void this.#shortLived.set(key, recent);

@@ -9,7 +9,8 @@ import type { Check, CheckContext, Outcome } from './check.ts';
 import type { SeenRequest } from './clients.ts';
 import { FIXES } from './fixes.ts';
 import { OffsetRanges, type OffsetRange } from './offset-ranges.ts';
-import { dataBatches, isAborted, placeKey, placeName, type Place } from './stored-records.ts';
+import type { Report } from './report.ts';
+import { checkLocal, dataBatches, isAborted, placeKey, placeName, type Place } from './stored-records.ts';
 
 const MAX_READERS = 100_000;
 const MAX_RANGES = 100;
@@ -97,11 +98,19 @@ export class Reads implements Check {
     for (const reader of this.#readers.values()) {
       const { topic, partition, uncommitted } = reader;
       if (uncommitted === undefined) continue;
-      if (stored.isDeleted(reader)) reader.uncommitted = undefined;
-      if (stored.readableLogOf(reader) === undefined && !this.#hasTransactions(reader)) continue;
-      const offset = stored.read(reader, [report, 'read-aborted'], (log) => firstAborted(log, uncommitted.sent.ranges));
+      const log = stored.readableLogOf(reader);
+      if (log === undefined) continue;
+      const { sent } = uncommitted;
+      const offset = stored.read(reader, [report, 'read-aborted'], () => {
+        const found = firstAborted(log, sent.ranges);
+        if (found === undefined && this.#hasTransactions(reader))
+          for (const range of sent.ranges) checkLocal(log, ...range);
+        return found;
+      });
+      // The transactions of the later offsets can still be aborted.
+      sent.deleteBefore(log.lastStableOffset);
+      if (offset !== undefined || sent.ranges.length === 0) reader.uncommitted = undefined;
       if (offset === undefined) continue;
-      reader.uncommitted = undefined;
       report.add({
         kind: 'read-aborted',
         severity: 'error',
@@ -115,10 +124,18 @@ export class Reads implements Check {
     }
   }
 
+  standing(report: Report): void {
+    for (const reader of this.#readers.values())
+      if (reader.uncommitted !== undefined && this.#hasTransactions(reader))
+        this.#context.stored.read(reader, [report, 'read-aborted'], () => {});
+  }
+
   clear(): void {
+    const { stored } = this.#context;
     for (const [key, reader] of this.#readers) {
       reader.uncommitted = undefined;
-      if (this.#context.stored.isDeleted(reader)) this.#readers.delete(key);
+      reader.sent.deleteBefore(stored.logOf(reader)?.logStartOffset ?? 0);
+      if (stored.isDeleted(reader)) this.#readers.delete(key);
     }
   }
 

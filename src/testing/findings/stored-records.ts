@@ -95,6 +95,12 @@ export function* dataBatches(log: PartitionLog, from: number, to: number): Gener
   }
 }
 
+/** The checks do not read remote storage. */
+export function checkLocal(log: PartitionLog, from: number, to: number): void {
+  if (Math.max(from, log.logStartOffset) < Math.min(to, log.localStartOffset))
+    throw new Error('the records are only in remote storage');
+}
+
 export const isAborted = (log: PartitionLog, batch: RecordBatch): boolean =>
   batch.isTransactional &&
   log
@@ -108,5 +114,6 @@ export function firstRecordIn(log: PartitionLog, from: number, to: number): numb
     for (const cursor = cursorOf(batch); cursor.next();)
       if (cursor.offset >= Math.max(from, log.logStartOffset) && cursor.offset < to) return cursor.offset;
   }
+  checkLocal(log, from, to);
   return undefined;
 }

@@ -21,7 +21,7 @@ import { placeName, type Place } from './stored-records.ts';
 
 const MAX_PRODUCERS = 10_000;
 
-/** A transaction with records, until its producer tries to end it. */
+/** A transaction with records, until the coordinator gets a request to end it. */
 interface Transaction extends Place {
   readonly transactionalId: string;
   readonly producerId: number;
@@ -65,13 +65,16 @@ export class Transactions implements Check {
     const producer = this.#producers.get(id);
     const init = exchange.bodyOf(InitProducerId.request);
     const end = exchange.bodyOf(EndTxn.request);
-    if (producer !== undefined && (init ?? end) !== undefined) {
+    // A transaction stays open if a fault refuses the request that would end it.
+    const handled = (): void => {
+      if (producer === undefined) return;
       this.#reportIfProven(producer);
       producer.open = undefined;
-    }
+    };
     if (init === undefined) producer?.links.set(request.link.nodeId, request.link);
     else
       return {
+        handled,
         answered: (result) => {
           const { errorCode = ErrorCode.NONE } = result as Input<typeof InitProducerId.response>;
           const links = new Map([[request.link.nodeId, request.link]]);
@@ -79,6 +82,7 @@ export class Transactions implements Check {
             this.#producers.set(id, { timeoutMs: init.transactionTimeoutMs, links, open: undefined });
         },
       };
+    if (end !== undefined) return { handled };
     const produce = exchange.bodyOf(Produce.request);
     return produce && { answered: (result) => this.#written(id, produce, result, request) };
   }

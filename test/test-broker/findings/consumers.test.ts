@@ -10,7 +10,7 @@ import {
   LeaveGroup,
   Metadata,
 } from '../../../src/wire/messages/index.ts';
-import { client, findCoordinator } from '../../kit/broker.ts';
+import { batchOf, client, fetchFrom, findCoordinator, produceTo } from '../../kit/broker.ts';
 import { Clients, PATIENT, send } from '../../kit/kafkajs-clients.ts';
 import { eventually, until } from '../../kit/until.ts';
 import { broker, consumers, kindsOf } from './stage.ts';
@@ -122,6 +122,20 @@ describe('skipped-records', () => {
     },
   );
 
+  test('is not incomplete after a clear because earlier tests have left records unread', async () => {
+    const started = await broker({ topics: ['orders'] });
+    const wire = await client(started);
+    for (let offset = 1; offset < 220; offset += 2) {
+      for (const value of ['unread', 'read']) await produceTo(wire, 'orders', batchOf([value]));
+      await fetchFrom(wire, 'orders', offset);
+    }
+    await started.clear();
+    await started.produce('orders', 'coffee');
+    await cook(started, { kafka: { clientId: 'test' } });
+    await started.waitForZeroLag('kitchen', PATIENT);
+    expect(await kindsOf(started)).toEqual([]);
+  });
+
   test('is not found at latest behind the records of an earlier test', async () => {
     const started = await broker({ records: { orders: ['coffee'] } });
     await started.clear();
@@ -154,6 +168,37 @@ test.each([
     expect(await started.findings()).toMatchObject([...expected]);
   },
 );
+
+describe('read-aborted for a reader of a committed transaction', () => {
+  async function readCommitted(): Promise<TestBroker> {
+    const started = await broker({ topics: ['orders'] });
+    const producer = await new Clients(started).producer({
+      transactionalId: 'till',
+      idempotent: true,
+      maxInFlightRequests: 1,
+    });
+    const transaction = await producer.transaction();
+    await send(transaction, 'orders', 'coffee');
+    await transaction.commit();
+    await started.waitForRecords('orders', {}, PATIENT);
+    await fetchFrom(await client(started), 'orders', 0);
+    return started;
+  }
+
+  test('is not incomplete after the deletion of the topic', async () => {
+    const started = await readCommitted();
+    await (await new Clients(started).admin()).deleteTopics({ topics: ['orders'] });
+    expect(await kindsOf(started)).toEqual([]);
+  });
+
+  test('is incomplete only while the log cannot be read', async () => {
+    const started = await readCommitted();
+    const fault = started.addFault({ disk: 'read' });
+    expect(await kindsOf(started)).toEqual(['warning incomplete']);
+    fault.remove();
+    expect(await kindsOf(started)).toEqual([]);
+  });
+});
 
 describe('poll-interval-exceeded', () => {
   const config = { 'group.min.session.timeout.ms': 100 };

@@ -124,6 +124,7 @@ test('the console shows the findings', async () => {
 
   test.each([
     { flags: ['--allow-findings', 'unsafe-ack'], code: 2, says: "no kind of finding 'unsafe-ack'" },
+    { flags: ['--repeat', '2', '--findings-junit', 'findings.xml'], code: 2, says: 'needs --fail-on-findings' },
     { flags: ['--findings-junit', join(COMMAND, 'findings.xml')], code: 1, says: 'main.js' },
   ])(
     'refuses $flags.0 before the command runs',

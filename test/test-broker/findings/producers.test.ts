@@ -298,6 +298,15 @@ describe('open-transaction', () => {
     ]);
   });
 
+  test('is found if the producer gives up after a refused commit', async () => {
+    const started = await broker({ topics: ['orders'] });
+    const { producer, transaction } = await begin(started);
+    started.addFault({ api: 'EndTxn', error: 'UNKNOWN_SERVER_ERROR' });
+    await expect(transaction.commit()).rejects.toThrow();
+    await producer.disconnect();
+    await eventually(async () => expect(await kindsOf(started)).toEqual(['warning open-transaction']));
+  });
+
   test.each(['commit', 'abort'] as const)('is not found after %s', async (end) => {
     const started = await broker({ topics: ['orders'] });
     const { producer, transaction } = await begin(started);
