@@ -1,6 +1,7 @@
 /**
  * Runs each application of pairs.ts with kafkajs, librdkafka and Java. All must pass on a calm broker. Under turbulence, each one with
- * a mistake must fail its test for one of 20 seeds, and no correct one may fail.
+ * a mistake must give a wrong result for one of 20 seeds, and no correct one may fail or get a finding. An error or a timeout of an
+ * application with a mistake does not count, because a slow machine can cause it.
  *
  * By default, a mistake is searched only until it is found, and the correct twins get a few seeds. `--long` runs all 20 seeds,
  * and gives the twins 100. `--seeds 5-8` selects the seeds of the twins, and another argument the checks with that text in
@@ -43,9 +44,9 @@ const protocolOf = (seed: number): string => (seed % 5 === 0 ? 'consumer' : 'cla
 const BROKERS_AT_ONCE = 5;
 /** An application that takes longer makes no progress, ms. */
 const LIMIT_MS = 240_000;
-const TOO_SLOW = 'it does not end';
-/** The time for the last writes of an application that has ended, ms. */
-const GRACE_MS = 2_000;
+/** The time for the last writes and markers of an application that has ended, ms. */
+const GRACE_MS = 10_000;
+const RECHECK_MS = 1_000;
 
 interface Subject {
   readonly client: string;
@@ -68,21 +69,28 @@ function printLastRequests(kafka: testing.TestBroker, name: string): void {
     console.log(name, at, nodeId, api, JSON.stringify(answer));
 }
 
+interface Failure {
+  readonly text: string;
+  readonly isOfResult: boolean;
+}
+
 /** Returns why the test fails. */
-async function runTest(kafka: testing.TestBroker, subject: Subject, seed: number): Promise<string | undefined> {
+async function runTest(kafka: testing.TestBroker, subject: Subject, seed: number): Promise<Failure | undefined> {
   const { worker, pair, hasMistake } = subject;
   const name = clientIdOf(subject, seed);
   const running = worker.run(name, [pair.application, versionOf(subject), kafka.bootstrapServers, protocolOf(seed)]);
-  const ending = await within(systemClock, LIMIT_MS, running, { failure: TOO_SLOW });
+  const ending = await within(systemClock, LIMIT_MS, running, { failure: 'it does not end' });
   if ('failure' in ending && !hasMistake) printLastRequests(kafka, name);
-  if ('failure' in ending) return ending.failure;
+  if ('failure' in ending) return { text: ending.failure, isOfResult: false };
   const read = async (): Promise<readonly number[]> =>
     !pair.topics.includes('receipts')
       ? ending.database
       : (await kafka.records(`${name}-receipts`)).map(({ value }) => Number(value));
   let output = await read();
-  if (pair.topics.includes('receipts') && output.length < ORDERS.length) output = await sleep(GRACE_MS).then(read);
-  return isComplete(pair, output) ? undefined : `the orders are ${output.join(' ')}`;
+  const graceMs = pair.topics.includes('receipts') ? GRACE_MS : 0;
+  for (let waitedMs = 0; waitedMs < graceMs && new Set(output).size < ORDERS.length; waitedMs += RECHECK_MS)
+    output = await sleep(RECHECK_MS).then(read);
+  return isComplete(pair, output) ? undefined : { text: `the orders are ${output.join(' ')}`, isOfResult: true };
 }
 
 /** The applications share a broker, because turbulence treats each client id alike. The seed 0 stands for a calm broker. */
@@ -100,15 +108,24 @@ async function runSeed(seed: number, subjects: readonly Subject[]): Promise<void
   });
   const inputs = topics.filter((topic) => topic.endsWith('-orders'));
   for (const order of ORDERS) await Promise.all(inputs.map((topic) => kafka.produce(topic, String(order))));
-  await Promise.all(
-    subjects.map(async (subject) => {
-      const failure = await runTest(kafka, subject, seed);
-      // A slow machine must not count as a mistake that was found.
-      const isUnknown = failure === TOO_SLOW && subject.hasMistake && seed > 0;
-      if (failure !== undefined && !isUnknown) subject.failures.set(seed, failure);
+  try {
+    const failures = await Promise.all(subjects.map((subject) => runTest(kafka, subject, seed)));
+    const findings = await kafka.findings();
+    for (const [at, subject] of subjects.entries()) {
+      const name = clientIdOf(subject, seed);
+      const failure = failures[at];
+      const finding = findings.find(({ client }) => (client?.id ?? name) === name);
+      if (failure?.isOfResult === false && subject.hasMistake && seed > 0)
+        console.log(`${name} is not counted: ${failure.text}`);
+      else if (failure !== undefined) subject.failures.set(seed, failure.text);
+      else if (finding !== undefined && !subject.hasMistake)
+        subject.failures.set(seed, `${finding.kind}: ${finding.message}`);
+      if (finding !== undefined && subject.hasMistake) console.log(`${name} has the finding ${finding.kind}`);
       if (seed > 0) subject.seedsRun++;
-    }),
-  ).finally(() => kafka.stop());
+    }
+  } finally {
+    await kafka.stop();
+  }
 }
 
 const turbulentFailures = ({ failures }: Subject): number[] =>
