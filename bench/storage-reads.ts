@@ -40,9 +40,15 @@ export function reads({ segments }: Scale): Promise<Row[]> {
       again.close();
     }
     const before = resources();
-    const directory = openDirectory(folder);
-    const log = openLog(directory, 'large');
-    log.setHighWatermark(log.logEndOffset);
+    let directory = openDirectory(folder);
+    let log = openLog(directory, 'large');
+    /** Opens the log again, because it assumes that what it has just read is in the page cache. */
+    const makeCold = (): void => {
+      directory.close();
+      directory = openDirectory(folder);
+      log = openLog(directory, 'large');
+      dropFromPageCache(folder);
+    };
     rows.push({
       what: `open a log of ${log.segmentCount} segments after a clean stop`,
       unit: 'ms',
@@ -61,7 +67,7 @@ export function reads({ segments }: Scale): Promise<Row[]> {
       figure: hotRate,
       reference: { what: 'pread, hot', figure: diskHotRate },
     });
-    dropFromPageCache(folder);
+    makeCold();
     const coldRate = await replay(log);
     rows.push({
       what: 'replay, cold',
@@ -96,8 +102,7 @@ export function reads({ segments }: Scale): Promise<Row[]> {
       figure: median(first),
       reference: { what: 'in the last tenth', figure: median(last) },
     });
-    await replay(log);
-    dropFromPageCache(folder);
+    makeCold();
     const cold = await readLatencies(log, inFirst);
     rows.push({
       what: 'the same, cold, median',
@@ -106,11 +111,12 @@ export function reads({ segments }: Scale): Promise<Row[]> {
       reference: { what: 'hot', figure: median(first) },
     });
 
-    const producer = openLog(directory, 'producer');
-    const alone = await appendLatencies(producer, new Promise((done) => setTimeout(done, 2000)));
+    const producer = (): PartitionLog => openLog(directory, 'producer');
+    await replay(log);
+    const alone = await appendLatencies(producer(), new Promise((done) => setTimeout(done, 2000)));
     for (const kind of ['hot', 'cold'] as const) {
-      if (kind === 'cold') dropFromPageCache(folder);
-      const duringReplay = await appendLatencies(producer, replay(log));
+      if (kind === 'cold') makeCold();
+      const duringReplay = await appendLatencies(producer(), replay(log));
       rows.push({
         what: `append of 16 KiB beside a ${kind} replay, p99`,
         unit: 'ms',

@@ -100,3 +100,13 @@ export interface FileSystem {
   /** Free space for this user and total size of the file system of `path`, in bytes. */
   space(path: string): { readonly freeBytes: number; readonly totalBytes: number };
 }
+
+/** Undefined if the file does not exist. Faster than `info` and `readFile` if it usually does. @throws FileError */
+export function readFileIfThere(fs: FileSystem, path: string): Buffer | undefined {
+  try {
+    return fs.readFile(path);
+  } catch (error) {
+    if (isFileError(error) && error.code === 'ENOENT') return undefined;
+    throw error;
+  }
+}

@@ -93,7 +93,8 @@ export class ReplicaLogs {
     const config = this.#configOf(topic.name, image);
     try {
       const log = directories.openLog({
-        ...where,
+        topic: topic.name,
+        partition: partition.index,
         topicId: topic.id,
         config,
         directoryId: directoryId === UNASSIGNED ? this.#takePreferred(topic.name, partition.index) : directoryId,

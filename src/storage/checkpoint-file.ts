@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { isError, type FileSystem } from '../base/index.ts';
+import { isError, readFileIfThere, type FileSystem } from '../base/index.ts';
 import { withChecksum, withoutChecksum } from './segments/blank-checksum.ts';
 import type { EpochStart } from './leader-epochs.ts';
 
@@ -28,7 +28,7 @@ export class CheckpointError extends Error {
  * @throws CheckpointError
  */
 function readLines(fs: FileSystem, path: string): string[] {
-  return fs.info(path) === undefined ? [] : parseLines(path, fs.readFile(path).toString('utf8'));
+  return parseLines(path, readFileIfThere(fs, path)?.toString('utf8') ?? '');
 }
 
 function parseLines(path: string, content: string): string[] {

@@ -64,6 +64,15 @@ describe('a log with thousands of segments', () => {
     expect(fs.openFiles).toBeLessThan(260);
   });
 
+  test('reads a segment from the page cache again after its file was closed', () => {
+    const request = { from: 100, maxBytes: 50, upTo: logEndOffset, minOneBatch: true };
+    for (let from = 0; from < logEndOffset / 2; from += 20) read(log, { from, maxBytes: 4000 });
+    fs.forget();
+    expect(log.planPreparation(request.from, request.maxBytes)).toBeUndefined();
+    expect(isInPageCache(log.plan(request) as ReadPlan)).toBe(true);
+    expect(fs.opened).not.toEqual([]);
+  });
+
   test('finds that no transaction was aborted without opening files, and checks for index files only once', () => {
     fs.forget();
     expect(log.abortedTransactions(0, 10)).toEqual([]);

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { isError, ZERO_UUID, type FileSystem, type Logger } from '../base/index.ts';
+import { extended, isError, ZERO_UUID, type FileSystem, type Logger } from '../base/index.ts';
 import { readEpochCheckpoint, type CheckpointError } from './checkpoint-file.ts';
 import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 import { EPOCH_CHECKPOINT } from './epoch-checkpoint.ts';
@@ -66,7 +66,7 @@ export function loadLog(options: PartitionLogOptions, context: SegmentContext): 
   const recoveryPoint = options.recoveryPoint ?? 0;
   const { producers, logEndOffset } = entries.folderExists
     ? ((options.cleanShutdown ? openCleanly(segments, snapshots, epochs, options) : undefined) ??
-      recover(segments, snapshots, epochs, { ...options, logStartOffset: startOffset }))
+      recover(segments, snapshots, epochs, extended(options, { logStartOffset: startOffset })))
     : { producers: new ProducerStates(startOffset), logEndOffset: startOffset };
   const first = segments[0] as Segment;
   if (logEndOffset < startOffset) {

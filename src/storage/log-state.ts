@@ -84,14 +84,12 @@ export class LogState {
     this.logStartOffset = loaded.logStartOffset;
     this.logEndOffset = loaded.logEndOffset;
     this.setHighWatermark(options.highWatermark ?? 0);
-    const common = {
-      logEndOffset: () => this.logEndOffset,
-      isUnavailable: () => this.isUnavailable,
-      onFailed: (error: unknown) => this.disk.report(error),
-    };
+    const logEndOffset = (): number => this.logEndOffset;
+    const isUnavailable = (): boolean => this.isUnavailable;
+    const onFailed = (error: unknown): void => this.disk.report(error);
     this.disk = new DiskFailure(clock, logger, directory, () => this.writer.stop());
     this.writer = new LogWriter({
-      ...common,
+      onFailed,
       clock,
       logEndOffset: loaded.logEndOffset,
       active: this.segments.active,
@@ -103,18 +101,28 @@ export class LogState {
       flusher: () => this.flusher,
     });
     this.flusher = new LogFlusher({
-      ...common,
+      logEndOffset,
+      isUnavailable,
+      onFailed,
       recoveryPoint: loaded.recoveryPoint,
       clock,
       segments: this.segments.all,
       writer: this.writer,
       syncInBackground: (sync) => this.context.pageCache.syncInBackground(sync),
-      epochs: new EpochCheckpoint({ ...this.context, ...common, epochs: this.epochs }),
+      epochs: new EpochCheckpoint({
+        fs,
+        directory,
+        entries: this.context.entries,
+        epochs: this.epochs,
+        logEndOffset,
+        isUnavailable,
+      }),
     });
     const truncations = (): number => this.compaction.truncations;
-    this.reader = new LogReader({ ...common, view: () => this.view(), truncations, logger });
+    this.reader = new LogReader({ isUnavailable, onFailed, view: () => this.view(), truncations, logger });
     this.cleanClose = new CleanClose({
-      ...common,
+      logEndOffset,
+      isUnavailable,
       disk: this.disk,
       segments: this.segments,
       writer: this.writer,
@@ -123,7 +131,7 @@ export class LogState {
       producers: () => this.producers,
     });
     this.compaction = new LogCompaction(this, {
-      ...common,
+      isUnavailable,
       segments: this.segments.all,
       context: this.context,
       snapshots: this.snapshots,

@@ -1,3 +1,4 @@
+import { extended } from '../base/index.ts';
 import { Preallocation, type PreallocationOptions } from './segments/preallocation.ts';
 import type { Segment } from './segments/segment.ts';
 import type { WriteScheduler } from './segments/write-scheduler.ts';
@@ -77,7 +78,7 @@ export class LogWriter {
   constructor(options: LogWriterOptions) {
     this.#options = options;
     this.#active = options.active;
-    this.#preallocation = new Preallocation({ ...options, onGrown: () => this.#resume() });
+    this.#preallocation = new Preallocation(extended(options, { onGrown: () => this.#resume() }));
     this.#endOffset = this.#fileEndOffset = options.logEndOffset;
     this.#writtenEndOffset = this.#notifiedEndOffset = options.logEndOffset;
     this.#fileEnd = this.#writtenEnd = options.active.size;

@@ -328,22 +328,22 @@ export class PartitionLog {
   // Deleting and truncating
 
   /** The offset after the expired segments if there are several of them. */
-  startAfterRetention(now: number): number | undefined {
+  startAfterRetention(now: number, upTo = Infinity): number | undefined {
     if (this.#state.isUnavailable) return undefined;
-    return this.#state.disk.attempt(() => logStartAfterRetention(this, this.#state.segments.all, now));
+    return this.#state.disk.attempt(() => logStartAfterRetention(this, this.#state.segments.all, now, upTo));
   }
 
   /** Moves the log start offset to `startAfterRetention`, if there is one. Returns whether it did. */
-  advanceLogStart(now: number): boolean {
-    const start = this.startAfterRetention(now);
+  advanceLogStart(now: number, upTo: number): boolean {
+    const start = this.startAfterRetention(now, upTo);
     if (start !== undefined) raiseLogStart(this.#state, start);
     return start !== undefined;
   }
 
-  /** Deletes segments beyond the retention limits or below the log start offset. Returns their number. */
-  deleteOldSegments(now: number): number {
+  /** Deletes segments beyond the retention limits or below the log start offset, at most up to `upTo`. Returns their number. */
+  deleteOldSegments(now: number, upTo = Infinity): number {
     if (this.#state.isUnavailable) return 0;
-    return this.#state.disk.attempt(() => deleteOldSegments(this.#state, now)) ?? 0;
+    return this.#state.disk.attempt(() => deleteOldSegments(this.#state, now, upTo)) ?? 0;
   }
 
   /** Moves the log start offset up to a committed offset (DeleteRecords). `deleteOldSegments` removes the segments below it. */

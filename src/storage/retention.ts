@@ -13,8 +13,20 @@ export interface RetainedLog {
  * Number of the oldest segments to delete (Kafka's UnifiedLog.deleteOldSegments): those beyond `retention.ms` or
  * `retention.bytes`, or below the log start offset, which also applies to compacted logs. Segments with uncommitted records and
  * an empty active segment are kept.
+ * @param upTo segments that end after this offset are kept too
  */
-export function segmentsPastRetention(log: RetainedLog, segments: readonly Segment[], now: number): number {
+export function segmentsPastRetention(
+  log: RetainedLog,
+  segments: readonly Segment[],
+  now: number,
+  upTo: number,
+): number {
+  const count = countPastRetention(log, segments, now);
+  const isBelowLimit = (_: Segment, nextBaseOffset = log.logEndOffset): boolean => nextBaseOffset <= upTo;
+  return count === 0 ? 0 : Math.min(count, countWhile(log, segments, isBelowLimit));
+}
+
+function countPastRetention(log: RetainedLog, segments: readonly Segment[], now: number): number {
   const { config, logStartOffset } = log;
   const below = countWhile(
     log,
@@ -44,8 +56,9 @@ export function logStartAfterRetention(
   log: RetainedLog,
   segments: readonly Segment[],
   now: number,
+  upTo: number,
 ): number | undefined {
-  const count = segmentsPastRetention(log, segments, now);
+  const count = segmentsPastRetention(log, segments, now, upTo);
   return count < 2 ? undefined : Math.max(segments[count]?.baseOffset ?? log.logEndOffset, log.logStartOffset);
 }
 

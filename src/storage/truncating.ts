@@ -19,9 +19,9 @@ export function raiseLogStart(log: LogState, offset: number): void {
 }
 
 /** Implements `PartitionLog.deleteOldSegments`. @throws FileError */
-export function deleteOldSegments(log: LogState, now: number): number {
+export function deleteOldSegments(log: LogState, now: number, upTo: number): number {
   const { segments } = log;
-  const count = segmentsPastRetention(log, segments.all, now);
+  const count = segmentsPastRetention(log, segments.all, now, upTo);
   if (count === segments.all.length) roll(log);
   if (count === 0 || log.disk.hasFailed) return 0;
   // If only an empty segment remains, its name alone preserves the log end offset, and must be durable at once.

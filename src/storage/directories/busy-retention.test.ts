@@ -1,5 +1,5 @@
 import { setImmediate as turn } from 'node:timers/promises';
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { MemoryFileSystem, SeededRandom, silentLogger, SimulatedClock } from '../../base/index.ts';
 import { append, LogFixture } from '../log-fixture.ts';
 import type { PartitionLog } from '../partition-log.ts';
@@ -9,6 +9,9 @@ import { LogDirectory } from './log-directory.ts';
 const SEGMENTS = 6;
 const RETENTION_MS = 1000;
 const config = { ...defaultLogConfig, segmentBytes: 150, retentionMs: RETENTION_MS };
+
+const batchAt = (timestampMs: number): Buffer =>
+  new LogFixture().batch([], { records: [{ timestampMs, key: null, value: Buffer.alloc(40) }] });
 
 function open(fs: MemoryFileSystem): { directory: LogDirectory; log: PartitionLog } {
   const directory = LogDirectory.open({
@@ -33,8 +36,7 @@ class BusyDisk {
 
   constructor() {
     ({ directory: this.directory, log: this.log } = open(this.fs));
-    for (let timestampMs = 0; timestampMs < SEGMENTS; timestampMs++)
-      append(this.log, new LogFixture().batch([], { records: [{ timestampMs, key: null, value: Buffer.alloc(40) }] }));
+    for (let timestampMs = 0; timestampMs < SEGMENTS; timestampMs++) append(this.log, batchAt(timestampMs));
     this.log.flush();
     this.log.setHighWatermark(SEGMENTS);
     this.directory.checkpoint();
@@ -90,6 +92,21 @@ describe('retention on a busy disk', () => {
     await deleted;
     expect([disk.log.logStartOffset, disk.directory.retiredSegments]).toEqual([3, 3]);
     expect(disk.rangesAfterPowerLoss()).toEqual(['3-6']);
+  });
+
+  test('waits for no sync on the event loop if more segments exceed retention.bytes during the wait', async () => {
+    const disk = new BusyDisk();
+    const segmentBytes = disk.log.sizeInBytes / SEGMENTS;
+    disk.log.config = { ...config, retentionMs: -1, retentionBytes: 4 * segmentBytes };
+    const deleted = disk.expire(0);
+    await turn();
+    const replaced = jest.spyOn(disk.fs, 'replaceFile');
+    for (let more = 0; more < 2; more++) append(disk.log, batchAt(0));
+    await disk.becomeIdle();
+    await deleted;
+    expect([disk.log.logStartOffset, replaced.mock.calls]).toEqual([2, []]);
+    await disk.expire(0);
+    expect([disk.log.logStartOffset, replaced.mock.calls]).toEqual([4, []]);
   });
 
   test('keeps the log end offset durable when all segments expire', async () => {

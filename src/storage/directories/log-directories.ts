@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { FileError, isError, isFileError, ZERO_UUID, type Logger } from '../../base/index.ts';
+import { extended, FileError, isError, isFileError, ZERO_UUID, type Logger } from '../../base/index.ts';
 import { claimDirectory, type DirectoryClaim } from './directory-claim.ts';
 import { LogDirectoryError } from './log-directory-error.ts';
 import { LogDirectory, type CloseOptions, type LogDirectoryOptions, type OpenLogOptions } from './log-directory.ts';
@@ -239,7 +239,7 @@ export class LogDirectories {
    * @throws FileError, DuplicateLogError, TopicIdMismatchError, CorruptSegmentError
    */
   openLog({ directoryId, ...given }: OpenAssignedOptions): PartitionLog | undefined {
-    const options: OpenLogOptions = { ...given, makeFolder: this.#places.length > 1 };
+    const options: OpenLogOptions = extended(given, { makeFolder: this.#places.length > 1 });
     const open = this.log(options.topic, options.partition);
     if (open !== undefined) return open;
     const holder = this.#holder(directoryId, options);

@@ -421,33 +421,38 @@ export class LogDirectory {
 
   /** Deletes expired segments and expired producer state. Segments of compacted logs are deleted by the log cleaner. */
   enforceRetention(now: number): void {
-    this.#deleteExpired(now);
+    this.#deleteExpired(now, () => Infinity);
     for (const _ of this.#deleteCopied(now));
   }
 
-  #deleteExpired(now: number): void {
+  /** @param limitOf the offset up to which a log may be deleted */
+  #deleteExpired(now: number, limitOf: (log: PartitionLog) => number): void {
     const logs = this.#uncompactedLogs();
     const wasPlanned = this.#checkpoints.plannedStarts.size > 0;
     this.#checkpoints.plannedStarts.clear();
     // After a power failure, any of several deleted files may exist again, also an earlier one without a later one. Recovery then
     // starts at the checkpointed log start offset.
-    if (logs.filter((log) => log.advanceLogStart(now)).length > 0 || wasPlanned) this.checkpointLogStarts();
-    for (const log of logs) this.#retiredSegments += log.deleteOldSegments(now);
+    if (logs.filter((log) => log.advanceLogStart(now, limitOf(log))).length > 0 || wasPlanned)
+      this.checkpointLogStarts();
+    for (const log of logs) this.#retiredSegments += log.deleteOldSegments(now, limitOf(log));
     for (const log of this.#logs.values()) log.expireProducers(now);
   }
 
   /**
-   * Like `enforceRetention`, but writes the new log start offsets in advance. The event loop waits for the checkpoint only if
-   * they change in the meantime.
+   * Like `enforceRetention`, but writes the new log start offsets in advance. Segments that expire in the meantime, because a
+   * log grows, stay until the next call: deleting them would make the event loop wait for another checkpoint.
    */
   async enforceRetentionLater(now: number): Promise<void> {
     const { plannedStarts } = this.#checkpoints;
+    const starts = new Map<PartitionLog, number>();
     for (const log of this.#uncompactedLogs()) {
       const start = log.startAfterRetention(now);
-      if (start !== undefined) plannedStarts.set(log, start);
+      // A single segment needs no checkpoint.
+      if (start === undefined) this.#retiredSegments += log.deleteOldSegments(now);
+      else for (const each of [starts, plannedStarts]) each.set(log, start);
     }
     if (plannedStarts.size > 0) await this.checkpointLogStartsLater();
-    this.#deleteExpired(now);
+    this.#deleteExpired(now, (log) => starts.get(log) ?? -1);
     if (this.#isDeletingCopied) return;
     this.#isDeletingCopied = true;
     for (const synced of this.#deleteCopied(now)) await synced;

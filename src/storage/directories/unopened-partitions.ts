@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { FileSystem } from '../../base/index.ts';
+import { extended, type FileSystem } from '../../base/index.ts';
 import {
   parseFutureDirectoryName,
   parsePartitionDirectoryName,
@@ -54,7 +54,7 @@ export class UnopenedPartitions {
     if (partition === undefined || partition.topic === CLUSTER_METADATA_TOPIC) return;
     const directory = join(path, folder);
     if (fs.info(directory)?.isDirectory !== true) return;
-    const found = { ...partition, topicId: readTopicId(fs, directory) };
+    const found = extended(partition, { topicId: readTopicId(fs, directory) });
     const name = partitionDirectoryName(found.topic, found.partition);
     if (future === undefined) this.#partitions.set(name, found);
     else this.#futures.set(name, { ...found, folder });

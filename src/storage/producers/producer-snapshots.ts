@@ -1,6 +1,5 @@
-import { join } from 'node:path';
 import type { FileSystem, Logger } from '../../base/index.ts';
-import { fileName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
+import { fileIn, fileName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts';
 import { ProducerStates } from './producer-state.ts';
 
@@ -28,7 +27,7 @@ export class ProducerSnapshots {
   }
 
   #path(offset: number): string {
-    return join(this.#directory, fileName(offset, SUFFIX.snapshot));
+    return fileIn(this.#directory, fileName(offset, SUFFIX.snapshot));
   }
 
   /**

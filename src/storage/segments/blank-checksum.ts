@@ -23,6 +23,8 @@ export function withoutChecksum(text: string): string | undefined {
 }
 
 function blanks(text: string): string {
-  const bits = crc32c(Buffer.from(text)).toString(2).padStart(32, '0');
-  return bits.replaceAll('0', ' ').replaceAll('1', '\t');
+  const crc = crc32c(Buffer.from(text));
+  let bits = '';
+  for (let bit = 31; bit >= 0; bit--) bits += (crc >>> bit) & 1 ? '\t' : ' ';
+  return bits;
 }

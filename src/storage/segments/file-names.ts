@@ -1,3 +1,5 @@
+import { sep } from 'node:path';
+
 /** Names inside a partition's folder (Kafka's LogFileUtils). */
 export const SUFFIX = {
   log: '.log',
@@ -20,6 +22,9 @@ export const SEGMENT_SUFFIXES = [
   SUFFIX.transactionIndex,
   SUFFIX.transactionChecksum,
 ] as const;
+
+/** The path of a file in a partition's folder. `join` would normalize the folder's path again for each file of each log. */
+export const fileIn = (directory: string, name: string): string => directory + sep + name;
 
 /** The offset is padded to twenty digits, so that names sort by offset. */
 export function fileName(offset: number, suffix: string): string {

@@ -88,7 +88,7 @@ export class CachedPieces {
     const last = pieceAt(end - 1);
     const times = this.#roomFor(last);
     for (let piece = first; piece <= last; piece++) {
-      if (!this.#cache.isWarm(times[piece] as number)) {
+      if (!this.#cache.isWarm(times[piece] as number) && !this.hasAllUpTo((piece + 1) * PIECE_BYTES)) {
         this.#cache.moved(Math.min(end, (piece + 1) * PIECE_BYTES) - Math.max(position, piece * PIECE_BYTES));
       }
       times[piece] = this.#cache.movedBytes;
@@ -99,9 +99,9 @@ export class CachedPieces {
   /** Whether the whole range is probably in the page cache. */
   has(position: number, bytes: number): boolean {
     const times = this.#times;
+    if (this.hasAllUpTo(position + bytes)) return true;
     if (times === undefined) return bytes === 0;
     const last = pieceAt(position + bytes - 1);
-    if (this.hasAllUpTo(position + bytes)) return true;
     if (last >= times.length) return false;
     for (let piece = pieceAt(position); piece <= last; piece++) {
       if (!this.#cache.isWarm(times[piece] as number)) return false;
@@ -114,9 +114,9 @@ export class CachedPieces {
     return end <= this.#touched * PIECE_BYTES && this.#cache.isWarm(this.#touchedSince);
   }
 
-  clear(): void {
+  /** Frees the times of single pieces. Closing a file does not remove it from the page cache, so `hasAllUpTo` stays. */
+  release(): void {
     this.#times = undefined;
-    this.#touched = 0;
   }
 
   #noteTouched(first: number, last: number): void {

@@ -1,18 +1,17 @@
-import { join } from 'node:path';
-import type { FileSystem } from '../../base/index.ts';
+import { readFileIfThere, type FileSystem } from '../../base/index.ts';
+import { fileIn } from './file-names.ts';
 
 const FILE = 'partition.metadata';
 
 /** The file with the topic id in a partition's folder. */
 export function topicIdPath(directory: string): string {
-  return join(directory, FILE);
+  return fileIn(directory, FILE);
 }
 
 /** The topic id in `partition.metadata`; undefined if the file is missing or unreadable. */
 export function readTopicId(fs: FileSystem, directory: string): string | undefined {
-  const path = join(directory, FILE);
-  if (fs.info(path) === undefined) return undefined;
-  return /^version: 0\ntopic_id: ([A-Za-z0-9_-]{22})\n?$/.exec(fs.readFile(path).toString('utf8'))?.[1];
+  const text = readFileIfThere(fs, fileIn(directory, FILE))?.toString('utf8') ?? '';
+  return /^version: 0\ntopic_id: ([A-Za-z0-9_-]{22})\n?$/.exec(text)?.[1];
 }
 
 /**
@@ -27,7 +26,7 @@ export function isSameTopicId(found: string, expected: string): boolean {
 
 /** Not synced, because the controller has the id, and a file damaged by a power failure is written again. */
 export function writeTopicId(fs: FileSystem, directory: string, topicId: string): void {
-  const file = fs.open(join(directory, FILE), { create: true });
+  const file = fs.open(fileIn(directory, FILE), { create: true });
   try {
     file.truncate(0);
     file.write([Buffer.from(`version: 0\ntopic_id: ${topicId}`)], 0);

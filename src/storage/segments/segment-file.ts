@@ -131,7 +131,7 @@ export class SegmentFile {
 
   /** Closes the file after all operations in progress; the next use opens it again. */
   close(): void {
-    this.#warm.clear();
+    this.#warm.release();
     const handle = this.#handle;
     if (handle === undefined) return;
     this.#handle = undefined;

@@ -1,4 +1,4 @@
-import type { File } from '../../base/index.ts';
+import { readFileIfThere, type File } from '../../base/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import { CorruptSegmentError } from './corrupt-segment-error.ts';
 import { SUFFIX } from './file-names.ts';
@@ -70,7 +70,7 @@ export class SegmentIndexes {
   offsets(): OffsetIndex {
     if (this.#offsets === undefined) {
       const segment = this.#segment;
-      const bytes = this.#read(SUFFIX.offsetIndex);
+      const bytes = readFileIfThere(this.#context.fs, segment.path(SUFFIX.offsetIndex));
       this.#offsets = bytes && OffsetIndex.from(segment.baseOffset, bytes, segment.size);
       if (this.#offsets === undefined) segment.rebuildIndexes(segment.path(SUFFIX.offsetIndex), problemOf(bytes));
       segment.touch();
@@ -108,7 +108,7 @@ export class SegmentIndexes {
   times(): TimeIndex {
     if (this.#times === undefined) {
       const segment = this.#segment;
-      const bytes = this.#read(SUFFIX.timeIndex);
+      const bytes = readFileIfThere(this.#context.fs, segment.path(SUFFIX.timeIndex));
       const times = (this.#times = bytes && TimeIndex.from(segment.baseOffset, bytes));
       if (times === undefined) segment.rebuildIndexes(segment.path(SUFFIX.timeIndex), problemOf(bytes));
       // The last entry has the maximum timestamp of the whole segment.
@@ -245,6 +245,7 @@ export class SegmentIndexes {
     return this.#context.fs.info(this.#segment.path(suffix)) !== undefined;
   }
 
+  /** For the files that most segments do not have. */
   #read(suffix: string): Buffer | undefined {
     return this.#exists(suffix) ? this.#context.fs.readFile(this.#segment.path(suffix)) : undefined;
   }

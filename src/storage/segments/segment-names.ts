@@ -1,5 +1,4 @@
-import { join } from 'node:path';
-import { fileName, SEGMENT_SUFFIXES, SUFFIX } from './file-names.ts';
+import { fileIn, fileName, SEGMENT_SUFFIXES, SUFFIX } from './file-names.ts';
 import type { SegmentContext } from './segment-context.ts';
 
 /** The paths of a segment's files. Their names may have an additional ending: `.cleaned`, `.swap` or `.deleted`. */
@@ -16,7 +15,7 @@ export class SegmentNames {
   }
 
   path(suffix: string): string {
-    return join(this.#context.directory, fileName(this.#baseOffset, suffix) + this.#ending);
+    return fileIn(this.#context.directory, fileName(this.#baseOffset, suffix) + this.#ending);
   }
 
   /**
@@ -26,7 +25,7 @@ export class SegmentNames {
   rename(ending: string): void {
     const { fs, directory, entries } = this.#context;
     for (const suffix of SEGMENT_SUFFIXES) {
-      const to = join(directory, fileName(this.#baseOffset, suffix) + ending);
+      const to = fileIn(directory, fileName(this.#baseOffset, suffix) + ending);
       if (fs.info(this.path(suffix)) !== undefined) fs.rename(this.path(suffix), to);
     }
     entries.changed();
