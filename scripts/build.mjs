@@ -41,10 +41,7 @@ const types = spawnSync(process.execPath, [tsc, '-p', `${root}tsconfig.build.jso
 const metafiles = await writeBundles(fresh);
 writeFileSync(`${fresh}/LICENSES.txt`, licencesText(root, bundledPackages(metafiles)));
 // The ES module and the CommonJS module share one instance of the code.
-const internal = ['startControlled', 'readRecording', 'transcript', 'FINDING_KINDS'];
-const exported = Object.keys(createRequire(import.meta.url)(`${fresh}/testing/index.cjs`)).filter(
-  (name) => !internal.includes(name),
-);
+const exported = Object.keys(createRequire(import.meta.url)(`${fresh}/testing/index.cjs`));
 writeFileSync(
   `${fresh}/testing/index.js`,
   `import { createRequire } from 'node:module';

@@ -82,7 +82,7 @@ const loadedApart = {
 const testingApart = {
   name: 'testing-apart',
   setup: ({ onResolve }) =>
-    onResolve({ filter: /\/testing\/index\.ts$/ }, () => ({ path: '../testing/index.cjs', external: true })),
+    onResolve({ filter: /\/testing\/index\.ts$/ }, () => ({ path: '../testing/broker.cjs', external: true })),
 };
 
 /** Bundles each module into its own file. Returns the texts by path in `folder`, and the metafiles. */
@@ -105,6 +105,10 @@ async function buildApart(modules, folder, options) {
   };
 }
 
+/** For the bundles that are read as Latin-1. esbuild leaves other characters in comments and regular expressions. */
+const asAscii = (text) =>
+  text.replaceAll(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+
 /** Returns the text of each file by its path in dist/, and the metafiles of esbuild. */
 async function bundles() {
   const forTesting = {
@@ -118,6 +122,14 @@ async function bundles() {
     inject: ['src/base/node-globals.ts'],
   };
   const testing = await build({ ...forTesting, entryPoints: ['src/testing/index.ts'], plugins: [loadedApart] });
+  const broker = asAscii(testing.outputFiles[0].text);
+  const testingEntry = await build({
+    ...shared,
+    // A plain `require`, which the bundlers of users can follow.
+    banner: { js: `${banner.js}\nconst requireBroker = () => require("./broker.cjs");` },
+    define: { ...shared.define, BROKER_BYTES: String(broker.length) },
+    entryPoints: ['src/testing/entry.ts'],
+  });
   const besideTesting = await buildApart(apart, 'testing', forTesting);
   const entry = await build({ ...shared, banner, entryPoints: ['src/cli/entry.ts'] });
   // The command is a script that gets `require`, `__url` and `__import` as parameters: see src/cli/code-cache.ts.
@@ -140,10 +152,11 @@ async function bundles() {
     external: externalBut('commander', 'jose', 'hono', 'prom-client'),
   });
   const page = await consolePage(root);
-  const body = program.outputFiles[0].text.replaceAll(/(?<![\w$.])import\(/g, '__import(');
+  const body = asAscii(program.outputFiles[0].text).replaceAll(/(?<![\w$.])import\(/g, '__import(');
   return {
     files: {
-      'testing/index.cjs': testing.outputFiles[0].text,
+      'testing/index.cjs': testingEntry.outputFiles[0].text,
+      'testing/broker.cjs': broker,
       'cli/main.js': entry.outputFiles[0].text,
       'cli/program.cjs': `(function (require, __url, __import) {${body}\n})\n`,
       ...besideTesting.files,

@@ -15,7 +15,7 @@ import { pointwise, durationMs, type Curve } from './curve.ts';
 import { MeasuredBroker } from '../measured-broker.ts';
 
 const METADATA_VERSION = 12;
-const PARTITIONS_PER_TOPIC = 10;
+export const PARTITIONS_PER_TOPIC = 10;
 const TOPICS_PER_REQUEST = 100;
 const IDLE_MS = 5000;
 
@@ -70,7 +70,7 @@ function* chunksOf(topics: readonly string[]): Generator<readonly string[]> {
   for (let i = 0; i < topics.length; i += TOPICS_PER_REQUEST) yield topics.slice(i, i + TOPICS_PER_REQUEST);
 }
 
-async function createAll(target: Target, topics: readonly string[]): Promise<void> {
+export async function createAll(target: Target, topics: readonly string[]): Promise<void> {
   for (const chunk of chunksOf(topics))
     await createTopics(
       target,
@@ -80,7 +80,7 @@ async function createAll(target: Target, topics: readonly string[]): Promise<voi
 
 const indexes = Array.from({ length: PARTITIONS_PER_TOPIC }, (_, index) => index);
 
-async function writeToAll(target: Target, topics: readonly string[]): Promise<void> {
+export async function writeToAll(target: Target, topics: readonly string[]): Promise<void> {
   const value = Buffer.alloc(RECORD_BYTES, 'x');
   const records = buildBatch({ baseOffset: 0, records: [{ timestampMs: Date.now(), key: null, value }] });
   const connection = await Connection.open(target);

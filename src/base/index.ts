@@ -1,6 +1,7 @@
 export { AdvancingClock } from './advancing-clock.ts';
 export { assert, InvariantError, never } from './assert.ts';
 export { Backoff } from './backoff.ts';
+export { CachedScript, codeCacheName, moduleScript } from './cached-script.ts';
 export { systemClock, type Clock, type Timer } from './clock.ts';
 export { copyTree, inside, type Place } from './copy-tree.ts';
 export { counted } from './counted.ts';
@@ -16,6 +17,7 @@ export { streamOfFile } from './file-stream.ts';
 export {
   FileError,
   isFileError,
+  readFileIfThere,
   type DirectoryLock,
   type File,
   type FileInfo,

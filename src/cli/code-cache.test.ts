@@ -58,10 +58,10 @@ test('a damaged cache is ignored, and replaced', () => {
 test('the test broker has a cache of its own, and runs once', () => {
   writeFileSync(
     join(folder, TEST_BROKER),
-    `console.log('é'); module.exports = { sep: require('node:path').posix.sep };`,
+    `console.log('loaded'); module.exports = { sep: require('node:path').posix.sep };`,
   );
   const importing = `for (const _ of [1, 2]) __import('${TEST_BROKER}').then(({ sep }) => console.log(sep))`;
-  expect(run(importing, 1_500, { withTestBroker: true })).toBe('é\n/\n/\n');
+  expect(run(importing, 1_500, { withTestBroker: true })).toBe('loaded\n/\n/\n');
   expect(readdirSync(folder)).toContain(TEST_BROKER_CACHE);
-  expect(run(importing, 0, { withTestBroker: true })).toBe('é\n/\n/\n');
+  expect(run(importing, 0, { withTestBroker: true })).toBe('loaded\n/\n/\n');
 });

@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 /** The source of `dist/cli/main.js`. Kept small, because Node compiles it before the code cache is available. */
+import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { systemClock } from '../base/index.ts';
@@ -31,6 +32,14 @@ const flags = {
     ...(process.version.startsWith('v22.') ? ['--osr-from-maglev'] : []),
   ],
 } as const;
+
+/**
+ * The modules of Node that a start needs, directly or for `listen`. Node has compiled code for them, which V8 rejects once
+ * a flag has changed, so they are loaded first.
+ */
+if (process.argv[2] === 'start' || process.argv[2] === 'run')
+  for (const name of ['net', 'child_process', 'cluster', 'dns', 'dns/promises', 'os', 'tty'])
+    createRequire(import.meta.url)(`node:${name}`);
 
 /**
  * Collects the young generation on the event loop's own thread, permanently. Parallel collection waits for helper

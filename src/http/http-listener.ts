@@ -41,6 +41,16 @@ export interface HttpListenerOptions {
 
 const MAX_HEADER_BYTES = 16 * 1024;
 
+let overrideGlobalObjects = false;
+
+/**
+ * Lets the HTTP library replace the global `Request` and `Response` by its own, which halves the CPU time of a small request.
+ * Not for a test broker, which runs in the process of its user.
+ */
+export function useLightHttpClasses(): void {
+  overrideGlobalObjects = true;
+}
+
 /**
  * Serves HTTP. Before the first connection it only has a listening socket; then it loads the HTTP libraries, which take
  * 40 ms and 10 MB.
@@ -183,8 +193,7 @@ export class HttpListener {
     const refuse = (): Response => new Response(UNAUTHORIZED.body, UNAUTHORIZED);
     return getRequestListener(
       (request, { incoming }) => this.#answer(incoming as IncomingMessage, (client) => handle(request, client), refuse),
-      // A test broker runs in the process of its user, whose `Request` and `Response` must stay Node's.
-      { overrideGlobalObjects: false },
+      { overrideGlobalObjects },
     );
   }
 

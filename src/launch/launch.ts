@@ -1,4 +1,5 @@
 import { systemClock, systemRandom } from '../base/index.ts';
+import { useLightHttpClasses } from '../http/index.ts';
 import { openImage } from './container/image-start.ts';
 import { finishStart, type OnReady } from './ending/finish-start.ts';
 import type { LaunchOptions } from './plan/start-options.ts';
@@ -49,5 +50,6 @@ export async function launch(
 function run(plan: StartPlan, host: Host): Promise<Running> {
   const { control } = plan.options;
   if (control !== undefined) return runControlled(plan, control, host);
+  useLightHttpClasses();
   return plan.cluster === undefined ? runInProcess(plan, host) : runInChildren(plan, plan.cluster, host);
 }

@@ -1,5 +1,4 @@
-import { pbkdf2Sync } from 'node:crypto';
-import type { Random } from '../../base/index.ts';
+import { nodeCrypto, type Random } from '../../base/index.ts';
 import { AlterUserScramCredentials, DescribeUserScramCredentials } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
 import { allSucceeded, checked, errorIn, type Outcome } from '../kafka-error.ts';
@@ -106,5 +105,5 @@ export function saltedPasswordOf(
 ): Buffer {
   const { hash, keyBytes } = MECHANISMS[mechanism];
   const rounds = iterations >= MIN_ITERATIONS && iterations <= MAX_ITERATIONS ? iterations : 1;
-  return pbkdf2Sync(password, salt, rounds, keyBytes, hash);
+  return nodeCrypto().pbkdf2Sync(password, salt, rounds, keyBytes, hash);
 }

@@ -105,48 +105,65 @@ const shortened = (text: string): string => (text.length > 200 ? `${text.slice(0
 
 const invalidIf = (reason: string | undefined): Invalid | undefined => (reason === undefined ? undefined : { reason });
 
+/** A class, because a start creates hundreds of definitions, and V8 is slow to create object literals with getters. */
+class Definition<T extends ConfigValue> implements ConfigDefinition<T> {
+  readonly name: string;
+  readonly type: ConfigType;
+  readonly required: boolean;
+  readonly scope: ConfigScope;
+  readonly sensitive: boolean;
+  readonly internal: boolean;
+  readonly supported: boolean;
+  readonly doc: string;
+  readonly #default: Default | undefined;
+  readonly #read: Reader<NonNullable<T>>;
+  #initial: ParsedConfig<T | null> | undefined;
+
+  constructor(name: string, type: ConfigType, options: Loose<Options>, read: Reader<NonNullable<T>>) {
+    this.name = name;
+    this.type = type;
+    this.required = options.required ?? false;
+    this.scope = options.scope ?? 'read-only';
+    this.sensitive = type === 'password';
+    this.internal = options.internal ?? false;
+    this.supported = options.supported ?? false;
+    this.doc = options.doc;
+    this.#default = options.default;
+    this.#read = read;
+  }
+
+  get defaultValue(): string | null {
+    return this.initial.value === null ? null : this.initial.text;
+  }
+
+  /** Parsed on first use, because a starting broker needs only few of its configs. */
+  get initial(): ParsedConfig<T | null> {
+    return (this.#initial ??= readDefault(this.name, this.#default, (text) => this.parse(text)));
+  }
+
+  parse(text: string): ParsedConfig<NonNullable<T>> | ConfigProblem {
+    const parsed = this.#read(text);
+    if (!('reason' in parsed)) return parsed;
+    const shown = this.sensitive ? 'the given value' : `'${shortened(text)}'`;
+    return { name: this.name, message: `${this.name} cannot be ${shown}: ${parsed.reason}` };
+  }
+
+  refusal(text: string): string | undefined {
+    const { name, sensitive } = this;
+    const parsed = this.#read(text);
+    if (!('reason' in parsed)) return undefined;
+    const { reason, forClients = reason, quoted = text, ofList } = parsed;
+    if (ofList !== undefined) return `Configuration '${name}' ${ofList}`;
+    return `Invalid value ${sensitive ? '[hidden]' : shortened(quoted)} for configuration ${name}: ${forClients}`;
+  }
+}
+
 function spec<T extends ConfigValue>(
   type: ConfigType,
   options: Loose<Options>,
   read: Reader<NonNullable<T>>,
 ): ConfigSpec<T> {
-  const sensitive = type === 'password';
-  return {
-    define(name) {
-      const parse = (text: string): ParsedConfig<NonNullable<T>> | ConfigProblem => {
-        const parsed = read(text);
-        if (!('reason' in parsed)) return parsed;
-        const shown = sensitive ? 'the given value' : `'${shortened(text)}'`;
-        return { name, message: `${name} cannot be ${shown}: ${parsed.reason}` };
-      };
-      // Parsed on first use, because a starting broker needs only few of its configs.
-      let initial: ParsedConfig<T | null> | undefined;
-      return {
-        name,
-        type,
-        get defaultValue() {
-          return this.initial.value === null ? null : this.initial.text;
-        },
-        get initial() {
-          return (initial ??= readDefault(name, options.default, parse));
-        },
-        required: options.required ?? false,
-        scope: options.scope ?? 'read-only',
-        sensitive,
-        internal: options.internal ?? false,
-        supported: options.supported ?? false,
-        doc: options.doc,
-        parse,
-        refusal(text) {
-          const parsed = read(text);
-          if (!('reason' in parsed)) return undefined;
-          const { reason, forClients = reason, quoted = text, ofList } = parsed;
-          if (ofList !== undefined) return `Configuration '${name}' ${ofList}`;
-          return `Invalid value ${sensitive ? '[hidden]' : shortened(quoted)} for configuration ${name}: ${forClients}`;
-        },
-      };
-    },
-  };
+  return { define: (name) => new Definition<T>(name, type, options, read) };
 }
 
 function readDefault<T>(
