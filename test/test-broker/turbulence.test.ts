@@ -1,8 +1,16 @@
 import { describe, expect, test } from '@jest/globals';
 import { RecordingLogger, silentLogger } from '../../src/base/index.ts';
-import { startCluster, type FaultRule, type TestBroker } from '../../src/testing/index.ts';
+import { startCluster, type FaultRule, type TestBroker, type TestCluster } from '../../src/testing/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
-import { FindCoordinator, JoinGroup, OffsetCommit, Produce, SyncGroup } from '../../src/wire/messages/index.ts';
+import {
+  ApiVersions,
+  FindCoordinator,
+  Heartbeat,
+  JoinGroup,
+  OffsetCommit,
+  Produce,
+  SyncGroup,
+} from '../../src/wire/messages/index.ts';
 import { batchesOf } from '../../src/wire/records/index.ts';
 import { batchOf, broker, client, fetchFrom, findCoordinator, produceTo } from '../kit/broker.ts';
 import { eventually } from '../kit/until.ts';
@@ -68,6 +76,36 @@ describe('turbulence', () => {
     const { faults } = started.stopTurbulence();
     expect(faults.filter(({ error, event, close }) => (error ?? event ?? close ?? 'after') !== 'after')).toEqual([]);
   }, 60_000);
+
+  test.each([
+    ['apache-kafka-java', { event: 'coordinatorMoves' }, { error: 'NOT_COORDINATOR' }],
+    ['confluent-kafka-python', { error: 'NOT_COORDINATOR' }, { event: 'coordinatorMoves' }],
+  ])('with %s, a move of a group coordinator is %j', async (clientSoftwareName, done, spared) => {
+    const started = await broker({ turbulence: { seed: 1 } });
+    const wire = await client(started);
+    await wire.request(ApiVersions, 3, { clientSoftwareName, clientSoftwareVersion: '1' });
+    for (let i = 0; i < 20; i++)
+      await wire.request(Heartbeat, 4, { groupId: 'kitchen', generationId: 1, memberId: 'cook' });
+    const { faults } = started.stopTurbulence();
+    expect(faults).toContainEqual(expect.objectContaining(done));
+    expect(faults).not.toContainEqual(expect.objectContaining(spared));
+  });
+
+  test.each([
+    ['broker', broker, true],
+    ['cluster', startCluster, false],
+  ])(
+    'of a %s closes the fetches of a client without a name',
+    async (_, start, closes) => {
+      const started = await start({ topics, turbulence: { seed: 1 }, logger: { ...silentLogger } });
+      const address = closes ? started : await (started as TestCluster).leader('orders');
+      for (let i = 0; i < 40; i++) await fetchFrom(await client(address), 'orders', 0).catch(() => {});
+      const { faults } = started.stopTurbulence();
+      await started.stop();
+      expect(faults.some(({ close }) => close !== undefined)).toBe(closes);
+    },
+    60_000,
+  );
 
   test('of a call ends with stopTurbulence or clear, and that of the option begins again', async () => {
     const started = await broker({ topics });

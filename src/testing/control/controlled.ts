@@ -52,7 +52,7 @@ export async function startControlled(
       security: nodes.current.forConsole.security,
       contentsTarget: () => nodes.current,
       watchFindings: (flags) => watchFindings(kit.traffic.findings, flags),
-      describeTurbulence: () => kit.traffic.faults.turbulence?.describe(),
+      describeTurbulence: () => kit.earlierTurbulence.describeWith(kit.traffic.faults.turbulence),
       hasHadClients: () => kit.traffic.recorder.hasRecorded,
       async close() {
         await http.close();

@@ -31,6 +31,10 @@ interface Coordinated {
   readonly v3AndBelowTransactionalId?: string;
 }
 
+/** The group to whose coordinator a request goes. AddOffsetsToTxn names a group too, but goes to the coordinator of its transaction. */
+export const groupOf = ({ api, body }: Exchange): string | undefined =>
+  api.name === 'AddOffsetsToTxn' ? undefined : (body as Coordinated | undefined)?.groupId;
+
 export class Events {
   readonly #nodes: () => Nodes;
   /** A move changes the order of replicas for a moment, so moves must not overlap. */
@@ -58,15 +62,14 @@ export class Events {
     return this.#moves.idle();
   }
 
-  async #happen(event: FaultEvent, { api, body }: Exchange, partitions: readonly TopicPartition[]): Promise<boolean> {
+  async #happen(event: FaultEvent, exchange: Exchange, partitions: readonly TopicPartition[]): Promise<boolean> {
     const nodes = this.#nodes();
-    const { groupId, memberId = '', transactionalId, v3AndBelowTransactionalId } = (body ?? {}) as Coordinated;
+    const groupId = groupOf(exchange);
+    const { memberId = '', transactionalId, v3AndBelowTransactionalId } = (exchange.body ?? {}) as Coordinated;
     if (event === 'leaderMoves') return this.#moves.run(() => moveLeaders(nodes, partitions));
     if (event === 'coordinatorMoves') {
-      // AddOffsetsToTxn names a group too, but goes to the coordinator of its transaction.
-      const isOfGroup = groupId !== undefined && api.name !== 'AddOffsetsToTxn';
-      const topic = isOfGroup ? GROUPS_TOPIC : TRANSACTIONS_TOPIC;
-      const key = isOfGroup ? groupId : (transactionalId ?? v3AndBelowTransactionalId);
+      const topic = groupId === undefined ? TRANSACTIONS_TOPIC : GROUPS_TOPIC;
+      const key = groupId ?? transactionalId ?? v3AndBelowTransactionalId;
       const count = nodes.image().topics.byName(topic)?.partitions.length;
       if (key === undefined || count === undefined) return false;
       return this.#moves.run(() => moveLeaders(nodes, [{ topic, partition: partitionFor(key, count) }]));

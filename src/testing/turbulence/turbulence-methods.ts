@@ -6,7 +6,7 @@ export function turbulenceMethods({ nodes, traffic: { faults } }: Kit): Turbulen
   return {
     startTurbulence(options = {}) {
       nodes.checkRunning();
-      faults.turbulence = new Turbulence(seedOf(options));
+      faults.turbulence = new Turbulence(seedOf(options), nodes.isCluster);
       return faults.turbulence.seed;
     },
     stopTurbulence() {

@@ -4,6 +4,7 @@ import type { FaultRule, TurbulenceOptions, TurbulenceReport } from '../api/inde
 import type { TopicPartition } from '../faults/partitions.ts';
 import { checkProperties } from '../input/checks.ts';
 import type { Exchange } from '../traffic/exchange.ts';
+import { ClientBugs } from './client-bugs.ts';
 import { DISTURBANCES, type Disturbance } from './disturbances.ts';
 
 /** After this many requests of an API, the chances fall with each further one, so that a long test still makes progress. */
@@ -41,9 +42,11 @@ export class Turbulence {
   #hasLostCounters = false;
   readonly #faults: FaultRule[] = [];
   #omitted = 0;
+  readonly #bugs: ClientBugs;
 
-  constructor(seed: number) {
+  constructor(seed: number, isCluster: boolean) {
     this.seed = seed;
+    this.#bugs = new ClientBugs(isCluster);
   }
 
   get isOn(): boolean {
@@ -58,6 +61,7 @@ export class Turbulence {
   /** Undefined leaves the request unchanged. */
   ruleFor(exchange: Exchange, partitions: readonly TopicPartition[]): FaultRule | undefined {
     const { api, clientId } = exchange;
+    this.#bugs.requested(exchange);
     const disturbances = DISTURBANCES[api.name];
     if (disturbances === undefined || exchange.body === undefined) return undefined;
     if (this.#counters.size > MAX_COUNTERS) {
@@ -83,7 +87,8 @@ export class Turbulence {
       counter.lastFailure = counter.requests;
     }
     const selected = chosen.isOfPartition && ofPartitions.length > 0 ? random.pick(ofPartitions) : ofClient;
-    const rule = { ...selected.filter, call: selected.counter.requests, ...chosen.effect };
+    const effect = this.#bugs.harmless(chosen.effect, exchange);
+    const rule = { ...selected.filter, call: selected.counter.requests, ...effect };
     if (this.#faults.length < MAX_FAULTS && !this.#hasLostCounters) this.#faults.push(rule);
     else this.#omitted++;
     return rule;
