@@ -7,11 +7,12 @@ import type { Contents } from './api/index.ts';
 import { ContentsError } from './contents/contents-input.ts';
 import { fill, warnOfIgnored } from './contents/fill.ts';
 import { Events } from './faults/events.ts';
-import { clearCommitted, isApplicationTopic } from './nodes/logs.ts';
+import { clearCommitted, isApplicationTopic, type LogEnd } from './nodes/logs.ts';
 import { Nodes, type SavedNodes } from './nodes/nodes.ts';
 import { balance, letReplicasCatchUp, logEnds, outageOf, uncommitted } from './nodes/replication.ts';
 import { forkSettings, hasMemoryStore, staticProperties, type KitSettings } from './nodes/settings.ts';
 import { Traffic } from './traffic/traffic.ts';
+import { EarlierTurbulence } from './turbulence/earlier-turbulence.ts';
 import { Turbulence } from './turbulence/turbulence.ts';
 import { Activity } from './waits/waiting.ts';
 
@@ -22,6 +23,7 @@ export class Kit {
   readonly activity: Activity;
   /** The identities of the transactions that had ended at the last `clear`. A wait must not report them to the next test. */
   readonly clearedTransactions = new Set<string>();
+  readonly earlierTurbulence = new EarlierTurbulence();
   readonly consoles: OpenConsole[] = [];
   readonly #events = new Events(() => this.nodes);
   #missing: readonly string[] = [];
@@ -29,6 +31,8 @@ export class Kit {
   restores = 0;
   /** The state to which `reset` returns. */
   #initial: SavedNodes | undefined;
+  /** Before the initial contents. */
+  #endsAtStart: readonly LogEnd[] = [];
 
   /** @param usedProducerIds shared with forks, because each can restore the snapshots of the others */
   private constructor(settings: KitSettings, usedProducerIds: Set<number>) {
@@ -59,7 +63,7 @@ export class Kit {
     try {
       await nodes.start(saved);
       await balance(nodes);
-      this.traffic.findings.noteOldRecords();
+      this.traffic.findings.noteOldRecords((this.#endsAtStart = logEnds(nodes)));
       if (saved === undefined) await nodes.prepare();
       await fill(nodes, contents);
       warnOfIgnored(nodes.settings.logger, contents);
@@ -106,7 +110,7 @@ export class Kit {
       this.nodes.checkFits(saved);
       await this.traffic.findings.keep();
       faults.end();
-      emptyReads.noteTopics();
+      emptyReads.endTest();
       const disconnected = returning.beforeReset();
       await this.nodes.replace(saved, () => {
         disconnected();
@@ -116,6 +120,7 @@ export class Kit {
       });
       await this.#events.idle();
       await balance(this.nodes);
+      this.traffic.findings.noteOldRecords(saved === this.#initial ? this.#endsAtStart : logEnds(this.nodes));
       this.#startFaults();
     });
   }
@@ -135,6 +140,7 @@ export class Kit {
       await settle(() => uncommitted(nodes, ends));
       nodes.clearLogs(ends);
       traffic.recorder.clear();
+      traffic.emptyReads.endTest();
       traffic.findings.observation.clear();
       this.#startFaults();
     });
@@ -159,7 +165,8 @@ export class Kit {
     } catch (cause) {
       throw new ContentsError(`--faults: ${messageOf(cause)}`, { cause });
     }
-    faults.turbulence = turbulenceSeed === undefined ? undefined : new Turbulence(turbulenceSeed);
+    this.earlierTurbulence.keep(faults.turbulence);
+    faults.turbulence = turbulenceSeed === undefined ? undefined : new Turbulence(turbulenceSeed, this.nodes.isCluster);
   }
 
   #outage(): string | undefined {

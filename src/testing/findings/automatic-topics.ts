@@ -18,6 +18,7 @@ export class AutomaticTopics implements Check {
   readonly #readTopicIds: () => ReadonlySet<string>;
   /** The request that has created each topic, by topic id. */
   readonly #created: BoundedMap<string, SeenRequest>;
+  #hasOverflowed = false;
   /** The topics that share consumers have fetched. */
   readonly #sharedIds = new Set<string>();
 
@@ -25,9 +26,7 @@ export class AutomaticTopics implements Check {
   constructor(context: CheckContext, readTopicIds: () => ReadonlySet<string>) {
     this.#context = context;
     this.#readTopicIds = readTopicIds;
-    this.#created = new BoundedMap(MAX_TOPICS, (limit) =>
-      context.report.blind('accidental-topic', `only ${limit} automatically created topics are kept`),
-    );
+    this.#created = new BoundedMap(MAX_TOPICS, () => (this.#hasOverflowed = true));
   }
 
   requested(exchange: Exchange, request: SeenRequest): Outcome | undefined {
@@ -52,6 +51,17 @@ export class AutomaticTopics implements Check {
   }
 
   standing(report: Report): void {
+    if (this.#hasOverflowed)
+      report.blind('accidental-topic', `only ${MAX_TOPICS} automatically created topics are kept`);
+    this.#check(report, () => true);
+  }
+
+  beforeDeletion(topicIds: ReadonlySet<string>): void {
+    this.#check(this.#context.report, ({ topic }) => topicIds.has(topic.id));
+  }
+
+  /** Reports the pairs of similar topics in which one is selected. */
+  #check(report: Report, isSelected: (use: Use) => boolean): void {
     if (this.#created.size === 0) return;
     const { stored } = this.#context;
     const readIds = this.#readTopicIds();
@@ -70,7 +80,7 @@ export class AutomaticTopics implements Check {
       const other = uses.find(
         (each) => each !== use && completes(each, use) && isMisspelt(topic.name, each.topic.name),
       );
-      if (other === undefined || reported.has(other)) continue;
+      if (other === undefined || reported.has(other) || !(isSelected(use) || isSelected(other))) continue;
       if (isWritten === undefined) {
         report.blind('accidental-topic', `${topic.name} could not be read`);
         continue;
@@ -93,6 +103,7 @@ export class AutomaticTopics implements Check {
   clear(): void {
     for (const topicId of this.#created.keys())
       if (this.#context.stored.topicOf({ topicId }) === undefined) this.#created.delete(topicId);
+    this.#hasOverflowed &&= this.#created.size > 0;
   }
 }
 

@@ -17,6 +17,8 @@ export interface Check {
   closed?(link: Link): void;
   /** Reports what needs the logs. Called when findings are asked for, and before records are deleted. */
   inspect?(): void;
+  /** Reports for good what `standing` can no longer see when these topics are deleted. */
+  beforeDeletion?(topicIds: ReadonlySet<string>): void;
   /** Adds the findings that hold now, and can end. */
   standing?(report: Report): void;
   /** Forgets the records that `clear` has deleted. */

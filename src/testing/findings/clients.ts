@@ -14,7 +14,7 @@ const LIBRARIES: readonly (readonly [RegExp, Library])[] = [
   [/^sarama$/, 'sarama'],
 ];
 
-const libraryOf = (name: string): Library | undefined => LIBRARIES.find(([pattern]) => pattern.test(name))?.[1];
+export const libraryOf = (name: string): Library | undefined => LIBRARIES.find(([pattern]) => pattern.test(name))?.[1];
 
 /** kafkajs sends no name. Only Java's client 2.0, which Kafka 4 does not support, has the same two highest versions. */
 const KAFKAJS = { apiVersions: 2, metadata: 6 } as const;
@@ -24,8 +24,13 @@ const MAX_CLIENTS = 50_000;
 /** All connections with the same client id. Several producers and consumers can share one. */
 export class Client {
   readonly id: string;
-  /** When its first request came. Times without a remark are real time, `systemClock.elapsed`. */
-  readonly sinceMs: number;
+  /**
+   * When its first request came, or the first one after it had closed all connections: that is a new instance. Times without a
+   * remark are real time, `systemClock.elapsed`.
+   */
+  sinceMs: number;
+  #openLinks = 0;
+  #hasLeft = false;
   #software = '';
   #library: Library | undefined;
   #apiVersionsVersion = -1;
@@ -50,6 +55,16 @@ export class Client {
 
   get library(): Library | undefined {
     return this.#library;
+  }
+
+  opened(): void {
+    if (this.#hasLeft) this.sinceMs = systemClock.elapsed();
+    this.#hasLeft = false;
+    this.#openLinks++;
+  }
+
+  closed({ isLeft }: Link): void {
+    this.#hasLeft = --this.#openLinks === 0 && isLeft;
   }
 
   isDisturbedSince(ms: number): boolean {
@@ -123,9 +138,14 @@ export class Clients {
   }
 
   #open(connection: ConnectionContext, nodeId: number, id: string): Link {
-    const link = new Link(connection, nodeId, this.#clientOf(id));
+    const client = this.#clientOf(id);
+    const link = new Link(connection, nodeId, client);
+    client.opened();
     this.#links.set(connection, link);
-    connection.onClosed(() => this.#onClosed(link));
+    connection.onClosed(() => {
+      this.#onClosed(link);
+      client.closed(link);
+    });
     return link;
   }
 

@@ -13,9 +13,11 @@ import {
 import { RecordBatch } from '../../wire/records/index.ts';
 import type { Nodes } from '../nodes/nodes.ts';
 import { registryOf } from '../records/registry-access.ts';
+import type { CheckContext } from './check.ts';
 import { FIXES } from './fixes.ts';
 import type { Report } from './report.ts';
-import { cursorOf, placeName } from './stored-records.ts';
+import { cursorOf, placeName, type StoredRecords } from './stored-records.ts';
+import { subjectTimes, type SubjectTimes } from './subject-times.ts';
 import type { WrittenRange } from './written-range.ts';
 
 const MAX_HELD_BYTES = 32 * 1024 * 1024;
@@ -27,15 +29,27 @@ interface Misfit {
   readonly isProven: boolean;
 }
 
+/** Whether a subject has existed since a write, was registered after it, or was deleted after it. */
+type SubjectState = 'exists' | 'later' | 'deleted';
+
+/** Undefined if the subject says nothing about a write at this time. */
+function stateAt(atMs: number, exists: boolean, times: SubjectTimes | undefined): SubjectState | undefined {
+  const isLater = times !== undefined && atMs < times.firstMs;
+  if (exists) return isLater ? 'later' : 'exists';
+  return times !== undefined && !isLater && atMs <= times.lastMs ? 'deleted' : undefined;
+}
+
 export class Encodings {
   readonly #nodes: Nodes;
   readonly #report: Report;
+  readonly #stored: StoredRecords;
   #held: { readonly range: WrittenRange; readonly batch: RecordBatch }[] = [];
   #heldBytes = 0;
 
-  constructor(nodes: Nodes, report: Report) {
+  constructor(nodes: Nodes, { report, stored }: CheckContext) {
     this.#nodes = nodes;
     this.#report = report;
+    this.#stored = stored;
   }
 
   get hasRegistry(): boolean {
@@ -82,28 +96,47 @@ export class Encodings {
       if (listed === undefined) throw new Error('it does not respond');
       const subjects = new Set(listed);
       const schemas = new Schemas(registry);
+      const times = this.#subjectTimes();
       for (const { range, batch } of held)
-        for (const part of PARTS)
-          if (subjects.has(`${range.topic.name}-${part}`)) await this.#checkBatch(schemas, range, batch, part);
+        for (const part of PARTS) {
+          const subject = `${range.topic.name}-${part}`;
+          const state = stateAt(range.request.atMs, subjects.has(subject), times.get(subject));
+          if (state !== undefined) await this.#checkBatch(schemas, range, batch, part, state);
+        }
     } catch (error) {
       this.#report.blind('wrong-encoding', `the schema registry could not be used: ${messageOf(error)}`);
     }
   }
 
-  async #checkBatch(schemas: Schemas, range: WrittenRange, batch: RecordBatch, part: Part): Promise<void> {
+  #subjectTimes(): ReadonlyMap<string, SubjectTimes> {
+    const topic = this.#nodes.latestImage?.topics.byName(SCHEMAS_TOPIC);
+    const log = topic && this.#stored.readableLogOf({ topic, partition: 0 });
+    if (log === undefined) throw new Error(`${SCHEMAS_TOPIC} could not be read`);
+    return subjectTimes(log);
+  }
+
+  async #checkBatch(
+    schemas: Schemas,
+    range: WrittenRange,
+    batch: RecordBatch,
+    part: Part,
+    state: SubjectState,
+  ): Promise<void> {
     const { topic, partition, request } = range;
     const subject = `${topic.name}-${part}`;
     for (const cursor = cursorOf(batch); cursor.next();) {
       const { offset, [part]: bytes } = cursor;
       const misfit = bytes && (await schemas.misfitOf(subject, bytes, schemaHeaderOf(cursor.headers(), part)));
-      if (!misfit) continue;
+      // The schemas of a deleted subject can be gone.
+      if (!misfit || (state === 'deleted' && !misfit.isProven)) continue;
+      const isProven = misfit.isProven && state !== 'later';
       this.#report.add({
         kind: 'wrong-encoding',
-        severity: misfit.isProven ? 'error' : 'warning',
+        severity: isProven ? 'error' : 'warning',
         client: request.client,
         message:
-          `The ${part} at offset ${offset} of ${placeName(range)} ${misfit.isProven ? 'does' : 'may'} not fit the ` +
-          `subject ${subject}: ${misfit.text}.`,
+          `The ${part} at offset ${offset} of ${placeName(range)} ${isProven ? 'does' : 'may'} not fit the ` +
+          `subject ${subject}${state === 'later' ? ', which was registered later' : ''}: ${misfit.text}.`,
         fix: FIXES.serializer,
         topic: topic.name,
         offsets: [{ partition, offset }],

@@ -2,8 +2,8 @@
 import { holdProcess } from '../../base/index.ts';
 import type { Finding, FindingKind, FindingMethods } from '../api/index.ts';
 import type { Faults } from '../faults/faults.ts';
+import type { LogEnd } from '../nodes/logs.ts';
 import type { Nodes } from '../nodes/nodes.ts';
-import { logEnds } from '../nodes/replication.ts';
 import { describeFindings } from './describing.ts';
 import { allowedKinds, withoutAllowed } from './kinds.ts';
 import { Observation } from './observation.ts';
@@ -14,6 +14,7 @@ import { placeKey } from './stored-records.ts';
 export interface Archive {
   readonly report: Report;
   readonly sources: Set<Findings>;
+  hasSeenRequests: boolean;
 }
 
 export class Findings {
@@ -33,9 +34,10 @@ export class Findings {
     return (this.#observation ??= new Observation(this.#nodes(), this.#faults, this.#oldEnds));
   }
 
-  /** Call it after the start: the records of a data folder or a snapshot are not those of the test. */
-  noteOldRecords(): void {
-    for (const { topic: name, topicId: id, partition, offset } of logEnds(this.#nodes()))
+  /** The records of a data folder or a snapshot, which end at these offsets, are not those of the test. */
+  noteOldRecords(ends: readonly LogEnd[]): void {
+    this.#oldEnds.clear();
+    for (const { topic: name, topicId: id, partition, offset } of ends)
       if (offset > 0) this.#oldEnds.set(placeKey({ topic: { name, id }, partition }), offset);
   }
 
@@ -56,7 +58,9 @@ export class Findings {
   /** Call it before a clear or a reset. */
   async keep(): Promise<void> {
     const archive = this.#archive;
-    if (archive !== undefined) for (const finding of await this.#current()) archive.report.merge(finding);
+    if (archive === undefined) return;
+    archive.hasSeenRequests ||= this.observation.hasSeenRequests;
+    for (const finding of await this.#current()) archive.report.merge(finding);
   }
 
   /** Gives the last findings to the archive. */

@@ -18,6 +18,7 @@ import { FIXES } from './fixes.ts';
 import type { Observed } from './report.ts';
 
 const MAX_MEMBERS = 50_000;
+const FULL = `only ${MAX_MEMBERS} members of groups are kept`;
 /** A request that arrives this soon after the removal of its member has waited in the socket, because the broker's process stood still. */
 const STALL_MS = 250;
 /** The reason in the LeaveGroup request of Java's consumer (KIP-800). */
@@ -78,8 +79,8 @@ export class Members implements Check {
   constructor(context: CheckContext, surroundings: Surroundings) {
     this.#context = context;
     this.#surroundings = surroundings;
-    this.#members = new BoundedMap(MAX_MEMBERS, () => this.#blind());
-    this.#clientIds = new BoundedMap(MAX_MEMBERS, () => this.#blind());
+    this.#members = new BoundedMap(MAX_MEMBERS, () => this.blind(FULL));
+    this.#clientIds = new BoundedMap(MAX_MEMBERS, () => this.blind(FULL));
   }
 
   /** After this time, `inspect` reports or has dismissed all removals so far. */
@@ -157,7 +158,7 @@ export class Members implements Check {
   #noteClient(groupId: string, clientId: string): boolean {
     if (this.#clientIds.get(groupId)?.has(clientId) === true) return true;
     if (this.#clientIdCount >= MAX_MEMBERS) {
-      this.#blind();
+      this.blind(FULL);
       return false;
     }
     this.#clientIdCount++;
@@ -165,9 +166,10 @@ export class Members implements Check {
     return true;
   }
 
-  #blind(): void {
+  /** Says that members are unknown. */
+  blind(reason: string): void {
     for (const kind of ['poll-interval-exceeded', 'left-without-leaving', 'skipped-records'] as const)
-      this.#context.report.blind(kind, `only ${MAX_MEMBERS} members of groups are kept`);
+      this.#context.report.blind(kind, reason);
   }
 
   #returns(key: string, request: SeenRequest): void {

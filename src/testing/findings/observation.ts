@@ -51,7 +51,7 @@ export class Observation {
     });
     this.#nodes = nodes;
     this.#stored = stored;
-    this.#writes = new Writes(context, new Encodings(nodes, this.#report));
+    this.#writes = new Writes(context, new Encodings(nodes, context));
     this.#members = members;
     this.#reads = reads;
     this.#checks = [
@@ -107,6 +107,10 @@ export class Observation {
     hasReturned = true;
     if (!isPlain) followFault(request, begun, outcomes);
     return begun;
+  }
+
+  get hasSeenRequests(): boolean {
+    return this.#order > 0;
   }
 
   groupChanged(event: GroupEvent): void {
@@ -167,8 +171,10 @@ export class Observation {
       exchange.bodyOf(DeleteRecords.request)?.topics ??
       (deletion && [...deletion.topics, ...deletion.topicNames.map((name) => ({ name }))]);
     if (named === undefined) return;
-    this.#writes.scanNow(new Set(named.flatMap((each) => this.#stored.topicOf(each)?.id ?? [])));
+    const topicIds = new Set(named.flatMap((each) => this.#stored.topicOf(each)?.id ?? []));
+    this.#writes.scanNow(topicIds);
     for (const check of this.#checks) check.inspect?.();
+    if (deletion !== undefined) for (const check of this.#checks) check.beforeDeletion?.(topicIds);
   }
 
   #closed(link: Link): void {

@@ -3,7 +3,7 @@ import { Produce } from '../../wire/messages/index.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import { BoundedMap } from './bounded-map.ts';
 import type { Check, CheckContext } from './check.ts';
-import type { Client, Link, SeenRequest } from './clients.ts';
+import type { Link, SeenRequest } from './clients.ts';
 import { FIXES } from './fixes.ts';
 
 /** More than a suite is likely to reach with one producer in each test. */
@@ -19,7 +19,7 @@ export class Producers implements Check {
   readonly apis = [Produce];
   readonly #context: CheckContext;
   /** Counted here, because a report for each request would slow producers down. */
-  readonly #unsafe: BoundedMap<Client, Write & { readonly acks: number; count: number }>;
+  readonly #unsafe: BoundedMap<string, Write & { readonly acks: number; count: number }>;
   /** Null for a connection with several Produce requests. */
   readonly #onlyWrites = new WeakMap<Link, Write | null>();
   /** The only requests of the last connections, by client and topic. */
@@ -29,7 +29,7 @@ export class Producers implements Check {
     const { report } = context;
     this.#context = context;
     this.#unsafe = new BoundedMap(MAX_WRITERS, (limit) =>
-      report.blind('unsafe-acks', `only ${limit} clients are kept`),
+      report.blind('unsafe-acks', `only ${limit} pairs of client and topic are kept`),
     );
     this.#shortLived = new BoundedMap(MAX_WRITERS, (limit) =>
       report.blind('connection-churn', `only ${limit} pairs of client and topic are kept`),
@@ -37,13 +37,20 @@ export class Producers implements Check {
   }
 
   requested(exchange: Exchange, request: SeenRequest): undefined {
-    const { acks = -1, topicData: [named] = [] } = exchange.bodyOf(Produce.request) ?? {};
-    if (named === undefined) return;
+    const { acks = -1, topicData = [] } = exchange.bodyOf(Produce.request) ?? {};
+    const [first] = topicData;
+    if (first === undefined) return;
     const { link, client } = request;
-    const write = (): Write => ({ request, topic: named.name || (this.#context.stored.topicOf(named)?.name ?? '') });
+    const write = (named = first): Write => ({
+      request,
+      topic: named.name || (this.#context.stored.topicOf(named)?.name ?? ''),
+    });
     const before = this.#onlyWrites.get(link);
     if (before !== null) this.#onlyWrites.set(link, before === undefined ? write() : null);
-    if (acks === 0 || acks === 1) this.#unsafe.ensure(client, () => ({ ...write(), acks, count: 0 })).count++;
+    if (acks !== 0 && acks !== 1) return;
+    for (const named of topicData)
+      this.#unsafe.ensure(`${named.name || named.topicId} ${client.id}`, () => ({ ...write(named), acks, count: 0 }))
+        .count++;
   }
 
   closed(link: Link): void {

@@ -2,7 +2,7 @@
 import { dirname, resolve } from 'node:path';
 import { diskFileSystem } from '../../base/index.ts';
 import type { FindingFlags } from '../../launch/index.ts';
-import type { FindingKind } from '../api/index.ts';
+import type { Finding, FindingKind } from '../api/index.ts';
 import { describeFindings } from './describing.ts';
 import type { Archive, Findings } from './findings.ts';
 import { junitXml } from './junit.ts';
@@ -10,6 +10,16 @@ import { allowedKinds, withoutAllowed } from './kinds.ts';
 import { Report } from './report.ts';
 
 const EXIT_FINDINGS = 3;
+
+const NO_CLIENT: Finding = {
+  kind: 'incomplete',
+  severity: 'warning',
+  message: 'Nothing was checked, because no client has connected.',
+  fix: 'Use the address in KAFKA_BOOTSTRAP_SERVERS, or ask the brokers that the tests start themselves for their findings.',
+  count: 1,
+  client: null,
+  evidence: { offsets: [], requests: [] },
+};
 
 /**
  * Throws FileError before the command has run if the report cannot be written. Returns the function that reports after the command,
@@ -24,10 +34,11 @@ export function watchFindings(findings: Findings, flags: FindingFlags): (code: n
     diskFileSystem.replaceFile(path, '');
     diskFileSystem.remove(path);
   }
-  const archive: Archive = { report: new Report(), sources: new Set() };
+  const archive: Archive = { report: new Report(), sources: new Set(), hasSeenRequests: false };
   findings.keepIn(archive);
   return async (code) => {
     for (const source of archive.sources) await source.end();
+    if (!archive.hasSeenRequests && (path || flags.failOnFindings === true)) archive.report.merge(NO_CLIENT);
     const found = withoutAllowed(archive.report.findings, allow);
     if (found.length > 0)
       await new Promise((written) => process.stderr.write(`ottla: ${describeFindings(found)}\n`, written));

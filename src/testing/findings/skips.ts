@@ -67,7 +67,11 @@ export class Skips implements Check {
 
   requested(exchange: Exchange, request: SeenRequest): Outcome | undefined {
     const commit = exchange.bodyOf(OffsetCommit.request) ?? exchange.bodyOf(TxnOffsetCommit.request);
-    if (commit !== undefined) return { answered: (result) => this.#commits(commit, result, request) };
+    if (commit !== undefined) {
+      // The member can leave before the response.
+      const member = this.#sources.members.memberOf(commit.groupId, commit.memberId);
+      return { answered: (result) => this.#commits(commit, member, result, request) };
+    }
     const { groupId } = exchange.bodyOf(OffsetFetch.request) ?? {};
     if (groupId !== undefined) return { answered: (_, response) => this.#learns(groupId, response, request) };
     if (this.#starts.size === 0) return undefined;
@@ -105,18 +109,20 @@ export class Skips implements Check {
 
   #commits(
     { groupId, memberId, topics }: OffsetCommitRequest | TxnOffsetCommitRequest,
+    member: Member | undefined,
     result: unknown,
     request: SeenRequest,
   ): void {
     const { stored } = this.#context;
-    // Tools set offsets without being a member.
-    const member = this.#sources.members.memberOf(groupId, memberId);
     const accepted = new Set<string>();
     for (const named of (result as Input<typeof OffsetCommit.response>).topics ?? []) {
       const topic = stored.topicOf(named);
       for (const { partitionIndex: partition = 0, errorCode = ErrorCode.NONE } of named.partitions ?? [])
         if (topic !== undefined && errorCode === ErrorCode.NONE) accepted.add(placeKey({ topic, partition }));
     }
+    // Tools set offsets without being a member. Other members have joined before a restore, or an earlier run of the broker.
+    if (member === undefined && memberId !== '' && accepted.size > 0)
+      this.#sources.members.blind(`the join of a member of ${JSON.stringify(groupId)} was not seen`);
     for (const named of topics) {
       const topic = stored.topicOf(named);
       for (const { partitionIndex: partition, committedOffset } of named.partitions) {

@@ -92,15 +92,30 @@ export class Transactions implements Check {
   }
 
   standing(report: Report): void {
-    const { stored } = this.#context;
+    this.#checkOpen(report, (open) => !this.#context.stored.isDeleted(open));
+  }
+
+  beforeDeletion(topicIds: ReadonlySet<string>): void {
+    this.#checkOpen(this.#context.report, ({ topic }) => topicIds.has(topic.id));
+  }
+
+  #checkOpen(report: Report, isSelected: (open: Transaction) => boolean): void {
     for (const producer of this.#producers.values()) {
-      const { open } = producer;
-      if (open === undefined || stored.isDeleted(open)) continue;
+      const { open, links } = producer;
+      if (open === undefined || !isSelected(open)) continue;
       if (this.#hasTimedOut(open)) report.add(timedOut(open, false));
-      if (!hasLeft(producer)) continue;
+      if ([...links.values()].some(({ context }) => !context.isClosed)) continue;
       const isOpen = this.#isOpen(open);
       if (isOpen === undefined) report.blind('open-transaction', `${open.topic.name} could not be read`);
       if (isOpen !== true) continue;
+      if (!hasLeft(producer)) {
+        const id = JSON.stringify(open.transactionalId);
+        report.blind(
+          'open-transaction',
+          `a transaction of ${id} is open, and a failure has closed the connections of its producer`,
+        );
+        continue;
+      }
       const what =
         `may be abandoned: it is open, and its producer has closed its connections. Consumers with read_committed stop at ` +
         `offset ${open.firstOffset} of ${placeName(open)} for up to ${open.timeoutMs} ms`;
@@ -125,17 +140,21 @@ export class Transactions implements Check {
   }
 
   #written(transactionalId: string, { topicData }: ProduceRequest, result: unknown, request: SeenRequest): void {
-    const { stored } = this.#context;
+    const { stored, report } = this.#context;
     const producer = this.#producers.get(transactionalId);
     for (const named of topicData) {
       const topic = stored.topicOf(named);
       if (topic === undefined) continue;
       this.#topicIds.add(topic.id);
       for (const { index: partition, records } of named.partitionData) {
-        if (producer === undefined || producer.open !== undefined) break;
+        if (producer?.open !== undefined) break;
         const firstOffset = partitionResponseOf(result, named, partition)?.baseOffset ?? -1;
         const batch = batchIn(records);
         if (firstOffset < 0 || batch === undefined) continue;
+        if (producer === undefined) {
+          report.blind('open-transaction', `the start of the producer ${JSON.stringify(transactionalId)} was not seen`);
+          break;
+        }
         const { producerId } = batch;
         const open = {
           topic,

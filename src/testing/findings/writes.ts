@@ -2,7 +2,7 @@
 import { inSlices, messageOf, systemClock } from '../../base/index.ts';
 import type { Topic } from '../../metadata/index.ts';
 import type { Input } from '../../wire/index.ts';
-import { Metadata, Produce, type ProduceRequest } from '../../wire/messages/index.ts';
+import { CreatePartitions, Metadata, Produce, type ProduceRequest } from '../../wire/messages/index.ts';
 import { Sequence } from '../nodes/sequence.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import type { Check, CheckContext, Outcome } from './check.ts';
@@ -25,7 +25,7 @@ interface WrittenTopic {
 }
 
 export class Writes implements Check {
-  readonly apis = [Produce, Metadata];
+  readonly apis = [Produce, Metadata, CreatePartitions];
   readonly #context: CheckContext;
   readonly #keys: Keys;
   readonly #encodings: Encodings;
@@ -41,6 +41,8 @@ export class Writes implements Check {
 
   requested(exchange: Exchange, request: SeenRequest): Outcome | undefined {
     if (exchange.api.apiKey === Metadata.request.apiKey) return { answered: (result) => this.#described(result) };
+    const growth = exchange.bodyOf(CreatePartitions.request);
+    if (growth !== undefined) return { answered: () => this.#grown(growth.topics) };
     const body = exchange.bodyOf(Produce.request);
     if (body === undefined) return undefined;
     if (body.acks === 0) return { handled: () => this.#written(body, request, undefined) };
@@ -92,6 +94,11 @@ export class Writes implements Check {
       const partitions = named.partitions?.length ?? 0;
       if (topic !== undefined && partitions > 0) this.#topicOf(topic, partitions);
     }
+  }
+
+  #grown(topics: readonly { readonly name: string }[]): void {
+    for (const topic of topics.flatMap((named) => this.#context.stored.topicOf(named) ?? []))
+      this.#topicOf(topic, topic.partitions.length);
   }
 
   #topicOf({ id, name }: Topic, partitions: number): WrittenTopic {

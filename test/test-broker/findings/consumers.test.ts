@@ -136,6 +136,25 @@ describe('skipped-records', () => {
     expect(await kindsOf(started)).toEqual([]);
   });
 
+  test('is not found at latest behind the records of a restored snapshot', async () => {
+    const started = await broker({ topics: ['orders'] });
+    await started.produce('orders', 'coffee');
+    await started.restore(await started.snapshot());
+    await cook(started, { fromBeginning: false });
+    await fetched(started);
+    expect(await kindsOf(started)).toEqual([]);
+  });
+
+  test('is incomplete for a member from before a restore', async () => {
+    const started = await broker({ records: { orders: ['coffee'] } });
+    await cook(started);
+    await started.waitForZeroLag('kitchen', PATIENT);
+    await started.restore(await started.snapshot());
+    await started.produce('orders', 'tea');
+    await started.waitForZeroLag('kitchen', PATIENT);
+    expect((await started.findings()).map(({ evidence }) => evidence.kind)).toContain('skipped-records');
+  });
+
   test('is not found at latest behind the records of an earlier test', async () => {
     const started = await broker({ records: { orders: ['coffee'] } });
     await started.clear();

@@ -104,6 +104,24 @@ test('the console shows the findings', async () => {
     expect(xml).toMatch(/name="unsafe-acks"><failure type="warning".*&#60;shop&#62;/);
   }, 120_000);
 
+  test('fails if no client has connected', async () => {
+    const run = ottla(['run', '--fail-on-findings', ...node('0')]);
+    expect([await run.ended, run.output()]).toEqual([3, expect.stringContaining('no client has connected')]);
+  }, 120_000);
+
+  test('prints the turbulence from before a reset if the command fails', async () => {
+    const run = ottla([
+      'run',
+      '--turbulence',
+      '1',
+      ...node(`${APPLICATION}.then(() => ${RESET}).finally(() => process.exit(9))`),
+    ]);
+    expect([await run.ended, run.output()]).toEqual([
+      9,
+      expect.stringMatching(/Before clear or reset 1: .*\n\[\n +\{"api"/),
+    ]);
+  }, 120_000);
+
   test('passes with an allowed kind, which ottla explain findings still shows', async () => {
     const script = `"$0" --eval "$1" && "$0" "${COMMAND}" explain findings --control "\${OTTLA_CONTROL_URL#http://}"`;
     const run = ottla([

@@ -1,4 +1,5 @@
 /** Each kind of finding about producers, with a stock client that shows it and a well-behaved twin. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from '@jest/globals';
 import { CompressionTypes, Partitioners, type Producer } from 'kafkajs';
 import { startCluster, type TestBroker } from '../../../src/testing/index.ts';
@@ -22,6 +23,17 @@ describe('key-in-several-partitions', () => {
     await producer.send({ topic: 'orders', messages, acks, compression: CompressionTypes.GZIP });
     return producer;
   };
+
+  test('is found after a growth for a new producer with the id of an earlier one', async () => {
+    const started = await broker({ topics: [{ name: 'orders', partitions: 2 }] });
+    await (await write(started, 'old-shop')).disconnect();
+    const admin = await new Clients(started).admin();
+    await admin.createPartitions({ topicPartitions: [{ topic: 'orders', count: 7 }] });
+    await started.clear();
+    await write(started, 'old-shop', Partitioners.LegacyPartitioner);
+    await write(started, 'shop');
+    expect(await kindsOf(started)).toEqual(['error key-in-several-partitions']);
+  });
 
   test('names the producer whose partitioner differs from that of Java, and two records', async () => {
     const started = await broker({ topics });
@@ -246,6 +258,20 @@ test.each([
   expect(await started.findings()).toMatchObject(expected);
 });
 
+test('unsafe-acks names each topic', async () => {
+  const started = await broker({ topics: ['metrics', 'payments'] });
+  const producer = await new Clients(started).producer();
+  for (const topic of ['metrics', 'payments']) await producer.send({ topic, acks: 1, messages: [{ value: '1' }] });
+  expect((await started.findings()).map(({ evidence }) => evidence.topic)).toEqual(['metrics', 'payments']);
+});
+
+test('accidental-topic outlasts the deletion of the topics', async () => {
+  const started = await broker({ topics: ['orders'] });
+  await send(await new Clients(started).producer(), 'ordrs', 'coffee');
+  await (await new Clients(started).admin()).deleteTopics({ topics: ['orders'] });
+  expect(await kindsOf(started)).toEqual(['warning accidental-topic']);
+});
+
 describe('connection-churn', () => {
   test('is found with a producer for each record', async () => {
     const started = await broker({ topics: ['orders'] });
@@ -296,6 +322,31 @@ describe('open-transaction', () => {
         evidence: { transactionalId: 'till', offsets: [{ partition: 0, offset: 1 }] },
       },
     ]);
+  });
+
+  test('outlasts the deletion of its topic', async () => {
+    const started = await broker({ topics: ['orders'] });
+    await (await begin(started)).producer.disconnect();
+    await eventually(async () => expect(await kindsOf(started)).toEqual(['warning open-transaction']));
+    await (await new Clients(started).admin()).deleteTopics({ topics: ['orders'] });
+    expect(await kindsOf(started)).toEqual(['warning open-transaction']);
+  });
+
+  test('is incomplete if a failure has closed the connections of the producer', async () => {
+    const started = await broker({ topics: ['orders'] });
+    const { producer, transaction } = await begin(started);
+    started.addFault({ api: 'EndTxn', close: 'before' });
+    await expect(transaction.commit()).rejects.toThrow();
+    await producer.disconnect();
+    expect(await started.findings()).toMatchObject([{ kind: 'incomplete', evidence: { kind: 'open-transaction' } }]);
+  });
+
+  test('is incomplete for a producer from before a restore', async () => {
+    const started = await broker({ topics: ['orders'] });
+    const { transaction } = await begin(started);
+    await started.restore(await started.snapshot());
+    await send(transaction, 'orders', 'tea');
+    expect(await started.findings()).toMatchObject([{ kind: 'incomplete', evidence: { kind: 'open-transaction' } }]);
   });
 
   test('is found if the producer gives up after a refused commit', async () => {
@@ -370,6 +421,30 @@ describe('wrong-encoding', () => {
     await started.clear();
     await started.produce('orders', 'a poison pill of the test');
     expect(await kindsOf(started)).toEqual([]);
+  });
+
+  test.each([
+    { steps: ['plain', 'register'], expected: ['warning wrong-encoding'] },
+    { steps: ['register', 'plain', 'delete', 'purge'], expected: ['error wrong-encoding'] },
+    { steps: ['register', 'framed', 'delete', 'purge'], expected: [] },
+    { steps: ['register', 'delete', 'plain'], expected: [] },
+  ] as const)('after $steps there is $expected', async ({ steps, expected }) => {
+    const started = await broker({ schemaRegistry: true, topics: ['orders'] });
+    const producer = await new Clients(started).producer();
+    const subject = `${started.schemaRegistryUrl}/subjects/orders-value`;
+    const headers = { 'content-type': 'application/json' };
+    const actions = {
+      register: () => fetch(`${subject}/versions`, { method: 'POST', headers, body: JSON.stringify(AVRO) }),
+      delete: () => fetch(subject, { method: 'DELETE' }),
+      purge: () => fetch(`${subject}?permanent=true`, { method: 'DELETE' }),
+      plain: () => send(producer, 'orders', 'tea'),
+      framed: () => producer.send({ topic: 'orders', messages: [{ value: framed(1, '\x06tea') }] }),
+    };
+    for (const step of steps) {
+      await actions[step]();
+      await sleep(2);
+    }
+    expect(await kindsOf(started)).toEqual(expected);
   });
 });
 
