@@ -21,7 +21,14 @@ import { killAtExit } from './children.ts';
 import { cache } from './toolchain.ts';
 
 export const LIMIT_MS = Number(process.env['OTTLA_COMPAT_STEP_SECONDS'] ?? 300) * 1000;
-const PYTHON_TOOLS = ['confluent-kafka==2.16.1', 'pytest==9.2.0', 'pytest-xdist==3.9.0', 'ruff==0.17.8', 'mypy==2.5.0'];
+const PYTHON_TOOLS = [
+  'confluent-kafka==2.16.1',
+  'pytest==9.2.0',
+  'pytest-xdist==3.9.0',
+  'ruff==0.17.8',
+  'mypy==2.5.0',
+  'pydantic==2.13.4',
+];
 const INPUTS = ['dist', 'packages', 'scripts/artifacts', 'package.json', 'package-lock.json'];
 const NODE_COMMANDS = ['node', 'nodejs', 'npm', 'npx', 'ottla'];
 

@@ -57,7 +57,7 @@ async function install(): Promise<void> {
  */
 function checkLicences(): void {
   const dist = join(projects, 'node_modules/ottla/dist');
-  const bundle = readFileSync(join(dist, 'testing/index.cjs'), 'utf8');
+  const bundle = readFileSync(join(dist, 'testing/broker.cjs'), 'utf8');
   const licences = readFileSync(join(dist, 'LICENSES.txt'), 'utf8');
   const names = new Set([...bundle.matchAll(/^ *\/\/ node_modules\/((?:@[^/]+\/)?[^/]+)\//gm)].map(([, name]) => name));
   if (names.size === 0) throw new Error('the bundle names no bundled package');
@@ -111,8 +111,11 @@ async function check({ sample, version, node }: Job): Promise<void> {
         const settings = { cwd: folder, env, timeout: LIMIT_MS };
         killAtExit(
           execFile(node, sample.command, settings, (error, stdout, stderr) => {
-            if (error === null) resolve();
-            else reject(new Error(`${error.killed ? 'did not exit in time' : 'failed'}: ${stdout}${stderr}`));
+            const outcome = error === null ? 'passed' : error.killed ? 'did not exit in time' : 'failed';
+            const output = stdout + stderr;
+            const { failure } = sample;
+            if (failure === undefined ? error === null : outcome === 'failed' && output.includes(failure)) resolve();
+            else reject(new Error(`${outcome}: ${output}`));
           }),
         );
       }),

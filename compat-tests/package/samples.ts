@@ -9,6 +9,8 @@ export interface Sample {
   readonly files: Readonly<Record<string, string>>;
   /** Arguments of `node`. It runs in the sample's folder; the packages are installed in its parent folder. */
   readonly command: readonly string[];
+  /** The sample is a wrong test, which must fail with this text. */
+  readonly failure?: string;
   /** Runs only with the newest version of Node. */
   readonly isForNewestNode?: boolean;
   /** The version of Node with which it runs without `--long`; by default, none. */
@@ -27,6 +29,30 @@ const esModuleImports = `
 import assert from 'node:assert/strict';
 import { Kafka } from 'kafkajs';
 import { startBroker } from 'ottla/testing';`;
+
+const codeCacheTests = `
+beforeEach(() => jest.resetModules());
+
+async function startAndCheck() {
+  const broker = await require('ottla/testing').startBroker();
+  expect(broker.addresses).toBeInstanceOf(Array);
+  await expect(broker.restore({ id: 'unknown' })).rejects.toBeInstanceOf(Error);
+  await broker.stop();
+}
+
+test.each(['writes', 'uses'])('the broker %s its code cache, and has the classes of the test', async () => {
+  await startAndCheck();
+  const folder = require('node:path').dirname(require.resolve('ottla/testing'));
+  expect(require('node:fs').readdirSync(folder)).toContain('broker-' + process.version + '-' + process.arch + '.cache');
+  expect(Object.keys(require.cache).filter((path) => path.endsWith('broker.cjs'))).toEqual([]);
+});
+
+test('the broker starts in a test that replaces readFileSync', async () => {
+  const fs = { ...require('node:fs'), readFileSync: () => 'the content of a mock' };
+  jest.doMock('node:fs', () => fs);
+  await startAndCheck();
+});
+`;
 
 interface FakeTimers {
   /** Statements that install fake timers whose time does not advance, by name. */
@@ -129,6 +155,15 @@ test('an order arrives', async () => {
 });
 `;
 
+/** A wrong test whose broker is never stopped. */
+const misreading = `
+async function misread() {
+  const broker = await startBroker({ records: { orders: ['"tea"'] } });
+  await broker.waitForRecords('orders', 'tea', { count: 0, exact: false });
+}
+`;
+const unstopped = { failure: 'a read of orders', isForNewestNode: true };
+
 const commonJs = JSON.stringify({ private: true });
 const esModules = JSON.stringify({ private: true, type: 'module' });
 
@@ -174,6 +209,12 @@ export const samples: readonly Sample[] = [
     name: 'Jest, CommonJS',
     short: 'oldest',
     files: { 'package.json': commonJs, 'orders.test.js': commonJsImports + jestTests },
+    command: jest,
+  },
+  {
+    name: 'Jest, the code cache',
+    short: 'oldest',
+    files: { 'package.json': commonJs, 'cache.test.js': codeCacheTests },
     command: jest,
   },
   {
@@ -261,6 +302,32 @@ export const samples: readonly Sample[] = [
     },
     command: tsc,
     isForNewestNode: true,
+  },
+  {
+    ...unstopped,
+    name: 'an unstopped broker, at the exit',
+    short: 'newest',
+    files: { 'orders.js': `${commonJsImports}${misreading}misread().then(() => process.exit(0));` },
+    command: ['orders.js'],
+  },
+  {
+    ...unstopped,
+    name: 'an unstopped broker, Jest',
+    files: {
+      'package.json': JSON.stringify({ private: true, jest: { setupFilesAfterEnv: ['ottla/testing/jest'] } }),
+      'orders.test.js': `${commonJsImports}${misreading}test('reads', misread);`,
+    },
+    command: [...jest, '--forceExit'],
+  },
+  {
+    ...unstopped,
+    name: 'an unstopped broker, Vitest',
+    files: {
+      'package.json': esModules,
+      'vitest.config.js': `export default { test: { setupFiles: ['ottla/testing/vitest'] } };`,
+      'orders.test.js': `${esModuleImports}\nimport { test } from 'vitest';${misreading}test('reads', misread);`,
+    },
+    command: ['../node_modules/vitest/vitest.mjs', 'run'],
   },
   types('moduleResolution node10', commonJs, { module: 'commonjs', moduleResolution: 'node10' }),
   types('moduleResolution node16, CommonJS', commonJs, { module: 'node16', moduleResolution: 'node16' }),

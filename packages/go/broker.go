@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"sync/atomic"
+	"testing"
 	"time"
 )
 
@@ -37,9 +38,13 @@ func connect(ctx context.Context, process *process, fork string) (*Broker, error
 }
 
 // Close stops the broker and its forks, and waits until they have ended. It can be called repeatedly. It returns the
-// error of [Broker.CheckReads].
+// error of [Broker.CheckReads]. In tests without [Start] or [Broker.ReportTo] it panics with that error, which a
+// deferred call would drop.
 func (b *Broker) Close() error {
 	mistake := b.checkAtEnd()
+	if mistake != nil && testing.Testing() && b.process.reporters.Load() == 0 {
+		defer panic(mistake)
+	}
 	if b.fork == "" {
 		b.process.stop()
 	} else if !b.isClosed.Swap(true) && !b.process.hasEnded() {
@@ -48,12 +53,9 @@ func (b *Broker) Close() error {
 	return mistake
 }
 
-// checkAtEnd asks the broker only after a warning, which each doubtful read gets.
+// checkAtEnd ignores other errors than a mistake, because an older executable does not have the operation.
 func (b *Broker) checkAtEnd() error {
-	b.process.mutex.Lock()
-	hasWarned := len(b.process.warnings) > 0
-	b.process.mutex.Unlock()
-	if !hasWarned || b.isClosed.Load() || b.process.hasEnded() {
+	if b.isClosed.Load() || b.process.hasEnded() {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), stopLimit)

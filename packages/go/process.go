@@ -40,6 +40,8 @@ type process struct {
 	report   func(warning string)
 	// mistake is kept for the end of the test, because a deferred Close drops its error.
 	mistake atomic.Pointer[Error]
+	// reporters is the number of running tests that will report the mistake.
+	reporters atomic.Int32
 
 	mutex    sync.Mutex
 	lines    []string

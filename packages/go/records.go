@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"strings"
 	"time"
 )
 
@@ -13,7 +14,7 @@ import (
 //
 // In Key, Value and the values of headers, a string is sent as UTF-8, a []byte as it is, [Null] as null, and anything
 // else as JSON. In a match, a map or struct is compared with the record's JSON, which can have more properties.
-// A field that omitempty leaves out is not compared; there is a warning if the record has another value in it.
+// A struct compares all its fields: one that omitempty leaves out must be missing or zero. A map compares only some.
 // A value that JSON cannot hold, such as a struct with data in unexported fields, is an error.
 //
 // In a match, a *regexp.Regexp or a func(T) bool can stand for a key, a value, a header, or an element of a map or
@@ -143,8 +144,8 @@ func (b *Broker) MatchingRecords(ctx context.Context, topic string, match Record
 	return b.read(ctx, "records", object{"topic": topic}, match)
 }
 
-// CheckReads returns an error if [Broker.Records] or [Broker.MatchingRecords] has found nothing because its topic is
-// misspelt, or its match has another encoding. They cannot tell, because the application may still create the topic.
+// CheckReads returns an error if a read has overlooked the records of a topic with a similar name, or its match has
+// another encoding. The read cannot tell, because the application may still create the topic.
 // [Start], [Broker.ReportTo] and [Broker.Close] call it at the end.
 func (b *Broker) CheckReads(ctx context.Context) error {
 	return b.call(ctx, "checkReads", object{}, nil)
@@ -163,37 +164,37 @@ func (b *Broker) WaitForEach(ctx context.Context, topic string, matches []Record
 // read takes a Record, a []Record or nil as the match.
 func (b *Broker) read(ctx context.Context, operation string, parameters object, match any) ([]ReceivedRecord, error) {
 	var misfit error
-	found, err := b.readWith(ctx, operation, parameters, match, func(v verdict) bool {
+	e := encoder{predicates{}, true}
+	found, err := b.readWith(ctx, e, operation, parameters, match, func(v verdict) bool {
 		misfit = cmp.Or(misfit, v.misfit)
 		return v.holds
 	})
-	if err != nil && misfit != nil {
+	switch {
+	case err != nil && misfit != nil:
 		return nil, fmt.Errorf("%w\n%v", err, misfit)
+	case err != nil && e.predicates.hasOmitted() && strings.Contains(err.Error(), "expected missing or"):
+		return nil, fmt.Errorf("%w\n%s", err, omittedAdvice)
+	case err != nil || len(found) > 0 || misfit == nil && !e.predicates.hasOmitted():
+		return found, err
 	}
-	if len(found) == 0 && misfit != nil {
-		// A record that differs in another property does not matter.
-		mayHold := func(v verdict) bool { return v.holds || v.misfit != nil }
-		undecided, err := b.readWith(ctx, "records", object{"topic": parameters["topic"]}, match, mayHold)
-		if err != nil {
-			return nil, err
-		}
-		if len(undecided) > 0 {
-			return nil, fmt.Errorf("ottla: it is unknown whether a record matches: %w; correct the type, or use Where", misfit)
-		}
+	// A zero field can also be meant as any value. A record that differs in another property does not matter.
+	mayHold := func(v verdict) bool { return v.holds || v.misfit != nil }
+	undecided, err := b.readWith(ctx, encoder{predicates{}, false}, "records", object{"topic": parameters["topic"]}, match, mayHold)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(undecided) == 0:
+		return found, nil
+	case misfit != nil:
+		return nil, fmt.Errorf("ottla: it is unknown whether a record matches: %w; correct the type, or use Where", misfit)
 	}
-	switch match := match.(type) {
-	case Record:
-		b.process.warn(omittedWarning(match, found))
-	case []Record:
-		for i := range found {
-			b.process.warn(omittedWarning(match[i], found[i:i+1]))
-		}
-	}
-	return found, err
+	return nil, fmt.Errorf("ottla: the record at partition %d, offset %d differs only in fields that are zero in the match. %s",
+		undecided[0].Partition, undecided[0].Offset, omittedAdvice)
 }
 
-func (b *Broker) readWith(ctx context.Context, operation string, parameters object, match any, decide func(verdict) bool) (_ []ReceivedRecord, err error) {
-	e := encoder{predicates{}}
+const omittedAdvice = "A struct also compares its zero fields; to choose the fields, use a map or a function"
+
+func (b *Broker) readWith(ctx context.Context, e encoder, operation string, parameters object, match any, decide func(verdict) bool) (_ []ReceivedRecord, err error) {
 	switch match := match.(type) {
 	case Record:
 		parameters["match"], err = e.record(match)

@@ -112,7 +112,9 @@ func Start(t testing.TB, options ...Option) *Broker {
 // ReportTo fails the test at its end for an error of [Broker.CheckReads], and logs the last requests of clients if it
 // has failed. [Start] does that by itself.
 func (b *Broker) ReportTo(t testing.TB) {
+	b.process.reporters.Add(1)
 	t.Cleanup(func() {
+		defer b.process.reporters.Add(-1)
 		// The test may have closed the broker.
 		_, _ = b.Warnings(t.Context())
 		_ = b.checkAtEnd()

@@ -26,7 +26,11 @@ type encoded struct {
 func Encoded(bytes []byte, err error) any { return encoded{bytes, err} }
 
 // encoder converts records to produce or, with predicates, matches.
-type encoder struct{ predicates predicates }
+type encoder struct {
+	predicates predicates
+	// comparesOmitted requires zero in the fields that the JSON of a match leaves out.
+	comparesOmitted bool
+}
 
 // content adds a key or value. The number 0 and the empty string are values too.
 func (e encoder) content(o object, name string, value any, hasSchema bool) error {
@@ -127,12 +131,17 @@ func (e encoder) prepare(v reflect.Value, place string, depth int) (any, error) 
 	if err := e.check(v, place, depth); err != nil {
 		return nil, err
 	}
-	if e.predicates != nil && reflect.Indirect(v).Kind() == reflect.Struct && !hasMarshaler(v) {
-		if text, _ := marshal(addressed(v)); string(text) == "{}" {
-			return nil, fmt.Errorf("the JSON of %s (%v) is {}, which matches every object; use a map", place, v.Type())
-		}
+	if !e.comparesOmitted {
+		return addressed(v), nil
 	}
-	return addressed(v), nil
+	tree, err := e.predicates.withOmitted(v)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", place, err)
+	}
+	if fields, is := tree.(map[string]any); is && len(fields) == 0 && reflect.Indirect(v).Kind() == reflect.Struct {
+		return nil, fmt.Errorf("the JSON of %s (%v) is {}, which matches every object; use a map", place, v.Type())
+	}
+	return tree, nil
 }
 
 // addressed keeps the methods with a pointer receiver, which encoding/json calls for the elements of a slice.

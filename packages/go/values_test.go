@@ -30,6 +30,11 @@ type embedding struct {
 
 type drink string
 
+type optional struct {
+	Item  []any `json:"item,omitempty"`
+	Count int   `json:",omitempty"`
+}
+
 // sample returns a value, one that differs in a single place, and the JSON of the first.
 func sample(random *rand.Rand, depth int) (any, any, string) {
 	number, real := random.Int64(), random.Float64()+1
@@ -59,6 +64,7 @@ func sample(random *rand.Rand, depth int) (any, any, string) {
 			{&order{Item: one}, order{Item: other}, `{"item":` + inner + "}"},
 			{embedding{order{Item: one}, 1}, embedding{order{Item: other}, 1}, `{"item":` + inner + `,"Count":1}`},
 			{map[int]any{10: one, 9: 0}, map[int]any{10: other, 9: 0}, `{"10":` + inner + `,"9":0}`},
+			{optional{Item: []any{one}}, optional{[]any{one}, 1}, `{"item":[` + inner + "]}"},
 			{map[string]any{"a": one}, map[string]any{"a": other}, `{"a":` + inner + "}"},
 		}
 	}
@@ -75,6 +81,10 @@ func TestAValueMatchesItselfAndNoChangedOne(t *testing.T) {
 		must(broker.Produce(ctx, "values", ottla.Record{Value: value}))
 		found := must(broker.MatchingRecords(ctx, "values", ottla.Record{Value: value, Offset: &offset}))
 		others := must(broker.MatchingRecords(ctx, "values", ottla.Record{Value: changed, Offset: &offset}))
+		// The changed value is produced too, because an omitted field makes a match lose only in one direction.
+		must(broker.Produce(ctx, "changed", ottla.Record{Value: changed}))
+		reversed, _ := broker.MatchingRecords(ctx, "changed", ottla.Record{Value: value, Offset: &offset})
+		others = append(others, reversed...)
 		// Text is stored without quotes.
 		if len(found) != 1 || found[0].Value != strings.Trim(text, `"`) || len(others) != 0 {
 			t.Errorf("seed %d: %s: found %v, and for the changed value %v", seed, text, found, others)
@@ -112,30 +122,62 @@ func TestAValueThatWouldLoseSomethingIsRefused(t *testing.T) {
 			t.Errorf("value %d: produce: %v, match: %v", i, ofProduce, ofMatch)
 		}
 	}
-	type optional struct {
-		Count int `json:",omitempty"`
-	}
-	_, err := broker.WaitForRecords(ctx, "values", ottla.Record{Value: optional{}}, ottla.Count(0))
+	_, err := broker.WaitForRecords(ctx, "values", ottla.Record{Value: struct{ cache int }{}}, ottla.Count(0))
 	equal(t, strings.Contains(fmt.Sprint(err), "matches every object"), true)
 }
 
-func TestAnOmittedFieldIsNotComparedButGetsAWarning(t *testing.T) {
-	type customer struct {
-		Name string `json:"name,omitempty"`
-	}
-	type bill struct {
-		Drink    string   `json:"drink"`
-		Total    int      `json:"total,omitempty"`
-		Customer customer `json:"customer"`
+type bill struct {
+	Drink string `json:"drink"`
+	Total int    `json:"total,omitempty"`
+	Paid  *bool  `json:"paid,omitzero"`
+}
+
+type marshaledBill bill
+
+func (b marshaledBill) MarshalJSON() ([]byte, error) { return json.Marshal(bill(b)) }
+
+func TestAnOmittedFieldMustBeMissingOrZero(t *testing.T) {
+	type pointing struct {
+		*pointing
+		*bill
+		ID int
 	}
 	broker, ctx := ottla.Start(t), t.Context()
-	must(broker.Produce(ctx, "bills", ottla.Record{Value: bill{"tea", 5, customer{"Ann"}}}))
-	must(broker.WaitForRecords(ctx, "bills", ottla.Record{Value: bill{"tea", 5, customer{"Ann"}}}))
-	equal(t, len(must(broker.Warnings(ctx))), 0)
-	must(broker.WaitForRecords(ctx, "bills", ottla.Record{Value: bill{Drink: "tea"}}))
-	must(broker.WaitForEach(ctx, "bills", []ottla.Record{{Value: &bill{Drink: "tea", Total: 5}}}))
-	warnings := must(broker.Warnings(ctx))
-	equal(t, strings.HasPrefix(warnings[0], "Total of") && strings.HasPrefix(warnings[1], "Customer.Name of"), true)
+	for i, wrap := range []func(bill) any{
+		func(it bill) any { return it },
+		func(it bill) any { return marshaledBill(it) },
+		func(it bill) any { return &pointing{bill: &it} },
+		func(it bill) any { return map[int][]any{7: {it}} },
+		func(it bill) any { return map[string]any{"bill": &it} },
+	} {
+		topic, match := fmt.Sprint("bills-", i), ottla.Record{Value: wrap(bill{Drink: "tea"})}
+		must(broker.Produce(ctx, topic, ottla.Record{Value: wrap(bill{"tea", 5, nil})}, ottla.Record{Value: wrap(bill{"tea", 0, new(bool)})}))
+		_, err := broker.WaitForRecords(ctx, topic, match, ottla.Timeout(time.Millisecond))
+		equal(t, strings.Contains(fmt.Sprint(err), "total is 5, expected missing or zero"), true)
+		_, ofWait := broker.WaitForRecords(ctx, topic, match, ottla.Count(0))
+		_, ofRead := broker.MatchingRecords(ctx, topic, match)
+		equal(t, strings.Count(fmt.Sprint(err, ofWait, ofRead), "use a map or a function"), 3)
+		must(broker.WaitForRecords(ctx, topic, ottla.Record{Value: wrap(bill{Drink: "cola"})}, ottla.Count(0)))
+		must(broker.Produce(ctx, topic, match))
+		equal(t, must(broker.WaitForRecords(ctx, topic, match, ottla.Exact()))[0].Offset, 2)
+	}
+	must(broker.Produce(ctx, "written", ottla.Record{Value: `{"drink":"tea","total":0.0,"paid":null,"ID":0}`}))
+	must(broker.WaitForRecords(ctx, "written", ottla.Record{Value: bill{Drink: "tea"}}))
+	_, err := broker.WaitForRecords(ctx, "written", ottla.Record{Value: pointing{}}, ottla.Timeout(time.Millisecond))
+	equal(t, codeOf(err), "timeout")
+}
+
+func TestAnEmptyMapOfAStructMatchesNoOtherMap(t *testing.T) {
+	type counts struct {
+		Written map[string]int
+		Omitted map[string]int `json:",omitempty"`
+	}
+	broker, ctx := ottla.Start(t), t.Context()
+	none, some := map[string]int{}, map[string]int{"tea": 0}
+	for _, each := range []counts{{some, nil}, {none, some}, {none, nil}} {
+		must(broker.Produce(ctx, "counts", ottla.Record{Value: each}))
+	}
+	equal(t, must(broker.WaitForRecords(ctx, "counts", ottla.Record{Value: counts{none, nil}}, ottla.Exact()))[0].Offset, 2)
 }
 
 func TestAFunctionOfAnotherTypeCannotTellThatThereIsNoRecord(t *testing.T) {
@@ -161,7 +203,7 @@ type failures struct {
 
 func (f *failures) Error(args ...any) { f.text += fmt.Sprint(args...) }
 
-func TestAReadOfAMisspeltTopicFailsTheTestAtItsEnd(t *testing.T) {
+func TestAReadInAnotherEncodingFailsTheTestAtItsEnd(t *testing.T) {
 	for _, closes := range []bool{false, true} {
 		var inner failures
 		t.Run("", func(t *testing.T) {
@@ -170,11 +212,22 @@ func TestAReadOfAMisspeltTopicFailsTheTestAtItsEnd(t *testing.T) {
 			if closes {
 				defer broker.Close()
 			}
-			must(broker.Produce(t.Context(), "orders", ottla.Record{Value: "tea"}))
-			must(broker.Records(t.Context(), "ordrs"))
+			misread(t, broker)
 		})
-		equal(t, strings.Contains(inner.text, "a read of ordrs"), true)
+		equal(t, strings.Contains(inner.text, "another encoding"), true)
 	}
+}
+
+func misread(t *testing.T, broker *ottla.Broker) {
+	must(broker.Produce(t.Context(), "orders", ottla.Record{Value: `"tea"`}))
+	must(broker.MatchingRecords(t.Context(), "orders", ottla.Record{Value: "tea"}))
+}
+
+func TestADeferredCloseCannotDropTheMistake(t *testing.T) {
+	defer func() { equal(t, strings.Contains(fmt.Sprint(recover()), "another encoding"), true) }()
+	broker := must(ottla.Run(t.Context()))
+	defer broker.Close()
+	misread(t, broker)
 }
 
 func TestAFunctionGetsItsOwnType(t *testing.T) {

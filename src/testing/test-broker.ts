@@ -66,7 +66,12 @@ export function testBroker(kit: Kit): TestBroker {
     clearFaults: () => faults.clear(),
     ...turbulenceMethods(kit),
 
-    explain: (group) => history.explain(group).join('\n') || `nothing has happened to group ${group}`,
+    explain(group) {
+      const doubt = history.doubtOf(group);
+      if (doubt !== undefined && doubt.meant !== 'often') throw new Error(doubt.text);
+      const nothing = `nothing has happened to group ${group}`;
+      return history.explain(group).join('\n') || (doubt === undefined ? nothing : `${nothing}. ${doubt.text}`);
+    },
     requests: (last = Infinity) => recorder.last(last).flatMap((frames) => decoded(frames) ?? []),
     transcript: (last = 20) => withTurbulence(transcript(recorder.last(last)), kit),
     clearRequests: () => recorder.clear(),

@@ -1,41 +1,136 @@
 import { expect, test } from '@jest/globals';
 import { RecordingLogger } from '../../src/base/index.ts';
+import { controlApp } from '../../src/testing/control/control-app.ts';
 import {
   matchers,
   type BrokerMatchers,
   type ReceivedRecord,
   type RecordMatch,
+  type RecordPredicate,
   type RecordToProduce,
+  type TestBroker,
 } from '../../src/testing/index.ts';
-import { broker, client, deleteTopic } from '../kit/broker.ts';
+import { JoinGroup, Metadata } from '../../src/wire/messages/index.ts';
+import { batchOf, broker, client, deleteTopic, fetchFrom, produceTo } from '../kit/broker.ts';
 
 expect.extend(matchers);
 const expectNot = (subject: unknown) => expect(subject).not as unknown as BrokerMatchers;
 const none = { count: 0 };
 const hex = (digits: string): Buffer => Buffer.from(digits, 'hex');
 
-test('a wait for no records names the topic that a misspelt name resembles', async () => {
+test('a topic with a typing error is refused at once, unless a client has asked for it', async () => {
+  const started = await broker({ topics: ['orders', 'orders-dlq'] });
+  const slips = { odrers: 'orders', Orders: 'orders', 'orders.dql': 'orders-dlq' };
+  for (const [topic, meant] of Object.entries(slips)) {
+    const text = `but ${meant} does`;
+    await expect(started.records(topic)).rejects.toThrow(text);
+    await expect(started.waitForRecords(topic, {}, none)).rejects.toThrow(text);
+    await expect(expectNot(started).toHaveRecord(topic)).rejects.toThrow(text);
+    await expect(expectNot(started).toHaveTopic(topic)).rejects.toThrow(text);
+    await expect(expectNot(started).toHaveZeroLag('kitchen', { topics: [topic] })).rejects.toThrow(text);
+    expect(() => started.addFault({ topic, delay: 1 })).toThrow(text);
+  }
+  await expect(started.records('dead letters')).rejects.toThrow('cannot exist');
+  await (await client(started)).request(Metadata, 9, { topics: [{ name: 'odrers' }], allowAutoTopicCreation: false });
+  await expectNot(started).toHaveTopic('odrers');
+  expect(await started.records('odrers')).toEqual([]);
+});
+
+test('a group with a typing error is refused, and one that can be meant gets a warning', async () => {
+  const logger = new RecordingLogger();
+  const started = await broker({ logger, topics: ['orders'], groups: { kitchen: { orders: 0 } } });
+  await expect(expectNot(started).toHaveGroup('kitchn')).rejects.toThrow('but kitchen does');
+  await expect(expectNot(started).toHaveZeroLag('kitchn')).rejects.toThrow('but kitchen does');
+  const wire = await client(started);
+  const protocols = [{ name: 'range', metadata: Buffer.alloc(0) }];
+  const join = { groupId: 'billing', memberId: '', sessionTimeoutMs: 10_000, protocolType: 'consumer', protocols };
+  await wire.request(JoinGroup, 4, join);
+  expect(() => started.explain('biling')).toThrow('but billing does');
+  expect(() => started.addFault({ group: 'Billing', delay: 1 })).toThrow('but billing does');
+  for (const group of ['kitchen', 'kitchens', 'bar']) await expectNot(started).toHaveGroup(group);
+  expect(JSON.stringify(logger).match(/The group \w+/g)).toEqual(['The group kitchens']);
+});
+
+/** A broker whose application has written a record. */
+async function afterOrder(topic = 'orders', logger = new RecordingLogger()): Promise<TestBroker> {
+  const started = await broker({ logger, topics: [topic] });
+  await produceTo(await client(started), topic, batchOf(['tea']));
+  return started;
+}
+
+test.each([
+  ['order', 'orders'],
+  ['prizes', 'prices'],
+  ['locked', 'blocked'],
+  ['contacts', 'contracts'],
+  ['orders.DLQ', 'orders-dlq'],
+])('%s beside %s gets a warning, and fails at the end if nobody has read the other', async (topic, other) => {
+  const logger = new RecordingLogger();
+  const started = await afterOrder(other, logger);
+  await expectNot(started).toHaveRecord(topic);
+  expect(JSON.stringify(logger)).toContain(`but ${other} does`);
+  expect(() => started.checkReads()).toThrow(`nobody has read the records of ${other}`);
+  expect(await started.waitForRecords(topic, {}, none)).toEqual([]);
+  await started.waitForRecords(other, 'tea');
+  await expect(started.stop()).resolves.toBeUndefined();
+});
+
+test.each<(started: TestBroker) => unknown>([
+  (started) => started.records('traders'),
+  (started) => expectNot(started).toHaveTopic('traders'),
+  (started) => started.addFault({ topic: 'traders', delay: 1 }),
+])('a name with an added letter fails at the end, unless the other topic is read: %#', async (use) => {
+  const started = await broker({ logger: new RecordingLogger(), topics: ['trades'] });
+  await use(started);
+  expect(() => started.checkReads()).toThrow('but trades does');
+  await use(started);
+  await fetchFrom(await client(started), 'trades', 0);
+  await expect(started.stop()).resolves.toBeUndefined();
+});
+
+test('a read is judged by the topics at the end of its test', async () => {
+  const started = await broker();
+  await started.records('odrers');
+  await started.produce('orders', 'tea');
+  await expect(started.stop()).rejects.toThrow('a read of odrers found nothing');
+});
+
+test('the next test does not excuse a read in another encoding', async () => {
+  const started = await broker({ logger: new RecordingLogger(), records: { o: ['"tea"'] } });
+  await started.waitForRecords('o', 'tea', { count: 0, exact: false });
+  await started.clear();
+  await started.waitForRecords('o', 'tea', { count: 0, exact: false });
+  await expect(started.stop()).rejects.toThrow('another encoding');
+});
+
+test('NaN and private fields are not lost silently', async () => {
+  class Price {
+    readonly currency = 'EUR';
+    readonly #cents = 250;
+    get cents(): number {
+      return this.#cents;
+    }
+  }
+  const started = await broker({ records: { o: ['{"total":null}'] } });
+  await expectNot(started).toHaveRecord('o', { value: { total: NaN } });
+  await expect(started.produce('o', { value: { total: NaN } })).rejects.toThrow('NaN cannot be written');
+  await expect(started.produce('o', { value: new Price() })).rejects.toThrow('private fields');
+  await expect(started.waitForRecords('o', { value: new Price() })).rejects.toThrow('private fields');
+});
+
+test('the similar topic can be the input of a consumer', async () => {
+  const started = await afterOrder();
+  await fetchFrom(await client(started), 'orders', 0);
+  await started.records('order');
+  await expect(started.stop()).resolves.toBeUndefined();
+});
+
+test('other topics that do not exist have no records', async () => {
   const logger = new RecordingLogger();
   const started = await broker({ logger, topics: ['orders', 'orders-dlq', 'retry-1', 'topicA', 'sold'] });
-  for (const [topic, meant] of Object.entries({
-    ordrs: 'orders',
-    order: 'orders',
-    odrers: 'orders',
-    orfers: 'orders',
-    Orders: 'orders',
-    'orders.DLQ': 'orders-dlq',
-    'orders-dql': 'orders-dlq',
-  })) {
-    await expect(started.waitForRecords(topic, {}, none)).rejects.toThrow(`but ${meant} does`);
-    await expect(expectNot(started).toHaveRecord(topic)).rejects.toThrow(`but ${meant} does`);
-  }
-  await expect(started.waitForRecords('dead letters', [])).rejects.toThrow('cannot exist');
-  expect(await started.records('ordrs')).toEqual([]);
-  expect(JSON.stringify(logger)).toContain('but orders does');
-  expect(() => started.checkReads()).toThrow('never created');
-  await started.createTopics('order');
-  for (const topic of ['order', 'orders-dlt', 'orders-retry', 'retry-2', 'retry-10', 'topicB', 'hold', 'bills'])
+  for (const topic of ['orders-dlt', 'orders-retry', 'retry-2', 'retry-10', 'topicB', 'hold', 'bills'])
     expect(await started.waitForRecords(topic, {}, none)).toEqual([]);
+  expect(JSON.stringify(logger)).not.toContain('does not exist');
 });
 
 test.each<[RecordMatch, RecordToProduce[]]>([
@@ -68,35 +163,82 @@ test.each<[RecordMatch, RecordToProduce[]]>([
   expect(await started.waitForRecords('o', match, none)).toEqual([]);
 });
 
-test('stop rejects after a read of a misspelt topic, also after a reset, and has stopped the broker', async () => {
-  const started = await broker({ topics: ['orders'] });
-  await started.records('ordrs');
-  await started.reset();
-  await expect(started.stop()).rejects.toThrow('a read of ordrs found nothing');
+test.each(['clear', 'reset'] as const)('the test after %s does not excuse a read, and stop stops', async (method) => {
+  const started = await afterOrder();
+  await started.records('order');
+  await started[method]();
+  await started.records('orders');
+  await expect(started.stop()).rejects.toThrow('a read of order found nothing');
   await expect(started.records('orders')).rejects.toThrow('stopped');
 });
 
 test('a read is right if its topic or its records come later, even if they are gone at the end', async () => {
-  const started = await broker({ records: { orders: [hex('ff')] } });
-  for (const topic of ['order', 'Orders']) await started.records(topic);
-  await started.waitForRecords('orders', 'tea', { count: 0, exact: false });
-  await started.produce('orders', 'tea');
-  await started.waitForRecords('orders', 'tea');
+  const started = await afterOrder();
+  await started.produce('bills', hex('ff'));
+  for (const topic of ['order', 'borders']) await started.records(topic);
+  await started.waitForRecords('bills', 'tea', { count: 0, exact: false });
+  await started.produce('bills', 'tea');
+  await started.waitForRecords('bills', 'tea');
   await started.createTopics('order');
   await deleteTopic(await client(started), 'order');
-  await started.createTopics('Orders');
+  await started.createTopics('borders');
   await started.reset();
   await expect(started.stop()).resolves.toBeUndefined();
 });
 
-test('a function without return is refused, but one can return undefined', async () => {
-  const started = await broker({ records: { o: ['tea'] } });
-  const forgetful = (record: ReceivedRecord): void => {
+test('a function without a verdict is refused, but one can return undefined for what a record lacks', async () => {
+  const logger = new RecordingLogger();
+  const started = await broker({ logger, records: { o: ['{"drink":"tea"}'] } });
+  type Loose = (record: ReceivedRecord & { readonly vaule?: string }) => unknown;
+  const forgetful: Loose = (record) => {
     record.value?.includes('tea');
   };
   for (const match of [forgetful, { where: forgetful }] as unknown as RecordMatch[])
     await expect(expectNot(started).toHaveRecord('o', match)).rejects.toThrow('has no return');
-  await expectNot(started).toHaveRecord('o', (record) => record.key?.includes('tea') as boolean);
+  const wrong: Loose[] = [
+    (record) => record.vaule,
+    async (record) => record.vaule,
+    (record) => (record.value as unknown as { drink: string }).drink,
+    (record) => expect(record.value).not.toBe('cola'),
+  ];
+  for (const where of wrong as RecordPredicate[]) {
+    await expect(expectNot(started).toHaveRecord('o', where)).rejects.toThrow('returned undefined');
+    await expect(expectNot(started).toHaveRecords('o', [where])).rejects.toThrow('returned undefined');
+    await expect(started.waitForRecords('o', { where }, none)).rejects.toThrow('returned undefined');
+  }
+  const hasKey: Loose = ({ key }) => key?.includes('tea');
+  const right: Loose[] = [
+    hasKey,
+    (record) => hasKey(record),
+    ({ headers: { retry } }) => retry,
+    (record) => (JSON.parse(record.value ?? '') as { isLate?: boolean }).isLate,
+    (record) => ['cola'].find((drink) => drink === record.value),
+  ];
+  for (const match of right as RecordPredicate[]) await expectNot(started).toHaveRecord('o', match);
+  expect(JSON.stringify(logger)).not.toContain('returned undefined');
+  // The source of the helper is unknown: it can be forgetful, or read a field that the record lacks.
+  await expectNot(started).toHaveRecord('o', ((record) => forgetful(record)) as RecordPredicate);
+  expect(JSON.stringify(logger)).toContain('returned undefined');
+});
+
+test('an omitted field is zero, or has the default of its schema', async () => {
+  const schema =
+    'syntax = "proto3"; message Order { enum Size { SMALL = 0; LARGE = 1; } Size size = 1; int64 total = 2; repeated string extras = 3; Order next = 4; map<string, string> tags = 5; }';
+  const values = [{ size: 'LARGE' }, { total: 5 }, { extras: ['milk'] }, { next: {} }, { tags: { a: 'b' } }, {}];
+  const started = await broker({
+    schemas: { 'o-value': { schemaType: 'PROTOBUF', schema } },
+    records: { o: values.map((value) => ({ value, schema: true })) },
+  });
+  const response = await controlApp(started).request('/records', {
+    method: 'POST',
+    headers: { host: 'localhost', 'content-type': 'application/json' },
+    body: JSON.stringify({
+      topic: 'o',
+      match: { value: { size: 'z', total: 'z', extras: 'z', tags: 'z', next: 'u', unknown: 'z' } },
+      predicates: { z: { kind: 'zero', description: '' }, u: { kind: 'unset', description: '' } },
+    }),
+  });
+  expect(await response.json()).toMatchObject({ records: [{ offset: 5 }] });
 });
 
 test('an unknown property of a record or topic gets a warning', async () => {

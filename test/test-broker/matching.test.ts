@@ -144,7 +144,7 @@ describe('a match', () => {
     type Pair = readonly [original: Content, changed: Content];
     const leaf: fc.Arbitrary<Pair> = fc.oneof(
       fc.string({ unit: 'binary' }).map((text): Pair => [text, `${text} `]),
-      fc.double().map((number): Pair => [number, Number.isFinite(number) && number !== 0 ? -number : 1]),
+      fc.double({ noNaN: true, noDefaultInfinity: true }).map((number): Pair => [number, number === 0 ? 1 : -number]),
       fc.bigInt().map((integer): Pair => [integer, integer + 1n]),
       fc.boolean().map((truth): Pair => [truth, !truth]),
       fc.integer().map((ms): Pair => [new Date(ms), new Date(ms + 1)]),

@@ -29,7 +29,7 @@ def test_it_has_everything_of_a_broker(ottla_async: AsyncBroker) -> None:
 def test_a_call_without_await_fails() -> None:
     async def scenario() -> None:
         async with start_async() as broker:
-            broker.wait_for_records("orders").close()
+            (await broker.fork()).wait_for_records("orders").close()
 
     with pytest.raises(RuntimeError, match="did not await wait_for_records"):
         asyncio.run(scenario())

@@ -56,8 +56,8 @@ def test_misspelt_names_and_an_ignored_marker_fail_their_own_tests(pytester: pyt
         import pytest
 
         def test_topic(ottla):
-            ottla.produce("orders", "tea")
-            assert ottla.fork().records("ordrs") == []
+            ottla.produce("orders", '"tea"')
+            assert ottla.fork().records("orders", "tea") == []
 
         @pytest.mark.otla(brokers=3)
         def test_marker(ottla):
@@ -74,19 +74,39 @@ def test_misspelt_names_and_an_ignored_marker_fail_their_own_tests(pytester: pyt
     """)
     result = pytester.runpytest("-W", "ignore")
     result.assert_outcomes(passed=2, failed=1, errors=2)
-    result.stdout.fnmatch_lines(["*a read of ordrs*", "*pytest.mark.otla is unknown*", "*cannot change ottla_session*"])
+    result.stdout.fnmatch_lines(["*a read of orders*", "*mark.otla is unknown*", "*cannot change ottla_session*"])
     pytester.makeconftest("import pytest\n@pytest.fixture\ndef otla_options(): return {}")
     pytester.runpytest("-W", "ignore", "-k", "right").stdout.fnmatch_lines(["E*no test uses the fixture otla_options*"])
 
 
 def test_the_end_of_a_broker_checks_its_reads() -> None:
     broker = start()
-    broker.produce("orders", "tea")
+    producer = Producer(broker.client_config)
+    producer.produce("orders", "tea")
+    producer.flush()
     with pytest.warns(OttlaWarning):
-        broker.records("ordrs")
-    with pytest.raises(OttlaError, match="a read of ordrs"), broker:
+        broker.records("order")
+    with pytest.raises(OttlaError, match="a read of order "), broker:
         pass
     assert not broker.is_running
+
+
+def test_a_broker_that_is_never_stopped_fails_the_run(pytester: pytest.Pytester) -> None:
+    script = pytester.makepyfile("""
+        import ottla
+
+        def test_it():
+            broker = ottla.start()
+            broker.produce("orders", '"tea"')
+            assert broker.records("orders", "tea") == []
+
+        if __name__ == "__main__":
+            test_it()
+    """)
+    pytester.runpytest_subprocess("-W", "ignore").assert_outcomes(passed=1, errors=1)
+    result = pytester.runpython(script)
+    assert result.ret == 1
+    result.stderr.fnmatch_lines(["ottla: a read of orders*"])
 
 
 @pytest.mark.parametrize(

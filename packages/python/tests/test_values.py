@@ -14,6 +14,7 @@ from uuid import UUID
 
 import pytest
 from confluent_kafka.serialization import IntegerSerializer
+from pydantic import BaseModel, Field
 
 from ottla import Broker
 
@@ -95,6 +96,20 @@ def test_a_value_that_would_lose_something_is_refused(ottla: Broker, value: obje
         ottla.produce("orders", {"value": value})
     with pytest.raises((TypeError, ValueError)):
         ottla.wait_for_records("orders", {"value": value}, count=0)
+
+
+class Bill(BaseModel):
+    drink: str = Field(serialization_alias="Drink")
+    total: int = Field(default=0, exclude_if=lambda total: total == 0)
+    note: str = Field(default="", exclude=True)
+
+
+def test_a_model_that_leaves_out_a_field_is_no_match(ottla: Broker) -> None:
+    ottla.produce("bills", Bill(drink="tea", total=5), Bill(drink="tea"))
+    assert [each.offset for each in ottla.records("bills", Bill(drink="tea", total=5))] == [0]
+    for value in (Bill(drink="tea"), Order([Bill(drink="tea")])):
+        with pytest.raises(ValueError, match=r"leaves out value.*\.total"):
+            ottla.wait_for_records("bills", value)
 
 
 def test_serializers_make_the_bytes_of_records_and_matches(ottla: Broker) -> None:

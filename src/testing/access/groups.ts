@@ -2,6 +2,7 @@ import {
   allSucceeded,
   committedOffsets,
   describeGroups,
+  listGroups,
   type GroupDescription,
   type PartitionOffset,
 } from '../../client/index.ts';
@@ -17,6 +18,11 @@ export async function describeGroup(target: TestTarget, groupId: string): Promis
   if (!hasCoordinator(target)) return undefined;
   const groups = await describeGroups(target.client, [groupId]);
   return groups[0]?.error?.code === ErrorCode.GROUP_ID_NOT_FOUND ? undefined : allSucceeded(groups)[0];
+}
+
+/** Includes groups that only have offsets. Every broker must run. */
+export async function groupIdsOf(target: TestTarget): Promise<readonly string[]> {
+  return hasCoordinator(target) ? (await listGroups(target.client)).map(({ groupId }) => groupId) : [];
 }
 
 /** The committed offsets, without those of open transactions. */

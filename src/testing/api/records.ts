@@ -134,12 +134,12 @@ export interface RecordMethods {
   ): Promise<readonly ProducedRecord[]>;
   /**
    * The records of a topic by partition and offset, without those of open and aborted transactions. Empty if the topic does not
-   * exist.
+   * exist; rejects if its name is a typing error of another one.
    */
   records(topic: string): Promise<readonly ReceivedRecord[]>;
   /**
-   * For the end of a test: throws if a read has found nothing because its topic is misspelt, or its match has another encoding than
-   * the records. `stop` checks that too.
+   * For the end of a test: throws if a read has overlooked the records of a topic with a similar name, or its match has another encoding
+   * than the records. `stop` checks that too.
    */
   checkReads(): void;
   /**

@@ -6,6 +6,7 @@ import { systemClock } from '../../base/index.ts';
 import { exactJson, isPlainObject } from '../../serde/index.ts';
 import type { ReceivedRecord, RecordMatch, RecordWaitOptions, TestBroker } from '../api/index.ts';
 import { matcher } from '../records/matching.ts';
+import { OMITTED } from '../records/omitted-fields.ts';
 import type { ReadRecord } from '../records/received.ts';
 import { BEFORE_MATCHING, type InternalWaitOptions } from '../records/record-methods.ts';
 
@@ -13,8 +14,8 @@ import { BEFORE_MATCHING, type InternalWaitOptions } from '../records/record-met
 const ANSWER_LIMIT_MS = 600_000;
 
 interface Predicate {
-  /** A pattern gets text, `value` gets what is at its place, and `record` gets the whole record. */
-  readonly kind: 'pattern' | 'value' | 'record';
+  /** A pattern gets text, `value` gets what is at its place, and `record` gets the whole record. The broker evaluates the others. */
+  readonly kind: 'pattern' | 'value' | 'record' | keyof typeof OMITTED;
   /** For messages. */
   readonly description: string;
 }
@@ -67,6 +68,7 @@ class Verdicts {
 
 /** What a test in JavaScript would have in the place of a predicate. */
 function standIn(predicate: string, { kind, description }: Predicate, verdicts: Verdicts): unknown {
+  if (kind === 'zero' || kind === 'unset' || kind === 'empty') return OMITTED[kind];
   if (kind === 'record') {
     const condition = (record: ReceivedRecord): boolean => verdicts.of({ predicate, record });
     return Object.defineProperty(condition, 'name', { value: description });

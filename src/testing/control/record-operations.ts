@@ -127,7 +127,12 @@ function moveInto(target: string, movable: object, given: Parameters): Parameter
 
 const predicates = about(
   'Conditions that the caller evaluates, by the text that stands for each in `match`',
-  mapOf(named('Predicate', closed(object({ kind: oneOf('pattern', 'value', 'record'), description: text })))),
+  mapOf(
+    named(
+      'Predicate',
+      closed(object({ kind: oneOf('pattern', 'value', 'record', 'zero', 'unset', 'empty'), description: text })),
+    ),
+  ),
 );
 
 const question = named(
@@ -179,7 +184,7 @@ export const recordOperations: Operations = {
         : stepInJson(await startWait(broker, waits, { topic, match: wanted, count: 0, exact: false, ...rest })),
   }),
   checkReads: operation({
-    does: 'For the end of a test: fails if `records` has found nothing because of a misspelt topic or another encoding; includes all forks',
+    does: 'For the end of a test: fails if a read has overlooked the records of a similar topic, or those in another encoding; includes all forks',
     run(broker, _, { brokers }) {
       const errors: unknown[] = [];
       // All are checked, so that no mistake remains for the next test.

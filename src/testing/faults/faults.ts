@@ -26,6 +26,8 @@ export interface FaultsOptions {
   readonly isInMemory: boolean;
   readonly hasMemoryStore: boolean;
   readonly logger: Logger;
+  /** Throws if the topic or group of a rule is misspelt. */
+  readonly checkNames: (rule: FaultRule) => void;
 }
 
 /** Applies the faults of a test to the requests of clients and to the files of brokers. */
@@ -58,6 +60,7 @@ export class Faults {
       throw new Error('only a disk in memory can fail: start the broker without dataDir');
     if (fault.rule.remoteStorage !== undefined && !hasMemoryStore)
       throw new Error('only remote storage in memory can fail: start the broker with remoteStorage: true');
+    this.#options.checkNames(fault.rule);
     this.#active.add(fault);
     const changed = (): number => {
       if (fault.failure !== undefined) throw fault.failure;

@@ -4,6 +4,7 @@ import { withoutByteOrderMark } from '../../base/index.ts';
 import { parseTime } from '../../base/index.ts';
 import { exactJson, isPlainObject, isSameNumber, numberText, parseExactJson, type Decoded } from '../../serde/index.ts';
 import type { AsymmetricMatcher } from '../api/index.ts';
+import { isOmitted, withDefaults } from './omitted-fields.ts';
 import { isAsymmetric, isWithoutJson, kindOf } from './record-input.ts';
 
 export interface Difference {
@@ -67,6 +68,8 @@ export function valueComparison(path: string, wanted: unknown, absent?: null): C
   if (isAsymmetric(wanted)) return by((actual) => passes(wanted, actual));
   if (types.isRegExp(wanted)) return by((actual) => hasPattern(actual, wanted));
   if (numberText(wanted) !== undefined) return by((actual) => isNumber(actual, wanted));
+  // NaN and infinities, which JSON would turn into null.
+  if (typeof wanted === 'number') return by((actual) => Object.is(actual, wanted));
   if (types.isDate(wanted))
     return by(
       (actual) =>
@@ -78,7 +81,7 @@ export function valueComparison(path: string, wanted: unknown, absent?: null): C
   if (Array.isArray(wanted) || (isPlainObject(wanted) && typeof wanted['toJSON'] !== 'function'))
     return partsComparison(path, wanted, absent);
   if (isPlainObject(wanted)) return valueComparison(path, parseExactJson(exactJson(wanted)), absent);
-  // Bytes, NaN and the like, as `produce` writes them.
+  // Bytes and the like, as `produce` writes them.
   const json = exactJson(wanted);
   return by((actual) => actual !== undefined && exactJson(actual) === json);
 }
@@ -137,6 +140,23 @@ export function bytesComparison(path: string, wanted: unknown): Comparison<Buffe
   };
 }
 
+/** An omitted field can also have the default of its schema, such as the first name of an enum. */
+function decodedComparison(path: string, wanted: unknown, { normalize, type }: Decoded): Comparison {
+  const absent = type === 'JSON' ? undefined : null;
+  const compare = valueComparison(path, normalize(wanted), absent);
+  let compareDefaults: Comparison | undefined;
+  return (actual) => {
+    const differences = compare(actual);
+    if (!differences.some((each) => isOmitted(each.wanted))) return differences;
+    compareDefaults ??= valueComparison(path, normalize(withDefaults(wanted)), absent);
+    const others = compareDefaults(actual);
+    // The default of a map is {}, which matches every map.
+    const isDefault = (at: Difference): boolean =>
+      !isPlainObject(at.actual) && !others.some((other) => `${other.path}.`.startsWith(`${at.path}.`));
+    return differences.filter((each) => !isOmitted(each.wanted) || !isDefault(each));
+  };
+}
+
 /** Compares a key or value, which can have a schema. */
 export function contentComparison(
   path: string,
@@ -148,9 +168,8 @@ export function contentComparison(
   return (bytes, decoded) => {
     if (decoded === undefined || wanted === null) return plain(bytes);
     if (isAboutBytes && plain(bytes).length === 0) return SAME;
-    const { normalize, type, value } = decoded;
-    const compare =
-      bySchema.get(normalize) ?? valueComparison(path, normalize(wanted), type === 'JSON' ? undefined : null);
+    const { normalize, value } = decoded;
+    const compare = bySchema.get(normalize) ?? decodedComparison(path, wanted, decoded);
     bySchema.set(normalize, compare);
     return compare(types.isRegExp(wanted) && typeof value !== 'string' ? exactJson(value) : value);
   };

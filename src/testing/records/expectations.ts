@@ -4,6 +4,7 @@ import { checkWholeNumber } from '../input/checks.ts';
 import { inAnyOrder, inOrder } from './assigning.ts';
 import { describeMatch, describeRecords, NearestRecords } from './describing.ts';
 import { matcher } from './matching.ts';
+import { MissingVerdicts } from './missing-verdicts.ts';
 import { received, type ReadRecord } from './received.ts';
 import { WrongEncoding } from './wrong-encoding.ts';
 
@@ -17,20 +18,22 @@ export interface Expectation {
   add(records: readonly ReadRecord[]): Promise<readonly ReadRecord[] | undefined>;
   missing(): Promise<string> | string;
   /** The reason why the match cannot find its records. For a list, it is known after `missing`. */
-  wrongEncoding(): string | undefined;
+  doubt(): Promise<string | undefined>;
 }
 
 export function expectation(
   topic: string,
   match: RecordMatch | readonly RecordMatch[],
   options: RecordWaitOptions,
+  warn: (text: string) => void,
 ): Expectation {
+  const verdicts = new MissingVerdicts(warn);
   if (Array.isArray(match)) {
     if (options.count !== undefined) throw new Error('count is for one match, not for a list');
-    return listExpectation(topic, match as readonly RecordMatch[], options);
+    return listExpectation(topic, match as readonly RecordMatch[], options, verdicts);
   }
   if (options.ordered !== undefined) throw new Error('ordered is for a list of matches');
-  return countExpectation(topic, match as RecordMatch, options);
+  return countExpectation(topic, match as RecordMatch, options, verdicts);
 }
 
 /** Whether a wait is for the absence of records. */
@@ -41,6 +44,7 @@ function countExpectation(
   topic: string,
   match: RecordMatch,
   { count = 1, exact = count === 0 }: RecordWaitOptions,
+  verdicts: MissingVerdicts,
 ): Expectation {
   checkWholeNumber('count', count);
   const compare = matcher(match, topic);
@@ -56,6 +60,7 @@ function countExpectation(
         if (differences.length === 0) found.push(record);
         else nearest.add(record, differences);
         encoding.add(record, differences);
+        verdicts.add(record, differences);
         seen++;
       }
       if (exact && found.length > count)
@@ -64,7 +69,7 @@ function countExpectation(
         );
       return found.length >= count ? found : undefined;
     },
-    wrongEncoding: () => encoding.describe(),
+    doubt: async () => encoding.describe() ?? verdicts.describe(),
     missing: () =>
       `${topic} has ${found.length} of ${count} records ${describeMatch(match)}, and ${seen - found.length} others${nearest.describe()}`,
   };
@@ -74,6 +79,7 @@ function listExpectation(
   topic: string,
   matches: readonly RecordMatch[],
   { exact = matches.length === 0, ordered = true }: RecordWaitOptions,
+  verdicts: MissingVerdicts,
 ): Expectation {
   const matchers = Array.from(matches, (match) => matcher(match, topic));
   const assign = ordered ? inOrder(matchers) : inAnyOrder(matchers);
@@ -96,7 +102,7 @@ function listExpectation(
       }
       return assigned.length === matches.length ? assigned : undefined;
     },
-    wrongEncoding: () => encoding.describe(),
+    doubt: async () => encoding.describe() ?? verdicts.describe(),
     async missing() {
       const match = matches[assigned.length] ?? {};
       const compare = matcher(match, topic);
@@ -105,6 +111,7 @@ function listExpectation(
         const differences = await compare(record);
         nearest.add(record, differences);
         encoding.add(record, differences);
+        verdicts.add(record, differences);
       }
       const isSpread = ordered && all.some(({ partition }) => partition !== all[0]?.partition);
       const advice = isSpread ? '\nThe order is by partition, then by offset; `ordered: false` accepts any order.' : '';

@@ -51,7 +51,11 @@ export function matcher(match: RecordMatch, topic: string): Matcher {
   if (typeof match === 'function') {
     if (types.isGeneratorFunction(match)) throw new Error('a match cannot be a generator function');
     if (lacksReturn(match)) throw new Error('the function of a match has no return, so it would match no record');
-    return async (record) => ((await match(received(record))) ? SAME : REJECTED);
+    return async (record) => {
+      const verdict: unknown = await match(received(record));
+      if (verdict === undefined) return [{ path: '', actual: undefined, wanted: match }];
+      return verdict ? SAME : REJECTED;
+    };
   }
   if (typeof match === 'string' || types.isRegExp(match) || types.isUint8Array(match))
     return matcher({ value: match }, topic);

@@ -86,7 +86,7 @@ function headersOf({ headers, headerList }: RecordProperties): readonly HeaderEn
 
 function bytesOf(content: unknown, encode?: Encoder): Buffer | null {
   if (content === null) return null;
-  checkData(content, []);
+  checkData(content, [], encode !== undefined);
   if (encode !== undefined) return encode(content);
   if (types.isUint8Array(content)) return Buffer.from(content);
   if (typeof content === 'string' && /\p{Surrogate}/u.test(content))
@@ -95,11 +95,13 @@ function bytesOf(content: unknown, encode?: Encoder): Buffer | null {
 }
 
 /** Throws for a value whose JSON would lose its content. */
-function checkData(value: unknown, parents: readonly unknown[]): void {
+function checkData(value: unknown, parents: readonly unknown[], hasSchema: boolean): void {
+  if (typeof value === 'number' && !Number.isFinite(value) && !hasSchema)
+    throw new Error(`${value} cannot be written as JSON`);
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value) || 'toJSON' in value) return;
   if (isAsymmetric(value)) throw new Error('a matcher of expect cannot be produced');
   if (isWithoutJson(value) || types.isRegExp(value)) throw new Error(`a ${kindOf(value)} cannot be written as JSON`);
   if (parents.includes(value)) throw new Error('a value that contains itself cannot be written as JSON');
   const path = [...parents, value];
-  for (const each of Object.values(value)) checkData(each, path);
+  for (const each of Object.values(value)) checkData(each, path, hasSchema);
 }

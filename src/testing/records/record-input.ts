@@ -34,19 +34,30 @@ export const isAsymmetric = (value: unknown): value is AsymmetricMatcher =>
 export function kindOf(value: unknown): string {
   const kind = Object.prototype.toString.call(value).slice('[object '.length, -1);
   return kind === 'Object' && isOpaque(value as object)
-    ? `${(value as object).constructor.name} without public fields`
+    ? `${(value as object).constructor.name} with private fields`
     : kind;
 }
 
-/** An instance of a class that keeps its data in private fields. The prototype of a plain object has no prototype. */
-const isOpaque = (value: object): boolean =>
-  Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) !== null && Object.keys(value).length === 0;
+/** The declaration of a private field of instances in the source of a class. */
+const PRIVATE_FIELD = /[{};\n]\s*#[\w$]+\s*[;=\n]/;
+
+/** An instance of a class that keeps data in private fields. The prototype of a plain object has no prototype. */
+function isOpaque(value: object): boolean {
+  let prototype = Object.getPrototypeOf(value) as object | null;
+  for (
+    ;
+    prototype !== null && Object.getPrototypeOf(prototype) !== null;
+    prototype = Object.getPrototypeOf(prototype) as object
+  )
+    if (Object.keys(value).length === 0 || PRIVATE_FIELD.test(String(prototype.constructor))) return true;
+  return false;
+}
 
 /** Kinds whose JSON is `{}`, whatever they contain. */
 export const isWithoutJson = (value: unknown): boolean =>
   typeof value === 'object' &&
   value !== null &&
-  (/^((Weak)?(Map|Set)|Promise|ArrayBuffer|DataView|Blob|.* without public fields)$/.test(kindOf(value)) ||
+  (/^((Weak)?(Map|Set)|Promise|ArrayBuffer|DataView|Blob|.* with private fields)$/.test(kindOf(value)) ||
     (types.isNativeError(value) && Object.keys(value).length === 0)) &&
   !('toJSON' in value);
 

@@ -14,7 +14,6 @@ import { encodeRecords } from './producing.ts';
 import { decodeRecords, received, type ReadRecord } from './received.ts';
 import { RECORD_PROPERTIES } from './record-input.ts';
 import { hasRegistry, NO_REGISTRY } from './registry-access.ts';
-import { wrongTopic } from './wrong-topic.ts';
 
 const WAIT_OPTIONS: PropertyTypes<Exclude<keyof RecordWaitOptions, 'timeout'>> = {
   count: ['number'],
@@ -42,22 +41,6 @@ export function recordMethods(
   emptyReads: EmptyReads,
   logger: Logger,
 ): RecordMethods {
-  const topicDoubt = (topic: string): string | undefined =>
-    emptyReads.hasExisted(topic) ? undefined : wrongTopic(target, topic);
-
-  function noteRead(topic: string): void {
-    const doubt = topicDoubt(topic);
-    if (doubt === undefined) return;
-    warn(logger, doubt);
-    emptyReads.doubtTopic(topic, doubt);
-  }
-
-  function noteMatch(read: string, doubt: string | undefined): void {
-    if (doubt === undefined) return emptyReads.trustMatch(read);
-    warn(logger, doubt);
-    emptyReads.doubtMatch(read, doubt);
-  }
-
   return {
     async produce(topic, ...records) {
       checkType('topic', topic, ['string']);
@@ -69,20 +52,19 @@ export function recordMethods(
     },
     async records(topic) {
       const records = await decodeRecords(target, await new TopicReader(topic).next(target));
-      noteRead(topic);
+      emptyReads.noteRead(topic);
       return records.map(received);
     },
-    checkReads() {
-      const mistake = emptyReads.takeMistake();
-      if (mistake !== undefined) throw mistake;
-    },
+    checkReads: emptyReads.check,
     async waitForRecords(topic, match = {}, options: InternalWaitOptions = {}) {
       checkWaitOptions('waitForRecords', options, WAIT_OPTIONS);
       const { timeout, during = expectsNone(match, options) ? timeout : 0 } = options;
       const watchMs = milliseconds(during ?? 0);
       if (watchMs > 0 && options.exact === false) throw new Error('during watches for more records, so it needs exact');
       const reader = new TopicReader(topic);
-      const expected = expectation(topic, match, watchMs > 0 ? { ...options, exact: true } : options);
+      const expected = expectation(topic, match, watchMs > 0 ? { ...options, exact: true } : options, (text) =>
+        warn(logger, text),
+      );
       if ([match].flat().some(hasOnlyUndefined))
         warn(logger, `all properties of a match for ${topic} are undefined, so every record matches`);
       const needsFields = [match].flat().some((each: unknown) => isPlainObject(each) && isPlainObject(each['value']));
@@ -96,21 +78,20 @@ export function recordMethods(
       };
       // Records that cannot be decoded may match, so neither `.not` nor a wait for none must pass.
       const isUndecided = (): boolean => seen.encoded && !hasRegistry(target);
-      const doubtOf = (): string | undefined => topicDoubt(topic) ?? expected.wrongEncoding();
       try {
         const found = await activity.until(check, { timeout, missing: () => expected.missing() });
         if (watchMs > 0) await activity.watch(check, watchMs);
         if (found.length === 0 && isUndecided()) throw new Error(`${topic}: ${UNDECODED}`);
-        const doubt = found.length === 0 ? doubtOf() : undefined;
+        emptyReads.noteRead(topic);
+        const doubt = found.length === 0 ? await expected.doubt() : undefined;
         if (doubt !== undefined && expectsNone(match, options)) throw new Error(doubt);
-        noteRead(topic);
-        for (const each of [match].flat())
-          noteMatch(`${topic} ${describeMatch(each)}`, found.length === 0 ? expected.wrongEncoding() : undefined);
+        for (const each of [match].flat()) emptyReads.noteMatch(`${topic} ${describeMatch(each)}`, doubt);
         return found.map(received);
       } catch (cause) {
         if (!isError(cause, 'WaitTimeoutError')) throw cause;
+        emptyReads.noteRead(topic);
         // Not a WaitTimeoutError, which a test could take for the absence of records.
-        const doubt = isUndecided() ? UNDECODED : doubtOf();
+        const doubt = isUndecided() ? UNDECODED : await expected.doubt();
         throw doubt === undefined ? cause : new Error(`${cause.message}\n${doubt}`, { cause });
       }
     },

@@ -1,20 +1,54 @@
-/** Tells a misspelt topic from one that the application never needed to create. */
-import { topicNameProblem } from '../../metadata/index.ts';
-import { SCHEMAS_TOPIC } from '../../registry/index.ts';
-import type { TestTarget } from '../access/target.ts';
+/** Tells a misspelt topic or group from one that the application never needed to create. */
 
 /** Shorter words differ in one letter on purpose: `dlq` and `dlt`, `sold` and `hold`. */
 const MIN_LETTERS = 5;
 
-/** The reason to doubt that a topic without records is the intended one. */
-export function wrongTopic(target: TestTarget, topic: string): string | undefined {
-  const { topics } = target.image();
-  if (topics.byName(topic) !== undefined) return undefined;
-  for (const { name } of topics)
-    if (name !== SCHEMAS_TOPIC && isMisspelt(topic, name))
-      return `The topic ${topic} does not exist, but ${name} does. Correct the name, or create ${topic} first`;
-  const problem = topicNameProblem(topic);
-  return problem === undefined ? undefined : `The topic cannot exist: ${problem}`;
+/** Usual words with exchanged neighbours, without a final s. */
+const WORD_PAIRS = [
+  ['form', 'from'],
+  ['trail', 'trial'],
+];
+
+/**
+ * Whether an application can have both names: `never` as with `Orders` or `odrers`, `rarely` with an added letter inside a word, as
+ * with `ordrs` but also `traders` beside `trades`, and `often` as with `order` beside `orders`, or `prices` beside `prizes`.
+ */
+type Meant = 'never' | 'rarely' | 'often';
+const MEANT: readonly Meant[] = ['never', 'rarely', 'often'];
+
+/** A reason to doubt that the test means a missing topic or group. */
+export interface NameDoubt {
+  readonly text: string;
+  readonly meant: Meant;
+  /** The existing name. */
+  readonly similar?: string;
+}
+
+/** @param others the existing names, which do not include `name` */
+export function nameDoubt(kind: 'topic' | 'group', name: string, others: readonly string[]): NameDoubt | undefined {
+  const doubts = others
+    .filter((similar) => isMisspelt(name, similar))
+    .map((similar) => ({
+      text: `The ${kind} ${name} does not exist, but ${similar} does. Correct the name, or create ${name} first`,
+      meant: meantBeside(name, similar),
+      similar,
+    }));
+  return doubts.sort((one, other) => MEANT.indexOf(one.meant) - MEANT.indexOf(other.meant))[0];
+}
+
+/** For names that pass `isMisspelt`. */
+function meantBeside(one: string, other: string): Meant {
+  if (one.toLowerCase() === other.toLowerCase()) return 'never';
+  const words = wordsOf(one);
+  const others = wordsOf(other);
+  if (words.join('') === others.join('')) return 'often';
+  const at = words.findIndex((word, i) => word !== others[i]);
+  const [shorter = '', longer = ''] = [words[at] ?? '', others[at] ?? ''].sort((a, b) => a.length - b.length);
+  if (shorter.length < longer.length)
+    return longer.startsWith(shorter) || longer.endsWith(shorter) ? 'often' : 'rarely';
+  const stems = [shorter, longer].map((word) => word.replace(/s$/, ''));
+  if (WORD_PAIRS.some((pair) => pair.every((word) => stems.includes(word)))) return 'often';
+  return Array.from(shorter).filter((letter, i) => letter !== longer[i]).length === 2 ? 'never' : 'often';
 }
 
 const wordsOf = (name: string): string[] =>

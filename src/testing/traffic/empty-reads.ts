@@ -1,56 +1,139 @@
-import type { MetadataImage } from '../../metadata/index.ts';
-import { DeleteTopics } from '../../wire/messages/index.ts';
+import type { Logger } from '../../base/index.ts';
+import { topicNameProblem, type MetadataImage } from '../../metadata/index.ts';
+import { SCHEMAS_TOPIC } from '../../registry/index.ts';
+import { partitionsIn } from '../faults/partitions.ts';
+import { warn } from '../input/warnings.ts';
+import { nameDoubt, type NameDoubt } from '../records/wrong-topic.ts';
 import type { Exchange } from './exchange.ts';
+import { uncheckedReads } from './unchecked-reads.ts';
+
+/** Clients can ask for any number of topics. */
+const MAX_NAMED = 100_000;
+/** Each is compared with all topics. */
+const MAX_MISSING = 1_000;
 
 /**
- * The reads that probably found nothing because of a mistake in the test. A read cannot fail at once, because a right test can repeat it
- * until its application has created the topic, so the verdict comes at the end of the test.
+ * The reads that may have found nothing because of a mistake in the test. A right test can read `order` beside `orders`, or repeat a read
+ * until its records are there, so the verdict comes at the end of the test.
  */
 export class EmptyReads {
   readonly #image: () => MetadataImage | undefined;
-  /** Topics that have existed, and are therefore not misspelt. */
+  readonly #logger: Logger;
+  /** Topics that have existed or that a client has asked for, and that are therefore not misspelt. */
   readonly #known = new Set<string>();
+  /** Since the last clear or restore: the topics that clients have written, and those that clients or the test have read. */
+  readonly #written = new Set<string>();
+  readonly #read = new Set<string>();
   /** Each error has the stack of its read. */
-  readonly #byTopic = new Map<string, Error>();
+  readonly #missing = new Map<string, Error>();
   readonly #byMatch = new Map<string, Error>();
+  /** The missing topics whose reads have overlooked records before a clear or restore. */
+  readonly #overlooking = new Map<string, Error>();
+  /** The first match of an earlier test that had another encoding. */
+  #mismatch: Error | undefined;
+  #checks: Set<() => void> | undefined;
 
-  constructor(image: () => MetadataImage | undefined) {
+  constructor(image: () => MetadataImage | undefined, logger: Logger) {
     this.#image = image;
+    this.#logger = logger;
   }
 
   requested(exchange: Exchange): void {
-    if (exchange.bodyOf(DeleteTopics.request) !== undefined) this.noteTopics();
+    const { name } = exchange.api;
+    if (name === 'DeleteTopics') this.#noteTopics();
+    else if (name === 'Produce') this.#addTopics(exchange, this.#written);
+    else if (name === 'Fetch' || name === 'ShareFetch') this.#addTopics(exchange, this.#read);
+    else if (name === 'Metadata' || name === 'CreateTopics') this.#addTopics(exchange, this.#known);
   }
 
-  /** Call it before topics can disappear. */
-  noteTopics(): void {
-    for (const { name } of this.#image()?.topics ?? []) this.#known.add(name);
+  /** The reason to doubt that the test means this topic. */
+  #doubtOf(topic: string): NameDoubt | undefined {
+    if (this.#isKnown(topic)) return undefined;
+    const problem = topicNameProblem(topic);
+    if (problem !== undefined) return { text: `The topic cannot exist: ${problem}`, meant: 'never' };
+    const names = [...(this.#image()?.topics ?? [])].map(({ name }) => name).filter((name) => name !== SCHEMAS_TOPIC);
+    return nameDoubt('topic', topic, names);
   }
 
-  hasExisted(topic: string): boolean {
-    return this.#known.has(topic);
+  /** Call it after the test has looked for records. Throws if the topic is certainly misspelt. */
+  noteRead(topic: string): void {
+    this.#read.add(topic);
+    this.noteUse(topic, `a read of ${topic} found nothing`);
   }
 
-  doubtTopic(topic: string, reason: string): void {
-    this.#byTopic.set(topic, new Error(`a read of ${topic} found nothing, and the topic was never created. ${reason}`));
+  /**
+   * Call it when the test relies on the name of a topic. Throws if that is certainly misspelt.
+   * @param what begins the message at the end of the test
+   */
+  noteUse(topic: string, what: string): void {
+    if (this.#isKnown(topic)) return;
+    const doubt = this.#doubtOf(topic);
+    if (doubt?.meant === 'never') throw new Error(doubt.text);
+    if (this.#missing.has(topic)) return;
+    if (doubt !== undefined) warn(this.#logger, doubt.text);
+    // The similar topic can be created later.
+    if (this.#missing.size < MAX_MISSING) this.#missing.set(topic, new Error(what));
+    this.#checks = uncheckedReads().add(this.check);
   }
 
   /** @param read names the topic and the match */
-  doubtMatch(read: string, reason: string): void {
-    this.#byMatch.set(read, new Error(`a read of ${read} found nothing. ${reason}`));
+  noteMatch(read: string, doubt: string | undefined): void {
+    this.#byMatch.delete(read);
+    if (doubt === undefined) return;
+    this.#byMatch.set(read, new Error(`a read of ${read} found nothing. ${doubt}`));
+    warn(this.#logger, doubt);
+    this.#checks = uncheckedReads().add(this.check);
   }
 
-  trustMatch(read: string): void {
-    this.#byMatch.delete(read);
+  /** Call it before records and topics disappear, because the reads of the next test excuse nothing. */
+  endTest(): void {
+    this.#judge();
+    this.#written.clear();
+    this.#read.clear();
   }
 
   /** Returns the first doubt that still holds, and forgets all. */
   takeMistake(): Error | undefined {
-    if (this.#byTopic.size > 0) this.noteTopics();
-    const ofTopic = [...this.#byTopic].find(([topic]) => !this.hasExisted(topic))?.[1];
-    const [ofMatch] = this.#byMatch.values();
-    this.#byTopic.clear();
-    this.#byMatch.clear();
+    this.#judge();
+    const ofTopic = [...this.#overlooking].find(([topic]) => !this.#known.has(topic))?.[1];
+    const ofMatch = this.#mismatch;
+    this.#overlooking.clear();
+    this.#mismatch = undefined;
+    this.#checks?.delete(this.check);
     return ofTopic ?? ofMatch;
+  }
+
+  readonly check = (): void => {
+    const mistake = this.takeMistake();
+    if (mistake !== undefined) throw mistake;
+  };
+
+  #isKnown(topic: string): boolean {
+    const topics = this.#image()?.topics;
+    return topics === undefined || this.#known.has(topic) || topics.byName(topic) !== undefined;
+  }
+
+  #judge(): void {
+    this.#noteTopics();
+    for (const [topic, error] of this.#missing) {
+      const { meant, similar = '', text } = this.#doubtOf(topic) ?? {};
+      const isUnread = !this.#read.has(similar) && (meant === 'rarely' || this.#written.has(similar));
+      if (meant !== 'never' && !isUnread) continue;
+      const message = `${error.message}${meant === 'never' ? '' : `, and nobody has read the records of ${similar}`}. ${text}`;
+      const stack = error.stack?.replace(error.message, () => message);
+      this.#overlooking.set(topic, Object.assign(error, { message, stack }));
+    }
+    this.#missing.clear();
+    this.#mismatch ??= [...this.#byMatch.values()][0];
+    this.#byMatch.clear();
+  }
+
+  #noteTopics(): void {
+    for (const { name } of this.#image()?.topics ?? []) this.#known.add(name);
+  }
+
+  #addTopics({ body }: Exchange, topics: Set<string>): void {
+    if (topics.size >= MAX_NAMED) return;
+    for (const { topic } of partitionsIn(body, (id) => this.#image()?.topics.byId(id)?.name)) topics.add(topic);
   }
 }

@@ -1,6 +1,7 @@
 import { isoTime, systemClock, type Clock } from '../../base/index.ts';
 import { describeGroupChange, type GroupEvent } from '../../groups/index.ts';
 import { JoinGroup, SyncGroup } from '../../wire/messages/index.ts';
+import { nameDoubt, type NameDoubt } from '../records/wrong-topic.ts';
 import type { Exchange } from './exchange.ts';
 
 const MAX_EVENTS = 200;
@@ -54,9 +55,18 @@ export class GroupHistory {
     if (requests.length > MAX_EVENTS) requests.shift();
   }
 
+  /**
+   * The reason to doubt that the test means this group.
+   * @param listed groups that exist, with or without a history
+   */
+  doubtOf(groupId: string, listed: readonly string[] = []): NameDoubt | undefined {
+    const known = [...this.#groups.keys(), ...listed];
+    return known.includes(groupId) ? undefined : nameDoubt('group', groupId, known);
+  }
+
   /** One line for each change: time, reason, duration of the previous phase, and the member that ended it. */
   explain(groupId: string): readonly string[] {
-    const { steps, requests } = this.#of(groupId);
+    const { steps = [], requests = [] } = this.#groups.get(groupId) ?? {};
     return steps.map(({ at, elapsedMs, event }, i) => {
       const { from, to, generation, reason } = event;
       const change = from === to ? to : `${from} → ${to}`;

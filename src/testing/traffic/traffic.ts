@@ -7,6 +7,7 @@ import type { Interceptor, RunRequest } from '../../server/index.ts';
 import type { Events } from '../faults/events.ts';
 import { Faults } from '../faults/faults.ts';
 import { Findings } from '../findings/findings.ts';
+import { warn } from '../input/warnings.ts';
 import type { BrokerHooks } from '../nodes/broker-node.ts';
 import type { Nodes } from '../nodes/nodes.ts';
 import { hasMemoryStore, type KitSettings } from '../nodes/settings.ts';
@@ -62,7 +63,7 @@ export class Traffic implements BrokerHooks {
     this.consumers = new Consumers(names);
     this.history = new GroupHistory(clock, config.get('group.initial.rebalance.delay.ms'));
     this.returning = new ReturningClients(logger);
-    this.emptyReads = new EmptyReads(image);
+    this.emptyReads = new EmptyReads(image, logger);
     this.faults = new Faults({
       activity,
       events,
@@ -71,6 +72,12 @@ export class Traffic implements BrokerHooks {
       isInMemory,
       hasMemoryStore: hasMemoryStore(settings),
       logger,
+      checkNames: ({ topic, group }) => {
+        if (topic !== undefined) this.emptyReads.noteUse(topic, `a fault for ${topic} has changed no request`);
+        const doubt = group === undefined ? undefined : this.history.doubtOf(group);
+        if (doubt?.meant === 'never') throw new Error(doubt.text);
+        if (doubt !== undefined) warn(logger, doubt.text);
+      },
     });
     this.findings = new Findings(nodes, this.faults);
     this.usedProducerIds = usedProducerIds;

@@ -5,12 +5,13 @@ import { lastTransaction } from '../access/transactions.ts';
 import type { GroupMember, WaitMethods, WaitOptions } from '../api/index.ts';
 import { checkType, checkWholeNumber } from '../input/checks.ts';
 import type { Kit } from '../kit.ts';
+import { withCheckedNames } from './misspelt-names.ts';
 import { checkWaitOptions } from './waiting.ts';
 import { waitForZeroLag } from './zero-lag.ts';
 
 export const waitMethods = (kit: Kit): WaitMethods => ({
-  waitForTopic: (topic, options = {}) => waitForTopic(kit, topic, options),
-  waitForGroup: (group, options = {}) => waitForGroup(kit, group, options),
+  waitForTopic: (topic, options = {}) => withCheckedNames(kit, { topics: [topic] }, waitForTopic(kit, topic, options)),
+  waitForGroup: (group, options = {}) => withCheckedNames(kit, { group }, waitForGroup(kit, group, options)),
   waitForZeroLag: (group, options = {}) => waitForZeroLag(kit, group, options),
   waitForTransaction: (id, options = {}) => waitForTransaction(kit, id, options),
 });

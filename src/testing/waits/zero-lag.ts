@@ -4,6 +4,7 @@ import { partitionsOfTopic, unreadRecords } from '../access/reading.ts';
 import type { WaitOptions } from '../api/index.ts';
 import { checkType, checkValues } from '../input/checks.ts';
 import type { Kit } from '../kit.ts';
+import { withCheckedNames } from './misspelt-names.ts';
 import { shareLag } from './share-lag.ts';
 import { checkWaitOptions } from './waiting.ts';
 
@@ -29,7 +30,7 @@ export async function waitForZeroLag(
   checkValues('topics', topics ?? [], ['string']);
   if (topics?.length === 0) throw new Error('topics is an empty list');
   let progress: Progress;
-  await kit.activity.until(
+  const wait = kit.activity.until(
     async () => {
       progress = await progressOf(kit, groupId, topics);
       if (progress.problem !== undefined) return undefined;
@@ -41,6 +42,7 @@ export async function waitForZeroLag(
     },
     { timeout, missing: (timeoutMs) => progress.problem ?? describeLag(kit, groupId, progress, timeoutMs) },
   );
+  await withCheckedNames(kit, { group: groupId, topics }, wait);
 }
 
 async function progressOf(kit: Kit, groupId: string, given: readonly string[] | undefined): Promise<Progress> {

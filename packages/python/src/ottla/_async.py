@@ -121,7 +121,13 @@ class AsyncBroker(ModuleNames):
             raise RuntimeError(f"the test did not await {', '.join(self._unawaited)}")
 
     def fork(self, snapshot: Snapshot | None = None) -> Coroutine[Any, Any, AsyncBroker]:
-        return self._later("fork", lambda: AsyncBroker(self.sync.fork(snapshot)))
+        def work() -> AsyncBroker:
+            fork = AsyncBroker(self.sync.fork(snapshot))
+            # The fork can end with this broker, which then checks its calls.
+            fork._unawaited = self._unawaited
+            return fork
+
+        return self._later("fork", work)
 
     add_fault = _with_fault(Broker.add_fault)
     stop = _awaitable(Broker.stop)

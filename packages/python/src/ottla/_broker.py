@@ -15,6 +15,7 @@ from ._process import Process
 from ._records import Encoder, Predicates, is_list
 from ._security import Security, client_settings
 from ._turbulence import Turbulence, turbulence_of
+from ._unchecked import unchecked
 from ._values import (
     ClusterBroker,
     ClusterController,
@@ -86,7 +87,6 @@ class Broker(ModuleNames):
         self._process = process
         self._control = control
         self._is_stopped = False
-        self._has_unchecked_reads = False
         overview = control.overview()
         self.bootstrap_servers: str = overview["bootstrapServers"]
         self.addresses: list[str] = overview["addresses"]
@@ -116,7 +116,8 @@ class Broker(ModuleNames):
                     error.add_note(f"The last requests to {self.bootstrap_servers}:\n{text}")
         finally:
             # The failure of the test is the better report.
-            self._has_unchecked_reads &= error is None
+            if error is not None:
+                unchecked.discard(self)
             self.stop()
 
     def __repr__(self) -> str:
@@ -134,9 +135,10 @@ class Broker(ModuleNames):
     def stop(self) -> None:
         """Stops the broker and its forks after `check_reads`, and waits until they have ended. Can be repeated."""
         try:
-            if self._has_unchecked_reads and self.is_running:
+            if self in unchecked and self.is_running:
                 self.check_reads()
         finally:
+            unchecked.discard(self)
             if self._control.fork is None:
                 self._process.stop()
             elif self.is_running:
@@ -162,7 +164,7 @@ class Broker(ModuleNames):
         """Starts another broker with the state of this one or of a snapshot."""
         fork = self._control.call("fork", {"snapshot": snapshot and snapshot.id})
         # The fork can end with this broker.
-        self._has_unchecked_reads = True
+        unchecked.add(self)
         return Broker(self._process, Control(self._control.port, fork["broker"]))
 
     def create_topics(self, *topics: str | Topic) -> None:
@@ -206,12 +208,12 @@ class Broker(ModuleNames):
         return self._read("records", topic, match, {"key": key_serializer, "value": value_serializer}, {})
 
     def check_reads(self) -> None:
-        """Raises if `records` has found nothing because its topic is misspelt, or its match has another encoding.
+        """Raises if a read has overlooked the records of a similar topic, or its match has another encoding.
 
-        The fixtures and `stop` call it. `records` cannot tell, because the application may still create the topic.
+        The fixtures and `stop` call it. The read cannot tell, because the application may still create the topic.
         """
         __tracebackhide__ = True
-        self._has_unchecked_reads = False
+        unchecked.discard(self)
         self._control.call("checkReads")
 
     def wait_for_records(
@@ -256,12 +258,12 @@ class Broker(ModuleNames):
         if match is not None:
             wanted = [encoder.record(each) for each in match] if is_list(match) else encoder.record(match)
         parameters = {"topic": topic, "match": wanted, "predicates": predicates.described or None, **options}
+        unchecked.add(self)
         answer = self._control.call(operation, parameters)
         while "questions" in answer:
             answers = [predicates.answer(each) for each in answer["questions"]]
             step = {"wait": answer["wait"], "answers": answers}
             answer = self._control.call("wait/answer", step, seconds_of(options))
-        self._has_unchecked_reads |= not answer["records"]
         return [received_record(each) for each in answer["records"]]
 
     def wait_for_topic(self, topic: str, *, timeout: Duration | None = None) -> None:

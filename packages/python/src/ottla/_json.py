@@ -8,6 +8,7 @@ from datetime import date, datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum
 from pathlib import PurePath
+from typing import Any
 from uuid import UUID
 
 
@@ -70,6 +71,26 @@ def _fields(value: object) -> object:
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
         return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
     return None
+
+
+def omitted_field(value: object, place: str) -> str | None:
+    """The place of a field that a model of Pydantic leaves out because of its value, as `exclude_if` does."""
+    if not is_model(value):
+        parts = _fields(value) or value
+        if isinstance(parts, list | tuple):
+            parts = dict(enumerate(parts))
+        items = parts.items() if isinstance(parts, Mapping) else ()
+        return next(filter(None, (omitted_field(each, f"{place}.{name}") for name, each in items)), None)
+    model: Any = value
+    fields = {name: field for name, field in type(model).model_fields.items() if field.exclude is not True}
+    names = {name: {name, field.serialization_alias} for name, field in fields.items()}
+    dumped = _fields(model)
+    written = set(dumped) if isinstance(dumped, dict) else None
+    # A serializer that writes other names decides by itself what a field becomes.
+    known = set(type(model).model_computed_fields).union(model.model_extra or (), *names.values())
+    if written is not None and written <= known and (lost := [it for it in names if not names[it] & written]):
+        return f"{place}.{lost[0]}"
+    return omitted_field({name: getattr(model, name, None) for name in fields}, place)
 
 
 def _name(key: object, place: str) -> str:

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 from typing import Any, TypeGuard
 from uuid import uuid4
 
-from ._json import is_model, json_text, json_value
+from ._json import is_model, json_text, json_value, omitted_field
 from ._values import ReceivedRecord, Serializer, received_record
 
 _BYTES = bytes | bytearray | memoryview
@@ -129,6 +129,8 @@ class Encoder:
             return NotImplemented
 
         value = json_value(content, name, other)
+        if self._predicates is not None and (place := omitted_field(content, name)):
+            raise ValueError(f"the JSON of the model leaves out {place}, so any value would match; use a dictionary")
         # The broker would write 1.0 as 1, and put numeric keys first.
         is_stored = self._predicates is None and not has_schema
         return {name: json_text(value) if is_stored and not isinstance(value, str | None) else value}

@@ -15,6 +15,7 @@ from ._broker import Broker
 from ._control import OttlaError
 from ._options import OPTIONS, check_options
 from ._start import files_of, start
+from ._unchecked import check_all
 from ._warnings import OttlaWarning
 
 _Options = Mapping[str, Any]
@@ -154,6 +155,13 @@ def ottla_options(request: pytest.FixtureRequest) -> _Options:
     if name := _misspelt_options(request.session):
         raise TypeError(f"no test uses the fixture {name}; the options of the broker come from ottla_options")
     return {}
+
+
+@pytest.fixture(scope="session", autouse=True)
+def _ottla_reads() -> Iterator[None]:
+    """For brokers of `ottla.start` that no test stops."""
+    yield
+    check_all()
 
 
 @pytest.fixture(scope="session")

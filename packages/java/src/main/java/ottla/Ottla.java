@@ -49,6 +49,9 @@ public final class Ottla implements AutoCloseable {
         this.process = process;
         this.control = control;
         overview = control.overview();
+        if (control.fork() == null) {
+            UncheckedReads.OPEN.add(this);
+        }
     }
 
     /** Starts a broker on a free port, with its data in memory. */
@@ -132,6 +135,7 @@ public final class Ottla implements AutoCloseable {
         try {
             checkAtEnd();
         } finally {
+            UncheckedReads.OPEN.remove(this);
             if (control.fork() == null) {
                 process.stop();
             } else if (!isClosed.getAndSet(true) && process.isRunning()) {
@@ -211,7 +215,7 @@ public final class Ottla implements AutoCloseable {
     }
 
     /**
-     * Throws if {@code records} has found nothing because its topic is misspelt, or its match has another encoding. It
+     * Throws if a read has overlooked the records of a similar topic, or its match has another encoding. The read
      * cannot tell at once, because the application may still create the topic. The end of a test calls this.
      */
     public void checkReads() {
@@ -315,10 +319,16 @@ public final class Ottla implements AutoCloseable {
         control.call("clearRequests");
     }
 
-    /** Asks the broker only after a warning, which each doubtful read gets. */
-    private void checkAtEnd() {
-        if (!control.warnings().isEmpty() && !isClosed.get() && process.isRunning()) {
-            checkReads();
+    /** Throws only for a mistake: the broker can be ending, and an older executable does not have the operation. */
+    void checkAtEnd() {
+        try {
+            if (!isClosed.get() && process.isRunning()) {
+                checkReads();
+            }
+        } catch (OttlaException error) {
+            if (error.getCause() == null && error.code().equals("failed")) {
+                throw error;
+            }
         }
     }
 

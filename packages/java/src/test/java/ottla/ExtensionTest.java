@@ -72,18 +72,18 @@ class ExtensionTest {
     }
 
     @ExtendWith(OttlaExtension.class)
-    static class Misspelt {
+    static class Misread {
         @RepeatedTest(2)
         void passesUntilItsEnd(Ottla ottla) {
-            ottla.createTopics("orders");
-            assertEquals(List.of(), ottla.records("ordrs"));
+            ottla.produce("orders", "\"tea\"");
+            assertEquals(List.of(), ottla.records("orders", TestRecord.of("tea")));
         }
     }
 
     @Test
-    void aReadOfAMisspeltTopicFailsEachTest() {
-        List<Throwable> failures = Launch.of(Map.of(), Misspelt.class).failures();
-        assertEquals(2, failures.stream().filter(it -> it.getMessage().contains("a read of ordrs")).count());
+    void aReadInAnotherEncodingFailsEachTest() {
+        List<Throwable> failures = Launch.of(Map.of(), Misread.class).failures();
+        assertEquals(2, failures.stream().filter(it -> it.getMessage().contains("a read of orders")).count());
     }
 
     @Test

@@ -99,6 +99,7 @@ class OttlaTest {
             producer.initTransactions();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("menu", "tea"));
+            producer.flush();
             producer.commitTransaction();
             assertEquals(1, fault.await());
         }

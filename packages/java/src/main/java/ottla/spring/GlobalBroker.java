@@ -54,8 +54,9 @@ public final class GlobalBroker implements TestExecutionListener {
     public void testPlanExecutionFinished(TestPlan plan) {
         if (own != null) {
             running = null;
-            own.destroy();
+            OttlaKafkaBroker started = own;
             own = null;
+            started.destroy();
         }
     }
 

@@ -26,6 +26,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import ottla.Ottla;
 import ottla.OttlaBuilder;
+import ottla.OttlaException;
+import ottla.UncheckedReads;
 
 /** Ottla as Spring's {@link EmbeddedKafkaBroker}. Its constructor has the parameters of EmbeddedKafkaKraftBroker. */
 public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
@@ -160,7 +162,13 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
         RUNNING.remove(this);
         Ottla started = ottla;
         ottla = null;
-        started.close();
+        try {
+            started.close();
+        } catch (OttlaException mistake) {
+            // Spring and JUnit only log the exception of a bean or a global broker.
+            UncheckedReads.keep(mistake);
+            throw mistake;
+        }
     }
 
     /** Calls the function with a new admin client, and closes that. */

@@ -21,6 +21,8 @@ import org.springframework.test.context.aot.DisabledInAotMode;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import ottla.Launch;
 import ottla.Ottla;
+import ottla.OttlaException;
+import ottla.TestRecord;
 
 class LikeSpringTest {
     private static final String SERVERS = "spring.kafka.bootstrap-servers";
@@ -73,10 +75,22 @@ class LikeSpringTest {
     @EmbeddedKafka(topics = "bills", brokerProperties = "listeners=PLAINTEXT://localhost:${fixed.port}")
     static class OnSamePort {
         @Test
-        void misspells(@Autowired Ottla ottla) {
+        void misreads(@Autowired Ottla ottla) {
             assertEquals("localhost:" + System.getProperty("fixed.port"), ottla.bootstrapServers());
-            ottla.records("bils");
+            misread(ottla);
         }
+    }
+
+    static class MisreadingGlobalBroker {
+        @Test
+        void misreads() {
+            misread(GlobalBroker.get().ottla());
+        }
+    }
+
+    private static void misread(Ottla ottla) {
+        ottla.produce("bills", "\"tea\"");
+        ottla.records("bills", TestRecord.of("tea"));
     }
 
     private static int freePort() throws IOException {
@@ -89,8 +103,22 @@ class LikeSpringTest {
     void aContextTakesItsPortFromACachedOneWhichStartsAgainLater() throws IOException {
         System.setProperty("fixed.port", String.valueOf(freePort()));
         assertEquals(new Launch(1, List.of()), Launch.of(Map.of(), OnFixedPort.class));
-        assertTrue(Launch.of(Map.of(), OnSamePort.class).failures().get(0).getMessage().contains("a read of bils"));
+        assertTrue(Launch.of(Map.of(), OnSamePort.class).failures().get(0).getMessage().contains("read of bills"));
         assertEquals(new Launch(1, List.of()), Launch.of(Map.of(), OnFixedPort.class));
+    }
+
+    @Test
+    void aWrongReadOfTheGlobalOrAHandBuiltBrokerFailsTheRun() {
+        var global = Map.of("ottla.global.embedded.enabled", "true");
+        assertThrows(OttlaException.class, () -> Launch.of(global, MisreadingGlobalBroker.class));
+        OttlaKafkaBroker broker = new OttlaKafkaBroker(1, 1);
+        broker.afterPropertiesSet();
+        try {
+            misread(broker.ottla());
+            assertThrows(OttlaException.class, () -> Launch.of(Map.of()));
+        } finally {
+            broker.destroy();
+        }
     }
 
     @Test

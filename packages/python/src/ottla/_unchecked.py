@@ -1,0 +1,38 @@
+"""Checks the reads of brokers that a test never stops."""
+
+import atexit
+import os
+import sys
+from typing import TYPE_CHECKING
+
+from ._control import OttlaError
+
+if TYPE_CHECKING:
+    from ._broker import Broker
+
+unchecked: set["Broker"] = set()
+"""The brokers with a read since their last `check_reads`."""
+
+
+def check_all() -> None:
+    __tracebackhide__ = True
+    while unchecked:
+        broker = unchecked.pop()
+        try:
+            if broker.is_running:
+                broker.check_reads()
+        except OttlaError as error:
+            # Without this code the broker has not answered, as after Ctrl-C.
+            if error.code == "failed":
+                raise
+
+
+@atexit.register
+def _check_at_exit() -> None:
+    try:
+        check_all()
+    except OttlaError as error:
+        sys.stdout.flush()
+        print(f"ottla: {error}", file=sys.stderr, flush=True)
+        # An exception would leave the exit code at 0.
+        os._exit(1)
