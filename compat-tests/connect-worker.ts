@@ -43,6 +43,8 @@ export class ConnectWorker {
       ['heartbeat.interval.ms', '500'],
       ['scheduled.rebalance.max.delay.ms', '1000'],
       ['reconnect.backoff.max.ms', '200'],
+      // By default, a sink also gets the records of a transaction that a killed worker has left open.
+      ['consumer.isolation.level', 'read_committed'],
       ['consumer.session.timeout.ms', '6000'],
       ['consumer.heartbeat.interval.ms', '500'],
       ['producer.transaction.timeout.ms', '10000'],

@@ -10,6 +10,7 @@ import { ConnectWorker } from '../connect-worker.ts';
 import { readTopic } from '../read-committed.ts';
 import { Tally } from '../tally.ts';
 import { connectAdmin, createTopics } from '../topics.ts';
+import { useTransactionsV1 } from '../transactions-v1.ts';
 
 const lineCount = 20_000;
 /** Lines that are written after the restart of both workers. */
@@ -155,6 +156,7 @@ const workers: ConnectWorker[] = [];
 let broker: Broker | undefined;
 try {
   broker = await Broker.start(options.broker);
+  await useTransactionsV1(broker);
   await connect(broker, folder);
 } catch (error) {
   tally.fail(`Kafka Connect on ${options.broker}`, error);

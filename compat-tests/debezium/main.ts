@@ -9,6 +9,7 @@ import { ConnectWorker } from '../connect-worker.ts';
 import { readTopic } from '../read-committed.ts';
 import { Tally } from '../tally.ts';
 import { mavenJars } from '../toolchain.ts';
+import { useTransactionsV1 } from '../transactions-v1.ts';
 import { Postgres } from './postgres.ts';
 
 const debezium = '3.5.0.Final';
@@ -187,6 +188,7 @@ let postgres: Postgres | undefined;
 let worker: ConnectWorker | undefined;
 try {
   [broker, postgres] = await Promise.all([Broker.start(options.broker), Postgres.start()]);
+  await useTransactionsV1(broker);
   await replicate(broker, postgres, folder);
 } catch (error) {
   tally.fail(`Debezium on ${options.broker}`, error);

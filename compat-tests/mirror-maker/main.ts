@@ -11,6 +11,7 @@ import { readTopic } from '../read-committed.ts';
 import { Tally } from '../tally.ts';
 import { olderKafkaClassPath } from '../toolchain.ts';
 import { connectAdmin, createTopics } from '../topics.ts';
+import { useTransactionsV1 } from '../transactions-v1.ts';
 
 type Alias = 'left' | 'right';
 
@@ -183,7 +184,7 @@ async function testMirroring(brokers: Record<Alias, Broker>): Promise<void> {
     startMirrorMaker(brokers.left, brokers.right, syncsAcls, (line) => log.push(line));
   let program = await start(false);
   const withLogLines = (error: unknown): Error => {
-    const errors = log.filter((line) => /ERROR|WARN/.test(line)).slice(-8);
+    const errors = log.filter((line) => /ERROR|WARN/.test(line) && !line.includes('NetworkClient')).slice(-8);
     return new Error(`${String(error)}: ${errors.join(' | ').slice(0, 3000)}`, { cause: error });
   };
   const check = (title: string, work: () => Promise<void> | void): Promise<boolean> =>
@@ -275,6 +276,7 @@ process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
 let brokers: Broker[] = [];
 try {
   brokers = await Promise.all(kinds.map((kind) => Broker.start(kind as BrokerKind)));
+  await Promise.all(brokers.map(useTransactionsV1));
   const [left, right] = brokers as [Broker, Broker];
   await testMirroring({ left, right });
 } catch (error) {

@@ -128,6 +128,7 @@ public class Applications {
                 try {
                     producer.send(record("receipts", order));
                     if (!hasMistake) producer.sendOffsetsToTransaction(offsets(order + 1), consumer.groupMetadata());
+                    else producer.flush();
                     producer.commitTransaction();
                 } catch (KafkaException error) {
                     producer.abortTransaction();
