@@ -89,7 +89,7 @@ export {
   type ResetStrategy,
 } from './admin/offset-reset.ts';
 export { executeMoves, previewMoves } from './admin/moves/move-execution.ts';
-export { leftThrottle } from './admin/moves/throttle.ts';
+export { leftThrottle, THROTTLE_CONFIGS } from './admin/moves/throttle.ts';
 export { planMoves, type MoveGoal, type MovePlan, type SizedMove } from './admin/moves/move-plan.ts';
 export { alterQuotas, describeQuotas, type Quota, type QuotaEntity } from './admin/quotas.ts';
 export {

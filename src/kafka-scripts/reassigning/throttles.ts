@@ -3,6 +3,7 @@ import {
   allSucceeded,
   alterConfigs,
   groupBy,
+  THROTTLE_CONFIGS,
   type Client,
   type ConfigResource,
   type TopicPartition,
@@ -13,10 +14,9 @@ import { plural } from '../java/text.ts';
 import type { Session } from '../session.ts';
 import type { Placement } from './assignment.ts';
 
-const RATES = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate'];
+const RATES = Object.values(THROTTLE_CONFIGS.rate);
 const DIRECTORY_RATE = 'replica.alter.log.dirs.io.max.bytes.per.second';
-const LEADERS = 'leader.replication.throttled.replicas';
-const FOLLOWERS = 'follower.replication.throttled.replicas';
+const { leader: LEADERS, follower: FOLLOWERS } = THROTTLE_CONFIGS.replicas;
 
 export interface Copy extends TopicPartition {
   readonly sources: readonly number[];

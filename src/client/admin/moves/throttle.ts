@@ -9,6 +9,12 @@ import { listReassignments } from '../reassignments.ts';
 import { describeTopics } from '../topics.ts';
 import type { Move } from './placement.ts';
 
+/** The configs of brokers that limit the rate of copies, and those of topics that list the replicas to which the rate applies. */
+export const THROTTLE_CONFIGS = {
+  rate: { leader: 'leader.replication.throttled.rate', follower: 'follower.replication.throttled.rate' },
+  replicas: { leader: 'leader.replication.throttled.replicas', follower: 'follower.replication.throttled.replicas' },
+} as const;
+
 const OWN_SOURCES: readonly number[] = [configSource.topic, configSource.dynamicBroker];
 
 export const addedBy = ({ from, to }: Move): number[] => to.filter((id) => !from.includes(id));
@@ -25,13 +31,13 @@ export async function throttled(
     ...[...new Set(copying.flatMap(addedBy))].map((id) => ({
       type: 'broker' as const,
       name: String(id),
-      config: 'follower.replication.throttled.rate',
+      config: THROTTLE_CONFIGS.rate.follower,
       value: String(bytesPerSecond),
     })),
     ...[...groupBy(copying, ({ topic }) => topic)].map(([name, ofTopic]) => ({
       type: 'topic' as const,
       name,
-      config: 'follower.replication.throttled.replicas',
+      config: THROTTLE_CONFIGS.replicas.follower,
       value: ofTopic.flatMap((move) => addedBy(move).map((id) => `${move.partition}:${id}`)).join(),
     })),
   ];
@@ -61,9 +67,6 @@ export async function throttled(
   }
 }
 
-const RATES = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate'];
-const REPLICAS = ['leader.replication.throttled.replicas', 'follower.replication.throttled.replicas'];
-
 export interface LeftThrottle {
   /** The topics whose replicas it slows down when they catch up; none if no throttle is left. */
   readonly topics: readonly string[];
@@ -80,11 +83,11 @@ export async function leftThrottle(client: Client): Promise<LeftThrottle> {
     client,
     'broker',
     brokers.map(({ nodeId }) => String(nodeId)),
-    RATES,
+    Object.values(THROTTLE_CONFIGS.rate),
   );
   const isIdle = rates.length > 0 && (await listReassignments(client)).length === 0;
   const names = isIdle ? (await describeTopics(client)).map(({ name }) => name) : [];
-  const lists = await ownConfigs(client, 'topic', names, REPLICAS);
+  const lists = await ownConfigs(client, 'topic', names, Object.values(THROTTLE_CONFIGS.replicas));
   const left = lists.filter(({ value }) => value !== '*');
   const removed = left.length > 0 && left.length === lists.length ? [...left, ...rates] : left;
   const resources = [...groupBy(removed, ({ type, name }) => `${type} ${name}`).values()].map((all) => ({
