@@ -2,7 +2,7 @@
 const ES_MODULES = ['hysnappy', 'jose', 'string-width', 'strip-ansi', 'ansi-regex', 'get-east-asian-width'];
 
 export default {
-  testEnvironment: 'node',
+  testEnvironment: '<rootDir>/test/kit/jest-environment.cjs',
   roots: ['<rootDir>/src', '<rootDir>/test'],
   testMatch: ['**/*.test.ts'],
   maxWorkers: 2,

@@ -29,7 +29,7 @@ import { topicBehaviours } from './lists/topics.ts';
 import { transactionBehaviours } from './lists/transactions.ts';
 import { withWaits, stageFor, type Stage } from './stage.ts';
 
-const usage = `usage: behaviours/run [--broker ottla|apache|both] [--client NAME]... [--only PATTERN] [--table] [--versions]`;
+const usage = `usage: behaviours/run [--broker ottla|apache|both] [--client NAME]... [--long] [--only PATTERN] [--table] [--versions]`;
 
 const clients: Readonly<Record<string, (address: string) => Promise<Client>>> = {
   kafkajs: kafkajsClient,
@@ -47,6 +47,9 @@ const clients: Readonly<Record<string, (address: string) => Promise<Client>>> = 
   'sarama-2.1': oldSaramaClient,
   rust: rustClient,
 };
+
+/** Other versions and bindings of the remaining clients. They run with `--long`, or by name. */
+const FURTHER_CLIENTS = ['java-4.3', 'java-3.6', 'apache-tools', 'confluent-javascript', 'kcat', 'sarama'];
 
 const behaviours: readonly Behaviour[] = [
   ...produceBehaviours,
@@ -205,14 +208,16 @@ async function printTable(): Promise<void> {
 const { values: options } = parseArgs({
   options: {
     broker: { type: 'string', default: 'ottla' },
-    client: { type: 'string', multiple: true, default: Object.keys(clients) },
+    client: { type: 'string', multiple: true },
+    long: { type: 'boolean', default: false },
     only: { type: 'string', default: '' },
     table: { type: 'boolean', default: false },
     versions: { type: 'boolean', default: false },
   },
 });
 const kinds = ({ ottla: ['ottla'], apache: ['apache'], both: ['apache', 'ottla'] } as const)[options.broker];
-const unknown = options.client.find((name) => !(name in clients));
+const chosen = options.client ?? Object.keys(clients).filter((name) => options.long || !FURTHER_CLIENTS.includes(name));
+const unknown = chosen.find((name) => !(name in clients));
 if (kinds === undefined || unknown !== undefined) {
   console.error(usage);
   process.exit(2);
@@ -224,6 +229,6 @@ if (options.table) {
 } else {
   const pattern = new RegExp(options.only, 'i');
   const selected = behaviours.filter(({ name }) => pattern.test(name));
-  for (const kind of kinds) await runOn(kind, options.client, selected);
+  for (const kind of kinds) await runOn(kind, chosen, selected);
 }
 process.exit();

@@ -127,7 +127,11 @@ async function threeBrokers(setup: string): Promise<void> {
       await post(`${served.url}/api/deleteTopic`, { topic: 'replicated' });
     },
   ];
-  await perform(setup, served.url, brokers, [kill, ...TASKS, accidentsTask(ottla.printed(CONTROL), [2, 3])]);
+  await perform(setup, served.url, brokers, [
+    kill,
+    ...(options.long ? TASKS : []),
+    accidentsTask(ottla.printed(CONTROL), [2, 3]),
+  ]);
   await Promise.all([served.stop(), ottla.stop()]);
 }
 
@@ -263,9 +267,16 @@ async function fewRights(setup: string): Promise<void> {
   await Promise.all([served.stop(), ottla.stop()]);
 }
 
+/** These need a JVM. They run with `--long`, or if `--only` names them. */
+const WITH_JAVA = { 'Apache Kafka': apacheKafka, 'Kafka Connect': kafkaConnect };
 const LANES = [
-  { 'one broker': oneBroker, 'few rights': fewRights, 'on call': onCall },
-  { 'three brokers': threeBrokers, 'Apache Kafka': apacheKafka, operating, 'Kafka Connect': kafkaConnect },
+  { 'one broker': oneBroker, 'few rights': fewRights },
+  {
+    'three brokers': threeBrokers,
+    operating,
+    'on call': onCall,
+    ...((options.long || options.only !== '') && WITH_JAVA),
+  },
 ];
 await Promise.all(
   LANES.map(async (setups) => {

@@ -14,7 +14,7 @@ import { Tally } from '../tally.ts';
 import { compiledJava } from '../toolchain.ts';
 
 const { values } = parseArgs({
-  options: { kills: { type: 'string', default: '50' }, seed: { type: 'string', default: '1' } },
+  options: { kills: { type: 'string', default: '15' }, seed: { type: 'string', default: '1' } },
 });
 const kills = Number(values.kills);
 const tally = new Tally('crash');

@@ -153,7 +153,7 @@ async function runAgainst(kind: BrokerKind): Promise<void> {
 }
 
 for (const kind of ['ottla', 'apache'] as const)
-  if (kind === (options.broker ?? kind))
+  if (kind === (options.broker ?? (options.long ? kind : 'ottla')))
     await tally.check(
       `${kind}: starts on a directory of kafka-storage, and runs all cases`,
       () => runAgainst(kind),

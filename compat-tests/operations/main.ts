@@ -33,8 +33,12 @@ const STEPS: Readonly<Record<string, (operator: Operator) => Promise<void>>> = {
   'Move to three Apache Kafka controllers': moveToApacheControllers,
 };
 
-const { only } = parseArgs({ options: { only: { type: 'string', default: '' } } }).values;
-const steps = Object.entries(STEPS).filter(([name]) => name.includes(only));
+const { only, long } = parseArgs({
+  options: { only: { type: 'string' }, long: { type: 'boolean', default: false } },
+}).values;
+const steps = Object.entries(STEPS).filter(([name, step]) =>
+  only === undefined ? long || step !== moveToApacheControllers : name.includes(only),
+);
 const tally = new Tally('operations');
 await tally.check('each section of the page has a step', () => {
   const page = readFileSync(join(repository, 'docs/operating/operations.md'), 'utf8');

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Broker } from '../brokers.ts';
 import { killAtExit } from '../children.ts';
+import { until } from '../../test/kit/until.ts';
 import { WireClient } from '../../test/kit/wire-client.ts';
 import { type SeededRandom, ZERO_UUID } from '../../src/base/index.ts';
 import { ApiVersions, Metadata } from '../../src/wire/messages/index.ts';
@@ -258,7 +259,8 @@ export const cases: Readonly<Record<string, Case>> = {
         throw new Error(`${idleConnections} connections could not be opened; ulimit -n may be too low`);
       }),
     ]);
-    assert.ok(openFiles(broker) - before.files >= idleConnections * 0.95, `${openFiles(broker)} open files`);
+    // The kernel completes a connection before the broker accepts it.
+    await until(() => openFiles(broker) - before.files >= idleConnections * 0.95, 'the open connections', 20_000, 100);
     print(
       `idle | ${idleConnections} connections | ${before.mib.toFixed()} MiB before, ${broker.residentMiB.toFixed()} MiB with them`,
     );

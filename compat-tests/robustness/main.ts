@@ -40,8 +40,8 @@ const { values: options } = parseArgs({
     seed: { type: 'string', default: '1' },
     only: { type: 'string', default: '' },
     frames: { type: 'string', default: '15000' },
-    'arrays-every': { type: 'string', default: '5' },
-    connections: { type: 'string', default: '10000' },
+    'arrays-every': { type: 'string', default: '15' },
+    connections: { type: 'string', default: '3000' },
   },
 });
 const seed = Number(options.seed);

@@ -49,7 +49,7 @@ if (isBuildOld() && spawnSync('npm', ['run', '--silent', 'build'], { stdio: 'inh
   process.exit(1);
 }
 process.env['MAVEN_OPTS'] ??= LIGHT_JVM.join(' ');
-if (options.prepare || names.length === 0) await prepare();
+if (options.prepare || names.length === 0) await prepare(options.long || options.all);
 if (options.prepare) process.exit();
 await lightJava().then(
   (folder) => (process.env['PATH'] = `${folder}${delimiter}${process.env['PATH']}`),

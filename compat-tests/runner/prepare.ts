@@ -11,14 +11,10 @@ const clients = join(repository, 'compat-tests/behaviours/clients');
 
 /** The lanes run at the same time, the steps of each in order. */
 const LANES: readonly Steps[] = [
-  {
-    '@confluentinc/kafka-javascript': toolchain.confluentJavascript,
-    kafrust: () => toolchain.compiledRust(join(clients, 'rust'), 'rust-client'),
-  },
+  { kafrust: () => toolchain.compiledRust(join(clients, 'rust'), 'rust-client') },
   {
     'Apache Kafka': lightJava,
     'the older Apache Kafka': toolchain.olderKafkaClassPath,
-    'Apache Kafka 2.8': toolchain.zookeeperKafkaClassPath,
     'franz-go': () => toolchain.compiledGo(join(clients, 'go'), 'franz'),
     sarama: () => toolchain.compiledGo(join(clients, 'go'), 'sarama'),
     'the released Ottla': () => toolchain.releasedOttla(toolchain.RELEASED_COMMIT),
@@ -27,7 +23,6 @@ const LANES: readonly Steps[] = [
   {
     kcat: toolchain.kcat,
     Chromium: toolchain.chromium,
-    PostgreSQL: toolchain.postgresPrograms,
     BusyBox: toolchain.busybox,
     Prometheus: toolchain.prometheusPrograms,
     etcd: toolchain.etcdProgram,
@@ -41,10 +36,16 @@ const LANES: readonly Steps[] = [
   },
 ];
 
+const FOR_LONG_RUNS: Steps = {
+  '@confluentinc/kafka-javascript': toolchain.confluentJavascript,
+  'Apache Kafka 2.8': toolchain.zookeeperKafkaClassPath,
+  PostgreSQL: toolchain.postgresPrograms,
+};
+
 /** Only prints a failure, because the suites that need the tool fail with the same reason. */
-export async function prepare(): Promise<void> {
+export async function prepare(isLong: boolean): Promise<void> {
   await Promise.all(
-    LANES.map(async (steps) => {
+    [...LANES, ...(isLong ? [FOR_LONG_RUNS] : [])].map(async (steps) => {
       for (const [name, step] of Object.entries(steps)) {
         const startedMs = performance.now();
         const outcome = await step().then(

@@ -26,6 +26,7 @@ const LONGEST = [
 /** The options of the long forms. */
 const LONG: Readonly<Record<string, readonly string[]>> = {
   'apache-tests': ['admin', 'requests', 'groups', 'rights'],
+  behaviours: ['--long'],
   clone: ['--long'],
   cluster: ['--all'],
   config: ['apache', 'ottla'],
@@ -36,20 +37,32 @@ const LONG: Readonly<Record<string, readonly string[]>> = {
   'kafka-scripts': ['--long'],
   failover: ['--long'],
   kubernetes: ['--long'],
+  operations: ['--long'],
   package: ['--long'],
   pitfalls: ['--broker', 'both'],
-  robustness: ['--frames', '2000000', '--arrays-every', '1'],
+  robustness: ['--frames', '2000000', '--arrays-every', '1', '--connections', '10000'],
+  security: ['--long'],
   share: ['--rounds', '5'],
   streams: ['--long'],
   tiered: ['--long'],
   turbulence: ['--long'],
 };
 
-/**
- * Run only with `--all`, `--long`, or by name. `behaviours-apache` runs no code of Ottla. `apache-tools` compares printed output, and
- * `kafka-scripts` runs most of these tools against Ottla too. `turbulence` runs 70 applications at once, which time out on an overloaded machine.
- */
-export const OPTIONAL = ['behaviours-apache', 'apache-tools', 'turbulence'];
+/** These run only with `--all`, `--long`, or by name. */
+export const OPTIONAL = [
+  // Runs no code of Ottla.
+  'behaviours-apache',
+  // `kafka-scripts` runs most of these tools against Ottla too.
+  'apache-tools',
+  // Its default form is a sample of one test in a hundred.
+  'apache-tests',
+  // `connect` kills workers and the broker too.
+  'debezium',
+  // `package`, `artifacts` and `scenario` use the same packages.
+  'examples',
+  // Runs 70 applications at once, which time out on an overloaded machine.
+  'turbulence',
+];
 
 /** One suite for each folder with a file `run`, the longest first. */
 export function allSuites(isLong: boolean): Suite[] {
@@ -61,10 +74,11 @@ export function allSuites(isLong: boolean): Suite[] {
   const rank = ({ name }: Suite): number => (LONGEST.includes(name) ? LONGEST.indexOf(name) : LONGEST.length);
   return readdirSync(home)
     .filter((folder) => existsSync(join(home, folder, 'run')))
-    .flatMap((folder) =>
-      folder === 'behaviours'
-        ? ['ottla', 'apache'].map((broker) => suite(`${folder}-${broker}`, folder, ['--broker', broker]))
-        : [suite(folder, folder, (isLong ? LONG[folder] : undefined) ?? [])],
-    )
+    .flatMap((folder) => {
+      const args = (isLong ? LONG[folder] : undefined) ?? [];
+      return folder === 'behaviours'
+        ? ['ottla', 'apache'].map((broker) => suite(`${folder}-${broker}`, folder, ['--broker', broker, ...args]))
+        : [suite(folder, folder, args)];
+    })
     .sort((one, other) => rank(one) - rank(other));
 }

@@ -1,14 +1,14 @@
 /**
- * Connects stock clients to both brokers with TLS and SASL, with valid and invalid credentials. The results must be equal. Then tests Ottla with
- * incomplete handshakes, wrong passwords and oversized frames.
+ * Connects stock clients with TLS and SASL, with valid and invalid credentials. With `--long`, Apache Kafka must give the same results.
+ * Then tests Ottla with incomplete handshakes, wrong passwords and oversized frames.
  */
 import { execFile } from 'node:child_process';
-import { deepStrictEqual, ok } from 'node:assert';
+import { deepStrictEqual, match, ok } from 'node:assert';
 import { rmSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
+import { parseArgs, promisify } from 'node:util';
 import { diskFileSystem } from '../../src/base/index.ts';
 import { BrokerConfig, standaloneProperties } from '../../src/config/index.ts';
 import { readTlsSettings } from '../../src/authentication/index.ts';
@@ -19,6 +19,7 @@ import { checkEncryptedKeys } from './encrypted-keys.ts';
 import { checkTrust } from './trust.ts';
 import { makeStores, PASSWORD } from './stores.ts';
 
+const { long } = parseArgs({ options: { long: { type: 'boolean', default: false } } }).values;
 const run = promisify(execFile);
 const tally = new Tally('security');
 const stores = makeStores();
@@ -107,6 +108,11 @@ async function start(kind: BrokerKind): Promise<{ broker: Broker; ports: Ports }
   return { broker, ports };
 }
 
+/** What the two client programs print. */
+const ACCEPTED = /^ok$/;
+const REFUSED_BY_TLS = /^(SslAuthenticationException|TimeoutException|refused)$/;
+const REFUSED_BY_SASL = /^(SaslAuthenticationException|refused)$/;
+
 type Config = Readonly<Record<string, string>>;
 /** A connection to test, with the configs of both clients. */
 interface Case {
@@ -115,7 +121,7 @@ interface Case {
   readonly librdkafka: Config;
 }
 
-function cases(ports: Ports): Case[] {
+function cases(ports: Ports): (Case & { readonly expected: RegExp })[] {
   const at = (listener: keyof Ports): Config => ({ 'bootstrap.servers': `127.0.0.1:${ports[listener]}` });
   const tls = (name: string, listener: 'SSL' | 'MTLS', ca: string, identity?: string): Case => ({
     name,
@@ -161,18 +167,25 @@ function cases(ports: Ports): Case[] {
       },
     };
   };
+  const expecting = (expected: RegExp, list: readonly Case[]) => list.map((each) => ({ ...each, expected }));
   return [
-    tls('TLS 1.2 with one of Java’s ciphers', 'SSL', stores.ca),
-    tls('TLS with a certificate of an untrusted authority', 'SSL', stores.otherCa),
-    tls('a trusted client certificate', 'MTLS', stores.ca, stores.client),
-    tls('no client certificate', 'MTLS', stores.ca),
-    tls('an untrusted client certificate', 'MTLS', stores.ca, stores.untrustedClient),
-    sasl('the right password', 'SASL_SSL', 'PLAIN', 'alice', 'wonderland'),
-    sasl('a wrong password', 'SASL_SSL', 'PLAIN', 'alice', 'other'),
-    sasl('the right password', 'SASL_PLAINTEXT', 'SCRAM-SHA-256', 'bob', 'second'),
-    sasl('the right password', 'SASL_SSL', 'SCRAM-SHA-512', 'bob', 'second'),
-    sasl('the password before its change', 'SASL_SSL', 'SCRAM-SHA-512', 'bob', 'first'),
-    sasl('an unknown user', 'SASL_PLAINTEXT', 'SCRAM-SHA-256', 'nobody', 'second'),
+    ...expecting(ACCEPTED, [
+      tls('TLS 1.2 with one of Java’s ciphers', 'SSL', stores.ca),
+      tls('a trusted client certificate', 'MTLS', stores.ca, stores.client),
+      sasl('the right password', 'SASL_SSL', 'PLAIN', 'alice', 'wonderland'),
+      sasl('the right password', 'SASL_PLAINTEXT', 'SCRAM-SHA-256', 'bob', 'second'),
+      sasl('the right password', 'SASL_SSL', 'SCRAM-SHA-512', 'bob', 'second'),
+    ]),
+    ...expecting(REFUSED_BY_TLS, [
+      tls('TLS with a certificate of an untrusted authority', 'SSL', stores.otherCa),
+      tls('no client certificate', 'MTLS', stores.ca),
+      tls('an untrusted client certificate', 'MTLS', stores.ca, stores.untrustedClient),
+    ]),
+    ...expecting(REFUSED_BY_SASL, [
+      sasl('a wrong password', 'SASL_SSL', 'PLAIN', 'alice', 'other'),
+      sasl('the password before its change', 'SASL_SSL', 'SCRAM-SHA-512', 'bob', 'first'),
+      sasl('an unknown user', 'SASL_PLAINTEXT', 'SCRAM-SHA-256', 'nobody', 'second'),
+    ]),
   ];
 }
 
@@ -188,46 +201,66 @@ async function results(command: string, args: readonly string[], list: readonly 
 
 const java = ['-cp', await compiledJava([fileHere('SecurityClient.java')]), 'SecurityClient'];
 const python = await confluentRegistryPython();
-const outcomes = new Map<BrokerKind, Map<string, string>>();
-for (const kind of ['ottla', 'apache'] as const) {
-  const { broker, ports } = await start(kind);
+
+interface Outcome {
+  readonly name: string;
+  readonly result: string;
+  readonly expected: RegExp;
+}
+
+async function connectAll(broker: Broker, ports: Ports): Promise<Outcome[]> {
   const list = cases(ports);
   const users = ['first', 'second'].map((password) => ({
-    config: { 'bootstrap.servers': broker.address },
-    user: 'bob',
-    password,
+    name: `a user gets its ${password} password`,
+    expected: ACCEPTED,
+    entry: { config: { 'bootstrap.servers': broker.address }, user: 'bob', password },
   }));
-  const unsecured = `${jaas}.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="dev";`;
-  const bearer = {
+  const config = {
     'bootstrap.servers': `127.0.0.1:${ports.SASL_PLAINTEXT}`,
     'security.protocol': 'SASL_PLAINTEXT',
     'sasl.mechanism': 'OAUTHBEARER',
-    'sasl.jaas.config': unsecured,
+    'sasl.jaas.config': `${jaas}.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="dev";`,
   };
-  const found = new Map<string, string>();
-  const forJava = [...users, { config: bearer }, ...list.map((each) => ({ config: each.java }))];
-  const [first, second, oauth, ...others] = await results('java', java, forJava);
-  found.set('java: users are created', `${first} ${second}`).set('java: OAUTHBEARER, unsecured', `${oauth}`);
-  others.forEach((result, i) => found.set(`java: ${list[i]?.name}`, result));
+  const forJava = [
+    ...users,
+    { name: 'OAUTHBEARER, unsecured', expected: ACCEPTED, entry: { config } },
+    ...list.map((each) => ({ ...each, entry: { config: each.java } })),
+  ];
+  const byJava = await results(
+    'java',
+    java,
+    forJava.map(({ entry }) => entry),
+  );
   const byPython = await results(
     python,
     [fileHere('client.py')],
     list.map((each) => ({ config: each.librdkafka })),
   );
-  byPython.forEach((result, i) => found.set(`librdkafka: ${list[i]?.name}`, result));
-  outcomes.set(kind, found);
-  if (kind === 'ottla') await testOverload(broker, ports);
-  await broker.dispose();
+  return [
+    ...forJava.map(({ name, expected }, i) => ({ name: `java: ${name}`, result: byJava[i] ?? '', expected })),
+    ...list.map(({ name, expected }, i) => ({ name: `librdkafka: ${name}`, result: byPython[i] ?? '', expected })),
+  ];
 }
-/**
- * Results of Ottla that differ from Apache Kafka's. Node closes the connection of a client with an untrusted certificate without a TLS alert
- * (docs/operating/security.md), so the client retries until its timeout.
- */
-const intendedDifferences = new Map([['java: an untrusted client certificate', 'TimeoutException']]);
-for (const [name, result] of outcomes.get('ottla') ?? [])
-  await tally.check(`${name}: ${result}`, () =>
-    deepStrictEqual(result, intendedDifferences.get(name) ?? outcomes.get('apache')?.get(name)),
-  );
+
+const ottla = await start('ottla');
+const outcomes = await connectAll(ottla.broker, ottla.ports);
+for (const { name, result, expected } of outcomes)
+  await tally.check(`${name}: ${result}`, () => match(result, expected));
+await testOverload(ottla.broker, ottla.ports);
+await ottla.broker.dispose();
+
+if (long) {
+  const { broker, ports } = await start('apache');
+  const original = await connectAll(broker, ports);
+  await broker.dispose();
+  // Node closes the connection of a client with an untrusted certificate without a TLS alert (docs/operating/security.md), so the
+  // client retries until its timeout.
+  const intendedDifferences = new Map([['java: an untrusted client certificate', 'TimeoutException']]);
+  for (const [i, { name, result }] of outcomes.entries())
+    await tally.check(`${name}: the result is Apache Kafka's`, () =>
+      deepStrictEqual(result, intendedDifferences.get(name) ?? original[i]?.result),
+    );
+}
 
 /** Tests that the broker responds to other clients, and uses little memory, during incomplete handshakes and many wrong passwords. */
 async function testOverload(broker: Broker, ports: Ports): Promise<void> {

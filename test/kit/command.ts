@@ -1,6 +1,6 @@
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { copyFileSync, cpSync, existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -15,16 +15,20 @@ export const COMMAND = builtCommand();
 function builtCommand(): string {
   const sources = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' }).map((path) => `src/${path}`);
   const changes = [...sources, 'scripts/bundles.mjs', 'package.json'].map((path) => statSync(join(root, path)).mtimeMs);
-  const build = join(builds, String(Math.trunc(Math.max(...changes))));
-  if (!existsSync(build)) makeBuild(build);
+  const changedMs = Math.max(...changes);
+  const build = join(builds, String(Math.trunc(changedMs)));
+  if (!existsSync(build)) makeBuild(build, changedMs);
   return join(build, 'cli/main.js');
 }
 
-function makeBuild(build: string): void {
+function makeBuild(build: string, changedMs: number): void {
   const old = existsSync(builds) ? readdirSync(builds).filter((name) => /^\d+$/.test(name)) : [];
   const fresh = `${build}.${process.pid}`;
   const script = `import { writeBundles } from './scripts/bundles.mjs'; await writeBundles(process.argv[1]);`;
-  execFileSync(process.execPath, ['--input-type=module', '--eval', script, fresh], { cwd: root });
+  const builtMs = statSync(join(root, 'dist/cli/main.js'), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  // A copy, because `npm run build` can replace dist/ during the tests.
+  if (builtMs > changedMs) cpSync(join(root, 'dist'), fresh, { recursive: true });
+  else execFileSync(process.execPath, ['--input-type=module', '--eval', script, fresh], { cwd: root });
   copyFileSync(join(root, 'package.json'), join(builds, 'package.json'));
   try {
     renameSync(fresh, build);
