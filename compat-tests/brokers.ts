@@ -248,13 +248,17 @@ function isDead(pid: number): boolean {
   }
 }
 
-/** Returns a port of 127.0.0.1 that is currently free. */
+const givenPorts = new Set<number>();
+
+/** Returns a port of 127.0.0.1 that is currently free, and that no earlier call has returned: its user may not listen yet. */
 export async function freePort(): Promise<number> {
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const address = server.address();
   await new Promise((resolve) => server.close(resolve));
   if (address === null || typeof address === 'string') throw new Error('no free port');
+  if (givenPorts.has(address.port)) return freePort();
+  givenPorts.add(address.port);
   return address.port;
 }
 

@@ -207,7 +207,13 @@ public final class Clients {
 
     private boolean hasUnfinishedTransaction() throws Exception {
         var unfinished = List.of(TransactionState.ONGOING, TransactionState.PREPARE_COMMIT, TransactionState.PREPARE_ABORT);
-        return !admin.listTransactions(new ListTransactionsOptions().filterStates(unfinished)).all().get().isEmpty();
+        try {
+            return !admin.listTransactions(new ListTransactionsOptions().filterStates(unfinished)).all().get().isEmpty();
+        } catch (ExecutionException unknown) {
+            // The admin client cannot repeat this request for a single broker, and fails if one has closed its connection.
+            log("asks again after " + unknown);
+            return true;
+        }
     }
 
     /** Returns a hash of a record with its partition and offset. */
