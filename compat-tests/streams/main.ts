@@ -73,10 +73,27 @@ async function untilSumsAreComplete(broker: Broker, results: Results, limitMs: n
     if (countOf(balances) >= countOf(results.balances) && countOf(turnover) >= countOf(results.turnover)) return;
     if (Date.now() > deadline)
       throw new Error(
-        `the sums include ${countOf(balances)} and ${countOf(turnover)} of ${results.paid.size} paid orders`,
+        `the sums include ${countOf(balances)} and ${countOf(turnover)} of ${results.paid.size} paid orders; ` +
+          (await describeMissing(broker, results)),
       );
     await sleep(500);
   }
+}
+
+/** Tells a stuck task, whose orders are the last of one partition, from lost results, and those from a wrongly aborted transaction. */
+async function describeMissing({ address }: Broker, results: Results): Promise<string> {
+  const keysOf = (records: readonly ReadRecord[]): Set<string> => new Set(records.map(({ key }) => key));
+  const committed = keysOf(await readTopic(address, 'paid'));
+  const written = keysOf(await readTopic(address, 'paid', 'read_uncommitted'));
+  const missing = (await readTopic(address, 'orders')).filter(
+    ({ key }) => results.paid.has(key) && !committed.has(key),
+  );
+  const places = [...new Set(missing.map(({ partition }) => partition))].map((partition) => {
+    const offsets = missing.filter((each) => each.partition === partition).map(({ offset }) => offset);
+    return `${offsets.length} at the offsets ${offsets[0]} to ${offsets.at(-1)} of orders-${partition}`;
+  });
+  const uncommitted = missing.filter(({ key }) => written.has(key)).length;
+  return `the join lacks ${places.join(', ') || 'none'}, of which ${uncommitted} were written without a commit`;
 }
 
 /** The number of orders that are included in sums. */
