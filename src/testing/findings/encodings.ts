@@ -16,7 +16,7 @@ import { registryOf } from '../records/registry-access.ts';
 import type { CheckContext } from './check.ts';
 import { FIXES } from './fixes.ts';
 import type { Report } from './report.ts';
-import { cursorOf, placeName, type StoredRecords } from './stored-records.ts';
+import { cursorOf, placeName, type Place, type StoredRecords } from './stored-records.ts';
 import { subjectTimes, type SubjectTimes } from './subject-times.ts';
 import type { WrittenRange } from './written-range.ts';
 
@@ -58,7 +58,18 @@ export class Encodings {
 
   /** Whether a schema may be registered. */
   get isUsed(): boolean {
-    return this.hasRegistry && this.#nodes.latestImage?.topics.byName(SCHEMAS_TOPIC) !== undefined;
+    return this.#schemas !== undefined;
+  }
+
+  get schemasEnd(): number | undefined {
+    const schemas = this.#schemas;
+    return schemas && this.#stored.logOf(schemas)?.logEndOffset;
+  }
+
+  /** The partition with the registry's log. */
+  get #schemas(): Place | undefined {
+    const topic = this.hasRegistry ? this.#nodes.latestImage?.topics.byName(SCHEMAS_TOPIC) : undefined;
+    return topic && { topic, partition: 0 };
   }
 
   get isDue(): boolean {
@@ -109,8 +120,8 @@ export class Encodings {
   }
 
   #subjectTimes(): ReadonlyMap<string, SubjectTimes> {
-    const topic = this.#nodes.latestImage?.topics.byName(SCHEMAS_TOPIC);
-    const log = topic && this.#stored.readableLogOf({ topic, partition: 0 });
+    const schemas = this.#schemas;
+    const log = schemas && this.#stored.readableLogOf(schemas);
     if (log === undefined) throw new Error(`${SCHEMAS_TOPIC} could not be read`);
     return subjectTimes(log);
   }

@@ -113,6 +113,7 @@ export class Writes implements Check {
   /** @param result undefined before the append of a request that gets no response */
   #written({ topicData }: ProduceRequest, request: SeenRequest, result: unknown): void {
     const { stored } = this.#context;
+    const { schemasEnd } = this.#encodings;
     for (const named of topicData) {
       const topic = stored.topicOf(named);
       if (topic === undefined) continue;
@@ -127,9 +128,13 @@ export class Writes implements Check {
         if (from === undefined || from < Math.max(logStartOffset, 0) || batch === undefined) continue;
         const to = from + batch.recordCount;
         const last = written.last[partition];
-        const follows = last?.request.link === request.link && last.layout === layout && from >= last.from;
+        const follows =
+          last?.request.link === request.link &&
+          last.layout === layout &&
+          last.schemasEnd === schemasEnd &&
+          from >= last.from;
         if (follows && from <= last.to) last.to = Math.max(last.to, to);
-        else this.#add(written, { topic, partition, from, to, request, layout });
+        else this.#add(written, { topic, partition, from, to, request, layout, schemasEnd });
       }
     }
   }

@@ -16,4 +16,6 @@ export interface WrittenRange extends Place {
   readonly request: SeenRequest;
   /** Undefined if the keys of these records say nothing. */
   readonly layout: Layout | undefined;
+  /** The end offset of the registry's log at the write. A range ends when that changes, because subjects may have changed. */
+  readonly schemasEnd: number | undefined;
 }

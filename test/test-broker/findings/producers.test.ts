@@ -428,6 +428,8 @@ describe('wrong-encoding', () => {
     { steps: ['register', 'plain', 'delete', 'purge'], expected: ['error wrong-encoding'] },
     { steps: ['register', 'framed', 'delete', 'purge'], expected: [] },
     { steps: ['register', 'delete', 'plain'], expected: [] },
+    { steps: ['register', 'framed', 'delete', 'plain'], expected: [] },
+    { steps: ['plain', 'register', 'plain'], expected: ['error wrong-encoding', 'warning wrong-encoding'] },
   ] as const)('after $steps there is $expected', async ({ steps, expected }) => {
     const started = await broker({ schemaRegistry: true, topics: ['orders'] });
     const producer = await new Clients(started).producer();
