@@ -11,9 +11,15 @@ import {
 import { connectTcp } from '../../src/network/index.ts';
 import { httpTransport, RegistryClient, Serde } from '../../src/serde/index.ts';
 
-/** Go writes the fields of a dynamic Protobuf message in a random order, so the other libraries check the order. */
-const hexOf = (topic: string, bytes: Buffer): string =>
-  (topic === 'go-protobuf' ? Buffer.from(bytes).sort() : bytes).toString('hex');
+/** The magic byte, the schema id and the index of the first message. */
+const PROTOBUF_HEADER_BYTES = 6;
+
+/** Go writes the fields of a dynamic Protobuf message in a random order, so for Go the bytes after the header are sorted. */
+function hexOf(topic: string, bytes: Buffer): string {
+  const copy = Buffer.from(bytes);
+  if (topic === 'go-protobuf') copy.subarray(PROTOBUF_HEADER_BYTES).sort();
+  return copy.toString('hex');
+}
 
 /** Decodes every value that the libraries have produced, and checks that encoding it again gives the same bytes. */
 export async function checkSameBytes(bootstrapServers: string, url: string): Promise<void> {
