@@ -211,7 +211,7 @@ public final class Clients {
             return !admin.listTransactions(new ListTransactionsOptions().filterStates(unfinished)).all().get().isEmpty();
         } catch (ExecutionException unknown) {
             // The admin client cannot repeat this request for a single broker, and fails if one has closed its connection.
-            log("asks again after " + unknown);
+            log("lists the transactions again after " + unknown);
             return true;
         }
     }

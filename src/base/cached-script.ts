@@ -22,7 +22,7 @@ export class CachedScript {
   #isCacheSettled: boolean;
 
   constructor(source: string, path: string, cachePath: string) {
-    const cachedData = readIfThere(cachePath);
+    const cachedData = ignoringFileError(() => diskFileSystem.readFile(cachePath));
     this.#script = new Script(source, { filename: path, ...(cachedData && { cachedData }) });
     this.#path = path;
     this.#cachePath = cachePath;
@@ -62,8 +62,6 @@ export class CachedScript {
     ignoringFileError(() => diskFileSystem.remove(fresh));
   }
 }
-
-const readIfThere = (path: string): Buffer | undefined => ignoringFileError(() => diskFileSystem.readFile(path));
 
 function ignoringFileError<T>(work: () => T): T | undefined {
   try {

@@ -449,8 +449,9 @@ export class LogDirectory {
       const start = log.startAfterRetention(now);
       // A single segment needs no checkpoint.
       if (start === undefined) this.#retiredSegments += log.deleteOldSegments(now);
-      else for (const each of [starts, plannedStarts]) each.set(log, start);
+      else starts.set(log, start);
     }
+    for (const [log, start] of starts) plannedStarts.set(log, start);
     if (plannedStarts.size > 0) await this.checkpointLogStartsLater();
     this.#deleteExpired(now, (log) => starts.get(log) ?? -1);
     if (this.#isDeletingCopied) return;

@@ -17,7 +17,7 @@ export interface Check {
   closed?(link: Link): void;
   /** Reports what needs the logs. Called when findings are asked for, and before records are deleted. */
   inspect?(): void;
-  /** Reports for good what `standing` can no longer see when these topics are deleted. */
+  /** Stores the findings of `standing` that the deletion of these topics would hide. */
   beforeDeletion?(topicIds: ReadonlySet<string>): void;
   /** Adds the findings that hold now, and can end. */
   standing?(report: Report): void;

@@ -166,7 +166,7 @@ export class Members implements Check {
     return true;
   }
 
-  /** Says that members are unknown. */
+  /** Reports `incomplete` for each kind of finding that depends on the members of groups. */
   blind(reason: string): void {
     for (const kind of ['poll-interval-exceeded', 'left-without-leaving', 'skipped-records'] as const)
       this.#context.report.blind(kind, reason);

@@ -1,5 +1,5 @@
 /**
- * Finds a function that selects nothing because it gives no verdict, such as `(it) => it.value.drink` or
+ * Finds a function that selects nothing because it returns undefined, such as `(it) => it.value.drink` or
  * `(it) => expect(it.value).toBe('tea')`. Undefined is also the result of right functions, such as `(it) => it.key?.startsWith('a')`.
  */
 import { isPlainObject } from '../../serde/index.ts';
@@ -15,7 +15,7 @@ const MAX_RECORDS = 100;
 const MAY_FIND_NOTHING =
   /\b(if|switch|catch|undefined)\b|void 0|\[\s*[a-z]|\.(find|findLast|get|at)\(|parse|\)(\.\w+)+\b(?![.(])|\)\?\./i;
 
-/** Whether a function passes a variable to another one, whose source is unknown and can be like the one above. */
+/** Whether a function passes a variable to another function. The source of that one is unknown, so undefined can be its right result. */
 function usesHelper(source: string): boolean {
   const body = source.slice(source.search(/=>|\)\s*\{/) + 1);
   return /(?<=[\w$)])(?<!expect\)?)\(\s*[a-z_$]/i.test(body);

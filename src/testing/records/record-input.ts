@@ -41,16 +41,15 @@ export function kindOf(value: unknown): string {
 /** The declaration of a private field of instances in the source of a class. */
 const PRIVATE_FIELD = /[{};\n]\s*#[\w$]+\s*[;=\n]/;
 
-/** An instance of a class that keeps data in private fields. The prototype of a plain object has no prototype. */
-function isOpaque(value: object): boolean {
-  let prototype = Object.getPrototypeOf(value) as object | null;
-  for (
-    ;
-    prototype !== null && Object.getPrototypeOf(prototype) !== null;
-    prototype = Object.getPrototypeOf(prototype) as object
-  )
-    if (Object.keys(value).length === 0 || PRIVATE_FIELD.test(String(prototype.constructor))) return true;
-  return false;
+/** An instance of a class that keeps data in private fields. */
+const isOpaque = (value: object): boolean =>
+  classesOf(value).some((source) => Object.keys(value).length === 0 || PRIVATE_FIELD.test(source));
+
+/** The sources of a value's class and its base classes. The prototype of a plain object has no prototype. */
+function classesOf(value: object): string[] {
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  if (prototype === null || Object.getPrototypeOf(prototype) === null) return [];
+  return [String(prototype.constructor), ...classesOf(prototype)];
 }
 
 /** Kinds whose JSON is `{}`, whatever they contain. */

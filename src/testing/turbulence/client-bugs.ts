@@ -16,7 +16,7 @@ export class ClientBugs {
     this.#hasSeenLibrdkafka ||= libraryOf(connection.clientSoftware.name) === 'librdkafka';
   }
 
-  /** The effect, or a milder one. */
+  /** Returns the effect, or a replacement if it would trigger a bug of the client. */
   harmless(effect: FaultEffect, exchange: Exchange): FaultEffect {
     // librdkafka 2.16.0 never reads a partition whose OffsetFetch got NOT_COORDINATOR. A move affects other groups too, so only
     // this request gets the error, as if the coordinator had moved away and back.
