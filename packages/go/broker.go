@@ -68,7 +68,7 @@ func (b *Broker) checkAtEnd() error {
 	return nil
 }
 
-// Log returns the last lines that the process has printed.
+// Log returns the last lines that the broker has printed.
 func (b *Broker) Log() string { return b.process.output() }
 
 // Warnings returns all that the broker has said about probable mistakes of the test, such as a misspelt config. They

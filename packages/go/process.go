@@ -15,10 +15,10 @@ import (
 	"time"
 )
 
-const (
-	stopLimit = 30 * time.Second
-	keptLines = 200
-)
+const keptLines = 200
+
+// A process that does not react in this time is killed.
+var stopLimit = 30 * time.Second
 
 var (
 	controlLine = regexp.MustCompile(`^Control API: (http://[^/]+)`)
@@ -26,10 +26,18 @@ var (
 	brokerVariable = regexp.MustCompile(`^(KAFKA_|OTTLA_|SCHEMA_REGISTRY_|CLUSTER_ID=|NODE_OPTIONS=)`)
 )
 
-// process is "ottla start" with a control API. It ends with its standard input, so also when the tests are killed.
+// channel leads to a broker: the pipes of a process of its own, or a connection to a shared process.
+type channel struct {
+	output     io.Reader
+	closeInput func() error
+	// release is called after the end of the output.
+	release func() error
+	owner   *os.Process
+}
+
+// process is "ottla start" with a control API. It ends with its input, so also when the tests are killed.
 type process struct {
-	command *exec.Cmd
-	input   io.Closer
+	channel *channel
 	// controlURL is set before ready is closed.
 	controlURL string
 	ready      chan struct{}
@@ -57,29 +65,46 @@ func startProcess(ctx context.Context, flags []string) (*process, error) {
 	command.Env = slices.DeleteFunc(os.Environ(), func(variable string) bool {
 		return brokerVariable.MatchString(variable) && !strings.HasPrefix(variable, "OTTLA_CACHE_DIR=")
 	})
-	input, err := command.StdinPipe()
+	if shared := requestBroker(ctx, command); shared != nil {
+		// A broker that ends before it is ready needs a process of its own, which also reports a failure.
+		if p, err := follow(ctx, shared); err != nil || p.isReady() {
+			return p, err
+		}
+	}
+	input, output, err := startWithPipes(command)
 	if err != nil {
 		return nil, fmt.Errorf("ottla: %w", err)
 	}
-	output, err := command.StdoutPipe()
-	if err != nil {
-		return nil, fmt.Errorf("ottla: %w", err)
+	p, err := follow(ctx, &channel{output, input.Close, command.Wait, command.Process})
+	if err == nil && !p.isReady() {
+		return nil, fmt.Errorf("ottla did not start (%v):\n%s", command.ProcessState, p.output())
+	}
+	return p, err
+}
+
+func startWithPipes(command *exec.Cmd) (input io.WriteCloser, output io.ReadCloser, err error) {
+	if input, err = command.StdinPipe(); err != nil {
+		return nil, nil, err
+	}
+	if output, err = command.StdoutPipe(); err != nil {
+		return nil, nil, err
 	}
 	command.Stderr = command.Stdout
-	if err := command.Start(); err != nil {
-		return nil, fmt.Errorf("ottla: %w", err)
-	}
-	p := &process{command: command, input: input, ready: make(chan struct{}), ended: make(chan struct{})}
-	go p.read(output)
+	return input, output, command.Start()
+}
+
+// follow returns when the broker is ready or has ended.
+func follow(ctx context.Context, channel *channel) (*process, error) {
+	p := &process{channel: channel, ready: make(chan struct{}), ended: make(chan struct{})}
+	go p.read(channel.output)
 	select {
 	case <-p.ready:
-		return p, nil
 	case <-p.ended:
-		return nil, fmt.Errorf("ottla did not start (%v):\n%s", command.ProcessState, p.output())
 	case <-ctx.Done():
 		p.stop()
 		return nil, fmt.Errorf("ottla did not start: %w\n%s", ctx.Err(), p.output())
 	}
+	return p, nil
 }
 
 // read follows the output until the process has ended.
@@ -104,7 +129,7 @@ func (p *process) read(output io.Reader) {
 		}
 	}
 	// The output has the reason for a failure.
-	_ = p.command.Wait()
+	_ = p.channel.release()
 }
 
 func (p *process) output() string {
@@ -122,9 +147,12 @@ func (p *process) warn(warnings []string) {
 	}
 }
 
-func (p *process) hasEnded() bool {
+func (p *process) isReady() bool  { return isClosed(p.ready) }
+func (p *process) hasEnded() bool { return isClosed(p.ended) }
+
+func isClosed(signal chan struct{}) bool {
 	select {
-	case <-p.ended:
+	case <-signal:
 		return true
 	default:
 		return false
@@ -133,11 +161,11 @@ func (p *process) hasEnded() bool {
 
 // stop waits until the process has ended. Closing and killing fail only if it already has.
 func (p *process) stop() {
-	_ = p.input.Close()
+	_ = p.channel.closeInput()
 	select {
 	case <-p.ended:
 	case <-time.After(stopLimit):
-		_ = p.command.Process.Kill()
+		_ = p.channel.owner.Kill()
 		<-p.ended
 	}
 	_ = os.RemoveAll(p.keys)

@@ -46,7 +46,7 @@ export function consoleCommand({ defineOn, registryUrlOf, UsageError }: typeof C
       consoleConnect: connect,
     };
     const { logger } = openLog({ logLevel: 'info' }, undefined);
-    const url = await listenForBrowsers(flags, { target: () => target, logger }, DEFAULT_CONSOLE_PORT);
+    const { url } = await listenForBrowsers(flags, { target: () => target, logger }, DEFAULT_CONSOLE_PORT);
     const isLocal = isLoopback(host || 'localhost');
     if (asks && !isLocal)
       session.output.note('Passwords reach the console without TLS: put a proxy with TLS before it.');

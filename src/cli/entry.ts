@@ -73,6 +73,6 @@ else
   runCached(fileURLToPath(new URL('.', import.meta.url)), {
     withTestBroker:
       process.argv[2] === 'run' ||
-      (process.argv[2] === 'start' && process.argv.some((word) => /^--control(=|$)/.test(word))),
+      (process.argv[2] === 'start' && process.argv.some((word) => /^--(control|on-request)(=|$)/.test(word))),
     onLoaded: setFlagsOfStart,
   });

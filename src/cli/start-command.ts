@@ -9,6 +9,7 @@ import {
   LOG_FORMATS,
   MAX_BROKERS,
   MAX_CONTROLLERS,
+  serveRequests,
   type LaunchOptions,
   type TestKit,
 } from '../launch/index.ts';
@@ -105,6 +106,7 @@ export function startCommand(): Command {
       '--stop-with-stdin',
       'stop when standard input is closed, for example because the test that started the broker was killed',
     )
+    .addOption(new Option('--on-request', 'start the brokers that the packages for other languages request').hideHelp())
     .addOption(
       new Option('--log-level <level>', 'lowest level of messages to log')
         .choices(['debug', 'info', 'warn', 'error'])
@@ -121,12 +123,28 @@ export function startCommand(): Command {
     .action((_: unknown, command: Command) => {
       const [argument] = command.args;
       if (argument !== undefined) command.error(refusalOf(argument));
+      if (command.getOptionValue('onRequest') === true) {
+        if (process.argv.length > 4)
+          command.error('error: --on-request takes no other flags: each request has its own');
+        return serveRequests({ readFlags, testKit, warnings: unknownVariables(process.env) });
+      }
       const options = launchOptions(command);
       for (const name of ['turbulence', 'faults'] as const)
         if (options[name] !== undefined && options.control === undefined)
           command.error(`error: --${name} is for tests: add --control 127.0.0.1:0, or use ottla run`);
       return launch(options, testKit, unknownVariables(process.env));
     });
+}
+
+/** Undefined for flags with which the command would end at once. */
+function readFlags(flags: readonly string[]): LaunchOptions | undefined {
+  const ignore = (): void => {};
+  const command = startCommand().exitOverride().configureOutput({ writeOut: ignore, writeErr: ignore }).action(ignore);
+  try {
+    return launchOptions(command.allowExcessArguments(false).parse(flags, { from: 'user' }));
+  } catch {
+    return undefined;
+  }
 }
 
 /** Ends the command if its flags contradict each other. */

@@ -1,6 +1,7 @@
 /** Starts nodes: a plan says what to start, a runner starts it, and one ending follows. The test kit uses the same plans. */
 export { DEFAULT_CONSOLE_PORT, listenForBrowsers } from './ending/start-console.ts';
 export { launch } from './launch.ts';
+export { serveRequests } from './on-request/serve-requests.ts';
 export {
   clusterFolders,
   CONTROLLER_ID,

@@ -1,7 +1,7 @@
 import { systemClock, systemRandom } from '../base/index.ts';
 import { useLightHttpClasses } from '../http/index.ts';
 import { openImage } from './container/image-start.ts';
-import { finishStart, type OnReady } from './ending/finish-start.ts';
+import { finishStart } from './ending/finish-start.ts';
 import type { LaunchOptions } from './plan/start-options.ts';
 import { readStartPlan, type StartPlan } from './start-plan.ts';
 import { openLog } from './process/open-log.ts';
@@ -12,7 +12,7 @@ import { runInChildren } from './runners/in-children.ts';
 import { runInProcess } from './runners/in-process.ts';
 import { removeSecretsFile } from './runners/secrets-file.ts';
 import { findSupervisor } from './runners/supervisor.ts';
-import type { Host, Running, TestKit } from './running.ts';
+import type { Host, Running, RunningBrokers, TestKit } from './running.ts';
 
 /**
  * Runs a broker, a controller or a local cluster until the process is stopped.
@@ -23,7 +23,7 @@ export async function launch(
   options: LaunchOptions,
   testKit: TestKit,
   warnings: readonly string[],
-  onReady?: OnReady,
+  onReady?: (plan: StartPlan, running: RunningBrokers, stopping: Stopping, readyMessage: string) => void,
 ): Promise<void> {
   const supervisor = findSupervisor();
   const { logger, forBroker } = openLog(options, supervisor && { broker: supervisor.nodeId });
@@ -39,8 +39,11 @@ export async function launch(
     if (options.writeProperties !== undefined) return container?.writeProperties(options.writeProperties);
     const plan = await readStartPlan(options, container, logger);
     const environment = { fs: plan.fs, clock: systemClock, random: systemRandom, ...forBroker };
-    const host = { environment, logger, stopping, testKit };
-    await finishStart(plan, await run(plan, host), host, supervisor, onReady);
+    const host = { environment, logger, stopping, testKit, startedMs: 0 };
+    await finishStart(plan, await run(plan, host), host, supervisor, (running, message) => {
+      if (onReady === undefined) process.stdout.write(message);
+      else onReady(plan, running, stopping, message);
+    });
   } catch (error) {
     if (!isUserError(error)) throw error;
     exitWith(error);

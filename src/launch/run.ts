@@ -21,7 +21,7 @@ export async function runWithBrokers(given: LaunchOptions, words: readonly strin
   const inherited = { ...process.env };
   for (const name of Object.keys(inherited)) if (OF_APPLICATION.test(name)) Reflect.deleteProperty(process.env, name);
   const options = withDefaults(given);
-  await launch(options, testKit, [], (plan, running, { stopping }, readyMessage) => {
+  await launch(options, testKit, [], (plan, running, stopping, readyMessage) => {
     // Standard output belongs to the command.
     if (isVerbose(options)) process.stderr.write(readyMessage);
     const { host, token } = options.control;

@@ -14,7 +14,9 @@ export interface Host {
   readonly environment: Environment;
   /** For the messages of the command itself. */
   readonly logger: Logger;
-  readonly stopping: Stopping;
+  readonly stopping: Pick<Stopping, 'started' | 'waitFor' | 'isRequested'>;
+  /** When the start began, by `systemClock.elapsed`. */
+  readonly startedMs: number;
   readonly testKit: TestKit;
 }
 

@@ -1,6 +1,7 @@
 /** The steps that follow every runner: contents, console, ready message and warnings. */
 import { systemClock, type Logger } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
+import type { OpenConsole } from '../../console/index.ts';
 import { unreachable } from '../../server/index.ts';
 import { writeImageState } from '../container/image-state.ts';
 import { warnOfLowerMinIsr } from '../runners/cluster-controller.ts';
@@ -8,42 +9,40 @@ import type { Supervisor } from '../runners/supervisor.ts';
 import type { Host, Running, RunningBrokers } from '../running.ts';
 import type { StartPlan } from '../start-plan.ts';
 import { controllerReadyMessage, readyMessage } from './ready-message.ts';
-import { startConsole } from './start-console.ts';
-
-/** Called when clients can connect. */
-export type OnReady = (plan: StartPlan, running: RunningBrokers, host: Host, readyMessage: string) => void;
-
-const printMessage: OnReady = (_plan, _running, _host, message) => void process.stdout.write(message);
+import { startConsole, type StartedConsole } from './start-console.ts';
 
 /**
- * Closes the nodes if a step fails.
+ * Resolves to the console, if one is open. Closes the nodes if a step fails.
  * @param supervisor gets a message instead of the user, if this process is a broker of a local cluster
+ * @param onReady called when clients can connect
  */
 export async function finishStart(
   plan: StartPlan,
   running: Running,
   host: Host,
   supervisor: Supervisor | undefined,
-  onReady = printMessage,
-): Promise<void> {
+  onReady: (running: RunningBrokers, readyMessage: string) => void,
+): Promise<OpenConsole | undefined> {
   const { settings, container } = plan;
-  const { logger, stopping } = host;
+  const { logger, stopping, startedMs } = host;
   if (!('brokers' in running)) {
-    process.stdout.write(controllerReadyMessage(plan, running.controllerPort, systemClock.elapsed()));
-    return container?.started(settings, undefined);
+    process.stdout.write(controllerReadyMessage(plan, running.controllerPort, systemClock.elapsed() - startedMs));
+    container?.started(settings, undefined);
+    return undefined;
   }
   const { single } = running;
+  let webConsole: StartedConsole | undefined;
   try {
     await loadContents(plan, running, host);
-    if (stopping.isRequested) return;
+    if (stopping.isRequested) return undefined;
     if (single !== undefined && supervisor !== undefined) supervisor.ready(single);
     else {
       if (single !== undefined) warnOfLowerMinIsr(single.image(), settings.config, logger);
-      const consoleLines = await startConsole(plan, running, logger);
-      const message = await readyMessage(plan, running, consoleLines, systemClock.elapsed());
-      onReady(plan, running, host, message);
+      webConsole = await startConsole(plan, running, logger);
+      onReady(running, await readyMessage(plan, running, webConsole?.lines ?? [], systemClock.elapsed() - startedMs));
     }
   } catch (error) {
+    await webConsole?.close();
     await running.close();
     throw error;
   }
@@ -54,12 +53,13 @@ export async function finishStart(
     logger.warn(`the data folder keeps its cluster id ${keptId}; ${clusterId} applies only to new folders`);
   if (single === undefined) {
     if (plan.options.image !== undefined) writeImageState(process.env, settings, running.brokers, logger);
-    return;
+    return webConsole;
   }
   container?.started(settings, single);
   // Without a file or this config, the advertised host is localhost.
   if (plan.options.properties !== undefined || config.isSet('advertised.listeners'))
     void warnOfUnreachable(single, logger);
+  return webConsole;
 }
 
 async function loadContents(

@@ -1,5 +1,5 @@
 import { isError, type Logger } from '../../base/index.ts';
-import { needsTls, openConsole, type ConsoleTarget } from '../../console/index.ts';
+import { needsTls, openConsole, type ConsoleTarget, type OpenConsole } from '../../console/index.ts';
 import { isLoopback, type HttpSecurity } from '../../http/index.ts';
 import { ListenError } from '../../server/index.ts';
 import type { ConsoleFlags } from '../plan/start-options.ts';
@@ -16,8 +16,12 @@ interface Served {
   readonly secure?: HttpSecurity['secure'];
 }
 
-/** Resolves to the URL. Rejects with ListenError. The console stays open until the process ends. */
-export async function listenForBrowsers(flags: ConsoleFlags, served: Served, defaultPort: number): Promise<string> {
+/** Rejects with ListenError. */
+export async function listenForBrowsers(
+  flags: ConsoleFlags,
+  served: Served,
+  defaultPort: number,
+): Promise<OpenConsole> {
   const { consoleHost, consolePort, consoleOrigin: allowedOrigins = [] } = flags;
   const address = { host: consoleHost || 'localhost', port: consolePort ?? defaultPort };
   const target = (): ConsoleTarget => ({
@@ -26,41 +30,47 @@ export async function listenForBrowsers(flags: ConsoleFlags, served: Served, def
     connectUrl: flags.consoleConnect,
   });
   try {
-    const { url } = await openConsole({
+    const opened = await openConsole({
       ...served,
       target,
       ...address,
       allowedOrigins,
       mayMove: consolePort === undefined,
     });
-    return url.replace(/\/\/(0\.0\.0\.0|\[::\]):/, '//localhost:');
+    return { ...opened, url: opened.url.replace(/\/\/(0\.0\.0\.0|\[::\]):/, '//localhost:') };
   } catch (cause) {
     throw new ListenError({ name: 'console', ...address }, cause as NodeJS.ErrnoException);
   }
 }
 
-/** Resolves to the lines of the ready message. Rejects with ListenError only for an address that the user chose. */
+export interface StartedConsole extends OpenConsole {
+  /** For the ready message. */
+  readonly lines: readonly string[];
+}
+
+/** Rejects with ListenError only for an address that the user chose. */
 export async function startConsole(
   { options: flags, settings }: StartPlan,
   { security, consoleTarget: target }: RunningBrokers,
   logger: Logger,
-): Promise<string[]> {
-  if (flags.console === false) return [];
+): Promise<StartedConsole | undefined> {
+  if (flags.console === false) return undefined;
   const isLocal = isLoopback(flags.consoleHost || 'localhost');
   const endpoint = { host: '', port: 0, hasTls: needsTls(settings, isLocal), hasUsers: false };
   try {
     const secure = endpoint.hasTls ? (await security(endpoint))?.secure : undefined;
     // Brokers on free ports run side by side, so none takes the usual port.
     const defaultPort = settings.listeners[0]?.port === 0 ? 0 : DEFAULT_CONSOLE_PORT;
-    const url = await listenForBrowsers(flags, { target, logger, secure }, defaultPort);
+    const opened = await listenForBrowsers(flags, { target, logger, secure }, defaultPort);
     const isOpen =
       (!isLocal || hasSecurity(settings)) &&
       !httpRequiresSignIn(settings.config, { ...endpoint, hasUsers: target().mechanisms !== undefined });
     const who = isLocal ? 'Programs on this machine' : 'Other machines';
-    return [...(isOpen ? [`${who} can use the console without signing in`] : []), `The console is on ${url}`];
+    const warnings = isOpen ? [`${who} can use the console without signing in`] : [];
+    return { ...opened, lines: [...warnings, `The console is on ${opened.url}`] };
   } catch (error) {
     if (!isError(error, 'ListenError') || (flags.consolePort ?? flags.consoleHost) !== undefined) throw error;
     logger.warn(`the broker runs without the console: ${error.message}`);
-    return [];
+    return undefined;
   }
 }

@@ -27,9 +27,15 @@ interface OpenedLog {
   readonly forBroker: { readonly logger: Logger; readonly logLevel: LoggerLevel };
 }
 
-/** @param fields added to each message */
-export function openLog({ logLevel, logFormat, auditLog = true }: LogOptions, fields: LogFields = {}): OpenedLog {
-  const output = consoleLogger(logFormat, fields);
+type Print = (text: string) => void;
+
+/**
+ * @param fields added to each message
+ * @param print gets the lines instead of stderr
+ */
+export function openLog(options: LogOptions, fields: LogFields = {}, print?: Print): OpenedLog {
+  const { logLevel, logFormat, auditLog = true } = options;
+  const output = print ? lineLogger(print, logFormat ?? 'json', false, fields) : consoleLogger(logFormat, fields);
   const level = logLevel.toUpperCase() as LoggerLevel;
   return {
     logger: new LogLevels(output, [], level).logger(ROOT_LOGGER),
@@ -49,10 +55,15 @@ export function consoleLogger(
   const { stderr } = process;
   // Ignore write errors: a closed terminal or pipe must not stop the broker.
   stderr.on('error', () => {});
-  const line = format === 'json' ? jsonLine : textLine(stderr.isTTY && stderr.hasColors());
+  const hasColors = format === 'text' && stderr.isTTY && stderr.hasColors();
+  return lineLogger((text) => void stderr.write(text), format, hasColors, common);
+}
+
+function lineLogger(print: Print, format: LogFormat, hasColors: boolean, common: LogFields): Logger {
+  const line = format === 'json' ? jsonLine : textLine(hasColors);
   const log =
     (level: LogLevel) =>
     (message: string, fields: LogFields = {}): void =>
-      void stderr.write(line(level, message, { ...common, ...fields }, systemClock.now()));
+      print(line(level, message, { ...common, ...fields }, systemClock.now()));
   return { debug: log('debug'), info: log('info'), warn: log('warn'), error: log('error') };
 }

@@ -23,12 +23,14 @@ export function adviceOn(error: unknown): string | undefined {
   return isError(error) ? adviceOn(error.cause) : undefined;
 }
 
-/** Prints an error with advice to stderr. */
-export function printError(error: Error, before = ''): void {
+/** The message of an error with advice, as the command prints it. */
+export function errorLines(error: Error, before = ''): string {
   const advice = adviceOn(error);
   const lines = `${before}${error.message}${advice === undefined ? '' : `: ${advice}`}`.split('\n');
-  process.stderr.write(lines.map((line) => `ottla: ${line}\n`).join(''));
+  return lines.map((line) => `ottla: ${line}\n`).join('');
 }
+
+export const printError = (error: Error, before = ''): void => void process.stderr.write(errorLines(error, before));
 
 /** Exit codes that scripts can rely on. */
 const EXIT = { failed: 1, misused: 2 } as const;

@@ -1,6 +1,7 @@
 /** The operations of the control API that need `--brokers`. */
 import type { ClusterBroker, ClusterController, TestCluster } from '../api/index.ts';
-import { operation, UnknownIdError, type Operation, type Operations, type Subject } from './operation.ts';
+import { UnknownIdError, type Subject } from './ids.ts';
+import { operation, type Operation, type Operations } from './operation.ts';
 import {
   about,
   boolean,

@@ -8,7 +8,8 @@ import { MAX_JSON_BYTES, readJson } from '../input/saved-json.ts';
 import { operations, overviewOf } from './control-operations.ts';
 import { failure, failureOf } from './failures.ts';
 import { openApi } from './open-api.ts';
-import { Ids, MAIN_BROKER, type KnownObjects, type Operation, type Subject } from './operation.ts';
+import { Brokers, Ids, MAIN_BROKER, type Subject } from './ids.ts';
+import type { KnownObjects, Operation } from './operation.ts';
 import { readParameters, type ReadParameters } from './parameters.ts';
 
 const LOCAL_HOST = /^(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/i;
@@ -17,19 +18,20 @@ export interface ControlAppOptions {
   /** Every request must have it as its bearer token. Without a token, the API is for this machine only. */
   readonly token?: string | undefined;
   readonly logger?: Logger;
+  /** Gets the forks, so that the caller can stop them. */
+  readonly brokers?: Brokers;
   /** Takes the warnings about the test that no response has carried yet. */
   readonly takeWarnings?: () => readonly string[];
 }
 
 export function controlApp(broker: Subject, options: ControlAppOptions = {}): Hono {
-  const { token, logger = silentLogger, takeWarnings = () => [] } = options;
+  const { token, logger = silentLogger, takeWarnings = () => [], brokers = new Brokers(broker) } = options;
   const known: KnownObjects = {
-    brokers: new Ids('broker'),
+    brokers,
     snapshots: new Ids('snapshot'),
     faults: new Ids('fault'),
     waits: new Ids('wait'),
   };
-  known.brokers.set(MAIN_BROKER, broker);
   const app = new Hono();
   app.use(async ({ req }, next) => refusalOf(req.raw, token) ?? next());
   app.get('/', ({ json, req }) => json(overviewOf(known.brokers.find(req.query('broker') ?? MAIN_BROKER))));

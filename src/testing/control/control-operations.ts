@@ -2,7 +2,8 @@
 import { clusterOperations } from './cluster-operations.ts';
 import { faultRule } from './fault-rule.ts';
 import { findingOperations } from './finding-operations.ts';
-import { MAIN_BROKER, operation, type Operations, type Subject } from './operation.ts';
+import { MAIN_BROKER, type Subject } from './ids.ts';
+import { operation, type Operations } from './operation.ts';
 import { recordOperations } from './record-operations.ts';
 import {
   about,
@@ -74,8 +75,8 @@ const state: Operations = {
     takes: { snapshot: text },
     gives: { broker: text, bootstrapServers: text },
     run: async (broker, { snapshot }, { brokers, snapshots }) => {
-      const fork = await broker.fork(snapshot === undefined ? undefined : snapshots.find(snapshot));
-      return { broker: brokers.add(fork), bootstrapServers: fork.bootstrapServers };
+      const id = await brokers.addFork(broker.fork(snapshot === undefined ? undefined : snapshots.find(snapshot)));
+      return { broker: id, bootstrapServers: brokers.find(id).bootstrapServers };
     },
   }),
   stop: operation({

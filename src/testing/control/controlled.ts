@@ -11,6 +11,7 @@ import { keepWarnings } from '../input/warnings.ts';
 import { Kit } from '../kit.ts';
 import { testBroker } from '../test-broker.ts';
 import { testCluster } from '../test-cluster.ts';
+import { Brokers } from './ids.ts';
 
 const MAX_CONNECTIONS = 100;
 /** Requests such as `waitForRecords` can take long. */
@@ -30,14 +31,15 @@ export async function startControlled(
   const kit = await Kit.start({ ...settings, initialFaults }, files.map(readContents));
   const { nodes } = kit;
   const controlled = nodes.isCluster ? testCluster(kit) : testBroker(kit);
+  const brokers = new Brokers(controlled);
+  const options = { token, logger: settings.logger, takeWarnings, brokers };
   const http = new HttpListener({
     name: 'the control API',
     listener,
     maxConnections: MAX_CONNECTIONS,
     keepsAlive: true,
     timeoutMs: TIMEOUT_MS,
-    load: async () =>
-      (await import('./control-app.ts')).controlApp(controlled, { token, logger: settings.logger, takeWarnings }).fetch,
+    load: async () => (await import('./control-app.ts')).controlApp(controlled, options).fetch,
     clock: systemClock,
     logger: settings.logger,
   });
@@ -56,7 +58,7 @@ export async function startControlled(
       hasHadClients: () => kit.traffic.recorder.hasRecorded,
       async close() {
         await http.close();
-        await controlled.stop();
+        await brokers.stopAll();
       },
     };
   } catch (cause) {

@@ -1,45 +1,10 @@
-import type { Fault, Snapshot, TestBroker } from '../api/index.ts';
+import type { Fault, Snapshot } from '../api/index.ts';
+import type { Brokers, Ids, Subject } from './ids.ts';
 import type { Continuation } from './predicates.ts';
 import { about, either, object, text, whole, type ObjectOf, type Properties, type Schema } from './schema.ts';
 
-/** A request refers to an unknown id. */
-export class UnknownIdError extends Error {
-  override name = 'UnknownIdError';
-}
-
-let lastId = 0;
-
-/** Objects to which requests refer by an id. */
-export class Ids<T> extends Map<string, T> {
-  readonly #kind: string;
-
-  constructor(kind: string) {
-    super();
-    this.#kind = kind;
-  }
-
-  /** Returns the new id. */
-  add(value: T): string {
-    const id = String(++lastId);
-    this.set(id, value);
-    return id;
-  }
-
-  find(id: string): T {
-    const found = this.get(id);
-    if (found === undefined) throw new UnknownIdError(`there is no ${this.#kind} ${id}`);
-    return found;
-  }
-}
-
-/** What the control API controls. */
-export type Subject = TestBroker;
-
-/** The id of the broker that the command started. */
-export const MAIN_BROKER = '0';
-
 export interface KnownObjects {
-  readonly brokers: Ids<Subject>;
+  readonly brokers: Brokers;
   readonly snapshots: Ids<Snapshot>;
   readonly faults: Ids<Fault>;
   /** The waits that need the answers to their questions. */

@@ -1,6 +1,7 @@
 import { isPlainObject } from '../../serde/index.ts';
 import type { Content, ReceivedRecord, RecordToProduce } from '../api/index.ts';
-import { MAIN_BROKER, operation, type Operations, type Parameters } from './operation.ts';
+import { MAIN_BROKER } from './ids.ts';
+import { operation, type Operations, type Parameters } from './operation.ts';
 import { startWait, type Step } from './predicates.ts';
 import {
   about,

@@ -129,7 +129,7 @@ class Broker(ModuleNames):
 
     @property
     def log(self) -> str:
-        """The last lines that the process has printed."""
+        """The last lines that the broker has printed."""
         return self._process.output
 
     def stop(self) -> None:

@@ -6,15 +6,16 @@ import subprocess
 import sys
 import threading
 from collections import deque
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from importlib.util import find_spec
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from ._control import OttlaError
+from ._shared import STOP_SECONDS, Connection, keeper
 
 _START_SECONDS = 120
-_STOP_SECONDS = 30
 _KEPT_LINES = 200
 # Variables of the application under test, which the broker would read as its own settings.
 _SETTINGS = re.compile(r"(KAFKA_|OTTLA_|SCHEMA_REGISTRY_).*|CLUSTER_ID|NODE_OPTIONS")
@@ -30,8 +31,38 @@ def command() -> list[str]:
     return [str(node), str(runtime / (runtime / "current").read_text() / "dist/cli/main.js")]
 
 
+class _OwnProcess:
+    """The input and the output of a broker that cannot share a process."""
+
+    def __init__(self, flags: Sequence[str], variables: Mapping[str, str]) -> None:
+        self._child = subprocess.Popen(
+            [*command(), "start", *flags],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            env=variables,
+            encoding="utf-8",
+            errors="replace",
+        )
+        assert self._child.stdout is not None
+        self.output = self._child.stdout
+
+    def stop(self, reader: threading.Thread) -> None:
+        if sys.platform != "win32":
+            # A forked copy of this process would keep the input open.
+            self._child.terminate()
+        if self._child.stdin is not None:
+            self._child.stdin.close()
+        try:
+            self._child.wait(STOP_SECONDS)
+        except subprocess.TimeoutExpired:
+            self._child.kill()
+            self._child.wait()
+        reader.join()
+
+
 class Process:
-    """`ottla start` with a control API. It ends with its standard input, so also when this process is killed."""
+    """`ottla start` with a control API. It ends with its input, so also when this process is killed."""
 
     def __init__(self, flags: Sequence[str], *, is_secure: bool = False) -> None:
         fixed = ["--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text"]
@@ -39,55 +70,51 @@ class Process:
         """The folder of --secure."""
         if self.keys is not None:
             fixed.append(f"--secure={self.keys.name}")
-        self._child = subprocess.Popen(
-            [*command(), "start", *fixed, *flags],
-            stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            env={name: value for name, value in os.environ.items() if not _SETTINGS.fullmatch(name)},
-            encoding="utf-8",
-            errors="replace",
-        )
+        flags = [*fixed, *flags]
+        variables = {name: value for name, value in os.environ.items() if not _SETTINGS.fullmatch(name)}
         self.control_port = 0
-        self._lines: deque[str] = deque(maxlen=_KEPT_LINES)
         self._is_ready = False
-        self._settled = threading.Event()
-        self._reader = threading.Thread(target=self._read, name="ottla output", daemon=True)
-        self._reader.start()
         try:
-            self._settled.wait(_START_SECONDS)
+            shared = keeper.request(command(), flags, variables)
+            # A broker that ends before it is ready needs a process of its own, which also reports a failure.
+            if shared is None or (self._follow(shared) and not self._is_ready):
+                self._follow(_OwnProcess(flags, variables))
         finally:
-            if not self._is_ready:
-                self.stop()
+            if not self._is_ready and self.keys is not None:
+                self.keys.cleanup()
         if not self._is_ready:
             raise OttlaError(f"ottla did not start:\n{self.output}")
 
     @property
     def is_running(self) -> bool:
-        return self._child.poll() is None
+        return self._reader.is_alive()
 
     @property
     def output(self) -> str:
         return "".join(self._lines.copy())
 
     def stop(self) -> None:
-        if sys.platform != "win32":
-            # A forked copy of this process would keep the input open.
-            self._child.terminate()
-        if self._child.stdin is not None:
-            self._child.stdin.close()
-        try:
-            self._child.wait(_STOP_SECONDS)
-        except subprocess.TimeoutExpired:
-            self._child.kill()
-            self._child.wait()
-        self._reader.join()
+        self._channel.stop(self._reader)
         if self.keys is not None:
             self.keys.cleanup()
 
+    def _follow(self, channel: Connection | _OwnProcess) -> bool:
+        """Returns whether the broker has become ready or has ended in time. Stops one that is not ready."""
+        self._channel = channel
+        self._lines: deque[str] = deque(maxlen=_KEPT_LINES)
+        self._settled = threading.Event()
+        self._reader = threading.Thread(target=self._read, name="ottla output", daemon=True)
+        self._reader.start()
+        try:
+            return self._settled.wait(_START_SECONDS)
+        finally:
+            if not self._is_ready:
+                channel.stop(self._reader)
+                # The ready message can arrive during the stop.
+                self._is_ready = False
+
     def _read(self) -> None:
-        assert self._child.stdout is not None
-        with self._child.stdout as lines:
+        with suppress(ConnectionError), self._channel.output as lines:
             for line in lines:
                 self._lines.append(line)
                 if control := re.match(r"Control API: http://127\.0\.0\.1:(\d+)", line):

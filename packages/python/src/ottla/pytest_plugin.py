@@ -23,7 +23,7 @@ _IS_MARKER_USED = pytest.StashKey[bool]()
 
 
 class _Brokers:
-    """Tests with equal options share a process."""
+    """Tests with equal options share a broker."""
 
     def __init__(self) -> None:
         self._started: list[tuple[_Options, Broker]] = []

@@ -4,7 +4,6 @@ import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.Reader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -20,57 +19,73 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** {@code ottla start} with a control API. It ends with its standard input, so also when the JVM is killed. */
+/** {@code ottla start} with a control API. It ends with its input, so also when the JVM is killed. */
 final class BrokerProcess {
     private static final int START_SECONDS = 120;
-    private static final int STOP_SECONDS = 30;
     private static final int KEPT_LINES = 200;
+    private static final List<String> FIXED_FLAGS =
+            List.of("--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text");
     private static final Pattern CONTROL = Pattern.compile("Control API: (http://[^/]+)");
     /** Variables of the application under test, which the broker would read as its own settings. */
     private static final Pattern SETTINGS =
             Pattern.compile("(KAFKA_|OTTLA_(?!CACHE_DIR$)|SCHEMA_REGISTRY_).*|CLUSTER_ID|NODE_OPTIONS");
 
-    private final Process child;
+    private final Channel channel;
+    private final Thread reader = new Thread(this::read, "ottla-output");
     /** The folder of --secure; null without it. */
     private final Path keys;
     private final Deque<String> lines = new ArrayDeque<>();
     private final CountDownLatch settled = new CountDownLatch(1);
     private volatile String controlUrl;
     private volatile boolean isReady;
+    private volatile boolean isStopped;
 
-    private BrokerProcess(Process child, Path keys) {
+    private BrokerProcess(Channel channel, Path keys) {
         this.keys = keys;
-        this.child = child;
+        this.channel = channel;
     }
 
     static BrokerProcess start(List<String> flags, boolean isSecure) {
-        BrokerProcess process;
+        Path keys = null;
+        BrokerProcess process = null;
         try {
-            List<String> words = new ArrayList<>(Command.find());
-            words.addAll(List.of("start", "--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text"));
+            List<String> command = Command.find();
+            List<String> words = new ArrayList<>(FIXED_FLAGS);
             words.addAll(flags);
-            Path keys = isSecure ? Files.createTempDirectory("ottla-") : null;
             if (isSecure) {
+                keys = Files.createTempDirectory("ottla-");
                 words.add("--secure=" + keys);
             }
-            ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
-            builder.environment().keySet().removeIf(SETTINGS.asMatchPredicate());
-            process = new BrokerProcess(builder.start(), keys);
-        } catch (IOException error) {
-            throw new OttlaException("Ottla did not start: " + error.getMessage(), error);
-        }
-        Thread reader = new Thread(process::read, "ottla-output");
-        reader.setDaemon(true);
-        reader.start();
-        try {
-            if (process.settled.await(START_SECONDS, TimeUnit.SECONDS) && process.isReady) {
+            Map<String, String> variables = new ProcessBuilder().environment();
+            variables.keySet().removeIf(SETTINGS.asMatchPredicate());
+            Channel shared = SharedProcess.request(command, words, variables);
+            process = shared == null ? null : new BrokerProcess(shared, keys);
+            // A broker that ends before it is ready needs a process of its own, which also reports a failure.
+            if (process == null || process.follow() && !process.isReady) {
+                process = new BrokerProcess(Channel.ofOwn(Channel.launch(command, words, variables)), keys);
+                process.follow();
+            }
+            if (process.isReady) {
                 return process;
             }
+        } catch (IOException error) {
+            delete(keys);
+            throw new OttlaException("Ottla did not start: " + error.getMessage(), error);
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
         }
-        process.stop();
-        throw new OttlaException("Ottla did not start:\n" + process.output());
+        if (process != null) {
+            process.stop();
+        }
+        delete(keys);
+        throw new OttlaException("Ottla did not start:\n" + (process == null ? "" : process.output()));
+    }
+
+    /** Returns whether the broker has become ready or has ended in time. */
+    private boolean follow() throws InterruptedException {
+        reader.setDaemon(true);
+        reader.start();
+        return settled.await(START_SECONDS, TimeUnit.SECONDS);
     }
 
     String controlUrl() {
@@ -91,26 +106,21 @@ final class BrokerProcess {
     }
 
     boolean isRunning() {
-        return child.isAlive();
+        return !isStopped && reader.isAlive();
     }
 
     synchronized String output() {
         return String.join("\n", lines);
     }
 
-    /** Waits until the process has ended. */
+    /** Waits until the broker has ended. */
     void stop() {
-        try {
-            child.getOutputStream().close();
-            if (!child.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
-                child.destroyForcibly().waitFor();
-            }
-        } catch (IOException error) {
-            child.destroyForcibly();
-        } catch (InterruptedException interruption) {
-            child.destroyForcibly();
-            Thread.currentThread().interrupt();
-        }
+        isStopped = true;
+        channel.stop(reader);
+        delete(keys);
+    }
+
+    private static void delete(Path keys) {
         File[] files = keys == null ? null : keys.toFile().listFiles();
         if (files != null) {
             Stream.concat(Stream.of(files), Stream.of(keys.toFile())).forEach(File::delete);
@@ -125,7 +135,7 @@ final class BrokerProcess {
     }
 
     private void read() {
-        try (BufferedReader output = child.inputReader(StandardCharsets.UTF_8)) {
+        try (BufferedReader output = channel.output()) {
             for (String line = output.readLine(); line != null; line = output.readLine()) {
                 keep(line);
                 Matcher control = CONTROL.matcher(line);

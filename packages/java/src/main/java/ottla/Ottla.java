@@ -97,7 +97,7 @@ public final class Ottla implements AutoCloseable {
         return Json.texts(overview, "missing");
     }
 
-    /** The last lines that the process has printed. */
+    /** The last lines that the broker has printed. */
     public String log() {
         return process.output();
     }

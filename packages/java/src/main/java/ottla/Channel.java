@@ -1,0 +1,72 @@
+package ottla;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The input and the output of a broker.
+ *
+ * @param socket the connection to a shared process; null for a process of its own
+ */
+record Channel(BufferedReader output, Socket socket, Process owner) {
+    /** A process that does not react in this time is killed. */
+    static final int STOP_SECONDS = 30;
+
+    static Channel ofOwn(Process child) {
+        return new Channel(child.inputReader(StandardCharsets.UTF_8), null, child);
+    }
+
+    static Process launch(List<String> command, List<String> flags, Map<String, String> variables) throws IOException {
+        List<String> words = new ArrayList<>(command);
+        words.add("start");
+        words.addAll(flags);
+        ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
+        builder.environment().keySet().retainAll(variables.keySet());
+        return builder.start();
+    }
+
+    /** Waits until the broker has ended. The reader ends with the output. */
+    void stop(Thread reader) {
+        try {
+            if (socket == null) {
+                stopOwn();
+            } else {
+                stopShared(reader);
+            }
+        } catch (InterruptedException interruption) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void stopOwn() throws InterruptedException {
+        try {
+            owner.getOutputStream().close();
+            if (!owner.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
+                owner.destroyForcibly().waitFor();
+            }
+        } catch (IOException error) {
+            owner.destroyForcibly();
+        } catch (InterruptedException interruption) {
+            owner.destroyForcibly();
+            throw interruption;
+        }
+    }
+
+    private void stopShared(Thread reader) throws InterruptedException {
+        try {
+            socket.shutdownOutput();
+        } catch (IOException error) {
+            // The broker has ended, or another thread is stopping it.
+        }
+        reader.join(TimeUnit.SECONDS.toMillis(STOP_SECONDS));
+        if (reader.isAlive()) {
+            owner.destroyForcibly().waitFor();
+        }
+    }
+}

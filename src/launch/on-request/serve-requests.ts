@@ -1,0 +1,120 @@
+/**
+ * `ottla start --on-request`: one process for many brokers of the packages for Python, Java and Go. A connection stands for
+ * the process of one broker, with its input and its output (docs/design/packages.md).
+ */
+import { timingSafeEqual } from 'node:crypto';
+import { createServer, type Socket } from 'node:net';
+import { inspect } from 'node:util';
+import { listen, systemClock, systemRandom, type Timer } from '../../base/index.ts';
+import { openLog } from '../process/open-log.ts';
+import { Stopping } from '../process/stopping.ts';
+import { runRequested, type Requested } from './run-requested.ts';
+import { Surroundings, type SurroundingsOfTest } from './surroundings.ts';
+
+/** The brokers of a process share one thread, so a test with more of them gets a further process. */
+const MAX_OPEN = 16;
+/** A JVM can drop the classes of a test run without closing their pipes. */
+const IDLE_MS = 60_000;
+/** More than systems allow for the arguments and variables of a process. */
+const MAX_REQUEST_LENGTH = 8 * 1024 * 1024;
+
+interface StartRequest extends SurroundingsOfTest {
+  /** The words after `ottla start`. */
+  readonly flags: readonly string[];
+}
+
+type Services = Pick<Requested, 'readFlags' | 'testKit' | 'warnings'>;
+
+/** Runs until standard input has ended and the last broker has stopped. */
+export async function serveRequests(services: Services): Promise<void> {
+  const brokers = new RequestedBrokers(services);
+  const { logger } = openLog({ logLevel: 'info', logFormat: 'text' }, {}, (text) => brokers.printToAll(text));
+  // The data is in memory, so a signal need not wait for the brokers.
+  new Stopping(logger).started({ close: () => Promise.resolve() });
+  process.on('uncaughtExceptionMonitor', (error) => brokers.printToAll(`${inspect(error)}\n`));
+  // The packages close the pipe after the first line.
+  for (const output of [process.stdout, process.stderr]) output.on('error', () => {});
+  process.stdin.on('close', () => brokers.retire()).resume();
+  const token = systemRandom.bytes(16).toString('hex');
+  const accept = (socket: Socket): void => readRequest(socket, token, (request) => brokers.start(request, socket));
+  const address = { host: '127.0.0.1', port: 0 };
+  const { port } = await listen(() => createServer({ allowHalfOpen: true, noDelay: true }, accept), address);
+  process.stdout.write(`Ottla takes requests on port ${port} with the token ${token}\n`);
+}
+
+/** A request is one line: the token, and a JSON object. Closes the connection for anything else. */
+function readRequest(socket: Socket, token: string, then: (request: StartRequest) => void): void {
+  let text = '';
+  const refuse = (): void => void socket.destroy();
+  const read = (chunk: string): void => {
+    text += chunk;
+    if (text.length > MAX_REQUEST_LENGTH) return refuse();
+    if (!chunk.includes('\n')) return;
+    socket.off('data', read).off('end', refuse).setTimeout(0);
+    const request = parseRequest(text, token);
+    if (request === undefined) refuse();
+    else then(request);
+  };
+  socket.setEncoding('utf8').setTimeout(IDLE_MS, refuse).on('error', refuse).on('end', refuse).on('data', read);
+}
+
+function parseRequest(line: string, token: string): StartRequest | undefined {
+  const given = Buffer.from(line.slice(0, token.length));
+  if (given.length !== token.length || !timingSafeEqual(given, Buffer.from(token))) return undefined;
+  try {
+    const { flags, variables, folder } = JSON.parse(line.slice(token.length)) as Record<string, unknown>;
+    if (!isTextList(flags) || !isTextList(variables)) return undefined;
+    return folder === undefined || typeof folder === 'string' ? { flags, variables, folder } : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+const isTextList = (value: unknown): value is string[] =>
+  Array.isArray(value) && value.every((each) => typeof each === 'string');
+
+class RequestedBrokers {
+  readonly #services: Services;
+  readonly #surroundings = new Surroundings();
+  readonly #open = new Set<Socket>();
+  #isRetired = false;
+  #idle: Timer | undefined;
+
+  constructor(services: Services) {
+    this.#services = services;
+    this.#waitForRequests();
+  }
+
+  /** Closes the connection without a line if the test needs a new process of this kind. */
+  start(request: StartRequest, socket: Socket): void {
+    if (this.#isRetired || this.#open.size === MAX_OPEN || !this.#surroundings.enter(request))
+      return void socket.destroy();
+    this.#idle?.cancel();
+    this.#open.add(socket);
+    socket.write('accepted\n');
+    const inputEnded = new Promise<void>((ended) => socket.once('end', ended).once('close', ended));
+    const print = (text: string): void => void (socket.writable && socket.write(text));
+    void runRequested({ ...this.#services, flags: request.flags, inputEnded, print }).then((isClean) => {
+      this.#isRetired ||= !isClean;
+      this.#open.delete(socket);
+      if (this.#open.size === 0) this.#surroundings.leave();
+      socket.end();
+      if (this.#open.size === 0) this.#waitForRequests();
+    });
+  }
+
+  printToAll(text: string): void {
+    for (const socket of this.#open) socket.write(text);
+  }
+
+  /** Takes no further requests, and ends the process after its last broker. */
+  retire(): void {
+    this.#isRetired = true;
+    if (this.#open.size === 0) process.exit(0);
+  }
+
+  #waitForRequests(): void {
+    if (this.#isRetired) process.exit(0);
+    this.#idle = systemClock.after(IDLE_MS, () => this.retire());
+  }
+}

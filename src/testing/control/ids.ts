@@ -1,0 +1,66 @@
+import type { TestBroker } from '../api/index.ts';
+
+/** A request refers to an unknown id. */
+export class UnknownIdError extends Error {
+  override name = 'UnknownIdError';
+}
+
+let lastId = 0;
+
+/** Objects to which requests refer by an id. */
+export class Ids<T> extends Map<string, T> {
+  readonly #kind: string;
+
+  constructor(kind: string) {
+    super();
+    this.#kind = kind;
+  }
+
+  /** Returns the new id. */
+  add(value: T): string {
+    const id = String(++lastId);
+    this.set(id, value);
+    return id;
+  }
+
+  find(id: string): T {
+    const found = this.get(id);
+    if (found === undefined) throw new UnknownIdError(`there is no ${this.#kind} ${id}`);
+    return found;
+  }
+}
+
+/** What the control API controls. */
+export type Subject = TestBroker;
+
+/** The id of the broker that the command started. */
+export const MAIN_BROKER = '0';
+
+/** The broker that the command started, and its forks. */
+export class Brokers extends Ids<Subject> {
+  readonly #forking = new Set<Promise<unknown>>();
+
+  constructor(main: Subject) {
+    super('broker');
+    this.set(MAIN_BROKER, main);
+  }
+
+  /** Resolves to the id. */
+  addFork(starting: Promise<Subject>): Promise<string> {
+    const adding = starting.then((fork) => this.add(fork)).finally(() => this.#forking.delete(adding));
+    this.#forking.add(adding);
+    return adding;
+  }
+
+  /** Also stops the forks that are still starting. Rejects with the first error, after all have stopped. */
+  async stopAll(): Promise<void> {
+    const results: PromiseSettledResult<unknown>[] = [];
+    while (this.size + this.#forking.size > 0) {
+      const stopping = [...this.values()].map((each) => each.stop());
+      this.clear();
+      results.push(...(await Promise.allSettled(stopping)));
+      await Promise.allSettled(this.#forking);
+    }
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
+  }
+}
