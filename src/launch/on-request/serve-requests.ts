@@ -5,7 +5,7 @@
 import { timingSafeEqual } from 'node:crypto';
 import { createServer, type Socket } from 'node:net';
 import { inspect } from 'node:util';
-import { listen, systemClock, systemRandom, type Timer } from '../../base/index.ts';
+import { listen, systemClock, systemRandom, within, type Timer } from '../../base/index.ts';
 import { openLog } from '../process/open-log.ts';
 import { Stopping } from '../process/stopping.ts';
 import { runRequested, type Requested } from './run-requested.ts';
@@ -15,6 +15,8 @@ import { Surroundings, type SurroundingsOfTest } from './surroundings.ts';
 const MAX_OPEN = 16;
 /** A JVM can drop the classes of a test run without closing their pipes. */
 const IDLE_MS = 60_000;
+/** Below the 30 seconds after which the packages kill this process, with its other brokers. */
+const STOP_MS = 20_000;
 /** More than systems allow for the arguments and variables of a process. */
 const MAX_REQUEST_LENGTH = 8 * 1024 * 1024;
 
@@ -92,15 +94,25 @@ class RequestedBrokers {
     this.#idle?.cancel();
     this.#open.add(socket);
     socket.write('accepted\n');
-    const inputEnded = new Promise<void>((ended) => socket.once('end', ended).once('close', ended));
-    const print = (text: string): void => void (socket.writable && socket.write(text));
-    void runRequested({ ...this.#services, flags: request.flags, inputEnded, print }).then((isClean) => {
+    void this.#run(request, socket).then((isClean) => {
       this.#isRetired ||= !isClean;
       this.#open.delete(socket);
       if (this.#open.size === 0) this.#surroundings.leave();
       socket.end();
       if (this.#open.size === 0) this.#waitForRequests();
     });
+  }
+
+  /** Resolves to false if a part of the broker may still be running. */
+  async #run({ flags }: StartRequest, socket: Socket): Promise<boolean> {
+    const inputEnded = new Promise<void>((ended) => socket.once('end', ended).once('close', ended));
+    const print = (text: string): void => void (socket.writable && socket.write(text));
+    const running = runRequested({ ...this.#services, flags, inputEnded, print });
+    await Promise.race([running, inputEnded]);
+    const isClean = await within(systemClock, STOP_MS, running, undefined);
+    if (isClean === undefined)
+      print(`ottla: the broker has not stopped in ${STOP_MS} ms; its ports may still be open\n`);
+    return isClean ?? false;
   }
 
   printToAll(text: string): void {

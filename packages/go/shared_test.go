@@ -1,0 +1,94 @@
+//go:build unix
+
+package ottla
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+)
+
+func pidOf(broker *Broker) int { return broker.process.channel.owner.Pid }
+
+func expect(t *testing.T, isTrue bool, claim string) {
+	t.Helper()
+	if !isTrue {
+		t.Errorf("not true: %s", claim)
+	}
+}
+
+func TestFurtherBrokersShareAProcessUnlessTheyUseTheDisk(t *testing.T) {
+	first, second, onDisk := Start(t), Start(t, WithSecurity()), Start(t, WithDataDir(t.TempDir()))
+	expect(t, pidOf(first) == pidOf(second), "brokers in memory share a process")
+	expect(t, pidOf(first) != pidOf(onDisk), "a broker on disk has its own")
+	_ = first.Close()
+	_, err := net.Dial("tcp", first.BootstrapServers)
+	expect(t, err != nil, "the port is free")
+	expect(t, second.Reset(t.Context()) == nil, "the other broker runs")
+	expect(t, strings.Contains(first.Log(), "Stopping") && !strings.Contains(second.Log(), "Stopping"), "own logs")
+}
+
+func TestParallelTestsHaveTheirOwnRecords(t *testing.T) {
+	for i := range 18 {
+		t.Run(fmt.Sprint(i), func(t *testing.T) {
+			broker := Start(t)
+			t.Parallel()
+			_, _ = broker.Produce(t.Context(), "orders", Record{Value: i})
+			records, _ := broker.Records(t.Context(), "orders")
+			expect(t, len(records) == 1 && records[0].Value == fmt.Sprint(i), "only the own record is there")
+		})
+	}
+}
+
+func TestNoGoroutineOutlivesABroker(t *testing.T) {
+	_ = Start(t).Close()
+	stacks := make([]byte, 1<<20)
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
+		text := string(stacks[:runtime.Stack(stacks, true)])
+		if !strings.Contains(text, "created by ottla.") {
+			return
+		}
+		if time.Now().After(deadline) {
+			t.Fatal(text)
+		}
+	}
+}
+
+func TestAProcessThatEndsOrHangsIsReplaced(t *testing.T) {
+	usual := stopLimit
+	defer func() { stopLimit = usual }()
+	for _, signal := range []syscall.Signal{syscall.SIGKILL, syscall.SIGSTOP} {
+		old := Start(t)
+		_ = old.process.channel.owner.Signal(signal)
+		stopLimit = 100 * time.Millisecond
+		expect(t, kept.process.open(t.Context(), []byte(`{"flags":[],"variables":[]}`)) == nil, "the request fails")
+		stopLimit = usual
+		expect(t, pidOf(Start(t)) != pidOf(old), "the next broker has another process")
+		expect(t, old.Reset(t.Context()) != nil, "the old broker reports its end")
+	}
+}
+
+func TestRelativePathsFollowTheWorkingDirectory(t *testing.T) {
+	Start(t)
+	t.Chdir(t.TempDir())
+	_ = os.WriteFile("kafka.json", []byte(`{"topics": ["menu"]}`), 0o600)
+	expect(t, Start(t, WithContents("kafka.json")).WaitForTopic(t.Context(), "menu") == nil, "the topic exists")
+}
+
+func TestAnOlderExecutableIsAskedOnce(t *testing.T) {
+	current, _ := exec.LookPath("ottla")
+	folder := t.TempDir()
+	script := fmt.Sprintf("#!/bin/sh\n[ $2 = --on-request ] && echo asked >>$0.log && exit 2\nexec '%s' \"$@\"\n", current)
+	_ = os.WriteFile(filepath.Join(folder, "ottla"), []byte(script), 0o700)
+	t.Setenv("PATH", folder+":"+os.Getenv("PATH"))
+	expect(t, pidOf(Start(t)) != pidOf(Start(t)), "each broker has its own process")
+	log, _ := os.ReadFile(filepath.Join(folder, "ottla.log"))
+	expect(t, string(log) == "asked\n", "the flag is tried once")
+}

@@ -1,0 +1,52 @@
+package ottla;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SharedProcessTest {
+    @Test
+    void threadsGetTheirOwnBrokersFromOneProcess() {
+        try (Ottla first = Ottla.start()) {
+            List<ProcessHandle> before = ProcessHandle.current().children().toList();
+            Stream.of("coffee", "tea", "milk").parallel().forEach(drink -> {
+                try (Ottla ottla = Ottla.start()) {
+                    ottla.produce("orders", drink);
+                    assertEquals(List.of(drink), ottla.records("orders").stream().map(ReceivedRecord::value).toList());
+                    assertTrue(ProcessHandle.current().children().allMatch(before::contains));
+                }
+            });
+            assertFalse(first.log().contains("orders"));
+        }
+    }
+
+    @Test
+    void anInterruptedCloseLeavesTheOtherBrokersRunning() {
+        try (Ottla other = Ottla.start()) {
+            Ottla closed = Ottla.start();
+            Thread.currentThread().interrupt();
+            closed.close();
+            assertTrue(Thread.interrupted());
+            other.reset();
+        }
+    }
+
+    @Test
+    void aDataFolderIsLockedUntilItsBrokerIsClosed(@TempDir Path folder) {
+        OttlaBuilder options = Ottla.builder().dataDir(folder);
+        try (Ottla ottla = options.start()) {
+            ottla.produce("orders", "coffee");
+            assertTrue(assertThrows(OttlaException.class, options::start).getMessage().contains(folder.toString()));
+        }
+        try (Ottla ottla = options.start()) {
+            assertEquals(1, ottla.records("orders").size());
+        }
+    }
+}

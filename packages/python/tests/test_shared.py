@@ -1,0 +1,75 @@
+import os
+import signal
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+
+from ottla import OttlaError, _shared, start
+
+on_posix = pytest.mark.skipif(sys.platform == "win32", reason="needs signals and fork")
+
+
+def shared_pid() -> int:
+    assert _shared.keeper._shared is not None
+    return _shared.keeper._shared.child.pid
+
+
+def test_threads_get_their_own_brokers_from_one_process() -> None:
+    def values(value: str) -> list[str | None]:
+        with start() as broker:
+            assert isinstance(broker._process._channel, _shared.Connection)
+            broker.produce("orders", value)
+            return [record.value for record in broker.records("orders")]
+
+    with start(), ThreadPoolExecutor(3) as threads:
+        before = shared_pid()
+        assert list(threads.map(values, "abc")) == [["a"], ["b"], ["c"]]
+        assert shared_pid() == before
+
+
+def test_relative_paths_follow_the_working_directory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "kafka.json").write_text('{"topics": ["menu"]}')
+    with start() as first:
+        monkeypatch.chdir(tmp_path)
+        with start(contents="kafka.json") as second:
+            second.wait_for_topic("menu")
+        first.reset()
+
+
+@on_posix
+def test_a_process_that_ends_or_hangs_is_replaced(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    # In another folder, so that the brokers of fixtures stay in their process.
+    monkeypatch.chdir(tmp_path)
+    killed = start()
+    os.kill(shared_pid(), signal.SIGKILL)
+    paused = start()
+    os.kill(shared_pid(), signal.SIGSTOP)
+    with monkeypatch.context() as patch:
+        patch.setattr(_shared, "STOP_SECONDS", 0.1)
+        paused.stop()
+    for broker in killed, paused:
+        with pytest.raises(OttlaError, match="may have stopped"):
+            broker.reset()
+    killed.stop()
+    with start() as broker:
+        broker.reset()
+
+
+@on_posix
+def test_a_forked_copy_has_its_own_brokers_and_the_end_gives_no_warning() -> None:
+    program = """
+import os, ottla, sys, warnings
+warnings.filterwarnings("ignore", ".*multi-threaded")
+with ottla.start() as broker:
+    if (child := os.fork()) == 0:
+        with ottla.start() as own:
+            own.reset()
+        sys.exit()
+    assert os.waitpid(child, 0)[1] == 0
+    broker.reset()
+"""
+    result = subprocess.run([sys.executable, "-Xdev", "-c", program], capture_output=True, text=True, timeout=120)
+    assert (result.returncode, result.stderr) == (0, "")
