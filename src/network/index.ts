@@ -7,3 +7,4 @@ export { NodeUnavailableError, unlessUnavailable, type UnavailableReason } from 
 export { Peers, type PeersOptions } from './peers.ts';
 export { PortForwarder } from './port-forwarder.ts';
 export { portState } from './port-state.ts';
+export { listenForLines, type LineConnection } from './line-listener.ts';

@@ -3,9 +3,9 @@
  * the process of one broker, with its input and its output (docs/design/packages.md).
  */
 import { timingSafeEqual } from 'node:crypto';
-import { createServer, type Socket } from 'node:net';
 import { inspect } from 'node:util';
-import { listen, systemClock, systemRandom, within, type Timer } from '../../base/index.ts';
+import { systemClock, systemRandom, within, type Timer } from '../../base/index.ts';
+import { listenForLines, type LineConnection } from '../../network/index.ts';
 import { openLog } from '../process/open-log.ts';
 import { Stopping } from '../process/stopping.ts';
 import { runRequested, type Requested } from './run-requested.ts';
@@ -38,28 +38,15 @@ export async function serveRequests(services: Services): Promise<void> {
   for (const output of [process.stdout, process.stderr]) output.on('error', () => {});
   process.stdin.on('close', () => brokers.retire()).resume();
   const token = systemRandom.bytes(16).toString('hex');
-  const accept = (socket: Socket): void => readRequest(socket, token, (request) => brokers.start(request, socket));
-  const address = { host: '127.0.0.1', port: 0 };
-  const { port } = await listen(() => createServer({ allowHalfOpen: true, noDelay: true }, accept), address);
+  const port = await listenForLines({ maxLength: MAX_REQUEST_LENGTH, timeoutMs: IDLE_MS }, (line, connection) => {
+    const request = parseRequest(line, token);
+    if (request === undefined) connection.end();
+    else brokers.start(request, connection);
+  });
   process.stdout.write(`Ottla takes requests on port ${port} with the token ${token}\n`);
 }
 
-/** A request is one line: the token, and a JSON object. Closes the connection for anything else. */
-function readRequest(socket: Socket, token: string, then: (request: StartRequest) => void): void {
-  let text = '';
-  const refuse = (): void => void socket.destroy();
-  const read = (chunk: string): void => {
-    text += chunk;
-    if (text.length > MAX_REQUEST_LENGTH) return refuse();
-    if (!chunk.includes('\n')) return;
-    socket.off('data', read).off('end', refuse).setTimeout(0);
-    const request = parseRequest(text, token);
-    if (request === undefined) refuse();
-    else then(request);
-  };
-  socket.setEncoding('utf8').setTimeout(IDLE_MS, refuse).on('error', refuse).on('end', refuse).on('data', read);
-}
-
+/** A request is the token, followed by a JSON object. Undefined for anything else. */
 function parseRequest(line: string, token: string): StartRequest | undefined {
   const given = Buffer.from(line.slice(0, token.length));
   if (given.length !== token.length || !timingSafeEqual(given, Buffer.from(token))) return undefined;
@@ -78,7 +65,7 @@ const isTextList = (value: unknown): value is string[] =>
 class RequestedBrokers {
   readonly #services: Services;
   readonly #surroundings = new Surroundings();
-  readonly #open = new Set<Socket>();
+  readonly #open = new Set<LineConnection>();
   #isRetired = false;
   #idle: Timer | undefined;
 
@@ -88,25 +75,22 @@ class RequestedBrokers {
   }
 
   /** Closes the connection without a line if the test needs a new process of this kind. */
-  start(request: StartRequest, socket: Socket): void {
-    if (this.#isRetired || this.#open.size === MAX_OPEN || !this.#surroundings.enter(request))
-      return void socket.destroy();
+  start(request: StartRequest, connection: LineConnection): void {
+    if (this.#isRetired || this.#open.size === MAX_OPEN || !this.#surroundings.enter(request)) return connection.end();
     this.#idle?.cancel();
-    this.#open.add(socket);
-    socket.write('accepted\n');
-    void this.#run(request, socket).then((isClean) => {
+    this.#open.add(connection);
+    connection.write('accepted\n');
+    void this.#run(request, connection).then((isClean) => {
       this.#isRetired ||= !isClean;
-      this.#open.delete(socket);
+      this.#open.delete(connection);
       if (this.#open.size === 0) this.#surroundings.leave();
-      socket.end();
+      connection.end();
       if (this.#open.size === 0) this.#waitForRequests();
     });
   }
 
   /** Resolves to false if a part of the broker may still be running. */
-  async #run({ flags }: StartRequest, socket: Socket): Promise<boolean> {
-    const inputEnded = new Promise<void>((ended) => socket.once('end', ended).once('close', ended));
-    const print = (text: string): void => void (socket.writable && socket.write(text));
+  async #run({ flags }: StartRequest, { inputEnded, write: print }: LineConnection): Promise<boolean> {
     const running = runRequested({ ...this.#services, flags, inputEnded, print });
     await Promise.race([running, inputEnded]);
     const isClean = await within(systemClock, STOP_MS, running, undefined);
@@ -116,7 +100,7 @@ class RequestedBrokers {
   }
 
   printToAll(text: string): void {
-    for (const socket of this.#open) socket.write(text);
+    for (const connection of this.#open) connection.write(text);
   }
 
   /** Takes no further requests, and ends the process after its last broker. */
