@@ -1,7 +1,7 @@
 export { AdvancingClock } from './advancing-clock.ts';
 export { assert, InvariantError, never } from './assert.ts';
 export { Backoff } from './backoff.ts';
-export { CachedScript, codeCacheName, moduleScript } from './cached-script.ts';
+export { CachedScript, codeCacheName, moduleScript, readBundle } from './cached-script.ts';
 export { systemClock, type Clock, type Timer } from './clock.ts';
 export { copyTree, inside, type Place } from './copy-tree.ts';
 export { counted } from './counted.ts';
@@ -29,7 +29,7 @@ export { holdProcess } from './hold-process.ts';
 export { Histogram } from './histogram.ts';
 export { nodeCrypto, nodeZlib } from './lazy-modules.ts';
 export { listen, probePort, type Listening } from './listen.ts';
-export { withoutAudit, type AuditDetails, type AuditLog } from './audit-log.ts';
+export { withoutAudit, type AuditDetails, type AuditEvent, type AuditLog } from './audit-log.ts';
 export { LOG_LEVELS, LogLevels, ROOT_LOGGER, type LoggerLevel } from './log-levels.ts';
 export { RecordingLogger, silentLogger, type LogFields, type Logger, type LogLevel } from './logger.ts';
 export { FileSystemFigures, measuredFileSystem } from './measured-file-system.ts';

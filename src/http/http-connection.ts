@@ -15,7 +15,7 @@ export class HttpConnection {
   /** Requests that have no response yet. */
   readonly #requests = new Set<IncomingMessage>();
   #deadline: Timer | undefined;
-  #since = 0;
+  #since: number;
 
   constructor(socket: Socket, clock: Clock, timeoutMs: number) {
     this.#socket = socket;
@@ -23,7 +23,8 @@ export class HttpConnection {
     this.#timeoutMs = timeoutMs;
     socket.on('close', () => this.#deadline?.cancel());
     socket.on('error', () => this.close());
-    this.#restartDeadline();
+    this.#since = clock.elapsed();
+    this.#checkAfter(timeoutMs);
   }
 
   /** When the server began to wait for the client, on the monotonic clock; Infinity while it works on a complete request. */
@@ -34,12 +35,12 @@ export class HttpConnection {
   /** Calls `respond`. Once the request is complete, the time until the response does not count. */
   async serve<T>(request: IncomingMessage, respond: () => T | Promise<T>): Promise<T> {
     this.#requests.add(request);
-    this.#restartDeadline();
+    this.#since = this.#clock.elapsed();
     try {
       return await respond();
     } finally {
       this.#requests.delete(request);
-      this.#restartDeadline();
+      this.#since = this.#clock.elapsed();
     }
   }
 
@@ -47,12 +48,12 @@ export class HttpConnection {
     this.#socket.destroy();
   }
 
-  #restartDeadline(): void {
-    this.#deadline?.cancel();
-    if (this.#socket.destroyed) return;
-    this.#since = this.#clock.elapsed();
-    this.#deadline = this.#clock.after(this.#timeoutMs, () => {
-      if (this.waitingSince !== Infinity) this.close();
+  /** Requests only move `#since`, because replacing the timer for each of them takes longer. */
+  #checkAfter(delayMs: number): void {
+    this.#deadline = this.#clock.after(delayMs, () => {
+      const leftMs = this.waitingSince + this.#timeoutMs - this.#clock.elapsed();
+      if (leftMs <= 0) this.close();
+      else this.#checkAfter(Math.min(leftMs, this.#timeoutMs));
     });
   }
 }

@@ -107,6 +107,20 @@ describe('connections', () => {
     await once(socket, 'close');
   });
 
+  test('each response gives the client the whole timeout again', async () => {
+    const { clock, send, open } = await listen();
+    const socket = await open('');
+    for (let requests = 0; requests < 3; requests++) {
+      await send('GET');
+      clock.advance(TIMEOUT_MS - 1);
+      socket.write('GET / HTTP/1.1\r\nHost: a\r\n\r\n');
+      const [response] = (await Promise.race([once(socket, 'data'), once(socket, 'close')])) as unknown[];
+      expect(String(response)).toMatch(/^HTTP\/1.1 200/);
+    }
+    clock.advance(TIMEOUT_MS);
+    await once(socket, 'close');
+  });
+
   test('the time of the handler does not count', async () => {
     const slow = async (received: Request): Promise<Response> => {
       await received.text();

@@ -152,8 +152,8 @@ export class HttpListener {
     const address = (incoming.socket.remoteAddress ?? '').replace(/^::ffff:/, '');
     const connection = this.#bySocket.get(incoming.socket);
     assert(connection !== undefined, 'a request arrives on an accepted connection');
+    if (signIn === undefined) return connection.serve(incoming, () => handle({ address, user: connection.user }));
     return connection.serve(incoming, async () => {
-      if (signIn === undefined) return handle({ address, user: connection.user });
       const { authorization } = incoming.headers;
       if (authorization === undefined) return refuse();
       const result = await signIn(authorization, { address, listener: name.replace(/^the /, '') });

@@ -76,7 +76,7 @@ export function registryApp(
 
   const app = new Hono({ strict: false });
   app.use(auditWrites(audit));
-  app.use(async (context, next) => {
+  app.use((context, next) => {
     checkHeaders(context);
     prepareBody(context, runTask);
     return next();

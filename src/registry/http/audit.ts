@@ -1,5 +1,5 @@
-import type { MiddlewareHandler } from 'hono';
-import type { AuditLog } from '../../base/index.ts';
+import type { Context, MiddlewareHandler } from 'hono';
+import type { AuditEvent, AuditLog } from '../../base/index.ts';
 import type { HttpClient } from '../../http/index.ts';
 import { FORWARDED, isWrite } from './forwarding.ts';
 
@@ -11,25 +11,25 @@ const PARAMETERS = ['permanent', 'force', 'recursive', 'dryRun'];
  * address, and the second cannot trust the header that marks it.
  */
 export function auditWrites(audit: AuditLog): MiddlewareHandler {
-  return async (context, next) => {
-    await next();
-    const { req, res } = context;
-    if (!isWrite(req)) return;
-    const { user, address } = context.env as HttpClient;
-    const details = PARAMETERS.flatMap((name) => {
-      const value = req.query(name);
-      return value === undefined ? [] : [[name, value] as const];
-    });
-    const isUndecided = res.status >= 500;
-    const isOwn = address === '';
-    audit.write({
-      kind: res.ok || isUndecided ? 'change' : 'refusal',
-      action: req.method,
-      resource: `SchemaRegistry:${req.path}`,
-      principal: isOwn ? 'Broker:this' : `User:${user ?? 'ANONYMOUS'}`,
-      address: isOwn ? '127.0.0.1' : address,
-      result: res.ok ? 'ok' : isUndecided ? 'unknown' : `HTTP_${res.status}`,
-      details: req.header(FORWARDED) === undefined ? details : [...details, ['forwarded', true]],
-    });
+  return (context, next) => (isWrite(context.req) ? next().then(() => audit.write(entryOf(context))) : next());
+}
+
+function entryOf(context: Context): AuditEvent {
+  const { req, res } = context;
+  const { user, address } = context.env as HttpClient;
+  const details = PARAMETERS.flatMap((name) => {
+    const value = req.query(name);
+    return value === undefined ? [] : [[name, value] as const];
+  });
+  const isUndecided = res.status >= 500;
+  const isOwn = address === '';
+  return {
+    kind: res.ok || isUndecided ? 'change' : 'refusal',
+    action: req.method,
+    resource: `SchemaRegistry:${req.path}`,
+    principal: isOwn ? 'Broker:this' : `User:${user ?? 'ANONYMOUS'}`,
+    address: isOwn ? '127.0.0.1' : address,
+    result: res.ok ? 'ok' : isUndecided ? 'unknown' : `HTTP_${res.status}`,
+    details: req.header(FORWARDED) === undefined ? details : [...details, ['forwarded', true]],
   };
 }

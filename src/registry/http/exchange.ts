@@ -65,9 +65,18 @@ export function checkHeaders(context: Context): void {
   if (responseType(context) === undefined) throw new RegistryError(406, 'HTTP 406 Not Acceptable');
 }
 
-/** The accepted content type with the highest quality; undefined if the client accepts none of them. */
+/** Clients send the same `Accept` header with each request. */
+let lastChoice: { readonly accept: string; readonly type: string | undefined } | undefined;
+
 function responseType(context: Context): string | undefined {
-  const accepted = (context.req.header('accept') || '*/*').split(',').map((each) => {
+  const accept = context.req.header('accept') || '*/*';
+  if (lastChoice?.accept !== accept) lastChoice = { accept, type: bestType(accept) };
+  return lastChoice.type;
+}
+
+/** The accepted content type with the highest quality; undefined if the client accepts none of them. */
+function bestType(accept: string): string | undefined {
+  const accepted = accept.split(',').map((each) => {
     const [type = '', ...parameters] = each.split(';').map((part) => part.trim().toLowerCase());
     const quality = parameters.find((parameter) => parameter.startsWith('q='));
     return { type, quality: quality === undefined ? 1 : Number(quality.slice(2)) || 0 };

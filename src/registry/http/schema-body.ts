@@ -19,23 +19,28 @@ const present = ({
 
 /** The fields that all responses about a schema have. */
 const contentOf = (version: Registered): object => ({
-  ...{ guid: version.guid, schemaType: version.schemaType, ...present(version), schema: version.schema },
+  guid: version.guid,
+  schemaType: version.schemaType,
+  ...present(version),
+  schema: version.schema,
 });
 
 /** A version without the fields `ts` and `deleted`. */
 export const foundBody = (version: Registered): object => ({
-  ...{ subject: version.subject, version: version.version, id: version.id, ...contentOf(version) },
+  subject: version.subject,
+  version: version.version,
+  id: version.id,
+  ...contentOf(version),
 });
 
 /** @param tags an object with the field `schemaTags`; empty without the query parameter `findTags` */
-export const versionBody = (version: Version, tags: object = {}): object => ({
-  ...foundBody(version),
-  ...tags,
-  ...stateOf(version),
-});
+export const versionBody = (version: Version, tags: object = {}): object =>
+  Object.assign(foundBody(version), tags, stateOf(version));
 
 export const registeredBody = (version: Registered): object => ({
-  ...{ id: version.id, version: version.version, ...contentOf(version) },
+  id: version.id,
+  version: version.version,
+  ...contentOf(version),
 });
 
 const stateOf = ({ timestampMs, isDeleted }: Version): object => ({ ts: timestampMs, deleted: isDeleted });
@@ -45,7 +50,10 @@ export const schemaBody = (
   version: Version,
   { tags, maxId }: { readonly tags?: object; readonly maxId?: object } = {},
 ) => ({
-  ...{ guid: version.guid, schemaType: version.schemaType, schema: version.schema, ...present(version) },
+  guid: version.guid,
+  schemaType: version.schemaType,
+  schema: version.schema,
+  ...present(version),
   ...tags,
   ...maxId,
   ...stateOf(version),
@@ -58,13 +66,15 @@ export async function inFormat<T extends Registered>(
   version: T,
 ): Promise<T> {
   const isQualified = context.req.query('referenceFormat') === 'qualified';
+  const format = formatOf(context);
+  if (!isQualified && format === '') return version;
   const qualified = ({ subject, ...reference }: Reference): Reference => ({
     ...{ name: reference.name, subject: subjectInContextOf(version.subject, subject), version: reference.version },
   });
   return {
     ...version,
     references: isQualified ? version.references.map(qualified) : version.references,
-    schema: await registry.formatted(version, formatOf(context)),
+    schema: await registry.formatted(version, format),
   };
 }
 

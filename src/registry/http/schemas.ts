@@ -48,6 +48,7 @@ export function schemaRoutes(api: Hono, registry: SchemaRegistry, rights: Rights
   const byId = async (context: Context): Promise<Version> => {
     const [id, subject] = [idOf(context), subjectQuery(context)];
     const version = await registry.byId(id, subject);
+    if (rights.shows(context, version.subject)) return version;
     return rights.readable(context, version, await registry.versionsWithId(id, subject, true));
   };
   const versionsWithId = async (context: Context): Promise<readonly Version[]> => {
@@ -60,7 +61,8 @@ export function schemaRoutes(api: Hono, registry: SchemaRegistry, rights: Rights
     const maxId = flag(context, 'fetchMaxId') ? { maxId: (await registry.state()).highestId(within) } : {};
     const tags = await tagsFor(context, registry, version);
     return reply(context, {
-      ...{ subject: version.subject, version: version.version },
+      subject: version.subject,
+      version: version.version,
       ...schemaBody(await inFormat(context, registry, version), { tags, maxId }),
     });
   });
