@@ -13,6 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { createRequire } from 'node:module';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -86,7 +87,11 @@ async function makeCodeCache(folder) {
   const data = mkdtempSync(`${tmpdir()}/ottla-build-`);
   const ports = ['--port', '--metrics-port', '--schema-registry-port', '--console-port'].flatMap((flag) => [flag, '0']);
   const args = ['start', '--data-dir', data, '--host', 'localhost', ...ports];
-  const broker = spawn(process.execPath, [`${folder}/main.js`, ...args], { stdio: 'ignore' });
+  const broker = spawn(process.execPath, [`${folder}/main.js`, ...args], { stdio: ['ignore', 'pipe', 'ignore'] });
+  broker.stdout.once('data', (readyMessage) => {
+    const port = /localhost:(\d+)/.exec(readyMessage)?.[1];
+    if (port !== undefined) sendFirstRequests(Number(port));
+  });
   const ended = once(broker, 'exit');
   for (let tries = 0; tries < 100 && broker.exitCode === null; tries++) {
     await new Promise((done) => setTimeout(done, 100));
@@ -95,4 +100,15 @@ async function makeCodeCache(folder) {
   broker.kill('SIGKILL');
   await ended;
   rmSync(data, { recursive: true });
+}
+
+/** Adds the functions that answer a client's first requests to the cache. */
+function sendFirstRequests(port) {
+  // Version 0 with size, API key, version, correlation id and an empty client id; Metadata has an empty list of topics.
+  const apiVersions = '0000000a 0012 0000 00000000 0000';
+  const metadata = '0000000e 0003 0000 00000001 0000 00000000';
+  const socket = connect(port, '127.0.0.1');
+  // The broker is killed while the connection is open.
+  socket.on('error', () => {}).resume();
+  socket.write(Buffer.from((apiVersions + metadata).replaceAll(' ', ''), 'hex'));
 }

@@ -85,6 +85,28 @@ const testingApart = {
     onResolve({ filter: /\/testing\/index\.ts$/ }, () => ({ path: '../testing/broker.cjs', external: true })),
 };
 
+/** The functions that the command uses of those modules of Node that most starts do not need. */
+const NODE_FUNCTIONS = {
+  'node:child_process': ['spawn', 'spawnSync'],
+  'node:dns/promises': ['lookup', 'lookupService'],
+};
+
+/** Loads each of these modules for the first call of a function. The sources cannot do this for commander. */
+const nodeOnFirstUse = {
+  name: 'node-on-first-use',
+  setup: ({ onResolve, onLoad }) => {
+    const namespace = 'on-first-use';
+    onResolve({ filter: /^node:/ }, ({ path, kind, namespace: from }) =>
+      path in NODE_FUNCTIONS && kind !== 'dynamic-import' && from !== namespace ? { path, namespace } : undefined,
+    );
+    onLoad({ filter: /./, namespace }, ({ path }) => ({
+      contents: NODE_FUNCTIONS[path]
+        .map((name) => `export function ${name}(...args) { return require('${path}').${name}(...args); }`)
+        .join('\n'),
+    }));
+  },
+};
+
 /** Bundles each module into its own file. Returns the texts by path in `folder`, and the metafiles. */
 async function buildApart(modules, folder, options) {
   const built = await Promise.all(
@@ -143,7 +165,7 @@ async function bundles() {
   const program = await build({
     ...forProgram,
     entryPoints: ['src/cli/main.ts'],
-    plugins: [testingApart, loadedApart],
+    plugins: [testingApart, loadedApart, nodeOnFirstUse],
   });
   // Loading the many files of Hono or prom-client would block the event loop for longer.
   const programApart = await buildApart({ ...apart, ...apartForCommand }, 'cli', {

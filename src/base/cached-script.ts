@@ -1,11 +1,13 @@
+import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { Script, type Context } from 'node:vm';
-import { diskFileSystem } from './disk-file-system.ts';
-import { isFileError } from './file-system.ts';
 
 /** The file name of V8's code cache for a script. A cache is valid for one version of Node and one kind of processor. */
 export const codeCacheName = (script: string): string => `${script}-${process.version}-${process.arch}.cache`;
+
+/** The bundles have only ASCII characters, and Latin-1 is the fastest decoding. Throws the system's error. */
+export const readBundle = (path: string): string => readFileSync(path, 'latin1');
 
 /** Turns a CommonJS module into a script for `runAsModule`. */
 export const moduleScript = (source: string): string =>
@@ -14,6 +16,8 @@ export const moduleScript = (source: string): string =>
 /**
  * A bundle with V8's code cache, because compiling takes a third to a half of the start time. V8 rejects the cache of another
  * version, of other flags or of a source of another length, and then compiles the source.
+ *
+ * It does not use `diskFileSystem`, because Node would compile all of that without a cache.
  */
 export class CachedScript {
   readonly #script: Script;
@@ -22,7 +26,7 @@ export class CachedScript {
   #isCacheSettled: boolean;
 
   constructor(source: string, path: string, cachePath: string) {
-    const cachedData = ignoringFileError(() => diskFileSystem.readFile(cachePath));
+    const cachedData = ignoringFileError(() => readFileSync(cachePath));
     this.#script = new Script(source, { filename: path, ...(cachedData && { cachedData }) });
     this.#path = path;
     this.#cachePath = cachePath;
@@ -49,25 +53,19 @@ export class CachedScript {
     // Threads and containers that start at the same time can have the same process id.
     const fresh = `${this.#cachePath}.${Math.random().toString(36).slice(2)}`;
     ignoringFileError(() => {
-      const file = diskFileSystem.open(fresh, { create: true });
-      try {
-        file.write([this.#script.createCachedData()], 0);
-        // V8 does not verify the content, so a crash must not leave a part of it.
-        file.sync();
-      } finally {
-        file.close();
-      }
-      diskFileSystem.rename(fresh, this.#cachePath);
+      // V8 does not verify the content, so a crash must not leave a part of it.
+      writeFileSync(fresh, this.#script.createCachedData(), { flush: true });
+      renameSync(fresh, this.#cachePath);
     });
-    ignoringFileError(() => diskFileSystem.remove(fresh));
+    ignoringFileError(() => rmSync(fresh, { force: true }));
   }
 }
 
+/** The cache only saves time, so no failure of a file is a reason to stop. */
 function ignoringFileError<T>(work: () => T): T | undefined {
   try {
     return work();
-  } catch (error) {
-    if (isFileError(error)) return undefined;
-    throw error;
+  } catch {
+    return undefined;
   }
 }

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { CachedScript, codeCacheName, diskFileSystem, moduleScript, systemClock } from '../base/index.ts';
+import { CachedScript, codeCacheName, moduleScript, readBundle, systemClock } from '../base/index.ts';
 
 /**
  * The compiled command as a function of `require`, `__url` and `__import`. `scripts/build.mjs` builds it from
@@ -29,9 +29,9 @@ export interface RunOptions {
 export function runCached(folder: string, { withTestBroker = false, onLoaded }: RunOptions = {}): void {
   const path = join(folder, SCRIPT);
   const brokerPath = join(folder, TEST_BROKER);
-  const command = new CachedScript(read(path), path, join(folder, CACHE));
+  const command = new CachedScript(readBundle(path), path, join(folder, CACHE));
   const testBroker = withTestBroker
-    ? new CachedScript(moduleScript(read(brokerPath)), brokerPath, join(folder, TEST_BROKER_CACHE))
+    ? new CachedScript(moduleScript(readBundle(brokerPath)), brokerPath, join(folder, TEST_BROKER_CACHE))
     : undefined;
   onLoaded?.();
   // After `onLoaded`, so that flags which it sets for a shorter time are restored when a cache is written.
@@ -54,6 +54,3 @@ export function runCached(folder: string, { withTestBroker = false, onLoaded }: 
     return name.endsWith('.cjs') ? (load(name) as unknown) : import(name);
   });
 }
-
-/** The bundles have only ASCII characters, and Latin-1 is the fastest decoding. */
-const read = (path: string): string => diskFileSystem.readFile(path).toString('latin1');

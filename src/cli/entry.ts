@@ -33,13 +33,19 @@ const flags = {
   ],
 } as const;
 
+const hasFlag = (flag: string): boolean => process.argv.some((word) => word.split('=')[0] === flag);
+const needsTestBroker = (): boolean =>
+  process.argv[2] === 'run' || (process.argv[2] === 'start' && ['--control', '--on-request'].some(hasFlag));
+
 /**
- * The modules of Node that a start needs, directly or for `listen`. Node has compiled code for them, which V8 rejects once
- * a flag has changed, so they are loaded first.
+ * The modules of Node that a start needs. Node has compiled code for them, which V8 rejects once a flag has changed, so they are
+ * loaded first.
  */
-if (process.argv[2] === 'start' || process.argv[2] === 'run')
-  for (const name of ['net', 'child_process', 'cluster', 'dns', 'dns/promises', 'os', 'tty'])
+if (process.argv[2] === 'start' || process.argv[2] === 'run') {
+  const isPlain = !needsTestBroker() && !['--brokers', '--image'].some(hasFlag);
+  for (const name of ['net', 'os', 'tty', ...(isPlain ? [] : ['child_process', 'dns/promises'])])
     createRequire(import.meta.url)(`node:${name}`);
+}
 
 /**
  * Collects the young generation on the event loop's own thread, permanently. Parallel collection waits for helper
@@ -71,8 +77,6 @@ if (process.argv[2] !== 'start')
 if (startScript() || startClientCommand()) keepYoungGenerationSmall();
 else
   runCached(fileURLToPath(new URL('.', import.meta.url)), {
-    withTestBroker:
-      process.argv[2] === 'run' ||
-      (process.argv[2] === 'start' && process.argv.some((word) => /^--(control|on-request)(=|$)/.test(word))),
+    withTestBroker: needsTestBroker(),
     onLoaded: setFlagsOfStart,
   });

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
 import { SeededRandom } from '../base/index.ts';
 import { arbitraryMessage, everyMessage, versionsOf } from './arbitrary-message.check.ts';
-import { codec, generate } from './codec.ts';
+import { codec, codecIfFrequent, generate } from './codec.ts';
 import { interpret, type UntypedCodec } from './interpret.ts';
 import { ListOffsetsResponse, MetadataResponse, ProduceRequest, ProduceResponse } from './messages/index.ts';
 import { Reader } from './reader.ts';
@@ -132,6 +132,13 @@ function flipped(frame: Buffer, random: SeededRandom): Buffer {
   for (let left = random.below(4); left >= 0; left--) bad[random.below(Math.min(bad.length, 64))] = random.below(256);
   return bad;
 }
+
+test('a rare message gets its generated codec once it has become frequent', () => {
+  const rare = message('Rare', { versions: [0, 0] }, () => ({ id: int32() }));
+  expect(() => codecIfFrequent(rare, 1)).toThrow('Rare has versions 0 to 0, not 1');
+  const chosen = Array.from({ length: 100 }, () => codecIfFrequent(rare, 0));
+  expect([chosen[0], chosen[99]].map((each) => each === codec(rare, 0))).toEqual([false, true]);
+});
 
 describe('versions', () => {
   test('a field that the version lacks decodes to its default, a fresh one each time', () => {

@@ -7,7 +7,7 @@
  */
 import { getInt64, setInt64 } from './int64.ts';
 import { interpret, type UntypedCodec } from './interpret.ts';
-import { planFor, type FieldPlan, type StructPlan } from './plan.ts';
+import { checkVersion, planFor, type FieldPlan, type StructPlan } from './plan.ts';
 import type { Reader } from './reader.ts';
 import type { Infer, Input, Message } from './schema.ts';
 import { WireError } from './wire-error.ts';
@@ -27,6 +27,19 @@ export function codec<M extends Message>(message: M, version: number): Codec<M> 
   let versions = codecs.get(message);
   if (versions === undefined) codecs.set(message, (versions = []));
   return (versions[version] ??= make(message, version)) as Codec<M>;
+}
+
+/** Generating a codec takes longer than interpreting this many small values. */
+const INTERPRETED_USES = 32;
+const uses = new WeakMap<Message, number>();
+
+/** Like `codec`, for one small value of a message that may be rare, such as most records of a start. */
+export function codecIfFrequent<M extends Message>(message: M, version: number): Codec<M> {
+  const used = uses.get(message) ?? 0;
+  if (used === INTERPRETED_USES) return codec(message, version);
+  uses.set(message, used + 1);
+  checkVersion(message, version);
+  return interpret(message, version) as Codec<M>;
 }
 
 function make(message: Message, version: number): UntypedCodec {

@@ -37,6 +37,17 @@ describe('ottla start', () => {
     expect(await second.ended).toBe(0);
   });
 
+  test("loads none of Node's modules for child processes and host names", async () => {
+    const report = join(folder, 'report.cjs');
+    writeFileSync(report, `process.on('exit', () => console.log(process.moduleLoadList.join('\\n')))`);
+    const env = { NODE_OPTIONS: `--require ${JSON.stringify(report)}` };
+    const run = ottla(['start', '--port', '0', '--data-dir', join(folder, 'data')], { env });
+    await ready(run);
+    run.process.kill('SIGTERM');
+    await run.ended;
+    expect(run.output().match(/(?<=^NativeModule )(net|dns|cluster|child_process)$/gm)).toEqual(['net']);
+  });
+
   test('starts a new broker before the controller, and waits for it', async () => {
     const nodes = ['start', '--no-metrics', '--no-schema-registry'];
     const controller = (port: string): Run => {

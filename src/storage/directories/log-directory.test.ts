@@ -151,6 +151,17 @@ describe('shutdown and startup', () => {
     expect(disk.text('log-start-offset-checkpoint')).toBe('0\n1\nt 0 3\n');
   });
 
+  test('the search for strays writes no checkpoints into a new directory, but removes the offsets of missing folders', () => {
+    const disk = new Disk();
+    const first = disk.open();
+    first.unopened.setStraysAside(() => true);
+    expect(disk.fs.list(PATH)).not.toContain('log-start-offset-checkpoint');
+    first.close();
+    disk.write('log-start-offset-checkpoint', '0\n1\ngone 0 7\n');
+    disk.open().unopened.setStraysAside(() => true);
+    expect(disk.text('log-start-offset-checkpoint')).not.toContain('gone');
+  });
+
   test('checkpointed offsets of unopened logs are kept', () => {
     const disk = new Disk();
     const directory = disk.open();

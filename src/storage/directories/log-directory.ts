@@ -133,12 +133,15 @@ export class LogDirectory {
       onFailed: (error) => this.fail(error),
     });
     const folders = this.#deleted.removeLeftovers(fs.list(path));
+    const hadCheckpoints = folders.some((name) => name.endsWith('-checkpoint'));
     this.unopened = new UnopenedPartitions(
       {
         ...options,
         verb: shutdown === undefined ? 'recovered' : 'opened',
         deleted: this.#deleted,
         onDeleted: (partitions) => {
+          // A new directory has no offsets to remove, and writing four empty files would delay its start by eight syncs.
+          if (partitions.length === 0 && this.isEmpty && !hadCheckpoints) return;
           for (const each of partitions) this.#checkpoints.forget(each);
           this.#finishDeletion();
         },

@@ -2,7 +2,7 @@
  * Records of `__cluster_metadata`. A value is three varints (the version of this framing, the record type, the version of
  * the record) and then the record; keys are null. Control records are framed differently: see `control-records.ts`.
  */
-import { codec } from '../../codec.ts';
+import { codecIfFrequent } from '../../codec.ts';
 import { Reader } from '../../reader.ts';
 import type { Infer, Input, Message } from '../../schema.ts';
 import { withWriter } from '../../whole-message.ts';
@@ -89,7 +89,7 @@ export function encodeMetadataRecord<M extends MetadataMessage>(message: M, vers
     writer.uvarint(FRAMING_VERSION);
     writer.uvarint(message.apiKey);
     writer.uvarint(version);
-    codec<Message>(message, version).encode(writer, value);
+    codecIfFrequent<Message>(message, version).encode(writer, value);
     return writer.finishWhole();
   });
 }
@@ -106,7 +106,7 @@ export function decodeMetadataRecord(buffer: Buffer): MetadataRecord {
   const message = byType.get(recordType);
   if (message === undefined) throw new WireError(`metadata record of unknown type ${recordType}`);
   const version = reader.uvarint();
-  const value = codec(message, version).decode(reader);
+  const value = codecIfFrequent(message, version).decode(reader);
   reader.done();
   return { type: message.name, version, value } as MetadataRecord;
 }
