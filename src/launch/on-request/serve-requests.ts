@@ -2,9 +2,8 @@
  * `ottla start --on-request`: one process for many brokers of the packages for Python, Java and Go. A connection stands for
  * the process of one broker, with its input and its output (docs/design/packages.md).
  */
-import { timingSafeEqual } from 'node:crypto';
 import { inspect } from 'node:util';
-import { systemClock, systemRandom, within, type Timer } from '../../base/index.ts';
+import { nodeCrypto, systemClock, systemRandom, within, type Timer } from '../../base/index.ts';
 import { listenForLines, type LineConnection } from '../../network/index.ts';
 import { openLog } from '../process/open-log.ts';
 import { Stopping } from '../process/stopping.ts';
@@ -49,7 +48,7 @@ export async function serveRequests(services: Services): Promise<void> {
 /** A request is the token, followed by a JSON object. Undefined for anything else. */
 function parseRequest(line: string, token: string): StartRequest | undefined {
   const given = Buffer.from(line.slice(0, token.length));
-  if (given.length !== token.length || !timingSafeEqual(given, Buffer.from(token))) return undefined;
+  if (given.length !== token.length || !nodeCrypto().timingSafeEqual(given, Buffer.from(token))) return undefined;
   try {
     const { flags, variables, folder } = JSON.parse(line.slice(token.length)) as Record<string, unknown>;
     if (!isTextList(flags) || !isTextList(variables)) return undefined;
