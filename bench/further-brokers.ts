@@ -56,9 +56,9 @@ const BUILDS: Readonly<Record<string, Build>> = {
       'org.apache.kafka:kafka-clients:3.9.1',
     ])
       libraries.push(await mavenJars(artifact));
-    const classPath = [folder, ...libraries.map((each) => join(each, '*'))].join(delimiter);
+    const classPath = [join(folder, 'classes'), ...libraries.map((each) => join(each, '*'))].join(delimiter);
     const sources = join(checkout, 'packages/java/src/main/java');
-    execFileSync('javac', ['-cp', classPath, '-sourcepath', sources, '-d', '.', 'Times.java'], { cwd: folder });
+    execFileSync('javac', ['-cp', classPath, '-sourcepath', sources, '-d', 'classes', 'Times.java'], { cwd: folder });
     return ['java', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-cp', classPath, 'Times'];
   },
   Python: (checkout) => [

@@ -104,7 +104,14 @@ public final class Ottla implements AutoCloseable {
 
     /** All that the broker has said about probable mistakes of the test. The logger {@code ottla} gets them too. */
     public List<String> warnings() {
-        control.call("warnings");
+        try {
+            control.call("warnings");
+        } catch (OttlaException error) {
+            // An older executable does not have the operation. For a closed fork, the same code is an error.
+            if (control.fork() != null || error.getCause() != null || !error.code().equals("notFound")) {
+                throw error;
+            }
+        }
         return List.copyOf(control.warnings());
     }
 
