@@ -26,6 +26,7 @@ const { values, positionals } = parseArgs({
     'record-bytes': { type: 'string', default: '1024' },
     'records-per-batch': { type: 'string', default: '16' },
     'partitions-per-request': { type: 'string', default: '1' },
+    keys: { type: 'boolean', default: false },
     compression: { type: 'string', default: 'none' },
     acks: { type: 'string', default: '-1' },
     'max-bytes': { type: 'string', default: String(50 * 1024 * 1024) },
@@ -53,6 +54,7 @@ const workloads = {
       partitionsPerRequest: Number(values['partitions-per-request']),
       compression: values.compression as CompressionType,
       acks: Number(values.acks),
+      hasKeys: values.keys,
     }),
   consume: () =>
     consume({

@@ -22,6 +22,8 @@ export interface ProduceLoad extends Target {
   readonly partitionsPerRequest: number;
   readonly compression: CompressionType;
   readonly acks: number;
+  /** For compacted topics. */
+  readonly hasKeys?: boolean;
   readonly warmUpSeconds: number;
   readonly seconds: number;
   readonly brokerPid: number | undefined;
@@ -53,12 +55,12 @@ interface Prepared {
   readonly bytes: number;
 }
 
-function makeBatch({ recordBytes, recordsPerBatch, compression }: ProduceLoad): Buffer {
+function makeBatch({ recordBytes, recordsPerBatch, compression, hasKeys }: ProduceLoad): Buffer {
   const timestampMs = Date.now();
   const value = compression === 'none' ? text : events;
   const records = Array.from({ length: recordsPerBatch }, () => ({
     timestampMs,
-    key: null,
+    key: hasKeys === true ? text(16) : null,
     value: value(recordBytes),
   }));
   return buildBatch({ baseOffset: 0, records, compressionType: compression });

@@ -6,9 +6,9 @@ import { repository } from '../../compat-tests/brokers.ts';
 import { releasedOttla } from '../../compat-tests/toolchain.ts';
 import { median } from '../slope.ts';
 import { registryRequests } from './registry.ts';
-import { stalls } from './stalls.ts';
+import { largeRecords, stalls } from './stalls.ts';
 import { commandStart, firstBrokerInJest, firstBrokerInNode, manyPartitions } from './starts.ts';
-import type { Figures, Workload } from './workload.ts';
+import { APACHE, type Figures, type Workload } from './workload.ts';
 
 const WORKLOADS: Readonly<Record<string, Workload>> = {
   node: firstBrokerInNode,
@@ -17,12 +17,14 @@ const WORKLOADS: Readonly<Record<string, Workload>> = {
   partitions: manyPartitions,
   registry: registryRequests,
   stalls,
+  large: largeRecords,
 };
 
 const { values: options } = parseArgs({
   options: {
     commit: { type: 'string', multiple: true, default: [] },
     checkout: { type: 'string', multiple: true, default: [] },
+    apache: { type: 'boolean', default: false },
     rounds: { type: 'string' },
     only: { type: 'string', default: Object.keys(WORKLOADS).join() },
   },
@@ -33,6 +35,7 @@ delete process.env['NODE_EXTRA_CA_CERTS'];
 const builds = new Map([['ottla', repository]]);
 for (const commit of options.commit) builds.set(commit, resolve(await releasedOttla(commit), '../../..'));
 for (const checkout of options.checkout) builds.set(checkout, resolve(checkout));
+if (options.apache) builds.set(APACHE, APACHE);
 const others = [...builds.keys()].slice(1).map((name) => ` ${name} | ratio |`);
 console.log(
   `| workload | metric | ottla |${others.join('')}\n| --- | --- | --: |${' --: | --: |'.repeat(others.length)}`,
@@ -41,6 +44,7 @@ console.log(
 for (const name of options.only.split(',')) {
   const workload = WORKLOADS[name];
   if (workload === undefined) throw new Error(`no workload ${name}; there are ${Object.keys(WORKLOADS).join(', ')}`);
+  if (options.apache && workload.runsOnApache !== true) throw new Error(`${name} does not run on ${APACHE}`);
   const runs = [];
   for (const checkout of builds.values()) runs.push({ ...(await workload.prepare(checkout)), rounds: [] as Figures[] });
   for (let round = 0; round < Number(options.rounds ?? workload.rounds); round++)
@@ -56,5 +60,6 @@ console.log(`\nMedians and ranges, Node ${process.versions.node}, load average $
 process.exit();
 
 function spread(figures: readonly number[]): string {
+  if (figures.some(Number.isNaN)) return '';
   return `${median(figures).toFixed(0)} (${Math.min(...figures).toFixed(0)}–${Math.max(...figures).toFixed(0)})`;
 }

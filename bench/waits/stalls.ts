@@ -6,25 +6,34 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Broker } from '../../compat-tests/brokers.ts';
 import { killAtExit } from '../../compat-tests/children.ts';
+import { pluginOnFolder, prepareFolder } from '../../compat-tests/tiered/aiven-plugin.ts';
+import { createTopic } from '../../test/kit/requests.ts';
+import { QUICK, TieredTopic, TOPIC } from '../../test/kit/tiered-topic.ts';
 import { until } from '../../test/kit/until.ts';
 import { runLoad } from '../load/run.ts';
-import { createTopic } from '../load/topic.ts';
-import { startWords, type Figures, type Workload } from './workload.ts';
+import { APACHE, startWords, type Figures, type Workload } from './workload.ts';
 
 const WATCHER = fileURLToPath(new URL('watch-turns.cjs', import.meta.url));
+const MIB = 2 ** 20;
 const PARTITIONS = 4;
+/** Enough for the operating system to start writing back. */
+const WARM_UP_SECONDS = 8;
 const SECONDS = 15;
-/** Segments roll and expire throughout the run. */
-const CONFIGS = [
-  `log.segment.bytes=${64 * 2 ** 20}`,
-  `log.retention.bytes=${256 * 2 ** 20}`,
-  'log.retention.check.interval.ms=1000',
-  'log.segment.delete.delay.ms=1000',
-];
-const FLAGS = ['--no-metrics', '--no-schema-registry', '--config', ...CONFIGS];
+/** Segments roll, expire, and are compacted and uploaded throughout the run. */
+const CONFIGS = {
+  ...QUICK,
+  'log.segment.bytes': String(64 * MIB),
+  'log.retention.check.interval.ms': '1000',
+  'log.segment.delete.delay.ms': '1000',
+  'log.cleaner.backoff.ms': '1000',
+  'message.max.bytes': String(16 * MIB),
+};
+
+type Flags = readonly (string | number)[];
 
 interface Longest {
   readonly turnMs: number;
+  readonly ownTurnMs: number;
   readonly callMs: number;
   readonly call: string;
 }
@@ -38,37 +47,66 @@ async function takeLongest(pid: number, file: string): Promise<Longest> {
   return JSON.parse(readFileSync(file, 'utf8')) as Longest;
 }
 
-async function measure(checkout: string): Promise<Figures> {
+async function start(checkout: string, turnsFile: string): Promise<Broker> {
+  const configs = { ...CONFIGS, ...(await pluginOnFolder()) };
+  if (checkout === APACHE) return Broker.start('apache', configs, false, prepareFolder);
+  const node = ['env', `TURNS_FILE=${turnsFile}`, process.execPath, '--require', WATCHER];
+  const flags = ['--no-metrics', '--no-schema-registry', '--config', ...Object.entries(configs).map((each) => each.join('='))];
+  return Broker.startOther([...node, ...startWords(checkout), ...flags]);
+}
+
+async function measure(checkout: string, loads: readonly Flags[]): Promise<Figures> {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-waits-'));
-  const brokerFile = join(folder, 'broker');
-  const probeFile = join(folder, 'probe');
+  const [brokerFile, probeFile] = [join(folder, 'broker'), join(folder, 'probe')];
   const probe = spawn(process.execPath, [WATCHER], { env: { TURNS_FILE: probeFile } });
   killAtExit(probe);
-  const node = ['env', `TURNS_FILE=${brokerFile}`, process.execPath, '--require', WATCHER];
-  const broker = await Broker.startOther([...node, ...startWords(checkout), ...FLAGS]);
-  await createTopic({ host: '127.0.0.1', port: broker.port }, 'load', PARTITIONS);
-  await sleep(2000);
-  const take = (): Promise<[Longest, Longest]> =>
-    Promise.all([takeLongest(broker.pid, brokerFile), takeLongest(probe.pid ?? NaN, probeFile)]);
+  const broker = await start(checkout, brokerFile);
+  const tiered = await new TieredTopic(broker.port).create(64 * MIB, 128 * MIB);
+  await tiered.withWire(async (wire) => {
+    await createTopic(wire, 'load', PARTITIONS, { 'retention.bytes': String(256 * MIB) });
+    await createTopic(wire, 'compacted', 1, { 'cleanup.policy': 'compact' });
+  });
+  const take = (): Promise<[Longest, Longest | undefined]> =>
+    Promise.all([
+      takeLongest(probe.pid ?? NaN, probeFile),
+      checkout === APACHE ? undefined : takeLongest(broker.pid, brokerFile),
+    ]);
+  const common = ['produce', '--port', broker.port, '--warm-up', WARM_UP_SECONDS, '--seconds', SECONDS];
+  const running = Promise.all(loads.map((flags) => runLoad([...common, ...flags])));
+  await sleep(WARM_UP_SECONDS * 1000);
   await take();
-  const flags = ['--port', broker.port, '--partitions', PARTITIONS, '--connections', 2, '--seconds', SECONDS];
-  const load = await runLoad(['produce', ...flags]);
-  const [ofBroker, ofProbe] = await take();
+  const results = await running;
+  const [ofProbe, ofBroker] = await take();
   probe.kill();
+  await broker.kill();
   await broker.dispose();
   rmSync(folder, { recursive: true });
-  console.error(`The longest synchronous file call of ${checkout} was ${ofBroker.call}.`);
+  if (ofBroker) console.error(`The longest synchronous file call of ${checkout} was ${ofBroker.call}.`);
   return {
-    'MB/s': load['MB/s'],
-    'slowest request, ms': load['max ms'],
-    'longest turn, ms': ofBroker.turnMs,
-    'longest synchronous file call, ms': ofBroker.callMs,
+    'MB/s': results.reduce((sum, each) => sum + each['MB/s'], 0),
+    'slowest request, ms': Math.max(...results.map((each) => each['max ms'])),
+    'longest turn, ms': ofBroker?.turnMs ?? NaN,
+    'the same without waits for a processor, ms': ofBroker?.ownTurnMs ?? NaN,
+    'longest synchronous file call, ms': ofBroker?.callMs ?? NaN,
     'longest pause of an idle process, ms': ofProbe.turnMs,
   };
 }
 
-export const stalls: Workload = {
-  title: 'sustained writing with retention',
+const writing = (title: string, ...loads: readonly Flags[]): Workload => ({
+  title,
   rounds: 3,
-  prepare: (checkout) => Promise.resolve({ measure: () => measure(checkout) }),
-};
+  runsOnApache: true,
+  prepare: (checkout) => Promise.resolve({ measure: () => measure(checkout, loads) }),
+});
+
+export const stalls = writing(
+  'sustained writing with retention, compaction and uploads',
+  ['--partitions', PARTITIONS, '--connections', 2],
+  ['--topic', 'compacted', '--keys', '--in-flight', 2],
+  ['--topic', TOPIC, '--in-flight', 2],
+);
+
+export const largeRecords = writing('sustained writing of records of 8 MiB', [
+  ...['--partitions', PARTITIONS, '--connections', 4],
+  ...['--record-bytes', 8 * MIB, '--records-per-batch', 1],
+]);

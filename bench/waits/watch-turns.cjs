@@ -1,10 +1,17 @@
-// Preloaded into a broker, or run alone as a probe of the machine's own pauses. On SIGUSR2 it writes the longest gap between two
-// timers of 1 ms since the last signal, and the longest synchronous file call, to the file in the variable TURNS_FILE.
+// Preloaded into a broker, or run alone as a probe of the machine's own pauses. It finds the longest gap between two timers of
+// 1 ms, and the longest synchronous file call. SIGUSR2 writes the figures since the last signal to the file in TURNS_FILE.
 const fs = require('node:fs');
 
-const write = fs.writeFileSync;
-let longest = { turnMs: 0, callMs: 0, call: 'none' };
-let lastMs = performance.now();
+const { readSync, writeFileSync } = fs;
+const schedulerFile = fs.openSync('/proc/thread-self/schedstat');
+const line = Buffer.alloc(100);
+
+/** The time for which this thread was ready to run while other threads had the processors. */
+const queuedMs = () => Number(line.toString('latin1', 0, readSync(schedulerFile, line, 0, 100, 0)).split(' ')[1]) / 1e6;
+
+const none = () => ({ turnMs: 0, ownTurnMs: 0, callMs: 0, call: 'none' });
+let longest = none();
+let last = { ms: performance.now(), queuedMs: queuedMs() };
 
 for (const name of Object.keys(fs).filter((each) => each.endsWith('Sync'))) {
   const call = fs[name];
@@ -20,14 +27,15 @@ for (const name of Object.keys(fs).filter((each) => each.endsWith('Sync'))) {
 }
 
 const timer = setInterval(() => {
-  const nowMs = performance.now();
-  longest.turnMs = Math.max(longest.turnMs, nowMs - lastMs);
-  lastMs = nowMs;
+  const now = { ms: performance.now(), queuedMs: queuedMs() };
+  longest.turnMs = Math.max(longest.turnMs, now.ms - last.ms);
+  longest.ownTurnMs = Math.max(longest.ownTurnMs, now.ms - last.ms - (now.queuedMs - last.queuedMs));
+  last = now;
 }, 1);
 if (require.main !== module) timer.unref();
 
 process.on('SIGUSR2', () => {
-  write(process.env.TURNS_FILE, JSON.stringify(longest));
-  longest = { turnMs: 0, callMs: 0, call: 'none' };
+  writeFileSync(process.env.TURNS_FILE, JSON.stringify(longest));
+  longest = none();
 });
-write(process.env.TURNS_FILE, '');
+writeFileSync(process.env.TURNS_FILE, '');

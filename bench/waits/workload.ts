@@ -6,9 +6,13 @@ import { Broker, FOLDER, PORT } from '../../compat-tests/brokers.ts';
 /** By the name of the metric, with its unit. */
 export type Figures = Readonly<Record<string, number>>;
 
+/** Stands in the place of a checkout. */
+export const APACHE = 'Apache Kafka';
+
 export interface Workload {
   readonly title: string;
   readonly rounds: number;
+  readonly runsOnApache?: boolean;
   /** Does what only a first run does, such as writing code caches. @param checkout a built checkout of Ottla */
   prepare(checkout: string): Promise<{ measure(): Promise<Figures>; dispose?(): Promise<void> | void }>;
 }
