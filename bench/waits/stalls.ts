@@ -51,7 +51,12 @@ async function start(checkout: string, turnsFile: string): Promise<Broker> {
   const configs = { ...CONFIGS, ...(await pluginOnFolder()) };
   if (checkout === APACHE) return Broker.start('apache', configs, false, prepareFolder);
   const node = ['env', `TURNS_FILE=${turnsFile}`, process.execPath, '--require', WATCHER];
-  const flags = ['--no-metrics', '--no-schema-registry', '--config', ...Object.entries(configs).map((each) => each.join('='))];
+  const flags = [
+    '--no-metrics',
+    '--no-schema-registry',
+    '--config',
+    ...Object.entries(configs).map((each) => each.join('=')),
+  ];
   return Broker.startOther([...node, ...startWords(checkout), ...flags]);
 }
 

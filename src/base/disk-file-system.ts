@@ -167,8 +167,41 @@ class DiskFile implements File {
   close(): void {
     attempt('close', this.path, () => {
       if (this.#endFd !== undefined) fs.closeSync(this.#endFd);
-      fs.closeSync(this.#fd);
+      if (fs.fstatSync(this.#fd).nlink === 0) closeLater(this.#fd);
+      else fs.closeSync(this.#fd);
     });
+  }
+}
+
+/** Descriptors of files without a name that the thread pool is closing. */
+let closing = 0;
+/** Keeps a burst of deletions from using up the limit of open files. */
+const MAX_CLOSING = 16;
+
+/**
+ * The last `close` of a file without a name frees its blocks. That waits for the disk, even for one block: the file system reads
+ * its bitmaps, and may discard the blocks.
+ */
+function closeLater(fd: number): void {
+  if (closing >= MAX_CLOSING) return fs.closeSync(fd);
+  closing++;
+  fs.close(fd, () => closing--);
+}
+
+/** Runs `unlink`, which removes or replaces the file at `path`. The thread pool then frees its blocks. */
+function freeingLater(path: string, unlink: () => void): void {
+  let fd: number | undefined;
+  try {
+    // Windows does not replace an open file.
+    if (process.platform !== 'win32' && fs.lstatSync(path, { throwIfNoEntry: false })?.isFile() === true)
+      fd = fs.openSync(path, fs.constants.O_RDONLY);
+  } catch {
+    // `unlink` frees the blocks itself.
+  }
+  try {
+    unlink();
+  } finally {
+    if (fd !== undefined) closeLater(fd);
   }
 }
 
@@ -184,7 +217,7 @@ function identityOf(fd: number): string {
 let removals: Promise<void> = Promise.resolve();
 
 async function removeOneByOne(path: string): Promise<void> {
-  if (fs.lstatSync(path, { throwIfNoEntry: false })?.isDirectory() === true) {
+  if ((await fs.promises.lstat(path).catch(() => undefined))?.isDirectory() === true) {
     for (const name of await fs.promises.readdir(path)) await removeOneByOne(join(path, name));
   }
   await fs.promises.rm(path, { force: true, recursive: true });
@@ -267,8 +300,8 @@ export const diskFileSystem: FileSystem = {
   setModified: (path, modifiedMs) =>
     attempt('set time of', path, () => fs.utimesSync(path, modifiedMs / 1000, modifiedMs / 1000)),
   makeDirectory: (path) => void attempt('make directory', path, () => makeDirectories(path)),
-  rename: (from, to) => attempt('rename', from, () => fs.renameSync(from, to)),
-  remove: (path) => attempt('remove', path, () => fs.rmSync(path, { force: true })),
+  rename: (from, to) => attempt('rename', from, () => freeingLater(to, () => fs.renameSync(from, to))),
+  remove: (path) => attempt('remove', path, () => freeingLater(path, () => fs.rmSync(path, { force: true }))),
   removeTree: (path) => attempt('remove', path, () => fs.rmSync(path, { force: true, recursive: true })),
   removeLater(path) {
     const removal = removals.then(() => removeOneByOne(path));

@@ -6,21 +6,24 @@ const SLICE_MS = 4;
 
 /**
  * Runs `steps` in slices, with other work of the event loop in between. Returns undefined if it completes in the first
- * slice, else a promise.
+ * slice, else a promise. A step that yields a promise ends its slice, and the next one starts after it.
  */
-export function inSlices(clock: Clock, steps: Iterator<void>): Promise<void> | undefined {
-  /** Returns whether `steps` is complete. */
-  const slice = (): boolean => {
+export function inSlices(clock: Clock, steps: Iterator<void | Promise<void>>): Promise<void> | undefined {
+  /** Returns what the next slice waits for; undefined if `steps` is complete. */
+  const slice = (): Promise<void> | undefined => {
     const end = clock.elapsed() + SLICE_MS;
-    do if (steps.next().done === true) return true;
-    while (clock.elapsed() < end);
-    return false;
+    do {
+      const step = steps.next();
+      if (step.done === true) return undefined;
+      if (step.value !== undefined) return step.value;
+    } while (clock.elapsed() < end);
+    return nextTurn(clock);
   };
-  const rest = async (): Promise<void> => {
-    do await nextTurn(clock);
-    while (!slice());
+  const rest = async (first: Promise<void>): Promise<void> => {
+    for (let wait: Promise<void> | undefined = first; wait !== undefined; wait = slice()) await wait;
   };
-  return slice() ? undefined : rest();
+  const first = slice();
+  return first && rest(first);
 }
 
 /** Maps the items in order: synchronously if that is quick, otherwise in slices. */

@@ -6,6 +6,15 @@ export { systemClock, type Clock, type Timer } from './clock.ts';
 export { copyTree, inside, type Place } from './copy-tree.ts';
 export { counted } from './counted.ts';
 export { withinCpuTime } from './cpu-time.ts';
+export {
+  OrderedSteps,
+  replacingFile,
+  runSteps,
+  runStepsLater,
+  syncableDirectory,
+  type DiskSteps,
+  type Syncable,
+} from './ordered-steps.ts';
 export { makeDurableDirectory } from './durable-directory.ts';
 export { isoDurationMs, milliseconds } from './duration.ts';
 export { asError, isError, messageOf } from './errors.ts';

@@ -39,6 +39,8 @@ export class MemoryFileSystem implements FileSystem {
   fault: FaultHook | undefined;
   /** Set this to simulate a busy disk: asynchronous writes wait for the promise. */
   busy: (() => Promise<void>) | undefined;
+  /** Set this to simulate slow syncs. An asynchronous sync waits for the promise; a blocking one only calls the function. */
+  slowSync: ((path: string, isBlocking: boolean) => Promise<void> | undefined) | undefined;
 
   constructor(options: MemoryFileSystemOptions = {}) {
     this.#clock = options.clock ?? systemClock;
@@ -94,11 +96,6 @@ export class MemoryFileSystem implements FileSystem {
       this.fault?.('read', path);
       return node.live.read(target, position);
     };
-    const sync = (): void => {
-      use();
-      this.fault?.('sync', path);
-      node.sync();
-    };
     const write = (buffers: readonly Uint8Array[], position: number): void => {
       use();
       this.fault?.('write', path);
@@ -136,8 +133,8 @@ export class MemoryFileSystem implements FileSystem {
         node.truncate(size);
         node.modifiedMs = this.#clock.now();
       },
-      sync,
-      syncLater: async () => sync(),
+      sync: () => void this.#sync(use(), path, true),
+      syncLater: async () => this.#sync(use(), path, false),
       close: () => {
         closed = true;
       },
@@ -228,14 +225,22 @@ export class MemoryFileSystem implements FileSystem {
   }
 
   syncDirectory(path: string): void {
-    const directory = this.#directory(path);
-    if (directory === undefined) throw new FileError('ENOENT', 'sync', path);
-    this.fault?.('sync directory', path);
-    directory.sync();
+    void this.#sync(this.#directory(path), path, true);
   }
 
   async syncDirectoryLater(path: string): Promise<void> {
-    this.syncDirectory(path);
+    return this.#sync(this.#directory(path), path, false);
+  }
+
+  #sync(node: MemoryNode | undefined, path: string, isBlocking: boolean): Promise<void> | undefined {
+    if (node === undefined) throw new FileError('ENOENT', 'sync', path);
+    const makeDurable = node.startSync();
+    const complete = (): undefined => {
+      this.fault?.(node instanceof FileNode ? 'sync' : 'sync directory', path);
+      makeDurable();
+    };
+    const delay = this.slowSync?.(path, isBlocking);
+    return isBlocking || delay === undefined ? complete() : delay.then(complete);
   }
 
   lock(directory: string): DirectoryLock {

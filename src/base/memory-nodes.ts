@@ -32,9 +32,12 @@ export class FileNode {
     if (this.#synced !== undefined) this.#unsynced.push({ kind: 'truncate', size });
   }
 
-  sync(): void {
-    if (this.#synced === undefined) return;
-    for (const change of this.#unsynced.splice(0)) apply(change, this.#synced);
+  /** Returns a function that makes the changes up to now durable. */
+  startSync(): () => void {
+    const last = this.#unsynced.at(-1);
+    return () => {
+      for (const change of takeUpTo(this.#unsynced, last)) apply(change, this.#synced as Content);
+    };
   }
 
   /** Returns a synced copy for another file system. The content is copied only before it changes. */
@@ -57,6 +60,9 @@ export class FileNode {
     return new FileNode(this.modifiedMs, true, after);
   }
 }
+
+/** Another sync may have taken `last` already. */
+const takeUpTo = <T>(changes: T[], last: T | undefined): T[] => changes.splice(0, changes.lastIndexOf(last as T) + 1);
 
 function apply(change: Unsynced, content: Content): void {
   if (change.kind === 'truncate') content.truncate(change.size);
@@ -84,16 +90,20 @@ export class DirectoryNode {
     if (this.#synced !== undefined) this.#unsynced.push(change);
   }
 
-  sync(): void {
-    if (this.#synced === undefined) return;
-    for (const change of this.#unsynced.splice(0)) applyEntries(change, this.#synced);
+  /** Returns a function that makes the changes up to now durable. */
+  startSync(): () => void {
+    const last = this.#unsynced.at(-1);
+    return () => {
+      for (const change of takeUpTo(this.#unsynced, last))
+        applyEntries(change, this.#synced as Map<string, MemoryNode>);
+    };
   }
 
   /** Returns a synced copy for another file system. The content of files is copied only before it changes. */
   share(): DirectoryNode {
     const copy = new DirectoryNode(this.#synced !== undefined);
     for (const [name, node] of this.entries) copy.change([[name, node.share()]]);
-    copy.sync();
+    copy.startSync()();
     return copy;
   }
 
@@ -110,7 +120,7 @@ export class DirectoryNode {
       if (isJournaled ? i < journaled : random.chance(50)) applyEntries(change, entries);
     const survivor = new DirectoryNode(true);
     for (const [name, node] of entries) survivor.change([[name, node.survivor(random)]]);
-    survivor.sync();
+    survivor.startSync()();
     return survivor;
   }
 }

@@ -48,7 +48,7 @@ export interface Broker {
   readonly access: BrokerAccess;
   readonly forConsole: ConsoleAccess;
   /** The partitions on this broker. */
-  readonly replicas: Pick<Replicas, 'replica' | 'leader' | 'checkpointLogStarts'>;
+  readonly replicas: Pick<Replicas, 'replica' | 'leader' | 'checkpointLogStartsLater'>;
   /** Undefined without remote storage. */
   readonly tiered: Pick<TieredStorage, 'figures' | 'runOnce'> | undefined;
   /** Gives these group members more time to send heartbeats and to rejoin. */

@@ -13,7 +13,10 @@ export function scheduleLogWork(directories: LogDirectories, { current, clock, c
   };
   const started = current.value;
   repeatUnlessZero(started.get('log.flush.scheduler.interval.ms'), () => directories.flushDue());
-  repeat(started.get('log.retention.check.interval.ms'), () => void directories.enforceRetentionLater(clock.now()));
+  let retention: Promise<void> | undefined;
+  repeat(started.get('log.retention.check.interval.ms'), () => {
+    retention ??= directories.enforceRetention(clock.now()).finally(() => (retention = undefined));
+  });
   repeatUnlessZero(started.get('log.flush.offset.checkpoint.interval.ms'), () => void directories.checkpointLater());
   repeatUnlessZero(
     started.get('log.flush.start.offset.checkpoint.interval.ms'),

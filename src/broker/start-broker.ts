@@ -109,13 +109,14 @@ async function start(
     tiered,
     postponeTimeouts: (memberIds, byMs) => serving.coordinators.groups.postponeTimeouts(memberIds, byMs),
     async cleanLogs() {
+      replicas.openDeferred();
       if (tiered !== undefined) {
         // Local retention may roll a segment, which can then be copied and deleted.
         await tiered.runOnce();
-        directories.enforceRetention(clock.now());
+        await directories.enforceRetention(clock.now());
         await tiered.runOnce();
       }
-      directories.enforceRetention(clock.now());
+      await directories.enforceRetention(clock.now());
       cleaner?.start();
       await cleaner?.idle();
     },

@@ -1,5 +1,13 @@
 import { dirname } from 'node:path';
-import type { Clock, FileSystem, Logger, Random } from '../base/index.ts';
+import {
+  runSteps,
+  runStepsLater,
+  type Clock,
+  type DiskSteps,
+  type FileSystem,
+  type Logger,
+  type Random,
+} from '../base/index.ts';
 import { BrokerConfig } from '../config/index.ts';
 import { NotCoordinatorError, Shard } from '../coordinator/index.ts';
 import {
@@ -24,7 +32,7 @@ import { featuresIn, METADATA_VERSION } from './features.ts';
 import type { ImagePublisher } from './image-publisher.ts';
 import { LogServer } from './log-server.ts';
 import { MetadataStore } from './metadata-store.ts';
-import { readQuorumState, writeQuorumState } from './quorum-state.ts';
+import { readQuorumState, writingQuorumState } from './quorum-state.ts';
 import { checkOnlyVoter } from './quorum-voters.ts';
 import type { MetadataRecord } from './record.ts';
 import { featureRecords } from './snapshot-records.ts';
@@ -118,7 +126,7 @@ export class LocalController {
       const formatted = isNew ? formattedRecords(fs, dirname(directory), clock.now(), options.featureLimits) : [];
       const mayLackBootstrap = !isNew && (log.endOffset === 0 || !hasBootstrapFile(fs, dirname(directory)));
       store.checkFeatures(featuresIn(formatted));
-      this.#writeQuorumState(stored.unreadFrom);
+      runSteps(this.#writingQuorumState(stored.unreadFrom));
       const { isWithinTransaction } = publisher;
       store.beginEpoch(nodeId, this.#epoch);
       if (isWithinTransaction) this.#append([{ type: 'AbortTransactionRecord', value: { reason: null } }]);
@@ -188,13 +196,13 @@ export class LocalController {
   /** Serves the metadata log to other nodes. */
   serveLog(): LogServer {
     if (this.#server !== undefined) return this.#server;
-    if (this.#storedUnreadFrom !== this.#unreadFrom) this.#writeQuorumState(this.#unreadFrom);
+    if (this.#storedUnreadFrom !== this.#unreadFrom) runSteps(this.#writingQuorumState(this.#unreadFrom));
     return (this.#server = new LogServer({
       ...this.#options,
       store: this.#store,
       leaderEpoch: this.#epoch,
       unreadFrom: this.#unreadFrom,
-      onFirst: () => this.#writeQuorumState(undefined),
+      onFirst: () => runStepsLater(this.#writingQuorumState(undefined), () => this.isActive),
       onLost: (error) => this.#failed(error),
     }));
   }
@@ -247,9 +255,14 @@ export class LocalController {
     this.#store.close();
   }
 
-  #writeQuorumState(unreadFrom: number | undefined): void {
+  *#writingQuorumState(unreadFrom: number | undefined): DiskSteps {
     const { fs, directory, nodeId: leaderId } = this.#options;
-    writeQuorumState(fs, directory, { leaderId, leaderEpoch: this.#epoch, ...this.#store.log.voters, unreadFrom });
+    yield* writingQuorumState(fs, directory, {
+      leaderId,
+      leaderEpoch: this.#epoch,
+      ...this.#store.log.voters,
+      unreadFrom,
+    });
     this.#storedUnreadFrom = unreadFrom;
   }
 

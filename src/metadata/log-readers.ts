@@ -5,8 +5,8 @@ export interface LogReadersOptions {
   readonly directory: string;
   /** No broker has fetched the records from this offset on before this run. */
   readonly unreadFrom: number;
-  /** Called before the first broker gets records. Must store that `unreadFrom` no longer holds. */
-  readonly onFirst: () => void;
+  /** Awaited before the first broker gets records. Must store that `unreadFrom` no longer holds. */
+  readonly onFirst?: () => Promise<void>;
   readonly onLost: (error: MetadataLogError) => void;
   readonly logger: Logger;
 }
@@ -19,18 +19,28 @@ export interface LogReadersOptions {
 export class LogReaders {
   readonly #options: LogReadersOptions;
   readonly #admitted = new Set<number>();
+  #isStored = false;
+  #storing: Promise<void> | undefined;
 
   constructor(options: LogReadersOptions) {
     this.#options = options;
   }
 
-  /** Admits a reader without a check. Throws FileError. */
+  /** Must be awaited before an admitted reader gets records. Rejects with FileError. */
+  untilStored(): Promise<void> | undefined {
+    if (this.#isStored || this.#admitted.size === 0) return undefined;
+    return (this.#storing ??= this.#options
+      .onFirst?.()
+      .then(() => void (this.#isStored = true))
+      .finally(() => (this.#storing = undefined)));
+  }
+
+  /** Admits a reader without a check. */
   add(brokerId: number): void {
-    if (this.#admitted.size === 0) this.#options.onFirst();
     this.#admitted.add(brokerId);
   }
 
-  /** Whether a broker may continue its copy from this log. Throws FileError. */
+  /** Whether a broker may continue its copy from this log. */
   admit(brokerId: number, copy: { readonly endOffset: number; readonly diverges: () => boolean }): boolean {
     if (this.#admitted.has(brokerId)) return true;
     const isPrefix = copy.endOffset <= this.#options.unreadFrom && !copy.diverges();

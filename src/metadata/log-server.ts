@@ -88,6 +88,8 @@ export class LogServer {
       wanted.lastFetchedEpoch >= 0 &&
       wanted.lastFetchedEpoch <= wanted.currentLeaderEpoch;
     if (isValid && !this.#isClosed && !this.#admits(request, wanted)) return OTHER_CLUSTER;
+    const storing = this.#readers.untilStored();
+    if (storing !== undefined) await storing;
     const answer = (): PartitionAnswer =>
       isValid ? this.#read(wanted, maxBytes) : this.#failed(ErrorCode.INVALID_REQUEST);
     let partition = answer();

@@ -37,7 +37,6 @@ export class MetadataStore {
   readonly #options: MetadataStoreOptions;
   readonly #snapshots: Snapshots;
   readonly #committedListeners = new Set<(committedOffset: number) => void>();
-  #latestSnapshot: SnapshotId | undefined;
   #snapshotIsPlanned = false;
   #hasFailed = false;
   #isClosed = false;
@@ -50,7 +49,6 @@ export class MetadataStore {
     const { fs, directory, clusterId, config, committedBy, logger } = options;
     makeDurableDirectory(fs, directory);
     const { id: snapshot, image, voters } = readLatestSnapshot(fs, directory, clusterId);
-    this.#latestSnapshot = snapshot;
     const from = snapshot?.endOffset ?? 0;
     if (committedBy === 'sync') refuseDamagedLog({ fs, directory, from, wasStoppedCleanly: options.wasStoppedCleanly });
     this.log = new MetadataLog({
@@ -73,11 +71,13 @@ export class MetadataStore {
       this.#snapshots = new Snapshots(
         {
           ...options,
+          isClosed: () => this.#isClosed,
           voters: () => this.log.voters,
           maxBytesBetween: config.get('metadata.log.max.record.bytes.between.snapshots'),
           maxAgeMs: config.get('metadata.log.max.snapshot.interval.ms'),
         },
         this.log.sizeInBytes,
+        snapshot,
       );
     } catch (error) {
       this.log.close();
@@ -98,7 +98,8 @@ export class MetadataStore {
    * stops with an error.
    */
   get latestSnapshot(): SnapshotId | undefined {
-    return this.#latestSnapshot?.endOffset === 0 ? undefined : this.#latestSnapshot;
+    const { latest } = this.#snapshots;
+    return latest?.endOffset === 0 ? undefined : latest;
   }
 
   /** Up to `maxBytes` of a snapshot from `position` on; undefined if there is no such snapshot. Throws FileError. */
@@ -154,18 +155,16 @@ export class MetadataStore {
   }
 
   /**
-   * Stores a snapshot fetched from the leader, and continues from it. Throws FileError, or the errors of decodeSnapshot.
+   * Stores a snapshot fetched from the leader, and continues from it. Rejects with FileError, or the errors of decodeSnapshot.
    */
-  replaceBySnapshot(id: SnapshotId, content: Buffer): void {
-    const { fs, directory, clusterId } = this.#options;
+  async replaceBySnapshot(id: SnapshotId, content: Buffer): Promise<void> {
+    const { directory, clusterId } = this.#options;
     const path = `${directory}/${snapshotFileName(id)}`;
     const snapshot = decodeSnapshot(path, content);
-    fs.replaceFile(path, content);
-    for (const older of listSnapshots(fs, directory))
-      if (older.endOffset < id.endOffset) fs.remove(`${directory}/${snapshotFileName(older)}`);
-    this.#latestSnapshot = id;
+    if (!(await this.#snapshots.store(id, content)) || this.#isClosed) return;
     this.log.restartAt(id, snapshot.voters);
     this.publisher.replaceBySnapshot(imageOfSnapshot(clusterId, id, snapshot), snapshot.lastTimestampMs);
+    await this.log.flushLater();
   }
 
   /**
@@ -203,19 +202,19 @@ export class MetadataStore {
   }
 
   #planSnapshot(image: MetadataImage, lastTimestampMs: number): void {
-    if (this.#snapshotIsPlanned || !this.#snapshots.isDue(this.log.sizeInBytes)) return;
+    if (this.#snapshotIsPlanned || !this.#snapshots.isDue(image, this.log.sizeInBytes)) return;
     this.#snapshotIsPlanned = true;
-    this.#options.clock.endOfTurn(() => {
-      this.#snapshotIsPlanned = false;
-      if (this.#isClosed) return;
-      try {
-        const id = this.#snapshots.write(image, lastTimestampMs, this.log.sizeInBytes);
-        this.#latestSnapshot = id;
-        this.log.deleteBefore(id.endOffset);
-      } catch (error) {
-        this.fail(asError(error));
-      }
-    });
+    this.#options.clock.endOfTurn(() => void this.#writeSnapshot(image, lastTimestampMs));
+  }
+
+  async #writeSnapshot(image: MetadataImage, lastTimestampMs: number): Promise<void> {
+    try {
+      if (!this.#isClosed) await this.#snapshots.write(image, lastTimestampMs, this.log.sizeInBytes);
+      if (!this.#isClosed) this.log.deleteBefore(image.position.offset + 1);
+    } catch (error) {
+      this.fail(asError(error));
+    }
+    this.#snapshotIsPlanned = false;
   }
 }
 

@@ -1,4 +1,4 @@
-import { ZERO_UUID, type FileSystem, type Logger } from '../base/index.ts';
+import { ZERO_UUID, replacingFile, type DiskSteps, type FileSystem, type Logger } from '../base/index.ts';
 import { withChecksum, withoutChecksum } from '../storage/index.ts';
 import { MetadataLogError } from './metadata-log-error.ts';
 
@@ -40,11 +40,11 @@ export function readQuorumState(fs: FileSystem, directory: string, logger: Logge
  * Stores that `leaderId` leads in `leaderEpoch` as the only voter (Kafka's QuorumStateData). From kraft.version 1 on,
  * the file has data_version 1 and does not list the voters.
  */
-export function writeQuorumState(
+export function writingQuorumState(
   fs: FileSystem,
   directory: string,
   { leaderId, leaderEpoch, kraftVersion, unreadFrom }: QuorumState & { leaderId: number; kraftVersion: number },
-): void {
+): DiskSteps {
   const state =
     kraftVersion === 0
       ? {
@@ -57,5 +57,5 @@ export function writeQuorumState(
           data_version: 0,
         }
       : { leaderId, leaderEpoch, votedId: -1, votedDirectoryId: ZERO_UUID, data_version: 1 };
-  fs.replaceFile(`${directory}/${FILE}`, withChecksum(JSON.stringify({ ...state, unreadFrom })));
+  return replacingFile(fs, `${directory}/${FILE}`, withChecksum(JSON.stringify({ ...state, unreadFrom })));
 }

@@ -65,30 +65,32 @@ export interface SnapshotOptions {
  * Encodes a snapshot in the format of Kafka's RecordsSnapshotWriter: a control batch with the header and the voters,
  * batches of records, and a control batch with the footer. Offsets start at 0.
  */
-export function encodeSnapshot(
+export const encodeSnapshot = (records: Iterable<MetadataRecord>, options: SnapshotOptions): Buffer =>
+  Buffer.concat([...snapshotBatches(records, options)]);
+
+/** The batches of `encodeSnapshot`, each encoded when it is needed. */
+export function* snapshotBatches(
   records: Iterable<MetadataRecord>,
   { epoch, lastTimestampMs, now, metadataVersion, voters = STATIC_VOTERS }: SnapshotOptions,
-): Buffer {
-  const batches: Buffer[] = [];
+): Generator<Buffer, void, undefined> {
   let offset = 0;
-  const add = (entries: readonly { key: Buffer | null; value: Buffer }[], isControl: boolean): void => {
-    const records = entries.map((entry) => ({ timestampMs: now, ...entry }));
-    batches.push(buildBatch({ baseOffset: offset, partitionLeaderEpoch: epoch, isControl, records }));
+  const batchOf = (entries: readonly { key: Buffer | null; value: Buffer }[], isControl: boolean): Buffer => {
+    const records = entries.map(({ key, value }) => ({ timestampMs: now, key, value }));
     offset += entries.length;
+    return buildBatch({ baseOffset: offset - entries.length, partitionLeaderEpoch: epoch, isControl, records });
   };
   const control = (type: ControlRecordType, value: Buffer) => ({ key: controlRecordKey(type), value });
   const header = encodeMessage(SnapshotHeaderRecord, 0, { version: 0, lastContainedLogTimestamp: lastTimestampMs });
   const ofVoters = votersControlRecords(voters).map(([type, value]) => control(type, value));
-  add([control('SNAPSHOT_HEADER', header), ...ofVoters], true);
+  yield batchOf([control('SNAPSHOT_HEADER', header), ...ofVoters], true);
   let entries: { key: null; value: Buffer }[] = [];
   for (const record of records) {
     if (entries.push({ key: null, value: encodeRecord(record, metadataVersion) }) < RECORDS_PER_BATCH) continue;
-    add(entries, false);
+    yield batchOf(entries, false);
     entries = [];
   }
-  if (entries.length > 0) add(entries, false);
-  add([control('SNAPSHOT_FOOTER', encodeMessage(SnapshotFooterRecord, 0, { version: 0 }))], true);
-  return Buffer.concat(batches);
+  if (entries.length > 0) yield batchOf(entries, false);
+  yield batchOf([control('SNAPSHOT_FOOTER', encodeMessage(SnapshotFooterRecord, 0, { version: 0 }))], true);
 }
 
 /**

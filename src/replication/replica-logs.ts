@@ -44,6 +44,8 @@ export class ReplicaLogs {
   /** Cached while metadata are applied, because consecutive partitions usually belong to the same topic. */
   #lastConfig: { readonly topic: string; readonly image: MetadataImage; readonly config: LogConfig } | undefined;
   #reportedAtStart: Promise<void> | undefined;
+  /** The syncs of `truncateAtLoss` in this update. */
+  readonly #truncations: Promise<void>[] = [];
   #isStarting = true;
   #isClosed = false;
 
@@ -129,6 +131,24 @@ export class ReplicaLogs {
     return config;
   }
 
+  /**
+   * Whether nothing in the log can change what the controller must know before it unfences this broker: the broker leads the only
+   * replica, in its only directory, which was closed cleanly. Coordinators load internal topics at the start.
+   */
+  needsNoCheck({ name }: Topic, partition: Partition): boolean {
+    const { directories, nodeId } = this.#options;
+    const [directory, other] = directories.online;
+    return (
+      partition.leader === nodeId &&
+      partition.replicas.length === 1 &&
+      !name.startsWith('__') &&
+      other === undefined &&
+      !directories.hasOffline &&
+      directory?.wasCleanShutdown === true &&
+      directory.directoryId === this.#assignedTo(partition)
+    );
+  }
+
   #assignedTo(partition: Partition): string {
     return directoryOf(partition, this.#options.nodeId);
   }
@@ -165,20 +185,25 @@ export class ReplicaLogs {
       });
       follower.restartAt(logStartOffset);
     }
-    log.syncTruncation();
+    const synced = log.syncTruncation();
+    if (this.#isStarting) log.flush();
+    else this.#truncations.push(synced);
   }
 
   /** Must be called after each metadata update. Reports misplaced replicas to the controller. */
-  finishUpdate(image: MetadataImage): void {
+  *finishUpdate(image: MetadataImage): Generator<Promise<void>, void, undefined> {
+    yield* this.#truncations.splice(0);
+    if (this.#isClosed) return;
     this.#lastConfig = undefined;
     for (const replica of this.withheld.all()) {
       const partition = image.topics.byId(replica.topicId)?.partitions[replica.partition];
       if (partition === undefined || !this.withheld.mustWait(replica.topic, partition, image)) this.release(replica);
     }
-    this.#forgetResolvedLosses(image);
+    const stored = this.#forgetResolvedLosses(image);
     const reported = this.#misplaced.length === 0 ? undefined : this.#report(this.#misplaced.splice(0));
     if (this.#isStarting && knowsDirectories(image, this.#options.nodeId)) this.#reportedAtStart = reported;
     this.#isStarting = false;
+    yield* stored;
   }
 
   /** Lets a withheld replica take part in elections again. */
@@ -200,7 +225,8 @@ export class ReplicaLogs {
   }
 
   /** A loss is resolved when the replica leads, was truncated to follow a leader, or is no longer on this broker. */
-  #forgetResolvedLosses({ topics }: MetadataImage): void {
+  #forgetResolvedLosses({ topics }: MetadataImage): Promise<void>[] {
+    const writes: Promise<void>[] = [];
     const { directories, nodeId } = this.#options;
     for (const directory of directories.online) {
       directory.incomplete.remove((topic, index) => {
@@ -208,8 +234,11 @@ export class ReplicaLogs {
         if (partition?.replicas.includes(nodeId) !== true) return true;
         return partition.leader !== NO_LEADER && directories.log(topic, index) !== undefined;
       });
-      if (directory.incomplete.hasChanged) directory.checkpoint();
+      if (!directory.incomplete.hasChanged) continue;
+      if (this.#isStarting) directory.checkpoint();
+      else writes.push(directory.checkpointLater());
     }
+    return writes;
   }
 
   /** Applies the topic's current config to the logs of its replicas. */
@@ -219,10 +248,10 @@ export class ReplicaLogs {
   }
 
   /** Deletes logs, one per step. */
-  *delete(logs: readonly PartitionLog[]): Generator<void, void, undefined> {
+  *delete(logs: readonly PartitionLog[]): Generator<void | Promise<void>, void, undefined> {
     if (logs.length === 0) return;
-    for (const _ of this.#options.directories.deleteLogs(logs)) {
-      yield;
+    for (const step of this.#options.directories.deleteLogs(logs)) {
+      yield step;
       if (this.#isClosed) return;
     }
   }

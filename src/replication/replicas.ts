@@ -10,6 +10,7 @@ import {
 import type { LogDirectories, LogDirectory, PartitionLog } from '../storage/index.ts';
 import type { Address } from '../network/index.ts';
 import { ErrorCode } from '../wire/index.ts';
+import { DeferredLeaders } from './deferred-leaders.ts';
 import type { PartitionFollower } from './following/follower.ts';
 import { Following, type FollowingOptions } from './following/following.ts';
 import type { LeaderContext } from './in-sync-replicas.ts';
@@ -19,6 +20,9 @@ import type { ReplicationThrottles } from './replication-throttle.ts';
 import { BrokerTraffic, TopicTraffic } from './topic-traffic.ts';
 import { ReplicaLogs, type ReplicaLogsOptions } from './replica-logs.ts';
 import { ReplicaMoves, type ReplicaMovesOptions } from './replica-moves.ts';
+
+/** A start opens logs for this long before it defers those that need no check, ms. */
+const OPENING_MS = 100;
 
 type HostedReplica = PartitionLeader | PartitionFollower;
 
@@ -68,6 +72,9 @@ export class Replicas {
   /** The latest metadata, which may not be applied completely. */
   #image: MetadataImage | undefined;
   readonly #listeners: LeadershipListener[] = [];
+  readonly #deferred = new DeferredLeaders();
+  /** Set while deferred partitions are opened. */
+  #opening: Promise<void> | undefined;
   #loaded = false;
 
   constructor(options: ReplicasOptions) {
@@ -104,6 +111,7 @@ export class Replicas {
   replica(topic: string, partition: number): HostedReplica | number {
     const known = this.#partitions.get(topic)?.get(partition);
     if (known !== undefined) return known;
+    if (this.#deferred.start(topic, partition)) return this.replica(topic, partition);
     const isElsewhere = this.#image?.topics.byName(topic)?.partitions[partition] !== undefined;
     return isElsewhere ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   }
@@ -113,12 +121,19 @@ export class Replicas {
     return this.#image?.topics.byId(topicId)?.name;
   }
 
+  /** Opens the logs that the start has deferred. Must be called before the logs of the directories are listed. */
+  openDeferred(): void {
+    this.#deferred.startAll();
+  }
+
   *leaders(): Generator<PartitionLeader, void, undefined> {
+    this.openDeferred();
     for (const replica of this.#replicas()) if (replica instanceof PartitionLeader) yield replica;
   }
 
   /** The logs of all leaders and followers. */
   *logs(): Generator<PartitionLog, void, undefined> {
+    this.openDeferred();
     for (const { log } of this.#replicas()) yield log;
   }
 
@@ -128,11 +143,13 @@ export class Replicas {
 
   /** Traffic of each topic that has or had a leader on this broker. */
   get topicTraffic(): ReadonlyMap<string, TopicTraffic> {
+    this.openDeferred();
     return this.#topicTraffic;
   }
 
   /** Number of replicas and leaders on this broker, and of replicas that are offline because of a disk failure. */
   get counts(): { readonly replicas: number; readonly leaders: number; readonly offline: number } {
+    this.openDeferred();
     let [replicas, leaders, offline] = [0, 0, 0];
     for (const partitions of this.#partitions.values()) {
       replicas += partitions.size;
@@ -185,6 +202,8 @@ export class Replicas {
     while (steps.next().done !== true);
     this.#logs.setStraysAside(image);
     this.#loaded = true;
+    if (!this.#deferred.isEmpty)
+      this.#opening = this.#deferred.startAllLater(this.#clock).finally(() => (this.#opening = undefined));
     this.#following?.recoverLeaders({
       directories: this.#directories,
       image: () => this.#image ?? image,
@@ -199,28 +218,39 @@ export class Replicas {
     return this.#logs.reportedAtStart;
   }
 
-  *#steps(delta: MetadataDelta, image: MetadataImage): Generator<void, void, undefined> {
+  *#steps(delta: MetadataDelta, image: MetadataImage): Generator<void | Promise<void>, void, undefined> {
+    const isOfPartitions = delta.topics.changed.length + delta.topics.deleted.length + delta.configs.changed.length > 0;
+    if (isOfPartitions && this.#opening !== undefined) yield this.#opening;
+    const deferFromMs = this.#mayDefer ? this.#clock.elapsed() + OPENING_MS : Infinity;
     for (const topic of delta.topics.deleted) yield* this.#deleteTopic(topic);
     this.#configureThrottles(delta, image);
     const removed: PartitionLog[] = [];
     for (const { after, partitions } of delta.topics.changed) {
       for (const partition of partitions) {
         if (this.#logs.isClosed) return;
-        if (partition.replicas.includes(this.#nodeId)) this.#assignRole(after, partition, image);
-        else removed.push(...this.#remove(after.name, partition.index));
+        if (!partition.replicas.includes(this.#nodeId)) removed.push(...this.#remove(after.name, partition.index));
+        else if (this.#clock.elapsed() < deferFromMs || !this.#logs.needsNoCheck(after, partition))
+          this.#assignRole(after, partition, image);
+        else this.#deferred.add(after.name, partition.index, () => this.#assignRole(after, partition, image));
         yield;
       }
     }
     yield* this.#logs.delete(removed);
     this.#reconfigure(delta, image);
     if (this.#logs.isClosed) return;
-    this.#logs.finishUpdate(image);
-    this.#following?.settle();
+    yield* this.#logs.finishUpdate(image);
+    if (!this.#logs.isClosed) this.#following?.settle();
+  }
+
+  /** Tiered storage lists all logs from its start on. */
+  get #mayDefer(): boolean {
+    return !this.#loaded && this.remoteTier === undefined;
   }
 
   /** Ends all leaderships; the owner of the logs closes them. */
   close(): void {
     this.#logs.close();
+    this.#deferred.cancel();
     for (const replica of this.#replicas()) this.#end(replica, ErrorCode.NOT_LEADER_OR_FOLLOWER);
     this.#following?.close();
     this.#partitions.clear();
@@ -341,7 +371,7 @@ export class Replicas {
     return { topic: traffic, broker: this.traffic };
   }
 
-  *#deleteTopic({ name }: Topic): Generator<void, void, undefined> {
+  *#deleteTopic({ name }: Topic): Generator<void | Promise<void>, void, undefined> {
     const replicas = [...this.#replicasOf(name)];
     // Includes the logs of partitions without a leader, for which this broker has no replica in `#partitions`.
     const logs = [...(this.#partitions.get(name)?.keys() ?? [])].flatMap((id) => this.#directories.log(name, id) ?? []);
@@ -359,6 +389,7 @@ export class Replicas {
 
   /** Partitions in the failed directory answer with KAFKA_STORAGE_ERROR. */
   #directoryFailed(directory: LogDirectory): void {
+    this.#deferred.cancel();
     this.#moves.directoryFailed(directory);
     for (const replica of this.#replicas()) {
       const { topic, partition } = replica.log;
@@ -370,7 +401,7 @@ export class Replicas {
 
   /** Removes lagging followers from the in-sync replicas. Called every half `replica.lag.time.max.ms`. */
   removeLagging(): void {
-    for (const leader of this.leaders()) leader.replicas?.removeLagging();
+    for (const replica of this.#replicas()) if (replica instanceof PartitionLeader) replica.replicas?.removeLagging();
   }
 
   /**
@@ -382,11 +413,6 @@ export class Replicas {
   }
 
   /** Writes the log start offsets, so that deleted records stay deleted after a crash. */
-  checkpointLogStarts(): void {
-    this.#directories.checkpointLogStarts();
-  }
-
-  /** Like `checkpointLogStarts`, without blocking the event loop. */
   checkpointLogStartsLater(): Promise<void> {
     return this.#directories.checkpointLogStartsLater();
   }

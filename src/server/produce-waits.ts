@@ -81,7 +81,10 @@ export function whenAcknowledged(
       timeouts.push(() => {
         if (answers[at] !== undefined) return;
         leader.stopWaiting(acknowledge);
-        acknowledge(ErrorCode.REQUEST_TIMED_OUT);
+        // The memory of the request is reused after the response, so the batch must have left it.
+        leader.whenWritten(outcome.lastOffset + 1, (errorCode) =>
+          acknowledge(errorCode || ErrorCode.REQUEST_TIMED_OUT),
+        );
       });
     }
     // Without followers, a leader acknowledges when the batch is written, regardless of the timeout.

@@ -187,7 +187,7 @@ export function routes(services: Services): Route[] {
     offsetForLeaderEpoch({ replicas }),
     deleteRecords({ replicas, clock }),
     describeProducers({ replicas, image }),
-    describeLogDirs({ directories, image }),
+    describeLogDirs({ directories, replicas, image }),
     alterReplicaLogDirs({ replicas }),
     metadata({
       nodeId,

@@ -1,10 +1,11 @@
-import { isFileError } from '../base/index.ts';
+import { isFileError, type DiskSteps, type Syncable } from '../base/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import type { LogState } from './log-state.ts';
 import { splitForReplica } from './replica-batches.ts';
 import { isRollDue } from './rolling.ts';
 import type { Appended, AppendOptions, AppendRefused, RefusalStage } from './segments/log-types.ts';
+import type { Segment } from './segments/segment.ts';
 import { MAX_RELATIVE_OFFSET } from './segments/segment-context.ts';
 import { validate, type ValidationRules } from './validation/validate.ts';
 
@@ -17,7 +18,7 @@ export function append(log: LogState, records: Buffer, options: AppendOptions): 
   const { leaderEpoch, origin } = options;
   if (log.isUnavailable) return refused(log, 'batch', ErrorCode.KAFKA_STORAGE_ERROR, 'the log is offline');
   try {
-    if (origin === 'replication') return appendAsReplica(log, records, leaderEpoch);
+    if (origin === 'replication') return appendAsReplica(log, records, options);
     const valid = validate(records, rulesFor(log, origin === 'client'));
     if (valid.kind === 'invalid') return { ...valid, kind: 'refused', logStartOffset: log.logStartOffset };
     const { batch, logAppendTimeMs } = valid;
@@ -45,12 +46,18 @@ export function append(log: LogState, records: Buffer, options: AppendOptions): 
   }
 }
 
-function appendAsReplica(log: LogState, records: Buffer, leaderEpoch: number): Appended | AppendRefused {
+function appendAsReplica(
+  log: LogState,
+  records: Buffer,
+  { leaderEpoch, mayStop }: AppendOptions,
+): Appended | AppendRefused {
   const name = `${log.topic}-${log.partition}`;
   const split = splitForReplica(records, { nextOffset: log.logEndOffset, leaderEpoch, name });
   if (split.kind === 'invalid') return refused(log, 'batch', split.errorCode, split.message);
   const baseOffset = split.batches[0]?.baseOffset ?? log.logEndOffset;
   for (const batch of split.batches) {
+    const isHeld = log.context.steps.released !== undefined;
+    if (mayStop === true && isHeld && mustRoll(log, batch, batch.lastOffset)) break;
     rollIfDue(log, batch, batch.lastOffset);
     addBatch(log, batch, batch.partitionLeaderEpoch);
   }
@@ -89,9 +96,11 @@ function refused(
   return { kind: 'refused', stage, errorCode, errorMessage, recordErrors: [], logStartOffset };
 }
 
+const mustRoll = (log: LogState, batch: RecordBatch, lastOffset: number): boolean =>
+  isRollDue(log.segments.active, batch, lastOffset, log.config, log.context.clock.now());
+
 function rollIfDue(log: LogState, batch: RecordBatch, lastOffset: number): void {
-  if (!isRollDue(log.segments.active, batch, lastOffset, log.config, log.context.clock.now())) return;
-  roll(log, { firstOffset: lastOffset - batch.lastOffsetDelta, lastOffset });
+  if (mustRoll(log, batch, lastOffset)) roll(log, { firstOffset: lastOffset - batch.lastOffsetDelta, lastOffset });
 }
 
 /**
@@ -109,15 +118,34 @@ export function roll(log: LogState, next?: { readonly firstOffset: number; reado
   // Unless it is too large, an offset gap before the next batch belongs to the new segment, for example after a truncation within
   // a batch. Between two segments, the gap would look like data loss.
   const baseOffset = (producers.endOffset = isGapTooLarge ? next.firstOffset : endOffset);
-  writer.writeAll(false);
+  writer.writeAll();
+  context.steps.release();
   if (log.disk.hasFailed) return;
   // The name of the empty segment's file preserves the log start offset, so the file must exist.
   if (old.size === 0) old.file();
   old.deactivate();
-  if (old.indexes.mayHaveTransactions && flusher.recoveryPoint > old.baseOffset) old.syncIndexes();
   log.snapshots.take(producers);
-  segments.add(baseOffset);
-  writer.moveTo(segments.active, log.logEndOffset);
+  // Recovery starts at the segment of the recovery point, and would not rebuild this index of aborted transactions.
+  const areIndexesDue = old.indexes.mayHaveTransactions && flusher.recoveryPoint > old.baseOffset;
+  const unsynced = writer.isAwaitingSync ? [...flusher.unsynced, old] : [];
+  const active = segments.add(baseOffset);
+  writer.moveTo(active, log.logEndOffset, segments.first.baseOffset);
+  if (unsynced.length === 0 && !areIndexesDue) active.createFile();
+  else writer.hold(creatingAfter(unsynced.length > 0 ? unsynced : [old.indexes, context.entries], active));
   context.logger.debug('rolled a segment', { directory, baseOffset });
   flusher.rolled(old);
+}
+
+function* creatingAfter(unsynced: readonly Syncable[], segment: Segment): DiskSteps {
+  yield* unsynced;
+  segment.createFile();
+}
+
+/** A promise to await before a batch of this size is appended, if its roll would otherwise wait for the disk. */
+export function rollPreparation(
+  { segments, config, writer, context }: LogState,
+  bytes: number,
+): Promise<void> | undefined {
+  const mayWait = segments.active.size > config.segmentBytes - bytes || context.steps.released !== undefined;
+  return mayWait ? writer.untilInFile() : undefined;
 }

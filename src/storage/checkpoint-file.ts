@@ -1,5 +1,4 @@
-import { dirname } from 'node:path';
-import { isError, readFileIfThere, type FileSystem } from '../base/index.ts';
+import { isError, readFileIfThere, replacingFile, type DiskSteps, type FileSystem } from '../base/index.ts';
 import { withChecksum, withoutChecksum } from './segments/blank-checksum.ts';
 import type { EpochStart } from './leader-epochs.ts';
 
@@ -73,38 +72,8 @@ export interface PartitionOffset {
 const formatOffsets = (offsets: readonly PartitionOffset[]): string =>
   format(offsets.map(({ topic, partition, offset }) => `${topic} ${partition} ${offset}`));
 
-export function writeOffsetCheckpoint(fs: FileSystem, path: string, offsets: readonly PartitionOffset[]): void {
-  fs.replaceFile(path, formatOffsets(offsets));
-}
-
-/** Like `writeOffsetCheckpoint`, without blocking the event loop: see `replaceLater`. */
-export async function writeOffsetCheckpointLater(
-  fs: FileSystem,
-  path: string,
-  offsets: readonly PartitionOffset[],
-  isWanted: () => boolean,
-): Promise<void> {
-  await replaceLater(fs, path, formatOffsets(offsets), isWanted);
-  if (isWanted()) await fs.syncDirectoryLater(dirname(path));
-}
-
-/**
- * Replaces a file without blocking the event loop. The replacement is durable once the folder is synced.
- *
- * @param isWanted called when the new file is on disk; returns false if a newer one was written in the meantime
- */
-async function replaceLater(fs: FileSystem, path: string, content: string, isWanted: () => boolean): Promise<void> {
-  const temporary = `${path}.tmp`;
-  const file = fs.open(temporary, { create: true });
-  try {
-    file.truncate(0);
-    file.write([Buffer.from(content)], 0);
-    await file.syncLater();
-  } finally {
-    file.close();
-  }
-  if (isWanted()) fs.rename(temporary, path);
-}
+export const writingOffsetCheckpoint = (fs: FileSystem, path: string, offsets: readonly PartitionOffset[]): DiskSteps =>
+  replacingFile(fs, path, formatOffsets(offsets));
 
 /** @throws CheckpointError */
 export function readEpochCheckpoint(fs: FileSystem, path: string): EpochStart[] {
@@ -148,16 +117,5 @@ export function createEpochCheckpoint(fs: FileSystem, path: string, epochs: read
   }
 }
 
-export function writeEpochCheckpoint(fs: FileSystem, path: string, epochs: readonly EpochStart[]): void {
-  fs.replaceFile(path, formatEpochs(epochs));
-}
-
-/** Like `writeEpochCheckpoint`, without blocking the event loop: see `replaceLater`. */
-export function writeEpochCheckpointLater(
-  fs: FileSystem,
-  path: string,
-  epochs: readonly EpochStart[],
-  isWanted: () => boolean,
-): Promise<void> {
-  return replaceLater(fs, path, formatEpochs(epochs), isWanted);
-}
+export const writingEpochCheckpoint = (fs: FileSystem, path: string, epochs: readonly EpochStart[]): DiskSteps =>
+  replacingFile(fs, path, formatEpochs(epochs));

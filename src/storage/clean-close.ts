@@ -1,3 +1,4 @@
+import type { OrderedSteps } from '../base/index.ts';
 import type { DiskFailure } from './disk-failure.ts';
 import type { LogFlusher } from './log-flusher.ts';
 import type { LogSegments } from './log-segments.ts';
@@ -7,6 +8,7 @@ import type { ProducerStates } from './producers/producer-state.ts';
 
 export interface CleanCloseOptions {
   readonly disk: DiskFailure;
+  readonly steps: OrderedSteps;
   readonly segments: LogSegments;
   readonly writer: LogWriter;
   readonly flusher: LogFlusher;
@@ -33,6 +35,7 @@ export class CleanClose {
   /** Writes and syncs the files without blocking the event loop. Nothing may be appended to the log afterwards. */
   async prepare(): Promise<void> {
     const { disk, segments, writer, flusher, snapshots, producers, logEndOffset, isUnavailable } = this.#options;
+    for (const { steps } = this.#options; steps.settled !== undefined;) await steps.settled;
     if (isUnavailable()) return;
     const [active, endOffset] = [segments.active, logEndOffset()];
     const areIndexesToSync = disk.attempt(() => {
@@ -53,9 +56,11 @@ export class CleanClose {
   /** Writes and syncs the files synchronously, unless `prepare` has already done so. */
   finish(): void {
     const { disk, segments, flusher, snapshots, producers, logEndOffset, isUnavailable } = this.#options;
+    this.#options.steps.finish();
     if (isUnavailable() || this.#preparedEndOffset === logEndOffset()) return;
     disk.attempt(() => {
       flusher.flush();
+      if (isUnavailable()) return;
       if (segments.active.deactivate() && segments.active.size > 0) segments.active.sync();
       snapshots.take(producers());
     });

@@ -1,90 +1,57 @@
 import { join } from 'node:path';
-import type { FileSystem } from '../base/index.ts';
-import { createEpochCheckpoint, writeEpochCheckpoint, writeEpochCheckpointLater } from './checkpoint-file.ts';
-import type { FolderEntries } from './segments/folder-entries.ts';
-import type { LeaderEpochs } from './leader-epochs.ts';
+import type { DiskSteps } from '../base/index.ts';
+import { createEpochCheckpoint, writingEpochCheckpoint } from './checkpoint-file.ts';
+import type { EpochStart, LeaderEpochs } from './leader-epochs.ts';
+import type { SegmentContext } from './segments/segment-context.ts';
 
 /** The file with the leader epochs of a log, relative to its folder. */
 export const EPOCH_CHECKPOINT = 'leader-epoch-checkpoint';
 
 export interface EpochCheckpointOptions {
-  readonly fs: FileSystem;
-  readonly directory: string;
-  readonly entries: FolderEntries;
+  readonly context: Pick<SegmentContext, 'fs' | 'directory' | 'entries' | 'steps'>;
   readonly epochs: LeaderEpochs;
   readonly logEndOffset: () => number;
-  /** Whether the log is closed or its disk has failed. */
-  readonly isUnavailable: () => boolean;
 }
 
 /**
  * Writes the leader epochs of a log to their checkpoint file if they have changed. The first version of the file is not synced:
  * if a power failure destroys it, recovery reads the epochs from the batches. Later versions are synced, because an outdated file
- * would look valid.
+ * would look valid. The writes are steps of the log, so that the file does not show a truncation before the segments do.
  */
 export class EpochCheckpoint {
   readonly #options: EpochCheckpointOptions;
-  readonly #path: string;
-  /** Number of synchronous writes; an asynchronous write that started before the last of them is outdated. */
-  #writes = 0;
   #wasSynced = false;
-  /** Asynchronous writes run sequentially. */
-  #last: Promise<void> = Promise.resolve();
+  #last: Promise<void> | undefined;
 
   constructor(options: EpochCheckpointOptions) {
     this.#options = options;
-    this.#path = join(options.directory, EPOCH_CHECKPOINT);
   }
 
-  get #isDue(): boolean {
-    const { entries, epochs, logEndOffset } = this.#options;
-    return entries.folderExists && epochs.isDirtyBelow(logEndOffset());
+  /** Resolves when the file has the current epochs, or the log has failed. */
+  write(): Promise<void> | undefined {
+    const { context, epochs, logEndOffset } = this.#options;
+    if (context.entries.folderExists && epochs.isDirtyBelow(logEndOffset())) this.#write(false);
+    return this.#last;
   }
 
-  /** @throws FileError */
-  write(): void {
-    if (!this.#isDue) return;
-    const { fs, epochs } = this.#options;
-    this.#writes++;
-    if (this.#isFirst) createEpochCheckpoint(fs, this.#path, epochs.entries);
-    else writeEpochCheckpoint(fs, this.#path, epochs.entries);
-    epochs.written();
-  }
-
-  /** Writes and syncs the file, unless this process has done so and the epochs have not changed since. @throws FileError */
-  sync(): void {
-    const { fs, epochs, entries } = this.#options;
-    if (this.#wasSynced && !epochs.isDirtyBelow(Infinity)) return entries.sync();
+  /** Like `write`, but also syncs the first version. For a log that gives up the batches from which it could be rebuilt. */
+  sync(): Promise<void> | undefined {
+    if (!this.#wasSynced || this.#options.epochs.isDirtyBelow(Infinity)) this.#write(true);
     this.#wasSynced = true;
-    this.#writes++;
-    writeEpochCheckpoint(fs, this.#path, epochs.entries);
+    return this.#last;
+  }
+
+  #write(mustSync: boolean): void {
+    const { context, epochs } = this.#options;
+    this.#last = context.steps.add(this.#writing([...epochs.entries], mustSync));
     epochs.written();
   }
 
-  get #isFirst(): boolean {
-    return this.#options.fs.info(this.#path) === undefined;
-  }
-
-  /**
-   * Like `write`, without blocking the event loop. Epochs added in the meantime are not included. The file is durable once the
-   * folder is synced.
-   * @throws FileError
-   */
-  writeLater(): Promise<void> {
-    const write = this.#last.then(() => this.#writeLater());
-    this.#last = write.catch(() => undefined);
-    return write;
-  }
-
-  async #writeLater(): Promise<void> {
-    const { fs, epochs, entries, isUnavailable } = this.#options;
-    if (!this.#isDue || isUnavailable()) return;
-    if (this.#isFirst) return this.write();
-    const [writes, written] = [this.#writes, [...epochs.entries]];
-    const isWanted = (): boolean => writes === this.#writes && !isUnavailable();
-    await writeEpochCheckpointLater(fs, this.#path, written, isWanted);
-    entries.changed();
-    const isAll = epochs.entries.length === written.length && written.every((entry, i) => entry === epochs.entries[i]);
-    if (isWanted() && isAll) epochs.written();
+  *#writing(epochs: readonly EpochStart[], mustSync: boolean): DiskSteps {
+    const { fs, directory, entries } = this.#options.context;
+    const path = join(directory, EPOCH_CHECKPOINT);
+    if (!entries.folderExists) entries.make();
+    if (mustSync || fs.info(path) !== undefined) yield* writingEpochCheckpoint(fs, path, epochs);
+    else createEpochCheckpoint(fs, path, epochs);
   }
 }

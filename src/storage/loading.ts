@@ -3,7 +3,7 @@ import { extended, isError, ZERO_UUID, type FileSystem, type Logger } from '../b
 import { readEpochCheckpoint, type CheckpointError } from './checkpoint-file.ts';
 import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 import { EPOCH_CHECKPOINT } from './epoch-checkpoint.ts';
-import { offsetOfFileName, SUFFIX } from './segments/file-names.ts';
+import { fileIn, offsetOfFileName, SUFFIX } from './segments/file-names.ts';
 import { finishInterruptedSwap } from './interrupted-swap.ts';
 import { LeaderEpochs } from './leader-epochs.ts';
 import type { PartitionLogOptions } from './segments/log-types.ts';
@@ -54,6 +54,8 @@ export function loadLog(options: PartitionLogOptions, context: SegmentContext): 
     .filter((offset) => offset !== undefined)
     .map((baseOffset) => new Segment(context, baseOffset, jitterMs()));
   const found = segments.length;
+  if (!names.some((name) => name.includes(SUFFIX.transactionIndex)))
+    segments.at(-1)?.indexes.startWithoutTransactions();
   const snapshots = new ProducerSnapshots(fs, logger, directory, names);
   const epochs = loadEpochs(fs, directory, logger, names);
   const isTiered = options.config.tiering !== undefined;
@@ -131,8 +133,8 @@ function removeLeftovers(fs: FileSystem, directory: string, names: readonly stri
   });
 }
 
-function checkTopicId({ fs, directory, topicId, logger }: PartitionLogOptions): string {
-  const found = readTopicId(fs, directory);
+function checkTopicId({ fs, directory, topicId, logger, found: folder }: PartitionLogOptions): string {
+  const found = folder?.topicId ?? readTopicId(fs, directory);
   if (found !== undefined && topicId !== undefined && !isSameTopicId(found, topicId)) {
     throw new TopicIdMismatchError(directory, found, topicId);
   }
@@ -148,7 +150,7 @@ function checkTopicId({ fs, directory, topicId, logger }: PartitionLogOptions): 
 function loadEpochs(fs: FileSystem, directory: string, logger: Logger, names: readonly string[]): LeaderEpochs {
   if (!names.includes(EPOCH_CHECKPOINT)) return new LeaderEpochs();
   try {
-    return new LeaderEpochs(readEpochCheckpoint(fs, join(directory, EPOCH_CHECKPOINT)));
+    return new LeaderEpochs(readEpochCheckpoint(fs, fileIn(directory, EPOCH_CHECKPOINT)));
   } catch (error) {
     if (!isError<CheckpointError>(error, 'CheckpointError')) throw error;
     logger.warn('rebuilding the leader epochs of a log from its batches', { path: error.path, reason: error.message });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { EpochCheckpoint } from './epoch-checkpoint.ts';
-import { SimulatedClock } from '../base/index.ts';
+import { OrderedSteps, SimulatedClock } from '../base/index.ts';
 import { LogFlusher } from './log-flusher.ts';
 import type { LogWriter } from './log-writer.ts';
 import { PageCache } from './segments/page-cache.ts';
@@ -23,9 +23,10 @@ class Disk {
       clock: new SimulatedClock(),
       segments,
       writer: {} as LogWriter,
+      steps: new OrderedSteps((error) => this.failures.push(error)),
       logEndOffset: () => segments.length,
       syncInBackground: (sync) => this.#cache.syncInBackground(sync),
-      epochs: { writeLater: async () => undefined } as EpochCheckpoint,
+      epochs: { write: () => undefined } as EpochCheckpoint,
       isUnavailable: () => false,
       onFailed: (error) => this.failures.push(error),
     });

@@ -1,4 +1,4 @@
-import type { Clock } from '../base/index.ts';
+import type { Clock, OrderedSteps } from '../base/index.ts';
 import type { EpochCheckpoint } from './epoch-checkpoint.ts';
 import type { LogWriter } from './log-writer.ts';
 import type { Segment } from './segments/segment.ts';
@@ -9,6 +9,7 @@ export interface LogFlusherOptions {
   /** In offset order; the last one is active. */
   readonly segments: readonly Segment[];
   readonly writer: LogWriter;
+  readonly steps: OrderedSteps;
   readonly logEndOffset: () => number;
   /** Queues a sync that no client waits for. */
   readonly syncInBackground: (sync: () => Promise<void>) => Promise<void>;
@@ -70,11 +71,22 @@ export class LogFlusher {
     if (offset > this.#recoveryPoint) this.#recoveryPoint = offset;
   }
 
-  /** Must be called after the active segment was synced up to `offset`. @throws FileError */
+  /** Syncs the rolled segments and the leader epochs. Reports failures instead of throwing. */
+  async syncBeforeActive(): Promise<void> {
+    const { steps, epochs } = this.#options;
+    await this.syncRolled();
+    await epochs.write();
+    while (steps.released !== undefined) await steps.released;
+  }
+
+  /** Must be called after `syncBeforeActive` and a sync of the active segment up to `offset`. */
   synced(offset: number): void {
-    if (this.#rolled.length > 0) return;
-    this.#options.epochs.write();
-    this.#advance(offset);
+    if (this.#rolled.length === 0) this.#advance(offset);
+  }
+
+  /** The rolled segments that are not synced yet. */
+  get unsynced(): readonly Segment[] {
+    return this.#rolled;
   }
 
   /** Syncs the rolled segments in order and advances the recovery point. Reports failures instead of throwing. */
@@ -82,16 +94,6 @@ export class LogFlusher {
     if (this.#rolled.length === 0) return;
     this.#syncing ??= this.#syncAllRolled((sync) => sync()).finally(() => (this.#syncing = undefined));
     await this.#syncing;
-  }
-
-  /** Makes the leader epochs durable, before the batches from which they could be rebuilt are deleted. @throws FileError */
-  syncEpochs(): void {
-    this.#options.epochs.sync();
-  }
-
-  /** Like `syncRolled`, but synchronous. @throws FileError */
-  syncRolledNow(): void {
-    for (const segment of this.#rolled.splice(0)) segment.sync();
   }
 
   async #syncAllRolled(inTurn: LogFlusherOptions['syncInBackground']): Promise<void> {
@@ -102,8 +104,8 @@ export class LogFlusher {
       try {
         await inTurn(async () => {
           if (this.#rolled[0] !== segment || isUnavailable()) return;
-          await epochs.writeLater();
-          await segment.syncLater();
+          await epochs.write();
+          if (this.#rolled[0] === segment && !isUnavailable()) await segment.syncLater();
         });
         if (isUnavailable()) return;
         if (this.#rolled[0] !== segment) continue;
@@ -121,28 +123,32 @@ export class LogFlusher {
 
   /** Writes and syncs everything. @throws FileError */
   flush(): void {
-    const { clock, writer, logEndOffset, epochs, isUnavailable } = this.#options;
-    this.syncRolledNow();
-    writer.writeAll(this.#recoveryPoint < logEndOffset());
-    epochs.write();
+    const { clock, segments, writer, steps, logEndOffset, epochs, isUnavailable } = this.#options;
+    writer.writeNow();
+    if (isUnavailable()) return;
+    for (const segment of this.#rolled.splice(0)) segment.sync();
+    if (this.#recoveryPoint < logEndOffset()) segments.at(-1)?.syncLog();
+    writer.synced();
+    void epochs.write();
+    steps.finish();
     if (!isUnavailable()) this.#advance(logEndOffset());
     this.#lastFlushMs = clock.elapsed();
   }
 
-  /** Like `flush`, without blocking the event loop. Batches appended or still being written in the meantime are not included. */
+  /** Like `flush`, without blocking the event loop. Batches appended in the meantime may not be included. */
   async flushLater(): Promise<void> {
-    const { clock, segments, writer, epochs, isUnavailable, onFailed } = this.#options;
+    const { clock, segments, writer, isUnavailable, onFailed } = this.#options;
+    this.#lastFlushMs = clock.elapsed();
     writer.write();
+    const inFile = writer.untilInFile();
+    if (inFile !== undefined) await inFile;
     const [active, end, truncations] = [segments.at(-1) as Segment, writer.writtenEndOffset, this.#truncations];
     const isStale = (): boolean => isUnavailable() || truncations !== this.#truncations || active !== segments.at(-1);
-    this.#lastFlushMs = clock.elapsed();
-    await this.syncRolled();
+    await this.syncBeforeActive();
     try {
       if (isStale()) return;
-      await epochs.writeLater();
-      if (isStale()) return;
       await active.syncLogLater();
-      if (!isStale() && this.#rolled.length === 0) this.#advance(end);
+      if (!isStale()) this.synced(end);
     } catch (error) {
       onFailed(error);
     }

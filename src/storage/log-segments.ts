@@ -1,4 +1,4 @@
-import type { Random, Timer } from '../base/index.ts';
+import type { DiskSteps, Random, Timer } from '../base/index.ts';
 import { SUFFIX } from './segments/file-names.ts';
 import type { LogConfig } from './segments/log-config.ts';
 import { rollJitterMs } from './rolling.ts';
@@ -21,8 +21,9 @@ export class LogSegments {
   /** In offset order, never empty between two calls; the last one is active. */
   readonly all: Segment[];
   readonly #options: LogSegmentsOptions;
-  readonly #deleted = new Map<Segment, Timer>();
-  #unsyncedDeletions = 0;
+  readonly #deleted = new Map<Segment, Timer | undefined>();
+  /** The oldest segments, while their deletion is not durable. */
+  #expired: readonly Segment[] = [];
 
   constructor(all: Segment[], options: LogSegmentsOptions) {
     this.all = all;
@@ -41,48 +42,62 @@ export class LogSegments {
     return this.all.reduce((sum, { size }) => sum + size, 0);
   }
 
-  /** Adds an empty segment, which becomes the active one. @throws FileError */
-  add(baseOffset: number): void {
-    const { context, random, config } = this.#options;
-    this.all.push(Segment.create(context, baseOffset, rollJitterMs(config(), random)));
+  /** The base offset of the first segment that a crash may leave. */
+  get storedBaseOffset(): number {
+    return Math.min(this.#expired[0]?.baseOffset ?? Infinity, this.first.baseOffset);
   }
 
-  /** Renames the files of segments that were removed from `all`, and deletes them later. @throws FileError */
-  delete(segments: readonly Segment[]): void {
-    this.#markDeleted(segments);
-    this.#options.context.entries.sync();
+  /** Adds an empty segment, which becomes the active one. The caller creates its file. */
+  add(baseOffset: number): Segment {
+    const { context, random, config } = this.#options;
+    const segment = Segment.withoutFile(context, baseOffset, rollJitterMs(config(), random));
+    this.all.push(segment);
+    return segment;
+  }
+
+  /** For segments that were removed from `all`. Returns the steps that rename their files, which are removed later. */
+  delete(segments: readonly Segment[]): DiskSteps {
+    for (const segment of segments) {
+      this.#options.context.logger.info('deleting a segment', { path: segment.path(SUFFIX.log), bytes: segment.size });
+      segment.markDeleted();
+      this.#deleted.set(segment, undefined);
+    }
+    return this.#renaming(segments);
   }
 
   /**
-   * Like `delete`, but the thread pool syncs the folder: that can take as long as the sync of another segment. A power failure
-   * before its end may restore the segments, which is harmless only at the start of a log. @throws FileError
+   * Like `delete`, for the first segments. Until the steps have ended, a crash may restore them, which is harmless only at the start
+   * of a log.
    */
-  deleteOldest(segments: readonly Segment[]): Promise<void> {
-    const { context, onFailed } = this.#options;
-    this.#markDeleted(segments);
-    this.#unsyncedDeletions++;
-    return context.entries.syncLater().then(() => void this.#unsyncedDeletions--, onFailed);
+  deleteOldest(segments: readonly Segment[]): DiskSteps {
+    this.#expired = [...this.#expired, ...segments];
+    return this.#expiring(segments.length, this.delete(segments), this.first.size === 0);
   }
 
-  #markDeleted(segments: readonly Segment[]): void {
+  *#expiring(count: number, renaming: DiskSteps, isLeftEmpty: boolean): DiskSteps {
+    // The name of an empty segment alone preserves the log end offset.
+    if (isLeftEmpty) yield this.#options.context.entries;
+    yield* renaming;
+    this.#expired = this.#expired.slice(count);
+  }
+
+  *#renaming(segments: readonly Segment[]): DiskSteps {
     const { context, config, onFailed } = this.#options;
-    // Otherwise a power failure could restore the earlier segment without this one, and leave a gap.
-    if (this.#unsyncedDeletions > 0) context.entries.sync();
     for (const segment of segments) {
-      context.logger.info('deleting a segment', { path: segment.path(SUFFIX.log), bytes: segment.size });
-      segment.markDeleted();
+      segment.rename(SUFFIX.deleted);
       const remove = (): void => {
         this.#deleted.delete(segment);
         segment.removeFilesLater().catch(onFailed);
       };
       this.#deleted.set(segment, context.clock.after(config().fileDeleteDelayMs, remove));
     }
+    if (segments.length > 0) yield context.entries;
   }
 
   /** Closes all files. The next start removes the files of deleted segments. */
   close(): void {
     for (const [segment, timer] of this.#deleted) {
-      timer.cancel();
+      timer?.cancel();
       segment.close();
     }
     this.#deleted.clear();

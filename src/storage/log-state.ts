@@ -1,3 +1,4 @@
+import { OrderedSteps, type DiskSteps } from '../base/index.ts';
 import { CleanClose } from './clean-close.ts';
 import { findAborted, transactionsOf } from './aborted-transactions.ts';
 import { DiskFailure } from './disk-failure.ts';
@@ -40,6 +41,7 @@ export class LogState {
   readonly reader: LogReader;
   readonly writer: LogWriter;
   readonly flusher: LogFlusher;
+  readonly epochCheckpoint: EpochCheckpoint;
   readonly cleanClose: CleanClose;
   readonly compaction: LogCompaction;
   readableListeners: readonly ((writtenEndOffset: number) => void)[] = [];
@@ -60,6 +62,8 @@ export class LogState {
     this.directory = directory;
     this.config = options.config;
     this.producerIdExpirationMs = options.producerIdExpirationMs;
+    const onFailed = (error: unknown): void => this.disk.report(error);
+    const steps = new OrderedSteps(onFailed);
     this.context = {
       fs,
       clock,
@@ -67,6 +71,7 @@ export class LogState {
       directory,
       openSegments: options.openSegments ?? new OpenSegments(),
       entries: new FolderEntries(options),
+      steps,
       pageCache: options.pageCache ?? new PageCache(),
       indexIntervalBytes: () => this.config.indexIntervalBytes,
     };
@@ -76,7 +81,7 @@ export class LogState {
       context: this.context,
       random,
       config: () => this.config,
-      onFailed: (error) => this.disk.report(error),
+      onFailed,
     });
     this.epochs = loaded.epochs;
     this.producers = loaded.producers;
@@ -86,11 +91,12 @@ export class LogState {
     this.setHighWatermark(options.highWatermark ?? 0);
     const logEndOffset = (): number => this.logEndOffset;
     const isUnavailable = (): boolean => this.isUnavailable;
-    const onFailed = (error: unknown): void => this.disk.report(error);
-    this.disk = new DiskFailure(clock, logger, directory, () => this.writer.stop());
+    this.disk = new DiskFailure(clock, logger, directory, () => this.stopWriting());
+    this.epochCheckpoint = new EpochCheckpoint({ context: this.context, epochs: this.epochs, logEndOffset });
     this.writer = new LogWriter({
       onFailed,
       clock,
+      steps,
       logEndOffset: loaded.logEndOffset,
       active: this.segments.active,
       scheduler: options.writeScheduler ?? new WriteScheduler(clock, fs),
@@ -109,14 +115,8 @@ export class LogState {
       segments: this.segments.all,
       writer: this.writer,
       syncInBackground: (sync) => this.context.pageCache.syncInBackground(sync),
-      epochs: new EpochCheckpoint({
-        fs,
-        directory,
-        entries: this.context.entries,
-        epochs: this.epochs,
-        logEndOffset,
-        isUnavailable,
-      }),
+      steps,
+      epochs: this.epochCheckpoint,
     });
     const truncations = (): number => this.compaction.truncations;
     this.reader = new LogReader({ isUnavailable, onFailed, view: () => this.view(), truncations, logger });
@@ -124,6 +124,7 @@ export class LogState {
       logEndOffset,
       isUnavailable,
       disk: this.disk,
+      steps,
       segments: this.segments,
       writer: this.writer,
       flusher: this.flusher,
@@ -168,6 +169,12 @@ export class LogState {
     };
   }
 
+  /** Writes the queued batches, and returns a view that includes those that wait for the sync of `flush.messages`. */
+  viewOfAll(segments?: readonly Segment[]): ReadView {
+    this.writer.writeAll();
+    return { ...this.view(segments), ...this.writer.fileEnd };
+  }
+
   setHighWatermark(offset: number): void {
     this.highWatermark = Math.min(Math.max(offset, this.logStartOffset), this.logEndOffset);
     this.producers.forgetCompletedBefore(this.highWatermark);
@@ -190,25 +197,31 @@ export class LogState {
   }
 
   #rebuildTransactions(index: number): void {
-    this.writer.writeAll(false);
+    this.writer.writeAll();
     rebuildTransactions(this.segments.all, index, this.snapshots, this.logEndOffset);
   }
 
-  /** Deletes the files of segments that were removed from `segments`. @throws FileError */
-  deleteSegments(segments: readonly Segment[]): void {
+  /** For segments that were removed from `segments`. Returns the steps that delete their files. */
+  deleteSegments(segments: readonly Segment[]): DiskSteps {
     this.flusher.deleted(segments);
-    this.segments.delete(segments);
+    return this.segments.delete(segments);
   }
 
-  /** Removes the first `count` segments and deletes their files. Resolves when that is durable. @throws FileError */
+  /** Removes the first `count` segments and deletes their files. Resolves when that is durable, or the log has failed. */
   deleteOldestSegments(count: number): Promise<void> {
     const oldest = this.segments.all.splice(0, count);
     this.flusher.deleted(oldest);
-    return this.segments.deleteOldest(oldest);
+    return this.context.steps.add(this.segments.deleteOldest(oldest));
+  }
+
+  stopWriting(): void {
+    this.writer.stop();
+    this.context.steps.stop();
   }
 
   closeFiles(): void {
     this.isClosed = true;
+    this.stopWriting();
     this.disk.close();
     this.segments.close();
   }

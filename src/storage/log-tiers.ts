@@ -80,15 +80,9 @@ export class LogTiers {
     });
   }
 
-  /** Applies the local retention, one segment in each step. A caller that awaits each step does not block the event loop. */
-  *deleteCopied(now: number): Generator<Promise<void>, void, undefined> {
-    const log = this.#log;
-    const steps = deleteCopied(log, now);
-    while (!log.isUnavailable) {
-      const step = log.disk.attempt(() => steps.next());
-      if (step?.done !== false) return;
-      yield step.value;
-    }
+  /** Applies the local retention. Resolves to the number of deleted segments. */
+  async deleteCopied(now: number): Promise<number> {
+    return this.#log.isUnavailable ? 0 : deleteCopied(this.#log, now);
   }
 
   /** Resolves when the closed segments and the leader epochs are durable, or the disk has failed. */

@@ -1,4 +1,4 @@
-import { extended } from '../base/index.ts';
+import type { DiskSteps, OrderedSteps } from '../base/index.ts';
 import { Preallocation, type PreallocationOptions } from './segments/preallocation.ts';
 import type { Segment } from './segments/segment.ts';
 import type { WriteScheduler } from './segments/write-scheduler.ts';
@@ -9,17 +9,17 @@ const MAX_QUEUED_BYTES = 1024 * 1024;
 
 /** Syncs the earlier segments of the log. */
 interface Flusher {
-  /** Syncs the rolled segments: the active segment counts as synced only if all earlier ones are. */
-  syncRolled(): Promise<void>;
-  /** Like `syncRolled`, but synchronous. @throws FileError */
-  syncRolledNow(): void;
-  /** Called when all records below `endOffset` were synced because of `flush.messages`. @throws FileError */
+  /** Syncs the rolled segments and the leader epochs: the active segment counts as synced only after them. */
+  syncBeforeActive(): Promise<void>;
+  /** Called when all records below `endOffset` were synced because of `flush.messages`. */
   synced(endOffset: number): void;
 }
 
-export interface LogWriterOptions extends Omit<PreallocationOptions, 'onGrown'> {
+export interface LogWriterOptions extends PreallocationOptions {
   readonly logEndOffset: number;
   readonly scheduler: WriteScheduler;
+  /** No batch is written while they hold writes. */
+  readonly steps: OrderedSteps;
   /** The flusher of the same log. */
   readonly flusher: () => Flusher;
   readonly onWritten: (writtenEndOffset: number) => void;
@@ -74,11 +74,13 @@ export class LogWriter {
   #writtenEndOffset: number;
   #writtenEnd: number;
   #notifiedEndOffset: number;
+  /** The callers of `untilInFile`, in the order of their offsets. */
+  #waiting: { readonly endOffset: number; readonly done: () => void }[] | undefined;
 
   constructor(options: LogWriterOptions) {
     this.#options = options;
     this.#active = options.active;
-    this.#preallocation = new Preallocation(extended(options, { onGrown: () => this.#resume() }));
+    this.#preallocation = new Preallocation(options, () => this.#resume());
     this.#endOffset = this.#fileEndOffset = options.logEndOffset;
     this.#writtenEndOffset = this.#notifiedEndOffset = options.logEndOffset;
     this.#fileEnd = this.#writtenEnd = options.active.size;
@@ -93,14 +95,24 @@ export class LogWriter {
     return this.#writtenEnd;
   }
 
-  get isEmpty(): boolean {
-    return this.#queue.length === 0;
+  /** The end of the batches in the file, which may not count as written yet: as offset and as position in the active segment. */
+  get fileEnd(): { readonly writtenEndOffset: number; readonly writtenEnd: number } {
+    return { writtenEndOffset: this.#fileEndOffset, writtenEnd: this.#fileEnd };
+  }
+
+  /** Resolves when all batches so far are in the file, or the writer has stopped; undefined if they are. */
+  untilInFile(): Promise<void> | undefined {
+    if (this.#isStopped || this.#fileEndOffset >= this.#endOffset) return this.#options.steps.released;
+    return new Promise((done) => (this.#waiting ??= []).push({ endOffset: this.#endOffset, done }));
+  }
+
+  #reached(endOffset: number): void {
+    while ((this.#waiting?.[0]?.endOffset ?? NaN) <= endOffset) this.#waiting?.shift()?.done();
   }
 
   add(bytes: Buffer, endOffset: number, records: number): void {
     this.#queue.push({ part: bytes, records, endOffset });
     this.#queuedBytes += bytes.length;
-    this.#options.scheduler.queuedBytes += bytes.length;
     this.#endOffset = endOffset;
     this.#schedule();
     if (this.#queuedBytes > MAX_QUEUED_BYTES) this.write();
@@ -120,8 +132,8 @@ export class LogWriter {
   /** Writes queued batches: synchronously, or in the thread pool if the disk is slow. */
   write(): void {
     if (this.#queue.length === 0 || this.#isStopped) return;
-    const { scheduler } = this.#options;
-    if (!scheduler.isFull && this.#preallocation.delays(this.#queuedBytes)) return;
+    const { scheduler, steps } = this.#options;
+    if (steps.released !== undefined || this.#preallocation.delays(this.#queuedBytes)) return;
     if (!scheduler.isLater(this.#queuedBytes)) this.writeNow();
     else if (!this.#isWaitingForSlot && this.#writing === undefined) void this.#writeLater();
   }
@@ -139,7 +151,6 @@ export class LogWriter {
     }
     this.#queue = this.#queue.slice(parts.length);
     this.#queuedBytes -= bytes;
-    this.#options.scheduler.queuedBytes -= bytes;
     return { parts, bytes, records, endOffset };
   }
 
@@ -147,6 +158,7 @@ export class LogWriter {
    * Writes all queued batches synchronously, and also those that the thread pool is writing: writing them twice has no effect.
    */
   writeNow(): void {
+    if (this.#queue.length > 0) this.#options.steps.release();
     const writing = this.#writing;
     const queued = this.#dequeue();
     const portion: Portion =
@@ -169,11 +181,17 @@ export class LogWriter {
     this.#wrote(portion);
   }
 
+  /** Like `writeNow`, for callers outside of the writer's own turns. Listeners are called at the end of the turn. */
+  writeAll(): void {
+    this.writeNow();
+    if (!this.#isStopped && this.#notifiedEndOffset !== this.#writtenEndOffset) this.#schedule();
+  }
+
   async #writeLater(): Promise<void> {
     this.#isWaitingForSlot = true;
     await this.#options.scheduler.inTurn((copy) => {
       this.#isWaitingForSlot = false;
-      return this.#queue.length === 0 ? undefined : this.#send(copy);
+      return this.#queue.length === 0 || this.#options.steps.released !== undefined ? undefined : this.#send(copy);
     });
     this.#resume();
   }
@@ -207,6 +225,7 @@ export class LogWriter {
   #wrote({ bytes, records, endOffset }: Portion): void {
     this.#fileEndOffset = endOffset;
     this.#fileEnd += bytes;
+    this.#reached(endOffset);
     this.#unsyncedRecords += records;
     this.#preallocation.wrote(bytes);
     if (this.#isSyncing) return;
@@ -224,10 +243,10 @@ export class LogWriter {
     this.#isSyncing = true;
     const [moves, active, endOffset, end] = [this.#moves, this.#active, this.#fileEndOffset, this.#fileEnd];
     this.#unsyncedRecords = 0;
-    // After a roll or truncation, the batches already count as written or were removed, and the segment may be deleted.
+    // After a roll or truncation, `moveTo` asks for another sync, and the segment may be deleted.
     const isMoved = (): boolean => this.#isStopped || moves !== this.#moves;
     try {
-      await this.#options.flusher().syncRolled();
+      await this.#options.flusher().syncBeforeActive();
       if (!isMoved()) await active.syncLogLater();
       if (!isMoved()) {
         this.#options.flusher().synced(endOffset);
@@ -249,32 +268,41 @@ export class LogWriter {
     this.#notifyWritten();
   }
 
-  /**
-   * Writes all batches, and syncs them if `sync` is set or `flush.messages` requires it. Afterwards all of them count as written.
-   */
-  writeAll(sync: boolean): void {
-    if (!this.#isStopped) this.writeNow();
-    if (this.#isStopped) return;
-    if (
-      sync ||
-      (this.#writtenEndOffset < this.#fileEndOffset && this.#options.config().flushMessages < Number.MAX_SAFE_INTEGER)
-    ) {
-      this.#options.flusher().syncRolledNow();
-      this.#active.syncLog();
-      this.#unsyncedRecords = 0;
-    }
+  /** Must be called after all batches were written and synced by others. */
+  synced(): void {
+    this.#unsyncedRecords = 0;
     this.#markAllWritten();
     if (this.#notifiedEndOffset !== this.#writtenEndOffset) this.#schedule();
   }
 
-  /** Continues at the end of `active`, after `writeAll` or a truncation. */
-  moveTo(active: Segment, endOffset: number): void {
+  /** Whether batches in the file wait for the sync of `flush.messages`. */
+  get isAwaitingSync(): boolean {
+    return this.#writtenEndOffset < this.#fileEndOffset;
+  }
+
+  /**
+   * Continues at the end of `active` after a roll or a truncation, which must start with `writeAll`.
+   * @param startOffset the base offset of the first segment
+   */
+  moveTo(active: Segment, endOffset: number, startOffset: number): void {
+    const written = this.isAwaitingSync
+      ? Math.min(Math.max(this.#writtenEndOffset, startOffset), endOffset)
+      : endOffset;
     this.#moves++;
     this.#active = active;
     this.#preallocation.moveTo(active);
-    this.#endOffset = this.#fileEndOffset = this.#writtenEndOffset = endOffset;
-    this.#fileEnd = this.#writtenEnd = active.size;
-    if (this.#notifiedEndOffset > endOffset) this.#notifiedEndOffset = endOffset;
+    this.#endOffset = this.#fileEndOffset = endOffset;
+    this.#fileEnd = active.size;
+    this.#writtenEndOffset = written;
+    this.#writtenEnd = written === endOffset ? active.size : active.positionOf(written, active.size);
+    if (written < endOffset) this.#unsyncedRecords = Infinity;
+    if (this.#notifiedEndOffset > written) this.#notifiedEndOffset = written;
+    if (this.#notifiedEndOffset < written) this.#schedule();
+  }
+
+  /** Keeps new batches in memory until the steps have ended. */
+  hold(steps: DiskSteps): void {
+    void this.#options.steps.hold(steps).then(() => this.#resume());
   }
 
   #notifyWritten(): void {
@@ -295,6 +323,7 @@ export class LogWriter {
     this.#preallocation.stop();
     this.#writing = undefined;
     this.#dequeue();
+    this.#reached(Infinity);
   }
 
   #fail(error: unknown): void {

@@ -40,7 +40,7 @@ export async function findOriginal(
   const highestOffset = latest.lastOffset - distance;
   const search = new SequenceSearch(log, retry, readRemote);
   try {
-    log.writer.writeAll(false);
+    log.writer.writeAll();
     await search.between(entry.epochStartOffset, highestOffset + 1);
   } catch (error) {
     if (isFileError(error)) log.disk.report(error);

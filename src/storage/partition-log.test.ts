@@ -419,7 +419,7 @@ describe('retention', () => {
       errorCode: ErrorCode.OFFSET_OUT_OF_RANGE,
     });
     expect(log.deleteOldSegments(kit.clock.now())).toBe(3);
-    expect(log.firstBaseOffset).toBe(3);
+    expect(log.segmentSizes[0]?.[0]).toBe(3);
   });
 });
 

@@ -1,7 +1,8 @@
+import type { DiskSteps } from '../base/index.ts';
 import type { StreamedBytes } from '../wire/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
-import { append, roll, rulesFor } from './appending.ts';
+import { append, roll, rollPreparation, rulesFor } from './appending.ts';
 import type { LogCompaction } from './compaction/log-compaction.ts';
 import { LogState } from './log-state.ts';
 import { LogTiers } from './log-tiers.ts';
@@ -133,9 +134,9 @@ export class PartitionLog {
     return this.#state.segments.sizeInBytes;
   }
 
-  /** Base offset of the first segment: the log start offset or lower, unless the log is tiered. */
-  get firstBaseOffset(): number {
-    return this.#state.segments.first.baseOffset;
+  /** Base offset of the first segment after a crash: the log start offset or lower, unless the log is tiered. */
+  get storedBaseOffset(): number {
+    return this.#state.segments.storedBaseOffset;
   }
 
   get segmentCount(): number {
@@ -167,9 +168,11 @@ export class PartitionLog {
 
   // Appending
 
-  /** A promise to await before `append` can validate these records; undefined in nearly all cases. */
-  preparationFor(records: Buffer): Promise<void> | undefined {
-    return preparationFor(records, rulesFor(this.#state, true), this.#state.context.clock);
+  /** A promise to await so that `append` does not block the event loop; undefined in nearly all cases. */
+  preparationFor(records: Buffer): Promise<unknown> | undefined {
+    const state = this.#state;
+    const validating = preparationFor(records, rulesFor(state, true), state.context.clock);
+    return validating?.then(() => rollPreparation(state, records.length)) ?? rollPreparation(state, records.length);
   }
 
   /**
@@ -215,6 +218,11 @@ export class PartitionLog {
   /** Writes queued batches synchronously, without waiting for the end of the turn or the thread pool. */
   writeQueued(): void {
     this.#state.writer.writeNow();
+  }
+
+  /** Resolves when a truncation or a deletion of segments is durable, or the log has failed; undefined if none is in progress. */
+  get settled(): Promise<void> | undefined {
+    return this.#state.context.steps.settled;
   }
 
   // Flushing
@@ -269,20 +277,17 @@ export class PartitionLog {
    * @throws FileError, CorruptSegmentError
    */
   *batches(from: number, upTo: number = this.#state.logEndOffset): Generator<RecordBatch, void, undefined> {
-    this.#state.writer.writeAll(false);
-    yield* batchesBetween(() => this.#state.view(), from, upTo);
+    yield* batchesBetween(() => this.#state.viewOfAll(), from, upTo);
   }
 
   /** The first record with a timestamp of at least `timestampMs`. */
   async offsetForTimestamp(timestampMs: number): Promise<TimestampOffset | undefined> {
-    this.#state.writer.writeAll(false);
-    return findTimestamp(this.#state.view([...this.#state.segments.all]), timestampMs, this.#state.context.clock);
+    return findTimestamp(this.#state.viewOfAll([...this.#state.segments.all]), timestampMs, this.#state.context.clock);
   }
 
   /** The first record with the maximum timestamp of the log. */
   async maxTimestampOffset(): Promise<TimestampOffset | undefined> {
-    this.#state.writer.writeAll(false);
-    return findMaxTimestamp(this.#state.view([...this.#state.segments.all]), this.#state.context.clock);
+    return findMaxTimestamp(this.#state.viewOfAll([...this.#state.segments.all]), this.#state.context.clock);
   }
 
   // Leader epochs, transactions and producers
@@ -328,16 +333,9 @@ export class PartitionLog {
   // Deleting and truncating
 
   /** The offset after the expired segments if there are several of them. */
-  startAfterRetention(now: number, upTo = Infinity): number | undefined {
+  startAfterRetention(now: number): number | undefined {
     if (this.#state.isUnavailable) return undefined;
-    return this.#state.disk.attempt(() => logStartAfterRetention(this, this.#state.segments.all, now, upTo));
-  }
-
-  /** Moves the log start offset to `startAfterRetention`, if there is one. Returns whether it did. */
-  advanceLogStart(now: number, upTo: number): boolean {
-    const start = this.startAfterRetention(now, upTo);
-    if (start !== undefined) raiseLogStart(this.#state, start);
-    return start !== undefined;
+    return this.#state.disk.attempt(() => logStartAfterRetention(this, this.#state.segments.all, now));
   }
 
   /** Deletes segments beyond the retention limits or below the log start offset, at most up to `upTo`. Returns their number. */
@@ -392,15 +390,15 @@ export class PartitionLog {
     this.truncateTo(divergenceFrom(this.#state, end));
   }
 
-  /** Makes a truncation durable, so that the deleted records do not return after a power loss. */
-  syncTruncation(): void {
-    const { disk, segments, context, isUnavailable } = this.#state;
-    if (isUnavailable || !this.hasFolder) return;
-    disk.attempt(() => {
-      segments.active.sync();
+  /** Makes a truncation durable, also one by recovery, so that the deleted records do not return after a power loss. */
+  syncTruncation(): Promise<void> {
+    const { segments, context } = this.#state;
+    function* syncing(): DiskSteps {
+      if (!context.entries.folderExists) return;
       context.entries.changed();
-      context.entries.sync();
-    });
+      yield segments.active;
+    }
+    return context.steps.add(syncing());
   }
 
   /** Deletes all records and continues at `offset`, for a follower whose log end is below its leader's log start. */
@@ -423,7 +421,6 @@ export class PartitionLog {
 
   /** Closes all files without writing, because the log is about to be deleted. */
   abandon(): void {
-    this.#state.writer.stop();
     this.#state.closeFiles();
   }
 }

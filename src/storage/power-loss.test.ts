@@ -73,6 +73,8 @@ function recordCrashes(
 interface Shape {
   readonly isDurable: boolean;
   readonly isCompacted: boolean;
+  /** Whether asynchronous syncs take some turns, during which other operations go on. */
+  readonly isSlow: boolean;
   readonly segmentBytes: number;
   readonly indexIntervalBytes: number;
   readonly fileDeleteDelayMs: number;
@@ -88,6 +90,7 @@ function shapeOf(random: SeededRandom): Shape {
     indexIntervalBytes: random.pick([1, 100, 4096]),
     fileDeleteDelayMs: random.pick([0, 1000]),
     preallocationBytes: random.pick([0, 20, 100]),
+    isSlow: random.chance(60),
   };
 }
 
@@ -108,6 +111,10 @@ class RandomOperations {
     this.#shape = shape;
     this.#fixture = fixtureFor(fs, shape);
     this.log = openLog(this.#fixture, shape);
+    if (shape.isSlow)
+      fs.slowSync = async () => {
+        for (let turns = random.below(4); turns > 0; turns--) await turn();
+      };
   }
 
   known(): Known {
@@ -137,7 +144,7 @@ class RandomOperations {
     else if (action < 83) this.#fixture.directory.checkpoint();
     else if (action < 85) this.#epoch++;
     else if (action < 92 && this.#shape.isCompacted) await this.#fixture.clean();
-    else if (action < 96 && !this.#shape.isCompacted) this.#deleteRecords();
+    else if (action < 96 && !this.#shape.isCompacted) await this.#deleteRecords();
     else if (action < 98) {
       await this.#fixture.restart();
       this.log = openLog(this.#fixture, this.#shape);
@@ -177,14 +184,14 @@ class RandomOperations {
   }
 
   /** Deletes records like the broker for DeleteRecords, followed by its next check of retention. */
-  #deleteRecords(): void {
+  async #deleteRecords(): Promise<void> {
     const { log } = this;
     const offset = log.logStartOffset + this.#random.below(log.highWatermark - log.logStartOffset + 1);
     this.#start = { acknowledged: log.logStartOffset, sent: offset };
     log.deleteRecordsBefore(offset);
-    this.#fixture.directory.checkpointLogStarts();
+    await this.#fixture.directory.checkpointLogStartsLater();
     this.#start = { acknowledged: offset, sent: offset };
-    if (this.#random.chance(70)) this.#fixture.directory.enforceRetention(this.#fixture.clock.now());
+    if (this.#random.chance(70)) void this.#fixture.directory.enforceRetention(this.#fixture.clock.now());
   }
 }
 
@@ -194,7 +201,7 @@ function fixtureFor(fs: MemoryFileSystem, { preallocationBytes }: Shape): Cleane
 }
 
 function openLog(fixture: CleanerFixture, shape: Shape): PartitionLog {
-  const { isDurable, isCompacted, preallocationBytes: _zeros, ...config } = shape;
+  const { isDurable, isCompacted, isSlow: _isSlow, preallocationBytes: _zeros, ...config } = shape;
   return fixture.open({
     ...config,
     cleanupPolicy: { delete: !isCompacted, compact: isCompacted },

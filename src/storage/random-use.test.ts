@@ -38,7 +38,7 @@ class LogModel {
   }
 }
 
-/** A disk whose asynchronous writes are delayed if `isBusy` is set. */
+/** A disk whose asynchronous writes and syncs are delayed if `isBusy` is set. */
 class BusyDisk {
   readonly fs = new MemoryFileSystem();
   readonly #random: SeededRandom;
@@ -46,7 +46,7 @@ class BusyDisk {
 
   constructor(seed: number, isBusy: boolean) {
     this.#random = new SeededRandom(seed);
-    if (isBusy) this.fs.busy = () => new Promise((done) => this.#writes.push(done));
+    if (isBusy) this.fs.busy = this.fs.slowSync = () => new Promise((done) => this.#writes.push(done));
   }
 
   async finishWritesSometimes(): Promise<void> {
@@ -70,6 +70,7 @@ async function compareWithModel(seed: number, isBusy: boolean): Promise<void> {
     segmentMs: random.pick([500, 1e9]),
     fileDeleteDelayMs: random.pick([0, 1000]),
     retentionMs: -1,
+    flushMessages: random.pick([1, Number.MAX_SAFE_INTEGER]),
     retentionBytes: random.pick([-1, 3000]),
   };
   let log: PartitionLog = kit.open(config);
@@ -105,6 +106,7 @@ async function compareWithModel(seed: number, isBusy: boolean): Promise<void> {
       log = kit.open(config, { logStartOffset: model.start });
       model.restart(log.logEndOffset);
     } else if (action < 74) {
+      while (log.settled !== undefined) await disk.finishWrites();
       log.writeQueued();
       const recoveryPoint = random.pick([0, log.recoveryPoint]);
       kit.kill(log);
@@ -115,7 +117,7 @@ async function compareWithModel(seed: number, isBusy: boolean): Promise<void> {
       log.deleteRecordsBefore(Math.min(log.highWatermark, model.start + random.below(4)));
       log.deleteOldSegments(kit.clock.now());
       model.start = log.logStartOffset;
-    } else if (action < 79) await log.flushLater();
+    } else if (action < 79) void log.flushLater();
     else await compareReads(kit, log, model, random);
     expect([log.logStartOffset, log.logEndOffset]).toEqual([model.start, model.end]);
   }

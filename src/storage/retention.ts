@@ -56,9 +56,8 @@ export function logStartAfterRetention(
   log: RetainedLog,
   segments: readonly Segment[],
   now: number,
-  upTo: number,
 ): number | undefined {
-  const count = segmentsPastRetention(log, segments, now, upTo);
+  const count = segmentsPastRetention(log, segments, now, Infinity);
   return count < 2 ? undefined : Math.max(segments[count]?.baseOffset ?? log.logEndOffset, log.logStartOffset);
 }
 

@@ -1,12 +1,14 @@
-import { assert } from '../base/index.ts';
+import { assert, type DiskSteps } from '../base/index.ts';
 import { roll } from './appending.ts';
 import type { EpochStart } from './leader-epochs.ts';
 import type { LogState } from './log-state.ts';
+import { encodeProducerSnapshot } from './producers/producer-snapshot.ts';
 import { ProducerStates } from './producers/producer-state.ts';
 import { floorSegment } from './read-plan.ts';
 import { producerStateAt } from './replay.ts';
 import { segmentsPastLocalRetention, segmentsPastRetention } from './retention.ts';
 import type { EpochEnd } from './segments/log-types.ts';
+import type { Segment } from './segments/segment.ts';
 
 /** Moves the log start offset up. */
 export function raiseLogStart(log: LogState, offset: number): void {
@@ -24,36 +26,61 @@ export function deleteOldSegments(log: LogState, now: number, upTo: number): num
   const count = segmentsPastRetention(log, segments.all, now, upTo);
   if (count === segments.all.length) roll(log);
   if (count === 0 || log.disk.hasFailed) return 0;
-  // If only an empty segment remains, its name alone preserves the log end offset, and must be durable at once.
-  if (segments.all[count]?.size === 0) log.deleteSegments(segments.all.splice(0, count));
-  else void log.deleteOldestSegments(count);
+  void log.deleteOldestSegments(count);
   if (segments.first.baseOffset > log.logStartOffset) raiseLogStart(log, segments.first.baseOffset);
   return count;
 }
 
 /**
- * Applies the local retention of a tiered log to the segments that are in remote storage. The log start offset stays. Each step
- * deletes one segment and yields the sync of its folder. The next step blocks until that is done, so that no power failure leaves a
- * gap between local segments. @throws FileError
+ * Applies the local retention of a tiered log to the segments that are in remote storage. The log start offset stays. Each deletion
+ * is durable before the next one, so that no power failure leaves a gap between local segments. Resolves to their number.
  */
-export function* deleteCopied(log: LogState, now: number): Generator<Promise<void>, void, undefined> {
-  const { segments, snapshots, compaction } = log;
-  const past = segmentsPastLocalRetention(log, segments.all, now);
-  const copied = (): number => floorSegment(segments.all, log.copiedEndOffset);
-  // The active segment can be copied only after a roll.
-  if (past === segments.all.length && copied() === past - 1) roll(log);
-  const count = Math.min(past, copied());
-  const localStart = segments.all[count]?.baseOffset;
-  if (count === 0 || localStart === undefined || log.disk.hasFailed) return;
-  log.flusher.syncEpochs();
-  snapshots.store(producerStateAt(segments.all, snapshots, localStart));
+export async function deleteCopied(log: LogState, now: number): Promise<number> {
+  const { segments, snapshots, compaction, context, disk } = log;
+  const localStart = disk.attempt(() => localStartAfterRetention(log, now)) ?? -1;
   const { truncations } = compaction;
-  while (segments.first.baseOffset < localStart) {
-    yield log.deleteOldestSegments(1);
-    if (log.isUnavailable || truncations !== compaction.truncations || log.copiedEndOffset < localStart) return;
+  const isDue = (): boolean =>
+    !log.isUnavailable &&
+    truncations === compaction.truncations &&
+    log.copiedEndOffset >= localStart &&
+    segments.first.baseOffset < localStart;
+  let count = 0;
+  for (; isDue(); count++) {
+    const [first, { baseOffset }] = segments.all as [Segment, Segment];
+    const producers = disk.attempt(() => producerStateAt(segments.all, snapshots, baseOffset));
+    if (producers === undefined) break;
+    void log.epochCheckpoint.sync();
+    await context.steps.add(storingSnapshot(log, producers, isDue));
+    if (!isDue() || segments.first !== first) break;
+    await log.deleteOldestSegments(1);
+    if (!log.isUnavailable) disk.attempt(() => snapshots.deleteBefore(Math.min(baseOffset, segments.first.baseOffset)));
   }
-  log.context.entries.sync();
-  snapshots.deleteBefore(localStart);
+  return count;
+}
+
+function localStartAfterRetention(log: LogState, now: number): number | undefined {
+  const { all } = log.segments;
+  const past = segmentsPastLocalRetention(log, all, now);
+  const copied = (): number => floorSegment(all, log.copiedEndOffset);
+  // The active segment can be copied only after a roll.
+  if (past === all.length && copied() === past - 1) roll(log);
+  return all[Math.min(past, copied())]?.baseOffset;
+}
+
+/** Makes the current state of `producers` durable, unless `isWanted` returns false when the steps start. */
+function storingSnapshot(
+  { snapshots, context }: LogState,
+  producers: ProducerStates,
+  isWanted = (): boolean => true,
+): DiskSteps {
+  const [offset, content] = [producers.endOffset, encodeProducerSnapshot(producers.entries())];
+  function* steps(): DiskSteps {
+    if (!isWanted()) return;
+    context.entries.make();
+    yield* snapshots.storing(offset, content);
+    yield context.entries;
+  }
+  return steps();
 }
 
 /** Implements `PartitionLog.truncateTo`. @throws FileError */
@@ -74,18 +101,19 @@ export function truncateTo(log: LogState, offset: number): void {
   // A tiered log starts again from the beginning: only the leader can tell which remote records belong to it.
   const emptyStart = log.config.tiering === undefined ? offset : Math.min(offset, log.logStartOffset);
   if (offset < segments.first.baseOffset) return truncateFullyAndStartAt(log, emptyStart);
-  log.writer.writeAll(false);
+  completeWrites(log);
   const last = floorSegment(segments.all, offset);
+  // If nothing of this segment remains, it is not read: it may be damaged.
   if (segments.all[last]?.baseOffset === offset) {
-    // Nothing of this segment remains, so it is not read: it may be damaged.
-    log.deleteSegments(segments.all.splice(last));
-    segments.add(offset);
+    const deleting = log.deleteSegments(segments.all.splice(last));
+    truncated(log, offset, deleting, creating(segments.add(offset)));
   } else {
     log.checkTransactions(last);
-    log.deleteSegments(segments.all.splice(last + 1));
-    segments.active.truncateTo(offset);
+    const later = segments.all.slice(last + 1);
+    const truncating = (segments.all[last] as Segment).truncateTo(offset);
+    segments.all.length = last + 1;
+    truncated(log, offset, log.deleteSegments(later), truncating);
   }
-  truncated(log, offset);
   log.logStartOffset = Math.min(log.logStartOffset, offset);
   log.producers = producerStateAt(segments.all, snapshots, offset);
   log.producers.expire(context.clock.now(), log.producerIdExpirationMs());
@@ -93,11 +121,10 @@ export function truncateTo(log: LogState, offset: number): void {
 
 /** Implements `PartitionLog.truncateFullyAndStartAt`. @throws FileError */
 export function truncateFullyAndStartAt(log: LogState, offset: number): void {
-  log.writer.writeAll(false);
-  log.deleteSegments(log.segments.all.splice(0));
-  log.segments.add(offset);
+  completeWrites(log);
+  const deleting = log.deleteSegments(log.segments.all.splice(0));
   log.logStartOffset = offset;
-  truncated(log, offset);
+  truncated(log, offset, deleting, creating(log.segments.add(offset)));
   log.highWatermark = offset;
   log.epochs.clear();
   log.snapshots.deleteAfter(-1);
@@ -111,25 +138,40 @@ export function startAfter(
   producers: ProducerStates,
 ): void {
   const offset = producers.endOffset;
-  log.writer.writeAll(false);
-  log.deleteSegments(log.segments.all.splice(0));
+  completeWrites(log);
+  void log.context.steps.add(log.deleteSegments(log.segments.all.splice(0)));
+  const active = log.segments.add(offset);
   log.logStartOffset = Math.min(logStartOffset, offset);
   log.epochs.clear();
   for (const { epoch, startOffset } of epochs) if (startOffset < offset) log.epochs.assign(epoch, startOffset);
   log.epochs.truncateFromStart(log.logStartOffset);
   log.snapshots.deleteAfter(-1);
   // The segment is created last: after a crash before that, the log is empty and starts again.
-  log.context.entries.make();
-  log.flusher.syncEpochs();
-  log.snapshots.store(producers);
-  log.segments.add(offset);
-  log.context.entries.sync();
-  truncated(log, offset);
+  void log.epochCheckpoint.sync();
+  truncated(log, offset, storingSnapshot(log, producers), creating(active));
   log.highWatermark = offset;
   log.producers = producers;
 }
 
-function truncated(log: LogState, offset: number): void {
+/** Writes the queued batches and ends an earlier truncation. Followers wait for both before they truncate. */
+function completeWrites({ writer, context }: LogState): void {
+  writer.writeAll();
+  context.steps.release();
+}
+
+function* creating(segment: Segment): DiskSteps {
+  segment.createFile();
+}
+
+/**
+ * The state in memory changes at once, and the files by `steps`. New batches wait for them: after a crash, removed bytes could
+ * otherwise reappear behind those batches.
+ */
+function truncated(log: LogState, offset: number, ...steps: readonly DiskSteps[]): void {
+  function* inOrder(): DiskSteps {
+    for (const each of steps) yield* each;
+    yield log.context.entries;
+  }
   log.copiedEndOffset = Math.min(log.copiedEndOffset, offset);
   log.compaction.truncated(offset);
   log.logEndOffset = offset;
@@ -137,7 +179,8 @@ function truncated(log: LogState, offset: number): void {
   log.highWatermark = Math.min(log.highWatermark, offset);
   log.epochs.truncateFromEnd(offset);
   log.snapshots.deleteAfter(offset);
-  log.writer.moveTo(log.segments.active, offset);
+  log.writer.moveTo(log.segments.active, offset, log.segments.first.baseOffset);
+  log.writer.hold(inOrder());
   log.context.logger.info('truncated a log', { directory: log.directory, offset });
 }
 

@@ -138,11 +138,12 @@ export class Kit {
       await letReplicasCatchUp(nodes);
       const ends = logEnds(nodes).filter(isApplicationTopic);
       await settle(() => uncommitted(nodes, ends));
-      nodes.clearLogs(ends);
+      const cleared = nodes.clearLogs(ends);
       traffic.recorder.clear();
       traffic.emptyReads.endTest();
       traffic.findings.observation.clear();
       this.#startFaults();
+      await cleared;
     });
   }
 

@@ -31,7 +31,6 @@ export function continueAfter(log: PartitionLog, prefix: LogPrefix, leaderEpoch:
     const outcome = log.append(marker, { leaderEpoch, origin: 'coordinator' });
     assert(outcome.kind === 'appended' || log.isOffline, `${log.topic}-${log.partition} accepts an abort marker`);
   }
-  log.flush();
 }
 
 /**
@@ -42,11 +41,11 @@ export class LogResumption {
   readonly #context: TieredContext;
   readonly #finder: SegmentFinder;
   readonly #reader: SegmentReader;
-  readonly #checkpoint: () => void;
+  readonly #checkpoint: () => Promise<void>;
   readonly #pending = new Set<Promise<void>>();
 
   /** @param checkpoint writes the log start offsets */
-  constructor(context: TieredContext, finder: SegmentFinder, checkpoint: () => void) {
+  constructor(context: TieredContext, finder: SegmentFinder, checkpoint: () => Promise<void>) {
     this.#context = context;
     this.#finder = finder;
     this.#reader = new SegmentReader(context.remote, context.buffers);
@@ -97,7 +96,8 @@ export class LogResumption {
         const logStartOffset = Math.max(log.logStartOffset, segments[0]?.startOffset ?? 0);
         if (!isCurrent() || !hasAllRecordsOf(log, segments, prefix)) break;
         continueAfter(log, { ...prefix, logStartOffset }, leaderEpoch, clock.now());
-        this.#checkpoint();
+        await log.flushLater();
+        await this.#checkpoint();
         const fields = { topic: log.topic, partition: log.partition, offset: prefix.offset };
         logger.warn('a log has lost its local records, and continues after its remote segments', fields);
         break;

@@ -23,7 +23,7 @@ export interface TieredStorageOptions extends Omit<TieredContext, 'metadata' | '
   readonly cluster: Pick<Cluster, 'image' | 'subscribe' | 'request' | 'brokerEpoch'>;
   readonly replicas: Pick<
     Replicas,
-    'leader' | 'leaders' | 'replica' | 'logs' | 'onLeadership' | 'checkpointLogStarts' | 'checkpointLogStartsLater'
+    'leader' | 'leaders' | 'replica' | 'logs' | 'onLeadership' | 'checkpointLogStartsLater'
   >;
   readonly peersFor: (clientId: string) => Peers;
   readonly metadataTopic: MetadataTopic;
@@ -89,7 +89,7 @@ export class TieredStorage {
       return typeof leader !== 'number' && leader.log === log && this.#isLeading(leader);
     });
     this.reads = new RemoteReads(context, this.#finder);
-    this.resumption = new LogResumption(context, this.#finder, () => options.replicas.checkpointLogStarts());
+    this.resumption = new LogResumption(context, this.#finder, () => options.replicas.checkpointLogStartsLater());
     this.#copier = new SegmentCopier(context);
     this.#remover = new SegmentRemover(context);
     this.#expirySlots = new Slots(() => options.config().get('remote.log.manager.expiration.thread.pool.size'));

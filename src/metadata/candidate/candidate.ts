@@ -273,8 +273,8 @@ export class Candidate implements ServedController {
     const seen = copy.wasOnlyController ? { ...own, endOffset: own.folderEndOffset } : own;
     const older = await this.#refuseOlder(head, seen, 'this node');
     if (older !== undefined || this.#isClosed) return older;
-    copy.accept(head);
-    return this.#reader.copy(head, copy, () => this.#isClosed);
+    await copy.accept(head);
+    return this.#isClosed ? undefined : this.#reader.copy(head, copy, () => this.#isClosed);
   }
 
   async #refuseOlder(head: Head, seen: Position, who: string): Promise<StoreProblem | undefined> {
@@ -308,7 +308,8 @@ export class Candidate implements ServedController {
     if (this.#isClosed) return undefined;
     if (problem !== undefined) return unusable(problem);
     this.#report(undefined);
-    this.#copy.accept(head);
+    await this.#copy.accept(head);
+    if (this.#isClosed) return undefined;
     this.#timer.looked(head);
     const leadership = (this.#leadership = new Leadership(this.#options, this.#copy, writer, head));
     const reason = await leadership.run(() => this.#silences());

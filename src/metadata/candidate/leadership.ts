@@ -50,7 +50,6 @@ export class Leadership implements ControllerRequests {
       directory: store.name,
       leaderEpoch: head.epoch,
       unreadFrom: head.endOffset,
-      onFirst: () => {},
       // Another candidate would lack the same metadata.
       onLost: ({ message }) => logger.error(message),
     });

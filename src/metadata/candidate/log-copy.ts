@@ -1,6 +1,15 @@
 import { join } from 'node:path';
 import * as v from 'valibot';
-import { asError, assert, makeDurableDirectory, type DirectoryLock } from '../../base/index.ts';
+import {
+  asError,
+  assert,
+  makeDurableDirectory,
+  replacingFile,
+  runSteps,
+  runStepsLater,
+  type DiskSteps,
+  type DirectoryLock,
+} from '../../base/index.ts';
 import { BrokerConfig } from '../../config/index.ts';
 import { checkMetaProperties } from '../../storage/index.ts';
 import { CANDIDATE_FOLDER, hasCandidateFolder, storeEpochPath } from '../candidate-folder.ts';
@@ -35,6 +44,7 @@ export class LogCopy {
   #image = emptyImage('');
   #opened: { readonly metadata: MetadataStore; readonly lock: DirectoryLock } | undefined;
   #wasOnlyController: boolean;
+  #isClosed = false;
 
   /** Throws FileError, and the errors of MetadataStore. */
   constructor(options: CandidateOptions) {
@@ -78,15 +88,19 @@ export class LogCopy {
   /** From now on, the folder refuses to be that of an only controller. Throws FileError. */
   handOver(clusterId: string): void {
     this.#wasOnlyController = true;
-    this.#writeEpoch({ clusterId, epoch: 0, epochId: '' });
+    const epoch = { clusterId, epoch: 0, epochId: '' };
+    runSteps(this.#writing(epoch));
+    this.#epoch = epoch;
   }
 
-  /** Must be called before batches of this head are appended. Throws as the constructor does. */
-  accept({ clusterId, epoch, epochId }: Head): void {
+  /** Must be called before batches of this head are appended. Rejects as the constructor throws. */
+  async accept({ clusterId, epoch, epochId }: Head): Promise<void> {
     if (epochId === this.#epoch.epochId) return;
     const { fs, random, folder, nodeId } = this.#options;
     if (this.#opened === undefined) checkMetaProperties(fs, random, folder, { nodeId, clusterId });
-    this.#writeEpoch({ clusterId, epoch, epochId });
+    await runStepsLater(this.#writing({ clusterId, epoch, epochId }), () => !this.#isClosed);
+    if (this.#isClosed) return;
+    this.#epoch = { clusterId, epoch, epochId };
     this.#wasOnlyController = false;
     if (this.#opened === undefined) this.#open();
   }
@@ -99,6 +113,7 @@ export class LogCopy {
   }
 
   close(): void {
+    this.#isClosed = true;
     this.#opened?.metadata.close();
     this.#opened?.lock.release();
   }
@@ -138,10 +153,9 @@ export class LogCopy {
     );
   }
 
-  #writeEpoch(epoch: StoreEpoch): void {
+  #writing(epoch: StoreEpoch): DiskSteps {
     const { fs, folder } = this.#options;
     makeDurableDirectory(fs, join(folder, CANDIDATE_FOLDER));
-    fs.replaceFile(storeEpochPath(folder), `${JSON.stringify(epoch)}\n`);
-    this.#epoch = epoch;
+    return replacingFile(fs, storeEpochPath(folder), `${JSON.stringify(epoch)}\n`);
   }
 }

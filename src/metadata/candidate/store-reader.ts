@@ -85,7 +85,8 @@ export class StoreReader {
       const content = Buffer.concat(pieces);
       const { endOffset, epoch, bytes } = head.snapshot;
       if (content.length !== bytes || endOfBatches(content, 0) === undefined) return this.#lacks(copy);
-      copy.metadata.replaceBySnapshot({ endOffset, epoch }, content);
+      await copy.metadata.replaceBySnapshot({ endOffset, epoch }, content);
+      if (isStopped()) return undefined;
     }
     if (copy.endOffset === head.endOffset) return undefined;
     let append = { endOffset: -1, pieces: [] as Buffer[] };

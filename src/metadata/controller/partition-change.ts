@@ -30,12 +30,9 @@ export function changePartition(
     replicas: target.replicas ?? partition.replicas,
     addingReplicas: target.addingReplicas ?? partition.addingReplicas,
     removingReplicas: target.removingReplicas ?? partition.removingReplicas,
+    isr: target.isr ?? partition.isr,
   };
-  const wantedIsr = target.isr ?? partition.isr;
-  const { replicas, addingReplicas, removingReplicas, isr } = completedReassignment(wanted, wantedIsr) ?? {
-    ...wanted,
-    isr: wantedIsr,
-  };
+  const { replicas, addingReplicas, removingReplicas, isr } = completedReassignment(wanted, wanted.isr) ?? wanted;
   const elected = electedLeader(context, topic, partition, { replicas, isr }, target);
   const { leader } = elected;
   const recovery = elected.isUnclean ? RECOVERING : (target.leaderRecoveryState ?? partition.leaderRecoveryState);
@@ -57,17 +54,17 @@ export function changePartition(
     eligibleLeaderReplicas: ifChanged(elected.elr, partition.eligibleLeaderReplicas),
     lastKnownElr: ifChanged(lastKnown, partition.lastKnownEligibleLeaderReplicas),
   };
-  const changes = {
-    ...lists,
+  const ids = {
+    partitionId: partition.index,
+    topicId: topic.id,
     leader: leader !== partition.leader || losesReplicas ? leader : NO_LEADER_CHANGE,
     leaderRecoveryState: recovery === partition.leaderRecoveryState ? -1 : recovery,
   };
   const isNothing =
-    changes.leader === NO_LEADER_CHANGE &&
-    changes.leaderRecoveryState === -1 &&
+    ids.leader === NO_LEADER_CHANGE &&
+    ids.leaderRecoveryState === -1 &&
     Object.values(lists).every((list) => list === null);
-  if (isNothing) return undefined;
-  return { type: 'PartitionChangeRecord', value: { partitionId: partition.index, topicId: topic.id, ...changes } };
+  return isNothing ? undefined : { type: 'PartitionChangeRecord', value: Object.assign(ids, lists) };
 }
 
 /** In the record, null means that the list does not change. */

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { makeDurableDirectory, randomUuid, type Clock, type Random } from '../../base/index.ts';
+import { makeDurableDirectory, randomUuid, runSteps, type Clock, type Random } from '../../base/index.ts';
 import { checkMetaProperties, identityOf, strayDirectoryName } from '../../storage/index.ts';
 import { CANDIDATE_FOLDER } from '../candidate-folder.ts';
 import { METADATA_VERSION } from '../features.ts';
 import { METADATA_FOLDER } from '../log-files.ts';
-import { writeQuorumState } from '../quorum-state.ts';
+import { writingQuorumState } from '../quorum-state.ts';
 import { STATIC_VOTERS } from '../quorum-voters.ts';
 import type { MetadataRecord } from '../record.ts';
 import { recordsOfImage } from '../snapshot-records.ts';
@@ -63,13 +63,15 @@ function writeLog(plan: RebuildPlan, directory: string, now: number): void {
   });
   target.fs.makeDirectory(directory);
   target.fs.replaceFile(join(directory, snapshotFileName(snapshot)), content);
-  writeQuorumState(target.fs, directory, {
-    leaderId: nodeId,
-    leaderEpoch: snapshot.epoch,
-    kraftVersion: voters.kraftVersion,
-    // If the sources were outdated, the controller refuses the brokers instead of replacing their newer copies.
-    unreadFrom: newest.endOffset,
-  });
+  runSteps(
+    writingQuorumState(target.fs, directory, {
+      leaderId: nodeId,
+      leaderEpoch: snapshot.epoch,
+      kraftVersion: voters.kraftVersion,
+      // If the sources were outdated, the controller refuses the brokers instead of replacing their newer copies.
+      unreadFrom: newest.endOffset,
+    }),
+  );
 }
 
 function* recordsOf({ newest: { image }, nextProducerId, skippedEpochs }: RebuildPlan): Generator<MetadataRecord> {

@@ -248,7 +248,7 @@ export class Observer {
       pieces.push(piece.unalignedRecords);
       position += piece.unalignedRecords.length;
       if (position < piece.size) continue;
-      store.replaceBySnapshot(snapshotId, Buffer.concat(pieces));
+      await store.replaceBySnapshot(snapshotId, Buffer.concat(pieces));
       logger.info('continued from a metadata snapshot of the active controller', { ...snapshotId, bytes: position });
       return;
     }

@@ -203,7 +203,7 @@ export class PartitionFollower implements Replica {
   append({ records, highWatermark, logStartOffset }: FetchedRecords): { errorCode: number; message: string } {
     const { log } = this;
     this.#startWithinBatch(records);
-    const outcome = log.append(records, { leaderEpoch: this.#leaderEpoch, origin: 'replication' });
+    const outcome = log.append(records, { leaderEpoch: this.#leaderEpoch, origin: 'replication', mayStop: true });
     if (outcome.kind === 'refused') return { errorCode: outcome.errorCode, message: outcome.errorMessage };
     this.#lag = Math.max(0, highWatermark - log.logEndOffset);
     // Until its followers have fetched, a new leader may have a lower high watermark than its predecessor had.

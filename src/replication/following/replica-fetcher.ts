@@ -72,7 +72,8 @@ interface Handled {
   readonly behindLocal: PartitionFollower[];
   /** Followers that must wait for `replica.fetch.backoff.ms`, by error code. */
   readonly failed: Map<number, PartitionFollower[]>;
-  hasTruncated: boolean;
+  /** Followers whose logs may have been truncated. */
+  readonly truncated: PartitionFollower[];
   /** Whether the response for a follower was not used, because the follower has changed since the request. */
   isPartlyUnused: boolean;
 }
@@ -195,13 +196,13 @@ export class ReplicaFetcher {
 
   /** Handles the partitions in slices, so that a large response does not block the event loop. */
   async #handle({ responses }: FetchResponse): Promise<void> {
-    const { client, nodeId, clock, checkpointRecovery, logger } = this.#options;
+    const { client, nodeId, clock, logger } = this.#options;
     const handled: Handled = {
       appended: [],
       outOfRange: [],
       behindLocal: [],
       failed: new Map(),
-      hasTruncated: false,
+      truncated: [],
       isPartlyUnused: false,
     };
     await inSlices(clock, this.#handlePartitions(responses, handled));
@@ -209,7 +210,7 @@ export class ReplicaFetcher {
     for (const follower of handled.appended) await follower.written();
     try {
       if (handled.outOfRange.length > 0) {
-        handled.hasTruncated = true;
+        handled.truncated.push(...handled.outOfRange);
         const options = { client, nodeId, logger, ...this.#options.config };
         const failed = await followFromLeaderOffsets(handled.outOfRange, options);
         for (const [follower, errorCode] of failed) this.#failed(follower, errorCode, handled);
@@ -218,11 +219,16 @@ export class ReplicaFetcher {
       if (handled.behindLocal.length > 0) await this.#startFromRemote(handled.behindLocal);
     } finally {
       // Only in a new session does the leader send the high watermark of an unused response again.
-      if (handled.hasTruncated || handled.isPartlyUnused) this.#session.restart();
+      if (handled.truncated.length > 0 || handled.isPartlyUnused) this.#session.restart();
       // Necessary even if the leader did not answer ListOffsets, because some logs may already be truncated.
-      if (handled.hasTruncated) await checkpointRecovery();
+      if (handled.truncated.length > 0) await this.#untilDurable(handled.truncated);
     }
     this.#options.buffer.release({ isIdle: handled.appended.length === 0 });
+  }
+
+  async #untilDurable(truncated: readonly PartitionFollower[]): Promise<void> {
+    await this.#options.checkpointRecovery();
+    for (const { log } of truncated) await log.settled;
   }
 
   /** The other partitions do not wait for remote storage: these followers pause until it has answered. */
@@ -249,7 +255,7 @@ export class ReplicaFetcher {
   }
 
   async #startAfter({ follower, position, start, logStartOffset }: FoundStart): Promise<void> {
-    const { logger, checkpointRecovery } = this.#options;
+    const { logger } = this.#options;
     const prefix = await start.load();
     if (this.#isClosed || !this.#delayed.has(follower)) return;
     if (prefix === undefined || !follower.isAt(position) || follower.log.config.tiering === undefined)
@@ -257,7 +263,7 @@ export class ReplicaFetcher {
     const { topic, partition } = follower.log;
     logger.info('starting a follower after the records in remote storage', { topic, partition, offset: prefix.offset });
     follower.startAfter({ ...prefix, logStartOffset });
-    await checkpointRecovery();
+    await this.#untilDurable([follower]);
     if (this.#delayed.delete(follower)) this.#session.add(follower);
     this.#wake();
   }
@@ -296,7 +302,7 @@ export class ReplicaFetcher {
         endOffset,
       });
       follower.truncateToEpochEnd({ leaderEpoch, endOffset });
-      handled.hasTruncated = true;
+      handled.truncated.push(follower);
       return;
     }
     const records = answer.records ?? NO_RECORDS;

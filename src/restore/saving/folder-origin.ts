@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-import { isFileError, type FileSystem } from '../../base/index.ts';
+import { isFileError, replacingFile, runStepsLater, Slots, type FileSystem } from '../../base/index.ts';
 
 const FILE = 'remote-storage-origin';
 /** A broker writes this file once, so its identity is that of the folder. */
@@ -20,6 +20,7 @@ export class FolderOrigin {
   readonly #path: string;
   /** The content of the file in an original; undefined in memory. */
   readonly #own: string | undefined;
+  readonly #writes = new Slots(1);
   #recorded: string | undefined;
   #isCopy = false;
   #hasMoved = false;
@@ -37,7 +38,8 @@ export class FolderOrigin {
     if (fs.info(this.#path) === undefined) {
       // The folder is new, or release 0.1.0 has used it in an unknown place.
       this.#hasMoved = true;
-      this.#record(`${identity}\n${resolve(folder)}\n`);
+      this.#recorded = `${identity}\n${resolve(folder)}\n`;
+      fs.replaceFile(this.#path, this.#recorded);
       return;
     }
     this.#recorded = fs.readFile(this.#path).toString();
@@ -61,21 +63,21 @@ export class FolderOrigin {
     return this.#recorded === BESIDE_ORIGINAL;
   }
 
-  sawOriginal(): void {
-    this.#record(BESIDE_ORIGINAL);
+  sawOriginal(): Promise<void> {
+    return this.#record(BESIDE_ORIGINAL);
   }
 
-  /** Makes this folder the original. */
+  /** Makes this folder the original. A crash before that is stored only makes the next start check again. */
   adopt(): void {
     this.#isCopy = this.#hasMoved = false;
-    if (this.#own !== undefined) this.#record(this.#own);
+    if (this.#own !== undefined) void this.#record(this.#own);
   }
 
-  #record(text: string): void {
+  async #record(text: string): Promise<void> {
     if (text === this.#recorded) return;
     this.#recorded = text;
     try {
-      this.#fs.replaceFile(this.#path, text);
+      await this.#writes.run(() => runStepsLater(replacingFile(this.#fs, this.#path, text)));
     } catch (error) {
       // The log directory reports a failing disk.
       if (!isFileError(error)) throw error;

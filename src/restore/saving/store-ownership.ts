@@ -299,7 +299,7 @@ export class StoreOwnership implements Ownership {
       return { pending: failure('conflict', `broker ${fenced.id} is fenced, but still writes to ${store.name}`) };
     }
     if (origin.isCopy) {
-      origin.sawOriginal();
+      await origin.sawOriginal();
       return ofOriginal;
     }
     if (this.#watch.changes <= LATE_HEARTBEATS) return 'watching';

@@ -39,7 +39,7 @@ export function deleteRecords({ replicas, clock }: { readonly replicas: Replicas
         outcome: deleteBefore(replicas, name, partitionIndex, offset),
       })),
     }));
-    replicas.checkpointLogStarts();
+    await replicas.checkpointLogStartsLater();
     const answers = started.map(async ({ name, partitions }) => ({
       name,
       partitions: await Promise.all(

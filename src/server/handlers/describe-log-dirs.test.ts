@@ -17,7 +17,7 @@ test('DescribeLogDirs returns the lag of a follower that moves to another direct
     expect(replicas.move('orders', 0, isInData ? '/more' : '/data')).toBe(0);
     const connection = new ConnectionContext({ id: 1, listener: 'PLAINTEXT', clientAddress: '::1' });
     const context = { version: 5, clientId: null, connection, maxReplyBytes: 1 << 20 };
-    const answer = describeLogDirs({ directories, image: () => world.controller.image }).handle(
+    const answer = describeLogDirs({ directories, replicas, image: () => world.controller.image }).handle(
       { topics: null },
       context,
       undefined,

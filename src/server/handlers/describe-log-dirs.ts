@@ -7,6 +7,7 @@
  */
 import { isFileError } from '../../base/index.ts';
 import { CORDONED_DIRECTORIES_LEVEL, METADATA_VERSION, type MetadataImage } from '../../metadata/index.ts';
+import type { Replicas } from '../../replication/index.ts';
 import type { DescribedDirectory, LogDirectories, PartitionLog } from '../../storage/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
 import { DescribeLogDirs, DescribeLogDirsResponse, type DescribeLogDirsRequest } from '../../wire/messages/index.ts';
@@ -20,12 +21,15 @@ type Wanted = (topic: string, partition: number) => boolean;
 
 export function describeLogDirs({
   directories,
+  replicas,
   image,
 }: {
+  readonly replicas: Pick<Replicas, 'openDeferred'>;
   readonly directories: LogDirectories;
   readonly image: () => MetadataImage;
 }): Route {
   return route(DescribeLogDirs, {}, ({ topics }) => {
+    replicas.openDeferred();
     const isWanted = wantedBy(topics);
     const canCordon = (image().features.get(METADATA_VERSION) ?? 0) >= CORDONED_DIRECTORIES_LEVEL;
     const described = directories.describe().map((each) => ({ ...each, isCordoned: canCordon && each.isCordoned }));

@@ -193,7 +193,7 @@ function withoutRepeats(topicData: readonly TopicData[]): readonly TopicData[] {
   return [...topics.values()].map(({ first, partitions }) => ({ ...first, partitionData: [...partitions.values()] }));
 }
 
-/** Finds the leaders, loads the codecs that the topics need, and verifies the partitions with the transaction coordinator. */
+/** Finds the leaders, prepares the logs for the batches, and verifies the partitions with the transaction coordinator. */
 function prepare(
   { replicas, membership }: ProduceServices,
   request: ProduceRequest,
@@ -201,14 +201,14 @@ function prepare(
 ): Prepared | Promise<Prepared> {
   const { transactionalId } = request;
   const topics = writesOf(replicas, request, version);
-  const loading: Promise<void>[] = [];
+  const loading: Promise<unknown>[] = [];
   const transactional: BatchToWrite[] = [];
   for (const { topic, writes } of topics) {
     if (topic === undefined) continue;
     for (const { index: partition, records, leader } of writes) {
       if (typeof leader === 'number' || records === null) continue;
-      const codec = leader.log.preparationFor(records);
-      if (codec !== undefined) loading.push(codec);
+      const preparation = leader.log.preparationFor(records);
+      if (preparation !== undefined) loading.push(preparation);
       if (transactionalId !== null && isTransactional(records))
         transactional.push({ topic, partition, records, leader });
     }

@@ -401,10 +401,10 @@ describe('retention of compacted logs', () => {
     for (let i = 0; i < 5; i++) fixture.send(log, [`k${i}=v`]);
     fixture.roll(log);
     log.deleteRecordsBefore(3);
-    fixture.directory.enforceRetention(fixture.clock.now());
-    expect(log.firstBaseOffset).toBe(0);
+    await fixture.directory.enforceRetention(fixture.clock.now());
+    expect(log.segmentSizes[0]?.[0]).toBe(0);
     await fixture.clean();
-    expect(log.firstBaseOffset).toBe(3);
+    expect(log.segmentSizes[0]?.[0]).toBe(3);
   });
 
   test('with compact,delete, segments older than retention.ms are deleted too', async () => {

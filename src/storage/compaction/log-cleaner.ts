@@ -127,7 +127,7 @@ export class LogCleaner {
       const part = cleanablePart(log.compaction, now);
       if (part.isRestarted) {
         log.compaction.firstDirtyOffset = part.firstDirtyOffset;
-        directory.checkpointCompaction();
+        void directory.checkpointCompactionLater();
       }
       return part;
     } catch (error) {
@@ -160,7 +160,7 @@ export class LogCleaner {
         isStopped: () => this.#isClosed,
       });
       log.compaction.firstDirtyOffset = endOffset;
-      directory.checkpointCompaction();
+      await directory.checkpointCompactionLater();
       const tookMs = clock.elapsed() - from;
       this.#count(bytesRead, bytesWritten, tookMs);
       logger.info('compacted a log', {

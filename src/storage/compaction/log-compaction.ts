@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { assert, type File } from '../../base/index.ts';
+import { assert, type DiskSteps, type File, type Syncable } from '../../base/index.ts';
 import type { CleanableLog } from './cleanable.ts';
 import { SUFFIX } from '../segments/file-names.ts';
 import type { LogConfig } from '../segments/log-config.ts';
@@ -24,8 +24,8 @@ export interface LogInternals {
   readonly aborted: (from: number, to: number) => AbortedEntry[];
   /** Whether the log is closed or its disk has failed. */
   readonly isUnavailable: () => boolean;
-  /** Deletes the files of segments that were removed from the log. */
-  readonly discard: (segments: readonly Segment[]) => void;
+  /** Returns the steps that delete the files of segments that were removed from the log. */
+  readonly discard: (segments: readonly Segment[]) => DiskSteps;
 }
 
 /** The interface of a log for the cleaner: gives access to its segments, and replaces them by compacted ones. */
@@ -145,20 +145,27 @@ export class LogCompaction implements CleanableLog {
     check();
     assert(this.has(replaced), 'the replaced segments belong to the log');
     this.#swap = undefined;
-    discard(replaced);
-    cleaned.rename('');
     segments.splice(segments.indexOf(replaced[0] as Segment), replaced.length, cleaned);
     const gone = new Set(replaced.slice(1).map(({ baseOffset }) => baseOffset));
     snapshots.keep((offset) => !gone.has(offset));
-    await context.entries.syncLater();
+    function* swapping(discarding: DiskSteps): DiskSteps {
+      yield* discarding;
+      cleaned.rename('');
+      yield context.entries;
+    }
+    await context.steps.add(swapping(discard(replaced)));
   }
 
   /** Deletes a cleaned segment that has not replaced others. */
   discardCleaned(cleaned: Segment): void {
-    const { entries } = this.#interior.context;
+    const { entries, steps } = this.#interior.context;
     cleaned.removeFiles();
     if (this.#swap !== cleaned) return;
     this.#swap = undefined;
-    entries.sync();
+    void steps.add(syncing(entries));
   }
+}
+
+function* syncing(folder: Syncable): DiskSteps {
+  yield folder;
 }

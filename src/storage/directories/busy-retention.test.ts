@@ -1,5 +1,5 @@
 import { setImmediate as turn } from 'node:timers/promises';
-import { describe, expect, jest, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { MemoryFileSystem, SeededRandom, silentLogger, SimulatedClock } from '../../base/index.ts';
 import { append, LogFixture } from '../log-fixture.ts';
 import type { PartitionLog } from '../partition-log.ts';
@@ -26,13 +26,13 @@ function open(fs: MemoryFileSystem): { directory: LogDirectory; log: PartitionLo
   return { directory, log: directory.openLog({ topic: 't', partition: 0, config }) };
 }
 
-/** A synced log whose segment n has one record with timestamp n, on a disk that then completes no asynchronous sync of a folder. */
+/** A synced log whose segment n has one record with timestamp n, on a disk that then completes no asynchronous sync. */
 class BusyDisk {
   readonly fs = new MemoryFileSystem({ simulateCrashes: true });
   readonly directory: LogDirectory;
   readonly log: PartitionLog;
+  readonly blockingSyncs: string[] = [];
   readonly #waiting: (() => void)[] = [];
-  #isBusy = true;
 
   constructor() {
     ({ directory: this.directory, log: this.log } = open(this.fs));
@@ -40,20 +40,31 @@ class BusyDisk {
     this.log.flush();
     this.log.setHighWatermark(SEGMENTS);
     this.directory.checkpoint();
-    this.fs.syncDirectoryLater = async (path) => {
-      if (this.#isBusy) await new Promise<void>((done) => this.#waiting.push(done));
-      this.fs.syncDirectory(path);
+    this.fs.slowSync = (path, isBlocking) => {
+      if (isBlocking) this.blockingSyncs.push(path);
+      return new Promise<void>((done) => this.#waiting.push(done));
     };
   }
 
   expire(segments: number): Promise<void> {
-    return this.directory.enforceRetentionLater(RETENTION_MS + segments);
+    return this.directory.enforceRetention(RETENTION_MS + segments);
   }
 
-  async becomeIdle(): Promise<void> {
-    this.#isBusy = false;
-    for (const done of this.#waiting.splice(0)) done();
+  /** Completes the syncs in progress. Returns whether there were any. */
+  async completeSyncs(): Promise<boolean> {
     await turn();
+    const waiting = this.#waiting.splice(0);
+    for (const done of waiting) done();
+    await turn();
+    return waiting.length > 0;
+  }
+
+  /** Completes all syncs. Returns the ranges that a power failure before any of them may leave. */
+  async becomeIdle(): Promise<string[]> {
+    const ranges: string[] = [];
+    do ranges.push(...this.rangesAfterPowerLoss());
+    while (await this.completeSyncs());
+    return [...new Set(ranges)].sort();
   }
 
   /** The distinct offset ranges of the log after many different power failures, which must all keep the last record. */
@@ -69,7 +80,8 @@ class BusyDisk {
 describe('retention on a busy disk', () => {
   test('deletes one segment without waiting for the disk', async () => {
     const disk = new BusyDisk();
-    await disk.expire(1);
+    void disk.expire(1);
+    await turn();
     expect(disk.log.logStartOffset).toBe(1);
     expect(disk.rangesAfterPowerLoss()).toEqual(['0-6', '1-6']);
     await disk.becomeIdle();
@@ -78,9 +90,20 @@ describe('retention on a busy disk', () => {
 
   test('makes a deletion durable before the next one, so that a power failure leaves no gap', async () => {
     const disk = new BusyDisk();
-    await disk.expire(1);
-    await disk.expire(2);
-    expect(disk.rangesAfterPowerLoss()).toEqual(['1-6', '2-6']);
+    for (const segments of [1, 2]) disk.log.deleteOldSegments(RETENTION_MS + segments);
+    expect(disk.log.logStartOffset).toBe(2);
+    expect([await disk.becomeIdle(), disk.blockingSyncs]).toEqual([['0-6', '1-6', '2-6'], []]);
+    expect(disk.rangesAfterPowerLoss()).toEqual(['2-6']);
+  });
+
+  test('keeps the log start offset of DeleteRecords in the checkpoint until the segments below it are gone', async () => {
+    const disk = new BusyDisk();
+    disk.log.deleteRecordsBefore(2);
+    disk.directory.checkpoint();
+    disk.log.deleteOldSegments(0);
+    disk.fs.slowSync = (path) => (path === '/data/t-0' ? new Promise(() => {}) : undefined);
+    await disk.directory.checkpointLogStartsLater();
+    expect(disk.rangesAfterPowerLoss()).toEqual(['2-6']);
   });
 
   test('deletes several segments at once, when their end is durable as the log start offset', async () => {
@@ -100,19 +123,19 @@ describe('retention on a busy disk', () => {
     disk.log.config = { ...config, retentionMs: -1, retentionBytes: 4 * segmentBytes };
     const deleted = disk.expire(0);
     await turn();
-    const replaced = jest.spyOn(disk.fs, 'replaceFile');
     for (let more = 0; more < 2; more++) append(disk.log, batchAt(0));
     await disk.becomeIdle();
     await deleted;
-    expect([disk.log.logStartOffset, replaced.mock.calls]).toEqual([2, []]);
-    await disk.expire(0);
-    expect([disk.log.logStartOffset, replaced.mock.calls]).toEqual([4, []]);
+    expect([disk.log.logStartOffset, disk.blockingSyncs]).toEqual([2, []]);
+    await Promise.all([disk.expire(0), disk.becomeIdle()]);
+    expect([disk.log.logStartOffset, disk.blockingSyncs]).toEqual([4, []]);
   });
 
   test('keeps the log end offset durable when all segments expire', async () => {
     const disk = new BusyDisk();
-    disk.directory.enforceRetention(RETENTION_MS + SEGMENTS - 1);
-    await disk.expire(SEGMENTS);
+    await Promise.all([disk.expire(SEGMENTS - 1), disk.becomeIdle()]);
+    void disk.expire(SEGMENTS);
+    expect([await disk.becomeIdle(), disk.blockingSyncs]).toEqual([['5-6', '6-6'], []]);
     expect(disk.rangesAfterPowerLoss()).toEqual(['6-6']);
   });
 
@@ -156,9 +179,10 @@ test('the local retention of a tiered log deletes a segment when the deletion be
   disk.log.config = { ...config, tiering: { ...defaultTiering, localRetentionBytes: 1 } };
   disk.log.tiers.copiedEndOffset = SEGMENTS - 1;
   const deleted = disk.expire(0);
-  await turn();
-  expect(disk.log.localStartOffset).toBe(1);
-  await disk.becomeIdle();
+  const starts = new Set<number>();
+  do starts.add(disk.log.localStartOffset);
+  while (await disk.completeSyncs());
   await deleted;
+  expect([[...starts], disk.blockingSyncs]).toEqual([[0, 1, 2, 3, 4, 5], []]);
   expect([disk.log.logStartOffset, disk.log.localStartOffset]).toEqual([0, SEGMENTS - 1]);
 });

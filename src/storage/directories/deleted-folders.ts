@@ -84,10 +84,17 @@ export class DeletedFolders {
     attempt(() => parent.sync());
   }
 
+  /** Like `sync`, without blocking the event loop. */
+  syncLater(): Promise<void> {
+    return this.#options.parent.syncLater().catch(this.#failed);
+  }
+
+  readonly #failed = (error: Error): void => {
+    if (!this.#isClosed) this.#options.onFailed(error);
+  };
+
   #remove(folder: string): void {
-    this.#options.fs.removeLater(folder).catch((error: Error) => {
-      if (!this.#isClosed) this.#options.onFailed(error);
-    });
+    this.#options.fs.removeLater(folder).catch(this.#failed);
   }
 
   /** Stops the removal; the next start continues it. */

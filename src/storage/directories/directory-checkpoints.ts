@@ -1,12 +1,12 @@
 import { join } from 'node:path';
-import { isError, type FileSystem, type Logger } from '../../base/index.ts';
+import { isError, runSteps, runStepsLater, type FileSystem, type Logger } from '../../base/index.ts';
 import {
   readOffsetCheckpoint,
-  writeOffsetCheckpoint,
-  writeOffsetCheckpointLater,
+  writingOffsetCheckpoint,
   type CheckpointError,
   type PartitionOffset,
 } from '../checkpoint-file.ts';
+import type { IncompleteLogs } from './incomplete-logs.ts';
 import { parsePartitionDirectoryName } from '../segments/file-names.ts';
 import type { PartitionLogOptions } from '../segments/log-types.ts';
 import type { PartitionLog } from '../partition-log.ts';
@@ -32,6 +32,8 @@ export interface DirectoryCheckpointsOptions {
   readonly isFound: (partition: string) => boolean;
   /** Called at startup for a partition without a folder that had records. */
   readonly onMissing: (partition: string) => void;
+  /** Written before the checkpoints, which would erase the signs of a loss. */
+  readonly incomplete: Pick<IncompleteLogs, 'hasChanged' | 'writing'>;
   readonly logs: () => Iterable<PartitionLog>;
   readonly futureLogs: () => Iterable<PartitionLog>;
   /** Whether the directory is offline or closed, so that nothing may be written. */
@@ -113,15 +115,16 @@ export class DirectoryCheckpoints {
     for (const name of NAMES) this.#unopened[name].delete(partition);
   }
 
-  /** @throws FileError */
-  write(names: readonly CheckpointName[] = NAMES): void {
-    const { fs, path, isUnavailable } = this.#options;
+  /** Writes all files that have changed. @throws FileError */
+  write(): void {
+    const { fs, path, incomplete, isUnavailable } = this.#options;
     if (isUnavailable()) return;
-    for (const name of names) {
+    this.#blockingWrites++;
+    runSteps(incomplete.writing());
+    for (const name of NAMES) {
       const changed = this.#changed(name);
       if (changed === undefined) continue;
-      this.#blockingWrites++;
-      writeOffsetCheckpoint(fs, join(path, name), changed.offsets);
+      runSteps(writingOffsetCheckpoint(fs, join(path, name), changed.offsets));
       this.#written.set(name, changed.content);
     }
   }
@@ -131,6 +134,9 @@ export class DirectoryCheckpoints {
    */
   writeLater(names: readonly CheckpointName[] = NAMES): Promise<void> {
     const write = this.#lastWrite.then(async () => {
+      const { incomplete, isUnavailable } = this.#options;
+      if (incomplete.hasChanged && !isUnavailable())
+        await runStepsLater(incomplete.writing(), this.#untilBlockingWrite());
       for (const name of names) await this.#writeLater(name);
     });
     this.#lastWrite = write.catch(() => undefined);
@@ -142,12 +148,17 @@ export class DirectoryCheckpoints {
     if (isUnavailable()) return;
     const changed = this.#changed(name);
     if (changed === undefined) return;
-    const blockingWrites = this.#blockingWrites;
-    const isCurrent = (): boolean => blockingWrites === this.#blockingWrites && !isUnavailable();
+    const isCurrent = this.#untilBlockingWrite();
     // Until the write is complete, the file may have either content.
     this.#written.delete(name);
-    await writeOffsetCheckpointLater(fs, join(path, name), changed.offsets, isCurrent);
+    await runStepsLater(writingOffsetCheckpoint(fs, join(path, name), changed.offsets), isCurrent);
     if (isCurrent()) this.#written.set(name, changed.content);
+  }
+
+  /** Returns a function that tells whether an asynchronous write that starts now may go on. */
+  #untilBlockingWrite(): () => boolean {
+    const blockingWrites = this.#blockingWrites;
+    return () => blockingWrites === this.#blockingWrites && !this.#options.isUnavailable();
   }
 
   /** The offsets to write to a checkpoint file, including those of unopened logs; undefined if the file is up to date. */
@@ -182,7 +193,7 @@ function offsetFor(name: CheckpointName, log: PartitionLog, plannedStart = 0): n
     case CHECKPOINT.logStart: {
       const start = Math.max(log.logStartOffset, plannedStart);
       // Like Kafka, omits logs that still start at the base offset of their first segment, unless they are tiered.
-      return start > log.firstBaseOffset || log.config.tiering !== undefined ? start : undefined;
+      return start > log.storedBaseOffset || log.config.tiering !== undefined ? start : undefined;
     }
   }
 }

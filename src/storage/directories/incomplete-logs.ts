@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { isError, type FileSystem, type Logger } from '../../base/index.ts';
-import { readOffsetCheckpoint, writeOffsetCheckpoint, type CheckpointError } from '../checkpoint-file.ts';
+import { isError, syncableDirectory, type DiskSteps, type FileSystem, type Logger } from '../../base/index.ts';
+import { readOffsetCheckpoint, writingOffsetCheckpoint, type CheckpointError } from '../checkpoint-file.ts';
 import { parsePartitionDirectoryName, partitionDirectoryName } from '../segments/file-names.ts';
 
 const FILE = 'incomplete-offset-checkpoint';
@@ -14,7 +14,8 @@ export class IncompleteLogs {
   readonly #logger: Logger;
   readonly #directory: string;
   readonly #offsets: Map<string, number>;
-  #hasChanged = false;
+  #changes = 0;
+  #storedChanges = 0;
 
   /** @throws FileError */
   constructor({ fs, logger }: { readonly fs: FileSystem; readonly logger: Logger }, directory: string) {
@@ -51,7 +52,7 @@ export class IncompleteLogs {
     if (offset >= (this.#offsets.get(partition) ?? Infinity)) return;
     this.#logger.warn(`a log has lost records: ${reason}`, { path: join(this.#directory, partition), offset });
     this.#offsets.set(partition, offset);
-    this.#hasChanged = true;
+    this.#changes++;
   }
 
   /** Removes the partitions for which `isResolved` returns true. */
@@ -60,27 +61,28 @@ export class IncompleteLogs {
       const parsed = parsePartitionDirectoryName(name);
       if (parsed !== undefined && !isResolved(parsed.topic, parsed.partition)) continue;
       this.#offsets.delete(name);
-      this.#hasChanged = true;
+      this.#changes++;
     }
   }
 
   get hasChanged(): boolean {
-    return this.#hasChanged;
+    return this.#changes !== this.#storedChanges;
   }
 
-  /** Makes the changes durable. @throws FileError */
-  write(): void {
-    if (!this.#hasChanged) return;
+  /** Makes the changes durable. */
+  *writing(): DiskSteps {
+    if (!this.hasChanged) return;
+    const changes = this.#changes;
     const path = join(this.#directory, FILE);
     const offsets = [...this.#offsets].flatMap(([name, offset]) => {
       const parsed = parsePartitionDirectoryName(name);
       return parsed === undefined ? [] : [{ ...parsed, offset }];
     });
-    if (offsets.length > 0) writeOffsetCheckpoint(this.#fs, path, offsets);
+    if (offsets.length > 0) yield* writingOffsetCheckpoint(this.#fs, path, offsets);
     else {
       this.#fs.remove(path);
-      this.#fs.syncDirectory(this.#directory);
+      yield syncableDirectory(this.#fs, this.#directory);
     }
-    this.#hasChanged = false;
+    this.#storedChanges = changes;
   }
 }

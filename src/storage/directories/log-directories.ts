@@ -153,7 +153,9 @@ export class LogDirectories {
 
   /** The directories with working disks, in the order of `log.dirs`. */
   get online(): readonly LogDirectory[] {
-    return this.#places.flatMap(({ directory }) => (directory === undefined || directory.isOffline ? [] : [directory]));
+    return this.#places
+      .map(({ directory }) => directory)
+      .filter((each): each is LogDirectory => each?.isOffline === false);
   }
 
   /** Uuid of the directory with the metadata log. */
@@ -312,7 +314,7 @@ export class LogDirectories {
   }
 
   /** Deletes logs of any of the directories in steps. The deletions are durable after the last step. */
-  *deleteLogs(logs: readonly PartitionLog[]): Generator<void, void, undefined> {
+  *deleteLogs(logs: readonly PartitionLog[]): Generator<void | Promise<void>, void, undefined> {
     for (const directory of this.online) yield* directory.deleteLogs(logs);
   }
 
@@ -359,20 +361,12 @@ export class LogDirectories {
     await Promise.all(this.online.map((directory) => directory.checkpointHighWatermarksLater()));
   }
 
-  checkpointLogStarts(): void {
-    for (const directory of this.online) directory.checkpointLogStarts();
-  }
-
   flushDue(): void {
     for (const directory of this.online) directory.flushDue();
   }
 
-  enforceRetention(now: number): void {
-    for (const directory of this.online) directory.enforceRetention(now);
-  }
-
-  async enforceRetentionLater(now: number): Promise<void> {
-    await Promise.all(this.online.map((directory) => directory.enforceRetentionLater(now)));
+  async enforceRetention(now: number): Promise<void> {
+    await Promise.all(this.online.map((directory) => directory.enforceRetention(now)));
   }
 
   /** Writes and syncs all logs, many concurrently, without blocking the event loop, so that `close` has little left to do. */

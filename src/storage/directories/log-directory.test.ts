@@ -146,7 +146,7 @@ describe('shutdown and startup', () => {
     log.deleteRecordsBefore(2);
     const pendingWrite = directory.checkpointLogStartsLater();
     log.deleteRecordsBefore(3);
-    directory.checkpointLogStarts();
+    directory.checkpoint();
     await pendingWrite;
     expect(disk.text('log-start-offset-checkpoint')).toBe('0\n1\nt 0 3\n');
   });

@@ -1,5 +1,13 @@
 import { join, sep } from 'node:path';
-import { FileError, isFileError, type Clock, type FileSystem, type Logger, type Random } from '../../base/index.ts';
+import {
+  FileError,
+  isFileError,
+  runSteps,
+  type Clock,
+  type FileSystem,
+  type Logger,
+  type Random,
+} from '../../base/index.ts';
 import {
   firstLostSegment,
   readCleanShutdown,
@@ -10,6 +18,7 @@ import {
 import { DeletedFolders } from './deleted-folders.ts';
 import { asLogDirectoryError, claimDirectory, type DirectoryClaim } from './directory-claim.ts';
 import { CHECKPOINT, DirectoryCheckpoints, type CheckpointName } from './directory-checkpoints.ts';
+import { DirectoryRetention } from './directory-retention.ts';
 import { IncompleteLogs } from './incomplete-logs.ts';
 import { UnopenedPartitions, type FoundPartition } from './unopened-partitions.ts';
 import { futureDirectoryName, partitionDirectoryName } from '../segments/file-names.ts';
@@ -51,7 +60,7 @@ export interface CloseOptions {
 
 /**
  * One of a broker's `log.dirs`: its lock, meta.properties, checkpoints and logs. A disk failure takes all its logs offline. It
- * has no timers: the broker calls `checkpoint`, `flushDue` and `enforceRetentionLater` periodically.
+ * has no timers: the broker calls `checkpoint`, `flushDue` and `enforceRetention` periodically.
  */
 export class LogDirectory {
   readonly path: string;
@@ -88,8 +97,7 @@ export class LogDirectory {
   readonly #listedSegments: Map<string, SegmentSizes>;
   readonly #deleted: DeletedFolders;
   readonly #failedListeners: ((error: Error) => void)[] = [];
-  #retiredSegments = 0;
-  #isDeletingCopied = false;
+  readonly #retention: DirectoryRetention;
   #isOffline = false;
   #isClosed = false;
 
@@ -155,14 +163,20 @@ export class LogDirectory {
     this.previousDirectoryIds = shutdown?.directoryIds;
     this.#checkpoints = new DirectoryCheckpoints({
       ...options,
+      incomplete: this.incomplete,
       isFound: (partition) => this.unopened.has(partition),
       onMissing: (partition) => this.incomplete.add(partition, 0, 'its folder is missing'),
       logs: () => this.#logs.values(),
       futureLogs: () => this.#futures.values(),
       isUnavailable: () => this.#isOffline || this.#isClosed,
     });
+    this.#retention = new DirectoryRetention({
+      logs: () => this.#logs.values(),
+      plannedStarts: this.#checkpoints.plannedStarts,
+      checkpointLogStarts: () => this.checkpointLogStartsLater(),
+    });
     this.#findLostSegments();
-    this.incomplete.write();
+    runSteps(this.incomplete.writing());
     removeCleanShutdown(fs, path);
   }
 
@@ -244,8 +258,9 @@ export class LogDirectory {
     const name = partitionDirectoryName(options.topic, options.partition);
     const open = this.#logs.get(name);
     if (open !== undefined) return open;
+    const found = this.unopened.get(options.topic, options.partition);
     const { recoveryPoint = 0, highWatermark = 0 } = this.#checkpoints.offsetsOf(name);
-    const log = this.#open(name, options, { folder: name, cleanShutdown: this.wasCleanShutdown });
+    const log = this.#open(name, options, { folder: name, cleanShutdown: this.wasCleanShutdown, found });
     if (log.logEndOffset < Math.max(recoveryPoint, highWatermark))
       this.incomplete.add(name, log.logEndOffset, 'it ends before its last checkpoint');
     if (options.config.tiering !== undefined && log.tiers.lacksProducerState)
@@ -282,8 +297,15 @@ export class LogDirectory {
   #open(
     name: string,
     { topic, partition, topicId, config, makeFolder }: OpenLogOptions,
-    { folder, cleanShutdown }: { readonly folder: string; readonly cleanShutdown: boolean },
+    {
+      folder,
+      cleanShutdown,
+      found,
+    }: { readonly folder: string } & Pick<PartitionLogOptions, 'cleanShutdown' | 'found'>,
   ): PartitionLog {
+    const { recoveryPoint, logStartOffset, isLogStartLost, highWatermark, firstDirtyOffset } =
+      this.#checkpoints.offsetsOf(name);
+    const { openSegments, pageCache, writeScheduler, preallocation } = this.#shared;
     const log = this.#trying(() =>
       PartitionLog.open({
         fs: this.#fs,
@@ -298,8 +320,16 @@ export class LogDirectory {
         makeFolder,
         producerIdExpirationMs: this.#producerIdExpirationMs,
         cleanShutdown,
-        ...this.#checkpoints.offsetsOf(name),
-        ...this.#shared,
+        found,
+        recoveryPoint,
+        logStartOffset,
+        isLogStartLost,
+        highWatermark,
+        firstDirtyOffset,
+        openSegments,
+        pageCache,
+        writeScheduler,
+        preallocation,
         parent: this.#parent,
       }),
     );
@@ -332,21 +362,24 @@ export class LogDirectory {
 
   /** Deletes a log: renames its folder at once and removes it after `file.delete.delay.ms`. */
   deleteLog(log: PartitionLog): void {
-    for (const _ of this.deleteLogs([log]));
+    this.#delete(log);
+    this.#finishDeletion();
   }
 
-  /** Deletes the logs that are in this directory, one per step. The last step makes all deletions durable with one sync. */
-  *deleteLogs(logs: Iterable<PartitionLog>): Generator<void, void, undefined> {
-    for (const log of logs) {
-      const name = partitionDirectoryName(log.topic, log.partition);
-      const isFuture = this.#futures.get(name) === log;
-      if (!isFuture && this.#logs.get(name) !== log) continue;
-      (isFuture ? this.#futures : this.#logs).delete(name);
-      log.abandon();
-      if (log.hasFolder) this.#deleted.add(log.directory, log, log.config.fileDeleteDelayMs);
-      yield;
-    }
-    this.#finishDeletion();
+  /** Deletes the logs that are in this directory, one per step. The last step yields the syncs that make all deletions durable. */
+  *deleteLogs(logs: Iterable<PartitionLog>): Generator<void | Promise<void>, void, undefined> {
+    for (const log of logs) if (this.#delete(log)) yield;
+    yield this.#deleted.syncLater().then(() => this.checkpointLater());
+  }
+
+  #delete(log: PartitionLog): boolean {
+    const name = partitionDirectoryName(log.topic, log.partition);
+    const isFuture = this.#futures.get(name) === log;
+    if (!isFuture && this.#logs.get(name) !== log) return false;
+    (isFuture ? this.#futures : this.#logs).delete(name);
+    log.abandon();
+    if (log.hasFolder) this.#deleted.add(log.directory, log, log.config.fileDeleteDelayMs);
+    return true;
   }
 
   /**
@@ -378,17 +411,7 @@ export class LogDirectory {
 
   /** Writes all checkpoint files: incomplete logs, recovery points, log start offsets, high watermarks and cleaner offsets. */
   checkpoint(): void {
-    if (!this.#isOffline && !this.#isClosed) this.#attempt(() => this.incomplete.write());
     this.#attempt(() => this.#checkpoints.write());
-  }
-
-  /** Writes the log start offsets, so that records deleted by DeleteRecords and retention stay deleted after a crash. */
-  checkpointLogStarts(): void {
-    this.#attempt(() => this.#checkpoints.write([CHECKPOINT.logStart]));
-  }
-
-  checkpointCompaction(): void {
-    this.#attempt(() => this.#checkpoints.write([CHECKPOINT.cleaner]));
   }
 
   /** Like `checkpoint`, without blocking the event loop. */
@@ -396,6 +419,11 @@ export class LogDirectory {
     return this.#checkpointLater();
   }
 
+  checkpointCompactionLater(): Promise<void> {
+    return this.#checkpointLater([CHECKPOINT.cleaner]);
+  }
+
+  /** Writes the log start offsets, so that records deleted by DeleteRecords and retention stay deleted after a crash. */
   checkpointLogStartsLater(): Promise<void> {
     return this.#checkpointLater([CHECKPOINT.logStart]);
   }
@@ -423,63 +451,13 @@ export class LogDirectory {
   }
 
   /** Deletes expired segments and expired producer state. Segments of compacted logs are deleted by the log cleaner. */
-  enforceRetention(now: number): void {
-    this.#deleteExpired(now, () => Infinity);
-    for (const _ of this.#deleteCopied(now));
-  }
-
-  /** @param limitOf the offset up to which a log may be deleted */
-  #deleteExpired(now: number, limitOf: (log: PartitionLog) => number): void {
-    const logs = this.#uncompactedLogs();
-    const wasPlanned = this.#checkpoints.plannedStarts.size > 0;
-    this.#checkpoints.plannedStarts.clear();
-    // After a power failure, any of several deleted files may exist again, also an earlier one without a later one. Recovery then
-    // starts at the checkpointed log start offset.
-    if (logs.filter((log) => log.advanceLogStart(now, limitOf(log))).length > 0 || wasPlanned)
-      this.checkpointLogStarts();
-    for (const log of logs) this.#retiredSegments += log.deleteOldSegments(now, limitOf(log));
-    for (const log of this.#logs.values()) log.expireProducers(now);
-  }
-
-  /**
-   * Like `enforceRetention`, but writes the new log start offsets in advance. Segments that expire in the meantime, because a
-   * log grows, stay until the next call: deleting them would make the event loop wait for another checkpoint.
-   */
-  async enforceRetentionLater(now: number): Promise<void> {
-    const { plannedStarts } = this.#checkpoints;
-    const starts = new Map<PartitionLog, number>();
-    for (const log of this.#uncompactedLogs()) {
-      const start = log.startAfterRetention(now);
-      // A single segment needs no checkpoint.
-      if (start === undefined) this.#retiredSegments += log.deleteOldSegments(now);
-      else starts.set(log, start);
-    }
-    for (const [log, start] of starts) plannedStarts.set(log, start);
-    if (plannedStarts.size > 0) await this.checkpointLogStartsLater();
-    this.#deleteExpired(now, (log) => starts.get(log) ?? -1);
-    if (this.#isDeletingCopied) return;
-    this.#isDeletingCopied = true;
-    for (const synced of this.#deleteCopied(now)) await synced;
-    this.#isDeletingCopied = false;
-  }
-
-  *#deleteCopied(now: number): Generator<Promise<void>, void, undefined> {
-    for (const log of this.#uncompactedLogs()) {
-      if (log.config.tiering === undefined) continue;
-      for (const synced of log.tiers.deleteCopied(now)) {
-        this.#retiredSegments++;
-        yield synced;
-      }
-    }
-  }
-
-  #uncompactedLogs(): PartitionLog[] {
-    return [...this.#logs.values()].filter(({ config }) => !config.cleanupPolicy.compact);
+  enforceRetention(now: number): Promise<void> {
+    return this.#retention.enforce(now);
   }
 
   /** Number of segments deleted by retention. */
   get retiredSegments(): number {
-    return this.#retiredSegments;
+    return this.#retention.retiredSegments;
   }
 
   /** Free and total bytes of the disk. @throws FileError */

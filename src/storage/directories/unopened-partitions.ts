@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { extended, type FileSystem } from '../../base/index.ts';
 import {
+  fileIn,
   parseFutureDirectoryName,
   parsePartitionDirectoryName,
   partitionDirectoryName,
@@ -52,7 +53,7 @@ export class UnopenedPartitions {
     const future = parseFutureDirectoryName(folder);
     const partition = future ?? parsePartitionDirectoryName(folder);
     if (partition === undefined || partition.topic === CLUSTER_METADATA_TOPIC) return;
-    const directory = join(path, folder);
+    const directory = fileIn(path, folder);
     if (fs.info(directory)?.isDirectory !== true) return;
     const found = extended(partition, { topicId: readTopicId(fs, directory) });
     const name = partitionDirectoryName(found.topic, found.partition);

@@ -1,6 +1,7 @@
 import { basename, dirname, join } from 'node:path';
 import {
   makeDurableDirectory,
+  runSteps,
   silentLogger,
   type Clock,
   type FileSystem,
@@ -65,7 +66,7 @@ function recordLosses(findings: readonly Finding[], options: RepairOptions): voi
     if (remedy === 'cut out')
       incomplete.add(basename(dirname(path)), offsetOfFileName(basename(path), SUFFIX.log) ?? 0, problem);
   }
-  incomplete.write();
+  runSteps(incomplete.writing());
 }
 
 /** Rewrites the segment with its valid batches only. */

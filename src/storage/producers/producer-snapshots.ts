@@ -1,4 +1,4 @@
-import type { FileSystem, Logger } from '../../base/index.ts';
+import type { DiskSteps, FileSystem, Logger } from '../../base/index.ts';
 import { fileIn, fileName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts';
 import { ProducerStates } from './producer-state.ts';
@@ -36,21 +36,32 @@ export class ProducerSnapshots {
   take(producers: ProducerStates): void {
     const offset = producers.endOffset;
     if ((this.#offsets.at(-1) ?? 0) >= offset) return;
-    const file = this.#fs.open(this.#path(offset), { create: true });
+    this.#write(offset, encodeProducerSnapshot(producers.entries()));
+  }
+
+  /**
+   * Syncs the snapshot of a state that cannot be rebuilt, because the batches before it leave the log. Writes it first if there is
+   * none. The caller syncs the folder.
+   */
+  *storing(offset: number, content: Buffer): DiskSteps {
+    if (!this.#offsets.includes(offset)) this.#write(offset, content);
+    const file = this.#fs.open(this.#path(offset));
     try {
-      file.truncate(0);
-      file.write([encodeProducerSnapshot(producers.entries())], 0);
+      yield file;
     } finally {
       file.close();
     }
-    this.#offsets.push(offset);
   }
 
-  /** Writes and syncs a snapshot that cannot be rebuilt, because the batches before it are not in the log. */
-  store(producers: ProducerStates): void {
-    const offset = producers.endOffset;
-    this.#fs.replaceFile(this.#path(offset), encodeProducerSnapshot(producers.entries()));
-    this.#offsets = [...new Set([...this.#offsets, offset])].sort((a, b) => a - b);
+  #write(offset: number, content: Buffer): void {
+    const file = this.#fs.open(this.#path(offset), { create: true });
+    try {
+      file.truncate(0);
+      file.write([content], 0);
+    } finally {
+      file.close();
+    }
+    this.#offsets = [...this.#offsets, offset].sort((a, b) => a - b);
   }
 
   /** The latest valid snapshot at or below `offset`; invalid files are removed. */

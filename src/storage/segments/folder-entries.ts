@@ -19,12 +19,12 @@ export class FolderEntries {
   #changes = 0;
   #isFolderSynced: boolean;
 
-  constructor({ fs, directory, topicId, cleanShutdown, makeFolder = false, parent }: PartitionLogOptions) {
+  constructor({ fs, directory, topicId, cleanShutdown, makeFolder = false, parent, found }: PartitionLogOptions) {
     this.#fs = fs;
     this.#directory = directory;
     this.#topicId = topicId;
     this.#parent = parent ?? new ParentFolder(fs, dirname(directory));
-    this.#folderExists = fs.info(directory) !== undefined;
+    this.#folderExists = found !== undefined || fs.info(directory) !== undefined;
     // A clean shutdown has synced everything.
     this.#isSynced = this.#isFolderSynced = cleanShutdown && this.#folderExists;
     if (makeFolder) this.make();
@@ -65,6 +65,7 @@ export class FolderEntries {
 
   /** Like `sync`, without blocking the event loop. @throws FileError */
   async syncLater(): Promise<void> {
+    if (!this.#folderExists) return;
     if (!this.#isSynced) {
       const changes = this.#changes;
       await this.#fs.syncDirectoryLater(this.#directory);

@@ -30,12 +30,14 @@ export interface PartitionLogOptions {
   readonly makeFolder?: boolean | undefined;
   readonly producerIdExpirationMs: () => number;
   /** After a clean shutdown no recovery is necessary, and only the active segment is read. */
+  /** Set if the caller has seen the folder, with the topic id in it. */
+  readonly found?: { readonly topicId: string | undefined } | undefined;
   readonly cleanShutdown: boolean;
   /** All records below this offset are synced; recovery starts here. */
   readonly recoveryPoint?: number | undefined;
   readonly logStartOffset?: number | undefined;
   /** Whether the checkpoint with the log start offset is damaged. The log then starts with its first leader epoch. */
-  readonly isLogStartLost?: boolean;
+  readonly isLogStartLost?: boolean | undefined;
   readonly highWatermark?: number | undefined;
   /** The log is compacted below this offset. */
   readonly firstDirtyOffset?: number | undefined;
@@ -56,6 +58,8 @@ export type AppendOrigin = 'client' | 'coordinator' | 'replication';
 export interface AppendOptions {
   readonly leaderEpoch: number;
   readonly origin: AppendOrigin;
+  /** Whether fetched batches may end before a roll that would wait for the disk. The follower fetches the rest again. */
+  readonly mayStop?: boolean;
   /** Transaction version of the client, for markers. From version 2 on, a marker's epoch is higher than that of the records. */
   readonly transactionVersion?: number | undefined;
   /** If set, a new transaction is accepted only if its coordinator has confirmed it for this guard (KIP-890). */

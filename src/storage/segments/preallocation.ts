@@ -18,8 +18,6 @@ export interface PreallocationOptions {
   readonly fs: Pick<FileSystem, 'isWritingBack'>;
   readonly preallocation: PreallocationSizes | undefined;
   readonly config: () => Pick<LogConfig, 'segmentBytes' | 'flushMessages'>;
-  /** Called when the file was extended or the extension failed. */
-  readonly onGrown: () => void;
   readonly onFailed: (error: FileError) => void;
 }
 
@@ -30,6 +28,7 @@ export interface PreallocationOptions {
  */
 export class Preallocation {
   readonly #options: PreallocationOptions;
+  readonly #onGrown: () => void;
   readonly #sizes: PreallocationSizes;
   #active: Segment;
   /** The segment whose file is being extended. */
@@ -43,7 +42,9 @@ export class Preallocation {
   #bytesSinceReclaim = 0;
   #reclaimTimer: Timer | undefined;
 
-  constructor(options: PreallocationOptions) {
+  /** @param onGrown called when the file was extended or the extension failed */
+  constructor(options: PreallocationOptions, onGrown: () => void) {
+    this.#onGrown = onGrown;
     this.#options = options;
     this.#sizes = options.preallocation ?? DEFAULT_SIZES;
     this.#active = options.active;
@@ -107,7 +108,7 @@ export class Preallocation {
     if (this.#isStopped || segment !== this.#active) return;
     this.#isRefused = isRefused;
     this.#reclaimTimer ??= this.#options.clock.after(RECLAIM_MS, () => this.#reclaim());
-    this.#options.onGrown();
+    this.#onGrown();
   }
 
   /** Truncates the zeros of a log that no longer grows fast, once the disk is idle. */
@@ -129,10 +130,12 @@ export class Preallocation {
     }
   }
 
-  /** Continues with another segment. */
+  /** Continues after a roll or a truncation, which remove the zeros. */
   moveTo(active: Segment): void {
     this.#active = active;
     this.#isRefused = false;
+    this.#reclaimTimer?.cancel();
+    this.#reclaimTimer = undefined;
   }
 
   stop(): void {

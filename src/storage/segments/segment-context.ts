@@ -1,4 +1,4 @@
-import type { Clock, FileSystem, Logger } from '../../base/index.ts';
+import type { Clock, FileSystem, Logger, OrderedSteps } from '../../base/index.ts';
 import type { FolderEntries } from './folder-entries.ts';
 import type { OpenSegments } from './open-segments.ts';
 import type { PageCache } from './page-cache.ts';
@@ -14,6 +14,8 @@ export interface SegmentContext {
   readonly directory: string;
   readonly openSegments: OpenSegments;
   readonly entries: FolderEntries;
+  /** The changes of files that wait for a sync. */
+  readonly steps: OrderedSteps;
   readonly pageCache: PageCache;
   readonly indexIntervalBytes: () => number;
 }

@@ -1,4 +1,4 @@
-import type { File } from '../../base/index.ts';
+import { replacingFile, type DiskSteps, type File, type FileSystem } from '../../base/index.ts';
 import type { PageCache, CachedPieces } from './page-cache.ts';
 import { isZeroFrom } from './zeros.ts';
 
@@ -20,6 +20,7 @@ export class SegmentFile {
   #maxFileSize = 0;
   #isGrowing = false;
   #isTrimDue = false;
+  #lastWrite: Promise<unknown> | undefined;
 
   constructor(openFile: () => File, cache: PageCache) {
     this.#openFile = openFile;
@@ -42,7 +43,7 @@ export class SegmentFile {
 
   /** Like `write`, without blocking the event loop. */
   async writeLater(bytes: Buffer, position: number): Promise<void> {
-    await this.#using(({ file }) => file.writeLater(bytes, position));
+    await (this.#lastWrite = this.#using(({ file }) => file.writeLater(bytes, position)));
     this.#warm.written(position, bytes.length);
   }
 
@@ -85,20 +86,22 @@ export class SegmentFile {
   /**
    * Truncates and syncs the file, because after a crash the removed bytes could reappear behind new batches. If a write is in
    * progress, perhaps of a log that was closed, the file is replaced by a copy, so that the write cannot affect this log.
-   * @param replace replaces the file by one with this content
    */
-  truncate(size: number, replace: (start: Buffer) => void): void {
-    const { file } = this.#open();
+  *truncating(size: number, fs: FileSystem, path: string): DiskSteps {
+    const lastWrite = this.#lastWrite;
+    // Waiting costs less than the copy.
+    if (this.open().isBeingWritten()) yield { sync: () => {}, syncLater: async () => void (await lastWrite) };
+    const file = this.open();
     this.#maxFileSize = size;
     if (!file.isBeingWritten()) {
       if (size === file.size()) return;
       file.truncate(size);
-      file.sync();
+      yield this;
       return;
     }
     const start = Buffer.allocUnsafe(size);
     file.read(start, 0);
-    replace(start);
+    yield* replacingFile(fs, path, start);
     this.close();
   }
 
@@ -123,6 +126,10 @@ export class SegmentFile {
   /** Whether everything before `end` is probably in the page cache; also false if that cannot be determined quickly. */
   isWarmUpTo(end: number): boolean {
     return this.#warm.hasAllUpTo(end);
+  }
+
+  sync(): void {
+    this.open().sync();
   }
 
   syncLater(): Promise<void> {

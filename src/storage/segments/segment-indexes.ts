@@ -15,6 +15,8 @@ const INDEX_SUFFIXES = [
   SUFFIX.transactionChecksum,
 ] as const;
 
+const NO_BYTES = Buffer.alloc(0);
+
 /** The segment that the indexes belong to. */
 interface IndexedSegment {
   readonly baseOffset: number;
@@ -123,7 +125,7 @@ export class SegmentIndexes {
   transactions(): TransactionIndex {
     if (this.#transactions === undefined) {
       const segment = this.#segment;
-      const bytes = this.#read(SUFFIX.transactionIndex) ?? Buffer.alloc(0);
+      const bytes = this.#read(SUFFIX.transactionIndex) ?? NO_BYTES;
       const index = TransactionIndex.from(bytes, segment.baseOffset);
       const checksum = this.#read(SUFFIX.transactionChecksum);
       const isComparedWithLog = (): boolean => checksum === undefined || this.#isChecksumOutdated();
@@ -166,6 +168,11 @@ export class SegmentIndexes {
   reset(): void {
     this.#offsets = new OffsetIndex(this.#segment.baseOffset);
     this.#times = new TimeIndex(this.#segment.baseOffset);
+  }
+
+  /** For a segment that is known to have no index of aborted transactions. */
+  startWithoutTransactions(): void {
+    this.#transactions = TransactionIndex.from(NO_BYTES, this.#segment.baseOffset);
   }
 
   startIfNotLoaded(): void {

@@ -1,4 +1,4 @@
-import { fileIn, fileName, SEGMENT_SUFFIXES, SUFFIX } from './file-names.ts';
+import { fileIn, fileName, SEGMENT_SUFFIXES } from './file-names.ts';
 import type { SegmentContext } from './segment-context.ts';
 
 /** The paths of a segment's files. Their names may have an additional ending: `.cleaned`, `.swap` or `.deleted`. */
@@ -30,10 +30,6 @@ export class SegmentNames {
     }
     entries.changed();
     this.#ending = ending;
-  }
-
-  get isMarkedDeleted(): boolean {
-    return this.#ending === SUFFIX.deleted;
   }
 
   get isRemoved(): boolean {

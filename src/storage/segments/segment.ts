@@ -1,4 +1,4 @@
-import type { File } from '../../base/index.ts';
+import { runSteps, type DiskSteps, type File } from '../../base/index.ts';
 import { RecordBatch } from '../../wire/records/index.ts';
 import { BatchPositions } from './batch-positions.ts';
 import { CorruptSegmentError } from './corrupt-segment-error.ts';
@@ -26,6 +26,7 @@ export class Segment implements Releasable {
   #mustCreateFile = false;
   /** Whether the segment was created empty, so that there are no index files to load. */
   #wasCreatedEmpty = false;
+  #isDropped = false;
   #logIfUsed: SegmentFile | undefined;
   #indexesIfUsed: SegmentIndexes | undefined;
   readonly #names: SegmentNames;
@@ -58,18 +59,29 @@ export class Segment implements Releasable {
   }
 
   /**
-   * Creates a new active segment and its file. A new log that starts at offset 0 gets its file with the first record.
+   * Creates a new active segment and its file.
    * @param ending as in the constructor
    */
   static create(context: SegmentContext, baseOffset: number, rollJitterMs: number, ending = ''): Segment {
+    const segment = Segment.withoutFile(context, baseOffset, rollJitterMs, ending);
+    segment.createFile();
+    return segment;
+  }
+
+  /** Like `create`, without any access to the disk before `createFile`. */
+  static withoutFile(context: SegmentContext, baseOffset: number, rollJitterMs: number, ending = ''): Segment {
     const segment = new Segment(context, baseOffset, rollJitterMs, ending);
     segment.#mustCreateFile = true;
-    if (context.entries.folderExists || baseOffset > 0) segment.#log.open().truncate(0);
     segment.#size = 0;
     segment.#wasCreatedEmpty = true;
     segment.verified.trustFrom(0);
     segment.#isActive = true;
     return segment;
+  }
+
+  /** A new log that starts at offset 0 gets its file with the first record. @throws FileError */
+  createFile(): void {
+    if (this.#context.entries.folderExists || this.baseOffset > 0) this.#log.open().truncate(0);
   }
 
   /** Created on first use, like the indexes below: most of a broker's thousands of segments are never read. */
@@ -88,7 +100,11 @@ export class Segment implements Releasable {
   get indexes(): SegmentIndexes {
     if (this.#indexesIfUsed === undefined) {
       this.#indexesIfUsed = new SegmentIndexes(this, this.#context);
-      if (this.#wasCreatedEmpty) this.#indexesIfUsed.reset();
+      if (this.#wasCreatedEmpty) {
+        // Files with these names would be those of a deleted segment.
+        this.#indexesIfUsed.reset();
+        this.#indexesIfUsed.startWithoutTransactions();
+      }
     }
     return this.#indexesIfUsed;
   }
@@ -103,11 +119,11 @@ export class Segment implements Releasable {
   }
 
   /** Opens the segment for appending; preallocated zeros at its end are overwritten. Returns the offset after its last batch. */
-  activate(): number {
+  activate(size = this.#log.open().size()): number {
     this.#isActive = true;
     this.#context.openSegments.forget(this);
     this.#largestTimestamp = undefined;
-    this.#size = this.#fileSize = this.#log.open().size();
+    this.#size = this.#fileSize = size;
     if (this.#size === 0) {
       this.verified.trustFrom(0);
       this.indexes.startIfNotLoaded();
@@ -188,6 +204,8 @@ export class Segment implements Releasable {
   // Files
 
   file(): File {
+    // The name may still belong to a deleted segment.
+    if (this.#mustCreateFile) this.#context.steps.release();
     this.touch();
     return this.#log.open();
   }
@@ -273,8 +291,8 @@ export class Segment implements Releasable {
     if (!this.#mustCreateFile) this.indexes.write();
   }
 
-  /** Removes all batches from the one that contains `offset` on. */
-  truncateTo(offset: number): void {
+  /** Removes all batches from the one that contains `offset` on. Returns the steps that remove them from the files. */
+  truncateTo(offset: number): DiskSteps {
     const position = this.positionOf(offset, this.size);
     // Indexes are checked against the log when they are loaded: after the truncation they would not match.
     this.indexes.offsets();
@@ -282,16 +300,21 @@ export class Segment implements Releasable {
     this.indexes.transactions();
     // The offset may be within a batch, and so may an entry of the time index.
     const firstRemoved = new HeaderScan(this.file(), position, this.#fileSize).next()?.baseOffset ?? offset;
-    this.#truncateFile(position);
+    this.#size = this.#fileSize = position;
     this.#indexEntries.truncateTo(Math.min(firstRemoved, offset));
     this.batches.forgetHint();
     if (position === 0) this.#firstTimestampMs = undefined;
-    this.batches.recent.clear(this.activate() - 1);
+    this.batches.recent.clear(this.activate(position) - 1);
+    return this.#truncatingFiles(position);
+  }
+
+  *#truncatingFiles(position: number): DiskSteps {
+    yield* this.#log.truncating(position, this.#context.fs, this.path(SUFFIX.log));
     this.writeIndexes();
   }
 
   #truncateFile(position: number): void {
-    this.#log.truncate(position, (start) => this.#context.fs.replaceFile(this.path(SUFFIX.log), start));
+    runSteps(this.#log.truncating(position, this.#context.fs, this.path(SUFFIX.log)));
     this.#size = this.#fileSize = position;
   }
 
@@ -300,16 +323,16 @@ export class Segment implements Releasable {
     this.#names.rename(ending);
   }
 
-  /** Renames the files to `.deleted`, so that they no longer belong to the log. */
+  /** Must be called when the segment is removed from its log. Its files are renamed later. */
   markDeleted(): void {
-    this.rename(SUFFIX.deleted);
+    this.#isDropped = true;
     this.#isActive = false;
     this.#context.openSegments.used(this);
   }
 
   /** Whether the segment was removed from its log. */
   get isMarkedDeleted(): boolean {
-    return this.#names.isMarkedDeleted;
+    return this.#isDropped;
   }
 
   /** Whether the segment's files were deleted. */

@@ -276,15 +276,11 @@ describe('a log on a busy disk', () => {
     });
   });
 
-  test('blocks the event loop when too many bytes are queued', () => {
+  test('does not block the event loop, however many bytes are queued', () => {
     log.config = { ...log.config, maxMessageBytes: 64 * MIB };
     const large = (): void => void send('x'.repeat(50 * MIB));
-    large();
-    large();
-    large();
+    for (let count = 0; count < 4; count++) large();
     expect(log.writtenEndOffset).toBe(0);
-    large();
-    expect(log.writtenEndOffset).toBe(4);
   });
 });
 

@@ -11,13 +11,9 @@ const LINGER_MS = 250;
  * were not.
  */
 const SLOW_IN_A_ROW = 2;
-/** If more bytes are queued, writes block the event loop, which slows producers down to the speed of the disk. */
-const MAX_QUEUED_BYTES = 128 * 1024 * 1024;
 
 /** Decides for each write whether it runs synchronously, which is cheapest, or in the thread pool while the disk is slow. */
 export class WriteScheduler {
-  /** Bytes appended to the logs of this disk but not yet written. */
-  queuedBytes = 0;
   readonly #clock: Pick<Clock, 'elapsed'>;
   readonly #fs: Pick<FileSystem, 'isWritingBack'>;
   readonly #isKnownSlow: () => boolean;
@@ -36,14 +32,8 @@ export class WriteScheduler {
     this.#isKnownSlow = isKnownSlow;
   }
 
-  /** Whether so many bytes are queued that writes must block the event loop. */
-  get isFull(): boolean {
-    return this.queuedBytes > MAX_QUEUED_BYTES;
-  }
-
   /** Whether the thread pool should do a write of this size. */
   isLater(bytes: number): boolean {
-    if (this.isFull) return false;
     return bytes > LARGEST_WRITE_BYTES || this.#clock.elapsed() < this.#slowUntilMs || this.#isKnownSlow();
   }
 

@@ -38,7 +38,7 @@ export function clearCommitted(broker: Broker): void {
 }
 
 /** Deletes the records before these offsets, also from the disk. */
-export function clearLogs(broker: Broker, ends: readonly LogEnd[]): void {
+export async function clearLogs(broker: Broker, ends: readonly LogEnd[]): Promise<void> {
   for (const end of ends) {
     const log = logOf(broker, end);
     if (log?.topicId !== end.topicId) continue;
@@ -48,7 +48,7 @@ export function clearLogs(broker: Broker, ends: readonly LogEnd[]): void {
     // At the time 0 no record is too old, so only segments below the log start offset go.
     log.deleteOldSegments(0);
   }
-  if (ends.length > 0) broker.replicas.checkpointLogStarts();
+  if (ends.length > 0) await broker.replicas.checkpointLogStartsLater();
 }
 
 /**

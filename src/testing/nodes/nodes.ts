@@ -75,7 +75,7 @@ export class Nodes implements TestTarget {
           time: this.clock,
           network: this.#controllers && this.#network,
           objectStore: this.#store,
-          onStarted: (broker) => clearLogs(broker, this.#cleared),
+          onStarted: (broker) => void clearLogs(broker, this.#cleared),
           onKilled: async (nodeId) => this.#controllers?.brokerEnded(nodeId),
           onChanged: () => this.#changed(),
         }),
@@ -218,9 +218,9 @@ export class Nodes implements TestTarget {
   }
 
   /** Deletes the records before these offsets on all replicas. */
-  clearLogs(ends: readonly LogEnd[]): void {
+  async clearLogs(ends: readonly LogEnd[]): Promise<void> {
     this.#cleared = ends;
-    for (const broker of this.brokers()) clearLogs(broker, ends);
+    await Promise.all(this.brokers().map((broker) => clearLogs(broker, ends)));
   }
 
   advance(ms: number): void {

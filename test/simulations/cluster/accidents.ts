@@ -30,13 +30,14 @@ interface Options {
   readonly minIsr: number;
   /** See Workload. */
   readonly overtakes?: boolean;
+  readonly hasSlowDisks?: boolean;
   readonly configs?: Readonly<Record<string, string>>;
 }
 
 /** Runs accidents while clients produce and consume, and then checks all records. */
 export function underLoad(options: Options, scenario: (accidents: Accidents) => Promise<void>): Promise<void> {
   return simulate(
-    { seed: options.seed, configs: { 'min.insync.replicas': String(options.minIsr), ...options.configs } },
+    { ...options, configs: { 'min.insync.replicas': String(options.minIsr), ...options.configs } },
     async (cluster) => {
       const workload = new Workload(cluster, options);
       await workload.start();
@@ -49,9 +50,12 @@ export function underLoad(options: Options, scenario: (accidents: Accidents) => 
 
 /** Runs the accidents of a seed. */
 export function runSeed(seed: number): Promise<void> {
-  return underLoad({ seed, minIsr: seed % 4 === 0 ? 1 : 2, overtakes: true }, async (accidents) => {
-    for (let left = 6; left > 0; left--) await accidents.any();
-  });
+  return underLoad(
+    { seed, minIsr: seed % 4 === 0 ? 1 : 2, overtakes: true, hasSlowDisks: seed % 3 !== 0 },
+    async (accidents) => {
+      for (let left = 6; left > 0; left--) await accidents.any();
+    },
+  );
 }
 
 export class Accidents {

@@ -9,6 +9,7 @@ import {
 } from '../../../src/broker/index.ts';
 import { directoryOf, isOnline, type MetadataImage, type Partition } from '../../../src/metadata/index.ts';
 import { MemoryStore } from '../../../src/object-store/index.ts';
+import { Disks } from './disks.ts';
 import { SimulatedNetwork } from './network.ts';
 import { Process } from './process.ts';
 import { storeFor } from './remote-store.ts';
@@ -38,6 +39,8 @@ export interface ClusterOptions {
   readonly configs?: Readonly<Record<string, string>>;
   /** The identity of the files on the disks, by which a broker tells a copied folder. */
   readonly filesId?: string;
+  /** Whether syncs take time. */
+  readonly hasSlowDisks?: boolean;
 }
 
 export interface Machine {
@@ -66,6 +69,7 @@ export async function simulateOn<C extends SimulatedCluster>(
 ): Promise<void> {
   try {
     await cluster.time.drive(cluster.start().then(() => scenario(cluster)));
+    cluster.disks.assertNoBlockingSync();
   } catch (cause) {
     const lines = cluster.log.slice(-Number(process.env['OTTLA_CLUSTER_LOG_LINES'] ?? 20));
     throw new Error([`seed ${seed}: ${String(cause)}`, ...lines].join('\n'), { cause });
@@ -91,6 +95,7 @@ export class SimulatedCluster {
   readonly store: MemoryStore;
   readonly random: SeededRandom;
   readonly network: SimulatedNetwork;
+  readonly disks: Disks;
   readonly controller: Machine;
   readonly brokers: [Machine, Machine, Machine];
   /** The messages of all nodes, and the steps of the scenario. */
@@ -109,6 +114,7 @@ export class SimulatedCluster {
     this.log = beside?.log ?? [];
     if (beside !== undefined) beside.#neighbours.push(this);
     this.random = new SeededRandom(options.seed);
+    this.disks = beside?.disks ?? new Disks(options.hasSlowDisks === true ? options.seed : undefined);
     this.network = new SimulatedNetwork(this.time.clock, this.random);
     this.controller = this.newMachine(CONTROLLER_ID);
     this.brokers = [this.newMachine(1), this.newMachine(2), this.newMachine(3)];
@@ -173,7 +179,7 @@ export class SimulatedCluster {
     const { config, listeners, controllerListeners, remoteStorage } = readNodeSettings(new Map(Object.entries(given)), {
       wildcardHost: host,
     });
-    const process = new Process(host, this.time.clock);
+    const process = this.newProcess(machine);
     const connect = this.network.connectFrom(process);
     const environment = { fs, clock: process.clock, connect, random: this.random, logger: this.loggerOf(process) };
     const node = await (isBroker
@@ -196,6 +202,12 @@ export class SimulatedCluster {
     });
   }
 
+  protected newProcess(machine: Machine): Process {
+    const process = new Process(machine.host, this.time.clock);
+    this.disks.watch(machine.fs, process, () => machine.running?.process === process && !process.isStopping);
+    return process;
+  }
+
   /** Ends a process at once. Its disks keep all data written, or with `powerLoss` only synced data. */
   kill(machine: Machine, { powerLoss = false } = {}): void {
     const { running, fs } = machine;
@@ -213,6 +225,7 @@ export class SimulatedCluster {
   async down(machine: Machine): Promise<void> {
     const { running } = machine;
     if (running === undefined) return;
+    running.process.isStopping = true;
     await running.node.close();
     this.network.disconnect(running.process);
     if (machine.running === running) machine.running = undefined;

@@ -4,6 +4,7 @@ import { PausableClock, type Clock } from '../../../src/base/index.ts';
 export class Process {
   readonly host: string;
   readonly clock: PausableClock;
+  isStopping = false;
   hasEnded = false;
 
   constructor(host: string, clock: Clock) {

@@ -38,7 +38,7 @@ export async function deleteTopic(cluster: SimulatedCluster): Promise<void> {
 
 /** Runs the accidents of a seed with a failing store, checks all records, and deletes the topic, which must leave no object. */
 export const runUnderLoad = (seed: number): Promise<void> =>
-  simulate({ seed, configs: TIERED_BROKER }, async (cluster) => {
+  simulate({ seed, configs: TIERED_BROKER, hasSlowDisks: seed % 3 !== 0 }, async (cluster) => {
     const { store, random, time } = cluster;
     const failSometimes = (): void => {
       store.fault = () => ({

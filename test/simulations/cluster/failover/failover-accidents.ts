@@ -42,11 +42,18 @@ export function underLoad(
   });
 }
 
-/** Runs the accidents of a seed. Odd seeds have combined nodes, two of three have frequent snapshots, and every fifth has producers and consumers. */
+/** Runs the accidents of a seed. Odd seeds have combined nodes, two of three have frequent snapshots, half have slow disks, and every fifth has producers and consumers. */
 export function runSeed(seed: number, { ignoresCondition = false } = {}): Promise<void> {
   const configs = seed % 3 === 0 ? {} : { 'metadata.log.max.record.bytes.between.snapshots': '2000' };
   return underLoad(
-    { seed, configs, isCombined: seed % 2 === 1, hasRecords: seed % 5 === 0, ignoresCondition },
+    {
+      seed,
+      configs,
+      isCombined: seed % 2 === 1,
+      hasRecords: seed % 5 === 0,
+      hasSlowDisks: seed % 4 < 2,
+      ignoresCondition,
+    },
     async (accidents) => {
       for (let left = ROUNDS; left > 0; left--) await accidents.any();
     },

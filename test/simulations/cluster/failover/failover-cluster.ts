@@ -83,7 +83,7 @@ export class FailoverCluster extends SimulatedCluster {
   override async up(machine: Machine): Promise<void> {
     const { nodeId, host, fs } = machine;
     const settings = readSettingsOfAnyNode(this.#configsOf(machine), { wildcardHost: host });
-    const process = new Process(host, this.time.clock);
+    const process = this.newProcess(machine);
     const environment = this.#environmentOf(process, fs);
     const candidate =
       settings.candidate &&

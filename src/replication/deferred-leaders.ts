@@ -1,0 +1,47 @@
+import { inSlices, nextTurn, type Clock } from '../base/index.ts';
+
+/**
+ * Partitions whose logs are opened after the start, so that a broker with thousands of them answers sooner. A request for one of
+ * them opens it at once; the others are opened in slices.
+ */
+export class DeferredLeaders {
+  /** The functions that open the logs and start their leaders, by `<topic>-<partition>`. */
+  readonly #starts = new Map<string, () => void>();
+
+  get isEmpty(): boolean {
+    return this.#starts.size === 0;
+  }
+
+  add(topic: string, partition: number, start: () => void): void {
+    this.#starts.set(`${topic}-${partition}`, start);
+  }
+
+  /** Returns whether the partition was deferred. */
+  start(topic: string, partition: number): boolean {
+    return !this.isEmpty && this.#start(`${topic}-${partition}`);
+  }
+
+  startAll(): void {
+    for (const name of this.#starts.keys()) this.#start(name);
+  }
+
+  async startAllLater(clock: Clock): Promise<void> {
+    await nextTurn(clock);
+    await inSlices(clock, this.#steps());
+  }
+
+  cancel(): void {
+    this.#starts.clear();
+  }
+
+  *#steps(): Generator<void, void, undefined> {
+    for (const name of this.#starts.keys()) yield void this.#start(name);
+  }
+
+  #start(name: string): boolean {
+    const start = this.#starts.get(name);
+    this.#starts.delete(name);
+    start?.();
+    return start !== undefined;
+  }
+}

@@ -1,0 +1,106 @@
+import { setImmediate as turn } from 'node:timers/promises';
+import { describe, expect, test } from '@jest/globals';
+import { MemoryFileSystem, SeededRandom } from '../base/index.ts';
+import { append, LogFixture, read, values } from './log-fixture.ts';
+import type { PartitionLog } from './partition-log.ts';
+import type { LogConfig } from './segments/log-config.ts';
+
+const POWER_FAILURES = 40;
+
+/** A log with the synced batches a to f, two in each segment. Its asynchronous syncs then complete only in `outcomes`. */
+class SlowLog {
+  readonly blockingSyncs: string[] = [];
+  readonly log: PartitionLog;
+  readonly #fs = new MemoryFileSystem({ simulateCrashes: true });
+  readonly #kit = new LogFixture(this.#fs);
+  readonly #config: Partial<LogConfig>;
+  readonly #waiting: (() => void)[] = [];
+
+  constructor(config: Partial<LogConfig> = {}) {
+    this.#config = { segmentBytes: 2 * this.#kit.batch(['a']).length, ...config };
+    this.log = this.#kit.open(this.#config);
+    this.send('abcdef');
+    this.log.flush();
+    this.#fs.slowSync = (path, isBlocking) => {
+      if (isBlocking) this.blockingSyncs.push(path);
+      return new Promise((done) => this.#waiting.push(done));
+    };
+  }
+
+  /** Appends a batch for each letter. */
+  send(letters: string): void {
+    for (const letter of letters) append(this.log, this.#kit.batch([letter]));
+  }
+
+  get readable(): string {
+    return values(read(this.log)).join('');
+  }
+
+  /** Completes one sync after another. Returns the contents that a power failure at any time may leave. */
+  async outcomes(): Promise<string[]> {
+    const outcomes = new Set<string>();
+    for (;;) {
+      await turn();
+      this.#kit.endTurn();
+      await turn();
+      for (let seed = 0; seed < POWER_FAILURES; seed++) {
+        const kit = new LogFixture(this.#fs.afterPowerLoss(new SeededRandom(seed)));
+        outcomes.add(values(read(kit.open(this.#config, { cleanShutdown: false }))).join(''));
+      }
+      const complete = this.#waiting.shift();
+      if (complete === undefined) return [...outcomes].sort();
+      complete();
+    }
+  }
+}
+
+describe('a truncation on a disk with slow syncs', () => {
+  test.each([
+    ['in the active segment', 5, ['abcde', 'abcdeX', 'abcdef']],
+    ['at the start of a segment', 4, ['abcd', 'abcdX', 'abcdef']],
+    ['in an earlier segment', 3, ['abc', 'abcX', 'abcd', 'abcdef']],
+  ])(
+    '%s takes effect at once, and no removed batch follows a new one after a power failure',
+    async (_, offset, outcomes) => {
+      const slow = new SlowLog();
+      slow.log.truncateTo(offset);
+      slow.send('X');
+      expect(slow.readable).toBe('abcdef'.slice(0, offset));
+      expect([await slow.outcomes(), slow.blockingSyncs]).toEqual([outcomes, []]);
+      expect(slow.readable).toBe(`${'abcdef'.slice(0, offset)}X`);
+    },
+  );
+
+  test('keeps new batches out of the file until the truncation is durable', async () => {
+    const slow = new SlowLog({ segmentBytes: 10_000 });
+    slow.log.truncateTo(2);
+    slow.send('X');
+    expect(await slow.outcomes()).toEqual(['ab', 'abX', 'abcdef']);
+  });
+
+  test('of the whole log creates the new segment after the old ones are gone', async () => {
+    const slow = new SlowLog();
+    slow.log.truncateFullyAndStartAt(100);
+    slow.send('X');
+    const mixed = (await slow.outcomes()).filter((each) => each.includes('X') && each !== 'X');
+    expect([mixed, slow.readable, slow.blockingSyncs]).toEqual([[], 'X', []]);
+  });
+
+  test('is completed on the event loop by a log that closes', async () => {
+    const slow = new SlowLog();
+    slow.log.truncateTo(3);
+    slow.send('X');
+    slow.log.close();
+    expect(await slow.outcomes()).toEqual(['abcX']);
+  });
+});
+
+describe('a roll with flush.messages=1 on a disk with slow syncs', () => {
+  test('acknowledges no batch before its sync, and leaves no gap that recovery would accept in a compacted log', async () => {
+    const slow = new SlowLog({ flushMessages: 1, cleanupPolicy: { compact: true, delete: false } });
+    slow.send('ghi');
+    expect([slow.log.writtenEndOffset, slow.readable]).toEqual([6, 'abcdef']);
+    expect([await slow.outcomes(), slow.blockingSyncs]).toEqual([['abcdef', 'abcdefg', 'abcdefgh', 'abcdefghi'], []]);
+    expect([slow.log.writtenEndOffset, slow.log.recoveryPoint]).toEqual([9, 9]);
+  });
+});

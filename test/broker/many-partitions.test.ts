@@ -1,0 +1,85 @@
+import { afterEach, beforeAll, describe, expect, test } from '@jest/globals';
+import { AdvancingClock, MemoryFileSystem } from '../../src/base/index.ts';
+import { DescribeLogDirs } from '../../src/wire/messages/index.ts';
+import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
+import { batchOf, createTopic, deleteTopic, produceTo } from '../kit/requests.ts';
+import { until } from '../kit/until.ts';
+import { WireClient } from '../kit/wire-client.ts';
+
+const PARTITIONS = 300;
+const LAST = PARTITIONS - 1;
+/** The time on the broker's clock that each log takes to open. */
+const OPEN_MS = 5;
+
+const stopped = new MemoryFileSystem();
+let crashed: MemoryFileSystem;
+let running: (RunningBroker & { readonly wire: WireClient }) | undefined;
+
+/** Starts a broker. Returns the partitions in the order in which their logs are opened. */
+async function start(fs: MemoryFileSystem): Promise<{ readonly opened: number[]; readonly wire: WireClient }> {
+  const clock = new AdvancingClock();
+  const opened: number[] = [];
+  fs.fault = (operation, path) => {
+    const [, partition] = /orders-(\d+)\/\d+\.log$/.exec(path) ?? [];
+    if (operation !== 'open' || partition === undefined) return;
+    opened.push(Number(partition));
+    clock.advance(OPEN_MS);
+  };
+  const broker = await startBrokerIn({ fs, clock });
+  running = { ...broker, wire: await WireClient.connect(broker.port) };
+  return { opened, wire: running.wire };
+}
+
+async function stop(): Promise<void> {
+  running?.wire.close();
+  await running?.broker.close();
+  running = undefined;
+}
+
+beforeAll(async () => {
+  const { wire } = await start(stopped);
+  await createTopic(wire, 'orders', PARTITIONS);
+  for (let partition = 0; partition < PARTITIONS; partition++)
+    await produceTo(wire, 'orders', batchOf(['first']), { partition });
+  crashed = stopped.copy();
+  await stop();
+});
+
+afterEach(stop);
+
+describe('a single broker whose logs take long to open', () => {
+  test('answers before all are open, opens a requested one first, and the others by itself', async () => {
+    const { opened, wire } = await start(stopped.copy());
+    const answer = await produceTo(wire, 'orders', batchOf(['second']), { partition: LAST });
+    expect(answer).toMatchObject({ errorCode: 0, baseOffset: 1 });
+    await until(() => opened.length === PARTITIONS, 'all logs are open');
+    expect(opened.indexOf(LAST)).toBeLessThan(LAST);
+  });
+
+  test('lists all logs from the start on', async () => {
+    const { wire } = await start(stopped.copy());
+    const { results } = await wire.request(DescribeLogDirs, 4, { topics: null });
+    expect(results[0]?.topics[0]?.partitions.filter(({ partitionSize }) => partitionSize > 0)).toHaveLength(PARTITIONS);
+  });
+
+  test('deletes all folders of a topic that is deleted at once', async () => {
+    const fs = stopped.copy();
+    await deleteTopic((await start(fs)).wire, 'orders');
+    expect(fs.list('/data').filter((name) => /^orders-\d+$/.test(name))).toEqual([]);
+  });
+
+  test.each(['stops', 'is killed'])('keeps all records if it %s at once', async (how) => {
+    const fs = stopped.copy();
+    await start(fs);
+    const killed = fs.copy();
+    await stop();
+    const { wire } = await start(how === 'stops' ? fs : killed);
+    for (const partition of [LAST, 0])
+      expect(await produceTo(wire, 'orders', batchOf(['second']), { partition })).toMatchObject({ baseOffset: 1 });
+  });
+
+  test('recovers all logs before it answers, after a crash', async () => {
+    const { opened } = await start(crashed.copy());
+    expect(opened).toHaveLength(PARTITIONS);
+  });
+});

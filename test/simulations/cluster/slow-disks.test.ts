@@ -1,0 +1,103 @@
+/** Every simulated cluster fails if a sync blocks the event loop of a serving node. These scenarios add the work that others lack. */
+import assert from 'node:assert/strict';
+import { describe, expect, test } from '@jest/globals';
+import { ErrorCode } from '../../../src/wire/index.ts';
+import { DeleteRecords, Produce } from '../../../src/wire/messages/index.ts';
+import { buildBatch } from '../../../src/wire/records/index.ts';
+import { batchOf } from '../../kit/requests.ts';
+import { SimulatedClient, TOPIC } from './client.ts';
+import { simulate, type SimulatedCluster } from './cluster.ts';
+import { logOf } from './remote-store.ts';
+import { deleteTopic } from './tiered-load.ts';
+
+const BROKER = {
+  'log.retention.check.interval.ms': '500',
+  'log.cleaner.backoff.ms': '500',
+  'log.segment.delete.delay.ms': '500',
+  'log.flush.offset.checkpoint.interval.ms': '700',
+  'log.flush.start.offset.checkpoint.interval.ms': '700',
+  'metadata.log.max.record.bytes.between.snapshots': '200',
+};
+const RECORDS = 12;
+
+/** Runs a scenario on a topic with a segment for each record. */
+const onSlowDisks = (
+  configs: Readonly<Record<string, string>>,
+  scenario: (cluster: SimulatedCluster, client: SimulatedClient) => Promise<void>,
+): Promise<void> =>
+  simulate({ seed: 1, hasSlowDisks: true, configs: BROKER }, async (cluster) => {
+    const client = new SimulatedClient(cluster);
+    await client.createTopic([[1, 2, 3]], { 'segment.index.bytes': '12', ...configs });
+    for (let count = 0; count < RECORDS; count++) {
+      const record = { timestampMs: cluster.time.clock.now(), key: Buffer.from('key'), value: Buffer.from(`${count}`) };
+      const partitionData = [{ index: 0, records: buildBatch({ baseOffset: 0, records: [record] }) }];
+      const request = { acks: -1, timeoutMs: 20_000, topicData: [{ name: TOPIC, partitionData }] };
+      const { baseOffset } = await client.retry(
+        async () =>
+          (await client.send(client.leaderOf(0), Produce, request, 12, 20_000))?.responses[0]?.partitionResponses[0],
+      );
+      expect(baseOffset).toBe(count);
+    }
+    await scenario(cluster, client);
+  });
+
+const untilAllStartAt = ({ time, brokers }: SimulatedCluster, offset: number): Promise<void> =>
+  time.until(`all segments below ${offset} are deleted`, () =>
+    brokers.every((broker) => logOf(broker)?.storedBaseOffset === offset),
+  );
+
+describe('on slow disks, no sync blocks the event loop', () => {
+  test('when segments roll with flush.messages=1, and then all expire', () =>
+    onSlowDisks({ 'flush.messages': '1', 'retention.ms': '8000' }, async (cluster, client) => {
+      await untilAllStartAt(cluster, RECORDS);
+      expect(await client.produce(0, 'next')).toMatchObject({ baseOffset: RECORDS });
+    }));
+
+  test('when a log is compacted', () =>
+    onSlowDisks({ 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0' }, async (cluster, client) => {
+      await cluster.time.sleep(20_000);
+      for (const { nodeId } of cluster.brokers)
+        expect((await client.read(nodeId, 0)).map(({ value }) => value)).toEqual(['10', '11']);
+    }));
+
+  test('when records are deleted, and then their topic', () =>
+    onSlowDisks({}, async (cluster, client) => {
+      const request = { topics: [{ name: TOPIC, partitions: [{ partitionIndex: 0, offset: 5 }] }], timeoutMs: 5_000 };
+      const response = await client.send(client.leaderOf(0), DeleteRecords, request, 2, 10_000);
+      expect(response?.topics[0]?.partitions).toMatchObject([{ errorCode: ErrorCode.NONE, lowWatermark: 5 }]);
+      await untilAllStartAt(cluster, 5);
+      await deleteTopic(cluster);
+      await cluster.time.until('the folders are removed', () =>
+        cluster.brokers.every(({ fs }) => ['/a', '/b'].every((disk) => !fs.list(disk).join().includes(TOPIC))),
+      );
+    }));
+
+  test('when a broker returns after the records and the metadata that it lacks were deleted', () =>
+    onSlowDisks({ 'retention.bytes': '300' }, async (cluster, client) => {
+      const [, , absent] = cluster.brokers;
+      await cluster.down(absent);
+      for (let count = 0; count < RECORDS; count++) await client.produce(0, 'later');
+      await cluster.time.sleep(5_000);
+      await cluster.up(absent);
+      await cluster.untilInSync();
+      expect(cluster.log.join('\n')).toMatch(/continued from a metadata snapshot[^]*truncated a log/);
+    }));
+});
+
+test('a Produce request that times out is answered after its batch has left the memory of the request', () =>
+  onSlowDisks({ 'flush.messages': '1' }, async ({ brokers, time }, client) => {
+    const leader = brokers.find(({ nodeId }) => nodeId === client.leaderOf(0));
+    assert(leader !== undefined);
+    const synced = time.sleep(3_000);
+    leader.fs.slowSync = () => synced;
+    const partitionData = [{ index: 0, records: batchOf(['late']) }];
+    const request = { acks: -1, timeoutMs: 10, topicData: [{ name: TOPIC, partitionData }] };
+    const response = await client.send(leader.nodeId, Produce, request, 12, 10_000);
+    expect(response?.responses[0]?.partitionResponses).toMatchObject([{ errorCode: ErrorCode.REQUEST_TIMED_OUT }]);
+    expect(logOf(leader)?.writtenEndOffset).toBe(RECORDS + 1);
+  }));
+
+test('a simulation fails if a sync blocks the event loop', async () => {
+  const run = simulate({ seed: 1 }, async ({ brokers }) => brokers[0].fs.syncDirectory('/a'));
+  await expect(run).rejects.toThrow('no sync blocks the event loop');
+});
