@@ -52,7 +52,9 @@ for (const name of options.only.split(',')) {
   for (const run of runs) await run.dispose?.();
   for (const metric of Object.keys(runs[0]?.rounds[0] ?? {})) {
     const [ours = [], ...theirs] = runs.map(({ rounds }) => rounds.map((figures) => figures[metric] ?? NaN));
-    const cells = theirs.map((each) => ` ${spread(each)} | ${(median(ours) / median(each)).toFixed(2)} |`);
+    const cells = theirs.map(
+      (each) => ` ${spread(each)} | ${each.some(Number.isNaN) ? '' : (median(ours) / median(each)).toFixed(2)} |`,
+    );
     console.log(`| ${workload.title} | ${metric} | ${spread(ours)} |${cells.join('')}`);
   }
 }

@@ -23,10 +23,6 @@ const MAX_BUFFERS = 1024;
 
 const writeback = new Writeback(systemClock);
 
-/** Allocated on first use. */
-let zerosIfUsed: Buffer | undefined;
-const ZEROS_BYTES = 1024 * 1024;
-
 /** Number of asynchronous writes in progress by file, see `DiskFile.#identity`. */
 const writing = new Map<string, number>();
 
@@ -34,8 +30,6 @@ class DiskFile implements File {
   readonly path: string;
   readonly #fd: number;
   #knownIdentity: string | undefined;
-  /** A second descriptor of the file, opened for appending. */
-  #endFd: number | undefined;
 
   constructor(path: string, fd: number) {
     this.path = path;
@@ -92,27 +86,6 @@ class DiskFile implements File {
     }
   }
 
-  async growLater(bytes: number): Promise<void> {
-    const fd = (this.#endFd ??= this.#openEnd());
-    const zeros = (zerosIfUsed ??= Buffer.alloc(ZEROS_BYTES));
-    for (let left = bytes; left > 0;) {
-      left -= await new Promise<number>((done, failed) =>
-        fs.write(fd, zeros, 0, Math.min(left, zeros.length), null, (cause, written) =>
-          cause === null ? done(written) : failed(asFileError('write', this.path, cause)),
-        ),
-      );
-    }
-  }
-
-  #openEnd(): number {
-    return attempt('open', this.path, () => {
-      const fd = fs.openSync(this.path, fs.constants.O_WRONLY | fs.constants.O_APPEND);
-      if (identityOf(fd) === this.#identity) return fd;
-      fs.closeSync(fd);
-      throw Object.assign(new Error('the file was replaced by another one of the same name'), { code: 'ESTALE' });
-    });
-  }
-
   isBeingWritten(): boolean {
     return writing.size > 0 && writing.has(this.#identity);
   }
@@ -166,7 +139,6 @@ class DiskFile implements File {
 
   close(): void {
     attempt('close', this.path, () => {
-      if (this.#endFd !== undefined) fs.closeSync(this.#endFd);
       if (fs.fstatSync(this.#fd).nlink === 0) closeLater(this.#fd);
       else fs.closeSync(this.#fd);
     });
@@ -263,7 +235,6 @@ function syncLater(fd: number, path: string): Promise<void> {
 }
 
 export const diskFileSystem: FileSystem = {
-  // On ext4, appending to a file blocks while the system allocates disk blocks for its earlier writes.
   isWritingBack: () => writeback.isActive(),
   open(path, options = {}) {
     const access = options.isReadOnly === true ? fs.constants.O_RDONLY : fs.constants.O_RDWR;

@@ -25,8 +25,6 @@ export interface File {
   write(buffers: readonly Uint8Array[], position: number): void;
   /** The same for one buffer, without blocking the event loop. The buffer must not change meanwhile. */
   writeLater(source: Uint8Array, position: number): Promise<void>;
-  /** Appends this many zero bytes at the current end of the file, without blocking the event loop. */
-  growLater(bytes: number): Promise<void>;
   /** Whether a `writeLater` of this process to the file is in progress, through any `File` and under any name. */
   isBeingWritten(): boolean;
   /**
@@ -67,8 +65,8 @@ export interface DirectoryLock {
 /** The only access to disks. Paths are absolute or relative to the working directory. Every method throws FileError. */
 export interface FileSystem {
   /**
-   * Whether the operating system is writing its page cache to disks. Meanwhile, appending to a file can block, but
-   * overwriting does not; at other times, a slow write probably has another cause. Undefined if this is not known.
+   * Whether the operating system is writing its page cache to disks. Meanwhile, a write to a file can
+   * block; at other times, a slow write probably has another cause. Undefined if this is not known.
    */
   isWritingBack(): boolean | undefined;
   /** Opens a file for reading and writing; `isReadOnly` needs no right to write. Without `create`, a missing file is ENOENT. */

@@ -65,10 +65,6 @@ class MeasuredFile implements File {
     this.#figures.writtenBytes += source.length;
   }
 
-  growLater(bytes: number): Promise<void> {
-    return this.#file.growLater(bytes);
-  }
-
   isBeingWritten(): boolean {
     return this.#file.isBeingWritten();
   }

@@ -48,9 +48,8 @@ export class MemoryFileSystem implements FileSystem {
     this.#root = new DirectoryNode(this.#simulateCrashes);
   }
 
-  /** True if crashes are simulated, so that tests take the same paths as on a disk. */
   isWritingBack(): boolean {
-    return this.#simulateCrashes;
+    return false;
   }
 
   #find(path: string): MemoryNode | undefined {
@@ -119,10 +118,6 @@ export class MemoryFileSystem implements FileSystem {
         } finally {
           node.writing--;
         }
-      },
-      growLater: async (bytes) => {
-        await this.busy?.();
-        write([Buffer.alloc(bytes)], use().live.size);
       },
       isBeingWritten: () => node.writing > 0,
       read,

@@ -172,7 +172,7 @@ function openCleanly(
   let logEndOffset: number;
   try {
     logEndOffset = active.activate();
-    if (recoveryPoint !== undefined && logEndOffset < recoveryPoint && active.preallocatedBytes > 0)
+    if (recoveryPoint !== undefined && logEndOffset < recoveryPoint && active.file().size() > active.end)
       throw active.corrupt(active.end, `zeros instead of batches up to offset ${recoveryPoint}`);
     active.indexes.transactions();
   } catch (error) {

@@ -100,8 +100,6 @@ export class LogState {
       logEndOffset: loaded.logEndOffset,
       active: this.segments.active,
       scheduler: options.writeScheduler ?? new WriteScheduler(clock, fs),
-      fs,
-      preallocation: options.preallocation,
       config: () => this.config,
       onWritten: (end) => this.readableListeners.forEach((listener) => listener(end)),
       flusher: () => this.flusher,

@@ -1,5 +1,5 @@
-import type { DiskSteps, OrderedSteps } from '../base/index.ts';
-import { Preallocation, type PreallocationOptions } from './segments/preallocation.ts';
+import type { Clock, DiskSteps, OrderedSteps } from '../base/index.ts';
+import type { LogConfig } from './segments/log-config.ts';
 import type { Segment } from './segments/segment.ts';
 import type { WriteScheduler } from './segments/write-scheduler.ts';
 import { LARGEST_WRITE_BYTES, type CopyParts } from './segments/write-slots.ts';
@@ -15,7 +15,10 @@ interface Flusher {
   synced(endOffset: number): void;
 }
 
-export interface LogWriterOptions extends PreallocationOptions {
+export interface LogWriterOptions {
+  readonly clock: Clock;
+  readonly active: Segment;
+  readonly config: () => Pick<LogConfig, 'flushMessages'>;
   readonly logEndOffset: number;
   readonly scheduler: WriteScheduler;
   /** No batch is written while they hold writes. */
@@ -48,7 +51,6 @@ interface Portion {
  */
 export class LogWriter {
   readonly #options: LogWriterOptions;
-  readonly #preallocation: Preallocation;
   #active: Segment;
   #queue: Queued[] = [];
   #queuedBytes = 0;
@@ -80,7 +82,6 @@ export class LogWriter {
   constructor(options: LogWriterOptions) {
     this.#options = options;
     this.#active = options.active;
-    this.#preallocation = new Preallocation(options, () => this.#resume());
     this.#endOffset = this.#fileEndOffset = options.logEndOffset;
     this.#writtenEndOffset = this.#notifiedEndOffset = options.logEndOffset;
     this.#fileEnd = this.#writtenEnd = options.active.size;
@@ -133,7 +134,7 @@ export class LogWriter {
   write(): void {
     if (this.#queue.length === 0 || this.#isStopped) return;
     const { scheduler, steps } = this.#options;
-    if (steps.released !== undefined || this.#preallocation.delays(this.#queuedBytes)) return;
+    if (steps.released !== undefined) return;
     if (!scheduler.isLater(this.#queuedBytes)) this.writeNow();
     else if (!this.#isWaitingForSlot && this.#writing === undefined) void this.#writeLater();
   }
@@ -227,7 +228,6 @@ export class LogWriter {
     this.#fileEnd += bytes;
     this.#reached(endOffset);
     this.#unsyncedRecords += records;
-    this.#preallocation.wrote(bytes);
     if (this.#isSyncing) return;
     if (this.#unsyncedRecords >= this.#options.config().flushMessages) void this.#syncLater();
     else this.#markAllWritten();
@@ -290,7 +290,6 @@ export class LogWriter {
       : endOffset;
     this.#moves++;
     this.#active = active;
-    this.#preallocation.moveTo(active);
     this.#endOffset = this.#fileEndOffset = endOffset;
     this.#fileEnd = active.size;
     this.#writtenEndOffset = written;
@@ -320,7 +319,6 @@ export class LogWriter {
   /** Discards queued batches. */
   stop(): void {
     this.#isStopped = true;
-    this.#preallocation.stop();
     this.#writing = undefined;
     this.#dequeue();
     this.#reached(Infinity);

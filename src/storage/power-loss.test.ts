@@ -78,8 +78,6 @@ interface Shape {
   readonly segmentBytes: number;
   readonly indexIntervalBytes: number;
   readonly fileDeleteDelayMs: number;
-  /** Size of the zeros preallocated at once. */
-  readonly preallocationBytes: number;
 }
 
 function shapeOf(random: SeededRandom): Shape {
@@ -89,7 +87,6 @@ function shapeOf(random: SeededRandom): Shape {
     segmentBytes: random.pick([300, 700, 3000]),
     indexIntervalBytes: random.pick([1, 100, 4096]),
     fileDeleteDelayMs: random.pick([0, 1000]),
-    preallocationBytes: random.pick([0, 20, 100]),
     isSlow: random.chance(60),
   };
 }
@@ -109,7 +106,7 @@ class RandomOperations {
   constructor(fs: MemoryFileSystem, shape: Shape, random: SeededRandom) {
     this.#random = random;
     this.#shape = shape;
-    this.#fixture = fixtureFor(fs, shape);
+    this.#fixture = new CleanerFixture(fs);
     this.log = openLog(this.#fixture, shape);
     if (shape.isSlow)
       fs.slowSync = async () => {
@@ -195,13 +192,8 @@ class RandomOperations {
   }
 }
 
-function fixtureFor(fs: MemoryFileSystem, { preallocationBytes }: Shape): CleanerFixture {
-  const preallocation = preallocationBytes === 0 ? undefined : { stepBytes: preallocationBytes, fastBytes: 1 };
-  return new CleanerFixture(fs, undefined, preallocation);
-}
-
 function openLog(fixture: CleanerFixture, shape: Shape): PartitionLog {
-  const { isDurable, isCompacted, isSlow: _isSlow, preallocationBytes: _zeros, ...config } = shape;
+  const { isDurable, isCompacted, isSlow: _isSlow, ...config } = shape;
   return fixture.open({
     ...config,
     cleanupPolicy: { delete: !isCompacted, compact: isCompacted },
@@ -223,7 +215,7 @@ function checkAfterCrash(
   isCut: (step: number) => boolean,
 ): CrashedDisk[] {
   const crashedDisks = recordCrashes(fs, seed, isCut, () => known);
-  const fixture = fixtureFor(fs, shape);
+  const fixture = new CleanerFixture(fs);
   const log = openLog(fixture, shape);
   fs.fault = undefined;
   const { logStartOffset: start, logEndOffset: end } = log;

@@ -7,7 +7,6 @@ import {
   type BatchInput,
   type RecordBatch,
 } from '../../wire/records/index.ts';
-import type { PreallocationSizes } from '../segments/log-types.ts';
 import { LogCleaner, type LogCleanerConfig } from './log-cleaner.ts';
 import { defaultLogConfig, type LogConfig } from '../segments/log-config.ts';
 import { LogDirectory } from '../directories/log-directory.ts';
@@ -39,11 +38,9 @@ export class CleanerFixture {
   cleaner: LogCleaner;
 
   readonly path: string;
-  readonly #preallocation: PreallocationSizes | undefined;
 
-  constructor(fs?: FileSystem, path = '/data', preallocation?: PreallocationSizes) {
+  constructor(fs?: FileSystem, path = '/data') {
     this.path = path;
-    this.#preallocation = preallocation;
     this.fs = fs ?? new MemoryFileSystem({ clock: this.clock });
     this.directory = this.#openDirectory();
     this.cleaner = this.#makeCleaner();
@@ -58,7 +55,6 @@ export class CleanerFixture {
       path: this.path,
       nodeId: 1,
       producerIdExpirationMs: () => 86_400_000,
-      preallocation: this.#preallocation,
     });
   }
 

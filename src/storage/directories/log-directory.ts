@@ -32,7 +32,7 @@ import { WriteScheduler } from '../segments/write-scheduler.ts';
 
 export interface LogDirectoryOptions extends Pick<
   PartitionLogOptions,
-  'fs' | 'clock' | 'random' | 'logger' | 'producerIdExpirationMs' | 'preallocation'
+  'fs' | 'clock' | 'random' | 'logger' | 'producerIdExpirationMs'
 > {
   readonly path: string;
   readonly nodeId: number;
@@ -88,7 +88,7 @@ export class LogDirectory {
   readonly #producerIdExpirationMs: () => number;
   readonly #claim: DirectoryClaim;
   /** Objects that all logs of this directory share. */
-  readonly #shared: Pick<PartitionLogOptions, 'openSegments' | 'pageCache' | 'writeScheduler' | 'preallocation'>;
+  readonly #shared: Pick<PartitionLogOptions, 'openSegments' | 'pageCache' | 'writeScheduler'>;
   readonly #parent: ParentFolder;
   readonly #logs = new Map<string, PartitionLog>();
   readonly #futures = new Map<string, PartitionLog>();
@@ -117,14 +117,14 @@ export class LogDirectory {
   }
 
   private constructor(options: LogDirectoryOptions, claim: DirectoryClaim) {
-    const { fs, path, preallocation } = options;
+    const { fs, path } = options;
     this.path = path;
     this.#prefix = join(path, sep);
     this.#parent = new ParentFolder(fs, path);
     this.#fs = fs;
     this.#clock = options.clock;
     const writeScheduler = new WriteScheduler(options.clock, fs);
-    this.#shared = { openSegments: new OpenSegments(), pageCache: new PageCache(), writeScheduler, preallocation };
+    this.#shared = { openSegments: new OpenSegments(), pageCache: new PageCache(), writeScheduler };
     this.#random = options.random;
     this.#logger = options.logger;
     this.#producerIdExpirationMs = options.producerIdExpirationMs;
@@ -305,7 +305,7 @@ export class LogDirectory {
   ): PartitionLog {
     const { recoveryPoint, logStartOffset, isLogStartLost, highWatermark, firstDirtyOffset } =
       this.#checkpoints.offsetsOf(name);
-    const { openSegments, pageCache, writeScheduler, preallocation } = this.#shared;
+    const { openSegments, pageCache, writeScheduler } = this.#shared;
     const log = this.#trying(() =>
       PartitionLog.open({
         fs: this.#fs,
@@ -329,7 +329,6 @@ export class LogDirectory {
         openSegments,
         pageCache,
         writeScheduler,
-        preallocation,
         parent: this.#parent,
       }),
     );

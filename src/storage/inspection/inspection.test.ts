@@ -59,7 +59,7 @@ function flip(kit: LogFixture, name: string, at: number): string {
   return path;
 }
 
-/** Appends zeros like `Preallocation`. */
+/** Appends zeros like release 0.1.0 to a fast-growing log. */
 function appendZeros(kit: LogFixture, name: string): { path: string; position: number } {
   const path = join(kit.directory, name);
   const file = kit.fs.open(path);

@@ -9,7 +9,7 @@ const LENGTH_AT = 8;
 const MAGIC_AT = 16;
 
 /**
- * A section of a segment file: a valid batch, invalid bytes, or the trailing zeros that `Preallocation` leaves while a log is
+ * A section of a segment file: a valid batch, invalid bytes, or the trailing zeros that release 0.1.0 leaves while a log is
  * open and after a crash.
  */
 export type SegmentSection =

@@ -6,13 +6,6 @@ import type { PageCache } from './page-cache.ts';
 import type { ParentFolder } from './parent-folder.ts';
 import type { WriteScheduler } from './write-scheduler.ts';
 
-export interface PreallocationSizes {
-  /** Zeros appended to the file at a time. */
-  readonly stepBytes: number;
-  /** Only logs that grow by this much in a second are preallocated. */
-  readonly fastBytes: number;
-}
-
 /** Options to open a log. By default, offsets are determined from the files. */
 export interface PartitionLogOptions {
   readonly fs: FileSystem;
@@ -45,7 +38,6 @@ export interface PartitionLogOptions {
   readonly openSegments?: OpenSegments | undefined;
   readonly pageCache?: PageCache | undefined;
   readonly writeScheduler?: WriteScheduler | undefined;
-  readonly preallocation?: PreallocationSizes | undefined;
   readonly parent?: ParentFolder | undefined;
 }
 

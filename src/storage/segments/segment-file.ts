@@ -16,10 +16,6 @@ export class SegmentFile {
   readonly #cache: PageCache;
   readonly #warm: CachedPieces;
   #handle: Handle | undefined;
-  /** Upper limit of the file size if the file ends with preallocated zeros. */
-  #maxFileSize = 0;
-  #isGrowing = false;
-  #isTrimDue = false;
   #lastWrite: Promise<unknown> | undefined;
 
   constructor(openFile: () => File, cache: PageCache) {
@@ -47,40 +43,15 @@ export class SegmentFile {
     this.#warm.written(position, bytes.length);
   }
 
-  /** Maximum number of preallocated bytes after `end`, the end of the batches. */
-  preallocatedAfter(end: number): number {
-    return Math.max(0, this.#maxFileSize - end);
-  }
-
-  /** Appends zeros without blocking the event loop. @param end returns the current end of the batches */
-  async growLater(bytes: number, end: () => number): Promise<void> {
-    this.#isGrowing = true;
-    try {
-      await this.#using(async ({ file }) => {
-        await file.growLater(bytes);
-        this.#maxFileSize = Math.max(this.#maxFileSize, end()) + bytes;
-        // After this log was closed, another one may already be writing to the file, which must not be truncated then.
-        if (this.#isTrimDue && !file.isBeingWritten() && isZeroFrom(file, end())) file.truncate(end());
-      });
-    } finally {
-      this.#isGrowing = this.#isTrimDue = false;
-    }
-  }
-
-  /** Truncates zeros after `end`, the end of the batches, including those that a closed log of the same file still adds. */
+  /** Truncates zeros after `end`, the end of the batches. */
   trim(end: number): void {
-    this.#isTrimDue = this.#isGrowing;
     const file = this.open();
     if (file.size() > end) file.truncate(end);
-    this.#maxFileSize = end;
   }
 
-  /** Whether the file has only zeros after `end`. If so, they are used as preallocated space. */
+  /** Whether the file has only zeros after `end`. */
   endsInZeros(end: number): boolean {
-    const file = this.open();
-    if (!isZeroFrom(file, end)) return false;
-    this.#maxFileSize = file.size();
-    return true;
+    return isZeroFrom(this.open(), end);
   }
 
   /**
@@ -92,7 +63,6 @@ export class SegmentFile {
     // Waiting costs less than the copy.
     if (this.open().isBeingWritten()) yield { sync: () => {}, syncLater: async () => void (await lastWrite) };
     const file = this.open();
-    this.#maxFileSize = size;
     if (!file.isBeingWritten()) {
       if (size === file.size()) return;
       file.truncate(size);

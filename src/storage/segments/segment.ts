@@ -32,7 +32,7 @@ export class Segment implements Releasable {
   readonly #names: SegmentNames;
   /** Size of all batches in bytes, including those not yet written to the file. */
   #size: number | undefined;
-  /** Size of the batches in the file; preallocated zeros may follow them. */
+  /** Size of the batches in the file; zeros may follow them in a file that another release or broker wrote. */
   #fileSize = 0;
   readonly #indexEntries: IndexEntries;
   /** Cached for inactive segments only. */
@@ -118,7 +118,7 @@ export class Segment implements Releasable {
     return this.#size;
   }
 
-  /** Opens the segment for appending; preallocated zeros at its end are overwritten. Returns the offset after its last batch. */
+  /** Opens the segment for appending; zeros at its end are overwritten. Returns the offset after its last batch. */
   activate(size = this.#log.open().size()): number {
     this.#isActive = true;
     this.#context.openSegments.forget(this);
@@ -144,7 +144,7 @@ export class Segment implements Releasable {
 
   /** Ends appending to this segment: completes and writes its indexes. Returns whether they need a sync. */
   deactivate(): boolean {
-    this.trim();
+    this.#logIfUsed?.trim(this.#fileSize);
     this.#indexEntries.complete();
     const { isDurable } = this.indexes;
     this.writeIndexes();
@@ -184,21 +184,6 @@ export class Segment implements Releasable {
   get end(): number {
     // Before the size of the file is read, there are no queued batches.
     return this.#size === undefined ? this.size : this.#fileSize;
-  }
-
-  /** Number of preallocated bytes after the last batch. */
-  get preallocatedBytes(): number {
-    return this.#log.preallocatedAfter(this.#fileSize);
-  }
-
-  /** Preallocates zeros after the batches, without blocking the event loop. @throws FileError */
-  growLater(bytes: number): Promise<void> {
-    return this.#log.growLater(bytes, () => this.#fileSize);
-  }
-
-  /** Removes the preallocated zeros, also those of a preallocation still in progress once it completes. @throws FileError */
-  trim(): void {
-    this.#logIfUsed?.trim(this.#fileSize);
   }
 
   // Files

@@ -286,11 +286,25 @@ describe('a log on a busy disk', () => {
 
 describe('the write scheduler', () => {
   const clock = new SimulatedClock();
-  let isWritingBack: boolean;
+  let isWritingBack: boolean | undefined;
   const disk = { isWritingBack: () => isWritingBack };
 
   beforeEach(() => {
+    isWritingBack = undefined;
+  });
+
+  test('uses the thread pool before a write is slow, while the system writes back and much is written', async () => {
     isWritingBack = true;
+    const pace = new WriteScheduler(clock, disk);
+    pace.measure(1000, () => {});
+    expect(pace.isLater(1)).toBe(false);
+    pace.measure(MIB, () => {});
+    clock.advance(200);
+    await pace.inTurn(async (copy) => void copy([Buffer.alloc(MIB)], MIB));
+    clock.advance(200);
+    expect(pace.isLater(1)).toBe(true);
+    clock.advance(50);
+    expect(pace.isLater(1)).toBe(false);
   });
 
   test('uses the thread pool for a quarter of a second after a slow write', () => {

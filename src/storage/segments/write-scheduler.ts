@@ -4,7 +4,7 @@ import { LARGEST_WRITE_BYTES, WriteSlots, type CopyParts } from './write-slots.t
 /** A write that takes longer than this, plus a millisecond per BYTES_PER_MS, was slowed down by the disk. */
 const SLOW_MS = 5;
 const BYTES_PER_MS = 512 * 1024;
-/** After a slow write, the thread pool is used for this time. */
+/** After a slow write or a sign of writeback, the thread pool is used for this time. */
 const LINGER_MS = 250;
 /**
  * If the system is not writing back dirty pages, a single slow write was probably caused by a busy CPU, but this many in a row
@@ -12,7 +12,13 @@ const LINGER_MS = 250;
  */
 const SLOW_IN_A_ROW = 2;
 
-/** Decides for each write whether it runs synchronously, which is cheapest, or in the thread pool while the disk is slow. */
+/** The scheduler asks after this many bytes whether the system is writing back: that takes longer than a small write. */
+const CHECK_BYTES = 256 * 1024;
+
+/**
+ * Decides for each write whether it runs synchronously, which is cheapest, or in the thread pool: while the disk is slow, and while the
+ * system writes dirty pages back. A write then waits until ext4 has allocated the blocks of the file's earlier data.
+ */
 export class WriteScheduler {
   readonly #clock: Pick<Clock, 'elapsed'>;
   readonly #fs: Pick<FileSystem, 'isWritingBack'>;
@@ -20,6 +26,7 @@ export class WriteScheduler {
   readonly #slots = new WriteSlots();
   #slowUntilMs = -Infinity;
   #slowInARow = 0;
+  #uncheckedBytes = 0;
 
   /** @param isKnownSlow for simulated disks */
   constructor(
@@ -43,6 +50,7 @@ export class WriteScheduler {
     write();
     if (!this.#isSlow(startedMs, bytes)) this.#slowInARow = 0;
     else if (++this.#slowInARow >= SLOW_IN_A_ROW || this.#fs.isWritingBack() !== false) this.#useThreadPool();
+    this.#count(bytes);
   }
 
   /** Calls `write` when the thread pool has a slot for it. */
@@ -58,8 +66,15 @@ export class WriteScheduler {
       } finally {
         // Unless the system is writing back, a long write does not show a slow disk: on a busy machine, threads wait for a CPU.
         if (this.#isSlow(startedMs, written) && this.#fs.isWritingBack() !== false) this.#useThreadPool();
+        this.#count(written);
       }
     });
+  }
+
+  #count(bytes: number): void {
+    if ((this.#uncheckedBytes += bytes) < CHECK_BYTES) return;
+    this.#uncheckedBytes = 0;
+    if (this.#fs.isWritingBack() === true) this.#useThreadPool();
   }
 
   #isSlow(startedMs: number, bytes: number): boolean {
