@@ -107,6 +107,28 @@ const nodeOnFirstUse = {
   },
 };
 
+/**
+ * Removes the prototype of each table of configs. V8 then builds a hash table, instead of a hidden class for each config. In the
+ * sources, TypeScript would take `__proto__` for the name of a config.
+ */
+const configsAsDictionaries = {
+  name: 'configs-as-dictionaries',
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /[\\/]src[\\/]config[\\/]definitions[\\/]/ }, ({ path }) => ({
+      contents: readFileSync(path, 'utf8').replaceAll(
+        /^(export )?const \w*(Configs|[Tt]able) = \{/gm,
+        '$& __proto__: null,',
+      ),
+      loader: 'ts',
+    })),
+};
+
+/** esbuild copies all exports for an `import *`, and Node does so with all properties of `process` when commander requires it. */
+const withoutCopies = (bundle) =>
+  bundle
+    .replaceAll('__toESM(require("node:fs"),1)', 'require("node:fs")')
+    .replaceAll('require("node:process")', 'globalThis.process');
+
 /** Bundles each module into its own file. Returns the texts by path in `folder`, and the metafiles. */
 async function buildApart(modules, folder, options) {
   const built = await Promise.all(
@@ -143,7 +165,11 @@ async function bundles() {
     external: externalBut('hysnappy', 'jose', 'lossless-json', 'hono', '@hono/node-server'),
     inject: ['src/base/node-globals.ts'],
   };
-  const testing = await build({ ...forTesting, entryPoints: ['src/testing/index.ts'], plugins: [loadedApart] });
+  const testing = await build({
+    ...forTesting,
+    entryPoints: ['src/testing/index.ts'],
+    plugins: [loadedApart, configsAsDictionaries],
+  });
   const broker = asAscii(testing.outputFiles[0].text);
   const testingEntry = await build({
     ...shared,
@@ -165,7 +191,7 @@ async function bundles() {
   const program = await build({
     ...forProgram,
     entryPoints: ['src/cli/main.ts'],
-    plugins: [testingApart, loadedApart, nodeOnFirstUse],
+    plugins: [testingApart, loadedApart, nodeOnFirstUse, configsAsDictionaries],
   });
   // Loading the many files of Hono or prom-client would block the event loop for longer.
   const programApart = await buildApart({ ...apart, ...apartForCommand }, 'cli', {
@@ -174,7 +200,7 @@ async function bundles() {
     external: externalBut('commander', 'jose', 'hono', 'prom-client'),
   });
   const page = await consolePage(root);
-  const body = asAscii(program.outputFiles[0].text).replaceAll(/(?<![\w$.])import\(/g, '__import(');
+  const body = asAscii(withoutCopies(program.outputFiles[0].text)).replaceAll(/(?<![\w$.])import\(/g, '__import(');
   return {
     files: {
       'testing/index.cjs': testingEntry.outputFiles[0].text,

@@ -49,7 +49,8 @@ interface Bindable {
  * compile a regular expression for IPv6, which together takes a tenth of a start.
  */
 function bind(server: Server & Bindable, host: string, port: number, backlog: number | undefined): void {
-  const family = host === '::' || host === LOOPBACK.v6 ? 6 : host === '' || isIPv4(host) ? 4 : undefined;
+  const family =
+    host === '::' || host === LOOPBACK.v6 ? 6 : host === '' || host === LOOPBACK.v4 || isIPv4(host) ? 4 : undefined;
   const isValidPort = port === (port & 0xffff);
   if (family !== undefined && isValidPort && server._listen2 !== undefined)
     server._listen2(host || null, port, family, backlog);

@@ -30,14 +30,18 @@ export const clearTimeout = real(node, 'clearTimeout');
 export const setImmediate = real(node, 'setImmediate');
 export const queueMicrotask = real(node, 'queueMicrotask');
 
-const performance = real(node, 'performance');
-const { prototype } = performance.constructor as unknown as { readonly prototype: Partial<typeof performance> };
-/**
- * `performance.now()`: milliseconds since the start of the process; never goes back. This is the method of the prototype, because
- * fake timers replace that of the object. In Bun, only the object has it.
- */
-export const elapsedMs: () => number = prototype.now?.bind(performance) ?? performance.now.bind(performance);
-
 const nodeProcess = node.process;
+const hrtime = real(nodeProcess, 'hrtime');
+
+function monotonicMs(): number {
+  const time = hrtime();
+  return time[0] * 1e3 + time[1] / 1e6;
+}
+
+const processStartMs = (found['processStartMs'] ??= monotonicMs() - nodeProcess.uptime() * 1e3) as number;
+
+/** Milliseconds since the start of the process; never goes back. `performance.now()` would load nine modules of Node. */
+export const elapsedMs = (): number => monotonicMs() - processStartMs;
+
 /** `process.nextTick` */
 export const nextTick = real(nodeProcess, 'nextTick').bind(nodeProcess);

@@ -1,6 +1,6 @@
 import { assert, type Clock, type FileSystem, type Logger, type Random } from '../base/index.ts';
 import { defaultLogConfig, PartitionLog } from '../storage/index.ts';
-import { encodeMessage } from '../wire/index.ts';
+import { encodeRareMessage } from '../wire/index.ts';
 import { LeaderChangeMessage } from '../wire/messages/index.ts';
 import { batchesOf, buildBatch, controlRecordKey, type RecordBatch, type RecordInput } from '../wire/records/index.ts';
 import { decodeBatch, MAX_BATCH_BYTES, type MetadataBatch } from './metadata-batch.ts';
@@ -42,7 +42,11 @@ export interface MetadataLogOptions {
 export function leaderChangeRecord(leaderId: number, voterIds: readonly number[], timestampMs: number): RecordInput {
   const voters = voterIds.map((voterId) => ({ voterId }));
   const message = { version: 0, leaderId, voters, grantingVoters: [{ voterId: leaderId }] };
-  return { timestampMs, key: controlRecordKey('LEADER_CHANGE'), value: encodeMessage(LeaderChangeMessage, 0, message) };
+  return {
+    timestampMs,
+    key: controlRecordKey('LEADER_CHANGE'),
+    value: encodeRareMessage(LeaderChangeMessage, 0, message),
+  };
 }
 
 /** The partition `__cluster_metadata-0` on disk. */

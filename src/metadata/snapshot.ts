@@ -1,5 +1,5 @@
 import type { FileSystem } from '../base/index.ts';
-import { decodeMessage, encodeMessage } from '../wire/index.ts';
+import { decodeMessage, encodeRareMessage } from '../wire/index.ts';
 import { decodeMetadataRecord, SnapshotFooterRecord, SnapshotHeaderRecord } from '../wire/messages/index.ts';
 import {
   buildBatch,
@@ -80,7 +80,7 @@ export function* snapshotBatches(
     return buildBatch({ baseOffset: offset - entries.length, partitionLeaderEpoch: epoch, isControl, records });
   };
   const control = (type: ControlRecordType, value: Buffer) => ({ key: controlRecordKey(type), value });
-  const header = encodeMessage(SnapshotHeaderRecord, 0, { version: 0, lastContainedLogTimestamp: lastTimestampMs });
+  const header = encodeRareMessage(SnapshotHeaderRecord, 0, { version: 0, lastContainedLogTimestamp: lastTimestampMs });
   const ofVoters = votersControlRecords(voters).map(([type, value]) => control(type, value));
   yield batchOf([control('SNAPSHOT_HEADER', header), ...ofVoters], true);
   let entries: { key: null; value: Buffer }[] = [];
@@ -90,7 +90,7 @@ export function* snapshotBatches(
     entries = [];
   }
   if (entries.length > 0) yield batchOf(entries, false);
-  yield batchOf([control('SNAPSHOT_FOOTER', encodeMessage(SnapshotFooterRecord, 0, { version: 0 }))], true);
+  yield batchOf([control('SNAPSHOT_FOOTER', encodeRareMessage(SnapshotFooterRecord, 0, { version: 0 }))], true);
 }
 
 /**

@@ -35,7 +35,7 @@ export {
   type Shape,
 } from './schema.ts';
 export { readInt64, writeInt64 } from './int64.ts';
-export { decodeMessage, encodeMessage, explain } from './whole-message.ts';
+export { decodeMessage, encodeMessage, encodeRareMessage, explain } from './whole-message.ts';
 export { compatibleVersion, decodeCompatible, decodeVersioned, encodeVersioned } from './versioned.ts';
 export { WireError } from './wire-error.ts';
 export { Writer } from './writer.ts';

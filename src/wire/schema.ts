@@ -173,23 +173,37 @@ export interface MessagePair<Q extends Message = Message, P extends Message = Me
   readonly response: P;
 }
 
+type MessageFacts = Pick<Message, 'versions'> & Partial<Pick<Message, 'apiKey' | 'flexibleSince'>>;
+
+/** A class, because a start creates hundreds of messages, and V8 is slow to create object literals with getters. */
+class LazyMessage<S extends Shape, N extends string> implements Message<S, N> {
+  readonly name: N;
+  readonly apiKey: number;
+  readonly versions: Message['versions'];
+  readonly flexibleSince: number;
+  readonly #build: () => S;
+  #shape: S | undefined;
+
+  constructor(name: N, { apiKey = -1, versions, flexibleSince = Infinity }: MessageFacts, build: () => S) {
+    this.name = name;
+    this.apiKey = apiKey;
+    this.versions = versions;
+    this.flexibleSince = flexibleSince;
+    this.#build = build;
+  }
+
+  get shape(): S {
+    return (this.#shape ??= this.#build());
+  }
+}
+
 /** Calls `shape` on first use, so that a start builds only the messages that it needs. */
 export function message<S extends Shape, const N extends string>(
   name: N,
-  facts: { apiKey?: number; versions: readonly [lowest: number, highest: number]; flexibleSince?: number },
+  facts: MessageFacts,
   shape: () => S,
 ): Message<S, N> {
-  const { apiKey = -1, versions, flexibleSince = Infinity } = facts;
-  let built: S | undefined;
-  return {
-    name,
-    apiKey,
-    versions,
-    flexibleSince,
-    get shape() {
-      return (built ??= shape());
-    },
-  };
+  return new LazyMessage(name, facts, shape);
 }
 
 /** The decoded form of a message in any version: every field present, absent ones at their defaults. */

@@ -1,6 +1,6 @@
 /** Encodes and decodes whole messages. */
 import { isError } from '../base/index.ts';
-import { codec } from './codec.ts';
+import { codec, codecIfFrequent } from './codec.ts';
 import { interpret } from './interpret.ts';
 import { checkVersion } from './plan.ts';
 import { Reader } from './reader.ts';
@@ -25,6 +25,14 @@ export function withWriter<T>(write: (writer: Writer) => T): T {
 export function encodeMessage<M extends Message>(message: M, version: number, value: Input<M>): Buffer {
   return withWriter((writer) => {
     codec(message, version).encode(writer, value);
+    return writer.finishWhole();
+  });
+}
+
+/** Like `encodeMessage`, for a small value of a message that may be rare, such as the control records of a start. */
+export function encodeRareMessage<M extends Message>(message: M, version: number, value: Input<M>): Buffer {
+  return withWriter((writer) => {
+    codecIfFrequent(message, version).encode(writer, value);
     return writer.finishWhole();
   });
 }

@@ -45,9 +45,9 @@ describe('ottla start', () => {
     await ready(run);
     run.process.kill('SIGTERM');
     await run.ended;
-    expect(run.output().match(/(?<=^NativeModule )(net|dns|cluster|child_process|crypto|zlib|http|tls)$/gm)).toEqual([
-      'net',
-    ]);
+    expect(
+      run.output().match(/(?<=^NativeModule )(net|dns|cluster|child_process|crypto|zlib|http|tls|perf_hooks)$/gm),
+    ).toEqual(['net']);
   });
 
   test('starts a new broker before the controller, and waits for it', async () => {
