@@ -393,10 +393,12 @@ export class PartitionLog {
   /** Makes a truncation durable, also one by recovery, so that the deleted records do not return after a power loss. */
   syncTruncation(): Promise<void> {
     const { segments, context } = this.#state;
+    // A later active segment may have no file yet, and would open the deleted one of the same name.
+    const { active } = segments;
     function* syncing(): DiskSteps {
       if (!context.entries.folderExists) return;
       context.entries.changed();
-      yield segments.active;
+      yield active;
     }
     return context.steps.add(syncing());
   }

@@ -86,6 +86,19 @@ describe('a truncation on a disk with slow syncs', () => {
     expect([mixed, slow.readable, slow.blockingSyncs]).toEqual([[], 'X', []]);
   });
 
+  test('keeps its new segment apart from the old one of that name, although a sync of the log is waiting', async () => {
+    const slow = new SlowLog();
+    slow.log.setHighWatermark(6);
+    slow.log.deleteRecordsBefore(2);
+    slow.log.deleteOldSegments(0);
+    void slow.log.syncTruncation();
+    slow.log.truncateTo(4);
+    slow.send('X');
+    await slow.outcomes();
+    slow.log.close();
+    expect(await slow.outcomes()).toEqual(['cdX']);
+  });
+
   test('is completed on the event loop by a log that closes', async () => {
     const slow = new SlowLog();
     slow.log.truncateTo(3);

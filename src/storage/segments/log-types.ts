@@ -22,9 +22,9 @@ export interface PartitionLogOptions {
   /** Create the folder of a new log at once instead of with its first record. */
   readonly makeFolder?: boolean | undefined;
   readonly producerIdExpirationMs: () => number;
-  /** After a clean shutdown no recovery is necessary, and only the active segment is read. */
   /** Set if the caller has seen the folder, with the topic id in it. */
   readonly found?: { readonly topicId: string | undefined } | undefined;
+  /** After a clean shutdown no recovery is necessary, and only the active segment is read. */
   readonly cleanShutdown: boolean;
   /** All records below this offset are synced; recovery starts here. */
   readonly recoveryPoint?: number | undefined;
