@@ -15,6 +15,13 @@ export class FileError extends Error {
 
 export const isFileError = (value: unknown): value is FileError => isError(value, 'FileError');
 
+/**
+ * Whether the error of a sync means that written bytes are not on the disk. Linux reports that to one sync only, so it counts even if
+ * another sync of the file succeeds.
+ */
+export const isLostWrite = (error: unknown): boolean =>
+  isFileError(error) && ['EIO', 'ENOSPC', 'EDQUOT'].includes(error.code);
+
 /** An open file. Positions and sizes are bytes. Every method throws (or rejects with) FileError. */
 export interface File {
   readonly path: string;

@@ -26,6 +26,7 @@ export { streamOfFile } from './file-stream.ts';
 export {
   FileError,
   isFileError,
+  isLostWrite,
   readFileIfThere,
   type DirectoryLock,
   type File,

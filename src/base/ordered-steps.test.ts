@@ -1,5 +1,6 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { describe, expect, test } from '@jest/globals';
+import { FileError } from './file-system.ts';
 import { OrderedSteps, type DiskSteps } from './ordered-steps.ts';
 
 /** Jobs with one sync between two changes. The test ends their asynchronous syncs. */
@@ -39,6 +40,16 @@ describe('ordered steps', () => {
     await turn();
     expect([jobs.events, jobs.failures]).toEqual([['a starts', 'a blocks', 'a ends', 'b starts'], []]);
     expect([jobs.steps.released, jobs.steps.settled !== undefined]).toEqual([undefined, true]);
+  });
+
+  test('report lost writes although the repeated sync has succeeded', async () => {
+    const jobs = new Jobs();
+    void jobs.steps.add(jobs.job('a'));
+    jobs.steps.finish();
+    const failure = new FileError('EIO', 'sync', 'a');
+    jobs.syncs[0]?.failed(failure);
+    await turn();
+    expect(jobs.failures).toEqual([failure]);
   });
 
   test('run no step after a failed sync, and end all waits', async () => {

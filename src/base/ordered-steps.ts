@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import type { FileSystem } from './file-system.ts';
+import { isLostWrite, type FileSystem } from './file-system.ts';
 
 /** A file or folder that can be synced, on the event loop or in the thread pool. Both methods may fail with FileError. */
 export interface Syncable {
@@ -138,14 +138,16 @@ export class OrderedSteps {
 
   #await(job: Job, step: Syncable): void {
     const pending = (job.pending = { step });
-    // `finish` and `release` repeat a pending sync and go on, so that its own result comes too late.
+    // `finish` and `release` repeat a pending sync and go on. Its file may be closed by the time of its own result.
     step.syncLater().then(
       () => {
         if (job.pending !== pending) return;
         job.pending = undefined;
         this.#run(() => false);
       },
-      (error: unknown) => job.pending === pending && this.#fail(error),
+      (error: unknown) => {
+        if (job.pending === pending || (isLostWrite(error) && !this.#isStopped)) this.#fail(error);
+      },
     );
   }
 

@@ -1,4 +1,4 @@
-import type { Clock, OrderedSteps } from '../base/index.ts';
+import { isLostWrite, type Clock, type OrderedSteps } from '../base/index.ts';
 import type { EpochCheckpoint } from './epoch-checkpoint.ts';
 import type { LogWriter } from './log-writer.ts';
 import type { Segment } from './segments/segment.ts';
@@ -112,7 +112,7 @@ export class LogFlusher {
         this.#rolled.shift();
       } catch (error) {
         // The segment was deleted in the meantime.
-        if (this.#rolled[0] !== segment) continue;
+        if (this.#rolled[0] !== segment && !isLostWrite(error)) continue;
         onFailed(error);
         return;
       }

@@ -1,4 +1,4 @@
-import type { Clock, DiskSteps, OrderedSteps } from '../base/index.ts';
+import { isLostWrite, type Clock, type DiskSteps, type OrderedSteps } from '../base/index.ts';
 import type { LogConfig } from './segments/log-config.ts';
 import type { Segment } from './segments/segment.ts';
 import type { WriteScheduler } from './segments/write-scheduler.ts';
@@ -256,7 +256,7 @@ export class LogWriter {
         }
       }
     } catch (error) {
-      if (!isMoved()) this.#fail(error);
+      if (!isMoved() || isLostWrite(error)) this.#fail(error);
     } finally {
       this.#isSyncing = false;
     }

@@ -1,6 +1,6 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { describe, expect, test } from '@jest/globals';
-import { MemoryFileSystem, SeededRandom } from '../base/index.ts';
+import { FileError, MemoryFileSystem, SeededRandom } from '../base/index.ts';
 import { append, LogFixture, read, values } from './log-fixture.ts';
 import type { PartitionLog } from './partition-log.ts';
 import type { LogConfig } from './segments/log-config.ts';
@@ -14,7 +14,7 @@ class SlowLog {
   readonly #fs = new MemoryFileSystem({ simulateCrashes: true });
   readonly #kit = new LogFixture(this.#fs);
   readonly #config: Partial<LogConfig>;
-  readonly #waiting: (() => void)[] = [];
+  readonly #waiting: { readonly path: string; readonly done: () => void }[] = [];
 
   constructor(config: Partial<LogConfig> = {}) {
     this.#config = { segmentBytes: 2 * this.#kit.batch(['a']).length, ...config };
@@ -23,7 +23,7 @@ class SlowLog {
     this.log.flush();
     this.#fs.slowSync = (path, isBlocking) => {
       if (isBlocking) this.blockingSyncs.push(path);
-      return new Promise((done) => this.#waiting.push(done));
+      return new Promise((done) => this.#waiting.push({ path, done }));
     };
   }
 
@@ -34,6 +34,24 @@ class SlowLog {
 
   get readable(): string {
     return values(read(this.log)).join('');
+  }
+
+  /** Completes the syncs before the next one of this file. */
+  async untilSyncOf(name: string): Promise<void> {
+    while (this.#waiting[0]?.path.endsWith(name) !== true) {
+      this.#waiting.shift()?.done();
+      await turn();
+      this.#kit.endTurn();
+      await turn();
+    }
+  }
+
+  failNextSync(): void {
+    this.#fs.fault = (operation, path) => {
+      if (operation !== 'sync') return;
+      this.#fs.fault = undefined;
+      throw new FileError('EIO', operation, path);
+    };
   }
 
   /** Completes one sync after another. Returns the contents that a power failure at any time may leave. */
@@ -47,9 +65,9 @@ class SlowLog {
         const kit = new LogFixture(this.#fs.afterPowerLoss(new SeededRandom(seed)));
         outcomes.add(values(read(kit.open(this.#config, { cleanShutdown: false }))).join(''));
       }
-      const complete = this.#waiting.shift();
-      if (complete === undefined) return [...outcomes].sort();
-      complete();
+      const next = this.#waiting.shift();
+      if (next === undefined) return [...outcomes].sort();
+      next.done();
     }
   }
 }
@@ -99,6 +117,16 @@ describe('a truncation on a disk with slow syncs', () => {
     expect(await slow.outcomes()).toEqual(['cdX']);
   });
 
+  test('into a rolled segment does not hide that the sync of this segment fails', async () => {
+    const slow = new SlowLog();
+    slow.send('ghi');
+    await slow.untilSyncOf('00000000000000000006.log');
+    slow.log.truncateTo(7);
+    slow.failNextSync();
+    await slow.outcomes();
+    expect(slow.log.isOffline).toBe(true);
+  });
+
   test('is completed on the event loop by a log that closes', async () => {
     const slow = new SlowLog();
     slow.log.truncateTo(3);
@@ -115,5 +143,15 @@ describe('a roll with flush.messages=1 on a disk with slow syncs', () => {
     expect([slow.log.writtenEndOffset, slow.readable]).toEqual([6, 'abcdef']);
     expect([await slow.outcomes(), slow.blockingSyncs]).toEqual([['abcdef', 'abcdefg', 'abcdefgh', 'abcdefghi'], []]);
     expect([slow.log.writtenEndOffset, slow.log.recoveryPoint]).toEqual([9, 9]);
+  });
+
+  test('acknowledges no batch whose sync fails after the roll, although the next sync succeeds', async () => {
+    const slow = new SlowLog({ flushMessages: 1 });
+    slow.send('g');
+    await slow.untilSyncOf('00000000000000000006.log');
+    slow.failNextSync();
+    slow.send('hi');
+    await slow.outcomes();
+    expect([slow.log.isOffline, slow.log.writtenEndOffset]).toEqual([true, 6]);
   });
 });
