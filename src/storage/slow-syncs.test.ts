@@ -117,6 +117,20 @@ describe('a truncation on a disk with slow syncs', () => {
     expect(await slow.outcomes()).toEqual(['cdX']);
   });
 
+  test('keeps its new segment apart from the old one of that name, although a read is prepared', async () => {
+    const slow = new SlowLog({ segmentBytes: 100_000 });
+    slow.log.roll();
+    slow.send('g');
+    // The segment keeps its name while an earlier step is waiting.
+    void slow.log.syncTruncation();
+    slow.log.truncateTo(6);
+    slow.send('X'.repeat(300));
+    await slow.log.planPreparation(0, 100_000);
+    await slow.outcomes();
+    slow.log.close();
+    expect(await slow.outcomes()).toEqual([`abcdef${'X'.repeat(300)}`]);
+  });
+
   test('into a rolled segment does not hide that the sync of this segment fails', async () => {
     const slow = new SlowLog();
     slow.send('ghi');

@@ -224,6 +224,8 @@ export class Segment implements Releasable {
   }
 
   readLater(target: Buffer, position: number): Promise<number> {
+    // Nothing is written yet, and the name may still belong to a deleted segment.
+    if (this.#mustCreateFile) return Promise.resolve(0);
     this.touch();
     return this.#log.readLater(target, position);
   }
