@@ -46,7 +46,9 @@ func (b *Broker) Close() error {
 		defer panic(mistake)
 	}
 	if b.fork == "" {
-		b.process.stop()
+		if err := b.process.stop(); err != nil {
+			return errors.Join(mistake, err)
+		}
 	} else if !b.isClosed.Swap(true) && !b.process.hasEnded() {
 		return errors.Join(mistake, b.call(context.Background(), "stop", object{}, nil))
 	}

@@ -22,6 +22,8 @@ var stopLimit = 30 * time.Second
 
 var (
 	controlLine = regexp.MustCompile(`^Control API: (http://[^/]+)`)
+	// A shared process gives up a stop that takes too long, and goes on with its other brokers.
+	notStoppedLine = regexp.MustCompile(`(?m)^ottla: (the broker has not stopped .*)`)
 	// Variables of the application under test, which the broker would read as its own settings.
 	brokerVariable = regexp.MustCompile(`^(KAFKA_|OTTLA_|SCHEMA_REGISTRY_|CLUSTER_ID=|NODE_OPTIONS=)`)
 )
@@ -101,7 +103,7 @@ func follow(ctx context.Context, channel *channel) (*process, error) {
 	case <-p.ready:
 	case <-p.ended:
 	case <-ctx.Done():
-		p.stop()
+		_ = p.stop()
 		return nil, fmt.Errorf("ottla did not start: %w\n%s", ctx.Err(), p.output())
 	}
 	return p, nil
@@ -160,7 +162,7 @@ func isClosed(signal chan struct{}) bool {
 }
 
 // stop waits until the process has ended. Closing and killing fail only if it already has.
-func (p *process) stop() {
+func (p *process) stop() error {
 	_ = p.channel.closeInput()
 	select {
 	case <-p.ended:
@@ -169,4 +171,8 @@ func (p *process) stop() {
 		<-p.ended
 	}
 	_ = os.RemoveAll(p.keys)
+	if found := notStoppedLine.FindStringSubmatch(p.output()); found != nil {
+		return &Error{Code: "failed", Message: found[1]}
+	}
+	return nil
 }

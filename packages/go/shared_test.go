@@ -75,6 +75,14 @@ func TestAProcessThatEndsOrHangsIsReplaced(t *testing.T) {
 	}
 }
 
+func TestAStopThatTheProcessHasGivenUpFails(t *testing.T) {
+	output := strings.NewReader("ottla: the broker has not stopped in 20000 ms; its ports may still be open\n")
+	nothing := func() error { return nil }
+	ended, _ := follow(t.Context(), &channel{output, nothing, nothing, nil})
+	err := (&Broker{process: ended}).Close()
+	expect(t, strings.Contains(fmt.Sprint(err), "ports may still be open"), "Close returns the message")
+}
+
 func TestRelativePathsFollowTheWorkingDirectory(t *testing.T) {
 	Start(t)
 	t.Chdir(t.TempDir())

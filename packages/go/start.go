@@ -104,7 +104,11 @@ func Start(t testing.TB, options ...Option) *Broker {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(broker.process.stop)
+	t.Cleanup(func() {
+		if err := broker.process.stop(); err != nil {
+			t.Error(err)
+		}
+	})
 	broker.ReportTo(t)
 	return broker
 }
@@ -161,7 +165,7 @@ func run(ctx context.Context, options []Option, report func(warning string)) (br
 		broker, err = connect(ctx, process, "")
 	}
 	if err != nil {
-		process.stop()
+		_ = process.stop()
 		return nil, err
 	}
 	// An older executable does not have this operation.

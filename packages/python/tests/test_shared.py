@@ -39,6 +39,13 @@ def test_relative_paths_follow_the_working_directory(tmp_path: Path, monkeypatch
         first.reset()
 
 
+def test_a_stop_that_the_process_has_given_up_fails() -> None:
+    broker = start()
+    broker._process._lines.append("ottla: the broker has not stopped in 20000 ms; its ports may still be open\n")
+    with pytest.raises(OttlaError, match="ports may still be open"):
+        broker.stop()
+
+
 @on_posix
 def test_a_process_that_ends_or_hangs_is_replaced(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     # In another folder, so that the brokers of fixtures stay in their process.

@@ -93,6 +93,7 @@ class RequestedBrokers {
     const running = runRequested({ ...this.#services, flags, inputEnded, print });
     await Promise.race([running, inputEnded]);
     const isClean = await within(systemClock, STOP_MS, running, undefined);
+    // The packages make the stop fail if a line starts like this.
     if (isClean === undefined)
       print(`ottla: the broker has not stopped in ${STOP_MS} ms; its ports may still be open\n`);
     return isClean ?? false;

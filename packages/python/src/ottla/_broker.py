@@ -141,6 +141,7 @@ class Broker(ModuleNames):
             unchecked.discard(self)
             if self._control.fork is None:
                 self._process.stop()
+                self._process.check_stopped()
             elif self.is_running:
                 self._control.call("stop")
             self._is_stopped = True

@@ -98,6 +98,11 @@ class Process:
         if self.keys is not None:
             self.keys.cleanup()
 
+    def check_stopped(self) -> None:
+        """A shared process gives up a stop that takes too long, and goes on with its other brokers."""
+        if found := re.search(r"^ottla: (the broker has not stopped .*)", self.output, re.MULTILINE):
+            raise OttlaError(found[1])
+
     def _follow(self, channel: Connection | _OwnProcess) -> bool:
         """Returns whether the broker has become ready or has ended in time. Stops one that is not ready."""
         self._channel = channel

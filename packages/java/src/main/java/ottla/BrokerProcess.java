@@ -26,6 +26,8 @@ final class BrokerProcess {
     private static final List<String> FIXED_FLAGS =
             List.of("--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text");
     private static final Pattern CONTROL = Pattern.compile("Control API: (http://[^/]+)");
+    /** A shared process gives up a stop that takes too long, and goes on with its other brokers. */
+    private static final Pattern NOT_STOPPED = Pattern.compile("(?m)^ottla: (the broker has not stopped .*)");
     /** Variables of the application under test, which the broker would read as its own settings. */
     private static final Pattern SETTINGS =
             Pattern.compile("(KAFKA_|OTTLA_(?!CACHE_DIR$)|SCHEMA_REGISTRY_).*|CLUSTER_ID|NODE_OPTIONS");
@@ -120,6 +122,14 @@ final class BrokerProcess {
         delete(keys);
     }
 
+    /** Throws if the broker may still be running after {@link #stop}. */
+    void checkStopped() {
+        Matcher notStopped = NOT_STOPPED.matcher(output());
+        if (notStopped.find()) {
+            throw new OttlaException(notStopped.group(1));
+        }
+    }
+
     private static void delete(Path keys) {
         File[] files = keys == null ? null : keys.toFile().listFiles();
         if (files != null) {
@@ -127,7 +137,7 @@ final class BrokerProcess {
         }
     }
 
-    private synchronized void keep(String line) {
+    synchronized void keep(String line) {
         lines.add(line);
         if (lines.size() > KEPT_LINES) {
             lines.remove();

@@ -145,6 +145,7 @@ public final class Ottla implements AutoCloseable {
             UncheckedReads.OPEN.remove(this);
             if (control.fork() == null) {
                 process.stop();
+                process.checkStopped();
             } else if (!isClosed.getAndSet(true) && process.isRunning()) {
                 control.call("stop");
             }

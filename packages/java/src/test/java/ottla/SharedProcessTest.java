@@ -39,6 +39,14 @@ class SharedProcessTest {
     }
 
     @Test
+    void aStopThatTheProcessHasGivenUpFails() {
+        BrokerProcess process = BrokerProcess.start(List.of("--memory", "--port=0", "--no-metrics"), false);
+        Ottla ottla = new Ottla(process, new Control(process.controlUrl()));
+        process.keep("ottla: the broker has not stopped in 20000 ms; its ports may still be open");
+        assertTrue(assertThrows(OttlaException.class, ottla::close).getMessage().contains("ports may still be open"));
+    }
+
+    @Test
     void aDataFolderIsLockedUntilItsBrokerIsClosed(@TempDir Path folder) {
         OttlaBuilder options = Ottla.builder().dataDir(folder);
         try (Ottla ottla = options.start()) {
