@@ -101,6 +101,7 @@ export class LogFlusher {
     for (;;) {
       const segment = this.#rolled[0];
       if (segment === undefined || isUnavailable()) return;
+      const truncations = this.#truncations;
       try {
         await inTurn(async () => {
           if (this.#rolled[0] !== segment || isUnavailable()) return;
@@ -108,7 +109,8 @@ export class LogFlusher {
           if (this.#rolled[0] === segment && !isUnavailable()) await segment.syncLater();
         });
         if (isUnavailable()) return;
-        if (this.#rolled[0] !== segment) continue;
+        // After a truncation, the same segment may have been rolled again with other batches.
+        if (this.#rolled[0] !== segment || truncations !== this.#truncations) continue;
         this.#rolled.shift();
       } catch (error) {
         // The segment was deleted in the meantime.

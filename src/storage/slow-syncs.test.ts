@@ -141,6 +141,17 @@ describe('a truncation on a disk with slow syncs', () => {
     expect(slow.log.isOffline).toBe(true);
   });
 
+  test('into a rolled segment, which is rolled again, does not count the sync from before', async () => {
+    const slow = new SlowLog();
+    slow.send('ghi');
+    await slow.untilSyncOf('00000000000000000006.log');
+    slow.log.truncateTo(7);
+    slow.send('XY');
+    await slow.outcomes();
+    expect(slow.log.recoveryPoint).toBe(8);
+    expect(await slow.outcomes()).toEqual(['abcdefgX', 'abcdefgXY']);
+  });
+
   test('is completed on the event loop by a log that closes', async () => {
     const slow = new SlowLog();
     slow.log.truncateTo(3);
