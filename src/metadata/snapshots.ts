@@ -80,6 +80,8 @@ export class Snapshots {
       this.latest = id;
       for (const older of listSnapshots(fs, directory))
         if (older.endOffset < id.endOffset) fs.remove(`${directory}/${snapshotFileName(older)}`);
+      // A stop or a crash during an earlier write leaves its temporary file.
+      for (const name of fs.list(directory)) if (name.endsWith('.checkpoint.tmp')) fs.remove(`${directory}/${name}`);
       return true;
     });
   }
