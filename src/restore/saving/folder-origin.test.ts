@@ -1,3 +1,4 @@
+import { setImmediate as turn } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import { MemoryFileSystem } from '../../base/index.ts';
 import { FolderOrigin } from './folder-origin.ts';
@@ -36,4 +37,15 @@ test('a snapshot that is mounted beside its original is a copy, until the origin
   expect(new FolderOrigin(fs, '/snapshot', HOSTS, 'boot').isCopy).toBe(true);
   fs.removeTree('/data');
   expect(new FolderOrigin(fs, '/snapshot', HOSTS, 'boot').isCopy).toBe(false);
+});
+
+test('a write that the stop of the broker interrupts does not replace the file afterwards', async () => {
+  const fs = usedDisk();
+  const origin = new FolderOrigin(fs, '/data', HOSTS, 'boot');
+  await origin.sawOriginal();
+  const before = fs.readFile('/data/remote-storage-origin');
+  fs.slowSync = () => void origin.close();
+  origin.adopt();
+  await turn();
+  expect(fs.readFile('/data/remote-storage-origin')).toEqual(before);
 });

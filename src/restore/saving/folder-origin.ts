@@ -24,6 +24,7 @@ export class FolderOrigin {
   #recorded: string | undefined;
   #isCopy = false;
   #hasMoved = false;
+  #isClosed = false;
 
   /** @throws FileError */
   constructor(fs: FileSystem, folder: string, hosts: readonly string[], bootId: string) {
@@ -73,11 +74,19 @@ export class FolderOrigin {
     if (this.#own !== undefined) void this.#record(this.#own);
   }
 
+  /** Ends all writes, because another process may get the folder. */
+  close(): void {
+    this.#isClosed = true;
+  }
+
   async #record(text: string): Promise<void> {
     if (text === this.#recorded) return;
     this.#recorded = text;
+    const isOpen = (): boolean => !this.#isClosed;
     try {
-      await this.#writes.run(() => runStepsLater(replacingFile(this.#fs, this.#path, text)));
+      await this.#writes.run(async () => {
+        if (isOpen()) await runStepsLater(replacingFile(this.#fs, this.#path, text), isOpen);
+      });
     } catch (error) {
       // The log directory reports a failing disk.
       if (!isFileError(error)) throw error;

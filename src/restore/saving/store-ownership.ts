@@ -133,6 +133,7 @@ export class StoreOwnership implements Ownership {
 
   close(): void {
     this.#isClosed = true;
+    this.#options.origin.close();
   }
 
   get #isReadOnly(): boolean {
