@@ -100,23 +100,32 @@ async function fromS3(minio: Minio): Promise<void> {
   process.env['AWS_ENDPOINT_URL'] = direct;
 }
 
-/** The same broker gets the same load for a local topic and for a tiered one, twice in turn. */
+/**
+ * The same broker gets the same load for a local topic and for a tiered one, in turn. It also gets the local load while a second broker
+ * uploads as much: that shows what the store and the copying take from a machine, whichever process does it.
+ */
 async function latency(minio: Minio): Promise<void> {
-  const broker = await Broker.start('ottla', { ...QUICK, 'ottla.remote.storage': `s3://${BUCKET}/latency` });
-  const topic = await new TieredTopic(broker.port).create(sizes.segmentBytes);
+  const start = async (prefix: string): Promise<{ broker: Broker; topic: TieredTopic }> => {
+    const broker = await Broker.start('ottla', { ...QUICK, 'ottla.remote.storage': `s3://${BUCKET}/${prefix}` });
+    return { broker, topic: await new TieredTopic(broker.port).create(sizes.segmentBytes) };
+  };
+  const [own, other] = [await start('latency'), await start('other')];
   // This topic keeps its segments: deleting one right after its roll would wait for its sync, and flatter the ratio.
-  await topic.withWire((wire) => createTopic(wire, 'local', 1, { 'segment.bytes': String(sizes.segmentBytes) }));
-  const p99 = async (name: string, seconds = Number(values.seconds)): Promise<number> =>
+  await own.topic.withWire((wire) => createTopic(wire, 'local', 1, { 'segment.bytes': String(sizes.segmentBytes) }));
+  const p99 = async (broker: Broker, name: string, seconds = Number(values.seconds)): Promise<number> =>
     (await produceSteadily(broker, name, Number(values['produce-mb']) * 1e6, seconds))['p99 ms'];
-  await p99('local', 5);
+  await Promise.all([p99(own.broker, 'local', 5), p99(other.broker, TOPIC, 5)]);
   for (const round of [1, 2]) {
-    const without = await p99('local');
-    const what = `p99 of a producer at ${values['produce-mb']} MB/s with uploads, round ${round}`;
-    compare(what, 'ms', await p99(TOPIC), without, 'without uploads');
-    await untilCopied(topic, sizes.segmentBytes);
+    const without = await p99(own.broker, 'local');
+    const what = `p99 of a producer at ${values['produce-mb']} MB/s, round ${round}`;
+    compare(`${what}, with uploads`, 'ms', await p99(own.broker, TOPIC), without, 'without uploads');
+    await untilCopied(own.topic, sizes.segmentBytes);
+    const [beside] = await Promise.all([p99(own.broker, 'local'), p99(other.broker, TOPIC)]);
+    compare(`${what}, with uploads of another broker`, 'ms', beside, without, 'without uploads');
+    await untilCopied(other.topic, sizes.segmentBytes);
   }
   if ((await minio.keys(`latency/${TOPIC}`)).length === 0) throw new Error('no segment was closed: raise --seconds');
-  await broker.dispose();
+  await Promise.all([own.broker.dispose(), other.broker.dispose()]);
 }
 
 async function fromFolder(kind: BrokerKind): Promise<Figures> {

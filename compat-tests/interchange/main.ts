@@ -153,7 +153,7 @@ async function exchange({ kinds, isStandalone = false }: Sequence): Promise<void
 
 /**
  * Kills Ottla, starts Apache Kafka with its folder, and then Ottla again. Zeros follow the last batch of the log, as after
- * preallocation. The test adds them, because Ottla preallocates only under some loads.
+ * a crash of release 0.1.0.
  */
 async function replaceAfterKill(): Promise<void> {
   const records = 40_000;

@@ -1,4 +1,4 @@
-import { FileError, isError, randomUuid, sleep, Slots } from '../base/index.ts';
+import { FileError, isError, randomUuid, sleep, Slots, TokenBucket } from '../base/index.ts';
 import type { ByteSource } from '../object-store/index.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 import type { PartitionLeader } from '../replication/index.ts';
@@ -20,6 +20,13 @@ class Cancelled extends Error {
 
 /** Bytes verified in one turn of the event loop. */
 const SCAN_BYTES = 256 * 1024;
+/**
+ * The rate of an upload while no other segment waits for it. At full speed, checksums and copies keep the event loop and a processor busy, and
+ * delay the requests of clients.
+ */
+const UNHURRIED_BYTES_PER_SECOND = 32 * 2 ** 20;
+/** Small segments do not wait. */
+const BURST_MS = 250;
 /** The quota may be raised during a wait. */
 const MAX_QUOTA_WAIT_MS = 1000;
 
@@ -145,7 +152,7 @@ export class SegmentCopier {
     const leaderEpoch = encodeEpochs(log.tiers.epochs.filter(({ startOffset }) => startOffset < local.nextOffset));
     const indexes = { offset: offsets, timestamp: times, producerSnapshot, leaderEpoch, transaction: transactions };
     try {
-      const outcome = await remote.copy(segment, { log: this.#sourceOf(local, segment, goesOn), indexes });
+      const outcome = await remote.copy(segment, { log: this.#sourceOf(log, local, segment, goesOn), indexes });
       if (outcome.ok) status.succeeded('copy', segment.topic, segment.sizeInBytes);
       else if (goesOn()) status.failed('copy', segment, outcome);
       return outcome.ok;
@@ -160,7 +167,7 @@ export class SegmentCopier {
   }
 
   /** The bytes of the segment, each verified before it leaves: replicas delete their intact segments when the copy is recorded. */
-  #sourceOf(local: ClosedSegment, segment: RemoteSegment, goesOn: () => boolean): ByteSource {
+  #sourceOf(log: PartitionLog, local: ClosedSegment, segment: RemoteSegment, goesOn: () => boolean): ByteSource {
     let buffer = Buffer.alloc(0);
     // One buffer serves all reads, because the batches of a read are sent before the next one.
     const scan = new BatchScan(segment, async (position, length) => {
@@ -170,11 +177,18 @@ export class SegmentCopier {
       return bytes;
     });
     let verified: Buffer = buffer;
+    const { networkClock } = this.#context;
+    const pace = new TokenBucket(BURST_MS);
+    let isBehind = false;
     return {
       size: segment.sizeInBytes,
       read: async (target) => {
         for (let waitMs = this.#quota.excessMs(); waitMs > 0 && goesOn(); waitMs = this.#quota.excessMs())
-          await sleep(this.#context.networkClock, Math.min(waitMs, MAX_QUOTA_WAIT_MS));
+          await sleep(networkClock, Math.min(waitMs, MAX_QUOTA_WAIT_MS));
+        isBehind ||= this.#slots.waiting > 0 || log.tiers.closedSegments(local.nextOffset).length > 0;
+        const pauseMs = isBehind ? 0 : pace.excessMs(UNHURRIED_BYTES_PER_SECOND, networkClock.elapsed());
+        if (pauseMs > 0) await sleep(networkClock, pauseMs);
+        pace.take(target.length, UNHURRIED_BYTES_PER_SECOND, networkClock.elapsed());
         this.#quota.add(target.length);
         for (let filled = 0; filled < target.length;) {
           const next = verified.length > 0 ? verified : (await scan.next(SCAN_BYTES))?.bytes;

@@ -67,6 +67,21 @@ const staged = (
     scenario(new Stage(cluster), ...cluster.brokers),
   );
 
+test('an upload is slow, unless a later segment waits', () =>
+  staged(async (stage, leader) => {
+    const { store, time } = stage.cluster;
+    const startsMs: number[] = [];
+    store.fault = ({ key }) => void (/^orders.*\.(log|indexes)$/.test(key) && startsMs.push(time.clock.elapsed()));
+    await stage.create({ 'max.message.bytes': '20000000' }, [leader.nodeId]);
+    const large = 'x'.repeat(16 * 2 ** 20);
+    await Promise.all([large, large].map((value) => stage.client.produce(0, value)));
+    await stage.client.produce(0, 'closes the second segment');
+    await time.until('two segments are uploaded', () => startsMs.length >= 4);
+    const [firstMs, secondMs] = [0, 2].map((at) => Number(startsMs[at + 1]) - Number(startsMs[at]));
+    expect(firstMs).toBe(0);
+    expect(secondMs).toBeGreaterThan(200);
+  }));
+
 describe('a follower that is behind the local start of its leader', () => {
   test('starts after the remote records, with their leader epochs and producers', () =>
     staged(async (stage, one, two, three) => {
