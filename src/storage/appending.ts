@@ -96,8 +96,15 @@ function refused(
   return { kind: 'refused', stage, errorCode, errorMessage, recordErrors: [], logStartOffset };
 }
 
+/** A roll by age can wait until the log's writes are no longer held. */
 const mustRoll = (log: LogState, batch: RecordBatch, lastOffset: number): boolean =>
-  isRollDue(log.segments.active, batch, lastOffset, log.config, log.context.clock.now());
+  isRollDue(
+    log.segments.active,
+    batch,
+    lastOffset,
+    log.config,
+    log.context.steps.released === undefined ? log.context.clock.now() : undefined,
+  );
 
 function rollIfDue(log: LogState, batch: RecordBatch, lastOffset: number): void {
   if (mustRoll(log, batch, lastOffset)) roll(log, { firstOffset: lastOffset - batch.lastOffsetDelta, lastOffset });

@@ -4,18 +4,23 @@ import type { LogConfig } from './segments/log-config.ts';
 import { MAX_RELATIVE_OFFSET } from './segments/segment-context.ts';
 import type { Segment } from './segments/segment.ts';
 
-/** Whether a batch that will end at `lastOffset` needs a new segment (Kafka's LogSegment.shouldRoll). */
+/**
+ * Whether a batch that will end at `lastOffset` needs a new segment (Kafka's LogSegment.shouldRoll).
+ * @param now undefined to postpone a roll by age
+ */
 export function isRollDue(
   active: Segment,
   batch: RecordBatch,
   lastOffset: number,
   config: LogConfig,
-  now: number,
+  now: number | undefined,
 ): boolean {
   const { segmentBytes, segmentIndexBytes } = config;
   return (
     active.size > segmentBytes - batch.sizeInBytes ||
-    (active.size > 0 && waitedMs(active, now, batch.maxTimestamp) > maxSegmentMs(config) - active.rollJitterMs) ||
+    (active.size > 0 &&
+      now !== undefined &&
+      waitedMs(active, now, batch.maxTimestamp) > maxSegmentMs(config) - active.rollJitterMs) ||
     active.indexes.isFull(segmentIndexBytes) ||
     lastOffset - active.baseOffset > MAX_RELATIVE_OFFSET
   );

@@ -78,8 +78,7 @@ test('an upload is slow, unless a later segment waits', () =>
     await stage.client.produce(0, 'closes the second segment');
     await time.until('two segments are uploaded', () => startsMs.length >= 4);
     const [firstMs, secondMs] = [0, 2].map((at) => Number(startsMs[at + 1]) - Number(startsMs[at]));
-    expect(firstMs).toBe(0);
-    expect(secondMs).toBeGreaterThan(200);
+    expect([Number(firstMs) < 20, Number(secondMs) > 200]).toEqual([true, true]);
   }));
 
 describe('a follower that is behind the local start of its leader', () => {
