@@ -58,14 +58,17 @@ export function reads({ segments }: Scale): Promise<Row[]> {
 
     dropFromPageCache(folder);
     const diskColdRate = plainRate(join(folder, 'large-0'));
-    const diskHotRate = plainRate(join(folder, 'large-0'));
     await replay(log);
-    const hotRate = await replay(log);
+    const hot = { log: [] as number[], plain: [] as number[] };
+    for (let round = 0; round < ROUNDS; round++) {
+      hot.plain.push(plainRate(join(folder, 'large-0')));
+      hot.log.push(await replay(log));
+    }
     rows.push({
       what: 'replay, hot',
       unit: 'MB/s',
-      figure: hotRate,
-      reference: { what: 'pread, hot', figure: diskHotRate },
+      figure: median(hot.log),
+      reference: { what: 'pread, hot', figure: median(hot.plain) },
     });
     makeCold();
     const coldRate = await replay(log);

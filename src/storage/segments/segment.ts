@@ -1,4 +1,4 @@
-import { runSteps, type DiskSteps, type File } from '../../base/index.ts';
+import { FileError, runSteps, type DiskSteps, type File } from '../../base/index.ts';
 import { RecordBatch } from '../../wire/records/index.ts';
 import { BatchPositions } from './batch-positions.ts';
 import { CorruptSegmentError } from './corrupt-segment-error.ts';
@@ -26,6 +26,8 @@ export class Segment implements Releasable {
   #mustCreateFile = false;
   /** Whether the segment was created empty, so that there are no index files to load. */
   #wasCreatedEmpty = false;
+  /** Until `createFile`, a file of this name may be that of a deleted segment. */
+  #isNameTaken = false;
   #isDropped = false;
   #logIfUsed: SegmentFile | undefined;
   #indexesIfUsed: SegmentIndexes | undefined;
@@ -71,7 +73,7 @@ export class Segment implements Releasable {
   /** Like `create`, without any access to the disk before `createFile`. */
   static withoutFile(context: SegmentContext, baseOffset: number, rollJitterMs: number, ending = ''): Segment {
     const segment = new Segment(context, baseOffset, rollJitterMs, ending);
-    segment.#mustCreateFile = true;
+    segment.#mustCreateFile = segment.#isNameTaken = true;
     segment.#size = 0;
     segment.#wasCreatedEmpty = true;
     segment.verified.trustFrom(0);
@@ -81,6 +83,7 @@ export class Segment implements Releasable {
 
   /** A new log that starts at offset 0 gets its file with the first record. @throws FileError */
   createFile(): void {
+    this.#isNameTaken = false;
     if (this.#context.entries.folderExists || this.baseOffset > 0) this.#log.open().truncate(0);
   }
 
@@ -91,6 +94,7 @@ export class Segment implements Releasable {
 
   #openFile(): File {
     const { fs, entries } = this.#context;
+    if (this.#isNameTaken) throw new FileError('ENOENT', 'open', this.path(SUFFIX.log));
     const create = this.#mustCreateFile;
     if (create) entries.make();
     this.#mustCreateFile = false;
@@ -189,8 +193,7 @@ export class Segment implements Releasable {
   // Files
 
   file(): File {
-    // The name may still belong to a deleted segment.
-    if (this.#mustCreateFile) this.#context.steps.release();
+    if (this.#isNameTaken) this.#context.steps.release();
     this.touch();
     return this.#log.open();
   }
@@ -224,8 +227,7 @@ export class Segment implements Releasable {
   }
 
   readLater(target: Buffer, position: number): Promise<number> {
-    // Nothing is written yet, and the name may still belong to a deleted segment.
-    if (this.#mustCreateFile) return Promise.resolve(0);
+    if (this.#isNameTaken) return Promise.resolve(0);
     this.touch();
     return this.#log.readLater(target, position);
   }
