@@ -70,15 +70,16 @@ const staged = (
 test('an upload is slow, unless a later segment waits', () =>
   staged(async (stage, leader) => {
     const { store, time } = stage.cluster;
-    const startsMs: number[] = [];
-    store.fault = ({ key }) => void (/^orders.*\.(log|indexes)$/.test(key) && startsMs.push(time.clock.elapsed()));
+    const endsMs: number[] = [];
+    store.fault = ({ name }) => void (name === 'upload' && endsMs.push(time.clock.elapsed()));
     await stage.create({ 'max.message.bytes': '20000000' }, [leader.nodeId]);
     const large = 'x'.repeat(16 * 2 ** 20);
-    await Promise.all([large, large].map((value) => stage.client.produce(0, value)));
-    await stage.client.produce(0, 'closes the second segment');
-    await time.until('two segments are uploaded', () => startsMs.length >= 4);
-    const [firstMs, secondMs] = [0, 2].map((at) => Number(startsMs[at + 1]) - Number(startsMs[at]));
-    expect([Number(firstMs) < 20, Number(secondMs) > 200]).toEqual([true, true]);
+    await Promise.all(['small', large, large].map((value) => stage.client.produce(0, value)));
+    await stage.client.produce(0, 'closes the third segment');
+    await time.until('three segments are uploaded', () => endsMs.length === 3);
+    const [first = NaN, second = NaN, last = NaN] = endsMs;
+    expect(second - first).toBeLessThan(100);
+    expect(last - second).toBeGreaterThan(200);
   }));
 
 describe('a follower that is behind the local start of its leader', () => {
