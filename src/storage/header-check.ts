@@ -1,4 +1,5 @@
-import { batchAt, RecordBatch } from '../wire/records/index.ts';
+import { getInt64 } from '../wire/index.ts';
+import { batchAt, FIELD, RecordBatch } from '../wire/records/index.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
 import { frameProblem } from './segments/segment-scan.ts';
 import type { Segment } from './segments/segment.ts';
@@ -47,7 +48,8 @@ export class HeaderCheck {
 
   #walk(bytes: Buffer, position: number): void {
     this.#begun = undefined;
-    while (this.#position < position + bytes.length) {
+    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    while (this.#skipUsual(view, position) < position + bytes.length) {
       const batch = batchAt(bytes, this.#position - position);
       if (batch === undefined) {
         this.#begun = Buffer.from(bytes.subarray(this.#position - position));
@@ -59,6 +61,31 @@ export class HeaderCheck {
       this.#nextOffset = batch.nextOffset;
       this.#epoch = batch.partitionLeaderEpoch;
     }
+  }
+
+  /**
+   * Passes the batches that continue the one before in the same epoch, which are nearly all, without an object
+   * for each. Returns the position after them.
+   */
+  #skipUsual(view: DataView, position: number): number {
+    const { position: start, bytes, endOffset } = this.#part;
+    for (let at = this.#position - position; at + RecordBatch.HEADER_BYTES <= view.byteLength;) {
+      const size = RecordBatch.LOG_OVERHEAD + view.getInt32(at + FIELD.batchLength);
+      const delta = view.getInt32(at + FIELD.lastOffsetDelta);
+      const isUsual =
+        view.getInt8(at + FIELD.magic) === 2 &&
+        getInt64(view, at + FIELD.baseOffset) === this.#nextOffset &&
+        view.getInt32(at + FIELD.partitionLeaderEpoch) === this.#epoch &&
+        delta >= 0 &&
+        this.#nextOffset + delta < endOffset &&
+        size >= RecordBatch.HEADER_BYTES &&
+        this.#position + size <= start + bytes;
+      if (!isUsual) break;
+      at += size;
+      this.#position += size;
+      this.#nextOffset += delta + 1;
+    }
+    return this.#position;
   }
 
   #contradiction(batch: RecordBatch): string | undefined {

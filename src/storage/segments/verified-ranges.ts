@@ -110,11 +110,15 @@ function batchProblem(
   batch: RecordBatch,
   position: number,
   { atLeast, isSure }: { readonly atLeast: number; readonly isSure: boolean },
-  { epochOf, endOffset, offsetAt }: SegmentPositions,
+  { epochOf, endOffset, size, offsetAt }: SegmentPositions,
 ): string | undefined {
   const { baseOffset, nextOffset } = batch;
   if (!batch.isValid()) return `the crc of the batch at offset ${baseOffset} does not match`;
-  const following = offsetAt(position + batch.sizeInBytes) ?? endOffset;
+  const next = batchAt(batch.buffer, batch.at + batch.sizeInBytes);
+  const end = position + batch.sizeInBytes;
+  // The next header is read from the file only if the bytes lack a valid one.
+  const following =
+    (next && frameProblem(next, size - end) === undefined ? next.baseOffset : offsetAt(end)) ?? endOffset;
   if (baseOffset < atLeast && (isSure || nextOffset !== following))
     return `offset ${baseOffset} follows ${atLeast - 1}`;
   if (nextOffset > Math.min(following, endOffset)) return `offset ${nextOffset - 1} precedes ${following}`;

@@ -1,4 +1,4 @@
-export { incrementSequence, RecordBatch, type TimestampType } from './batch.ts';
+export { FIELD, incrementSequence, RecordBatch, type TimestampType } from './batch.ts';
 export { BatchBuilder } from './batch-builder.ts';
 export {
   buildBatch,
