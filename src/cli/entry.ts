@@ -54,6 +54,9 @@ if (process.argv[2] === 'start' || process.argv[2] === 'run') {
  */
 setFlagsFromString('--no-parallel-scavenge');
 
+// Syncs and removals can occupy Node's four threads, and writes then wait for them. Node reads this at the pool's first use.
+if (process.argv[2] === 'start') process.env['UV_THREADPOOL_SIZE'] ??= '12';
+
 /** For commands that stream records: a larger young generation would keep their dead buffers longer, and save no time. */
 const keepYoungGenerationSmall = (): void => setFlagsFromString('--semi-space-growth-factor=1');
 
