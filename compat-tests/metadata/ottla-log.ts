@@ -1,5 +1,7 @@
 import { diskFileSystem, silentLogger, systemClock, systemRandom, ZERO_UUID } from '../../src/base/index.ts';
 import { ConfigResourceType, LocalCluster, SERVED_FEATURES, type MetadataImage } from '../../src/metadata/index.ts';
+import { listSnapshots } from '../../src/metadata/snapshot.ts';
+import { until } from '../../test/kit/until.ts';
 
 export const CLUSTER_ID = 'EQwzzqGbRfymgv3BSpszpw';
 export const DIRECTORY_ID = 'tzM7AAGGBF9n1V_pcJNrlA';
@@ -80,7 +82,7 @@ export async function writeOttlaLog(data: string): Promise<MetadataImage> {
   // With a limit of 1 byte between snapshots, the first change writes a snapshot.
   const second = await openOttla(data, new Map([...normal, ['metadata.log.max.record.bytes.between.snapshots', '1']]));
   await second.request('createTopics', { topics: [topic('late', 1)], timeoutMs: 1000, validateOnly: false });
-  await new Promise((resolve) => setImmediate(resolve));
+  await until(() => listSnapshots(diskFileSystem, `${data}/__cluster_metadata-0`).length > 0, 'a snapshot is written');
   const image = second.image();
   await second.close({ fence: true });
   return image;
