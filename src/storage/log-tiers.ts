@@ -71,6 +71,11 @@ export class LogTiers {
     return logStartOffset < baseOffset && !snapshots.offsets.includes(baseOffset);
   }
 
+  /** The offset after the last closed segment. */
+  get closedEndOffset(): number {
+    return this.#log.segments.active.baseOffset;
+  }
+
   /** The closed segments that have offsets from `from` on. */
   closedSegments(from: number): ClosedSegment[] {
     const { all } = this.#log.segments;

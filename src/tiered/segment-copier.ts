@@ -179,16 +179,15 @@ export class SegmentCopier {
     let verified: Buffer = buffer;
     const { networkClock } = this.#context;
     const pace = new TokenBucket(BURST_MS);
-    let isBehind = false;
     return {
       size: segment.sizeInBytes,
       read: async (target) => {
         for (let waitMs = this.#quota.excessMs(); waitMs > 0 && goesOn(); waitMs = this.#quota.excessMs())
           await sleep(networkClock, Math.min(waitMs, MAX_QUOTA_WAIT_MS));
-        isBehind ||= this.#slots.waiting > 0 || log.tiers.closedSegments(local.nextOffset).length > 0;
+        const isBehind = this.#slots.waiting > 0 || log.tiers.closedEndOffset > local.nextOffset;
         const pauseMs = isBehind ? 0 : pace.excessMs(UNHURRIED_BYTES_PER_SECOND, networkClock.elapsed());
         if (pauseMs > 0) await sleep(networkClock, pauseMs);
-        pace.take(target.length, UNHURRIED_BYTES_PER_SECOND, networkClock.elapsed());
+        if (!isBehind) pace.take(target.length, UNHURRIED_BYTES_PER_SECOND, networkClock.elapsed());
         this.#quota.add(target.length);
         for (let filled = 0; filled < target.length;) {
           const next = verified.length > 0 ? verified : (await scan.next(SCAN_BYTES))?.bytes;
