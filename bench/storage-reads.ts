@@ -1,5 +1,6 @@
 import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
 import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { systemRandom } from '../src/base/index.ts';
 import { isInPageCache, type PartitionLog } from '../src/storage/index.ts';
 import {
@@ -21,7 +22,7 @@ const SEGMENT_BYTES = 1024 * 1024;
 const FETCH_BYTES = 1024 * 1024;
 const SMALL_FETCH_BYTES = 64 * 1024;
 const READS = 400;
-const ROUNDS = 5;
+const ROUNDS = 9;
 
 /**
  * Measures a log of many small segments: opening, reads at both ends and replays, with cold and hot page cache, with and
@@ -57,19 +58,8 @@ export function reads({ segments }: Scale): Promise<Row[]> {
     });
 
     dropFromPageCache(folder);
-    const diskColdRate = plainRate(join(folder, 'large-0'));
-    await replay(log);
-    const hot = { log: [] as number[], plain: [] as number[] };
-    for (let round = 0; round < ROUNDS; round++) {
-      hot.plain.push(plainRate(join(folder, 'large-0')));
-      hot.log.push(await replay(log));
-    }
-    rows.push({
-      what: 'replay, hot',
-      unit: 'MB/s',
-      figure: median(hot.log),
-      reference: { what: 'pread, hot', figure: median(hot.plain) },
-    });
+    const diskColdRate = await plainRate(join(folder, 'large-0'));
+    rows.push(...(await hotRows('1 MiB', log, join(folder, 'large-0'))));
     makeCold();
     const coldRate = await replay(log);
     rows.push({
@@ -127,9 +117,29 @@ export function reads({ segments }: Scale): Promise<Row[]> {
         reference: { what: 'alone', figure: quantile(alone, 0.99) },
       });
     }
+    rows.push(...(await hotRows('1 GiB', openLog(directory, 'whole'), join(folder, 'whole-0'))));
     directory.close();
     return rows;
   });
+}
+
+/** The first replay verifies the checksums of a reopened log. */
+async function hotRows(segmentSize: string, log: PartitionLog, folder: string): Promise<Row[]> {
+  await plainRate(folder);
+  const first = await replay(log);
+  const rates = { log: [] as number[], plain: [] as number[], inTurns: [] as number[] };
+  for (let round = 0; round < ROUNDS; round++) {
+    rates.plain.push(await plainRate(folder));
+    rates.inTurns.push(await plainRate(folder, nextTurn));
+    rates.log.push(await replay(log));
+  }
+  const [what, unit, figure] = [`replay, hot, segments of ${segmentSize}`, 'MB/s', median(rates.log)];
+  const reference = { what: 'pread, hot', figure: median(rates.plain) };
+  return [
+    { what, unit, figure, reference },
+    { what, unit, figure, reference: { what: 'a pread in each turn', figure: median(rates.inTurns) } },
+    { what: 'the first replay after opening', unit, figure: first, reference },
+  ];
 }
 
 /** Open files and memory of this process. */
@@ -140,10 +150,13 @@ function resources(): { readonly files: number; readonly memoryMiB: number } {
 async function fill(folder: string, segments: number): Promise<void> {
   const directory = openDirectory(folder);
   const log = openLog(directory, 'large', { segmentBytes: SEGMENT_BYTES });
+  const whole = openLog(directory, 'whole');
   const make = batchMaker(16 * 1024);
   while (log.segmentCount < segments) {
-    for (let i = 0; i < 64; i++) append(log, make());
-    await untilWritten(log);
+    for (const each of [log, whole]) {
+      for (let i = 0; i < 64; i++) append(each, make());
+      await untilWritten(each);
+    }
   }
   append(openLog(directory, 'small'), make());
   directory.close();
@@ -173,7 +186,7 @@ async function replay(log: PartitionLog): Promise<number> {
       const read = await readFrom(log, from, FETCH_BYTES);
       bytes += read.bytes;
       from = read.next;
-      await new Promise((done) => setImmediate(done));
+      await nextTurn();
     }
   });
   return bytes / took / MB;
@@ -204,13 +217,16 @@ async function appendLatencies(log: PartitionLog, over: Promise<unknown>): Promi
 }
 
 /** Plain reads of the same bytes with the same read size, MB/s. */
-function plainRate(folder: string): number {
+async function plainRate(folder: string, afterRead?: () => Promise<void>): Promise<number> {
   const paths = readdirSync(folder).filter((name) => name.endsWith('.log'));
   const start = performance.now();
   let bytes = 0;
   for (const path of paths) {
     const file = openSync(join(folder, path), 'r');
-    for (let read = -1, at = 0; read !== 0; at += read) bytes += read = readSync(file, memory, 0, FETCH_BYTES, at);
+    for (let read = -1, at = 0; read !== 0; at += read) {
+      bytes += read = readSync(file, memory, 0, FETCH_BYTES, at);
+      if (afterRead !== undefined && read > 0) await afterRead();
+    }
     closeSync(file);
   }
   return bytes / ((performance.now() - start) / 1000) / MB;

@@ -120,11 +120,11 @@ describe('a log with thousands of segments', () => {
 });
 
 describe('the limit of open segments', () => {
-  const segment = (indexBytes: number) => ({ indexBytes, release: jest.fn() });
+  const segment = (indexBytes: number) => ({ indexBytes, release: jest.fn(), closeFile: jest.fn() });
 
   test('releases the least recently used ones when the indexes use too much memory', () => {
-    const open = new OpenSegments(100, 1000);
-    const [first, second, third] = [segment(400), segment(400), segment(400)];
+    const open = new OpenSegments(100, 100_000);
+    const [first, second, third] = [segment(40_000), segment(40_000), segment(40_000)];
     open.used(first);
     open.used(second);
     open.used(first);
@@ -132,9 +132,17 @@ describe('the limit of open segments', () => {
     expect([first, second, third].map(({ release }) => release.mock.calls.length)).toEqual([0, 1, 0]);
   });
 
+  test('closes the least recently used file, and keeps its indexes', () => {
+    const open = new OpenSegments(2, 100_000);
+    const [first, second, third] = [segment(1), segment(1), segment(1)];
+    for (const each of [first, second, first, third, second]) open.used(each);
+    expect([first, second, third].map(({ closeFile }) => closeFile.mock.calls.length)).toEqual([1, 1, 0]);
+    expect([first, second, third].map(({ release }) => release.mock.calls.length)).toEqual([0, 0, 0]);
+  });
+
   test('keeps a single segment above the limit until another one is used', () => {
-    const open = new OpenSegments(100, 1000);
-    const [large, small] = [segment(5000), segment(1)];
+    const open = new OpenSegments(100, 100_000);
+    const [large, small] = [segment(500_000), segment(1)];
     open.used(large);
     expect(large.release).not.toHaveBeenCalled();
     open.used(small);

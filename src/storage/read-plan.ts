@@ -147,6 +147,7 @@ function verifiedBytes(
   bytes: Buffer,
   position: number,
 ): number {
+  if (segment.verified.covers(position, position + bytes.length)) return bytes.length;
   const next = segments[floorSegment(segments, segment.baseOffset) + 1];
   return segment.verified.check(bytes, position, {
     endOffset: next?.baseOffset ?? logEndOffset,

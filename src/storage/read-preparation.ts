@@ -54,8 +54,8 @@ function plannableBytes(segment: Segment, offset: number, bytes: number): number
   const recent = segment.batches.recent.positionOf(offset, size);
   if (recent >= 0) return size - recent;
   if (size === 0) return 0;
-  // Its index was used together with its batches, so it is in the page cache too. Without the index, 0 is a lower bound.
-  if (segment.indexes.loadedOffsets === undefined && segment.isAllWarm) return offset === segment.baseOffset ? size : 0;
+  // Its index was used together with its batches, so it is in the page cache too. 0 is a lower bound.
+  if (segment.isAllWarm) return offset === segment.baseOffset ? size : 0;
   const places = headerPositions(segment, offset, bytes);
   return places?.every((place) => segment.isWarm(place, 1)) === true ? size - (places[0] as number) : undefined;
 }

@@ -208,8 +208,12 @@ export class Segment implements Releasable {
   }
 
   release(): void {
+    if (!this.#isActive) this.#indexesIfUsed?.release();
+    this.closeFile();
+  }
+
+  closeFile(): void {
     if (this.#isActive) return;
-    this.#indexesIfUsed?.release();
     this.batches.recent.clear(Infinity);
     this.#logIfUsed?.close();
   }
