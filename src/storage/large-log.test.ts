@@ -192,6 +192,16 @@ describe('reads of data outside of the page cache', () => {
     expect(log.planPreparation(from, maxBytes)).toBeUndefined();
   });
 
+  test('do not touch an index file that is already loaded', async () => {
+    const { fs, log } = coldLog();
+    await log.planPreparation(0, 1);
+    fs.forget();
+    const preparation = log.planPreparation(100, 1);
+    expect(preparation).toBeDefined();
+    await preparation;
+    expect([fs.looks, fs.opened]).toEqual([0, []]);
+  });
+
   test('are synchronous for recently written data, as at the end of the log', () => {
     const { kit, log } = coldLog();
     for (let i = 400; i < 800; i++) append(log, kit.batch([`${i} ${'x'.repeat(2000)}`]));

@@ -87,12 +87,13 @@ export class SegmentIndexes {
 
   /** Loads the offset index without blocking the event loop, unless it must be rebuilt. @throws FileError */
   async loadOffsetsLater(): Promise<void> {
+    if (this.#offsets !== undefined) return;
     const { fs, pageCache } = this.#context;
     const segment = this.#segment;
     const logBytes = segment.size;
     const indexPath = segment.path(SUFFIX.offsetIndex);
     const bytes = Buffer.allocUnsafe(fs.info(indexPath)?.size ?? 0);
-    if (this.#offsets !== undefined || bytes.length === 0) return;
+    if (bytes.length === 0) return;
     const file = fs.open(indexPath);
     let read: number;
     try {
