@@ -4,7 +4,9 @@
  * and without uploads. Needs the disk space of both tiers in the folder for temporary files. Prints a table.
  *
  *   node --import tsx bench/tiered.ts [--remote-gb 20] [--local-gb 1] [--segment-mb 256] [--delay-ms 50] [--seconds 60]
- *     [--produce-mb 20] [--only s3|folder|latency]
+ *     [--produce-mb 20] [--only s3|folder|latency] [--rounds 2] [--store-apart]
+ *
+ * With --store-apart, MinIO takes neither the broker's disk nor its processor, as on another machine. Its data must fit into memory.
  */
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
@@ -28,6 +30,8 @@ const { values } = parseArgs({
     seconds: { type: 'string', default: '60' },
     'produce-mb': { type: 'string', default: '20' },
     only: { type: 'string', default: 's3,folder,latency' },
+    rounds: { type: 'string', default: '2' },
+    'store-apart': { type: 'boolean', default: false },
   },
 });
 const sizes = {
@@ -35,6 +39,9 @@ const sizes = {
   localBytes: Math.round(Number(values['local-gb']) * 1e9),
   segmentBytes: Math.round(Number(values['segment-mb']) * 1e6),
 };
+
+/** More frequent tasks would raise the latency without uploads. */
+const EACH_SECOND = { 'remote.log.manager.task.interval.ms': '1000', 'log.retention.check.interval.ms': '1000' };
 
 const row = (...cells: readonly string[]): void => console.log(`| ${cells.join(' | ')} |`);
 
@@ -106,7 +113,7 @@ async function fromS3(minio: Minio): Promise<void> {
  */
 async function latency(minio: Minio): Promise<void> {
   const start = async (prefix: string): Promise<{ broker: Broker; topic: TieredTopic }> => {
-    const broker = await Broker.start('ottla', { ...QUICK, 'ottla.remote.storage': `s3://${BUCKET}/${prefix}` });
+    const broker = await Broker.start('ottla', { ...QUICK, ...EACH_SECOND, 'ottla.remote.storage': `s3://${BUCKET}/${prefix}` });
     return { broker, topic: await new TieredTopic(broker.port).create(sizes.segmentBytes) };
   };
   const [own, other] = [await start('latency'), await start('other')];
@@ -115,7 +122,7 @@ async function latency(minio: Minio): Promise<void> {
   const p99 = async (broker: Broker, name: string, seconds = Number(values.seconds)): Promise<number> =>
     (await produceSteadily(broker, name, Number(values['produce-mb']) * 1e6, seconds))['p99 ms'];
   await Promise.all([p99(own.broker, 'local', 5), p99(other.broker, TOPIC, 5)]);
-  for (const round of [1, 2]) {
+  for (let round = 1; round <= Number(values.rounds); round++) {
     const without = await p99(own.broker, 'local');
     const what = `p99 of a producer at ${values['produce-mb']} MB/s, round ${round}`;
     compare(`${what}, with uploads`, 'ms', await p99(own.broker, TOPIC), without, 'without uploads');
@@ -150,7 +157,7 @@ row('', 'Ottla', 'compared with', 'ratio');
 row('---', '--:', '--:', '--:');
 for (const [name, measure] of Object.entries({ s3: fromS3, latency })) {
   if (!values.only.includes(name)) continue;
-  const minio = await Minio.start();
+  const minio = await Minio.start(values['store-apart']);
   await measure(minio);
   await minio.stop();
 }

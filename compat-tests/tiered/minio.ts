@@ -42,15 +42,16 @@ export class Minio {
     this.#folder = folder;
   }
 
-  static async start(): Promise<Minio> {
-    const command = await minioProgram();
+  /** @param isApart as if on another machine: it keeps its data in memory, and gets only idle processors. Needs Linux. */
+  static async start(isApart = false): Promise<Minio> {
+    const [command = '', ...before] = [...(isApart ? ['chrt', '--idle', '0'] : []), await minioProgram()];
     const port = await freePort();
     confineSdk(`http://127.0.0.1:${port}`);
-    const folder = mkdtempSync(join(tmpdir(), 'ottla-minio-'));
+    const folder = mkdtempSync(join(isApart ? '/dev/shm' : tmpdir(), 'ottla-minio-'));
     process.on('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));
     const program = new Program('minio', {
       command,
-      args: ['server', join(folder, 'data'), '--address', `127.0.0.1:${port}`, '--certs-dir', join(folder, 'certs')],
+      args: [...before, 'server', join(folder, 'data'), '--address', `127.0.0.1:${port}`, '--certs-dir', join(folder, 'certs')],
       env: {
         ...{ MINIO_ROOT_USER: KEYS.accessKeyId, MINIO_ROOT_PASSWORD: KEYS.secretAccessKey },
         ...{ MINIO_UPDATE: 'off', MINIO_BROWSER: 'off', MINIO_CALLHOME_ENABLE: 'off' },
