@@ -33,6 +33,11 @@ export class CachedScript {
     this.#isCacheSettled = this.#script.cachedDataRejected === false;
   }
 
+  /** Whether `keepCache` has nothing to do. */
+  get isCacheSettled(): boolean {
+    return this.#isCacheSettled;
+  }
+
   /** Returns the value of the script. Without a context, it runs in Node's main realm. */
   run(context?: Context): unknown {
     return context === undefined ? this.#script.runInThisContext() : this.#script.runInContext(context);

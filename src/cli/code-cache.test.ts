@@ -49,6 +49,17 @@ test('a script that ends at once writes no cache', () => {
   expect(existsSync(join(folder, CACHE))).toBe(false);
 });
 
+test('V8 accepts a cache although flags change for good after it is written', () => {
+  const code = `import { setFlagsFromString } from 'node:v8';
+    import { runCached } from ${JSON.stringify(compiled)};
+    runCached(${JSON.stringify(folder)}, {
+      onSettled: () => (setFlagsFromString('--no-lazy-feedback-allocation'), console.log('settled')),
+    });`;
+  writeFileSync(join(folder, SCRIPT), `(function () { console.log('runs'); setTimeout(() => {}, 1500); })`);
+  const output = (): string => spawnSync(process.execPath, ['--input-type=module', '-e', code]).stdout.toString();
+  expect([output(), output()]).toEqual(['runs\nsettled\n', 'settled\nruns\n']);
+});
+
 test('a damaged cache is ignored, and replaced', () => {
   writeFileSync(join(folder, CACHE), Buffer.alloc(1000, 7));
   expect(run(script, 1_500)).toBe(expected);

@@ -23,10 +23,13 @@ export interface RunOptions {
   readonly withTestBroker?: boolean;
   /** Called before the command runs, when V8's flags can be changed again. */
   readonly onLoaded?: () => void;
+  /** Called when no cache remains to be written, so that V8's flags can be changed permanently. */
+  readonly onSettled?: () => void;
 }
 
 /** Runs the command in `folder` with V8's code cache. If there is no valid cache, it is written a little later. */
-export function runCached(folder: string, { withTestBroker = false, onLoaded }: RunOptions = {}): void {
+export function runCached(folder: string, options: RunOptions = {}): void {
+  const { withTestBroker = false, onLoaded, onSettled } = options;
   const path = join(folder, SCRIPT);
   const brokerPath = join(folder, TEST_BROKER);
   const command = new CachedScript(readBundle(path), path, join(folder, CACHE));
@@ -34,11 +37,14 @@ export function runCached(folder: string, { withTestBroker = false, onLoaded }: 
     ? new CachedScript(moduleScript(readBundle(brokerPath)), brokerPath, join(folder, TEST_BROKER_CACHE))
     : undefined;
   onLoaded?.();
+  const unsettled = [command, ...(testBroker ? [testBroker] : [])].filter((script) => !script.isCacheSettled);
+  if (unsettled.length === 0) onSettled?.();
   // After `onLoaded`, so that flags which it sets for a shorter time are restored when a cache is written.
-  systemClock.after(KEEP_AFTER_MS, () => {
-    command.keepCache();
-    testBroker?.keepCache();
-  });
+  else
+    systemClock.after(KEEP_AFTER_MS, () => {
+      for (const script of unsettled) script.keepCache();
+      onSettled?.();
+    });
   const program = command.run() as (
     require: NodeJS.Require,
     url: string,

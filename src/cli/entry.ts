@@ -65,6 +65,12 @@ function setFlagsOfStart(): void {
   systemClock.after(START_MS, () => flags.afterwards.forEach(setFlagsFromString));
 }
 
+/**
+ * V8 uses inline caches in a function only after about eight calls. A process that starts a broker for each test calls most
+ * functions once for each, and its second to eighth broker take a quarter less time without that delay.
+ */
+const cacheFromFirstCall = (): void => setFlagsFromString('--no-lazy-feedback-allocation');
+
 // The first process of a container ignores each signal for which it has no handler.
 if (process.pid === 1)
   for (const [signal, code] of [
@@ -82,4 +88,5 @@ else
   runCached(fileURLToPath(new URL('.', import.meta.url)), {
     withTestBroker: needsTestBroker(),
     onLoaded: setFlagsOfStart,
+    ...(hasFlag('--on-request') && { onSettled: cacheFromFirstCall }),
   });

@@ -46,12 +46,12 @@ export async function missingApis(
 ): Promise<readonly string[]> {
   const { release } = readImitation(given).settings;
   const software = { clientSoftwareName: 'ottla', clientSoftwareVersion: 'broker' };
-  const { apiKeys: served } = await request(ApiVersions, software);
+  const served = new Map((await request(ApiVersions, software)).apiKeys.map((each) => [each.apiKey, each]));
   const { versions } = release === undefined ? latestRelease(LATEST_RELEASE) : await loadRelease(release);
   return [...versions].flatMap(([apiKey, [lowest, highest]]) => {
     const api = apis.get(apiKey);
     if (api === undefined || OPTIONAL.has(apiKey)) return [];
-    const { minVersion = Infinity, maxVersion = -1 } = served.find((each) => each.apiKey === apiKey) ?? {};
+    const { minVersion = Infinity, maxVersion = -1 } = served.get(apiKey) ?? {};
     // Produce is advertised from version 0, but served only from the first version of its messages.
     const first = Math.max(minVersion, api.request.versions[0]);
     const gaps = [

@@ -20,12 +20,12 @@ export interface ControlAppOptions {
   readonly logger?: Logger;
   /** Gets the forks, so that the caller can stop them. */
   readonly brokers?: Brokers;
-  /** Takes the warnings about the test that no response has carried yet. */
-  readonly takeWarnings?: () => readonly string[];
+  /** The warnings about the test that no response has carried yet. */
+  readonly pendingWarnings?: Set<string>;
 }
 
 export function controlApp(broker: Subject, options: ControlAppOptions = {}): Hono {
-  const { token, logger = silentLogger, takeWarnings = () => [], brokers = new Brokers(broker) } = options;
+  const { token, logger = silentLogger, pendingWarnings = new Set<string>(), brokers = new Brokers(broker) } = options;
   const known: KnownObjects = {
     brokers,
     snapshots: new Ids('snapshot'),
@@ -34,26 +34,31 @@ export function controlApp(broker: Subject, options: ControlAppOptions = {}): Ho
   };
   const app = new Hono();
   app.use(async ({ req }, next) => refusalOf(req.raw, token) ?? next());
-  app.get('/', ({ json, req }) => json(overviewOf(known.brokers.find(req.query('broker') ?? MAIN_BROKER))));
+  app.get('/', ({ json, req }) =>
+    json(overviewOf(known.brokers.find(req.query('broker') ?? MAIN_BROKER), pendingWarnings.size > 0)),
+  );
   app.get('/openapi.json', ({ json }) => json(openApi({ hasToken: token !== undefined })));
-  for (const [name, operation] of Object.entries(operations)) {
-    app.post(`/${name}`, async ({ req }) => {
-      const read = await readRequest(req.raw, name, operation);
-      if (!('parameters' in read)) return read;
-      const { broker: id = MAIN_BROKER, ...parameters } = read.parameters as { readonly broker?: string | number };
-      for (const warning of read.warnings) logger.warn(`the control API: ${warning}`);
-      const warned = (): object => {
-        const warnings = [...new Set([...read.warnings, ...takeWarnings()])];
-        return warnings.length > 0 ? { warnings } : {};
-      };
-      try {
-        const result = (await operation.run(known.brokers.find(String(id)), parameters, known)) as object | undefined;
-        return jsonResponse({ ...result, ...warned() });
-      } catch (error) {
-        return failureOf(error as Error, warned());
-      }
-    });
-  }
+  // One route, because each test starts a broker, and the router would take milliseconds to compile one for each operation.
+  app.post('*', async (context) => {
+    const name = context.req.path.slice(1);
+    const operation = Object.hasOwn(operations, name) ? operations[name] : undefined;
+    if (operation === undefined) return context.notFound();
+    const read = await readRequest(context.req.raw, name, operation);
+    if (!('parameters' in read)) return read;
+    const { broker: id = MAIN_BROKER, ...parameters } = read.parameters as { readonly broker?: string | number };
+    for (const warning of read.warnings) logger.warn(`the control API: ${warning}`);
+    const warned = (): object => {
+      const warnings = [...new Set([...read.warnings, ...pendingWarnings])];
+      pendingWarnings.clear();
+      return warnings.length > 0 ? { warnings } : {};
+    };
+    try {
+      const result = (await operation.run(known.brokers.find(String(id)), parameters, known)) as object | undefined;
+      return jsonResponse({ ...result, ...warned() });
+    } catch (error) {
+      return failureOf(error as Error, warned());
+    }
+  });
   app.notFound(() => failure('notFound', 'see /openapi.json'));
   app.onError((error) => failureOf(error));
   return app;

@@ -27,22 +27,20 @@ import { turbulenceOperations } from './turbulence-operations.ts';
 
 /** The response to `GET /`. */
 export const overview = object(
-  { bootstrapServers: text, addresses: listOf(text), clusterId: text, missing: listOf(text) },
+  { bootstrapServers: text, addresses: listOf(text), clusterId: text, missing: listOf(text), hasWarnings: boolean },
   { schemaRegistryUrl: text },
 );
 
-export function overviewOf({
-  bootstrapServers,
-  addresses,
-  clusterId,
-  missing,
-  schemaRegistryUrl,
-}: Subject): TypeOf<typeof overview> {
+export function overviewOf(
+  { bootstrapServers, addresses, clusterId, missing, schemaRegistryUrl }: Subject,
+  hasWarnings: boolean,
+): TypeOf<typeof overview> {
   return {
     bootstrapServers,
     addresses,
     clusterId,
     missing,
+    hasWarnings,
     ...(schemaRegistryUrl !== undefined && { schemaRegistryUrl }),
   };
 }

@@ -26,13 +26,13 @@ export async function startControlled(
   { token, ...listener }: ControlEndpoint,
   files: readonly string[],
 ): Promise<RunningBrokers> {
-  const takeWarnings = keepWarnings(settings.logger, settings.notes ?? []);
+  const pendingWarnings = keepWarnings(settings.logger, settings.notes ?? []);
   const initialFaults = settings.faultsFile === undefined ? undefined : readFaults(settings.faultsFile);
   const kit = await Kit.start({ ...settings, initialFaults }, files.map(readContents));
   const { nodes } = kit;
   const controlled = nodes.isCluster ? testCluster(kit) : testBroker(kit);
   const brokers = new Brokers(controlled);
-  const options = { token, logger: settings.logger, takeWarnings, brokers };
+  const options = { token, logger: settings.logger, pendingWarnings, brokers };
   const http = new HttpListener({
     name: 'the control API',
     listener,

@@ -7,15 +7,11 @@ const MAX_PENDING = 100;
 
 const mailboxes = new WeakMap<Logger, Set<string>>();
 
-/** Keeps the warnings for this logger, because a test in another process does not read the log. Returns a function that takes them. */
-export function keepWarnings(logger: Logger, first: readonly string[]): () => string[] {
+/** Keeps the warnings for this logger, because a test in another process does not read the log. The caller removes those it has passed on. */
+export function keepWarnings(logger: Logger, first: readonly string[]): Set<string> {
   const pending = new Set(first);
   mailboxes.set(logger, pending);
-  return () => {
-    const taken = [...pending];
-    pending.clear();
-    return taken;
-  };
+  return pending;
 }
 
 /** Warns the author of a test, even if the broker logs nothing. */

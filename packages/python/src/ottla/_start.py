@@ -70,7 +70,8 @@ def start(
     process = Process([*words, *flags], is_secure=security)
     try:
         broker = Broker(process, Control(process.control_port))
-        broker.report_warnings()
+        if broker._has_warnings_of_start:
+            broker.report_warnings()
     except BaseException:
         process.stop()
         raise

@@ -102,6 +102,13 @@ public final class Ottla implements AutoCloseable {
         return process.output();
     }
 
+    void logWarningsOfStart() {
+        // An older executable does not say it.
+        if (overview.getBoolean("hasWarnings", true)) {
+            warnings();
+        }
+    }
+
     /** All that the broker has said about probable mistakes of the test. The logger {@code ottla} gets them too. */
     public List<String> warnings() {
         try {

@@ -121,7 +121,7 @@ public final class OttlaBuilder {
         BrokerProcess process = BrokerProcess.start(words, isSecure);
         try {
             Ottla ottla = new Ottla(process, new Control(process.controlUrl()));
-            ottla.warnings();
+            ottla.logWarningsOfStart();
             return ottla;
         } catch (RuntimeException error) {
             process.stop();
