@@ -2,7 +2,7 @@ import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { systemClock } from './clock.ts';
 import { lockDirectory } from './directory-lock.ts';
-import { FileError, type File, type FileInfo, type FileSystem } from './file-system.ts';
+import { FileError, type File, type FileInfo, type FileSystem, type OpenOptions } from './file-system.ts';
 import { Writeback } from './writeback.ts';
 
 function attempt<T>(operation: string, path: string, action: () => T): T {
@@ -12,6 +12,19 @@ function attempt<T>(operation: string, path: string, action: () => T): T {
     throw asFileError(operation, path, cause);
   }
 }
+
+/** Calls a function of Node with a callback. Its promises would open files as objects, and load further modules. */
+function attemptLater<T = void>(
+  operation: string,
+  path: string,
+  action: (callback: (cause: Error | null, value: T) => void) => void,
+): Promise<T> {
+  return new Promise((done, failed) =>
+    action((cause, value) => (cause === null ? done(value) : failed(asFileError(operation, path, cause)))),
+  );
+}
+
+const unlessCode = (code: string) => (error: FileError) => (error.code === code ? undefined : Promise.reject(error));
 
 function asFileError(operation: string, path: string, cause: unknown): FileError {
   const code = (cause as NodeJS.ErrnoException).code ?? 'EUNKNOWN';
@@ -73,10 +86,8 @@ class DiskFile implements File {
     writing.set(identity, (writing.get(identity) ?? 0) + 1);
     try {
       for (let at = 0; at < source.length;) {
-        at += await new Promise<number>((done, failed) =>
-          fs.write(this.#fd, source, at, source.length - at, position + at, (cause, bytes) =>
-            cause === null ? done(bytes) : failed(asFileError('write', this.path, cause)),
-          ),
+        at += await attemptLater<number>('write', this.path, (done) =>
+          fs.write(this.#fd, source, at, source.length - at, position + at, done),
         );
       }
     } finally {
@@ -110,10 +121,8 @@ class DiskFile implements File {
   async readLater(target: Uint8Array, position: number): Promise<number> {
     let filled = 0;
     while (filled < target.length) {
-      const step = await new Promise<number>((done, failed) =>
-        fs.read(this.#fd, target, filled, target.length - filled, position + filled, (cause, bytes) =>
-          cause === null ? done(bytes) : failed(asFileError('read', this.path, cause)),
-        ),
+      const step = await attemptLater<number>('read', this.path, (done) =>
+        fs.read(this.#fd, target, filled, target.length - filled, position + filled, done),
       );
       if (step === 0) break;
       filled += step;
@@ -132,9 +141,7 @@ class DiskFile implements File {
   }
 
   syncLater(): Promise<void> {
-    return new Promise((done, failed) =>
-      fs.fdatasync(this.#fd, (cause) => (cause === null ? done() : failed(asFileError('sync', this.path, cause)))),
-    );
+    return attemptLater('sync', this.path, (done) => fs.fdatasync(this.#fd, done));
   }
 
   close(): void {
@@ -142,6 +149,10 @@ class DiskFile implements File {
       if (fs.fstatSync(this.#fd).nlink === 0) closeLater(this.#fd);
       else fs.closeSync(this.#fd);
     });
+  }
+
+  closeLater(): Promise<void> {
+    return attemptLater('close', this.path, (done) => fs.close(this.#fd, done));
   }
 }
 
@@ -234,16 +245,35 @@ function syncLater(fd: number, path: string): Promise<void> {
   );
 }
 
+const flagsOf = ({ create, isReadOnly }: OpenOptions = {}): number =>
+  (isReadOnly === true ? fs.constants.O_RDONLY : fs.constants.O_RDWR) | (create === true ? fs.constants.O_CREAT : 0);
+
+function infoOf(stat: fs.Stats | undefined): FileInfo | undefined {
+  if (stat === undefined) return undefined;
+  // Some file systems have no time of creation, and some give other inode numbers after a mount.
+  const identity = String(stat.birthtimeMs || stat.ino);
+  return {
+    size: stat.size,
+    modifiedMs: stat.mtimeMs,
+    createdMs: stat.birthtimeMs,
+    identity,
+    device: stat.dev,
+    isDirectory: stat.isDirectory(),
+  };
+}
+
 export const diskFileSystem: FileSystem = {
   isWritingBack: () => writeback.isActive(),
-  open(path, options = {}) {
-    const access = options.isReadOnly === true ? fs.constants.O_RDONLY : fs.constants.O_RDWR;
-    const flags = access | (options.create === true ? fs.constants.O_CREAT : 0);
-    return new DiskFile(
+  open: (path, options) =>
+    new DiskFile(
       path,
-      attempt('open', path, () => fs.openSync(path, flags, 0o644)),
-    );
-  },
+      attempt('open', path, () => fs.openSync(path, flagsOf(options), 0o644)),
+    ),
+  openLater: async (path, options) =>
+    new DiskFile(
+      path,
+      await attemptLater<number>('open', path, (done) => fs.open(path, flagsOf(options), 0o644, done)),
+    ),
   readFile: (path) => attempt('read', path, () => fs.readFileSync(path)),
   replaceFile(path, content) {
     attempt('write', path, () => {
@@ -254,24 +284,17 @@ export const diskFileSystem: FileSystem = {
     this.syncDirectory(dirname(path));
   },
   list: (path) => attempt('list', path, () => fs.readdirSync(path).sort()),
-  info(path): FileInfo | undefined {
-    const stat = attempt('stat', path, () => fs.statSync(path, { throwIfNoEntry: false }));
-    if (stat === undefined) return undefined;
-    // Some file systems have no time of creation, and some give other inode numbers after a mount.
-    const identity = String(stat.birthtimeMs || stat.ino);
-    return {
-      size: stat.size,
-      modifiedMs: stat.mtimeMs,
-      createdMs: stat.birthtimeMs,
-      identity,
-      device: stat.dev,
-      isDirectory: stat.isDirectory(),
-    };
-  },
+  listLater: async (path) => (await attemptLater<string[]>('list', path, (done) => fs.readdir(path, done))).sort(),
+  info: (path) => infoOf(attempt('stat', path, () => fs.statSync(path, { throwIfNoEntry: false }))),
+  infoLater: async (path) =>
+    infoOf(await attemptLater<fs.Stats>('stat', path, (done) => fs.stat(path, done)).catch(unlessCode('ENOENT'))),
   setModified: (path, modifiedMs) =>
     attempt('set time of', path, () => fs.utimesSync(path, modifiedMs / 1000, modifiedMs / 1000)),
   makeDirectory: (path) => void attempt('make directory', path, () => makeDirectories(path)),
+  makeDirectoryLater: (path) =>
+    attemptLater('make directory', path, (done) => fs.mkdir(path, done)).catch(unlessCode('EEXIST')),
   rename: (from, to) => attempt('rename', from, () => freeingLater(to, () => fs.renameSync(from, to))),
+  renameLater: (from, to) => attemptLater('rename', from, (done) => fs.rename(from, to, done)),
   remove: (path) => attempt('remove', path, () => freeingLater(path, () => fs.rmSync(path, { force: true }))),
   removeTree: (path) => attempt('remove', path, () => fs.rmSync(path, { force: true, recursive: true })),
   removeLater(path) {

@@ -47,6 +47,13 @@ export interface File {
   /** The same without blocking the event loop. */
   syncLater(): Promise<void>;
   close(): void;
+  /** The same without blocking the event loop. */
+  closeLater(): Promise<void>;
+}
+
+export interface OpenOptions {
+  readonly create?: boolean;
+  readonly isReadOnly?: boolean;
 }
 
 export interface FileInfo {
@@ -69,7 +76,10 @@ export interface DirectoryLock {
   release(): void;
 }
 
-/** The only access to disks. Paths are absolute or relative to the working directory. Every method throws FileError. */
+/**
+ * The only access to disks. Paths are absolute or relative to the working directory. Every method throws (or rejects with) FileError.
+ * A method whose name ends in `Later` does not block the event loop.
+ */
 export interface FileSystem {
   /**
    * Whether the operating system is writing its page cache to disks. Meanwhile, a write to a file can
@@ -77,19 +87,25 @@ export interface FileSystem {
    */
   isWritingBack(): boolean | undefined;
   /** Opens a file for reading and writing; `isReadOnly` needs no right to write. Without `create`, a missing file is ENOENT. */
-  open(path: string, options?: { readonly create?: boolean; readonly isReadOnly?: boolean }): File;
+  open(path: string, options?: OpenOptions): File;
+  openLater(path: string, options?: OpenOptions): Promise<File>;
   readFile(path: string): Buffer;
   /** Replaces the whole file atomically and syncs it: after a crash it has either the old or the new content. */
   replaceFile(path: string, content: Uint8Array | string): void;
   /** The sorted names of the directory entries. */
   list(path: string): string[];
+  listLater(path: string): Promise<string[]>;
   /** Undefined if `path` does not exist. */
   info(path: string): FileInfo | undefined;
+  infoLater(path: string): Promise<FileInfo | undefined>;
   /** Sets the modification time, ms since the epoch. */
   setModified(path: string, modifiedMs: number): void;
   /** Creates the directory and its parents if they are missing. */
   makeDirectory(path: string): void;
+  /** Creates the directory if it is missing. Its parent must exist. */
+  makeDirectoryLater(path: string): Promise<void>;
   rename(from: string, to: string): void;
+  renameLater(from: string, to: string): Promise<void>;
   /** Removes a file if it exists. */
   remove(path: string): void;
   /** Removes a directory with its content if it exists. */

@@ -19,13 +19,18 @@ export function measuredFileSystem(fs: FileSystem, clock: Clock, figures: FileSy
   return {
     isWritingBack: () => fs.isWritingBack(),
     open: (path, options) => new MeasuredFile(fs.open(path, options), clock, figures),
+    openLater: async (path, options) => new MeasuredFile(await fs.openLater(path, options), clock, figures),
     readFile: (path) => fs.readFile(path),
     replaceFile: (path, content) => fs.replaceFile(path, content),
     list: (path) => fs.list(path),
+    listLater: (path) => fs.listLater(path),
     info: (path): FileInfo | undefined => fs.info(path),
+    infoLater: (path) => fs.infoLater(path),
     setModified: (path, modifiedMs) => fs.setModified(path, modifiedMs),
     makeDirectory: (path) => fs.makeDirectory(path),
+    makeDirectoryLater: (path) => fs.makeDirectoryLater(path),
     rename: (from, to) => fs.rename(from, to),
+    renameLater: (from, to) => fs.renameLater(from, to),
     remove: (path) => fs.remove(path),
     removeTree: (path) => fs.removeTree(path),
     removeLater: (path) => fs.removeLater(path),
@@ -99,5 +104,9 @@ class MeasuredFile implements File {
 
   close(): void {
     this.#file.close();
+  }
+
+  closeLater(): Promise<void> {
+    return this.#file.closeLater();
   }
 }

@@ -1,5 +1,12 @@
 import { basename, dirname, normalize } from 'node:path';
-import { FileError, type DirectoryLock, type File, type FileInfo, type FileSystem } from './file-system.ts';
+import {
+  FileError,
+  type DirectoryLock,
+  type File,
+  type FileInfo,
+  type FileSystem,
+  type OpenOptions,
+} from './file-system.ts';
 import { systemClock, type Clock } from './clock.ts';
 import { DirectoryNode, FileNode, type MemoryNode } from './memory-nodes.ts';
 import type { SeededRandom } from './random.ts';
@@ -71,7 +78,7 @@ export class MemoryFileSystem implements FileSystem {
     return node instanceof FileNode ? node : undefined;
   }
 
-  open(path: string, options: { readonly create?: boolean } = {}): File {
+  open(path: string, options: OpenOptions = {}): File {
     this.fault?.('open', path);
     let node = this.#file(path);
     if (node === undefined) {
@@ -84,12 +91,17 @@ export class MemoryFileSystem implements FileSystem {
     return this.#handle(path, node);
   }
 
+  async openLater(path: string, options?: OpenOptions): Promise<File> {
+    return this.open(path, options);
+  }
+
   #handle(path: string, node: FileNode): File {
     let closed = false;
     const use = (): FileNode => {
       if (closed) throw new FileError('EBADF', 'use', path);
       return node;
     };
+    const close = (): void => void (closed = true);
     const read = (target: Uint8Array, position: number): number => {
       use();
       this.fault?.('read', path);
@@ -130,9 +142,8 @@ export class MemoryFileSystem implements FileSystem {
       },
       sync: () => void this.#sync(use(), path, true),
       syncLater: async () => this.#sync(use(), path, false),
-      close: () => {
-        closed = true;
-      },
+      close,
+      closeLater: async () => close(),
     };
   }
 
@@ -161,10 +172,18 @@ export class MemoryFileSystem implements FileSystem {
     return [...directory.entries.keys()].sort();
   }
 
+  async listLater(path: string): Promise<string[]> {
+    return this.list(path);
+  }
+
   info(path: string): FileInfo | undefined {
     const node = this.#find(path);
     if (node instanceof DirectoryNode) return { size: 0, modifiedMs: this.#clock.now(), isDirectory: true };
     return node && { size: node.live.size, modifiedMs: node.modifiedMs, isDirectory: false };
+  }
+
+  async infoLater(path: string): Promise<FileInfo | undefined> {
+    return this.info(path);
   }
 
   setModified(path: string, modifiedMs: number): void {
@@ -182,6 +201,11 @@ export class MemoryFileSystem implements FileSystem {
     this.#directory(dirname(path))?.change([[basename(path), new DirectoryNode(this.#simulateCrashes)]]);
   }
 
+  async makeDirectoryLater(path: string): Promise<void> {
+    if (this.#directory(dirname(path)) === undefined) throw new FileError('ENOENT', 'make directory', path);
+    this.makeDirectory(path);
+  }
+
   rename(from: string, to: string): void {
     this.fault?.('rename', from);
     const node = this.#find(from);
@@ -197,6 +221,10 @@ export class MemoryFileSystem implements FileSystem {
       source.change([[basename(from), undefined]]);
       target.change([[basename(to), node]]);
     }
+  }
+
+  async renameLater(from: string, to: string): Promise<void> {
+    this.rename(from, to);
   }
 
   remove(path: string): void {

@@ -2,9 +2,11 @@ import { createHash } from 'node:crypto';
 import { dirname, join, resolve } from 'node:path';
 import {
   assert,
+  FileError,
   isError,
   isFileError,
   nextTurn,
+  readFileIfThere,
   sleep,
   type Clock,
   type DirectoryLock,
@@ -13,6 +15,7 @@ import {
   type Random,
 } from '../base/index.ts';
 import { holds, versionOf } from './content-version.ts';
+import { FolderFiles, type OpenFile } from './folder-files.ts';
 import {
   absent,
   conflict,
@@ -30,6 +33,7 @@ import {
   type Outcome,
   type PutCondition,
   type StoredObject,
+  type StoreFailure,
 } from './object-store.ts';
 
 export interface StoreEnvironment {
@@ -70,6 +74,7 @@ export class FolderStore implements ObjectStore {
   readonly #root: string;
   readonly #uploads: string;
   readonly #fs: FileSystem;
+  readonly #files: FolderFiles;
   readonly #clock: Clock;
   readonly #random: Random;
   /** Once the folder has been seen, its absence means a lost mount, and a new one would be on the wrong disk. */
@@ -81,6 +86,7 @@ export class FolderStore implements ObjectStore {
     this.name = `the folder ${this.#root}`;
     this.#uploads = join(this.#root, UPLOADS);
     this.#fs = fs;
+    this.#files = new FolderFiles(fs);
     this.#clock = clock;
     this.#random = random;
   }
@@ -95,30 +101,27 @@ export class FolderStore implements ObjectStore {
   }
 
   get(key: string): Promise<Outcome<StoredObject>> {
-    return this.#attempt(() => {
-      const bytes = this.#content(key);
+    return this.#attempt(async () => {
+      const bytes = await this.#files.reading(this.#path(key), contentOf);
       return bytes === undefined ? absent(this.name, key) : success({ bytes, version: versionOf(bytes) });
     });
   }
 
   read(key: string, position: number, targets: readonly Buffer[]): Promise<Outcome> {
     return this.#attempt(async () => {
-      if (this.#info(key) === undefined) return absent(this.name, key);
-      const file = this.#fs.open(this.#path(key));
-      try {
+      const outcome = await this.#files.reading(this.#path(key), async (file) => {
         let at = position;
         for (const target of targets) at += await file.readLater(target, at);
         const end = position + totalBytes(targets);
         return at === end ? DONE : tooShort(this.name, key, end);
-      } finally {
-        file.close();
-      }
+      });
+      return outcome ?? absent(this.name, key);
     });
   }
 
   head(key: string): Promise<Outcome<ObjectInfo>> {
-    return this.#attempt(() => {
-      const info = this.#info(key);
+    return this.#attempt(async () => {
+      const info = await this.#info(key);
       return info === undefined ? absent(this.name, key) : success(info);
     });
   }
@@ -126,10 +129,10 @@ export class FolderStore implements ObjectStore {
   async *list(prefix: string, after = ''): AsyncIterable<Outcome<readonly ObjectInfo[]>> {
     const objects = this.#walk(prefix.slice(0, prefix.lastIndexOf('/') + 1), prefix);
     for (let hasEnded = false; ;) {
-      const page = await this.#attempt(() => {
+      const page = await this.#attempt(async () => {
         const found: ObjectInfo[] = [];
         for (let steps = 0; steps < PAGE_OBJECTS && !hasEnded; steps++) {
-          const { done = false, value } = objects.next();
+          const { done = false, value } = await objects.next();
           if (value !== undefined && value.key > after) found.push(value);
           hasEnded = done;
         }
@@ -144,9 +147,9 @@ export class FolderStore implements ObjectStore {
   delete(key: string): Promise<Outcome> {
     return this.#attempt(async () => {
       const path = this.#path(key);
-      if (this.#info(key) === undefined) return DONE;
-      await this.#fs.removeLater(path);
-      await this.#fs.syncDirectoryLater(dirname(path));
+      if ((await this.#info(key)) === undefined) return DONE;
+      await this.#files.remove(path);
+      await this.#files.syncDirectory(dirname(path));
       return DONE;
     });
   }
@@ -154,8 +157,8 @@ export class FolderStore implements ObjectStore {
   abortUploads(key: string): Promise<Outcome> {
     return this.#attempt(async () => {
       const start = uploadName(key);
-      for (const name of this.#names(this.#uploads))
-        if (name.startsWith(start)) await this.#fs.removeLater(join(this.#uploads, name));
+      for (const name of await this.#files.names(this.#uploads))
+        if (name.startsWith(start)) await this.#files.remove(join(this.#uploads, name));
       return DONE;
     });
   }
@@ -172,26 +175,33 @@ export class FolderStore implements ObjectStore {
         const size = await this.#fill(temporary, source);
         if (size !== source.size) return tooShort(this.name, key, source.size);
         await this.#makeDirectory(dirname(path));
-        const lock = condition === undefined ? undefined : await this.#lock();
-        try {
-          if (condition !== undefined && !holds(condition, this.#content(key))) return conflict(this.name, key);
-          this.#fs.rename(temporary, path);
-        } finally {
-          lock?.release();
-        }
-        await this.#fs.syncDirectoryLater(dirname(path));
+        if (condition === undefined) await this.#files.rename(temporary, path);
+        else if (!(await this.#renameIf(condition, temporary, path))) return conflict(this.name, key);
+        await this.#files.syncDirectory(dirname(path));
         return DONE;
       } finally {
         // If this fails too, `abortUploads` removes the file. Removals wait behind those of segments, so only a leftover starts one.
-        if (this.#fs.info(temporary) !== undefined) await this.#fs.removeLater(temporary).catch(() => undefined);
+        if ((await this.#files.info(temporary)) !== undefined)
+          await this.#files.remove(temporary).catch(() => undefined);
       }
     });
   }
 
-  /** Writes and syncs a file. Returns its size. */
-  async #fill(path: string, source: ByteSource): Promise<number> {
-    const file = this.#fs.open(path, { create: true });
+  /** Blocks the event loop, so that the lock is never held during other work. Only a new claim of the store has a condition. */
+  async #renameIf(condition: PutCondition, from: string, to: string): Promise<boolean> {
+    const lock = await this.#lock();
     try {
+      if (!holds(condition, readFileIfThere(this.#fs, to))) return false;
+      this.#fs.rename(from, to);
+      return true;
+    } finally {
+      lock.release();
+    }
+  }
+
+  /** Writes and syncs a file. Returns its size. */
+  async #fill(path: string, source: ByteSource): Promise<number | undefined> {
+    await this.#files.creating(path, async (file) => {
       const buffer = Buffer.allocUnsafe(Math.min(PIECE_BYTES, source.size));
       for (let at = 0; at < source.size; at += PIECE_BYTES) {
         const piece = buffer.subarray(0, source.size - at);
@@ -200,27 +210,27 @@ export class FolderStore implements ObjectStore {
         if ((at + PIECE_BYTES) % SYNC_BYTES === 0) await file.syncLater();
       }
       await file.syncLater();
-      return file.size();
-    } finally {
-      file.close();
-    }
+    });
+    return (await this.#files.info(path))?.size;
   }
 
   async #makeDirectory(path: string): Promise<void> {
-    if (this.#fs.info(path) !== undefined) return;
+    const mustExist = path === this.#root && this.#hasExisted;
+    if ((await this.#files.info(path)) !== undefined) return;
+    if (mustExist) throw new FileError('ENOENT', 'open', path);
     await this.#makeDirectory(dirname(path));
-    this.#fs.makeDirectory(path);
-    this.#hasExisted = true;
-    await this.#fs.syncDirectoryLater(dirname(path));
+    await this.#files.makeDirectory(path);
+    this.#hasExisted ||= path === this.#root;
+    await this.#files.syncDirectory(dirname(path));
   }
 
   async #removeAbandoned(): Promise<void> {
     if (this.#hasRemovedAbandoned) return;
     this.#hasRemovedAbandoned = true;
-    for (const name of this.#names(this.#uploads).filter((name) => !name.startsWith('.'))) {
+    for (const name of (await this.#files.names(this.#uploads)).filter((name) => !name.startsWith('.'))) {
       const path = join(this.#uploads, name);
-      const modifiedMs = this.#fs.info(path)?.modifiedMs ?? Infinity;
-      if (modifiedMs < this.#clock.now() - ABANDONED_MS) await this.#fs.removeLater(path);
+      const modifiedMs = (await this.#files.info(path))?.modifiedMs ?? Infinity;
+      if (modifiedMs < this.#clock.now() - ABANDONED_MS) await this.#files.remove(path);
     }
   }
 
@@ -235,18 +245,14 @@ export class FolderStore implements ObjectStore {
     }
   }
 
-  /**
-   * Yields undefined after each look at a file, so that a large folder does not block the event loop.
-   * @param folder empty, or a key that ends with `/`
-   */
-  *#walk(folder: string, prefix: string): Generator<ObjectInfo | undefined, undefined> {
+  /** @param folder empty, or a key that ends with `/` */
+  async *#walk(folder: string, prefix: string): AsyncGenerator<ObjectInfo, undefined> {
     const entries: (FileInfo & { readonly key: string })[] = [];
-    for (const name of this.#names(join(this.#root, folder))) {
+    for (const name of await this.#files.names(join(this.#root, folder))) {
       const key = folder + name;
       if (key === UPLOADS || !key.startsWith(prefix)) continue;
-      const info = this.#fs.info(join(this.#root, key));
+      const info = await this.#files.info(join(this.#root, key));
       if (info !== undefined) entries.push({ key: info.isDirectory ? `${key}/` : key, ...info });
-      yield;
     }
     entries.sort((a, b) => (a.key < b.key ? -1 : 1));
     for (const { key, size, modifiedMs, isDirectory } of entries) {
@@ -255,17 +261,9 @@ export class FolderStore implements ObjectStore {
     }
   }
 
-  #names(directory: string): string[] {
-    return this.#fs.info(directory)?.isDirectory === true ? this.#fs.list(directory) : [];
-  }
-
-  #info(key: string): ObjectInfo | undefined {
-    const info = this.#fs.info(this.#path(key));
+  async #info(key: string): Promise<ObjectInfo | undefined> {
+    const info = await this.#files.info(this.#path(key));
     return info === undefined || info.isDirectory ? undefined : { key, size: info.size, modifiedMs: info.modifiedMs };
-  }
-
-  #content(key: string): Buffer | undefined {
-    return this.#info(key) === undefined ? undefined : this.#fs.readFile(this.#path(key));
   }
 
   #path(key: string): string {
@@ -273,13 +271,21 @@ export class FolderStore implements ObjectStore {
     return join(this.#root, key);
   }
 
-  async #attempt<T>(action: () => Outcome<T> | Promise<Outcome<T>>): Promise<Outcome<T>> {
+  async #rootFailure(): Promise<StoreFailure | undefined> {
+    const hadExisted = this.#hasExisted;
+    const root = await this.#files.info(this.#root);
+    if (root === undefined)
+      return hadExisted ? failure('unreachable', `${this.name} does not exist any more`) : undefined;
+    if (!root.isDirectory) return failure('unreachable', `${this.#root} is a file instead of a folder`);
+    this.#hasExisted = true;
+    return undefined;
+  }
+
+  async #attempt<T>(action: () => Promise<Outcome<T>>): Promise<Outcome<T>> {
     try {
-      const root = this.#fs.info(this.#root);
-      if (root === undefined && this.#hasExisted) return failure('unreachable', `${this.name} does not exist any more`);
-      if (root?.isDirectory === false) return failure('unreachable', `${this.#root} is a file instead of a folder`);
-      this.#hasExisted ||= root !== undefined;
-      return await action();
+      const outcome = (await this.#rootFailure()) ?? (await action());
+      // Objects also seem absent if the mount was lost during the action.
+      return (await this.#rootFailure()) ?? outcome;
     } catch (error) {
       if (isError(error, 'SourceError')) throw error.cause;
       const code = codeOf(error);
@@ -287,6 +293,15 @@ export class FolderStore implements ObjectStore {
       const [kind, cause] = CAUSES[code] ?? ['unreachable', 'cannot be used'];
       return failure(kind, `${this.name} ${cause} (${(error as Error).message})`);
     }
+  }
+}
+
+/** Reads to the end, because the file may have been replaced since its size was read. */
+async function contentOf(file: OpenFile, size: number): Promise<Buffer> {
+  for (let length = size + 1; ; length *= 2) {
+    const bytes = Buffer.allocUnsafe(length);
+    const read = await file.readLater(bytes, 0);
+    if (read < length) return bytes.subarray(0, read);
   }
 }
 

@@ -7,6 +7,7 @@ import {
   diskFileSystem,
   FileError,
   MemoryFileSystem,
+  nextTurn,
   SeededRandom,
   SimulatedClock,
   systemClock,
@@ -41,6 +42,40 @@ describe('a folder on disk', () => {
       check(new FolderStore(mkdtempSync(join(disk, 'a')), { fs: diskFileSystem, clock: systemClock, random })),
     60_000,
   );
+
+  test('only a write with a condition makes calls that block the event loop', async () => {
+    const blocking: string[] = [];
+    const watched = <T extends object>(target: T): T =>
+      new Proxy(target, {
+        get(_, name: string) {
+          const method: unknown = Reflect.get(target, name);
+          if (typeof method !== 'function') return method;
+          if (!name.endsWith('Later')) blocking.push(name);
+          if (name !== 'openLater') return method.bind(target) as unknown;
+          return (...args: Parameters<FileSystem['openLater']>) => diskFileSystem.openLater(...args).then(watched);
+        },
+      });
+    const root = join(mkdtempSync(join(disk, 'a')), 'new');
+    const store = new FolderStore(root, { fs: watched(diskFileSystem), clock: systemClock, random });
+    valueOf(await store.upload('t/0/a', sourceOf(noise(600_000))));
+    valueOf(await store.get('t/0/a'));
+    valueOf(await store.head('t/0/a'));
+    valueOf(await store.read('t/0/a', 5, [Buffer.alloc(10)]));
+    expect(await keysOf(store)).toEqual(['t/0/a']);
+    valueOf(await store.abortUploads('t/0/a'));
+    valueOf(await store.delete('t/0/a'));
+    expect(blocking).toEqual([]);
+    valueOf(await store.put('claim', Buffer.from('x'), 'absent'));
+    expect(blocking).toEqual(['lock', 'readFile', 'rename']);
+  });
+
+  test('a mount that hangs takes three threads of the pool at most', async () => {
+    let calls = 0;
+    const store = folderOn({ ...diskFileSystem, infoLater: () => new Promise(() => calls++) });
+    for (let i = 0; i < 20; i++) void store.head(`key-${i}`);
+    await nextTurn(systemClock);
+    expect(calls).toBe(3);
+  });
 });
 
 describe('a folder', () => {
@@ -90,6 +125,16 @@ describe('a folder', () => {
     expect(outcomes.map(kindOf)).toEqual(['unreachable', 'unreachable', 'unreachable']);
     fs.rename('/away', '/remote');
     expect(await keysOf(store)).toEqual(['a']);
+  });
+
+  test('a folder that vanishes during a call does not make its objects absent', async () => {
+    const fs = new MemoryFileSystem();
+    const store = folderOn(fs);
+    await store.put('a', Buffer.from('x'));
+    const calls = [store.get('a'), store.head('a'), store.delete('a'), store.put('b', Buffer.from('x'))];
+    fs.rename('/remote', '/away');
+    expect((await Promise.all(calls)).map(kindOf)).toEqual(calls.map(() => 'unreachable'));
+    expect(fs.info('/remote')).toBeUndefined();
   });
 
   test('the first write removes files that a crash left a day ago', async () => {

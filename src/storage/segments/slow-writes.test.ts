@@ -365,15 +365,15 @@ describe('the write scheduler', () => {
     expect(pace.isLater(4 * MIB + 1)).toBe(true);
   });
 
-  test('allows two concurrent writes in the thread pool', async () => {
+  test('allows four concurrent writes in the thread pool', async () => {
     const pace = new WriteScheduler(clock, disk);
     const begun: (() => void)[] = [];
     const write = (): Promise<void> => new Promise<void>((done) => begun.push(done));
-    for (let i = 0; i < 3; i++) void pace.inTurn(write);
+    for (let i = 0; i < 5; i++) void pace.inTurn(write);
     await later();
-    expect(begun).toHaveLength(2);
+    expect(begun).toHaveLength(4);
     begun[0]?.();
     await later();
-    expect(begun).toHaveLength(3);
+    expect(begun).toHaveLength(5);
   });
 });

@@ -1,7 +1,7 @@
 import { Slots } from '../../base/index.ts';
 
-/** Number of concurrent writes to one disk in the thread pool, which reads and syncs also use. */
-const MAX_CONCURRENT_WRITES = 2;
+/** Number of concurrent writes to one disk in the thread pool, which reads and syncs also use. One log's write that waits for the disk must not delay other logs. */
+const MAX_CONCURRENT_WRITES = 4;
 /** Maximum size of one write, and of the buffer that each slot may keep. */
 export const LARGEST_WRITE_BYTES = 4 * 1024 * 1024;
 

@@ -1,0 +1,76 @@
+import { isFileError, Slots, type File, type FileInfo, type FileSystem } from '../base/index.ts';
+
+/** A mount that hangs must leave threads of the pool to the logs. */
+const MAX_CONCURRENT_CALLS = 3;
+
+export type OpenFile = Pick<File, 'readLater' | 'writeLater' | 'syncLater'>;
+
+/**
+ * The file operations of a folder store. None blocks the event loop, because the folder may be on a slow disk or a network mount.
+ * Each method rejects with FileError.
+ */
+export class FolderFiles {
+  readonly #fs: FileSystem;
+  readonly #slots = new Slots(MAX_CONCURRENT_CALLS);
+
+  constructor(fs: FileSystem) {
+    this.#fs = fs;
+  }
+
+  info(path: string): Promise<FileInfo | undefined> {
+    return this.#slots.run(() => this.#fs.infoLater(path));
+  }
+
+  /** Empty if `path` is no directory. */
+  async names(path: string): Promise<string[]> {
+    return (await this.info(path))?.isDirectory === true ? this.#slots.run(() => this.#fs.listLater(path)) : [];
+  }
+
+  makeDirectory(path: string): Promise<void> {
+    return this.#slots.run(() => this.#fs.makeDirectoryLater(path));
+  }
+
+  syncDirectory(path: string): Promise<void> {
+    return this.#slots.run(() => this.#fs.syncDirectoryLater(path));
+  }
+
+  rename(from: string, to: string): Promise<void> {
+    return this.#slots.run(() => this.#fs.renameLater(from, to));
+  }
+
+  /** Takes no slot, because the file system removes one file at a time. */
+  remove(path: string): Promise<void> {
+    return this.#fs.removeLater(path);
+  }
+
+  /** Resolves to undefined if there is no file at `path`. */
+  async reading<T>(path: string, use: (file: OpenFile, size: number) => Promise<T>): Promise<T | undefined> {
+    const info = await this.info(path);
+    if (info === undefined || info.isDirectory) return undefined;
+    let file: File;
+    try {
+      file = await this.#slots.run(() => this.#fs.openLater(path, { isReadOnly: true }));
+    } catch (error) {
+      if (isFileError(error) && error.code === 'ENOENT') return undefined;
+      throw error;
+    }
+    return this.#using(file, (open) => use(open, info.size));
+  }
+
+  async creating(path: string, use: (file: OpenFile) => Promise<void>): Promise<void> {
+    return this.#using(await this.#slots.run(() => this.#fs.openLater(path, { create: true })), use);
+  }
+
+  async #using<T>(file: File, use: (file: OpenFile) => Promise<T>): Promise<T> {
+    const slots = this.#slots;
+    try {
+      return await use({
+        readLater: (target, position) => slots.run(() => file.readLater(target, position)),
+        writeLater: (source, position) => slots.run(() => file.writeLater(source, position)),
+        syncLater: () => slots.run(() => file.syncLater()),
+      });
+    } finally {
+      await slots.run(() => file.closeLater());
+    }
+  }
+}
