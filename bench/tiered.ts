@@ -113,7 +113,11 @@ async function fromS3(minio: Minio): Promise<void> {
  */
 async function latency(minio: Minio): Promise<void> {
   const start = async (prefix: string): Promise<{ broker: Broker; topic: TieredTopic }> => {
-    const broker = await Broker.start('ottla', { ...QUICK, ...EACH_SECOND, 'ottla.remote.storage': `s3://${BUCKET}/${prefix}` });
+    const broker = await Broker.start('ottla', {
+      ...QUICK,
+      ...EACH_SECOND,
+      'ottla.remote.storage': `s3://${BUCKET}/${prefix}`,
+    });
     return { broker, topic: await new TieredTopic(broker.port).create(sizes.segmentBytes) };
   };
   const [own, other] = [await start('latency'), await start('other')];

@@ -51,7 +51,15 @@ export class Minio {
     process.on('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));
     const program = new Program('minio', {
       command,
-      args: [...before, 'server', join(folder, 'data'), '--address', `127.0.0.1:${port}`, '--certs-dir', join(folder, 'certs')],
+      args: [
+        ...before,
+        'server',
+        join(folder, 'data'),
+        '--address',
+        `127.0.0.1:${port}`,
+        '--certs-dir',
+        join(folder, 'certs'),
+      ],
       env: {
         ...{ MINIO_ROOT_USER: KEYS.accessKeyId, MINIO_ROOT_PASSWORD: KEYS.secretAccessKey },
         ...{ MINIO_UPDATE: 'off', MINIO_BROWSER: 'off', MINIO_CALLHOME_ENABLE: 'off' },
