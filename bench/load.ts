@@ -26,6 +26,7 @@ const { values, positionals } = parseArgs({
     'record-bytes': { type: 'string', default: '1024' },
     'records-per-batch': { type: 'string', default: '16' },
     'partitions-per-request': { type: 'string', default: '1' },
+    'mb-per-second': { type: 'string' },
     keys: { type: 'boolean', default: false },
     compression: { type: 'string', default: 'none' },
     acks: { type: 'string', default: '-1' },
@@ -55,6 +56,7 @@ const workloads = {
       compression: values.compression as CompressionType,
       acks: Number(values.acks),
       hasKeys: values.keys,
+      bytesPerSecond: values['mb-per-second'] === undefined ? undefined : Number(values['mb-per-second']) * 1e6,
     }),
   consume: () =>
     consume({

@@ -24,6 +24,8 @@ export interface ProduceLoad extends Target {
   readonly acks: number;
   /** For compacted topics. */
   readonly hasKeys?: boolean;
+  /** The limit for all connections together. A connection that has fallen behind catches up. */
+  readonly bytesPerSecond?: number | undefined;
   readonly warmUpSeconds: number;
   readonly seconds: number;
   readonly brokerPid: number | undefined;
@@ -102,31 +104,38 @@ function requestsOf(load: ProduceLoad, connection: number, batches: readonly Buf
   });
 }
 
-/** Sends requests with a constant number in flight. */
+/** Sends requests with a constant number in flight, or fewer because of the limit of the rate. */
 function sendContinuously(
   connection: Connection,
   requests: readonly Prepared[],
-  { inFlight }: ProduceLoad,
+  { inFlight, connections, bytesPerSecond = Infinity }: ProduceLoad,
   meter: Meter,
   isOver: () => boolean,
 ): Promise<void> {
   return new Promise((done, failed) => {
     let next = 0;
     let inFlightCount = 0;
-    const send = (): void => {
-      const { frame, bytes } = requests[next++ % requests.length] as Prepared;
+    let dueMs = performance.now();
+    const send = ({ frame, bytes }: Prepared): void => {
       const sentMs = performance.now();
-      inFlightCount++;
       connection.send(frame, (reply) => {
         inFlightCount--;
         const error = errorIn(reply);
         if (error !== undefined) return failed(new Error(error));
         meter.answered(sentMs, bytes);
-        if (!isOver()) send();
+        if (!isOver()) sendWhenDue();
         else if (inFlightCount === 0) done();
       });
     };
-    for (let i = 0; i < inFlight; i++) send();
+    const sendWhenDue = (): void => {
+      const request = requests[next++ % requests.length] as Prepared;
+      const waitMs = dueMs - performance.now();
+      dueMs += (1000 * request.bytes * connections) / bytesPerSecond;
+      inFlightCount++;
+      if (waitMs > 0) setTimeout(send, waitMs, request);
+      else send(request);
+    };
+    for (let i = 0; i < inFlight; i++) sendWhenDue();
   });
 }
 

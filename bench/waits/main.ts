@@ -6,7 +6,7 @@ import { repository } from '../../compat-tests/brokers.ts';
 import { releasedOttla } from '../../compat-tests/toolchain.ts';
 import { median } from '../slope.ts';
 import { registryRequests } from './registry.ts';
-import { largeRecords, stalls } from './stalls.ts';
+import { largeRecords, stalls, steady } from './stalls.ts';
 import { commandStart, firstBrokerInJest, firstBrokerInNode, manyPartitions } from './starts.ts';
 import { APACHE, type Figures, type Workload } from './workload.ts';
 
@@ -17,6 +17,7 @@ const WORKLOADS: Readonly<Record<string, Workload>> = {
   partitions: manyPartitions,
   registry: registryRequests,
   stalls,
+  steady,
   large: largeRecords,
 };
 

@@ -104,12 +104,16 @@ const writing = (title: string, ...loads: readonly Flags[]): Workload => ({
   prepare: (checkout) => Promise.resolve({ measure: () => measure(checkout, loads) }),
 });
 
-export const stalls = writing(
-  'sustained writing with retention, compaction and uploads',
+const MIXED: readonly Flags[] = [
   ['--partitions', PARTITIONS, '--connections', 2],
   ['--topic', 'compacted', '--keys', '--in-flight', 2],
   ['--topic', TOPIC, '--in-flight', 2],
-);
+];
+
+export const stalls = writing('writing at full speed, with retention, compaction and uploads', ...MIXED);
+
+/** Below what Apache Kafka takes on two cores, so that both brokers get the same load. */
+export const steady = writing('the same at 30 MB/s', ...MIXED.map((flags) => [...flags, '--mb-per-second', 10]));
 
 export const largeRecords = writing('sustained writing of records of 8 MiB', [
   ...['--partitions', PARTITIONS, '--connections', 4],
