@@ -237,11 +237,7 @@ async function openDirectory(path: string): Promise<number> {
 
 function syncLater(fd: number, path: string): Promise<void> {
   return new Promise((done, failed) =>
-    fs.fsync(fd, (cause) => {
-      fs.closeSync(fd);
-      if (cause === null) done();
-      else failed(asFileError('sync', path, cause));
-    }),
+    fs.fsync(fd, (cause) => fs.close(fd, () => (cause === null ? done() : failed(asFileError('sync', path, cause))))),
   );
 }
 

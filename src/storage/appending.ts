@@ -153,6 +153,8 @@ export function rollPreparation(
   { segments, config, writer, context }: LogState,
   bytes: number,
 ): Promise<void> | undefined {
-  const mayWait = segments.active.size > config.segmentBytes - bytes || context.steps.released !== undefined;
-  return mayWait ? writer.untilInFile() : undefined;
+  const { active } = segments;
+  if (active.size <= config.segmentBytes - bytes)
+    return context.steps.released === undefined ? undefined : writer.untilInFile();
+  return active.indexes.createFileLater()?.then(() => writer.untilInFile()) ?? writer.untilInFile();
 }

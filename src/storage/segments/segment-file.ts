@@ -116,6 +116,14 @@ export class SegmentFile {
     if (handle.inUse === 0) handle.file.close();
   }
 
+  /** Like `close`, in the thread pool: ext4 lets `close` wait while it writes the file back. Undefined if there is nothing to wait for. */
+  closeLater(): Promise<void> | undefined {
+    const handle = this.#handle;
+    if (handle === undefined || handle.inUse > 0) return void this.close();
+    this.#handle = undefined;
+    return handle.file.closeLater();
+  }
+
   async #using<T>(work: (handle: Handle) => Promise<T>): Promise<T> {
     const handle = this.#open();
     handle.inUse++;

@@ -1,4 +1,4 @@
-import { readFileIfThere, type File } from '../../base/index.ts';
+import { isFileError, readFileIfThere, type File } from '../../base/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import { CorruptSegmentError } from './corrupt-segment-error.ts';
 import { SUFFIX } from './file-names.ts';
@@ -46,6 +46,7 @@ export class SegmentIndexes {
   #isSynced = true;
   /** Whether the files may contain entries of batches that were truncated since the last sync. */
   #wasTruncated = false;
+  #creation: Promise<void> | 'done' | undefined;
 
   constructor(segment: IndexedSegment, context: FilesContext) {
     this.#segment = segment;
@@ -202,6 +203,26 @@ export class SegmentIndexes {
     const isWritten = [this.#offsets, this.#times, this.#transactions].every((index) => index?.isWritten !== false);
     if (this.#isSynced && isWritten) return true;
     return this.#offsets?.count === 0 && !this.#wasTruncated && !this.mayHaveTransactions;
+  }
+
+  /**
+   * Creates the file of the offset index in the thread pool; undefined if that is done. On a busy disk, the first creation of a file
+   * waits for the blocks of the folder and the inodes, and those right after it do not. An offset index without entries is valid.
+   */
+  createFileLater(): Promise<void> | undefined {
+    this.#creation ??= this.#createFile();
+    return this.#creation === 'done' ? undefined : this.#creation;
+  }
+
+  async #createFile(): Promise<void> {
+    try {
+      const file = await this.#context.fs.openLater(this.#segment.path(SUFFIX.offsetIndex), { create: true });
+      await file.closeLater();
+    } catch (error) {
+      // The roll reports a failure that lasts.
+      if (!isFileError(error)) throw error;
+    }
+    this.#creation = 'done';
   }
 
   /** Writes new entries to the index files. */

@@ -340,8 +340,9 @@ export class Segment implements Releasable {
 
   /** Like `removeFiles`, without blocking the event loop: file systems need time to free a gigabyte. */
   async removeFilesLater(): Promise<void> {
+    const closed = this.#logIfUsed?.closeLater();
     this.close();
-    await Promise.all(this.#names.startRemoval().map((path) => this.#context.fs.removeLater(path)));
+    await Promise.all([closed, ...this.#names.startRemoval().map((path) => this.#context.fs.removeLater(path))]);
   }
 
   // Indexes and recovery

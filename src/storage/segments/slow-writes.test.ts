@@ -138,6 +138,34 @@ describe('a log on a busy disk', () => {
     expect(values(read(log))).toEqual(['a', 'b']);
   });
 
+  test('creates the offset index before a roll, and has all batches if the process is killed then', async () => {
+    log.config = { ...log.config, segmentBytes: 100 };
+    send('a');
+    await finishWrites();
+    const index = `${kit.directory}/00000000000000000000.index`;
+    expect(fs.info(index)).toBeUndefined();
+    await log.preparationFor(kit.batch(['b']));
+    expect(fs.info(index)?.size).toBe(0);
+    log.abandon();
+    log = kit.open({}, { cleanShutdown: false });
+    await expectAppendAfter('a');
+  });
+
+  test('prepares a roll although the offset index cannot be created', async () => {
+    log.config = { ...log.config, segmentBytes: 100 };
+    send('a');
+    await finishWrites();
+    const failed: string[] = [];
+    fs.fault = (operation, path) => {
+      failed.push(path);
+      throw new FileError('EMFILE', operation, path);
+    };
+    await log.preparationFor(kit.batch(['b']));
+    fs.fault = undefined;
+    expect(failed).toEqual([`${kit.directory}/00000000000000000000.index`]);
+    await expectAppendAfter('a');
+  });
+
   test('can be truncated during a write, whose batches do not reappear', async () => {
     send('a');
     await finishWrites();
