@@ -91,6 +91,15 @@ test('other parameters get a warning', async () => {
   expect(await post('/snapshot', { name: 'filled' })).toMatchObject({ warnings: ['snapshot ignores name'] });
 });
 
+test('the overview tells whether warnings wait, and the next operation carries them', async () => {
+  const app = controlApp(await broker({}), { pendingWarnings: new Set(['a note']) });
+  const overview = async (): Promise<unknown> => (await app.request('/', { headers })).json();
+  expect(await overview()).toMatchObject({ hasWarnings: true });
+  const response = await app.request('/snapshot', { method: 'POST', headers, body: '{}' });
+  expect(await response.json()).toMatchObject({ warnings: ['a note'] });
+  expect(await overview()).toMatchObject({ hasWarnings: false });
+});
+
 test('bytes, repeated headers and long numbers are exact in both directions', async () => {
   const { post } = await api({ schemas: { 'n-value': { schema: '"long"' } } });
   const headerList = [
