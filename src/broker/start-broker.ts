@@ -109,7 +109,7 @@ async function start(
     tiered,
     postponeTimeouts: (memberIds, byMs) => serving.coordinators.groups.postponeTimeouts(memberIds, byMs),
     async cleanLogs() {
-      replicas.openDeferred();
+      if (replicas.opening !== undefined) await replicas.opening;
       if (tiered !== undefined) {
         // Local retention may roll a segment, which can then be copied and deleted.
         await tiered.runOnce();

@@ -58,6 +58,7 @@ export function brokerPage(sources: MetricsSources, settings: MetricsSettings): 
     clock,
     // Each step begins with a whole slice of work, so it gets a turn of its own.
     prepare: async () => {
+      await sources.replicas.opening;
       await nextTurn(clock);
       remote = sources.remote();
       transactions = await transactionCounts(sources.transactions);

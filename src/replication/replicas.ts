@@ -121,19 +121,22 @@ export class Replicas {
     return this.#image?.topics.byId(topicId)?.name;
   }
 
-  /** Opens the logs that the start has deferred. Must be called before the logs of the directories are listed. */
-  openDeferred(): void {
-    this.#deferred.startAll();
+  /**
+   * Defined while the logs that the start has deferred are opened. Must be awaited before the logs of the directories are listed.
+   * The lists of this class are always complete, but block the event loop before that.
+   */
+  get opening(): Promise<void> | undefined {
+    return this.#opening;
   }
 
   *leaders(): Generator<PartitionLeader, void, undefined> {
-    this.openDeferred();
+    this.#deferred.startAll();
     for (const replica of this.#replicas()) if (replica instanceof PartitionLeader) yield replica;
   }
 
   /** The logs of all leaders and followers. */
   *logs(): Generator<PartitionLog, void, undefined> {
-    this.openDeferred();
+    this.#deferred.startAll();
     for (const { log } of this.#replicas()) yield log;
   }
 
@@ -143,13 +146,13 @@ export class Replicas {
 
   /** Traffic of each topic that has or had a leader on this broker. */
   get topicTraffic(): ReadonlyMap<string, TopicTraffic> {
-    this.openDeferred();
+    this.#deferred.startAll();
     return this.#topicTraffic;
   }
 
   /** Number of replicas and leaders on this broker, and of replicas that are offline because of a disk failure. */
   get counts(): { readonly replicas: number; readonly leaders: number; readonly offline: number } {
-    this.openDeferred();
+    this.#deferred.startAll();
     let [replicas, leaders, offline] = [0, 0, 0];
     for (const partitions of this.#partitions.values()) {
       replicas += partitions.size;

@@ -16,7 +16,9 @@ let crashed: MemoryFileSystem;
 let running: (RunningBroker & { readonly wire: WireClient }) | undefined;
 
 /** Starts a broker. Returns the partitions in the order in which their logs are opened. */
-async function start(fs: MemoryFileSystem): Promise<{ readonly opened: number[]; readonly wire: WireClient }> {
+async function start(
+  fs: MemoryFileSystem,
+): Promise<{ readonly opened: number[]; readonly wire: WireClient; readonly port: number }> {
   const clock = new AdvancingClock();
   const opened: number[] = [];
   fs.fault = (operation, path) => {
@@ -27,7 +29,7 @@ async function start(fs: MemoryFileSystem): Promise<{ readonly opened: number[];
   };
   const broker = await startBrokerIn({ fs, clock });
   running = { ...broker, wire: await WireClient.connect(broker.port) };
-  return { opened, wire: running.wire };
+  return { opened, wire: running.wire, port: running.port };
 }
 
 async function stop(): Promise<void> {
@@ -60,6 +62,16 @@ describe('a single broker whose logs take long to open', () => {
     const { wire } = await start(stopped.copy());
     const { results } = await wire.request(DescribeLogDirs, 4, { topics: null });
     expect(results[0]?.topics[0]?.partitions.filter(({ partitionSize }) => partitionSize > 0)).toHaveLength(PARTITIONS);
+  });
+
+  test('answers other clients while a list of all logs waits for them', async () => {
+    const { opened, wire, port } = await start(stopped.copy());
+    const listed = wire.request(DescribeLogDirs, 4, { topics: null });
+    const other = await WireClient.connect(port);
+    await produceTo(other, 'orders', batchOf(['second']), { partition: LAST });
+    other.close();
+    await listed;
+    expect(opened.indexOf(LAST)).toBeLessThan(LAST);
   });
 
   test('deletes all folders of a topic that is deleted at once', async () => {

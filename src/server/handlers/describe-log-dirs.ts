@@ -24,12 +24,11 @@ export function describeLogDirs({
   replicas,
   image,
 }: {
-  readonly replicas: Pick<Replicas, 'openDeferred'>;
+  readonly replicas: Pick<Replicas, 'opening'>;
   readonly directories: LogDirectories;
   readonly image: () => MetadataImage;
 }): Route {
-  return route(DescribeLogDirs, {}, ({ topics }) => {
-    replicas.openDeferred();
+  return route(DescribeLogDirs, { preparation: () => replicas.opening }, ({ topics }) => {
     const isWanted = wantedBy(topics);
     const canCordon = (image().features.get(METADATA_VERSION) ?? 0) >= CORDONED_DIRECTORIES_LEVEL;
     const described = directories.describe().map((each) => ({ ...each, isCordoned: canCordon && each.isCordoned }));
