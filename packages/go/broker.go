@@ -31,8 +31,16 @@ type Broker struct {
 
 func connect(ctx context.Context, process *process, fork string) (*Broker, error) {
 	broker := &Broker{process: process, fork: fork, Security: process.security}
-	if err := broker.send(ctx, http.MethodGet, "", nil, broker); err != nil {
+	overview := struct {
+		*Broker
+		HasWarnings bool `json:"hasWarnings"`
+	}{Broker: broker, HasWarnings: true}
+	if err := broker.send(ctx, http.MethodGet, "", nil, &overview); err != nil {
 		return nil, err
+	}
+	if overview.HasWarnings {
+		// An older executable has neither this field nor the operation.
+		_, _ = broker.Warnings(ctx)
 	}
 	return broker, nil
 }

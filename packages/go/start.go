@@ -168,7 +168,5 @@ func run(ctx context.Context, options []Option, report func(warning string)) (br
 		_ = process.stop()
 		return nil, err
 	}
-	// An older executable does not have this operation.
-	_, _ = broker.Warnings(ctx)
 	return broker, nil
 }

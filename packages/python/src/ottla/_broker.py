@@ -88,7 +88,7 @@ class Broker(ModuleNames):
         self._control = control
         self._is_stopped = False
         overview = control.overview()
-        self._has_warnings_of_start: bool = overview["hasWarnings"]
+        self._has_warnings_of_start: bool = overview.get("hasWarnings", True)
         self.bootstrap_servers: str = overview["bootstrapServers"]
         self.addresses: list[str] = overview["addresses"]
         self.cluster_id: str = overview["clusterId"]
