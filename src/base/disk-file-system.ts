@@ -292,6 +292,7 @@ export const diskFileSystem: FileSystem = {
   rename: (from, to) => attempt('rename', from, () => freeingLater(to, () => fs.renameSync(from, to))),
   renameLater: (from, to) => attemptLater('rename', from, (done) => fs.rename(from, to, done)),
   remove: (path) => attempt('remove', path, () => freeingLater(path, () => fs.rmSync(path, { force: true }))),
+  removeFileLater: (path) => attemptLater('remove', path, (done) => fs.unlink(path, done)).catch(unlessCode('ENOENT')),
   removeTree: (path) => attempt('remove', path, () => fs.rmSync(path, { force: true, recursive: true })),
   removeLater(path) {
     const removal = removals.then(() => removeOneByOne(path));

@@ -108,6 +108,8 @@ export interface FileSystem {
   renameLater(from: string, to: string): Promise<void>;
   /** Removes a file if it exists. */
   remove(path: string): void;
+  /** Unlike `removeLater`, it does not wait for other removals, nor they for it. */
+  removeFileLater(path: string): Promise<void>;
   /** Removes a directory with its content if it exists. */
   removeTree(path: string): void;
   /** Removes a file or a directory with its content if it exists, without blocking the event loop. */

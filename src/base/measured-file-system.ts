@@ -33,6 +33,7 @@ export function measuredFileSystem(fs: FileSystem, clock: Clock, figures: FileSy
     renameLater: (from, to) => fs.renameLater(from, to),
     remove: (path) => fs.remove(path),
     removeTree: (path) => fs.removeTree(path),
+    removeFileLater: (path) => fs.removeFileLater(path),
     removeLater: (path) => fs.removeLater(path),
     syncDirectory: (path) => fs.syncDirectory(path),
     syncDirectoryLater: (path) => fs.syncDirectoryLater(path),

@@ -238,6 +238,10 @@ export class MemoryFileSystem implements FileSystem {
     this.#removeEntry(path);
   }
 
+  removeFileLater(path: string): Promise<void> {
+    return this.removeLater(path);
+  }
+
   async removeLater(path: string): Promise<void> {
     this.removeTree(path);
   }

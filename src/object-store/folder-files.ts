@@ -38,9 +38,8 @@ export class FolderFiles {
     return this.#slots.run(() => this.#fs.renameLater(from, to));
   }
 
-  /** Takes no slot, because the file system removes one file at a time. */
   remove(path: string): Promise<void> {
-    return this.#fs.removeLater(path);
+    return this.#slots.run(() => this.#fs.removeFileLater(path));
   }
 
   /** Resolves to undefined if there is no file at `path`. */

@@ -79,6 +79,8 @@ export class FolderStore implements ObjectStore {
   readonly #random: Random;
   /** Once the folder has been seen, its absence means a lost mount, and a new one would be on the wrong disk. */
   #hasExisted = false;
+  /** Of the folder. A lost mount leaves an empty mount point on another device. */
+  #device: number | undefined;
   #hasRemovedAbandoned = false;
 
   constructor(root: string, { fs, clock, random }: StoreEnvironment) {
@@ -180,9 +182,8 @@ export class FolderStore implements ObjectStore {
         await this.#files.syncDirectory(dirname(path));
         return DONE;
       } finally {
-        // If this fails too, `abortUploads` removes the file. Removals wait behind those of segments, so only a leftover starts one.
-        if ((await this.#files.info(temporary)) !== undefined)
-          await this.#files.remove(temporary).catch(() => undefined);
+        // If this fails too, `abortUploads` removes the file.
+        await this.#files.remove(temporary).catch(() => undefined);
       }
     });
   }
@@ -277,6 +278,13 @@ export class FolderStore implements ObjectStore {
     if (root === undefined)
       return hadExisted ? failure('unreachable', `${this.name} does not exist any more`) : undefined;
     if (!root.isDirectory) return failure('unreachable', `${this.#root} is a file instead of a folder`);
+    // A disk that is mounted again may get another number.
+    if (root.device !== (this.#device ??= root.device) && (await this.#files.info(this.#uploads)) === undefined)
+      return failure(
+        'unreachable',
+        `${this.name} is on another disk than before: mount that disk, or restart the broker`,
+      );
+    this.#device = root.device;
     this.#hasExisted = true;
     return undefined;
   }

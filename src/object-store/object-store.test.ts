@@ -69,6 +69,14 @@ describe('a folder on disk', () => {
     expect(blocking).toEqual(['lock', 'readFile', 'rename']);
   });
 
+  test('a deletion does not use the queue of local removals, which a mount that hangs would block', async () => {
+    const fs: FileSystem = { ...diskFileSystem, removeLater: () => Promise.reject(new Error('the queue was used')) };
+    const store = new FolderStore(mkdtempSync(join(disk, 'a')), { fs, clock: systemClock, random });
+    valueOf(await store.put('a', Buffer.from('x')));
+    valueOf(await store.delete('a'));
+    expect(await keysOf(store)).toEqual([]);
+  });
+
   test('a mount that hangs takes three threads of the pool at most', async () => {
     let calls = 0;
     const store = folderOn({ ...diskFileSystem, infoLater: () => new Promise(() => calls++) });
@@ -124,6 +132,24 @@ describe('a folder', () => {
     const outcomes = [await store.put('b', Buffer.from('x')), await store.get('a'), await store.delete('a')];
     expect(outcomes.map(kindOf)).toEqual(['unreachable', 'unreachable', 'unreachable']);
     fs.rename('/away', '/remote');
+    expect(await keysOf(store)).toEqual(['a']);
+  });
+
+  test('the empty mount point of a lost disk is not used, but the disk is when it returns as another device', async () => {
+    const fs = new MemoryFileSystem();
+    let device = 1;
+    fs.infoLater = (path) => Promise.resolve(fs.info(path)).then((info) => info && { ...info, device });
+    const store = folderOn(fs);
+    await store.put('a', Buffer.from('x'));
+    fs.rename('/remote', '/away');
+    fs.makeDirectory('/remote');
+    device = 2;
+    const outcomes = [await store.put('b', Buffer.from('x')), await store.get('a'), await store.delete('a')];
+    expect(outcomes.map(kindOf)).toEqual(['unreachable', 'unreachable', 'unreachable']);
+    expect(fs.list('/remote')).toEqual([]);
+    fs.rename('/remote', '/empty');
+    fs.rename('/away', '/remote');
+    device = 3;
     expect(await keysOf(store)).toEqual(['a']);
   });
 

@@ -10,6 +10,10 @@ import type { StoreStatus } from './store-status.ts';
 export interface Ownership {
   /** Succeeds if this broker may write to the store. */
   check(): Promise<Outcome>;
+  /** Succeeds if the store still has the claim that was taken at `claimedAt`. Reads it again, unlike `check`. */
+  checkUnchanged(claimedAt: number | undefined): Promise<Outcome>;
+  /** When this cluster last took the claim, ms since the epoch. */
+  readonly claimedAt?: number | undefined;
   /** Whether the last check found the store to which this cluster's brokers upload. */
   readonly isConfirmed: boolean;
   /** Whether deletions wait, because a copy of this cluster may need the objects. */
@@ -23,6 +27,7 @@ export interface Ownership {
 /** For a store in memory, which no other cluster can use. */
 export const SOLE_OWNER: Ownership = {
   check: () => Promise.resolve(DONE),
+  checkUnchanged: () => Promise.resolve(DONE),
   isConfirmed: true,
   isHeld: () => Promise.resolve(false),
   deletionDelayMs: () => Promise.resolve(success(0)),

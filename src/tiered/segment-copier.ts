@@ -148,11 +148,14 @@ export class SegmentCopier {
     { offsets, times, transactions, producerSnapshot }: SegmentIndexFiles,
     goesOn: () => boolean,
   ): Promise<boolean> {
-    const { remote, status } = this.#context;
+    const { remote, status, ownership } = this.#context;
+    const { claimedAt } = ownership;
     const leaderEpoch = encodeEpochs(log.tiers.epochs.filter(({ startOffset }) => startOffset < local.nextOffset));
     const indexes = { offset: offsets, timestamp: times, producerSnapshot, leaderEpoch, transaction: transactions };
     try {
-      const outcome = await remote.copy(segment, { log: this.#sourceOf(log, local, segment, goesOn), indexes });
+      const copied = await remote.copy(segment, { log: this.#sourceOf(log, local, segment, goesOn), indexes });
+      // The store may have been emptied or replaced since the last check, and replicas delete a segment whose copy is recorded.
+      const outcome = copied.ok ? await ownership.checkUnchanged(claimedAt) : copied;
       if (outcome.ok) status.succeeded('copy', segment.topic, segment.sizeInBytes);
       else if (goesOn()) status.failed('copy', segment, outcome);
       return outcome.ok;

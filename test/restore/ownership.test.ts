@@ -1,5 +1,5 @@
 /** Which cluster may write to a store and delete there. The simulation of tiered storage does the same with three brokers. */
-import { cpSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, jest, test } from '@jest/globals';
 import { RecordingLogger } from '../../src/base/index.ts';
@@ -208,6 +208,26 @@ test('a running cluster writes its claim and its snapshot again if they are remo
   await until(() => keys.every((key) => existsSync(key)));
   await broker.stop();
   expect((await restore(store, newFolder())).output).toContain('from the configs of its brokers');
+});
+
+test('a folder that is replaced by an empty one just after an upload takes no records from the local disk', async () => {
+  const [store, away, logger] = [newFolder(), newFolder(), new RecordingLogger()];
+  const broker = await start(store, { topics, logger });
+  await append(broker, 'orders', [0, 1]);
+  await broker.clock.advance('10 min');
+  await until(() => objectsOf(store, 'orders').length === 1);
+  await broker.clock.advance('10 min');
+  renameSync(store, away);
+  mkdirSync(store);
+  await append(broker, 'orders', [2, 3, 4]);
+  await broker.clock.advance('10 min');
+  await until(() => warnings(logger).includes('lacks the segments'));
+  await broker.clock.advance('10 min');
+  rmSync(store, { recursive: true });
+  renameSync(away, store);
+  await broker.clock.advance('10 min');
+  await until(() => objectsOf(store, 'orders').length === 4);
+  expect(await valuesOf(broker, 'orders')).toEqual(valuesAt(0, 1, 2, 3, 4));
 });
 
 test('clusters whose prefixes start alike do not take each other for their own', async () => {

@@ -83,13 +83,24 @@ export class StoreOwnership implements Ownership {
     return this.#confirmed !== undefined && this.#confirmed.claim.holder === this.#options.metadata().holders?.at(-1);
   }
 
-  /** When this cluster last took the claim, ms since the epoch. */
   get claimedAt(): number | undefined {
     return this.#confirmed?.claim.since;
   }
 
   check(): Promise<Outcome> {
     if (this.#options.clock.elapsed() - (this.#confirmed?.at ?? -Infinity) < VALID_MS) return Promise.resolve(DONE);
+    return this.#joinCheck();
+  }
+
+  async checkUnchanged(claimedAt: number | undefined): Promise<Outcome> {
+    // A check in progress may have read the claim before this call.
+    await this.#checking;
+    const claimed = await this.#joinCheck();
+    if (!claimed.ok || this.claimedAt === claimedAt) return claimed;
+    return failure('conflict', `${this.#options.store.name} was claimed again during an upload, which is repeated`);
+  }
+
+  #joinCheck(): Promise<Outcome> {
     return (this.#checking ??= this.#check().finally(() => (this.#checking = undefined)));
   }
 
