@@ -282,7 +282,7 @@ export class FolderStore implements ObjectStore {
     if (root.device !== (this.#device ??= root.device) && (await this.#files.info(this.#uploads)) === undefined)
       return failure(
         'unreachable',
-        `${this.name} is on another disk than before: mount that disk, or restart the broker`,
+        `${this.name} is on another disk than before: mount that disk. If it is lost for good, restart the broker`,
       );
     this.#device = root.device;
     this.#hasExisted = true;

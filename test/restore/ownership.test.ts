@@ -230,6 +230,17 @@ test('a folder that is replaced by an empty one just after an upload takes no re
   expect(await valuesOf(broker, 'orders')).toEqual(valuesAt(0, 1, 2, 3, 4));
 });
 
+test('a cluster without remote segments warns when it claims a second location', async () => {
+  const [first, second, dataDir, logger] = [newFolder(), newFolder(), newFolder(), new RecordingLogger()];
+  const broker = await start(first, { dataDir, topics, logger });
+  await until(() => savedAt(first) > 0);
+  await broker.stop();
+  expect(warnings(logger)).not.toContain('had no _cluster/claim.json');
+  await start(second, { dataDir, logger });
+  await until(() => savedAt(second) > 0);
+  expect(warnings(logger)).toContain(`${second} had no _cluster/claim.json`);
+});
+
 test('clusters whose prefixes start alike do not take each other for their own', async () => {
   const root = newFolder();
   const plugin = (prefix: string): Record<string, string> => ({

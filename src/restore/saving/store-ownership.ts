@@ -62,6 +62,7 @@ export class StoreOwnership implements Ownership {
   #watch: HeartbeatWatch;
   #checking: Promise<Outcome> | undefined;
   #confirmed: { readonly claim: Claim; readonly at: number } | undefined;
+  #hasConfirmed = false;
   #pendingSince: number | undefined;
   /** The version of the claim for whose replacement this process is recorded as the holder. */
   #recordedFor: string | undefined;
@@ -185,6 +186,7 @@ export class StoreOwnership implements Ownership {
     const isCurrent = isHeldHere() || (await metadata.catchUpHolders());
     if (claim !== undefined && isHeldHere()) {
       this.#confirmed = { claim, at: startedAt };
+      this.#hasConfirmed = true;
       this.#watch = new HeartbeatWatch(clock);
       origin.adopt();
       return DONE;
@@ -203,7 +205,7 @@ export class StoreOwnership implements Ownership {
 
   /** Claims the store, for which no other running broker of this cluster is responsible. */
   async #take(claim: StoredClaim | undefined): Promise<Step> {
-    const { store, cluster, clock } = this.#options;
+    const { store, cluster, clock, logger } = this.#options;
     const [metadata, holder, image] = [this.#options.metadata(), this.incarnationId, cluster.image()];
     const metadataTopicId = image.topics.byName(REMOTE_METADATA_TOPIC)?.id;
     if (holder === undefined || metadataTopicId === undefined) return { pending: this.#withoutMetadata() };
@@ -215,6 +217,7 @@ export class StoreOwnership implements Ownership {
     if (alone !== DONE) return alone;
     const doubt = await this.#signOfCopy(claim);
     if (!doubt.ok) return doubt;
+    const hasHadClaim = this.#hasConfirmed || (metadata.holders?.some((each) => each !== holder) ?? false);
     // A broker that is cut off from its cluster cannot commit this record.
     if (metadata.holders?.at(-1) !== holder || this.#recordedFor !== (claim?.version ?? '')) {
       if (!(await metadata.addHolder(holder))) {
@@ -232,6 +235,10 @@ export class StoreOwnership implements Ownership {
     if (!held.ok) return held;
     const bytes = jsonBytes({ clusterId: image.clusterId, metadataTopicId, holder, since: clock.now() });
     const written = await store.put(CLAIM_KEY, bytes, claim === undefined ? 'absent' : { version: claim.version });
+    if (written.ok && claim === undefined && hasHadClaim)
+      logger.warn(
+        `${store.name} had no ${CLAIM_KEY}, although this cluster has written one before, and is now used for uploads: check that it is the right location and that it is mounted`,
+      );
     // Conditions have no effect on some S3 servers, so the next step reads who has the claim.
     return written.ok || written.kind === 'conflict' ? again : written;
   }
