@@ -44,9 +44,10 @@ class DiskFile implements File {
   readonly #fd: number;
   #knownIdentity: string | undefined;
 
-  constructor(path: string, fd: number) {
+  constructor(path: string, fd: number, identity?: string) {
     this.path = path;
     this.#fd = fd;
+    this.#knownIdentity = identity;
   }
 
   size(): number {
@@ -103,7 +104,9 @@ class DiskFile implements File {
 
   /** Does not change when the file is renamed. */
   get #identity(): string {
-    return (this.#knownIdentity ??= attempt('stat', this.path, () => identityOf(this.#fd)));
+    return (this.#knownIdentity ??= attempt('stat', this.path, () =>
+      identityOf(fs.fstatSync(this.#fd, { bigint: true })),
+    ));
   }
 
   read(target: Uint8Array, position: number): number {
@@ -188,10 +191,10 @@ function freeingLater(path: string, unlink: () => void): void {
   }
 }
 
-function identityOf(fd: number): string {
-  const { dev, ino } = fs.fstatSync(fd, { bigint: true });
-  return `${dev}:${ino}`;
-}
+const identityOf = ({ dev, ino }: fs.BigIntStats): string => `${dev}:${ino}`;
+
+const openLater = (path: string, flags: number): Promise<number> =>
+  attemptLater<number>('open', path, (done) => fs.open(path, flags, 0o644, done));
 
 /**
  * Removes one file at a time: freeing 1 GB takes a fraction of a second, and reads and syncs need threads of the same
@@ -265,11 +268,15 @@ export const diskFileSystem: FileSystem = {
       path,
       attempt('open', path, () => fs.openSync(path, flagsOf(options), 0o644)),
     ),
-  openLater: async (path, options) =>
-    new DiskFile(
-      path,
-      await attemptLater<number>('open', path, (done) => fs.open(path, flagsOf(options), 0o644, done)),
-    ),
+  async openLater(path, options) {
+    const fd = await openLater(path, flagsOf(options));
+    if (options?.isReadOnly === true) return new DiskFile(path, fd);
+    // Otherwise the first `writeLater` would read the identity on the event loop. It still does after a failure here.
+    const stat = await new Promise<fs.BigIntStats | undefined>((done) =>
+      fs.fstat(fd, { bigint: true }, (_, found) => done(found)),
+    );
+    return new DiskFile(path, fd, stat && identityOf(stat));
+  },
   readFile: (path) => attempt('read', path, () => fs.readFileSync(path)),
   replaceFile(path, content) {
     attempt('write', path, () => {
@@ -313,8 +320,9 @@ export const diskFileSystem: FileSystem = {
       }
     });
   },
-  async syncDirectoryLater(path) {
+  async syncDirectoryLater(path, { opensLater = false } = {}) {
     if (process.platform === 'win32') return;
+    if (opensLater) return syncLater(await openLater(path, fs.constants.O_RDONLY), path);
     const sync = syncLater(await openDirectory(path), path);
     directorySyncs.add(sync);
     try {

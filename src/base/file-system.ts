@@ -116,8 +116,11 @@ export interface FileSystem {
   removeLater(path: string): Promise<void>;
   /** Returns when the entries of the directory (creations, renames, removals) survive a power failure. */
   syncDirectory(path: string): void;
-  /** The same without blocking the event loop, for the entries at the time of the call. */
-  syncDirectoryLater(path: string): Promise<void>;
+  /**
+   * The same in the thread pool, for the entries at the time of the call. It opens the directory at once, so that it may be renamed
+   * meanwhile; `opensLater` leaves that to the thread pool too, for a mount that may hang.
+   */
+  syncDirectoryLater(path: string, options?: { readonly opensLater?: boolean }): Promise<void>;
   /** Locks a directory for this process. Throws FileError with code ELOCKED when another process has locked it. */
   lock(directory: string): DirectoryLock;
   /** Free space for this user and total size of the file system of `path`, in bytes. */

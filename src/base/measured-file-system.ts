@@ -36,7 +36,7 @@ export function measuredFileSystem(fs: FileSystem, clock: Clock, figures: FileSy
     removeFileLater: (path) => fs.removeFileLater(path),
     removeLater: (path) => fs.removeLater(path),
     syncDirectory: (path) => fs.syncDirectory(path),
-    syncDirectoryLater: (path) => fs.syncDirectoryLater(path),
+    syncDirectoryLater: (path, options) => fs.syncDirectoryLater(path, options),
     lock: (directory) => fs.lock(directory),
     space: (path) => fs.space(path),
   };

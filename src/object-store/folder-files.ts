@@ -31,7 +31,7 @@ export class FolderFiles {
   }
 
   syncDirectory(path: string): Promise<void> {
-    return this.#slots.run(() => this.#fs.syncDirectoryLater(path));
+    return this.#slots.run(() => this.#fs.syncDirectoryLater(path, { opensLater: true }));
   }
 
   rename(from: string, to: string): Promise<void> {

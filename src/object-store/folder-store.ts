@@ -175,6 +175,7 @@ export class FolderStore implements ObjectStore {
       const temporary = join(this.#uploads, uploadName(key) + this.#random.bytes(8).toString('hex'));
       try {
         const size = await this.#fill(temporary, source);
+        if (size === undefined) return failure('unreachable', `${this.name} was emptied or replaced during a write`);
         if (size !== source.size) return tooShort(this.name, key, source.size);
         await this.#makeDirectory(dirname(path));
         if (condition === undefined) await this.#files.rename(temporary, path);

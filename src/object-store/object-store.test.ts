@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -68,6 +69,26 @@ describe('a folder on disk', () => {
     valueOf(await store.put('claim', Buffer.from('x'), 'absent'));
     expect(blocking).toEqual(['lock', 'readFile', 'rename']);
   });
+
+  test('an upload, a read and a deletion call no synchronous function of Node', () => {
+    const sourceUrl = (path: string): string => JSON.stringify(new URL(path, import.meta.url).href);
+    const code = `import fs from 'node:fs';
+      import { syncBuiltinESMExports } from 'node:module';
+      import { diskFileSystem, SeededRandom, systemClock } from ${sourceUrl('../base/index.ts')};
+      import { FolderStore } from ${sourceUrl('./folder-store.ts')};
+      const store = new FolderStore(process.argv[1], { fs: diskFileSystem, clock: systemClock, random: new SeededRandom(1) });
+      const calls = [];
+      for (const [name, original] of Object.entries(fs).filter(([name]) => name.endsWith('Sync')))
+        fs[name] = (...args) => (calls.push(name), original(...args));
+      syncBuiltinESMExports();
+      const outcomes = [await store.put('t/a', Buffer.from('x')), await store.get('t/a'), await store.delete('t/a')];
+      diskFileSystem.list(process.argv[1]);
+      console.log(JSON.stringify([outcomes.map(({ ok }) => ok), calls]));`;
+    const root = mkdtempSync(join(disk, 'a'));
+    const output = execFileSync(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', code, root]);
+    // The one call shows that calls are noticed.
+    expect(JSON.parse(String(output))).toEqual([[true, true, true], ['readdirSync']]);
+  }, 60_000);
 
   test('a deletion does not use the queue of local removals, which a mount that hangs would block', async () => {
     const fs: FileSystem = { ...diskFileSystem, removeLater: () => Promise.reject(new Error('the queue was used')) };
