@@ -1,4 +1,4 @@
-import { isFileError, Slots, type File, type FileInfo, type FileSystem } from '../base/index.ts';
+import { isFileError, Slots, type Clock, type File, type FileInfo, type FileSystem } from '../base/index.ts';
 
 /** A mount that hangs must leave threads of the pool to the logs. */
 const MAX_CONCURRENT_CALLS = 3;
@@ -12,34 +12,44 @@ export type OpenFile = Pick<File, 'readLater' | 'writeLater' | 'syncLater'>;
 export class FolderFiles {
   readonly #fs: FileSystem;
   readonly #slots = new Slots(MAX_CONCURRENT_CALLS);
+  readonly #clock: Clock;
+  /** The calls in the thread pool, oldest first. */
+  readonly #calls = new Set<{ readonly startedAt: number }>();
 
-  constructor(fs: FileSystem) {
+  constructor(fs: FileSystem, clock: Clock) {
     this.#fs = fs;
+    this.#clock = clock;
+  }
+
+  /** The age of the oldest call that has not returned, ms. */
+  get longestWaitMs(): number {
+    const [oldest] = this.#calls;
+    return oldest === undefined ? 0 : this.#clock.elapsed() - oldest.startedAt;
   }
 
   info(path: string): Promise<FileInfo | undefined> {
-    return this.#slots.run(() => this.#fs.infoLater(path));
+    return this.#call(() => this.#fs.infoLater(path));
   }
 
   /** Empty if `path` is no directory. */
   async names(path: string): Promise<string[]> {
-    return (await this.info(path))?.isDirectory === true ? this.#slots.run(() => this.#fs.listLater(path)) : [];
+    return (await this.info(path))?.isDirectory === true ? this.#call(() => this.#fs.listLater(path)) : [];
   }
 
   makeDirectory(path: string): Promise<void> {
-    return this.#slots.run(() => this.#fs.makeDirectoryLater(path));
+    return this.#call(() => this.#fs.makeDirectoryLater(path));
   }
 
   syncDirectory(path: string): Promise<void> {
-    return this.#slots.run(() => this.#fs.syncDirectoryLater(path, { opensLater: true }));
+    return this.#call(() => this.#fs.syncDirectoryLater(path, { opensLater: true }));
   }
 
   rename(from: string, to: string): Promise<void> {
-    return this.#slots.run(() => this.#fs.renameLater(from, to));
+    return this.#call(() => this.#fs.renameLater(from, to));
   }
 
   remove(path: string): Promise<void> {
-    return this.#slots.run(() => this.#fs.removeFileLater(path));
+    return this.#call(() => this.#fs.removeFileLater(path));
   }
 
   /** Resolves to undefined if there is no file at `path`. */
@@ -48,7 +58,7 @@ export class FolderFiles {
     if (info === undefined || info.isDirectory) return undefined;
     let file: File;
     try {
-      file = await this.#slots.run(() => this.#fs.openLater(path, { isReadOnly: true }));
+      file = await this.#call(() => this.#fs.openLater(path, { isReadOnly: true }));
     } catch (error) {
       if (isFileError(error) && error.code === 'ENOENT') return undefined;
       throw error;
@@ -57,19 +67,26 @@ export class FolderFiles {
   }
 
   async creating(path: string, use: (file: OpenFile) => Promise<void>): Promise<void> {
-    return this.#using(await this.#slots.run(() => this.#fs.openLater(path, { create: true })), use);
+    return this.#using(await this.#call(() => this.#fs.openLater(path, { create: true })), use);
   }
 
   async #using<T>(file: File, use: (file: OpenFile) => Promise<T>): Promise<T> {
-    const slots = this.#slots;
     try {
       return await use({
-        readLater: (target, position) => slots.run(() => file.readLater(target, position)),
-        writeLater: (source, position) => slots.run(() => file.writeLater(source, position)),
-        syncLater: () => slots.run(() => file.syncLater()),
+        readLater: (target, position) => this.#call(() => file.readLater(target, position)),
+        writeLater: (source, position) => this.#call(() => file.writeLater(source, position)),
+        syncLater: () => this.#call(() => file.syncLater()),
       });
     } finally {
-      await slots.run(() => file.closeLater());
+      await this.#call(() => file.closeLater());
     }
+  }
+
+  #call<T>(action: () => Promise<T>): Promise<T> {
+    return this.#slots.run(() => {
+      const call = { startedAt: this.#clock.elapsed() };
+      this.#calls.add(call);
+      return action().finally(() => this.#calls.delete(call));
+    });
   }
 }

@@ -50,6 +50,7 @@ const ABANDONED_MS = 24 * 3600_000;
 const SYNC_BYTES = 16 * 2 ** 20;
 const LOCK_TRIES = 100;
 const LOCK_RETRY_MS = 20;
+const HANGING_MS = 30_000;
 const PAGE_OBJECTS = 1000;
 
 const CAUSES: Readonly<Record<string, readonly [FailureKind, string]>> = {
@@ -88,7 +89,7 @@ export class FolderStore implements ObjectStore {
     this.name = `the folder ${this.#root}`;
     this.#uploads = join(this.#root, UPLOADS);
     this.#fs = fs;
-    this.#files = new FolderFiles(fs);
+    this.#files = new FolderFiles(fs, clock);
     this.#clock = clock;
     this.#random = random;
   }
@@ -163,6 +164,10 @@ export class FolderStore implements ObjectStore {
         if (name.startsWith(start)) await this.#files.remove(join(this.#uploads, name));
       return DONE;
     });
+  }
+
+  hanging(): StoreFailure | undefined {
+    return this.#files.longestWaitMs < HANGING_MS ? undefined : failure('slow', `${this.name} does not respond`);
   }
 
   close(): void {}

@@ -98,6 +98,22 @@ describe('a folder on disk', () => {
     expect(await keysOf(store)).toEqual([]);
   });
 
+  test('a call that has not returned for 30 s makes the store slow, until it returns', async () => {
+    const clock = new SimulatedClock();
+    let resume!: (info: undefined) => void;
+    const resumed = new Promise<undefined>((done) => (resume = done));
+    const store = new FolderStore('/remote', { fs: { ...diskFileSystem, infoLater: () => resumed }, clock, random });
+    const head = store.head('a');
+    await nextTurn(systemClock);
+    clock.advance(29_000);
+    expect(store.hanging()).toBeUndefined();
+    clock.advance(1_000);
+    expect(store.hanging()?.kind).toBe('slow');
+    resume(undefined);
+    await head;
+    expect(store.hanging()).toBeUndefined();
+  });
+
   test('a mount that hangs takes three threads of the pool at most', async () => {
     let calls = 0;
     const store = folderOn({ ...diskFileSystem, infoLater: () => new Promise(() => calls++) });

@@ -48,6 +48,8 @@ export type PutCondition = 'absent' | { readonly version: string };
 export interface ObjectStore {
   /** For messages: `s3://bucket/prefix`, or a path. */
   readonly name: string;
+  /** The failure of a call that has not returned for long. Only for a store whose calls cannot time out. */
+  hanging?(): StoreFailure | undefined;
   /** Writes a small object. Returns its version. */
   put(key: string, bytes: Uint8Array, condition?: PutCondition): Promise<Outcome<string>>;
   /** Writes an object of any size, and checks that the store has received all of it. */

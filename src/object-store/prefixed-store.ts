@@ -19,6 +19,7 @@ export function withPrefix(store: ObjectStore, prefix: string): ObjectStore {
     },
     delete: (key) => store.delete(prefix + key),
     abortUploads: (key) => store.abortUploads(prefix + key),
+    hanging: () => store.hanging?.(),
     close: () => store.close(),
   };
 }

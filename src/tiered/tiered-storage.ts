@@ -161,7 +161,7 @@ export class TieredStorage {
         figures.lagSegments++;
       }
     }
-    return { topics, failure: status.failure };
+    return { topics, failure: status.failure ?? this.#context.remote.store.hanging?.() };
   }
 
   /** Does not wait for the store: the next leader completes or removes what an interrupted task leaves. */

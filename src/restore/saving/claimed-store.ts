@@ -28,6 +28,7 @@ export function claimedStore(store: ObjectStore, ownership: StoreOwnership): Cla
     read: (key, position, targets) => store.read(key, position, targets),
     head: (key) => store.head(key),
     list: (prefix, start) => store.list(prefix, start),
+    hanging: () => store.hanging?.(),
     close() {
       ownership.close();
       store.close();
