@@ -62,7 +62,7 @@ export async function startForDisks(folder: string): Promise<{ metricsPorts: num
     },
     {
       what: 'a log directory disappears',
-      alerts: ['OttlaLogDirectoryOffline'],
+      alerts: ['OttlaLogDirectoryOffline', 'OttlaOfflineReplicas'],
       async cause() {
         await node.with((wire) => createTopic(wire, 'spread', 8));
         breakFolder(second);

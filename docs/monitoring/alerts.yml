@@ -78,6 +78,12 @@ groups:
         annotations:
           summary: A log directory of {{ $labels.instance }} has failed
           description: Repair or replace the disk, and restart the broker.
+      - alert: OttlaOfflineReplicas
+        expr: ottla_offline_replicas > 0
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} cannot use the logs of {{ $value }} replicas'
+          description: A disk has failed, or a log is damaged. The broker's log names it; see `ottla log verify`.
       - alert: OttlaDiskAlmostFull
         expr: ottla_log_directory_free_bytes / ottla_log_directory_size_bytes < 0.15
         for: 5m
