@@ -271,7 +271,7 @@ export const diskFileSystem: FileSystem = {
   async openLater(path, options) {
     const fd = await openLater(path, flagsOf(options));
     if (options?.isReadOnly === true) return new DiskFile(path, fd);
-    // Otherwise the first `writeLater` would read the identity on the event loop. It still does after a failure here.
+    // Keeps the first `writeLater` from calling `fstat` on the event loop. If this call fails, that one is the fallback.
     const stat = await new Promise<fs.BigIntStats | undefined>((done) =>
       fs.fstat(fd, { bigint: true }, (_, found) => done(found)),
     );

@@ -108,7 +108,7 @@ export interface FileSystem {
   renameLater(from: string, to: string): Promise<void>;
   /** Removes a file if it exists. */
   remove(path: string): void;
-  /** Unlike `removeLater`, it does not wait for other removals, nor they for it. */
+  /** The same in the thread pool. It bypasses the queue in which `removeLater` runs one removal at a time. */
   removeFileLater(path: string): Promise<void>;
   /** Removes a directory with its content if it exists. */
   removeTree(path: string): void;

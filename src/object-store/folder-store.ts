@@ -50,6 +50,7 @@ const ABANDONED_MS = 24 * 3600_000;
 const SYNC_BYTES = 16 * 2 ** 20;
 const LOCK_TRIES = 100;
 const LOCK_RETRY_MS = 20;
+/** A file call that takes this long counts as a failure of the store. */
 const HANGING_MS = 30_000;
 const PAGE_OBJECTS = 1000;
 
@@ -80,7 +81,7 @@ export class FolderStore implements ObjectStore {
   readonly #random: Random;
   /** Once the folder has been seen, its absence means a lost mount, and a new one would be on the wrong disk. */
   #hasExisted = false;
-  /** Of the folder. A lost mount leaves an empty mount point on another device. */
+  /** The device of the folder. A lost mount leaves an empty mount point on another device. */
   #device: number | undefined;
   #hasRemovedAbandoned = false;
 
@@ -284,8 +285,9 @@ export class FolderStore implements ObjectStore {
     if (root === undefined)
       return hadExisted ? failure('unreachable', `${this.name} does not exist any more`) : undefined;
     if (!root.isDirectory) return failure('unreachable', `${this.#root} is a file instead of a folder`);
-    // A disk that is mounted again may get another number.
-    if (root.device !== (this.#device ??= root.device) && (await this.#files.info(this.#uploads)) === undefined)
+    this.#device ??= root.device;
+    // A disk that is mounted again may get another device number, but it still has `UPLOADS`.
+    if (root.device !== this.#device && (await this.#files.info(this.#uploads)) === undefined)
       return failure(
         'unreachable',
         `${this.name} is on another disk than before: mount that disk. If it is lost for good, restart the broker`,

@@ -48,7 +48,7 @@ export type PutCondition = 'absent' | { readonly version: string };
 export interface ObjectStore {
   /** For messages: `s3://bucket/prefix`, or a path. */
   readonly name: string;
-  /** The failure of a call that has not returned for long. Only for a store whose calls cannot time out. */
+  /** Returns a failure while a call is overdue. Only a store whose calls cannot time out has this method. */
   hanging?(): StoreFailure | undefined;
   /** Writes a small object. Returns its version. */
   put(key: string, bytes: Uint8Array, condition?: PutCondition): Promise<Outcome<string>>;

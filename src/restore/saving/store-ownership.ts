@@ -62,6 +62,7 @@ export class StoreOwnership implements Ownership {
   #watch: HeartbeatWatch;
   #checking: Promise<Outcome> | undefined;
   #confirmed: { readonly claim: Claim; readonly at: number } | undefined;
+  /** Stays true when the claim is lost, unlike `#confirmed`. */
   #hasConfirmed = false;
   #pendingSince: number | undefined;
   /** The version of the claim for whose replacement this process is recorded as the holder. */
