@@ -230,6 +230,55 @@ test('a folder that is replaced by an empty one just after an upload takes no re
   expect(await valuesOf(broker, 'orders')).toEqual(valuesAt(0, 1, 2, 3, 4));
 });
 
+describe('an older copy of the store', () => {
+  /** A running broker with the offsets 0 to 4, and a copy of its store that ends with offset 1. */
+  async function withOlderCopy(
+    logger: RecordingLogger,
+  ): Promise<{ broker: TestBroker; store: string; dataDir: string; older: string }> {
+    const { store, dataDir } = await stopped();
+    const before = savedAt(store);
+    const broker = await start(store, { dataDir, logger });
+    await until(() => savedAt(store) > before);
+    const older = newFolder();
+    cpSync(store, older, { recursive: true, filter: (path) => !path.includes('.uploads') });
+    await append(broker, 'orders', [3, 4]);
+    await broker.clock.advance('10 min');
+    await until(() => objectsOf(store, 'orders').length === 4);
+    await broker.clock.advance('10 min');
+    return { broker, store, dataDir, older };
+  }
+
+  test('gets no segments from a running broker, which continues when the store is back', async () => {
+    const [logger, away] = [new RecordingLogger(), newFolder()];
+    const { broker, store, older } = await withOlderCopy(logger);
+    renameSync(store, away);
+    renameSync(older, store);
+    await append(broker, 'orders', [5, 6]);
+    await broker.clock.advance('10 min');
+    await until(() => warnings(logger).includes('is an older copy'));
+    await broker.clock.advance('10 min');
+    rmSync(store, { recursive: true });
+    renameSync(away, store);
+    await broker.clock.advance('10 min');
+    await until(() => objectsOf(store, 'orders').length === 6);
+    expect(await valuesOf(broker, 'orders')).toEqual(valuesAt(0, 1, 2, 3, 4, 5, 6));
+  });
+
+  test('is refused at a start, until the operator deletes its heartbeat', async () => {
+    const logger = new RecordingLogger();
+    const { broker: first, dataDir, older } = await withOlderCopy(logger);
+    await first.stop();
+    const broker = await start(older, { dataDir, logger });
+    await append(broker, 'orders', [5]);
+    await until(() => warnings(logger).includes('is an older copy'));
+    await broker.clock.advance('10 min');
+    expect(objectsOf(older, 'orders')).toHaveLength(2);
+    rmSync(join(older, '_cluster/heartbeat.json'));
+    await broker.clock.advance('10 min');
+    await until(() => objectsOf(older, 'orders').length === 3);
+  });
+});
+
 test('a cluster without remote segments warns when it claims a second location', async () => {
   const [first, second, dataDir, logger] = [newFolder(), newFolder(), newFolder(), new RecordingLogger()];
   const broker = await start(first, { dataDir, topics, logger });

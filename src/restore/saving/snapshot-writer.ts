@@ -163,6 +163,9 @@ export class SnapshotWriter {
   /** Also without a snapshot, and from each broker if none saves snapshots: a cluster without heartbeats counts as ended. */
   async #beat(nextInMs: number): Promise<Outcome> {
     const { store, clock } = this.#options;
+    // A heartbeat would make an older copy of the store look current.
+    const checked = await store.ownership.checkNow();
+    if (!checked.ok) return checked;
     const writer = store.ownership.incarnationId;
     // The heartbeats of a replaced process would look like those of another cluster.
     if (writer === undefined) return DONE;

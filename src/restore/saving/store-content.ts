@@ -1,9 +1,10 @@
 /** Tells from the objects in a store whether a cluster may claim it. */
 import type { MetadataImage } from '../../metadata/index.ts';
 import { DONE, failure, success, type Outcome, type StoreFailure } from '../../object-store/index.ts';
-import { keyOf, parseKey, type RemoteSegments } from '../../remote-segments/index.ts';
+import { keyOf, parseKey, type RemoteSegment, type RemoteSegments } from '../../remote-segments/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../../replication/index.ts';
 import type { MetadataLog } from '../../tiered/index.ts';
+import { HEARTBEAT_KEY, readHeartbeat } from '../cluster-objects.ts';
 import { readLastEarlier, readSnapshot } from '../stored-snapshots.ts';
 
 /** The number of partitions whose newest segment is looked for. */
@@ -12,7 +13,7 @@ const SAMPLED_PARTITIONS = 10;
 export interface ClusterView {
   readonly remote: RemoteSegments;
   readonly image: MetadataImage;
-  readonly metadata: Pick<MetadataLog, 'catalog' | 'catchUpAll'>;
+  readonly metadata: Pick<MetadataLog, 'catalog' | 'catchUp' | 'catchUpAll'>;
   /** Whether a log on this broker starts before its first local segment. */
   readonly hasRemoteRecords: boolean;
 }
@@ -71,6 +72,33 @@ export async function checkSegments(view: ClusterView): Promise<Outcome<boolean>
     if (found.kind !== 'absent') return found;
   }
   return keys.length === 0 ? success(false) : lacksSegments(view, `, such as ${keys[0]}`);
+}
+
+/**
+ * Fails for an older copy of the store, which has the same claim: it lacks the last upload, and its heartbeat precedes that upload.
+ * A store that has only lost an object has a later heartbeat.
+ */
+export async function checkCurrent({ store }: RemoteSegments, metadata: ClusterView['metadata']): Promise<Outcome> {
+  const { catalog } = metadata;
+  let last: RemoteSegment | undefined;
+  for (const { readable } of catalog.partitions()) {
+    const segment = readable.sorted.at(-1);
+    if (segment !== undefined && segment.eventTimestampMs > (last?.eventTimestampMs ?? -Infinity)) last = segment;
+  }
+  if (last === undefined) return DONE;
+  const key = keyOf(last, 'log');
+  const found = await store.head(key);
+  if (found.ok || found.kind !== 'absent') return found.ok ? DONE : found;
+  const heartbeat = await readHeartbeat(store);
+  if (!heartbeat.ok) return heartbeat;
+  // Another broker may have deleted the segment.
+  await metadata.catchUp(last);
+  const entry = catalog.entryOf(last);
+  if (entry?.state !== 'copy finished' || (heartbeat.value?.sentAt ?? Infinity) >= entry.changedMs) return DONE;
+  return failure(
+    'conflict',
+    `${store.name} is an older copy that lacks ${key}, so nothing is written there: correct the location or mount it. To continue without the newer segments, delete ${HEARTBEAT_KEY}`,
+  );
 }
 
 async function checkListing(view: ClusterView, claimedBy: string | undefined): Promise<Outcome> {

@@ -29,7 +29,7 @@ import { DELAY_MS, Holds, type HoldKind } from '../holds.ts';
 import { readSnapshot } from '../stored-snapshots.ts';
 import type { FolderOrigin } from './folder-origin.ts';
 import { RunningBrokers, type RunningBrokersOptions } from './running-brokers.ts';
-import { checkContent, checkSegments, ofOtherCluster, type ClusterView } from './store-content.ts';
+import { checkContent, checkCurrent, checkSegments, ofOtherCluster, type ClusterView } from './store-content.ts';
 
 /** For this long after a check, writes and deletions need no other, ms. */
 const VALID_MS = 1_000;
@@ -94,10 +94,15 @@ export class StoreOwnership implements Ownership {
     return this.#joinCheck();
   }
 
-  async checkUnchanged(claimedAt: number | undefined): Promise<Outcome> {
+  /** Like `check`, but reads the store again. */
+  async checkNow(): Promise<Outcome> {
     // A check in progress may have read the claim before this call.
     await this.#checking;
-    const claimed = await this.#joinCheck();
+    return this.#joinCheck();
+  }
+
+  async checkUnchanged(claimedAt: number | undefined): Promise<Outcome> {
+    const claimed = await this.checkNow();
     if (!claimed.ok || this.claimedAt === claimedAt) return claimed;
     return failure('conflict', `${this.#options.store.name} was claimed again during an upload, which is repeated`);
   }
@@ -186,6 +191,8 @@ export class StoreOwnership implements Ownership {
     const isHeldHere = (): boolean => isOwn(claim?.holder) && claim?.holder === metadata.holders?.at(-1);
     const isCurrent = isHeldHere() || (await metadata.catchUpHolders());
     if (claim !== undefined && isHeldHere()) {
+      const current = await this.#checkCurrent();
+      if (!current.ok) return current;
       this.#confirmed = { claim, at: startedAt };
       this.#hasConfirmed = true;
       this.#watch = new HeartbeatWatch(clock);
@@ -202,6 +209,15 @@ export class StoreOwnership implements Ownership {
         `${store.name} does not have the claim that broker ${holderId} has written, so this broker neither changes it nor deletes local segments: give all brokers the same location`,
       ),
     };
+  }
+
+  async #checkCurrent(): Promise<Outcome> {
+    const metadata = this.#options.metadata();
+    // A failure is ignored, so that one offline partition of the metadata does not stop all uploads.
+    if (!this.#hasConfirmed) await metadata.catchUpAll();
+    const current = await checkCurrent(this.#options.remote(), metadata);
+    if (!current.ok) this.#confirmed = undefined;
+    return current;
   }
 
   /** Claims the store, for which no other running broker of this cluster is responsible. */
