@@ -205,11 +205,16 @@ function findingsIn(folder: string): Finding[] {
     process.stdout.write(`${path}${position === undefined ? '' : ` at ${position}`}: ${problem} [${remedy}]\n`);
   });
   let done = 0;
-  for (const bytes of steps) {
-    done += bytes;
+  let step = steps.next();
+  for (; step.done !== true; step = steps.next()) {
+    done += step.value;
     progress.show(`verifying ${folder}: ${Math.floor((100 * done) / total)}% of ${(total / 2 ** 20).toFixed(0)} MiB`);
   }
   progress.clear();
+  for (const { path, from, to } of step.value)
+    process.stderr.write(
+      `warning: no segment has the offsets ${from} to ${to - 1} after ${path}. They are lost, unless the topic was compacted.\n`,
+    );
   return findings;
 }
 

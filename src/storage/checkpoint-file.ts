@@ -1,5 +1,6 @@
 import { isError, readFileIfThere, replacingFile, type DiskSteps, type FileSystem } from '../base/index.ts';
 import { withChecksum, withoutChecksum } from './segments/blank-checksum.ts';
+import { parsePartitionDirectoryName } from './segments/file-names.ts';
 import type { EpochStart } from './leader-epochs.ts';
 
 const VERSION = '0';
@@ -68,6 +69,13 @@ export interface PartitionOffset {
   readonly partition: number;
   readonly offset: number;
 }
+
+/** The entries for offsets by `<topic>-<partition>`. */
+export const partitionOffsets = (offsets: ReadonlyMap<string, number>): PartitionOffset[] =>
+  [...offsets].flatMap(([name, offset]) => {
+    const parsed = parsePartitionDirectoryName(name);
+    return parsed === undefined ? [] : [{ ...parsed, offset }];
+  });
 
 const formatOffsets = (offsets: readonly PartitionOffset[]): string =>
   format(offsets.map(({ topic, partition, offset }) => `${topic} ${partition} ${offset}`));

@@ -153,6 +153,12 @@ export class LogState {
       : Math.max(logStartOffset, this.segments.first.baseOffset);
   }
 
+  /** See `ReadView.gapsEndOffset`. */
+  get gapsEndOffset(): number {
+    if (this.config.cleanupPolicy.compact) return Infinity;
+    return Math.max(this.logStartOffset, this.compaction.firstDirtyOffset ?? 0);
+  }
+
   /** The state that read plans are based on. */
   view(segments: readonly Segment[] = this.segments.all): ReadView {
     return {
@@ -162,6 +168,7 @@ export class LogState {
       logEndOffset: this.logEndOffset,
       writtenEndOffset: this.writer.writtenEndOffset,
       writtenEnd: this.writer.writtenEnd,
+      gapsEndOffset: this.gapsEndOffset,
       truncations: this.compaction.truncations,
       epochs: this.epochs,
     };

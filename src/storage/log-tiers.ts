@@ -3,6 +3,7 @@ import type { EpochStart } from './leader-epochs.ts';
 import type { LogState } from './log-state.ts';
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producers/producer-snapshot.ts';
 import { ProducerStates } from './producers/producer-state.ts';
+import { assertWholeEnd } from './read-plan.ts';
 import { producerStateAt } from './replay.ts';
 import { retentionTimestamp } from './retention.ts';
 import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
@@ -116,6 +117,7 @@ export class LogTiers {
       },
       indexes() {
         checkUnchanged();
+        assertWholeEnd(segment, nextOffset, log.gapsEndOffset);
         log.checkTransactions(log.segments.all.indexOf(segment));
         // Loading one index may rebuild both.
         segment.indexes.offsets();

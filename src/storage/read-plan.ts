@@ -5,6 +5,7 @@ import type { ReadRefused, ReadRequest } from './segments/log-types.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 import { SUFFIX } from './segments/file-names.ts';
+import { missingOffsets } from './segments/lost-end.ts';
 import { HeaderScan } from './segments/segment-scan.ts';
 import type { Segment } from './segments/segment.ts';
 
@@ -30,6 +31,8 @@ export interface ReadView {
   /** End of the readable batches, as offset and as position in the last segment. */
   readonly writtenEndOffset: number;
   readonly writtenEnd: number;
+  /** Up to this offset, compaction or deletion explains a gap between segments. */
+  readonly gapsEndOffset: number;
   readonly truncations: number;
   readonly epochs: Pick<LeaderEpochs, 'epochOf'>;
 }
@@ -76,7 +79,11 @@ export function planRead(view: ReadView, request: ReadRequest): ReadPlan | ReadR
     if (Math.max(from, segment.baseOffset) >= limit) break;
     const end = endOfReadable(view, index, limit);
     const position = segment.positionOf(from, end);
-    const endOfSegment = Math.min(limit, segments[index + 1]?.baseOffset ?? limit);
+    const nextOffset = segments[index + 1]?.baseOffset;
+    const reachesEnd = nextOffset !== undefined && end === segment.size && end - position <= bytesLeft;
+    if (reachesEnd && position >= end && parts === undefined) assertWholeEnd(segment, nextOffset, view.gapsEndOffset);
+    const lostFrom = reachesEnd ? segment.lostFrom(nextOffset, view.gapsEndOffset) : undefined;
+    const endOfSegment = Math.min(limit, lostFrom ?? nextOffset ?? limit);
     if (position < end) {
       if (parts === undefined) assertServed(segment, position);
       let partEnd = end;
@@ -101,7 +108,7 @@ export function planRead(view: ReadView, request: ReadRequest): ReadPlan | ReadR
       if (isLimited) break;
     }
     endOffset = endOfSegment;
-    if (bytesLeft <= 0) break;
+    if (bytesLeft <= 0 || lostFrom !== undefined) break;
   }
   return { kind: 'plan', sizeInBytes: maxBytes - bytesLeft, endOffset, truncations, parts: parts ?? NO_PARTS };
 }
@@ -121,6 +128,12 @@ export function isInPageCache(plan: ReadPlan): boolean {
 /** Whether the planned bytes are already verified. */
 export function isVerified(plan: ReadPlan): boolean {
   return plan.parts.every(({ segment, position, bytes }) => segment.verified.covers(position, position + bytes));
+}
+
+/** @throws FileError, CorruptSegmentError if the closed segment has lost batches at its end */
+export function assertWholeEnd(segment: Segment, nextOffset: number, gapsEndOffset: number): void {
+  const lostFrom = segment.lostFrom(nextOffset, gapsEndOffset);
+  if (lostFrom !== undefined) throw segment.corrupt(segment.size, missingOffsets(lostFrom, nextOffset));
 }
 
 /** @throws CorruptSegmentError if the batch at `position` is known to be damaged */
@@ -224,6 +237,10 @@ export function* batchesBetween(
     }
     if (scan.problem !== undefined)
       throw new CorruptSegmentError(segment.path(SUFFIX.log), scan.problem.position, scan.problem.message);
-    if (batch === undefined) next = Math.max(next, view.segments[index + 1]?.baseOffset ?? upTo);
+    if (batch !== undefined) continue;
+    const nextOffset = view.segments[index + 1]?.baseOffset;
+    if (nextOffset !== undefined && next < Math.min(nextOffset, upTo) && end === segment.size)
+      assertWholeEnd(segment, nextOffset, view.gapsEndOffset);
+    next = Math.max(next, nextOffset ?? upTo);
   }
 }

@@ -66,7 +66,7 @@ function plannableBytes(segment: Segment, offset: number, bytes: number): number
  */
 function headerPositions(segment: Segment, offset: number, bytes: number): readonly number[] | undefined {
   const index = segment.indexes.loadedOffsets;
-  return index && segment.batches.headerPositions(offset, bytes, segment.size, index);
+  return index && segment.batches.headerPositions(offset, bytes, index);
 }
 
 async function load(segments: readonly Segment[], first: SegmentRange): Promise<void> {

@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { isError, runSteps, runStepsLater, type FileSystem, type Logger } from '../../base/index.ts';
 import {
+  partitionOffsets,
   readOffsetCheckpoint,
   writingOffsetCheckpoint,
   type CheckpointError,
   type PartitionOffset,
 } from '../checkpoint-file.ts';
 import type { IncompleteLogs } from './incomplete-logs.ts';
-import { parsePartitionDirectoryName } from '../segments/file-names.ts';
 import type { PartitionLogOptions } from '../segments/log-types.ts';
 import type { PartitionLog } from '../partition-log.ts';
 
@@ -165,11 +165,7 @@ export class DirectoryCheckpoints {
   #changed(
     name: CheckpointName,
   ): { readonly offsets: readonly PartitionOffset[]; readonly content: string } | undefined {
-    const offsets: PartitionOffset[] = [];
-    for (const [partition, offset] of this.#unopened[name]) {
-      const parsed = parsePartitionDirectoryName(partition);
-      if (parsed !== undefined) offsets.push({ ...parsed, offset });
-    }
+    const offsets = partitionOffsets(this.#unopened[name]);
     const add = (log: PartitionLog): void => {
       const offset = offsetFor(name, log, this.plannedStarts.get(log));
       if (offset !== undefined) offsets.push({ topic: log.topic, partition: log.partition, offset });

@@ -1,6 +1,11 @@
 import { join } from 'node:path';
 import { isError, syncableDirectory, type DiskSteps, type FileSystem, type Logger } from '../../base/index.ts';
-import { readOffsetCheckpoint, writingOffsetCheckpoint, type CheckpointError } from '../checkpoint-file.ts';
+import {
+  partitionOffsets,
+  readOffsetCheckpoint,
+  writingOffsetCheckpoint,
+  type CheckpointError,
+} from '../checkpoint-file.ts';
 import { parsePartitionDirectoryName, partitionDirectoryName } from '../segments/file-names.ts';
 
 const FILE = 'incomplete-offset-checkpoint';
@@ -74,10 +79,7 @@ export class IncompleteLogs {
     if (!this.hasChanged) return;
     const changes = this.#changes;
     const path = join(this.#directory, FILE);
-    const offsets = [...this.#offsets].flatMap(([name, offset]) => {
-      const parsed = parsePartitionDirectoryName(name);
-      return parsed === undefined ? [] : [{ ...parsed, offset }];
-    });
+    const offsets = partitionOffsets(this.#offsets);
     if (offsets.length > 0) yield* writingOffsetCheckpoint(this.#fs, path, offsets);
     else {
       this.#fs.remove(path);

@@ -13,4 +13,13 @@ export interface Finding {
   readonly remedy: 'rebuild' | 'cut out' | 'none';
 }
 
+/** Offsets that no segment has, although no file shows damage. Compaction and repairs leave such gaps, and so does a deleted segment. */
+export interface Gap {
+  /** The segment before the gap. */
+  readonly path: string;
+  readonly from: number;
+  /** The base offset of the next segment. */
+  readonly to: number;
+}
+
 export type Report = (finding: Finding) => void;

@@ -8,12 +8,15 @@ import {
   type Logger,
   type Random,
 } from '../../base/index.ts';
+import { partitionOffsets, writingOffsetCheckpoint } from '../checkpoint-file.ts';
+import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { IncompleteLogs } from '../directories/incomplete-logs.ts';
 import { parsePartitionDirectoryName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
 import { defaultLogConfig, defaultTiering } from '../segments/log-config.ts';
 import { PartitionLog } from '../partition-log.ts';
 import type { Finding } from './finding.ts';
 import { survivingBatches } from './surviving-batches.ts';
+import { offsetsIn } from './verify-directory.ts';
 import { segmentsOf } from './verify-partition.ts';
 
 const METADATA_PARTITION = '__cluster_metadata-0';
@@ -47,6 +50,10 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
   );
   const damaged = new Set(repairable.filter(({ remedy }) => remedy === 'cut out').map(({ path }) => path));
   recordLosses(repairable, options);
+  const recoveryPath = join(options.directory, CHECKPOINT.recoveryPoint);
+  const recoveryPoints = offsetsIn(fs, recoveryPath);
+  for (const { path, lost } of repairable)
+    if (path === recoveryPath && lost !== undefined) recoveryPoints.set(lost.partition, lost.offset);
   const repairs: Repair[] = [];
   for (const path of damaged) repairs.push(...cutOut(path, options));
   for (const path of new Set(repairable.filter(({ remedy }) => remedy === 'rebuild').map((each) => each.path))) {
@@ -54,7 +61,12 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
     repairs.push({ path, done: 'rebuilt' });
   }
   const partitions = new Set(repairable.map(({ path }) => dirname(path)).filter((path) => path !== options.directory));
-  for (const partition of partitions) recoverPartition(partition, damaged, options);
+  for (const partition of partitions) {
+    const point = recoverPartition(partition, damaged, options);
+    if (point !== undefined) recoveryPoints.set(basename(partition), point);
+  }
+  // A recovery from an earlier point would take a gap that a repair has left for the end of the log.
+  if (repairable.length > 0) runSteps(writingOffsetCheckpoint(fs, recoveryPath, partitionOffsets(recoveryPoints)));
   return repairs;
 }
 
@@ -113,11 +125,11 @@ function keep(
   fs.replaceFile(path, content);
 }
 
-/** Runs a full recovery of the log, after removing files that were derived from the removed batches. */
-function recoverPartition(directory: string, damaged: ReadonlySet<string>, options: RepairOptions): void {
+/** Runs a full recovery of the log, after removing files that were derived from the removed batches. Returns its recovery point. */
+function recoverPartition(directory: string, damaged: ReadonlySet<string>, options: RepairOptions): number | undefined {
   const { fs, clock, random, logger } = options;
   const name = parsePartitionDirectoryName(basename(directory));
-  if (name === undefined) return;
+  if (name === undefined) return undefined;
   if ([...damaged].some((path) => dirname(path) === directory)) {
     const files = fs.list(directory);
     // The first snapshot and the earlier leader epochs describe records that may be in remote storage. Recovery renews later epochs.
@@ -127,7 +139,7 @@ function recoverPartition(directory: string, damaged: ReadonlySet<string>, optio
       if (isIndex || (offsetOfFileName(file, SUFFIX.snapshot) ?? -1) > localStart) fs.remove(join(directory, file));
     }
   }
-  PartitionLog.open({
+  const log = PartitionLog.open({
     ...name,
     fs,
     clock,
@@ -144,5 +156,7 @@ function recoverPartition(directory: string, damaged: ReadonlySet<string>, optio
     producerIdExpirationMs: () => Number.MAX_SAFE_INTEGER,
     cleanShutdown: false,
     recoveryPoint: 0,
-  }).close();
+  });
+  log.close();
+  return log.recoveryPoint;
 }

@@ -3,18 +3,10 @@ import { isError, isFileError, type FileSystem } from '../../base/index.ts';
 import { scanBatches } from '../../wire/records/index.ts';
 import { readOffsetCheckpoint, type CheckpointError } from '../checkpoint-file.ts';
 import { wasStoppedCleanly } from '../directories/clean-shutdown.ts';
+import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { isDeletedDirectoryName, parsePartitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
-import type { Report } from './finding.ts';
+import type { Gap, Report } from './finding.ts';
 import { verifyPartition, type PartitionExtent } from './verify-partition.ts';
-
-const RECOVERY_POINTS = 'recovery-point-offset-checkpoint';
-/** Checkpoint files with offsets that must not exceed a log's end offset. */
-const OFFSET_CHECKPOINTS = [
-  RECOVERY_POINTS,
-  'log-start-offset-checkpoint',
-  'replication-offset-checkpoint',
-  'cleaner-offset-checkpoint',
-] as const;
 
 /** Names of the partition folders in a log directory, without those of deleted partitions. */
 export function partitionsOf(fs: FileSystem, directory: string): string[] {
@@ -37,13 +29,14 @@ export function bytesToVerify(fs: FileSystem, directory: string): number {
 
 /**
  * Verifies all files of a log directory and reports problems. Yields the number of log bytes processed since the last yield.
+ * Returns the gaps that neither compaction nor deletion is known to explain.
  * @throws FileError if the directory itself cannot be read
  */
 export function* verifyDirectory(
   fs: FileSystem,
   directory: string,
   report: Report,
-): Generator<number, void, undefined> {
+): Generator<number, Gap[], undefined> {
   const extents = new Map<string, PartitionExtent>();
   const recoveryPoints = recoveryPointsOf(fs, directory);
   for (const partition of partitionsOf(fs, directory)) {
@@ -56,7 +49,21 @@ export function* verifyDirectory(
       report({ path: error.path, problem: error.message, remedy: 'none' });
     }
   }
-  for (const name of OFFSET_CHECKPOINTS) verifyOffsets(fs, join(directory, name), extents, report);
+  for (const name of Object.values(CHECKPOINT)) verifyOffsets(fs, join(directory, name), extents, report);
+  const explained = [CHECKPOINT.cleaner, CHECKPOINT.logStart].map((name) => offsetsIn(fs, join(directory, name)));
+  return [...extents].flatMap(([partition, { gaps }]) =>
+    gaps.filter(({ to }) => explained.every((offsets) => (offsets.get(partition) ?? 0) < to)),
+  );
+}
+
+/** The content of a checkpoint file by partition; empty if the file is damaged. */
+export function offsetsIn(fs: FileSystem, path: string): Map<string, number> {
+  try {
+    return readOffsetCheckpoint(fs, path);
+  } catch (error) {
+    if (!isError(error, 'CheckpointError')) throw error;
+    return new Map();
+  }
 }
 
 /**
@@ -65,13 +72,8 @@ export function* verifyDirectory(
  */
 function recoveryPointsOf(fs: FileSystem, directory: string): (partition: string) => number {
   if (wasStoppedCleanly(fs, directory)) return () => Infinity;
-  try {
-    const offsets = readOffsetCheckpoint(fs, join(directory, RECOVERY_POINTS));
-    return (partition) => offsets.get(partition) ?? 0;
-  } catch (error) {
-    if (!isError(error, 'CheckpointError')) throw error;
-    return () => 0;
-  }
+  const offsets = offsetsIn(fs, join(directory, CHECKPOINT.recoveryPoint));
+  return (partition) => offsets.get(partition) ?? 0;
 }
 
 /** Checks the CRCs of all batches in the snapshots of the metadata log. */

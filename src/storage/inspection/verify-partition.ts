@@ -9,13 +9,14 @@ import type { ProducerEntry } from '../producers/producer-entry.ts';
 import { ProducerStates, type CompletedTransaction } from '../producers/producer-state.ts';
 import { EPOCH_CHECKPOINT } from '../epoch-checkpoint.ts';
 import { TransactionIndex } from '../segments/transaction-index.ts';
-import type { Report } from './finding.ts';
+import type { Gap, Report } from './finding.ts';
 import { verifySegment } from './verify-segment.ts';
 
-/** Start and end offset of a partition's log according to its files. */
+/** The offsets of a partition's log according to its files. */
 export interface PartitionExtent {
   readonly startOffset: number;
   readonly endOffset: number;
+  readonly gaps: readonly Gap[];
 }
 
 /** The base offsets of a partition's segments, in ascending order. */
@@ -41,22 +42,23 @@ export function* verifyPartition(
   const epochs = new EpochCheck(fs, join(directory, EPOCH_CHECKPOINT), recoveryPoint, report);
   const producers = new ProducerCheck(fs, directory, names, startOffset, report);
   let endOffset = startOffset;
+  const gaps: Gap[] = [];
   for (const [index, baseOffset] of bases.entries()) {
-    if (baseOffset < endOffset) {
-      const path = join(directory, fileName(baseOffset, SUFFIX.log));
+    const path = join(directory, fileName(baseOffset, SUFFIX.log));
+    if (baseOffset < endOffset)
       report({ path, problem: `starts before offset ${endOffset}, where the previous segment ends`, remedy: 'none' });
-    }
     producers.reach(baseOffset);
     const segment = { fs, directory, baseOffset, endOffset: bases[index + 1] ?? Infinity };
-    yield* verifySegment(segment, report, (batch) => {
+    const from = yield* verifySegment(segment, report, (batch) => {
       producers.pass(batch);
       epochs.pass(batch);
       endOffset = Math.max(endOffset, batch.nextOffset);
     });
+    if (from !== undefined) gaps.push({ path, from, to: segment.endOffset });
     producers.finishSegment(baseOffset);
   }
   producers.reach(Infinity);
-  return { startOffset, endOffset };
+  return { startOffset, endOffset, gaps };
 }
 
 /** Compares `leader-epoch-checkpoint` with the epochs in the batches. */

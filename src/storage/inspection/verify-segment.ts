@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { FileSystem } from '../../base/index.ts';
 import { MAX_DECOMPRESSED_BYTES, recordsOf, type RecordBatch } from '../../wire/records/index.ts';
 import { fileName, SUFFIX } from '../segments/file-names.ts';
+import { hasLostEnd, missingOffsets } from '../segments/lost-end.ts';
 import { OffsetIndex } from '../segments/offset-index.ts';
 import { TimeIndex } from '../segments/time-index.ts';
 import type { Report } from './finding.ts';
@@ -17,27 +18,31 @@ export interface SegmentToVerify {
 
 /**
  * Verifies one segment: frame, CRC and records of each batch, and the offset and time index. Calls `visit` for each valid batch,
- * and yields the number of bytes processed since the last yield.
+ * and yields the number of bytes processed since the last yield. Returns the start of a gap before the next segment, unless it
+ * has reported the cause.
  */
 export function* verifySegment(
   { fs, directory, baseOffset, endOffset }: SegmentToVerify,
   report: Report,
   visit: (batch: RecordBatch) => void,
-): Generator<number, void, undefined> {
+): Generator<number, number | undefined, undefined> {
   const path = join(directory, fileName(baseOffset, SUFFIX.log));
   const file = fs.open(path);
   try {
     const bytes = file.size();
     const isWanted = endOffset < Infinity && bytes > 0;
     const indexPath = join(directory, fileName(baseOffset, SUFFIX.offsetIndex));
-    const offsets = load(fs, indexPath, isWanted, report, (content) => OffsetIndex.from(baseOffset, content, bytes));
+    const offsets = load(fs, indexPath, isWanted, report, (stored) => OffsetIndex.from(baseOffset, stored, bytes));
     const timesPath = join(directory, fileName(baseOffset, SUFFIX.timeIndex));
-    const times = load(fs, timesPath, isWanted, report, (content) => TimeIndex.from(baseOffset, content));
+    const times = load(fs, timesPath, isWanted, report, (stored) => TimeIndex.from(baseOffset, stored));
     const offsetEntries = offsets && new OffsetEntries(offsets);
     const timeEntries = times && new TimeEntries(times);
     let at = 0;
+    const content = { baseOffset, nextOffset: baseOffset, maxTimestampMs: -1 };
+    let endsDamaged = false;
     for (const stretch of survivingBatches(file, baseOffset, endOffset)) {
       if (stretch.kind === 'zeros') continue;
+      endsDamaged = stretch.kind === 'damage';
       if (stretch.kind === 'damage') {
         const { position, problem } = stretch;
         report({ path, position, problem: `${problem} (${stretch.bytes} bytes)`, remedy: 'cut out' });
@@ -51,6 +56,8 @@ export function* verifySegment(
       offsetEntries?.pass(batch, position);
       timeEntries?.pass(batch);
       visit(batch);
+      content.nextOffset = batch.nextOffset;
+      content.maxTimestampMs = Math.max(content.maxTimestampMs, batch.maxTimestamp);
       at = position + batch.sizeInBytes;
       yield batch.sizeInBytes;
     }
@@ -58,6 +65,12 @@ export function* verifySegment(
     if (offsetsProblem !== undefined) report({ path: indexPath, problem: offsetsProblem, remedy: 'rebuild' });
     const timesProblem = timeEntries?.finish();
     if (timesProblem !== undefined) report({ path: timesPath, problem: timesProblem, remedy: 'rebuild' });
+    if (endsDamaged || endOffset === Infinity || content.nextOffset >= endOffset) return undefined;
+    const pathOf = (suffix: string): string => join(directory, fileName(baseOffset, suffix));
+    if (!hasLostEnd(fs, pathOf, { ...content, size: at })) return content.nextOffset;
+    const problem = `is shorter than its indexes: ${missingOffsets(content.nextOffset, endOffset)}`;
+    report({ path, position: at, problem, remedy: 'cut out' });
+    return undefined;
   } finally {
     file.close();
   }

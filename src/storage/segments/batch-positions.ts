@@ -78,10 +78,9 @@ export class BatchPositions {
   }
 
   /** Positions from which headers are read to find the first and the last batch of a read. */
-  headerPositions(offset: number, bytes: number, size: number, index: OffsetIndex): readonly number[] {
+  headerPositions(offset: number, bytes: number, index: OffsetIndex): readonly number[] {
     const before = (entries: number): number => (entries === 0 ? 0 : index.positionAt(entries - 1));
     const start = this.#hint?.offset === offset ? this.#hint.position : before(index.floor(offset));
-    if (start + bytes >= size) return [start];
     return [start, Math.max(start, before(index.floorOfPosition(start + bytes)))];
   }
 }

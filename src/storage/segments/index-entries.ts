@@ -96,8 +96,8 @@ export class IndexEntries {
     return nextOffset;
   }
 
-  /** Replaces both indexes by new ones, made from the log file. @throws CorruptSegmentError */
-  rebuild(): void {
+  /** Replaces both indexes by new ones, made from the log file. Returns the offset after its last batch. @throws CorruptSegmentError */
+  rebuild(): number {
     const segment = this.#segment;
     const before = this.largestTimestamp;
     this.restart();
@@ -111,6 +111,7 @@ export class IndexEntries {
     if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
     // Queued batches are not in the file yet, but their timestamps are known.
     if (segment.size > segment.end) this.#noteTimestamp(before.timestampMs, before.offset);
+    return nextOffset;
   }
 
   /**

@@ -8,6 +8,7 @@ import { endsBatch, type Boundary } from './header-search.ts';
 import { IndexEntries } from './index-entries.ts';
 import type { Releasable } from './open-segments.ts';
 import type { SegmentContext } from './segment-context.ts';
+import { SegmentEnd } from './segment-end.ts';
 import { SegmentFile } from './segment-file.ts';
 import { SegmentIndexes } from './segment-indexes.ts';
 import { SegmentNames } from './segment-names.ts';
@@ -31,6 +32,9 @@ export class Segment implements Releasable {
   #isDropped = false;
   #logIfUsed: SegmentFile | undefined;
   #indexesIfUsed: SegmentIndexes | undefined;
+  #endIfUsed: SegmentEnd | undefined;
+  /** Whether this process has appended to the segment or recovered it, and therefore knows its end. */
+  #isEndKnown = false;
   readonly #names: SegmentNames;
   /** Size of all batches in bytes, including those not yet written to the file. */
   #size: number | undefined;
@@ -153,6 +157,7 @@ export class Segment implements Releasable {
     const { isDurable } = this.indexes;
     this.writeIndexes();
     this.#isActive = false;
+    this.#isEndKnown = true;
     this.#context.openSegments.used(this);
     return !isDurable;
   }
@@ -351,9 +356,23 @@ export class Segment implements Releasable {
   rebuildIndexes(path: string, reason: string): void {
     this.#context.logger.warn('rebuilding the indexes of a segment from its log file', { path, reason });
     this.#largestTimestamp = undefined;
-    this.#indexEntries.rebuild();
-    if (!this.#isActive) this.#indexEntries.complete();
+    const nextOffset = this.#indexEntries.rebuild();
+    if (!this.#isActive) {
+      this.#indexEntries.complete();
+      const maxTimestampMs = this.#indexEntries.largestTimestamp.timestampMs;
+      const content = { baseOffset: this.baseOffset, size: this.size, nextOffset, maxTimestampMs };
+      if (!this.#isEndKnown && this.#end.compareWithIndexFiles(content)) return;
+    }
     this.writeIndexes();
+  }
+
+  get #end(): SegmentEnd {
+    return (this.#endIfUsed ??= new SegmentEnd(this, this.#context));
+  }
+
+  /** See `SegmentEnd.lostFrom`. For a closed segment. */
+  lostFrom(nextOffset: number, gapsEndOffset: number): number | undefined {
+    return this.#isEndKnown ? undefined : this.#end.lostFrom(nextOffset, gapsEndOffset);
   }
 
   /**

@@ -1,0 +1,32 @@
+import { readFileIfThere, type FileSystem } from '../../base/index.ts';
+import { SUFFIX } from './file-names.ts';
+import { OffsetIndex } from './offset-index.ts';
+import { TimeIndex } from './time-index.ts';
+
+/** What the log file of a closed segment contains. */
+export interface SegmentContent {
+  readonly baseOffset: number;
+  readonly size: number;
+  /** The offset after the last batch. */
+  readonly nextOffset: number;
+  readonly maxTimestampMs: number;
+}
+
+/**
+ * Whether an index file lists a batch after the end of the log file, which has therefore lost its end. A gap before the next
+ * segment does not prove that, because compaction and `ottla log repair` leave gaps too. Both fields of the last entry must
+ * show it, so that a flipped byte in an index does not.
+ * @param path the path of the segment's file with this suffix
+ * @throws FileError
+ */
+export function hasLostEnd(fs: FileSystem, path: (suffix: string) => string, content: SegmentContent): boolean {
+  const { baseOffset, size, nextOffset, maxTimestampMs } = content;
+  const bytesOf = (suffix: string): Buffer => readFileIfThere(fs, path(suffix)) ?? Buffer.alloc(0);
+  const offsets = OffsetIndex.from(baseOffset, bytesOf(SUFFIX.offsetIndex), Infinity);
+  if (offsets !== undefined && offsets.floor(nextOffset - 1) < offsets.count)
+    if (offsets.floorOfPosition(size - 1) < offsets.count) return true;
+  const largest = TimeIndex.from(baseOffset, bytesOf(SUFFIX.timeIndex))?.largest();
+  return largest !== undefined && largest.offset >= nextOffset && largest.timestampMs > maxTimestampMs;
+}
+
+export const missingOffsets = (from: number, to: number): string => `offsets ${from} to ${to - 1} are missing`;

@@ -1,0 +1,99 @@
+/** Whole batches that are missing at the end of an older segment: no checksum shows them. */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, rmSync, statSync, truncateSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { RecordingLogger } from '../../src/base/index.ts';
+import { startBroker, type TestBroker } from '../../src/testing/index.ts';
+import { ErrorCode } from '../../src/wire/index.ts';
+import { batchesOf } from '../../src/wire/records/index.ts';
+import { client, fetchFrom } from '../kit/broker.ts';
+import { COMMAND } from '../kit/command.ts';
+
+jest.setTimeout(120_000);
+
+const SECOND = '00000000000000000003';
+let folder: string;
+let broker: TestBroker;
+let logger: RecordingLogger;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'ottla-lost-'));
+  logger = new RecordingLogger();
+});
+afterEach(async () => {
+  await broker.stop();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+const dataDir = (): string => join(folder, 'data');
+const pathOf = (name: string): string => join(dataDir(), 'orders-0', name);
+const messages = (): string => logger.lines.map(({ message }) => message).join('\n');
+const ottlaLog = (command: string): { status: number | null; stdout: string; stderr: string } =>
+  spawnSync(process.execPath, [COMMAND, 'log', command, dataDir()], { encoding: 'utf8' });
+
+/** Leaves the folder of a stopped broker with three segments of three batches. */
+async function produceNine(config: Record<string, number> = {}, stepMs = 1): Promise<void> {
+  const topics = [{ name: 'orders', config: { 'internal.segment.bytes': 600, ...config } }];
+  broker = await startBroker({ dataDir: dataDir(), topics });
+  const now = Date.now();
+  for (let offset = 0; offset < 9; offset++)
+    await broker.produce('orders', { value: 'x'.repeat(100), timestamp: now + offset * stepMs });
+  await broker.stop();
+}
+
+function shortenSecond(keptBatches: number): void {
+  const path = pathOf(`${SECOND}.log`);
+  truncateSync(path, (statSync(path).size / 3) * keptBatches);
+}
+
+/** Restarts the broker. Returns the offsets that fetches from `offset` on return, and the error that ends them. */
+async function readFrom(offset: number): Promise<{ offsets: number[]; errorCode: number }> {
+  await broker.stop();
+  broker = await startBroker({ dataDir: dataDir(), logger });
+  const [wire, offsets] = [await client(broker), [] as number[]];
+  while (offsets.at(-1) !== 8) {
+    const { errorCode, records } = await fetchFrom(wire, 'orders', (offsets.at(-1) ?? offset - 1) + 1);
+    if (errorCode !== ErrorCode.NONE) return { offsets, errorCode };
+    offsets.push(...[...batchesOf(records as Buffer)].map(({ baseOffset }) => baseOffset));
+  }
+  return { offsets, errorCode: ErrorCode.NONE };
+}
+
+describe.each([
+  ['its last batch, which only the time index lists', {}, 1, 2],
+  ['its last batch, which only the offset index lists', { 'index.interval.bytes': 1 }, 0, 2],
+  ['all batches', {}, 1, 0],
+])('a segment that has lost %s', (_, config, stepMs, keptBatches) => {
+  const before = [0, 1, 2, 3, 4].slice(0, 3 + keptBatches);
+  beforeEach(async () => {
+    await produceNine(config, stepMs);
+    shortenSecond(keptBatches);
+  });
+
+  test('stops consumers at the gap after each start, and later records stay readable', async () => {
+    for (let starts = 0; starts < 2; starts++)
+      expect(await readFrom(0)).toEqual({ offsets: before, errorCode: ErrorCode.CORRUPT_MESSAGE });
+    expect(messages()).toContain('a segment is shorter than its indexes');
+    expect(await readFrom(6)).toEqual({ offsets: [6, 7, 8], errorCode: ErrorCode.NONE });
+  });
+
+  test('fails `log verify`; after `log repair`, consumers skip the gap, also after a crash', async () => {
+    const verified = ottlaLog('verify');
+    expect(verified.status).toBe(3);
+    expect(verified.stdout).toContain(`offsets ${before.length} to 5 are missing [cut out]`);
+    for (const name of ['.kafka_cleanshutdown', 'recovery-point-offset-checkpoint']) rmSync(join(dataDir(), name));
+    expect(ottlaLog('repair').status).toBe(0);
+    expect(await readFrom(0)).toEqual({ offsets: [...before, 6, 7, 8], errorCode: ErrorCode.NONE });
+  });
+});
+
+test('a segment that was deleted with its indexes is named by `log verify` and by the broker that skips it', async () => {
+  await produceNine();
+  expect(ottlaLog('verify')).toMatchObject({ status: 0, stderr: '' });
+  for (const name of readdirSync(pathOf('')).filter((each) => each.startsWith(SECOND))) rmSync(pathOf(name));
+  expect(ottlaLog('verify').stderr).toContain('no segment has the offsets 3 to 5');
+  expect(await readFrom(0)).toEqual({ offsets: [0, 1, 2, 6, 7, 8], errorCode: ErrorCode.NONE });
+  expect(messages()).toContain('offsets 3 to 5 are missing after a segment');
+});
