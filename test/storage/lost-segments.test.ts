@@ -5,11 +5,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { RecordingLogger } from '../../src/base/index.ts';
+import { ConfigResourceType } from '../../src/metadata/index.ts';
 import { startBroker, type TestBroker } from '../../src/testing/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { batchesOf } from '../../src/wire/records/index.ts';
 import { client, fetchFrom } from '../kit/broker.ts';
 import { COMMAND } from '../kit/command.ts';
+import { Clients, disconnectAll } from '../kit/kafkajs-clients.ts';
+import { until } from '../kit/until.ts';
+import { FAST, objectsOf } from '../restore/stage.ts';
 
 jest.setTimeout(120_000);
 
@@ -96,4 +100,22 @@ test('a segment that was deleted with its indexes is named by `log verify` and b
   expect(ottlaLog('verify').stderr).toContain('no segment has the offsets 3 to 5');
   expect(await readFrom(0)).toEqual({ offsets: [0, 1, 2, 6, 7, 8], errorCode: ErrorCode.NONE });
   expect(messages()).toContain('offsets 3 to 5 are missing after a segment');
+});
+
+test('a segment that has lost its last batch is not uploaded before `log repair`', async () => {
+  await produceNine();
+  shortenSecond(2);
+  const remoteStorage = join(folder, 'store');
+  const start = (): Promise<TestBroker> => startBroker({ dataDir: dataDir(), remoteStorage, config: FAST, logger });
+  broker = await start();
+  const configEntries = [{ name: 'remote.storage.enable', value: 'true' }];
+  const resources = [{ type: ConfigResourceType.topic, name: 'orders', configEntries }];
+  await (await new Clients(broker).admin()).alterConfigs({ validateOnly: false, resources });
+  await disconnectAll();
+  await until(() => messages().includes('tiered storage cannot use a local segment'));
+  expect(objectsOf(remoteStorage, 'orders')).toHaveLength(1);
+  await broker.stop();
+  expect(ottlaLog('repair').status).toBe(0);
+  broker = await start();
+  await until(() => objectsOf(remoteStorage, 'orders').length === 2);
 });
