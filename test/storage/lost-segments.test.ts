@@ -102,6 +102,29 @@ test('a segment that was deleted with its indexes is named by `log verify` and b
   expect(messages()).toContain('offsets 3 to 5 are missing after a segment');
 });
 
+test('`log repair` keeps the segments after an earlier gap when a crash has lost the recovery points', async () => {
+  await produceNine();
+  shortenSecond(2);
+  expect(ottlaLog('repair').status).toBe(0);
+  for (const name of ['.kafka_cleanshutdown', 'recovery-point-offset-checkpoint']) rmSync(join(dataDir(), name));
+  expect(ottlaLog('verify')).toMatchObject({ status: 3, stdout: expect.stringContaining('recovery would delete') });
+  expect(ottlaLog('repair').status).toBe(0);
+  expect(await readFrom(0)).toEqual({ offsets: [0, 1, 2, 3, 4, 6, 7, 8], errorCode: ErrorCode.NONE });
+});
+
+test('`log verify` accepts a log that starts within a segment', async () => {
+  await produceNine();
+  broker = await startBroker({ dataDir: dataDir() });
+  const admin = await new Clients(broker).admin();
+  await admin.fetchTopicOffsets('orders');
+  await admin.deleteTopicRecords({ topic: 'orders', partitions: [{ partition: 0, offset: '4' }] });
+  // The stop then stores the leader epochs.
+  await broker.produce('orders', { value: 'x' });
+  await disconnectAll();
+  await broker.stop();
+  expect(ottlaLog('verify')).toMatchObject({ status: 0, stderr: '' });
+});
+
 test('a segment that has lost its last batch is not uploaded before `log repair`', async () => {
   await produceNine();
   shortenSecond(2);

@@ -97,7 +97,7 @@ export async function checkCurrent({ store }: RemoteSegments, metadata: ClusterV
   if (entry?.state !== 'copy finished' || (heartbeat.value?.sentAt ?? Infinity) >= entry.changedMs) return DONE;
   return failure(
     'conflict',
-    `${store.name} is an older copy that lacks ${key}, so nothing is written there: correct the location or mount it. To continue without the newer segments, delete ${HEARTBEAT_KEY}`,
+    `${store.name} is an older copy that lacks ${key}, so no segment is uploaded there: correct the location or mount it. To continue without the newer segments, delete ${HEARTBEAT_KEY}`,
   );
 }
 

@@ -5,6 +5,7 @@ import { readOffsetCheckpoint, type CheckpointError } from '../checkpoint-file.t
 import { wasStoppedCleanly } from '../directories/clean-shutdown.ts';
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { isDeletedDirectoryName, parsePartitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
+import { missingOffsets } from '../segments/lost-end.ts';
 import type { Gap, Report } from './finding.ts';
 import { verifyPartition, type PartitionExtent } from './verify-partition.ts';
 
@@ -29,7 +30,7 @@ export function bytesToVerify(fs: FileSystem, directory: string): number {
 
 /**
  * Verifies all files of a log directory and reports problems. Yields the number of log bytes processed since the last yield.
- * Returns the gaps that neither compaction nor deletion is known to explain.
+ * Returns the gaps below the recovery point that neither compaction nor deletion is known to explain.
  * @throws FileError if the directory itself cannot be read
  */
 export function* verifyDirectory(
@@ -51,9 +52,14 @@ export function* verifyDirectory(
   }
   for (const name of Object.values(CHECKPOINT)) verifyOffsets(fs, join(directory, name), extents, report);
   const explained = [CHECKPOINT.cleaner, CHECKPOINT.logStart].map((name) => offsetsIn(fs, join(directory, name)));
-  return [...extents].flatMap(([partition, { gaps }]) =>
-    gaps.filter(({ to }) => explained.every((offsets) => (offsets.get(partition) ?? 0) < to)),
-  );
+  const remaining: Gap[] = [];
+  for (const [partition, { gaps }] of extents)
+    for (const gap of gaps.filter(({ to }) => explained.every((offsets) => (offsets.get(partition) ?? 0) < to))) {
+      const problem = `${missingOffsets(gap.from, gap.to)} after it, so recovery would delete the later segments`;
+      if (gap.to <= recoveryPoints(partition)) remaining.push(gap);
+      else report({ path: gap.path, problem, remedy: 'cut out' });
+    }
+  return remaining;
 }
 
 /** The content of a checkpoint file by partition; empty if the file is damaged. */

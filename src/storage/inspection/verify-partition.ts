@@ -81,6 +81,8 @@ class EpochCheck {
   }
 
   pass({ baseOffset, partitionLeaderEpoch }: RecordBatch): void {
+    // The epochs begin at the log start offset, which DeleteRecords may have moved into a segment.
+    if (baseOffset < (this.#epochs?.entries[0]?.startOffset ?? 0)) return;
     const known = partitionLeaderEpoch === -1 ? undefined : this.#epochs?.epochOf(baseOffset);
     if (known === undefined || known === partitionLeaderEpoch || baseOffset >= this.#recoveryPoint) return;
     const problem = `has epoch ${known} for offset ${baseOffset}, which was written in epoch ${partitionLeaderEpoch}`;
