@@ -20,7 +20,7 @@ export function recover(
   segments: Segment[],
   snapshots: ProducerSnapshots,
   epochs: LeaderEpochs,
-  { recoveryPoint = 0, firstDirtyOffset = 0, logStartOffset = 0, config, logger }: PartitionLogOptions,
+  { recoveryPoint = 0, firstDirtyOffset = 0, logStartOffset = 0, onGap, config, logger }: PartitionLogOptions,
 ): Recovered {
   let index = segments.length - 1;
   while (index > 0 && (segments[index] as Segment).baseOffset > recoveryPoint) index--;
@@ -46,7 +46,9 @@ export function recover(
     const isBehindGap =
       segment.baseOffset > Math.max(nextOffset, firstDirtyOffset, logStartOffset) &&
       segment.baseOffset - (segments[index - 1] ?? segment).baseOffset <= MAX_RELATIVE_OFFSET;
-    if (isBehindGap && !config.cleanupPolicy.compact) {
+    const isIncomplete = isBehindGap && !config.cleanupPolicy.compact;
+    if (isIncomplete && onGap !== undefined) onGap(nextOffset);
+    else if (isIncomplete) {
       const path = (segments[index - 1] as Segment).path(SUFFIX.log);
       const reason = `the next segment begins at ${segment.baseOffset}`;
       logger.warn('truncated a log at the end of an incomplete segment', { path, reason, offset: nextOffset });

@@ -1,6 +1,6 @@
 /** Whole batches that are missing at the end of an older segment: no checksum shows them. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync, statSync, truncateSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
@@ -110,6 +110,19 @@ test('`log repair` keeps the segments after an earlier gap when a crash has lost
   expect(ottlaLog('verify')).toMatchObject({ status: 3, stdout: expect.stringContaining('recovery would delete') });
   expect(ottlaLog('repair').status).toBe(0);
   expect(await readFrom(0)).toEqual({ offsets: [0, 1, 2, 3, 4, 6, 7, 8], errorCode: ErrorCode.NONE });
+});
+
+test.each([
+  ['the recovery points are damaged', 'damaged', ['incomplete-offset-checkpoint']],
+  ['the repair has stored no recovery point, as in release 0.1.0', '', []],
+])('recovery keeps the segments after a repaired gap if %s', async (_, recoveryPoints, removed) => {
+  await produceNine();
+  shortenSecond(2);
+  expect(ottlaLog('repair').status).toBe(0);
+  for (const name of ['.kafka_cleanshutdown', ...removed]) rmSync(join(dataDir(), name));
+  writeFileSync(join(dataDir(), 'recovery-point-offset-checkpoint'), recoveryPoints);
+  expect(await readFrom(0)).toEqual({ offsets: [0, 1, 2, 3, 4, 6, 7, 8], errorCode: ErrorCode.NONE });
+  expect(readFileSync(join(dataDir(), 'recovery-point-offset-checkpoint'), 'utf8')).toContain('orders 0 9');
 });
 
 test('`log verify` accepts a log that starts within a segment', async () => {

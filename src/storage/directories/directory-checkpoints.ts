@@ -46,6 +46,8 @@ export interface DirectoryCheckpointsOptions {
 export class DirectoryCheckpoints {
   /** Log start offsets that are written before clients see them, so that no crash restores records that clients saw as deleted. */
   readonly plannedStarts = new Map<PartitionLog, number>();
+  /** Whether their file was damaged at startup. */
+  readonly areRecoveryPointsLost: boolean;
   readonly #options: DirectoryCheckpointsOptions;
   /** Offsets of logs that are not open yet, by partition. */
   readonly #unopened: Readonly<Record<CheckpointName, Map<string, number>>>;
@@ -61,15 +63,17 @@ export class DirectoryCheckpoints {
     this.#options = options;
     const logStarts = this.#read(CHECKPOINT.logStart);
     this.#areLogStartsLost = logStarts === undefined;
+    const recoveryPoints = this.#read(CHECKPOINT.recoveryPoint);
+    this.areRecoveryPointsLost = recoveryPoints === undefined;
     this.#unopened = {
-      [CHECKPOINT.recoveryPoint]: this.#read(CHECKPOINT.recoveryPoint) ?? new Map<string, number>(),
+      [CHECKPOINT.recoveryPoint]: recoveryPoints ?? new Map<string, number>(),
       [CHECKPOINT.logStart]: logStarts ?? new Map<string, number>(),
       [CHECKPOINT.highWatermark]: this.#read(CHECKPOINT.highWatermark) ?? new Map<string, number>(),
       [CHECKPOINT.cleaner]: this.#read(CHECKPOINT.cleaner) ?? new Map<string, number>(),
     };
   }
 
-  /** Returns undefined if the file is damaged. Recovery then starts at the first segment, which only takes longer. */
+  /** Returns undefined if the file is damaged. Recovery then starts at the first segment. */
   #read(name: CheckpointName): Map<string, number> | undefined {
     const { fs, path, logger, isFound, onMissing } = this.#options;
     try {

@@ -260,7 +260,18 @@ export class LogDirectory {
     if (open !== undefined) return open;
     const found = this.unopened.get(options.topic, options.partition);
     const { recoveryPoint = 0, highWatermark = 0 } = this.#checkpoints.offsetsOf(name);
-    const log = this.#open(name, options, { folder: name, cleanShutdown: this.wasCleanShutdown, found });
+    // In these cases a gap may be that of a repair, and the segments after it may be synced.
+    const keepsGaps =
+      this.#checkpoints.areRecoveryPointsLost ||
+      this.incomplete.offsetOf(options.topic, options.partition) !== undefined;
+    const gaps: number[] = [];
+    const onGap = keepsGaps ? (offset: number) => void gaps.push(offset) : undefined;
+    const log = this.#open(name, options, { folder: name, cleanShutdown: this.wasCleanShutdown, found, onGap });
+    if (gaps[0] !== undefined) {
+      this.incomplete.add(name, gaps[0], 'offsets are missing between two segments');
+      // Moves the recovery point past the gaps, for the next crash.
+      log.flush();
+    }
     if (log.logEndOffset < Math.max(recoveryPoint, highWatermark))
       this.incomplete.add(name, log.logEndOffset, 'it ends before its last checkpoint');
     if (options.config.tiering !== undefined && log.tiers.lacksProducerState)
@@ -301,7 +312,8 @@ export class LogDirectory {
       folder,
       cleanShutdown,
       found,
-    }: { readonly folder: string } & Pick<PartitionLogOptions, 'cleanShutdown' | 'found'>,
+      onGap,
+    }: { readonly folder: string } & Pick<PartitionLogOptions, 'cleanShutdown' | 'found' | 'onGap'>,
   ): PartitionLog {
     const { recoveryPoint, logStartOffset, isLogStartLost, highWatermark, firstDirtyOffset } =
       this.#checkpoints.offsetsOf(name);
@@ -326,6 +338,7 @@ export class LogDirectory {
         isLogStartLost,
         highWatermark,
         firstDirtyOffset,
+        onGap,
         openSegments,
         pageCache,
         writeScheduler,
