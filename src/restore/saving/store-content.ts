@@ -88,7 +88,8 @@ export async function checkCurrent({ store }: RemoteSegments, metadata: ClusterV
   if (last === undefined) return DONE;
   const key = keyOf(last, 'log');
   const found = await store.head(key);
-  if (found.ok || found.kind !== 'absent') return found.ok ? DONE : found;
+  if (found.ok) return DONE;
+  if (found.kind !== 'absent') return found;
   const heartbeat = await readHeartbeat(store);
   if (!heartbeat.ok) return heartbeat;
   // Another broker may have deleted the segment.

@@ -46,7 +46,7 @@ export interface DirectoryCheckpointsOptions {
 export class DirectoryCheckpoints {
   /** Log start offsets that are written before clients see them, so that no crash restores records that clients saw as deleted. */
   readonly plannedStarts = new Map<PartitionLog, number>();
-  /** Whether their file was damaged at startup. */
+  /** Whether the checkpoint of the recovery points was damaged at startup. */
   readonly areRecoveryPointsLost: boolean;
   readonly #options: DirectoryCheckpointsOptions;
   /** Offsets of logs that are not open yet, by partition. */

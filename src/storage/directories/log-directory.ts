@@ -260,7 +260,7 @@ export class LogDirectory {
     if (open !== undefined) return open;
     const found = this.unopened.get(options.topic, options.partition);
     const { recoveryPoint = 0, highWatermark = 0 } = this.#checkpoints.offsetsOf(name);
-    // In these cases a gap may be that of a repair, and the segments after it may be synced.
+    // A gap may come from `ottla log repair` instead of a power loss, so a truncation could delete synced segments.
     const keepsGaps =
       this.#checkpoints.areRecoveryPointsLost ||
       this.incomplete.offsetOf(options.topic, options.partition) !== undefined;

@@ -26,14 +26,15 @@ export function* verifySegment(
   report: Report,
   visit: (batch: RecordBatch) => void,
 ): Generator<number, number | undefined, undefined> {
-  const path = join(directory, fileName(baseOffset, SUFFIX.log));
+  const pathOf = (suffix: string): string => join(directory, fileName(baseOffset, suffix));
+  const path = pathOf(SUFFIX.log);
   const file = fs.open(path);
   try {
     const bytes = file.size();
     const isWanted = endOffset < Infinity && bytes > 0;
-    const indexPath = join(directory, fileName(baseOffset, SUFFIX.offsetIndex));
+    const indexPath = pathOf(SUFFIX.offsetIndex);
     const offsets = load(fs, indexPath, isWanted, report, (stored) => OffsetIndex.from(baseOffset, stored, bytes));
-    const timesPath = join(directory, fileName(baseOffset, SUFFIX.timeIndex));
+    const timesPath = pathOf(SUFFIX.timeIndex);
     const times = load(fs, timesPath, isWanted, report, (stored) => TimeIndex.from(baseOffset, stored));
     const offsetEntries = offsets && new OffsetEntries(offsets);
     const timeEntries = times && new TimeEntries(times);
@@ -66,7 +67,6 @@ export function* verifySegment(
     const timesProblem = timeEntries?.finish();
     if (timesProblem !== undefined) report({ path: timesPath, problem: timesProblem, remedy: 'rebuild' });
     if (endsDamaged || endOffset === Infinity || content.nextOffset >= endOffset) return undefined;
-    const pathOf = (suffix: string): string => join(directory, fileName(baseOffset, suffix));
     if (!hasLostEnd(fs, pathOf, { ...content, size: at })) return content.nextOffset;
     const problem = `is shorter than its indexes: ${missingOffsets(content.nextOffset, endOffset)}`;
     report({ path, position: at, problem, remedy: 'cut out' });

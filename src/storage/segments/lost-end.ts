@@ -23,8 +23,11 @@ export function hasLostEnd(fs: FileSystem, path: (suffix: string) => string, con
   const { baseOffset, size, nextOffset, maxTimestampMs } = content;
   const bytesOf = (suffix: string): Buffer => readFileIfThere(fs, path(suffix)) ?? Buffer.alloc(0);
   const offsets = OffsetIndex.from(baseOffset, bytesOf(SUFFIX.offsetIndex), Infinity);
-  if (offsets !== undefined && offsets.floor(nextOffset - 1) < offsets.count)
-    if (offsets.floorOfPosition(size - 1) < offsets.count) return true;
+  const listsLaterBatch =
+    offsets !== undefined &&
+    offsets.floor(nextOffset - 1) < offsets.count &&
+    offsets.floorOfPosition(size - 1) < offsets.count;
+  if (listsLaterBatch) return true;
   const largest = TimeIndex.from(baseOffset, bytesOf(SUFFIX.timeIndex))?.largest();
   return largest !== undefined && largest.offset >= nextOffset && largest.timestampMs > maxTimestampMs;
 }
