@@ -1,5 +1,5 @@
 import { conversation, type Conversation } from '../conversation.ts';
-import type { Fields } from '../fit.ts';
+import { pick, type Fields } from '../fit.ts';
 import type { Talk } from '../talk.ts';
 
 type Batch = readonly [firstOffset: number, lastOffset: number, deliveryState: number, deliveryCount: number];
@@ -10,8 +10,16 @@ const [AVAILABLE, ACKNOWLEDGED, ARCHIVING, ARCHIVED] = [0, 2, 3, 4];
 async function life(talk: Talk): Promise<void> {
   const { topicId } = await talk.topic('topic');
   const groupId = talk.name('group');
-  const ask = (label: string, api: string, fields: Fields = {}) =>
-    talk.ask(label, api, { groupId, topics: [{ topicId, partitions: [{ partition: 0, ...fields }] }] });
+  const request = (fields: Fields = {}): Fields => ({
+    groupId,
+    topics: [{ topicId, partitions: [{ partition: 0, ...fields }] }],
+  });
+  const ask = (label: string, api: string, fields?: Fields) => talk.ask(label, api, request(fields));
+  // Apache Kafka's share coordinator gets the metadata of a new topic after the leaders do.
+  await talk.until('the topic at the share coordinator', async () => {
+    const answer = await talk.askUnrecorded('ReadShareGroupStateSummary', request());
+    return pick(answer, 'results', 0, 'partitions', 0, 'errorCode') === 0;
+  });
   const look = async (label: string, leaderEpoch = 3): Promise<void> => {
     await ask(`${label}: read`, 'ReadShareGroupState', { leaderEpoch });
     await ask(`${label}: summary`, 'ReadShareGroupStateSummary');
