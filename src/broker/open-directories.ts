@@ -53,7 +53,7 @@ export function openDirectories(
     await directories.prepareClose();
     directories.close({
       brokerEpoch: cluster?.brokerEpoch ?? previousBrokerEpoch,
-      listsSegments: cluster?.image().brokers.size !== 1,
+      listsAllLogs: cluster?.image().brokers.size !== 1,
     });
   });
   return {

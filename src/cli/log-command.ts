@@ -17,6 +17,7 @@ import {
   repair,
   verifyDirectory,
   type Finding,
+  type Gap,
   type Item,
 } from '../storage/inspection/index.ts';
 import {
@@ -179,22 +180,30 @@ function json(value: unknown): string {
 
 async function verify(folders: string[]): Promise<void> {
   await prepareAll();
-  let found = 0;
+  let [found, unexplained] = [0, 0];
   for (const folder of folders.flatMap((each) => dataFoldersIn(fs, each))) {
     const lock = claim(folder);
     try {
-      found += findingsIn(folder).length;
+      const { findings, gaps } = inspect(folder);
+      found += findings.length;
+      unexplained += gaps.length;
+      for (const { path, from, to } of gaps)
+        process.stderr.write(
+          `warning: no segment has the offsets ${from} to ${to - 1} after ${path}. They are lost, unless the topic was compacted.\n`,
+        );
     } finally {
       lock.release();
     }
   }
-  process.stdout.write(found === 0 ? 'no problems found\n' : `${count(found, 'problem')} found\n`);
+  const undamaged =
+    unexplained === 0 ? 'no problems found' : `nothing to repair, but ${count(unexplained, 'gap')} found`;
+  process.stdout.write(found === 0 ? `${undamaged}\n` : `${count(found, 'problem')} found\n`);
   if (found > 0) process.exitCode = EXIT.damaged;
 }
 
 const count = (number: number, what: string): string => `${number} ${what}${number === 1 ? '' : 's'}`;
 
-function findingsIn(folder: string): Finding[] {
+function inspect(folder: string): { readonly findings: Finding[]; readonly gaps: Gap[] } {
   const findings: Finding[] = [];
   const progress = new Progress(process.stderr, systemClock);
   const total = Math.max(bytesToVerify(fs, folder), 1);
@@ -211,11 +220,7 @@ function findingsIn(folder: string): Finding[] {
     progress.show(`verifying ${folder}: ${Math.floor((100 * done) / total)}% of ${(total / 2 ** 20).toFixed(0)} MiB`);
   }
   progress.clear();
-  for (const { path, from, to } of step.value)
-    process.stderr.write(
-      `warning: no segment has the offsets ${from} to ${to - 1} after ${path}. They are lost, unless the topic was compacted.\n`,
-    );
-  return findings;
+  return { findings, gaps: step.value };
 }
 
 async function repairFolders(folders: string[]): Promise<void> {
@@ -225,12 +230,12 @@ async function repairFolders(folders: string[]): Promise<void> {
   for (const folder of folders.flatMap((each) => dataFoldersIn(fs, each))) {
     const lock = claim(folder);
     try {
-      const findings = findingsIn(folder);
+      const { findings } = inspect(folder);
       const damagedDirectory = `${resolve(folder)}.damaged`;
       const environment = { fs, clock: systemClock, random: systemRandom, logger };
       for (const { path, done } of repair(findings, { ...environment, directory: folder, damagedDirectory }))
         process.stdout.write(`${path}: ${done}\n`);
-      if (findings.length > 0) left += findingsIn(folder).length;
+      if (findings.length > 0) left += inspect(folder).findings.length;
     } finally {
       lock.release();
     }

@@ -49,6 +49,8 @@ export class LogState {
   producers: ProducerStates;
   logStartOffset: number;
   logEndOffset: number;
+  /** See `GapBounds`. Without meaning while the log is compacted. */
+  gaplessOffset: number;
   highWatermark = 0;
   /** See `LogTiers.copiedEndOffset`. */
   copiedEndOffset = 0;
@@ -88,6 +90,7 @@ export class LogState {
     this.snapshots = loaded.snapshots;
     this.logStartOffset = loaded.logStartOffset;
     this.logEndOffset = loaded.logEndOffset;
+    this.gaplessOffset = Math.min(options.gaplessOffset ?? Infinity, this.segments.active.baseOffset);
     this.setHighWatermark(options.highWatermark ?? 0);
     const logEndOffset = (): number => this.logEndOffset;
     const isUnavailable = (): boolean => this.isUnavailable;
@@ -153,7 +156,7 @@ export class LogState {
       : Math.max(logStartOffset, this.segments.first.baseOffset);
   }
 
-  /** See `ReadView.gapsEndOffset`. */
+  /** See `GapBounds`. */
   get gapsEndOffset(): number {
     if (this.config.cleanupPolicy.compact) return Infinity;
     return Math.max(this.logStartOffset, this.compaction.firstDirtyOffset ?? 0);
@@ -169,6 +172,7 @@ export class LogState {
       writtenEndOffset: this.writer.writtenEndOffset,
       writtenEnd: this.writer.writtenEnd,
       gapsEndOffset: this.gapsEndOffset,
+      gaplessOffset: this.gaplessOffset,
       truncations: this.compaction.truncations,
       epochs: this.epochs,
     };

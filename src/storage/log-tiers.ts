@@ -117,7 +117,7 @@ export class LogTiers {
       },
       indexes() {
         checkUnchanged();
-        assertWholeEnd(segment, nextOffset, log.gapsEndOffset);
+        assertWholeEnd(segment, nextOffset, log);
         log.checkTransactions(log.segments.all.indexOf(segment));
         // Loading one index may rebuild both.
         segment.indexes.offsets();

@@ -76,6 +76,7 @@ export class PartitionLog {
   set config(config: LogConfig) {
     const state = this.#state;
     const { localStartOffset } = state;
+    if (state.config.cleanupPolicy.compact) state.gaplessOffset = state.segments.active.baseOffset;
     state.config = config;
     if (config.tiering !== undefined) return;
     state.copiedEndOffset = 0;
@@ -118,6 +119,12 @@ export class PartitionLog {
   /** All records below this offset are synced to disk. */
   get recoveryPoint(): number {
     return this.#state.flusher.recoveryPoint;
+  }
+
+  /** See `GapBounds`; undefined if that is known of no closed segment. */
+  get gaplessOffset(): number | undefined {
+    const { gaplessOffset, segments, config } = this.#state;
+    return config.cleanupPolicy.compact || gaplessOffset >= segments.active.baseOffset ? undefined : gaplessOffset;
   }
 
   get isOffline(): boolean {

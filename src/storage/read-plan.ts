@@ -5,6 +5,7 @@ import type { ReadRefused, ReadRequest } from './segments/log-types.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 import { SUFFIX } from './segments/file-names.ts';
+import type { GapBounds } from './segments/gaps.ts';
 import { missingOffsets } from './segments/lost-end.ts';
 import { HeaderScan } from './segments/segment-scan.ts';
 import type { Segment } from './segments/segment.ts';
@@ -22,7 +23,7 @@ export interface ReadPlan {
 }
 
 /** The state of a log that read plans are based on. */
-export interface ReadView {
+export interface ReadView extends GapBounds {
   /** In offset order. */
   readonly segments: readonly Segment[];
   readonly logStartOffset: number;
@@ -31,8 +32,6 @@ export interface ReadView {
   /** End of the readable batches, as offset and as position in the last segment. */
   readonly writtenEndOffset: number;
   readonly writtenEnd: number;
-  /** Up to this offset, compaction or deletion explains a gap between segments. */
-  readonly gapsEndOffset: number;
   readonly truncations: number;
   readonly epochs: Pick<LeaderEpochs, 'epochOf'>;
 }
@@ -81,8 +80,8 @@ export function planRead(view: ReadView, request: ReadRequest): ReadPlan | ReadR
     const position = segment.positionOf(from, end);
     const nextOffset = segments[index + 1]?.baseOffset;
     const reachesEnd = nextOffset !== undefined && end === segment.size && end - position <= bytesLeft;
-    if (reachesEnd && position >= end && parts === undefined) assertWholeEnd(segment, nextOffset, view.gapsEndOffset);
-    const lostFrom = reachesEnd ? segment.lostFrom(nextOffset, view.gapsEndOffset) : undefined;
+    if (reachesEnd && position >= end && parts === undefined) assertWholeEnd(segment, nextOffset, view);
+    const lostFrom = reachesEnd ? segment.lostFrom(nextOffset, view) : undefined;
     const endOfSegment = Math.min(limit, lostFrom ?? nextOffset ?? limit);
     if (position < end) {
       if (parts === undefined) assertServed(segment, position);
@@ -131,8 +130,8 @@ export function isVerified(plan: ReadPlan): boolean {
 }
 
 /** @throws FileError, CorruptSegmentError if the closed segment has lost batches at its end */
-export function assertWholeEnd(segment: Segment, nextOffset: number, gapsEndOffset: number): void {
-  const lostFrom = segment.lostFrom(nextOffset, gapsEndOffset);
+export function assertWholeEnd(segment: Segment, nextOffset: number, bounds: GapBounds): void {
+  const lostFrom = segment.lostFrom(nextOffset, bounds);
   if (lostFrom !== undefined) throw segment.corrupt(segment.size, missingOffsets(lostFrom, nextOffset));
 }
 
@@ -240,7 +239,7 @@ export function* batchesBetween(
     if (batch !== undefined) continue;
     const nextOffset = view.segments[index + 1]?.baseOffset;
     if (nextOffset !== undefined && next < Math.min(nextOffset, upTo) && end === segment.size)
-      assertWholeEnd(segment, nextOffset, view.gapsEndOffset);
+      assertWholeEnd(segment, nextOffset, view);
     next = Math.max(next, nextOffset ?? upTo);
   }
 }

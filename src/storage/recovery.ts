@@ -3,6 +3,7 @@ import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
 import type { ProducerStates } from './producers/producer-state.ts';
 import { addLeaderEpoch, producerStateAt, replay } from './replay.ts';
 import { SUFFIX } from './segments/file-names.ts';
+import { kindOfGap } from './segments/gaps.ts';
 import type { PartitionLogOptions } from './segments/log-types.ts';
 import { MAX_RELATIVE_OFFSET } from './segments/segment-context.ts';
 import type { Segment } from './segments/segment.ts';
@@ -37,16 +38,14 @@ export function recover(
       later.removeFiles();
     }
   };
+  const gapsEndOffset = config.cleanupPolicy.compact ? Infinity : Math.max(firstDirtyOffset, logStartOffset);
   let nextOffset = from;
   for (; index < segments.length; index++) {
     const segment = segments[index] as Segment;
-    // A segment starts where the previous one ended, also after a truncation within a batch, unless compaction or retention
-    // removed the records between them. A gap larger than a segment's offset range does not come from batches lost at the end of
-    // a segment.
-    const isBehindGap =
-      segment.baseOffset > Math.max(nextOffset, firstDirtyOffset, logStartOffset) &&
-      segment.baseOffset - (segments[index - 1] ?? segment).baseOffset <= MAX_RELATIVE_OFFSET;
-    const isIncomplete = isBehindGap && !config.cleanupPolicy.compact;
+    // A segment starts where the previous one ended, also after a truncation within a batch.
+    const isIncomplete =
+      segment.baseOffset > nextOffset &&
+      kindOfGap((segments[index - 1] as Segment).baseOffset, segment.baseOffset, { gapsEndOffset }) !== 'expected';
     if (isIncomplete && onGap !== undefined) onGap(nextOffset);
     else if (isIncomplete) {
       const path = (segments[index - 1] as Segment).path(SUFFIX.log);

@@ -173,6 +173,7 @@ function truncated(log: LogState, offset: number, ...steps: readonly DiskSteps[]
     yield log.context.entries;
   }
   log.copiedEndOffset = Math.min(log.copiedEndOffset, offset);
+  log.gaplessOffset = Math.min(log.gaplessOffset, offset);
   log.compaction.truncated(offset);
   log.logEndOffset = offset;
   log.flusher.truncated(offset);

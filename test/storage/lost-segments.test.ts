@@ -18,6 +18,7 @@ import { FAST, objectsOf } from '../restore/stage.ts';
 jest.setTimeout(120_000);
 
 const SECOND = '00000000000000000003';
+const COMPACTED = { 'cleanup.policy': 'compact' };
 let folder: string;
 let broker: TestBroker;
 let logger: RecordingLogger;
@@ -38,12 +39,12 @@ const ottlaLog = (command: string): { status: number | null; stdout: string; std
   spawnSync(process.execPath, [COMMAND, 'log', command, dataDir()], { encoding: 'utf8' });
 
 /** Leaves the folder of a stopped broker with three segments of three batches. */
-async function produceNine(config: Record<string, number> = {}, stepMs = 1): Promise<void> {
+async function produceNine(config: Record<string, number | string> = {}, stepMs = 1): Promise<void> {
   const topics = [{ name: 'orders', config: { 'internal.segment.bytes': 600, ...config } }];
-  broker = await startBroker({ dataDir: dataDir(), topics });
+  broker = await startBroker({ dataDir: dataDir(), topics, config: { 'log.cleaner.enable': false } });
   const now = Date.now();
   for (let offset = 0; offset < 9; offset++)
-    await broker.produce('orders', { value: 'x'.repeat(100), timestamp: now + offset * stepMs });
+    await broker.produce('orders', { key: String(offset), value: 'x'.repeat(100), timestamp: now + offset * stepMs });
   await broker.stop();
 }
 
@@ -93,13 +94,77 @@ describe.each([
   });
 });
 
-test('a segment that was deleted with its indexes is named by `log verify` and by the broker that skips it', async () => {
+function deleteSegment(name: string): void {
+  for (const file of readdirSync(pathOf('')).filter((each) => each.startsWith(name))) rmSync(pathOf(file));
+}
+
+describe('a segment that was deleted with its indexes', () => {
+  test.each([
+    ['a clean stop', []],
+    ['a crash', ['.kafka_cleanshutdown']],
+  ])('after %s fails `log verify`, and stops consumers until `log repair`', async (_, removed) => {
+    await produceNine();
+    for (const name of removed) rmSync(join(dataDir(), name));
+    expect(ottlaLog('verify')).toMatchObject({ status: 0, stderr: '' });
+    deleteSegment(SECOND);
+    for (let starts = 0; starts < 2; starts++) {
+      expect(ottlaLog('verify')).toMatchObject({ status: 3, stdout: expect.stringContaining('3 to 5 are missing') });
+      expect(await readFrom(0)).toEqual({ offsets: [0, 1, 2], errorCode: ErrorCode.CORRUPT_MESSAGE });
+      await broker.stop();
+    }
+    expect(ottlaLog('repair').status).toBe(0);
+    expect(await readFrom(0)).toEqual({ offsets: [0, 1, 2, 6, 7, 8], errorCode: ErrorCode.NONE });
+  });
+
+  test('is named and skipped in a folder of Apache Kafka or 0.1.0, where the gap may have other causes', async () => {
+    await produceNine();
+    writeFileSync(join(dataDir(), '.kafka_cleanshutdown'), '');
+    rmSync(join(dataDir(), 'gapless-offset-checkpoint'));
+    deleteSegment(SECOND);
+    expect(ottlaLog('verify')).toMatchObject({
+      stdout: 'nothing to repair, but 1 gap found\n',
+      stderr: expect.stringContaining('no segment has the offsets 3 to 5'),
+    });
+    for (let starts = 0; starts < 2; starts++)
+      expect(await readFrom(0)).toEqual({ offsets: [0, 1, 2, 6, 7, 8], errorCode: ErrorCode.NONE });
+    expect(messages()).toContain('offsets 3 to 5 are missing after a segment');
+  });
+
+  test.each([
+    ['at the start of a log', {}, '0'.repeat(20)],
+    ['in a compacted topic', COMPACTED, SECOND],
+  ])('%s fails `log verify` after a clean stop', async (_, config, name) => {
+    await produceNine(config);
+    deleteSegment(name);
+    expect(ottlaLog('verify')).toMatchObject({ status: 3, stdout: expect.stringContaining(`${name}.log: is missing`) });
+    expect(ottlaLog('repair').status).toBe(0);
+  });
+});
+
+test('`log verify` fails for a backup that lacks the folder of a partition', async () => {
+  await produceNine({ 'internal.segment.bytes': 60_000 });
+  rmSync(pathOf(''), { recursive: true });
+  expect(ottlaLog('verify')).toMatchObject({
+    status: 3,
+    stdout: expect.stringContaining('orders-0/*.log: is missing'),
+  });
+  expect(ottlaLog('repair').status).toBe(0);
+});
+
+test('compaction keeps a segment that has lost its last batch, and consumers stop there', async () => {
+  await produceNine(COMPACTED);
+  shortenSecond(2);
+  broker = await startBroker({ dataDir: dataDir(), logger, config: { 'log.cleaner.backoff.ms': 10 } });
+  await until(() => messages().includes('cannot compact a log'));
+  expect(await readFrom(0)).toEqual({ offsets: [0, 1, 2, 3, 4], errorCode: ErrorCode.CORRUPT_MESSAGE });
+});
+
+test('recovery keeps the segments after a repaired gap if all checkpoints were deleted', async () => {
   await produceNine();
-  expect(ottlaLog('verify')).toMatchObject({ status: 0, stderr: '' });
-  for (const name of readdirSync(pathOf('')).filter((each) => each.startsWith(SECOND))) rmSync(pathOf(name));
-  expect(ottlaLog('verify').stderr).toContain('no segment has the offsets 3 to 5');
-  expect(await readFrom(0)).toEqual({ offsets: [0, 1, 2, 6, 7, 8], errorCode: ErrorCode.NONE });
-  expect(messages()).toContain('offsets 3 to 5 are missing after a segment');
+  shortenSecond(2);
+  expect(ottlaLog('repair').status).toBe(0);
+  for (const name of readdirSync(dataDir())) if (/-checkpoint$|cleanshutdown/.test(name)) rmSync(join(dataDir(), name));
+  expect(await readFrom(0)).toEqual({ offsets: [0, 1, 2, 3, 4, 6, 7, 8], errorCode: ErrorCode.NONE });
 });
 
 test('`log repair` keeps the segments after an earlier gap when a crash has lost the recovery points', async () => {
@@ -107,7 +172,7 @@ test('`log repair` keeps the segments after an earlier gap when a crash has lost
   shortenSecond(2);
   expect(ottlaLog('repair').status).toBe(0);
   for (const name of ['.kafka_cleanshutdown', 'recovery-point-offset-checkpoint']) rmSync(join(dataDir(), name));
-  expect(ottlaLog('verify')).toMatchObject({ status: 3, stdout: expect.stringContaining('recovery would delete') });
+  expect(ottlaLog('verify')).toMatchObject({ status: 3, stdout: expect.stringContaining('recovery may delete') });
   expect(ottlaLog('repair').status).toBe(0);
   expect(await readFrom(0)).toEqual({ offsets: [0, 1, 2, 3, 4, 6, 7, 8], errorCode: ErrorCode.NONE });
 });

@@ -232,6 +232,7 @@ class Cleaning {
         const next = group[index + 1] ?? all[all.indexOf(segment) + 1];
         transactions.expect(this.#log.aborted(segment.baseOffset, next?.baseOffset ?? segment.baseOffset));
         await this.#cleanInto(cleaned, segment, transactions);
+        if (next !== undefined && !segment.isMarkedDeleted) this.#log.assertWhole(segment, next.baseOffset);
       }
       cleaned.deactivate();
       return cleaned;

@@ -2,6 +2,8 @@ import { join } from 'node:path';
 import { assert, type DiskSteps, type File, type Syncable } from '../../base/index.ts';
 import type { CleanableLog } from './cleanable.ts';
 import { SUFFIX } from '../segments/file-names.ts';
+import type { GapBounds } from '../segments/gaps.ts';
+import { assertWholeEnd } from '../read-plan.ts';
 import type { LogConfig } from '../segments/log-config.ts';
 import type { RetainedLog } from '../retention.ts';
 import type { ProducerSnapshots } from '../producers/producer-snapshots.ts';
@@ -11,7 +13,7 @@ import { Segment } from '../segments/segment.ts';
 import type { AbortedEntry } from '../segments/transaction-index.ts';
 
 /** The offsets and config of a log. They change while it is compacted. */
-type CompactedLog = RetainedLog & { readonly lastStableOffset: number };
+type CompactedLog = RetainedLog & GapBounds & { readonly lastStableOffset: number };
 
 /** The internals of a log that its compaction uses. */
 export interface LogInternals {
@@ -100,6 +102,11 @@ export class LogCompaction implements CleanableLog {
   /** The aborted transactions with records between two offsets, by first offset. */
   aborted(from: number, to: number): AbortedEntry[] {
     return this.#interior.aborted(from, to);
+  }
+
+  /** Compaction would erase the proof of a loss. @throws FileError, CorruptSegmentError if the segment has lost its end */
+  assertWhole(segment: Segment, nextOffset: number): void {
+    if (nextOffset > this.logStartOffset) assertWholeEnd(segment, nextOffset, this.#log);
   }
 
   /** Creates an empty segment for the cleaned records. An unfinished one is removed at the next start. */

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import type { FileSystem, Logger } from '../../base/index.ts';
 import { withChecksum, withoutChecksum } from '../segments/blank-checksum.ts';
-import { fileName, SUFFIX } from '../segments/file-names.ts';
 
 const FILE = '.kafka_cleanshutdown';
 
@@ -56,11 +55,4 @@ export function writeCleanShutdown(
   inventory: Inventory = {},
 ): void {
   fs.replaceFile(join(directory, FILE), withChecksum(JSON.stringify({ version: 0, brokerEpoch, ...inventory })));
-}
-
-/** The base offset of the first segment that is missing in a partition's folder or has become shorter; undefined if there is none. */
-export function firstLostSegment(fs: FileSystem, folder: string, segments: SegmentSizes): number | undefined {
-  return segments.find(
-    ([offset, bytes]) => (fs.info(join(folder, fileName(offset, SUFFIX.log)))?.size ?? 0) < bytes,
-  )?.[0];
 }

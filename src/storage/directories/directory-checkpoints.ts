@@ -17,6 +17,8 @@ export const CHECKPOINT = {
   logStart: 'log-start-offset-checkpoint',
   highWatermark: 'replication-offset-checkpoint',
   cleaner: 'cleaner-offset-checkpoint',
+  /** Ottla's own, see `GapBounds`. */
+  gapless: 'gapless-offset-checkpoint',
 } as const;
 
 export type CheckpointName = (typeof CHECKPOINT)[keyof typeof CHECKPOINT];
@@ -30,6 +32,8 @@ export interface DirectoryCheckpointsOptions {
   readonly path: string;
   /** Whether the partition had a folder at startup. Offsets of deleted partitions must not apply to new ones of the same name. */
   readonly isFound: (partition: string) => boolean;
+  /** Whether no partition had one. */
+  readonly isEmpty: boolean;
   /** Called at startup for a partition without a folder that had records. */
   readonly onMissing: (partition: string) => void;
   /** Written before the checkpoints, which would erase the signs of a loss. */
@@ -46,7 +50,7 @@ export interface DirectoryCheckpointsOptions {
 export class DirectoryCheckpoints {
   /** Log start offsets that are written before clients see them, so that no crash restores records that clients saw as deleted. */
   readonly plannedStarts = new Map<PartitionLog, number>();
-  /** Whether the checkpoint of the recovery points was damaged at startup. */
+  /** Whether the checkpoint of the recovery points was damaged or missing at startup. */
   readonly areRecoveryPointsLost: boolean;
   readonly #options: DirectoryCheckpointsOptions;
   /** Offsets of logs that are not open yet, by partition. */
@@ -64,12 +68,18 @@ export class DirectoryCheckpoints {
     const logStarts = this.#read(CHECKPOINT.logStart);
     this.#areLogStartsLost = logStarts === undefined;
     const recoveryPoints = this.#read(CHECKPOINT.recoveryPoint);
-    this.areRecoveryPointsLost = recoveryPoints === undefined;
+    const { fs, path, isEmpty } = options;
+    const isMissing = (name: CheckpointName): boolean => fs.info(join(path, name)) === undefined;
+    // The empty file tells a crash before the first checkpoint from a deleted checkpoint.
+    if (isEmpty) fs.open(join(path, CHECKPOINT.recoveryPoint), { create: true }).close();
+    this.areRecoveryPointsLost = recoveryPoints === undefined || isMissing(CHECKPOINT.recoveryPoint);
+    if (isMissing(CHECKPOINT.gapless)) this.#written.set(CHECKPOINT.gapless, JSON.stringify([]));
     this.#unopened = {
       [CHECKPOINT.recoveryPoint]: recoveryPoints ?? new Map<string, number>(),
       [CHECKPOINT.logStart]: logStarts ?? new Map<string, number>(),
       [CHECKPOINT.highWatermark]: this.#read(CHECKPOINT.highWatermark) ?? new Map<string, number>(),
       [CHECKPOINT.cleaner]: this.#read(CHECKPOINT.cleaner) ?? new Map<string, number>(),
+      [CHECKPOINT.gapless]: this.#read(CHECKPOINT.gapless) ?? new Map<string, number>(),
     };
   }
 
@@ -97,7 +107,7 @@ export class DirectoryCheckpoints {
     partition: string,
   ): Pick<
     PartitionLogOptions,
-    'recoveryPoint' | 'logStartOffset' | 'isLogStartLost' | 'highWatermark' | 'firstDirtyOffset'
+    'recoveryPoint' | 'logStartOffset' | 'isLogStartLost' | 'highWatermark' | 'firstDirtyOffset' | 'gaplessOffset'
   > {
     return {
       recoveryPoint: this.#unopened[CHECKPOINT.recoveryPoint].get(partition),
@@ -105,11 +115,13 @@ export class DirectoryCheckpoints {
       isLogStartLost: this.#areLogStartsLost,
       highWatermark: this.#unopened[CHECKPOINT.highWatermark].get(partition),
       firstDirtyOffset: this.#unopened[CHECKPOINT.cleaner].get(partition),
+      gaplessOffset: this.#unopened[CHECKPOINT.gapless].get(partition),
     };
   }
 
   /** Sets the offsets that `offsetsOf` returns, for a log that is about to be opened again. */
-  set(partition: string, offsets: { readonly logStartOffset: number; readonly highWatermark: number }): void {
+  set(partition: string, offsets: Pick<PartitionLog, 'logStartOffset' | 'highWatermark' | 'gaplessOffset'>): void {
+    if (offsets.gaplessOffset !== undefined) this.#unopened[CHECKPOINT.gapless].set(partition, offsets.gaplessOffset);
     this.#unopened[CHECKPOINT.logStart].set(partition, offsets.logStartOffset);
     this.#unopened[CHECKPOINT.highWatermark].set(partition, offsets.highWatermark);
   }
@@ -134,7 +146,7 @@ export class DirectoryCheckpoints {
   }
 
   /**
-   * Like `write`, without blocking the event loop: syncing four small files takes long on a busy disk. Rejects with FileError.
+   * Like `write`, without blocking the event loop: syncing small files takes long on a busy disk. Rejects with FileError.
    */
   writeLater(names: readonly CheckpointName[] = NAMES): Promise<void> {
     const write = this.#lastWrite.then(async () => {
@@ -190,6 +202,8 @@ function offsetFor(name: CheckpointName, log: PartitionLog, plannedStart = 0): n
       return log.highWatermark;
     case CHECKPOINT.cleaner:
       return log.compaction.firstDirtyOffset;
+    case CHECKPOINT.gapless:
+      return log.gaplessOffset;
     case CHECKPOINT.logStart: {
       const start = Math.max(log.logStartOffset, plannedStart);
       // Like Kafka, omits logs that still start at the base offset of their first segment, unless they are tiered.

@@ -8,7 +8,7 @@ import {
 } from '../checkpoint-file.ts';
 import { parsePartitionDirectoryName, partitionDirectoryName } from '../segments/file-names.ts';
 
-const FILE = 'incomplete-offset-checkpoint';
+export const INCOMPLETE_CHECKPOINT = 'incomplete-offset-checkpoint';
 
 /**
  * The logs of a directory that have lost records, each with the offset from which it must be copied again. They are stored in a file,
@@ -32,7 +32,7 @@ export class IncompleteLogs {
 
   #read(): Map<string, number> {
     try {
-      return readOffsetCheckpoint(this.#fs, join(this.#directory, FILE));
+      return readOffsetCheckpoint(this.#fs, join(this.#directory, INCOMPLETE_CHECKPOINT));
     } catch (error) {
       if (!isError<CheckpointError>(error, 'CheckpointError')) throw error;
       this.#logger.warn('the list of incomplete logs is damaged: all logs of its directory count as incomplete', {
@@ -78,7 +78,7 @@ export class IncompleteLogs {
   *writing(): DiskSteps {
     if (!this.hasChanged) return;
     const changes = this.#changes;
-    const path = join(this.#directory, FILE);
+    const path = join(this.#directory, INCOMPLETE_CHECKPOINT);
     const offsets = partitionOffsets(this.#offsets);
     if (offsets.length > 0) yield* writingOffsetCheckpoint(this.#fs, path, offsets);
     else {

@@ -8,18 +8,13 @@ import {
   type Logger,
   type Random,
 } from '../../base/index.ts';
-import {
-  firstLostSegment,
-  readCleanShutdown,
-  removeCleanShutdown,
-  writeCleanShutdown,
-  type SegmentSizes,
-} from './clean-shutdown.ts';
+import { readCleanShutdown, removeCleanShutdown, writeCleanShutdown, type SegmentSizes } from './clean-shutdown.ts';
 import { DeletedFolders } from './deleted-folders.ts';
 import { asLogDirectoryError, claimDirectory, type DirectoryClaim } from './directory-claim.ts';
 import { CHECKPOINT, DirectoryCheckpoints, type CheckpointName } from './directory-checkpoints.ts';
 import { DirectoryRetention } from './directory-retention.ts';
 import { IncompleteLogs } from './incomplete-logs.ts';
+import { listSegments, lostSegments } from './segment-inventory.ts';
 import { UnopenedPartitions, type FoundPartition } from './unopened-partitions.ts';
 import { futureDirectoryName, partitionDirectoryName } from '../segments/file-names.ts';
 import type { LogConfig } from '../segments/log-config.ts';
@@ -54,8 +49,8 @@ export interface CloseOptions {
   readonly brokerEpoch?: number | undefined;
   /** The ids of all log directories of the broker. */
   readonly directoryIds?: readonly string[];
-  /** Whether the next start checks the size of each segment. That is of use only if other brokers have copies. */
-  readonly listsSegments?: boolean;
+  /** See `listSegments`. That is of use only if other brokers have copies. */
+  readonly listsAllLogs?: boolean;
 }
 
 /**
@@ -165,6 +160,7 @@ export class LogDirectory {
       ...options,
       incomplete: this.incomplete,
       isFound: (partition) => this.unopened.has(partition),
+      isEmpty: this.isEmpty,
       onMissing: (partition) => this.incomplete.add(partition, 0, 'its folder is missing'),
       logs: () => this.#logs.values(),
       futureLogs: () => this.#futures.values(),
@@ -175,17 +171,10 @@ export class LogDirectory {
       plannedStarts: this.#checkpoints.plannedStarts,
       checkpointLogStarts: () => this.checkpointLogStartsLater(),
     });
-    this.#findLostSegments();
+    for (const { partition, offset } of lostSegments(fs, path, shutdown))
+      this.incomplete.add(partition, offset, 'a segment is missing, or shorter than at the shutdown');
     runSteps(this.incomplete.writing());
     removeCleanShutdown(fs, path);
-  }
-
-  #findLostSegments(): void {
-    for (const [name, segments] of this.#listedSegments) {
-      const offset = firstLostSegment(this.#fs, `${this.#prefix}${name}`, segments);
-      if (offset !== undefined)
-        this.incomplete.add(name, offset, 'a segment is missing, or shorter than at the shutdown');
-    }
   }
 
   get clusterId(): string {
@@ -315,7 +304,7 @@ export class LogDirectory {
       onGap,
     }: { readonly folder: string } & Pick<PartitionLogOptions, 'cleanShutdown' | 'found' | 'onGap'>,
   ): PartitionLog {
-    const { recoveryPoint, logStartOffset, isLogStartLost, highWatermark, firstDirtyOffset } =
+    const { recoveryPoint, logStartOffset, isLogStartLost, highWatermark, firstDirtyOffset, gaplessOffset } =
       this.#checkpoints.offsetsOf(name);
     const { openSegments, pageCache, writeScheduler } = this.#shared;
     const log = this.#trying(() =>
@@ -338,6 +327,8 @@ export class LogDirectory {
         isLogStartLost,
         highWatermark,
         firstDirtyOffset,
+        // Recovery may keep gaps.
+        gaplessOffset: cleanShutdown || onGap === undefined ? gaplessOffset : undefined,
         onGap,
         openSegments,
         pageCache,
@@ -356,7 +347,7 @@ export class LogDirectory {
    * @throws FileError
    */
   promote(future: PartitionLog, highWatermark: number): PartitionLog {
-    const { topic, partition, topicId, config, directory, logStartOffset } = future;
+    const { topic, partition, topicId, config, directory, logStartOffset, gaplessOffset } = future;
     const name = partitionDirectoryName(topic, partition);
     future.close();
     this.#futures.delete(name);
@@ -365,7 +356,7 @@ export class LogDirectory {
       this.#fs.rename(directory, join(this.path, name));
       this.#fs.syncDirectory(this.path);
     });
-    this.#checkpoints.set(name, { logStartOffset, highWatermark });
+    this.#checkpoints.set(name, { logStartOffset, highWatermark, gaplessOffset });
     const log = this.#open(name, { topic, partition, topicId, config }, { folder: name, cleanShutdown: true });
     this.#logs.set(name, log);
     this.checkpoint();
@@ -421,7 +412,7 @@ export class LogDirectory {
     }
   }
 
-  /** Writes all checkpoint files: incomplete logs, recovery points, log start offsets, high watermarks and cleaner offsets. */
+  /** Writes all checkpoint files that have changed. */
   checkpoint(): void {
     this.#attempt(() => this.#checkpoints.write());
   }
@@ -432,7 +423,7 @@ export class LogDirectory {
   }
 
   checkpointCompactionLater(): Promise<void> {
-    return this.#checkpointLater([CHECKPOINT.cleaner]);
+    return this.#checkpointLater([CHECKPOINT.cleaner, CHECKPOINT.gapless]);
   }
 
   /** Writes the log start offsets, so that records deleted by DeleteRecords and retention stay deleted after a crash. */
@@ -441,7 +432,7 @@ export class LogDirectory {
   }
 
   checkpointRecoveryPointsLater(): Promise<void> {
-    return this.#checkpointLater([CHECKPOINT.recoveryPoint]);
+    return this.#checkpointLater([CHECKPOINT.recoveryPoint, CHECKPOINT.gapless]);
   }
 
   checkpointHighWatermarksLater(): Promise<void> {
@@ -481,7 +472,7 @@ export class LogDirectory {
    * Closes all logs and writes the clean shutdown marker, unless a log failed or still needs recovery. If startup failed before
    * the broker had an epoch, the previous one is recorded again.
    */
-  close({ brokerEpoch = this.previousBrokerEpoch ?? -1, directoryIds, listsSegments }: CloseOptions = {}): void {
+  close({ brokerEpoch = this.previousBrokerEpoch ?? -1, directoryIds, listsAllLogs = false }: CloseOptions = {}): void {
     if (this.#isClosed) return;
     this.#deleted.close();
     for (const log of this.#allLogs()) log.close();
@@ -490,17 +481,13 @@ export class LogDirectory {
       const isHealthy = !this.#isOffline && [...this.#allLogs()].every((log) => !log.isOffline);
       const isRecovered = this.wasCleanShutdown || this.unopened.size === 0;
       if (isHealthy && isRecovered) {
-        const segments = listsSegments === true ? this.#segmentSizes() : undefined;
+        const unopened = [...this.#listedSegments].filter(([name]) => this.unopened.has(name));
+        const listed = [...unopened, ...listSegments(this.#logs, listsAllLogs)];
+        const segments = listed.length === 0 ? undefined : Object.fromEntries(listed);
         writeCleanShutdown(this.#fs, this.path, brokerEpoch, { directoryIds, segments });
       }
     });
     this.#isClosed = true;
     this.#attempt(() => this.#claim.release());
-  }
-
-  #segmentSizes(): Record<string, SegmentSizes> {
-    const sizes = [...this.#listedSegments].filter(([name]) => this.unopened.has(name));
-    for (const [name, log] of this.#logs) if (log.hasFolder) sizes.push([name, log.segmentSizes]);
-    return Object.fromEntries(sizes);
   }
 }

@@ -1,11 +1,20 @@
+import { basename, dirname } from 'node:path';
+import { offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
+
+/** A partition, `<topic>-<partition>`, has lost records from this offset on. */
+export interface Loss {
+  readonly partition: string;
+  readonly offset: number;
+}
+
 /** A problem found in a data directory. */
 export interface Finding {
   readonly path: string;
   /** Position in the file in bytes; undefined if the problem concerns the whole file. */
   readonly position?: number;
   readonly problem: string;
-  /** Set if the problem shows that a partition, `<topic>-<partition>`, has lost its records from this offset on. */
-  readonly lost?: { readonly partition: string; readonly offset: number };
+  /** Set if a checkpoint shows a loss. */
+  readonly lost?: Loss;
   /**
    * What a repair does: `rebuild` creates the file again from the records, without loss; `cut out` removes damaged batches, whose
    * records are lost; `none` means that a repair is not possible.
@@ -17,9 +26,15 @@ export interface Finding {
 export interface Gap {
   /** The segment before the gap. */
   readonly path: string;
+  readonly baseOffset: number;
   readonly from: number;
   /** The base offset of the next segment. */
   readonly to: number;
 }
+
+export const lossOf = ({ path, remedy, lost }: Finding): Loss | undefined =>
+  remedy === 'cut out'
+    ? { partition: basename(dirname(path)), offset: offsetOfFileName(basename(path), SUFFIX.log) ?? 0 }
+    : lost;
 
 export type Report = (finding: Finding) => void;

@@ -14,7 +14,7 @@ import { IncompleteLogs } from '../directories/incomplete-logs.ts';
 import { parsePartitionDirectoryName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
 import { defaultLogConfig, defaultTiering } from '../segments/log-config.ts';
 import { PartitionLog } from '../partition-log.ts';
-import type { Finding } from './finding.ts';
+import { lossOf, type Finding } from './finding.ts';
 import { survivingBatches } from './surviving-batches.ts';
 import { offsetsIn } from './verify-directory.ts';
 import { segmentsOf } from './verify-partition.ts';
@@ -55,7 +55,11 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
   for (const { path, lost } of repairable)
     if (path === recoveryPath && lost !== undefined) recoveryPoints.set(lost.partition, lost.offset);
   const repairs: Repair[] = [];
-  for (const path of damaged) repairs.push(...cutOut(path, options));
+  acceptGaps(damaged, options);
+  for (const path of damaged) {
+    const cuts = fs.info(path) === undefined ? [] : cutOut(path, options);
+    repairs.push(...(cuts.length > 0 ? cuts : [{ path, done: 'the missing records are recorded as lost' }]));
+  }
   for (const path of new Set(repairable.filter(({ remedy }) => remedy === 'rebuild').map((each) => each.path))) {
     fs.remove(path);
     repairs.push({ path, done: 'rebuilt' });
@@ -73,12 +77,20 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
 /** Tells the broker which logs it must copy from other replicas, because a repaired log looks complete. */
 function recordLosses(findings: readonly Finding[], options: RepairOptions): void {
   const incomplete = new IncompleteLogs({ fs: options.fs, logger: silentLogger }, options.directory);
-  for (const { path, problem, remedy, lost } of findings) {
-    if (lost !== undefined) incomplete.add(lost.partition, lost.offset, problem);
-    if (remedy === 'cut out')
-      incomplete.add(basename(dirname(path)), offsetOfFileName(basename(path), SUFFIX.log) ?? 0, problem);
+  for (const finding of findings) {
+    const lost = lossOf(finding);
+    if (lost !== undefined) incomplete.add(lost.partition, lost.offset, finding.problem);
   }
   runSteps(incomplete.writing());
+}
+
+/** Lets reads skip the gaps in the logs of these segments. */
+function acceptGaps(damaged: ReadonlySet<string>, { fs, directory }: RepairOptions): void {
+  const path = join(directory, CHECKPOINT.gapless);
+  const offsets = offsetsIn(fs, path);
+  const { size } = offsets;
+  for (const segment of damaged) offsets.delete(basename(dirname(segment)));
+  if (offsets.size < size) runSteps(writingOffsetCheckpoint(fs, path, partitionOffsets(offsets)));
 }
 
 /** Rewrites the segment with its valid batches only. */
@@ -129,7 +141,7 @@ function keep(
 function recoverPartition(directory: string, damaged: ReadonlySet<string>, options: RepairOptions): number | undefined {
   const { fs, clock, random, logger } = options;
   const name = parsePartitionDirectoryName(basename(directory));
-  if (name === undefined) return undefined;
+  if (name === undefined || fs.info(directory) === undefined) return undefined;
   if ([...damaged].some((path) => dirname(path) === directory)) {
     const files = fs.list(directory);
     // The first snapshot and the earlier leader epochs describe records that may be in remote storage. Recovery renews later epochs.

@@ -1,12 +1,15 @@
 import { join } from 'node:path';
-import { isError, isFileError, type FileSystem } from '../../base/index.ts';
+import { isError, isFileError, silentLogger, type FileSystem } from '../../base/index.ts';
 import { scanBatches } from '../../wire/records/index.ts';
 import { readOffsetCheckpoint, type CheckpointError } from '../checkpoint-file.ts';
-import { wasStoppedCleanly } from '../directories/clean-shutdown.ts';
+import { readCleanShutdown, wasStoppedCleanly } from '../directories/clean-shutdown.ts';
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
+import { INCOMPLETE_CHECKPOINT } from '../directories/incomplete-logs.ts';
+import { lostSegments, type LostSegment } from '../directories/segment-inventory.ts';
+import { kindOfGap } from '../segments/gaps.ts';
 import { isDeletedDirectoryName, parsePartitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
 import { missingOffsets } from '../segments/lost-end.ts';
-import type { Gap, Report } from './finding.ts';
+import { lossOf, type Gap, type Loss, type Report } from './finding.ts';
 import { verifyPartition, type PartitionExtent } from './verify-partition.ts';
 
 /** Names of the partition folders in a log directory, without those of deleted partitions. */
@@ -36,8 +39,16 @@ export function bytesToVerify(fs: FileSystem, directory: string): number {
 export function* verifyDirectory(
   fs: FileSystem,
   directory: string,
-  report: Report,
+  onFinding: Report,
 ): Generator<number, Gap[], undefined> {
+  // The first known loss of each log. A repair lists its losses, and leaves the clean shutdown marker as it is.
+  const losses = offsetsIn(fs, join(directory, INCOMPLETE_CHECKPOINT));
+  const isNew = ({ partition, offset }: Loss): boolean => offset < (losses.get(partition) ?? Infinity);
+  const report: Report = (finding) => {
+    const lost = lossOf(finding);
+    if (lost !== undefined && isNew(lost)) losses.set(lost.partition, lost.offset);
+    onFinding(finding);
+  };
   const extents = new Map<string, PartitionExtent>();
   const recoveryPoints = recoveryPointsOf(fs, directory);
   for (const partition of partitionsOf(fs, directory)) {
@@ -51,15 +62,46 @@ export function* verifyDirectory(
     }
   }
   for (const name of Object.values(CHECKPOINT)) verifyOffsets(fs, join(directory, name), extents, report);
+  const unexplained = verifyGaps(fs, directory, extents, recoveryPoints, report);
+  for (const { path, ...lost } of lostSinceShutdown(fs, directory))
+    if (isNew(lost)) report({ path, problem: 'is missing, or shorter than at the shutdown', remedy: 'cut out' });
+  return unexplained;
+}
+
+/** After a crash, a missing segment or folder may have been deleted on purpose. */
+function lostSinceShutdown(fs: FileSystem, directory: string): LostSegment[] {
+  const shutdown = readCleanShutdown(fs, directory, silentLogger);
+  if (shutdown === undefined) return [];
+  const folders = new Set(fs.list(directory).map((name) => name.replace(/\.\w+-future$/, '')));
+  const withoutFolder = [...offsetsIn(fs, join(directory, CHECKPOINT.recoveryPoint))]
+    .filter(([partition, endOffset]) => endOffset > 0 && !folders.has(partition))
+    .map(([partition]) => ({ partition, offset: 0, path: join(directory, partition, `*${SUFFIX.log}`) }));
+  return [...withoutFolder, ...lostSegments(fs, directory, shutdown)];
+}
+
+/** Reports the gaps that are losses, and returns the unexplained ones. */
+function verifyGaps(
+  fs: FileSystem,
+  directory: string,
+  extents: ReadonlyMap<string, PartitionExtent>,
+  recoveryPoints: (partition: string) => number,
+  report: Report,
+): Gap[] {
   const explained = [CHECKPOINT.cleaner, CHECKPOINT.logStart].map((name) => offsetsIn(fs, join(directory, name)));
-  const remaining: Gap[] = [];
-  for (const [partition, { gaps }] of extents)
-    for (const gap of gaps.filter(({ to }) => explained.every((offsets) => (offsets.get(partition) ?? 0) < to))) {
-      const problem = `${missingOffsets(gap.from, gap.to)} after it, so recovery would delete the later segments`;
-      if (gap.to <= recoveryPoints(partition)) remaining.push(gap);
+  const gapless = offsetsIn(fs, join(directory, CHECKPOINT.gapless));
+  const unexplained: Gap[] = [];
+  for (const [partition, { gaps }] of extents) {
+    const gapsEndOffset = Math.max(...explained.map((offsets) => offsets.get(partition) ?? 0));
+    for (const gap of gaps) {
+      const kind = kindOfGap(gap.baseOffset, gap.to, { gapsEndOffset, gaplessOffset: gapless.get(partition) });
+      if (kind === 'expected') continue;
+      const isSynced = gap.to <= recoveryPoints(partition);
+      const problem = `${missingOffsets(gap.from, gap.to)} after it${isSynced ? '' : ', so recovery may delete the later segments'}`;
+      if (kind === 'unexplained' && isSynced) unexplained.push(gap);
       else report({ path: gap.path, problem, remedy: 'cut out' });
     }
-  return remaining;
+  }
+  return unexplained;
 }
 
 /** The content of a checkpoint file by partition; empty if the file is damaged. */

@@ -54,7 +54,7 @@ export function* verifyPartition(
       epochs.pass(batch);
       endOffset = Math.max(endOffset, batch.nextOffset);
     });
-    if (from !== undefined) gaps.push({ path, from, to: segment.endOffset });
+    if (from !== undefined) gaps.push({ path, baseOffset, from, to: segment.endOffset });
     producers.finishSegment(baseOffset);
   }
   producers.reach(Infinity);

@@ -34,6 +34,8 @@ export interface PartitionLogOptions {
   readonly highWatermark?: number | undefined;
   /** The log is compacted below this offset. */
   readonly firstDirtyOffset?: number | undefined;
+  /** See `GapBounds`. Default: the base offset of the last segment. */
+  readonly gaplessOffset?: number | undefined;
   /** If set, recovery reports a gap between segments instead of truncating the log there. */
   readonly onGap?: ((offset: number) => void) | undefined;
   /** Shared by all logs of a log directory. */

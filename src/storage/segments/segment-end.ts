@@ -1,8 +1,8 @@
 import { isError } from '../../base/index.ts';
 import { SUFFIX } from './file-names.ts';
-import { offsetAfter } from './header-search.ts';
+import { kindOfGap, type GapBounds } from './gaps.ts';
 import { hasLostEnd, missingOffsets, type SegmentContent } from './lost-end.ts';
-import { MAX_RELATIVE_OFFSET, type SegmentContext } from './segment-context.ts';
+import type { SegmentContext } from './segment-context.ts';
 import type { SegmentIndexes } from './segment-indexes.ts';
 import type { HeaderScan } from './segment-scan.ts';
 
@@ -28,30 +28,31 @@ export class SegmentEnd {
 
   /** Must be called before rebuilt indexes replace their files. Returns whether the files show a loss, and must therefore stay. */
   compareWithIndexFiles(content: SegmentContent): boolean {
-    const { fs, logger } = this.#context;
-    if (!hasLostEnd(fs, (suffix) => this.#segment.path(suffix), content)) return false;
-    if (this.#lostFrom === undefined)
-      logger.error('a segment is shorter than its indexes: stop the broker and run `ottla log repair`', {
-        path: this.#segment.path(SUFFIX.log),
-        position: content.size,
-      });
-    this.#lostFrom = content.nextOffset;
+    if (!hasLostEnd(this.#context.fs, (suffix) => this.#segment.path(suffix), content)) return false;
+    this.#lose(content.nextOffset, 'a segment is shorter than its indexes');
     return true;
+  }
+
+  #lose(offset: number, problem: string): void {
+    const segment = this.#segment;
+    if (this.#lostFrom === undefined)
+      this.#context.logger.error(`${problem}: stop the broker and run \`ottla log repair\``, {
+        path: segment.path(SUFFIX.log),
+        position: segment.size,
+      });
+    this.#lostFrom = offset;
   }
 
   /**
    * The first lost offset; undefined if no loss is proven. Logs a gap that may be a loss.
    * @param nextOffset the base offset of the next segment
-   * @param gapsEndOffset gaps up to this offset are expected
    * @throws FileError
    */
-  lostFrom(nextOffset: number, gapsEndOffset: number): number | undefined {
-    // A follower starts a segment after a gap that is too large for one (KAFKA-4451).
-    const isExpected = nextOffset <= gapsEndOffset || nextOffset - this.#segment.baseOffset > MAX_RELATIVE_OFFSET;
-    if (!this.#isCompared && !isExpected) {
+  lostFrom(nextOffset: number, bounds: GapBounds): number | undefined {
+    if (!this.#isCompared) {
       this.#isCompared = true;
       try {
-        this.#compareWithNext(nextOffset);
+        this.#compareWithNext(nextOffset, bounds);
       } catch (error) {
         // The read that reaches the damaged batch reports it.
         if (!isError(error, 'CorruptSegmentError')) throw error;
@@ -60,17 +61,22 @@ export class SegmentEnd {
     return this.#lostFrom !== undefined && this.#lostFrom < nextOffset ? this.#lostFrom : undefined;
   }
 
-  #compareWithNext(nextOffset: number): void {
+  #compareWithNext(nextOffset: number, bounds: GapBounds): void {
     const segment = this.#segment;
     const scan = segment.scanFrom(segment.indexes.offsets().count, segment.size);
-    const endOffset = offsetAfter(scan, segment.baseOffset);
+    let endOffset = segment.baseOffset;
+    // The last header may have a damaged offset.
+    for (let header = scan.next(); header !== undefined; header = scan.next())
+      endOffset = Math.max(endOffset, header.nextOffset);
     if (endOffset >= nextOffset || scan.problem !== undefined) return;
     // Loading compares the last entry with the log file.
     segment.indexes.times();
-    if (this.#lostFrom === undefined)
-      this.#context.logger.warn(
-        `${missingOffsets(endOffset, nextOffset)} after a segment, and reads skip them: they are lost, unless the topic was compacted`,
-        { path: segment.path(SUFFIX.log) },
-      );
+    const kind = kindOfGap(segment.baseOffset, nextOffset, bounds);
+    if (this.#lostFrom !== undefined || kind === 'expected') return;
+    const problem = `${missingOffsets(endOffset, nextOffset)} after a segment`;
+    if (kind === 'loss') return this.#lose(endOffset, problem);
+    this.#context.logger.warn(`${problem}, and reads skip them: they are lost, unless the topic was compacted`, {
+      path: segment.path(SUFFIX.log),
+    });
   }
 }

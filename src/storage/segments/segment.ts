@@ -3,6 +3,7 @@ import { RecordBatch } from '../../wire/records/index.ts';
 import { BatchPositions } from './batch-positions.ts';
 import { CorruptSegmentError } from './corrupt-segment-error.ts';
 import { SUFFIX } from './file-names.ts';
+import type { GapBounds } from './gaps.ts';
 import { VerifiedRanges } from './verified-ranges.ts';
 import { endsBatch, type Boundary } from './header-search.ts';
 import { IndexEntries } from './index-entries.ts';
@@ -371,8 +372,8 @@ export class Segment implements Releasable {
   }
 
   /** See `SegmentEnd.lostFrom`. For a closed segment. */
-  lostFrom(nextOffset: number, gapsEndOffset: number): number | undefined {
-    return this.#isEndKnown ? undefined : this.#end.lostFrom(nextOffset, gapsEndOffset);
+  lostFrom(nextOffset: number, bounds: GapBounds): number | undefined {
+    return this.#isEndKnown ? undefined : this.#end.lostFrom(nextOffset, bounds);
   }
 
   /**
