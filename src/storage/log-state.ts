@@ -1,4 +1,4 @@
-import { OrderedSteps, type DiskSteps } from '../base/index.ts';
+import { isError, OrderedSteps, type DiskSteps } from '../base/index.ts';
 import { CleanClose } from './clean-close.ts';
 import { findAborted, transactionsOf } from './aborted-transactions.ts';
 import { DiskFailure } from './disk-failure.ts';
@@ -55,6 +55,7 @@ export class LogState {
   /** See `LogTiers.copiedEndOffset`. */
   copiedEndOffset = 0;
   isClosed = false;
+  #failedRebuild: { readonly segment: Segment; readonly error: Error } | undefined;
 
   /** @throws FileError, TopicIdMismatchError, CorruptSegmentError */
   constructor(options: PartitionLogOptions) {
@@ -206,8 +207,16 @@ export class LogState {
   }
 
   #rebuildTransactions(index: number): void {
+    const segment = this.segments.all[index] as Segment;
+    // Each fetch would read the segment again.
+    if (this.#failedRebuild?.segment === segment) throw this.#failedRebuild.error;
     this.writer.writeAll();
-    rebuildTransactions(this.segments.all, index, this.snapshots, this.logEndOffset);
+    try {
+      rebuildTransactions(this.segments.all, index, this.snapshots, this.logEndOffset);
+    } catch (error) {
+      if (isError(error, 'CorruptSegmentError')) this.#failedRebuild = { segment, error };
+      throw error;
+    }
   }
 
   /** For segments that were removed from `segments`. Returns the steps that delete their files. */

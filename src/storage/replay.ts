@@ -3,7 +3,7 @@ import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 import { SUFFIX } from './segments/file-names.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
 import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
-import { ProducerStates } from './producers/producer-state.ts';
+import { ProducerStates, type CompletedTransaction } from './producers/producer-state.ts';
 import type { Segment } from './segments/segment.ts';
 
 /** Calls `visit` for each batch between the two offsets. */
@@ -46,12 +46,15 @@ export function rebuildTransactions(
 ): void {
   const segment = segments[index] as Segment;
   const producers = producerStateAt(segments, snapshots, segment.baseOffset);
-  const transactions = segment.indexes.restartTransactions();
+  const aborted: CompletedTransaction[] = [];
   const end = segments[index + 1]?.baseOffset ?? logEndOffset;
   replay(segments, segment.baseOffset, end, (batch) => {
     const completed = producers.update(batch);
-    if (completed?.isAborted === true) transactions.append(completed);
+    if (completed?.isAborted === true) aborted.push(completed);
   });
+  // Only now, because a damaged batch would leave an index that lacks the later transactions.
+  const transactions = segment.indexes.restartTransactions();
+  for (const each of aborted) transactions.append(each);
   segment.writeIndexes();
   segment.syncIndexes();
 }

@@ -1,3 +1,4 @@
+import { isError } from '../base/index.ts';
 import type { LogConfig } from './segments/log-config.ts';
 import type { Segment } from './segments/segment.ts';
 
@@ -61,10 +62,15 @@ export function logStartAfterRetention(
   return count < 2 ? undefined : Math.max(segments[count]?.baseOffset ?? log.logEndOffset, log.logStartOffset);
 }
 
-/** The time compared with `retention.ms`: the maximum timestamp, or the file's modification time if there is none. */
+/** The time compared with `retention.ms`: the maximum timestamp, or the file's modification time if none is known. */
 export function retentionTimestamp(segment: Segment): number {
-  const { timestampMs } = segment.largestTimestamp();
-  return timestampMs >= 0 ? timestampMs : Math.floor(segment.modifiedMs);
+  try {
+    const { timestampMs } = segment.largestTimestamp();
+    if (timestampMs >= 0) return timestampMs;
+  } catch (error) {
+    if (!isError(error, 'CorruptSegmentError')) throw error;
+  }
+  return Math.floor(segment.modifiedMs);
 }
 
 function countTooOld(log: RetainedLog, segments: readonly Segment[], now: number, retentionMs: number): number {

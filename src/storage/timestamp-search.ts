@@ -1,4 +1,4 @@
-import { assert, nextTurn, type Clock } from '../base/index.ts';
+import { nextTurn, type Clock } from '../base/index.ts';
 import {
   MAX_DECOMPRESSED_BYTES,
   isCompressionReady,
@@ -51,7 +51,7 @@ function positionOfTimestamp(segment: Segment, timestampMs: number, view: ReadVi
   for (let header = scan.next(); header !== undefined; header = scan.next()) {
     if (header.maxTimestamp >= timestampMs) return scan.position;
   }
-  assert(scan.problem === undefined, `valid batches up to position ${end} in ${segment.path(SUFFIX.log)}`);
+  if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
   return end;
 }
 

@@ -1,4 +1,4 @@
-import { extended, isFileError } from '../../base/index.ts';
+import { extended, isError, isFileError } from '../../base/index.ts';
 import { isInPageCache, type AbortedTransaction } from '../../storage/index.ts';
 import { entryErrors, ErrorCode, type Chunk, type Input } from '../../wire/index.ts';
 import { Fetch, type FetchRequest, type FetchResponse } from '../../wire/messages/index.ts';
@@ -130,10 +130,18 @@ function partitionAnswer(
         : { preferredReadReplica: outcome.brokerId }),
     };
   const { plan } = outcome;
+  const failed = (error: unknown): PartitionAnswer => {
+    if (!isError(error, 'FileError', 'CorruptSegmentError')) throw error;
+    const errorCode = isFileError(error) ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.CORRUPT_MESSAGE;
+    return errorAnswer({ kind: 'error', target, errorCode }, context.version);
+  };
   let abortedTransactions: AbortedTransaction[] | null = null;
-  if (isolation === 'read committed') {
-    abortedTransactions =
-      plan.sizeInBytes === 0 ? [] : replica.log.abortedTransactions(target.fetchOffset, plan.endOffset);
+  try {
+    if (isolation === 'read committed')
+      abortedTransactions =
+        plan.sizeInBytes === 0 ? [] : replica.log.abortedTransactions(target.fetchOffset, plan.endOffset);
+  } catch (error) {
+    return failed(error);
   }
   const filled = (records: Chunk): PartitionAnswer => {
     if (records.length === 0 && plan.sizeInBytes > 0) {
@@ -150,10 +158,6 @@ function partitionAnswer(
     if (follower !== undefined) services.throttle.record(replica.log.topic, target.partition, records.length);
     else if (records.length > 0) replica.wasRead(records.length, plan.endOffset - target.fetchOffset);
     return extended(offsets, { abortedTransactions, records });
-  };
-  const failed = (error: unknown): PartitionAnswer => {
-    if (!isFileError(error)) throw error;
-    return errorAnswer({ kind: 'error', target, errorCode: ErrorCode.KAFKA_STORAGE_ERROR }, context.version);
   };
   if (plan.sizeInBytes === 0) return filled(NO_RECORDS);
   const later = isLarge && plan.sizeInBytes >= MIN_DEFERRED_READ_BYTES ? replica.log.readPiecewise(plan) : undefined;

@@ -12,7 +12,7 @@
  *   epoch of its last record, by which brokers find the most complete replica. Only replica id -2 gets an answer there.
  */
 import { PartitionLeader, type PlanRequest, type RemoteTier, type Replicas } from '../../replication/index.ts';
-import { isFileError } from '../../base/index.ts';
+import { isError, isFileError } from '../../base/index.ts';
 import type { PartitionLog } from '../../storage/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { ListOffsets } from '../../wire/messages/index.ts';
@@ -156,6 +156,7 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
     if (record === undefined || record.offset >= replica.endFor(isolation)) return notVisible;
     return found(record.offset, record.leaderEpoch, record.timestampMs);
   } catch (error) {
+    if (isError(error, 'CorruptSegmentError')) return failed(ErrorCode.CORRUPT_MESSAGE);
     // During the search, the log may be deleted or its disk may fail.
     if (!isFileError(error)) throw error;
     return failed(ErrorCode.KAFKA_STORAGE_ERROR);

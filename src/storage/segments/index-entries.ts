@@ -1,4 +1,4 @@
-import type { File } from '../../base/index.ts';
+import { isError, type File } from '../../base/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import type { CorruptSegmentError } from './corrupt-segment-error.ts';
 import { MAX_RELATIVE_OFFSET, type SegmentContext } from './segment-context.ts';
@@ -28,6 +28,7 @@ export class IndexEntries {
   /** The largest timestamp so far and the last offset of its batch; -1 if there is none. */
   #maxTimestampMs = -1;
   #offsetOfMaxTimestamp = -1;
+  #damage: CorruptSegmentError | undefined;
 
   constructor(segment: IndexedFile, intervalBytes: SegmentContext['indexIntervalBytes']) {
     this.#segment = segment;
@@ -75,6 +76,7 @@ export class IndexEntries {
   }
 
   #forget(): void {
+    this.#damage = undefined;
     this.#bytesSinceLast = 0;
     this.#maxTimestampMs = -1;
     this.#offsetOfMaxTimestamp = -1;
@@ -101,6 +103,25 @@ export class IndexEntries {
     const segment = this.#segment;
     const before = this.largestTimestamp;
     this.restart();
+    try {
+      return this.#addAll();
+    } catch (error) {
+      if (isError<CorruptSegmentError>(error, 'CorruptSegmentError')) this.#damage = error;
+      throw error;
+    } finally {
+      // The timestamps of queued batches, and of those after a damaged one, may be known from their appends.
+      if (segment.size > segment.end || this.#damage !== undefined)
+        this.#noteTimestamp(before.timestampMs, before.offset);
+    }
+  }
+
+  /** The damaged batch at which the last rebuild stopped. The indexes lack the batches from there on. */
+  get damage(): CorruptSegmentError | undefined {
+    return this.#damage;
+  }
+
+  #addAll(): number {
+    const segment = this.#segment;
     const scan = new SegmentScan(segment.file(), 0, segment.end);
     let nextOffset = segment.baseOffset;
     for (let batch = scan.next(); batch !== undefined; batch = scan.next()) {
@@ -109,8 +130,6 @@ export class IndexEntries {
       this.add(batch.lastOffset, batch.maxTimestamp, scan.position, batch.sizeInBytes);
     }
     if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
-    // Queued batches are not in the file yet, but their timestamps are known.
-    if (segment.size > segment.end) this.#noteTimestamp(before.timestampMs, before.offset);
     return nextOffset;
   }
 

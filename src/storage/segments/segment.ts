@@ -469,9 +469,10 @@ export class Segment implements Releasable {
     return this.#firstTimestampMs;
   }
 
-  /** The maximum timestamp of the segment and its offset. */
+  /** The maximum timestamp of the segment and its offset. @throws CorruptSegmentError if it is unknown */
   largestTimestamp(): LargestTimestamp {
     if (this.#isActive) return this.#indexEntries.largestTimestamp;
+    if (this.#indexEntries.damage !== undefined) throw this.#indexEntries.damage;
     return (this.#largestTimestamp ??= this.indexes.times().largest());
   }
 
