@@ -93,6 +93,7 @@ export class BrokerMetrics {
         directories
           .describe()
           .flatMap(({ directory, absolutePath }) => (directory === undefined ? [absolutePath] : [])),
+      offlineReplicas: () => replicas.startedCounts.offline,
       lost: storage.failure,
       isShuttingDown,
       isFenced: () => cluster.image().brokers.get(nodeId)?.fenced !== false,

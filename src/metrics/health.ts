@@ -2,7 +2,7 @@ import { NO_LEADER, type MetadataImage } from '../metadata/index.ts';
 
 /** The health of the broker. */
 export interface Health {
-  /** A degraded broker still serves its partitions, but the cluster could not replace a leader. */
+  /** A degraded broker still serves clients, but has a damaged log, or the cluster could not replace a leader. */
   readonly status: 'serving' | 'degraded' | 'failing';
   /** One message for each problem. */
   readonly reasons: readonly string[];
@@ -11,6 +11,8 @@ export interface Health {
 export interface HealthSources {
   /** Paths of the offline log directories. */
   readonly offlineDirectories: () => readonly string[];
+  /** Number of replicas whose log cannot be used. */
+  readonly offlineReplicas: () => number;
   /** The fatal error of the broker, if any. */
   readonly lost: () => Error | undefined;
   readonly isShuttingDown: () => boolean;
@@ -20,6 +22,8 @@ export interface HealthSources {
   /** Why the controller of this node cannot lead or take over. */
   readonly standbyProblem: () => string | undefined;
 }
+
+const DAMAGED_LOGS = 'a log cannot be opened: see the errors of the broker, and run `ottla log verify`';
 
 export function health(sources: HealthSources): Health {
   const failure = sources.lost();
@@ -34,6 +38,7 @@ export function health(sources: HealthSources): Health {
   const standby = sources.standbyProblem();
   const reasons = [
     ...failures,
+    ...(failures.length === 0 && sources.offlineReplicas() > 0 ? [DAMAGED_LOGS] : []),
     ...(controller === undefined ? [] : [`there is no active controller: ${controller}`]),
     ...(standby === undefined ? [] : [`this node cannot work as the controller: ${standby}`]),
   ];
@@ -51,8 +56,10 @@ export function readiness(nodeId: number, current: () => Health, image: () => Me
     const { status, reasons } = current();
     if (wasReady) return status === 'failing' ? reasons : [];
     const behind = partitionsBehind(nodeId, image());
-    wasReady = status === 'serving' && behind === 0;
-    return behind === 0 ? reasons : [...reasons, `partitions in which this broker is not in sync yet: ${behind}`];
+    // Waiting does not repair a log, and clients need the other partitions.
+    const awaited = reasons.filter((reason) => reason !== DAMAGED_LOGS);
+    wasReady = awaited.length === 0 && behind === 0;
+    return behind === 0 ? awaited : [...awaited, `partitions in which this broker is not in sync yet: ${behind}`];
   };
 }
 

@@ -146,6 +146,7 @@ describe('the metrics listener', () => {
 describe('health', () => {
   const well = {
     offlineDirectories: () => [],
+    offlineReplicas: () => 0,
     lost: () => undefined,
     isShuttingDown: () => false,
     isFenced: () => false,

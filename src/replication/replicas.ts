@@ -151,8 +151,13 @@ export class Replicas {
   }
 
   /** Number of replicas and leaders on this broker, and of replicas that are offline because of a disk failure. */
-  get counts(): { readonly replicas: number; readonly leaders: number; readonly offline: number } {
+  get counts(): Replicas['startedCounts'] {
     this.#deferred.startAll();
+    return this.startedCounts;
+  }
+
+  /** Like `counts`, without opening deferred logs. */
+  get startedCounts(): { readonly replicas: number; readonly leaders: number; readonly offline: number } {
     let [replicas, leaders, offline] = [0, 0, 0];
     for (const partitions of this.#partitions.values()) {
       replicas += partitions.size;

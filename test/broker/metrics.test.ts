@@ -296,6 +296,25 @@ describe('a failed disk', () => {
   });
 });
 
+test('a log that cannot be opened degrades /health, and the broker becomes ready for the others', async () => {
+  const fs = new MemoryFileSystem();
+  const configs = { 'log.dirs': '/a', 'ottla.metrics.listener': '127.0.0.1:0' };
+  const first = await startBrokerIn({ fs, clock: systemClock }, configs);
+  const wire = await client(first);
+  await createTopic(wire, 'lines', 1);
+  await produceTo(wire, 'lines', batchOf(['one']));
+  await first.broker.close();
+  const segment = `/a/lines-0/${'0'.repeat(20)}.log`;
+  fs.replaceFile(segment, fs.readFile(segment).subarray(0, -1));
+  const { broker: second, port } = await startBrokerIn({ fs, clock: systemClock }, configs);
+  // The request opens a deferred log.
+  await produceTo(await client({ port }), 'lines', batchOf(['two']));
+  const [health, ready] = [await getPage(second.metricsPort, '/health'), await getPage(second.metricsPort, '/ready')];
+  await second.close();
+  expect([health.status, ready.status]).toEqual([503, 200]);
+  expect(JSON.parse(health.body)).toEqual({ status: 'degraded', reasons: [expect.stringContaining('log verify')] });
+});
+
 describe('metrics are not served', () => {
   test('if no listener is set', async () => {
     const { metricsPort } = await broker();
