@@ -37,5 +37,7 @@ if (require.main !== module) timer.unref();
 process.on('SIGUSR2', () => {
   writeFileSync(process.env.TURNS_FILE, JSON.stringify(longest));
   longest = none();
+  // ext4 lets this write wait for the disk, which must not count as a turn of the broker.
+  last = { ms: performance.now(), queuedMs: queuedMs() };
 });
 writeFileSync(process.env.TURNS_FILE, '');

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { systemClock } from './clock.ts';
 import { lockDirectory } from './directory-lock.ts';
 import { FileError, type File, type FileInfo, type FileSystem, type OpenOptions } from './file-system.ts';
+import { Slots } from './slots.ts';
 import { Writeback } from './writeback.ts';
 
 function attempt<T>(operation: string, path: string, action: () => T): T {
@@ -159,10 +160,12 @@ class DiskFile implements File {
   }
 }
 
-/** Descriptors of files without a name that the thread pool is closing. */
+/** Descriptors of files without a name that wait for their `close` in the thread pool. */
 let closing = 0;
 /** Keeps a burst of deletions from using up the limit of open files. */
-const MAX_CLOSING = 16;
+const MAX_CLOSING = 64;
+/** Leaves the other threads to writes and syncs. */
+const closes = new Slots(2);
 
 /**
  * The last `close` of a file without a name frees its blocks. That waits for the disk, even for one block: the file system reads
@@ -171,7 +174,7 @@ const MAX_CLOSING = 16;
 function closeLater(fd: number): void {
   if (closing >= MAX_CLOSING) return fs.closeSync(fd);
   closing++;
-  fs.close(fd, () => closing--);
+  void closes.run(() => new Promise((done) => fs.close(fd, done))).then(() => closing--);
 }
 
 /** Runs `unlink`, which removes or replaces the file at `path`. The thread pool then frees its blocks. */

@@ -149,12 +149,18 @@ function* creatingAfter(unsynced: readonly Syncable[], segment: Segment): DiskSt
 }
 
 /** A promise to await before a batch of this size is appended, if its roll would otherwise wait for the disk. */
-export function rollPreparation(
-  { segments, config, writer, context }: LogState,
-  bytes: number,
-): Promise<void> | undefined {
+export function rollPreparation(log: LogState, bytes: number): Promise<void> | undefined {
+  const { segments, config, writer, context } = log;
+  if (segments.active.size > config.segmentBytes - bytes && !log.isUnavailable) return prepareRoll(log, bytes);
+  return context.steps.released === undefined ? undefined : writer.untilInFile();
+}
+
+async function prepareRoll(log: LogState, bytes: number): Promise<void> {
+  const { segments, writer, context } = log;
   const { active } = segments;
-  if (active.size <= config.segmentBytes - bytes)
-    return context.steps.released === undefined ? undefined : writer.untilInFile();
-  return active.indexes.createFileLater()?.then(() => writer.untilInFile()) ?? writer.untilInFile();
+  await active.indexes.createFileLater();
+  await writer.untilInFile();
+  await context.entries.untilUnlocked();
+  // Another request may have rolled the segment, and the next one may be full too.
+  await (segments.active === active ? writer.untilInFile() : rollPreparation(log, bytes));
 }

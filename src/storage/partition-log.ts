@@ -22,7 +22,7 @@ import type {
 import type { ProducerEntry } from './producers/producer-entry.ts';
 import type { ProducerStates } from './producers/producer-state.ts';
 import { batchesBetween, type ReadPlan } from './read-plan.ts';
-import { logStartAfterRetention } from './retention.ts';
+import { logStartAfterRetention, segmentsPastRetention } from './retention.ts';
 import { maxSegmentMs } from './rolling.ts';
 import { findMaxTimestamp, findTimestamp } from './timestamp-search.ts';
 import { deleteOldSegments, divergenceFrom, raiseLogStart, truncateFullyAndStartAt, truncateTo } from './truncating.ts';
@@ -338,6 +338,13 @@ export class PartitionLog {
   }
 
   // Deleting and truncating
+
+  /** A promise to await so that `deleteOldSegments` does not wait for the disk; undefined if no segment has expired. */
+  deletionPreparation(now: number): Promise<void> | undefined {
+    const { isUnavailable, disk, segments, context } = this.#state;
+    const isDue = !isUnavailable && disk.attempt(() => segmentsPastRetention(this, segments.all, now, Infinity) > 0);
+    return isDue === true ? context.entries.untilUnlocked() : undefined;
+  }
 
   /** The offset after the expired segments if there are several of them. */
   startAfterRetention(now: number): number | undefined {

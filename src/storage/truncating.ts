@@ -47,6 +47,8 @@ export async function deleteCopied(log: LogState, now: number): Promise<number> 
   let count = 0;
   for (; isDue(); count++) {
     const [first, { baseOffset }] = segments.all as [Segment, Segment];
+    await snapshots.warmLater(baseOffset);
+    if (!isDue() || segments.first !== first) break;
     const producers = disk.attempt(() => producerStateAt(segments.all, snapshots, baseOffset));
     if (producers === undefined) break;
     void log.epochCheckpoint.sync();

@@ -77,6 +77,20 @@ class BusyDisk {
   }
 }
 
+test('neither retention nor a roll changes a folder while a look-up in it waits', async () => {
+  const disk = new BusyDisk();
+  const waiting: ((absent: undefined) => void)[] = [];
+  disk.fs.infoLater = () => new Promise((done) => waiting.push(done));
+  void disk.expire(1);
+  const batch = batchAt(SEGMENTS);
+  void disk.log.preparationFor(batch)?.then(() => append(disk.log, batch));
+  await turn();
+  expect([disk.log.logStartOffset, disk.log.logEndOffset]).toEqual([0, SEGMENTS]);
+  for (const done of waiting) done(undefined);
+  await turn();
+  expect([disk.log.logStartOffset, disk.log.logEndOffset]).toEqual([1, SEGMENTS + 1]);
+});
+
 describe('retention on a busy disk', () => {
   test('deletes one segment without waiting for the disk', async () => {
     const disk = new BusyDisk();

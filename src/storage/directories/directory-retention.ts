@@ -38,6 +38,10 @@ export class DirectoryRetention {
   async #deleteExpired(now: number): Promise<void> {
     const { plannedStarts, checkpointLogStarts } = this.#options;
     for (const log of this.#uncompactedLogs()) {
+      const preparation = log.deletionPreparation(now);
+      if (preparation === undefined) continue;
+      await preparation;
+      if (log.config.cleanupPolicy.compact) continue;
       const start = log.startAfterRetention(now);
       // A single segment needs no checkpoint.
       if (start === undefined) this.retiredSegments += log.deleteOldSegments(now);
@@ -45,8 +49,10 @@ export class DirectoryRetention {
     }
     if (plannedStarts.size === 0) return;
     await checkpointLogStarts();
-    for (const [log, start] of plannedStarts)
+    for (const [log, start] of plannedStarts) {
+      await log.deletionPreparation(now);
       if (!log.config.cleanupPolicy.compact) this.retiredSegments += log.deleteOldSegments(now, start);
+    }
     plannedStarts.clear();
     // The retention may have been raised in the meantime.
     await checkpointLogStarts();

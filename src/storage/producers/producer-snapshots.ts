@@ -1,4 +1,4 @@
-import type { DiskSteps, FileSystem, Logger } from '../../base/index.ts';
+import { isFileError, type DiskSteps, type FileSystem, type Logger } from '../../base/index.ts';
 import { fileIn, fileName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts';
 import { ProducerStates } from './producer-state.ts';
@@ -62,6 +62,20 @@ export class ProducerSnapshots {
       file.close();
     }
     this.#offsets = [...this.#offsets, offset].sort((a, b) => a - b);
+  }
+
+  /** Reads a snapshot into the page cache, so that `latestAtMost` does not wait for the disk. That call reports a failure. */
+  async warmLater(offset: number): Promise<void> {
+    try {
+      const file = await this.#fs.openLater(this.#path(offset), { isReadOnly: true });
+      try {
+        await file.readLater(Buffer.allocUnsafe(file.size()), 0);
+      } finally {
+        file.close();
+      }
+    } catch (error) {
+      if (!isFileError(error)) throw error;
+    }
   }
 
   /** The latest valid snapshot at or below `offset`; invalid files are removed. */

@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import type { FileSystem } from '../../base/index.ts';
+import { fileIn } from './file-names.ts';
 import type { PartitionLogOptions } from './log-types.ts';
 import { ParentFolder } from './parent-folder.ts';
 import { writeTopicId } from './partition-metadata.ts';
@@ -18,6 +19,7 @@ export class FolderEntries {
   /** Number of calls of `changed`, to detect changes during a sync. */
   #changes = 0;
   #isFolderSynced: boolean;
+  #lookUps = 0;
 
   constructor({ fs, directory, topicId, cleanShutdown, makeFolder = false, parent, found }: PartitionLogOptions) {
     this.#fs = fs;
@@ -43,6 +45,14 @@ export class FolderEntries {
     this.#parent.changed();
     this.#folderExists = true;
     if (this.#topicId !== undefined) writeTopicId(this.#fs, this.#directory, this.#topicId);
+  }
+
+  /**
+   * Await this right before the event loop changes the folder. ext4 locks the folder's block while it writes it, as for a sync, and
+   * the look-up of a name that is not cached waits for that lock. Never rejects, because the change reports a failure that lasts.
+   */
+  async untilUnlocked(): Promise<void> {
+    await this.#fs.infoLater(fileIn(this.#directory, `absent-${this.#lookUps++}`)).catch(() => undefined);
   }
 
   /** Must be called after a file was created, renamed or removed. */

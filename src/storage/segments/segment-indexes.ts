@@ -46,7 +46,7 @@ export class SegmentIndexes {
   #isSynced = true;
   /** Whether the files may contain entries of batches that were truncated since the last sync. */
   #wasTruncated = false;
-  #creation: Promise<void> | 'done' | undefined;
+  #creation: Promise<void> | undefined;
 
   constructor(segment: IndexedSegment, context: FilesContext) {
     this.#segment = segment;
@@ -174,6 +174,7 @@ export class SegmentIndexes {
 
   /** For a segment that is known to have no index of aborted transactions. */
   startWithoutTransactions(): void {
+    this.#hasTransactionFile = false;
     this.#transactions = TransactionIndex.from(NO_BYTES, this.#segment.baseOffset);
   }
 
@@ -206,12 +207,11 @@ export class SegmentIndexes {
   }
 
   /**
-   * Creates the file of the offset index in the thread pool; undefined if that is done. On a busy disk, the first creation of a file
+   * Creates the file of the offset index in the thread pool, once. On a busy disk, the first creation of a file
    * waits for the blocks of the folder and the inodes, and those right after it do not. An offset index without entries is valid.
    */
-  createFileLater(): Promise<void> | undefined {
-    this.#creation ??= this.#createFile();
-    return this.#creation === 'done' ? undefined : this.#creation;
+  createFileLater(): Promise<void> {
+    return (this.#creation ??= this.#createFile());
   }
 
   async #createFile(): Promise<void> {
@@ -222,7 +222,6 @@ export class SegmentIndexes {
       // The roll reports a failure that lasts.
       if (!isFileError(error)) throw error;
     }
-    this.#creation = 'done';
   }
 
   /** Writes new entries to the index files. */
@@ -255,7 +254,8 @@ export class SegmentIndexes {
   async syncLater(): Promise<void> {
     this.#isSynced = true;
     this.#wasTruncated = false;
-    for (const suffix of INDEX_SUFFIXES) {
+    // The look-up of a missing file can wait for the disk.
+    for (const suffix of this.#hasTransactionFile === false ? [SUFFIX.offsetIndex, SUFFIX.timeIndex] : INDEX_SUFFIXES) {
       if (!this.#exists(suffix)) continue;
       const file = this.#context.fs.open(this.#segment.path(suffix));
       try {
