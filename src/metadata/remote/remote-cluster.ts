@@ -1,4 +1,4 @@
-import { every, type Clock, type FileSystem, type Logger, type Random } from '../../base/index.ts';
+import { every, within, type Clock, type FileSystem, type Logger, type Random } from '../../base/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
 import { NodeUnavailableError, type Connect } from '../../network/index.ts';
 import { ErrorCode, type Message, type MessagePair } from '../../wire/index.ts';
@@ -92,6 +92,9 @@ const APIS: { readonly [Api in ControllerApi]: MessagePair | undefined } = {
   brokerEnded: undefined,
   allocateProducerIds: messages.AllocateProducerIds,
 };
+
+/** A start goes on after this time, because the controller may have failed since its response. */
+const UNFENCED_WAIT_MS = 5_000;
 
 /** The cluster of a broker whose controllers are other nodes. */
 export class RemoteCluster implements Cluster {
@@ -187,8 +190,16 @@ export class RemoteCluster implements Cluster {
   }
 
   /** Requests to be unfenced, so that this broker can lead partitions. Resolves when it is unfenced. */
-  serve(): Promise<void> {
-    return this.#lifecycle.serve();
+  async serve(): Promise<void> {
+    await this.#lifecycle.serve();
+    // Until its own metadata show that, the broker would leave itself out of its Metadata responses.
+    await within(this.#options.clock, UNFENCED_WAIT_MS, this.#untilListed(), undefined);
+  }
+
+  async #untilListed(): Promise<void> {
+    const { publisher } = this.#store;
+    while (!this.#isClosed && publisher.image.brokers.get(this.#options.nodeId)?.fenced === true)
+      await publisher.published(publisher.image.position.offset + 2);
   }
 
   /**
