@@ -52,7 +52,7 @@ export class EntryTable {
   /** Adds an entry, to be filled by the caller. Returns its position in `bytes`. */
   add(): number {
     const at = this.#count * this.#entryBytes;
-    if (at === this.#bytes.length) {
+    if (at + this.#entryBytes > this.#bytes.length) {
       const larger = Buffer.alloc(Math.max(FIRST_ENTRIES * this.#entryBytes, this.#bytes.length * 2));
       this.#bytes.copy(larger, 0, 0, at);
       this.#bytes = larger;
