@@ -149,7 +149,12 @@ export class LogCleaner {
     const { threads, dedupeBufferBytes, loadFactor, ioBufferBytes } = config();
     const share = Math.max(threads, 1);
     const from = clock.elapsed();
+    const { truncations } = log.compaction;
     try {
+      // With older checkpoints, a start after a change of cleanup.policy would take the new gaps for losses.
+      await log.tiers.syncClosed();
+      await directory.checkpointRecoveryPointsLater();
+      if (log.compaction.isUnavailable || truncations !== log.compaction.truncations) return;
       const { endOffset, bytesRead, bytesWritten } = await clean(log.compaction, part, {
         clock,
         pace: this.#pace,
