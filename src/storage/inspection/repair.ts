@@ -10,11 +10,12 @@ import {
 } from '../../base/index.ts';
 import { partitionOffsets, writingOffsetCheckpoint } from '../checkpoint-file.ts';
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
-import { IncompleteLogs } from '../directories/incomplete-logs.ts';
+import { INCOMPLETE_CHECKPOINT, IncompleteLogs } from '../directories/incomplete-logs.ts';
 import { parsePartitionDirectoryName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
 import { defaultLogConfig, defaultTiering } from '../segments/log-config.ts';
 import { PartitionLog } from '../partition-log.ts';
 import { lossOf, type Finding } from './finding.ts';
+import { missingMarkers, type MissingMarker } from './missing-markers.ts';
 import { survivingBatches } from './surviving-batches.ts';
 import { offsetsIn } from './verify-directory.ts';
 import { segmentsOf } from './verify-partition.ts';
@@ -60,11 +61,17 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
     const cuts = fs.info(path) === undefined ? [] : cutOut(path, options);
     repairs.push(...(cuts.length > 0 ? cuts : [{ path, done: 'the missing records are recorded as lost' }]));
   }
+  const shortened = new Set(repairable.filter(({ position }) => position !== undefined).map(({ path }) => path));
+  const partitions = new Set(repairable.map(({ path }) => dirname(path)).filter((path) => path !== options.directory));
+  // Includes the losses of a repair that was interrupted.
+  const losses = offsetsIn(fs, join(options.directory, INCOMPLETE_CHECKPOINT));
+  for (const partition of partitions)
+    if (losses.has(basename(partition)) && fs.info(partition) !== undefined)
+      repairs.push(...replaceMarkers(partition, shortened, options));
   for (const path of new Set(repairable.filter(({ remedy }) => remedy === 'rebuild').map((each) => each.path))) {
     fs.remove(path);
     repairs.push({ path, done: 'rebuilt' });
   }
-  const partitions = new Set(repairable.map(({ path }) => dirname(path)).filter((path) => path !== options.directory));
   for (const partition of partitions) {
     const point = recoverPartition(partition, damaged, options);
     if (point !== undefined) recoveryPoints.set(basename(partition), point);
@@ -93,8 +100,19 @@ function acceptGaps(damaged: ReadonlySet<string>, { fs, directory }: RepairOptio
   if (offsets.size < size) runSteps(writingOffsetCheckpoint(fs, path, partitionOffsets(offsets)));
 }
 
-/** Rewrites the segment with its valid batches only. */
-function cutOut(path: string, { fs, damagedDirectory }: RepairOptions): Repair[] {
+function replaceMarkers(directory: string, shortened: ReadonlySet<string>, options: RepairOptions): Repair[] {
+  const markers = missingMarkers(options.fs, directory, shortened);
+  for (const path of new Set(markers.map((each) => each.path)))
+    cutOut(
+      path,
+      options,
+      markers.filter((each) => each.path === path),
+    );
+  return markers;
+}
+
+/** Rewrites the segment with its valid batches only, and with `markers`, which are in offset order. */
+function cutOut(path: string, { fs, damagedDirectory }: RepairOptions, markers: MissingMarker[] = []): Repair[] {
   const repairs: Repair[] = [];
   const repaired = `${path}.repaired`;
   const source = fs.open(path);
@@ -102,12 +120,17 @@ function cutOut(path: string, { fs, damagedDirectory }: RepairOptions): Repair[]
   try {
     target.truncate(0);
     let size = 0;
+    const write = (bytes: Buffer): void => {
+      target.write([bytes], size);
+      size += bytes.length;
+    };
     const baseOffset = offsetOfFileName(basename(path), SUFFIX.log) ?? 0;
     const endOffset = segmentsOf(fs.list(dirname(path))).find((each) => each > baseOffset);
     for (const stretch of survivingBatches(source, baseOffset, endOffset)) {
       if (stretch.kind === 'batch') {
-        target.write([stretch.batch.bytes], size);
-        size += stretch.batch.sizeInBytes;
+        while ((markers[0]?.offset ?? Infinity) < stretch.batch.baseOffset)
+          write((markers.shift() as MissingMarker).bytes);
+        write(stretch.batch.bytes);
         continue;
       }
       if (stretch.kind === 'zeros') continue;
@@ -115,6 +138,7 @@ function cutOut(path: string, { fs, damagedDirectory }: RepairOptions): Repair[]
       keep(fs, kept, source, stretch);
       repairs.push({ path, done: `cut ${stretch.bytes} bytes out at position ${stretch.position}, kept in ${kept}` });
     }
+    for (const { bytes } of markers) write(bytes);
     target.sync();
   } finally {
     source.close();

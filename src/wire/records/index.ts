@@ -42,6 +42,7 @@ export {
 export type { BatchFilter } from './batch-filter.ts';
 export { filterBatch } from './filter-batch.ts';
 export { batchAt } from './legacy-batch.ts';
+export { markerBatch } from './marker-batch.ts';
 export { renumberRecords } from './renumber.ts';
 export { openRecords, RecordCursor, recordsOf, type ReadOptions, type Record } from './record.ts';
 export { batchesOf, frameAt, scanBatches, type BatchFrame, type BatchScan, type ScanProblem } from './scan.ts';

@@ -1,0 +1,104 @@
+import { expect, test } from '@jest/globals';
+import { SeededRandom, silentLogger } from '../../base/index.ts';
+import { batchesOf, FIELD } from '../../wire/records/index.ts';
+import { writeCleanShutdown } from '../directories/clean-shutdown.ts';
+import { append, LogFixture } from '../log-fixture.ts';
+import type { PartitionLog } from '../partition-log.ts';
+import { fileIn, fileName, SEGMENT_SUFFIXES, SUFFIX } from '../segments/file-names.ts';
+import { repair, verifyDirectory, type Finding } from './index.ts';
+
+const PER_SEGMENT = 12;
+const STEPS = 60;
+
+/** A closed log with interleaved transactions of three producers, all of which have ended. */
+function transactions(random: SeededRandom): LogFixture {
+  const kit = new LogFixture();
+  const log = kit.open();
+  const producers = [0, 1, 2].map((producerId) => ({ producerId, baseSequence: 0, isOpen: false }));
+  const end = (producerId: number): unknown =>
+    append(log, kit.marker(producerId, 0, random.chance(50) ? 'COMMIT' : 'ABORT'), 0, 'coordinator');
+  for (let step = 0; step < STEPS; step++) {
+    if (step % PER_SEGMENT === 0) log.roll();
+    const producer = producers[random.below(3)]!;
+    const { producerId } = producer;
+    producer.isOpen = !producer.isOpen || random.chance(50);
+    const input = { producerId, producerEpoch: 0, isTransactional: true };
+    if (producer.isOpen) append(log, kit.batch(['x'], { ...input, baseSequence: producer.baseSequence++ }));
+    else end(producerId);
+  }
+  for (const { producerId, isOpen } of producers) if (isOpen) end(producerId);
+  log.close();
+  writeCleanShutdown(kit.fs, '/data', 1);
+  return kit;
+}
+
+function committedOffsets(log: PartitionLog): number[] {
+  log.setHighWatermark(log.logEndOffset);
+  expect(log.lastStableOffset).toBe(log.logEndOffset);
+  const offsets = [...log.batches(0)]
+    .filter(
+      ({ isControl, producerId, baseOffset }) =>
+        !isControl &&
+        !log.abortedTransactions(baseOffset, baseOffset + 1).some((each) => each.producerId === producerId),
+    )
+    .map(({ baseOffset }) => baseOffset);
+  log.close();
+  return offsets;
+}
+
+function findings({ fs }: LogFixture): Finding[] {
+  const found: Finding[] = [];
+  Array.from(verifyDirectory(fs, '/data', (finding) => found.push(finding)));
+  return found;
+}
+
+function repairAll(kit: LogFixture, random: SeededRandom): string {
+  const options = { fs: kit.fs, clock: kit.clock, random, logger: silentLogger };
+  const repairs = repair(findings(kit), { ...options, directory: '/data', damagedDirectory: '/damaged' });
+  expect(findings(kit)).toEqual([]);
+  return repairs.map(({ done }) => done).join('\n');
+}
+
+test('a repair of damaged batches keeps the result of each transaction', () => {
+  for (let seed = 1; seed <= 100; seed++) {
+    const random = new SeededRandom(seed);
+    const kit = transactions(random);
+    const committed = new Set(committedOffsets(kit.open()));
+    for (let baseOffset = 0; baseOffset < STEPS; baseOffset += PER_SEGMENT) {
+      const path = fileIn(kit.directory, fileName(baseOffset, SUFFIX.log));
+      const bytes = Buffer.from(kit.fs.readFile(path));
+      for (const batch of [...batchesOf(bytes)].filter(() => random.chance(15))) {
+        bytes[batch.at + FIELD.records]! ^= 1;
+        committed.delete(batch.baseOffset);
+      }
+      kit.fs.replaceFile(path, bytes);
+    }
+    repairAll(kit, random);
+    expect([seed, committedOffsets(kit.open())]).toEqual([seed, [...committed]]);
+  }
+});
+
+test('a deleted segment makes no aborted record visible, and a repair names the transactions that it aborts', () => {
+  for (let seed = 1; seed <= 20; seed++) {
+    const random = new SeededRandom(seed);
+    const kit = transactions(random);
+    const committed = committedOffsets(kit.open());
+    for (const suffix of SEGMENT_SUFFIXES) kit.fs.remove(fileIn(kit.directory, fileName(2 * PER_SEGMENT, suffix)));
+    kit.fs.replaceFile('/data/gapless-offset-checkpoint', '0\n1\norders 0 0\n');
+    kit.fs.remove('/data/.kafka_cleanshutdown');
+    const log = kit.open({}, { gaplessOffset: 0 });
+    let isRefused = false;
+    try {
+      log.abortedTransactions(0, 2 * PER_SEGMENT);
+    } catch {
+      isRefused = true;
+    }
+    log.close();
+    const isNamed = repairAll(kit, random).includes('its result is unknown');
+    const after = committedOffsets(kit.open());
+    expect(committed).toEqual(expect.arrayContaining(after));
+    const hidden = committed.filter((offset) => !after.includes(offset) && Math.floor(offset / PER_SEGMENT) !== 2);
+    expect([seed, isNamed ? isRefused : hidden.length === 0]).toEqual([seed, true]);
+    expect(hidden.filter((offset) => offset >= 2 * PER_SEGMENT)).toEqual([]);
+  }
+});
