@@ -1,5 +1,8 @@
 import { isError } from '../base/index.ts';
-import { floorSegment } from './read-plan.ts';
+import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
+import { assertWholeEnd, floorSegment } from './read-plan.ts';
+import { producerStateAt } from './replay.ts';
+import type { GapBounds } from './segments/gaps.ts';
 import type { Segment } from './segments/segment.ts';
 import type { AbortedEntry, TransactionIndex } from './segments/transaction-index.ts';
 
@@ -26,6 +29,36 @@ export function findAborted(
     }
   }
   return found.sort((a, b) => a.firstOffset - b.firstOffset);
+}
+
+/** The first offset of the transactions that are open after the last batch of a segment from an earlier process. */
+const firstOpenOffsets = new WeakMap<Segment, number>();
+
+/**
+ * A transaction whose abort marker is lost would look committed.
+ * @throws FileError, CorruptSegmentError if a transaction with records between the two offsets is open where batches are lost
+ */
+export function assertMarkersStored(
+  segments: readonly Segment[],
+  snapshots: ProducerSnapshots,
+  bounds: GapBounds,
+  from: number,
+  to: number,
+): void {
+  for (let index = floorSegment(segments, from); index < segments.length - 1; index++) {
+    const [segment, { baseOffset }] = [segments[index] as Segment, segments[index + 1] as Segment];
+    if (segment.isEndKnown) return;
+    const lostFrom = segment.lostFrom(baseOffset, bounds);
+    let firstOpen = firstOpenOffsets.get(segment);
+    if (firstOpen === undefined) {
+      const producers =
+        lostFrom === undefined ? snapshots.at(baseOffset) : producerStateAt(segments, snapshots, lostFrom);
+      firstOpen = producers === undefined ? -1 : (producers.firstOpenOffset() ?? Infinity);
+      firstOpenOffsets.set(segment, firstOpen);
+    }
+    if (firstOpen < to) assertWholeEnd(segment, baseOffset, bounds);
+    else if (baseOffset >= to) return;
+  }
 }
 
 /** The segment's index of aborted transactions. @param rebuild called first if it is invalid */

@@ -1,6 +1,6 @@
 import { isError, OrderedSteps, type DiskSteps } from '../base/index.ts';
 import { CleanClose } from './clean-close.ts';
-import { findAborted, transactionsOf } from './aborted-transactions.ts';
+import { assertMarkersStored, findAborted, transactionsOf } from './aborted-transactions.ts';
 import { DiskFailure } from './disk-failure.ts';
 import { EpochCheckpoint } from './epoch-checkpoint.ts';
 import { LogCompaction } from './compaction/log-compaction.ts';
@@ -49,7 +49,7 @@ export class LogState {
   producers: ProducerStates;
   logStartOffset: number;
   logEndOffset: number;
-  /** See `GapBounds`. Without meaning while the log is compacted. */
+  /** See `GapBounds`. It does not apply to segments that this process has compacted. */
   gaplessOffset: number;
   highWatermark = 0;
   /** See `LogTiers.copiedEndOffset`. */
@@ -91,7 +91,8 @@ export class LogState {
     this.snapshots = loaded.snapshots;
     this.logStartOffset = loaded.logStartOffset;
     this.logEndOffset = loaded.logEndOffset;
-    this.gaplessOffset = Math.min(options.gaplessOffset ?? Infinity, this.segments.active.baseOffset);
+    const gaplessOffset = this.config.cleanupPolicy.compact ? undefined : options.gaplessOffset;
+    this.gaplessOffset = Math.min(gaplessOffset ?? Infinity, this.segments.active.baseOffset);
     this.setHighWatermark(options.highWatermark ?? 0);
     const logEndOffset = (): number => this.logEndOffset;
     const isUnavailable = (): boolean => this.isUnavailable;
@@ -159,8 +160,8 @@ export class LogState {
 
   /** See `GapBounds`. */
   get gapsEndOffset(): number {
-    if (this.config.cleanupPolicy.compact) return Infinity;
-    return Math.max(this.logStartOffset, this.compaction.firstDirtyOffset ?? 0);
+    const compactedEnd = this.config.cleanupPolicy.compact ? this.gaplessOffset : 0;
+    return Math.max(compactedEnd, this.logStartOffset, this.compaction.firstDirtyOffset ?? 0);
   }
 
   /** The state that read plans are based on. */
@@ -198,6 +199,7 @@ export class LogState {
   }
 
   aborted(from: number, to: number): AbortedEntry[] {
+    assertMarkersStored(this.segments.all, this.snapshots, this, from, to);
     return findAborted(this.segments.all, from, to, (index) => this.#rebuildTransactions(index));
   }
 

@@ -9,7 +9,7 @@ import { retentionTimestamp } from './retention.ts';
 import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 import { SUFFIX } from './segments/file-names.ts';
 import type { Segment } from './segments/segment.ts';
-import { deleteCopied, startAfter } from './truncating.ts';
+import { deleteCopied, deleteLocalBefore, startAfter } from './truncating.ts';
 
 /** A segment that no longer grows. */
 export interface ClosedSegment {
@@ -89,6 +89,11 @@ export class LogTiers {
   /** Applies the local retention. Resolves to the number of deleted segments. */
   async deleteCopied(now: number): Promise<number> {
     return this.#log.isUnavailable ? 0 : deleteCopied(this.#log, now);
+  }
+
+  /** Deletes the segments before the one with this base offset, which must all be copied. Resolves to their number. */
+  deleteLocalBefore(baseOffset: number): Promise<number> {
+    return deleteLocalBefore(this.#log, baseOffset);
   }
 
   /** Resolves when the closed segments and the leader epochs are durable, or the disk has failed. */

@@ -76,7 +76,8 @@ export class PartitionLog {
   set config(config: LogConfig) {
     const state = this.#state;
     const { localStartOffset } = state;
-    if (state.config.cleanupPolicy.compact) state.gaplessOffset = state.segments.active.baseOffset;
+    if (state.config.cleanupPolicy.compact && !config.cleanupPolicy.compact)
+      state.gaplessOffset = state.segments.active.baseOffset;
     state.config = config;
     if (config.tiering !== undefined) return;
     state.copiedEndOffset = 0;

@@ -38,7 +38,8 @@ export function recover(
       later.removeFiles();
     }
   };
-  const gapsEndOffset = config.cleanupPolicy.compact ? Infinity : Math.max(firstDirtyOffset, logStartOffset);
+  const gapsEndOffset =
+    config.cleanupPolicy.compact && onGap === undefined ? Infinity : Math.max(firstDirtyOffset, logStartOffset);
   let nextOffset = from;
   for (; index < segments.length; index++) {
     const segment = segments[index] as Segment;

@@ -7,7 +7,7 @@ import {
   type RecordBatch,
 } from '../wire/records/index.ts';
 import type { TimestampOffset } from './segments/log-types.ts';
-import { endOfReadable, type ReadView } from './read-plan.ts';
+import { assertWholeEnd, endOfReadable, type ReadView } from './read-plan.ts';
 import { SUFFIX } from './segments/file-names.ts';
 import { HeaderScan } from './segments/segment-scan.ts';
 import type { Segment } from './segments/segment.ts';
@@ -25,6 +25,7 @@ export async function findTimestamp(
     if (segment.isRemoved || segment.largestTimestamp().timestampMs < timestampMs) continue;
     const end = endOfReadable(view, index, view.writtenEndOffset);
     const position = positionOfTimestamp(segment, timestampMs, view, end);
+    if (position === 0) assertNoLossBefore(view, index);
     const scan = segment.scan(position, end);
     for (let batch = scan.next(); batch !== undefined; batch = scan.next()) {
       if (batch.maxTimestamp < timestampMs) continue;
@@ -32,7 +33,15 @@ export async function findTimestamp(
       if (found !== undefined) return found;
     }
   }
+  if (view.writtenEnd === 0) assertNoLossBefore(view, view.segments.length - 1);
   return undefined;
+}
+
+/** The wanted record may be among lost ones right before segment number `index`. @throws FileError, CorruptSegmentError */
+function assertNoLossBefore(view: ReadView, index: number): void {
+  const [previous, { baseOffset }] = [view.segments[index - 1], view.segments[index] as Segment];
+  if (previous?.isMarkedDeleted === false && baseOffset > view.logStartOffset)
+    assertWholeEnd(previous, baseOffset, view);
 }
 
 /** Position of the first readable batch with a timestamp of at least `timestampMs`; `end` if there is none. */

@@ -1,4 +1,4 @@
-import { assert, type DiskSteps } from '../base/index.ts';
+import { assert, isError, type DiskSteps } from '../base/index.ts';
 import { roll } from './appending.ts';
 import type { EpochStart } from './leader-epochs.ts';
 import type { LogState } from './log-state.ts';
@@ -31,25 +31,34 @@ export function deleteOldSegments(log: LogState, now: number, upTo: number): num
   return count;
 }
 
+/** Applies the local retention of a tiered log to the segments that are in remote storage. Resolves to their number. */
+export function deleteCopied(log: LogState, now: number): Promise<number> {
+  const localStart = log.disk.attempt(() => localStartAfterRetention(log, now)) ?? -1;
+  return deleteLocalBefore(log, localStart, () => log.copiedEndOffset >= localStart);
+}
+
 /**
- * Applies the local retention of a tiered log to the segments that are in remote storage. The log start offset stays. Each deletion
- * is durable before the next one, so that no power failure leaves a gap between local segments. Resolves to their number.
+ * Deletes local segments; the log start offset stays. Each deletion is durable before the next one, so that no power failure leaves
+ * a gap between local segments. Resolves to their number.
  */
-export async function deleteCopied(log: LogState, now: number): Promise<number> {
+export async function deleteLocalBefore(
+  log: LogState,
+  localStart: number,
+  isCopied = (): boolean => true,
+): Promise<number> {
   const { segments, snapshots, compaction, context, disk } = log;
-  const localStart = disk.attempt(() => localStartAfterRetention(log, now)) ?? -1;
   const { truncations } = compaction;
   const isDue = (): boolean =>
     !log.isUnavailable &&
     truncations === compaction.truncations &&
-    log.copiedEndOffset >= localStart &&
+    isCopied() &&
     segments.first.baseOffset < localStart;
   let count = 0;
   for (; isDue(); count++) {
     const [first, { baseOffset }] = segments.all as [Segment, Segment];
     await snapshots.warmLater(baseOffset);
     if (!isDue() || segments.first !== first) break;
-    const producers = disk.attempt(() => producerStateAt(segments.all, snapshots, baseOffset));
+    const producers = producersAt(log, baseOffset);
     if (producers === undefined) break;
     void log.epochCheckpoint.sync();
     await context.steps.add(storingSnapshot(log, producers, isDue));
@@ -58,6 +67,18 @@ export async function deleteCopied(log: LogState, now: number): Promise<number> 
     if (!log.isUnavailable) disk.attempt(() => snapshots.deleteBefore(Math.min(baseOffset, segments.first.baseOffset)));
   }
   return count;
+}
+
+function producersAt({ segments, snapshots, disk, context }: LogState, offset: number): ProducerStates | undefined {
+  try {
+    return disk.attempt(() => producerStateAt(segments.all, snapshots, offset));
+  } catch (error) {
+    if (!isError(error, 'CorruptSegmentError')) throw error;
+    context.logger.error('local retention stops at a damaged segment: stop the broker and run `ottla log repair`', {
+      error,
+    });
+    return undefined;
+  }
 }
 
 function localStartAfterRetention(log: LogState, now: number): number | undefined {

@@ -2,7 +2,7 @@ import { assert, Backoff, isError, sleep } from '../base/index.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 import type { Election } from '../replication/index.ts';
 import type { LogPrefix, PartitionLog } from '../storage/index.ts';
-import { buildBatch, controlRecordKey, endTransactionMarker } from '../wire/records/index.ts';
+import { markerBatch } from '../wire/records/index.ts';
 import type { TieredContext } from './context.ts';
 import { Coverage, newestSegments, readableSegments } from './coverage.ts';
 import type { SegmentFailure } from './failures.ts';
@@ -18,15 +18,11 @@ export function continueAfter(log: PartitionLog, prefix: LogPrefix, leaderEpoch:
   log.tiers.startAfter(prefix);
   for (const { producerId, producerEpoch, coordinatorEpoch, currentTransactionFirstOffset } of log.producers) {
     if (currentTransactionFirstOffset < 0) continue;
-    const value = endTransactionMarker(Math.max(0, coordinatorEpoch));
-    const records = [{ timestampMs: now, key: controlRecordKey('ABORT'), value }];
-    const marker = buildBatch({
-      baseOffset: 0,
-      records,
+    const marker = markerBatch('ABORT', {
       producerId,
       producerEpoch,
-      isTransactional: true,
-      isControl: true,
+      coordinatorEpoch: Math.max(0, coordinatorEpoch),
+      timestampMs: now,
     });
     const outcome = log.append(marker, { leaderEpoch, origin: 'coordinator' });
     assert(outcome.kind === 'appended' || log.isOffline, `${log.topic}-${log.partition} accepts an abort marker`);
@@ -106,6 +102,37 @@ export class LogResumption {
         status.failed('fetch', last, error.failure);
         if (error.failure.kind !== 'damaged' && error.failure.kind !== 'absent') return false;
       }
+    }
+    return !hasLostRecords || this.#deleteIncomplete(log, isCurrent);
+  }
+
+  /** Deletes the local segments up to the last one that is smaller than its copies, so that reads use those. */
+  async #deleteIncomplete(log: PartitionLog, isCurrent: () => boolean): Promise<boolean> {
+    const { coverages, logger, status } = this.#context;
+    const [coverage, copiedEnd] = [coverages.of(log), coverages.copiedEndOf(log)];
+    const incomplete = log.tiers.closedSegments(0).findLast(({ baseOffset, nextOffset, sizeInBytes }) => {
+      let copiedBytes = 0;
+      for (
+        let span = coverage.at(baseOffset);
+        span !== undefined && span.segment.endOffset < nextOffset;
+        span = coverage.at(span.to)
+      )
+        if (span.from >= baseOffset && span.from === span.segment.startOffset) copiedBytes += span.segment.sizeInBytes;
+      return nextOffset <= copiedEnd && sizeInBytes < copiedBytes;
+    });
+    const copy = incomplete && coverage.at(incomplete.nextOffset - 1)?.segment;
+    if (incomplete === undefined || copy === undefined) return true;
+    try {
+      // Fails at a wrong location, or in an older copy of the store.
+      await this.#reader.prefix(copy);
+    } catch (error) {
+      if (!isError<SegmentFailure>(error, 'SegmentFailure')) throw error;
+      status.failed('fetch', copy, error.failure);
+      return error.failure.kind === 'damaged' || error.failure.kind === 'absent';
+    }
+    if (isCurrent() && (await log.tiers.deleteLocalBefore(incomplete.nextOffset)) > 0) {
+      const fields = { topic: log.topic, partition: log.partition, offset: log.localStartOffset };
+      logger.warn('a log has lost local records, and reads them from remote storage', fields);
     }
     return true;
   }

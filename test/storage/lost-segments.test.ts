@@ -8,6 +8,7 @@ import { RecordingLogger } from '../../src/base/index.ts';
 import { ConfigResourceType } from '../../src/metadata/index.ts';
 import { startBroker, type TestBroker } from '../../src/testing/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
+import { ListOffsets } from '../../src/wire/messages/index.ts';
 import { batchesOf } from '../../src/wire/records/index.ts';
 import { client, fetchFrom } from '../kit/broker.ts';
 import { COMMAND } from '../kit/command.ts';
@@ -38,14 +39,15 @@ const messages = (): string => logger.lines.map(({ message }) => message).join('
 const ottlaLog = (command: string): { status: number | null; stdout: string; stderr: string } =>
   spawnSync(process.execPath, [COMMAND, 'log', command, dataDir()], { encoding: 'utf8' });
 
-/** Leaves the folder of a stopped broker with three segments of three batches. */
-async function produceNine(config: Record<string, number | string> = {}, stepMs = 1): Promise<void> {
+/** Leaves the folder of a stopped broker with three segments of three batches. Returns the first timestamp. */
+async function produceNine(config: Record<string, number | string> = {}, stepMs = 1): Promise<number> {
   const topics = [{ name: 'orders', config: { 'internal.segment.bytes': 600, ...config } }];
   broker = await startBroker({ dataDir: dataDir(), topics, config: { 'log.cleaner.enable': false } });
   const now = Date.now();
   for (let offset = 0; offset < 9; offset++)
     await broker.produce('orders', { key: String(offset), value: 'x'.repeat(100), timestamp: now + offset * stepMs });
   await broker.stop();
+  return now;
 }
 
 function shortenSecond(keptBatches: number): void {
@@ -119,7 +121,6 @@ describe('a segment that was deleted with its indexes', () => {
   test('is named and skipped in a folder of Apache Kafka or 0.1.0, where the gap may have other causes', async () => {
     await produceNine();
     writeFileSync(join(dataDir(), '.kafka_cleanshutdown'), '');
-    rmSync(join(dataDir(), 'gapless-offset-checkpoint'));
     deleteSegment(SECOND);
     expect(ottlaLog('verify')).toMatchObject({
       stdout: 'nothing to repair, but 1 gap found\n',
@@ -139,6 +140,35 @@ describe('a segment that was deleted with its indexes', () => {
     expect(ottlaLog('verify')).toMatchObject({ status: 3, stdout: expect.stringContaining(`${name}.log: is missing`) });
     expect(ottlaLog('repair').status).toBe(0);
   });
+});
+
+test('a search by time fails at a deleted segment, and works after it', async () => {
+  const firstMs = await produceNine();
+  deleteSegment(SECOND);
+  broker = await startBroker({ dataDir: dataDir(), logger });
+  const wire = await client(broker);
+  const search = async (timestamp: number): Promise<unknown> => {
+    const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, timestamp }] }];
+    return (await wire.request(ListOffsets, 7, { replicaId: -1, topics })).topics[0]?.partitions[0];
+  };
+  expect(await search(firstMs + 4)).toMatchObject({ errorCode: ErrorCode.CORRUPT_MESSAGE });
+  expect(await search(firstMs + 7)).toMatchObject({ errorCode: ErrorCode.NONE, offset: 7 });
+});
+
+test('a repaired log reads its lost records from remote storage', async () => {
+  const options = { dataDir: dataDir(), remoteStorage: join(folder, 'store'), config: FAST, logger };
+  const config = { 'internal.segment.bytes': 600, 'remote.storage.enable': true };
+  broker = await startBroker({ ...options, topics: [{ name: 'orders', config }] });
+  for (let offset = 0; offset < 12; offset++) await broker.produce('orders', { value: 'x'.repeat(100) });
+  // The third upload starts after the second is recorded.
+  await until(() => objectsOf(options.remoteStorage, 'orders').length === 3);
+  await broker.stop();
+  deleteSegment(SECOND);
+  expect(ottlaLog('repair').status).toBe(0);
+  broker = await startBroker(options);
+  await until(() => messages().includes('reads them from remote storage'));
+  const { records } = await fetchFrom(await client(broker), 'orders', 3);
+  expect([...batchesOf(records as Buffer)].map(({ baseOffset }) => baseOffset)).toEqual([3, 4, 5]);
 });
 
 test('`log verify` fails for a backup that lacks the folder of a partition', async () => {

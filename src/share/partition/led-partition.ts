@@ -144,7 +144,13 @@ export class LedPartition {
     if (typeof records === 'number') return records;
     const batches = batchesIn(records, range);
     const source = remote === undefined ? leader.log : { abortedTransactions: () => [...remote] };
-    const aborted = isolation === 'read committed' ? abortedBatches(source, batches) : [];
+    let aborted: typeof batches = [];
+    try {
+      if (isolation === 'read committed') aborted = abortedBatches(source, batches);
+    } catch (error) {
+      this.#services.buffers.recycle(records);
+      return storageErrorCode(error);
+    }
     const acquiredRecords = batches.length === 0 ? [] : state.acquire(demand, { from, batches, aborted });
     if (acquiredRecords.length === 0) {
       this.#services.buffers.recycle(records);

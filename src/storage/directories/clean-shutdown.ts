@@ -12,6 +12,8 @@ export interface Inventory {
   readonly directoryIds?: readonly string[] | undefined;
   /** The segments in this directory, by `<topic>-<partition>`. */
   readonly segments?: Readonly<Record<string, SegmentSizes>> | undefined;
+  /** Set with `segments`. Apache Kafka and release 0.1.0 leave an outdated checkpoint of gapless offsets. */
+  readonly hasGaplessOffsets?: true;
 }
 
 export interface CleanShutdown extends Inventory {
@@ -39,6 +41,9 @@ export function readCleanShutdown(fs: FileSystem, directory: string, logger: Log
   const inventory = text === content ? {} : (JSON.parse(text) as Inventory);
   return { ...inventory, brokerEpoch: epoch === undefined ? undefined : Number(epoch) };
 }
+
+export const areGaplessOffsetsOutdated = (shutdown: CleanShutdown | undefined): boolean =>
+  shutdown !== undefined && shutdown.hasGaplessOffsets !== true;
 
 /** Removes the marker, which is valid for one start only. */
 export function removeCleanShutdown(fs: FileSystem, directory: string): void {

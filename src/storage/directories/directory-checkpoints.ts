@@ -91,7 +91,7 @@ export class DirectoryCheckpoints {
       for (const [partition, offset] of offsets) {
         if (isFound(partition)) continue;
         offsets.delete(partition);
-        if (offset > 0) onMissing(partition);
+        if (offset > 0 && name !== CHECKPOINT.gapless) onMissing(partition);
       }
       return offsets;
     } catch (error) {

@@ -8,7 +8,13 @@ import {
   type Logger,
   type Random,
 } from '../../base/index.ts';
-import { readCleanShutdown, removeCleanShutdown, writeCleanShutdown, type SegmentSizes } from './clean-shutdown.ts';
+import {
+  areGaplessOffsetsOutdated,
+  readCleanShutdown,
+  removeCleanShutdown,
+  writeCleanShutdown,
+  type SegmentSizes,
+} from './clean-shutdown.ts';
 import { DeletedFolders } from './deleted-folders.ts';
 import { asLogDirectoryError, claimDirectory, type DirectoryClaim } from './directory-claim.ts';
 import { CHECKPOINT, DirectoryCheckpoints, type CheckpointName } from './directory-checkpoints.ts';
@@ -125,6 +131,7 @@ export class LogDirectory {
     this.#producerIdExpirationMs = options.producerIdExpirationMs;
     this.#claim = claim;
     const shutdown = readCleanShutdown(fs, path, options.logger);
+    if (areGaplessOffsetsOutdated(shutdown)) fs.remove(join(path, CHECKPOINT.gapless));
     this.incomplete = new IncompleteLogs(options, path);
     this.#listedSegments = new Map(Object.entries(shutdown?.segments ?? {}));
     this.#deleted = new DeletedFolders({
@@ -254,7 +261,9 @@ export class LogDirectory {
       this.#checkpoints.areRecoveryPointsLost ||
       this.incomplete.offsetOf(options.topic, options.partition) !== undefined;
     const gaps: number[] = [];
-    const onGap = keepsGaps ? (offset: number) => void gaps.push(offset) : undefined;
+    // Compaction by Apache Kafka or release 0.1.0 may leave gaps beyond the recovery point.
+    const onGap =
+      keepsGaps || options.config.cleanupPolicy.compact ? (offset: number) => void gaps.push(offset) : undefined;
     const log = this.#open(name, options, { folder: name, cleanShutdown: this.wasCleanShutdown, found, onGap });
     if (gaps[0] !== undefined) {
       this.incomplete.add(name, gaps[0], 'offsets are missing between two segments');
@@ -423,7 +432,7 @@ export class LogDirectory {
   }
 
   checkpointCompactionLater(): Promise<void> {
-    return this.#checkpointLater([CHECKPOINT.cleaner, CHECKPOINT.gapless]);
+    return this.#checkpointLater([CHECKPOINT.cleaner]);
   }
 
   /** Writes the log start offsets, so that records deleted by DeleteRecords and retention stay deleted after a crash. */
@@ -483,8 +492,11 @@ export class LogDirectory {
       if (isHealthy && isRecovered) {
         const unopened = [...this.#listedSegments].filter(([name]) => this.unopened.has(name));
         const listed = [...unopened, ...listSegments(this.#logs, listsAllLogs)];
-        const segments = listed.length === 0 ? undefined : Object.fromEntries(listed);
-        writeCleanShutdown(this.#fs, this.path, brokerEpoch, { directoryIds, segments });
+        const inventory = listed.length > 0 && {
+          segments: Object.fromEntries(listed),
+          hasGaplessOffsets: true as const,
+        };
+        writeCleanShutdown(this.#fs, this.path, brokerEpoch, { directoryIds, ...inventory });
       }
     });
     this.#isClosed = true;

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { isError, isFileError, silentLogger, type FileSystem } from '../../base/index.ts';
 import { scanBatches } from '../../wire/records/index.ts';
 import { readOffsetCheckpoint, type CheckpointError } from '../checkpoint-file.ts';
-import { readCleanShutdown, wasStoppedCleanly } from '../directories/clean-shutdown.ts';
+import { areGaplessOffsetsOutdated, readCleanShutdown, wasStoppedCleanly } from '../directories/clean-shutdown.ts';
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { INCOMPLETE_CHECKPOINT } from '../directories/incomplete-logs.ts';
 import { lostSegments, type LostSegment } from '../directories/segment-inventory.ts';
@@ -61,7 +61,9 @@ export function* verifyDirectory(
       report({ path: error.path, problem: error.message, remedy: 'none' });
     }
   }
-  for (const name of Object.values(CHECKPOINT)) verifyOffsets(fs, join(directory, name), extents, report);
+  for (const name of Object.values(CHECKPOINT))
+    // An outdated gapless offset shows no loss.
+    verifyOffsets(fs, join(directory, name), name === CHECKPOINT.gapless ? new Map() : extents, report);
   const unexplained = verifyGaps(fs, directory, extents, recoveryPoints, report);
   for (const { path, ...lost } of lostSinceShutdown(fs, directory))
     if (isNew(lost)) report({ path, problem: 'is missing, or shorter than at the shutdown', remedy: 'cut out' });
@@ -88,12 +90,13 @@ function verifyGaps(
   report: Report,
 ): Gap[] {
   const explained = [CHECKPOINT.cleaner, CHECKPOINT.logStart].map((name) => offsetsIn(fs, join(directory, name)));
-  const gapless = offsetsIn(fs, join(directory, CHECKPOINT.gapless));
+  const isOutdated = areGaplessOffsetsOutdated(readCleanShutdown(fs, directory, silentLogger));
+  const gapless = isOutdated ? undefined : offsetsIn(fs, join(directory, CHECKPOINT.gapless));
   const unexplained: Gap[] = [];
   for (const [partition, { gaps }] of extents) {
     const gapsEndOffset = Math.max(...explained.map((offsets) => offsets.get(partition) ?? 0));
     for (const gap of gaps) {
-      const kind = kindOfGap(gap.baseOffset, gap.to, { gapsEndOffset, gaplessOffset: gapless.get(partition) });
+      const kind = kindOfGap(gap.baseOffset, gap.to, { gapsEndOffset, gaplessOffset: gapless?.get(partition) });
       if (kind === 'expected') continue;
       const isSynced = gap.to <= recoveryPoints(partition);
       const problem = `${missingOffsets(gap.from, gap.to)} after it${isSynced ? '' : ', so recovery may delete the later segments'}`;

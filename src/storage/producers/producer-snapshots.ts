@@ -78,6 +78,12 @@ export class ProducerSnapshots {
     }
   }
 
+  /** Undefined if there is no valid snapshot at this offset. */
+  at(offset: number): ProducerStates | undefined {
+    const producers = this.#offsets.includes(offset) ? this.latestAtMost(offset) : undefined;
+    return producers?.endOffset === offset ? producers : undefined;
+  }
+
   /** The latest valid snapshot at or below `offset`; invalid files are removed. */
   latestAtMost(offset: number): ProducerStates | undefined {
     for (const at of this.#offsets.filter((candidate) => candidate <= offset).reverse()) {

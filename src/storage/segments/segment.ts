@@ -371,6 +371,10 @@ export class Segment implements Releasable {
     return (this.#endIfUsed ??= new SegmentEnd(this, this.#context));
   }
 
+  get isEndKnown(): boolean {
+    return this.#isEndKnown;
+  }
+
   /** See `SegmentEnd.lostFrom`. For a closed segment. */
   lostFrom(nextOffset: number, bounds: GapBounds): number | undefined {
     return this.#isEndKnown ? undefined : this.#end.lostFrom(nextOffset, bounds);
