@@ -106,7 +106,7 @@ export class LogResumption {
     return !hasLostRecords || this.#deleteIncomplete(log, isCurrent);
   }
 
-  /** Deletes the local segments up to the last one that is smaller than its copies, so that reads use those. */
+  /** Deletes the local segments up to the last one that is smaller than its copies, if all their copies are intact. */
   async #deleteIncomplete(log: PartitionLog, isCurrent: () => boolean): Promise<boolean> {
     const { coverages, logger, status } = this.#context;
     const [coverage, copiedEnd] = [coverages.of(log), coverages.copiedEndOf(log)];
@@ -120,15 +120,16 @@ export class LogResumption {
         if (span.from >= baseOffset && span.from === span.segment.startOffset) copiedBytes += span.segment.sizeInBytes;
       return nextOffset <= copiedEnd && sizeInBytes < copiedBytes;
     });
-    const copy = incomplete && coverage.at(incomplete.nextOffset - 1)?.segment;
-    if (incomplete === undefined || copy === undefined) return true;
-    try {
-      // Fails at a wrong location, or in an older copy of the store.
-      await this.#reader.prefix(copy);
-    } catch (error) {
-      if (!isError<SegmentFailure>(error, 'SegmentFailure')) throw error;
-      status.failed('fetch', copy, error.failure);
-      return error.failure.kind === 'damaged' || error.failure.kind === 'absent';
+    if (incomplete === undefined) return true;
+    for (const { segment, from, to } of coverage.spans) {
+      if (to <= log.localStartOffset || from >= incomplete.nextOffset || !isCurrent()) continue;
+      try {
+        await this.#reader.verify(segment);
+      } catch (error) {
+        if (!isError<SegmentFailure>(error, 'SegmentFailure')) throw error;
+        status.failed('fetch', segment, error.failure);
+        return error.failure.kind === 'damaged' || error.failure.kind === 'absent';
+      }
     }
     if (isCurrent() && (await log.tiers.deleteLocalBefore(incomplete.nextOffset)) > 0) {
       const fields = { topic: log.topic, partition: log.partition, offset: log.localStartOffset };

@@ -67,6 +67,17 @@ export class SegmentReader {
     return found;
   }
 
+  /** Reads all batches and the indexes that cannot be derived from them. */
+  async verify(segment: RemoteSegment): Promise<void> {
+    await this.prefix(segment);
+    await this.transactions(segment);
+    const scan = new BatchScan(
+      segment,
+      this.#bytesOf(segment, () => []),
+    );
+    while ((await scan.next(SEARCH_BYTES)) !== undefined);
+  }
+
   /** The first record of the span with a timestamp of at least `timestampMs`. */
   async findTimestamp({ segment, from, to }: Span, timestampMs: number): Promise<TimestampOffset | undefined> {
     const times = TimeIndex.from(segment.startOffset, valueOf(await this.#remote.index(segment, 'timestamp')));

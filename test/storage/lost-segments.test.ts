@@ -155,7 +155,8 @@ test('a search by time fails at a deleted segment, and works after it', async ()
   expect(await search(firstMs + 7)).toMatchObject({ errorCode: ErrorCode.NONE, offset: 7 });
 });
 
-test('a repaired log reads its lost records from remote storage', async () => {
+/** Uploads three segments, deletes the second local one and repairs the log. Returns the options for the next start. */
+async function repairedTieredLog() {
   const options = { dataDir: dataDir(), remoteStorage: join(folder, 'store'), config: FAST, logger };
   const config = { 'internal.segment.bytes': 600, 'remote.storage.enable': true };
   broker = await startBroker({ ...options, topics: [{ name: 'orders', config }] });
@@ -165,7 +166,21 @@ test('a repaired log reads its lost records from remote storage', async () => {
   await broker.stop();
   deleteSegment(SECOND);
   expect(ottlaLog('repair').status).toBe(0);
+  return options;
+}
+
+test('a repaired log keeps its local segments if one of their copies is damaged', async () => {
+  const options = await repairedTieredLog();
+  const objects = readdirSync(options.remoteStorage, { recursive: true, encoding: 'utf8' });
+  const first = join(options.remoteStorage, objects.find((name) => /0{20}-.*\.log$/.test(name)) ?? '');
+  writeFileSync(first, readFileSync(first).fill(0, 100, 101));
   broker = await startBroker(options);
+  await broker.produce('orders', { value: 'the log leads' });
+  expect(await fetchFrom(await client(broker), 'orders', 0)).toMatchObject({ errorCode: ErrorCode.NONE });
+});
+
+test('a repaired log reads its lost records from remote storage', async () => {
+  broker = await startBroker(await repairedTieredLog());
   await until(() => messages().includes('reads them from remote storage'));
   const { records } = await fetchFrom(await client(broker), 'orders', 3);
   expect([...batchesOf(records as Buffer)].map(({ baseOffset }) => baseOffset)).toEqual([3, 4, 5]);
