@@ -13,6 +13,8 @@ export interface Finding {
   /** Position in the file in bytes; undefined if the problem concerns the whole file. */
   readonly position?: number;
   readonly problem: string;
+  /** Whether a segment has lost its own last batches, as opposed to a following segment. */
+  readonly isAtEnd?: boolean;
   /** Set if a checkpoint shows a loss. */
   readonly lost?: Loss;
   /**

@@ -94,6 +94,9 @@ test('a deleted segment makes no aborted record visible, and a repair names the 
       isRefused = true;
     }
     log.close();
+    // Unrelated damage in the segment before must not make its index count for the gap.
+    const before = fileIn(kit.directory, fileName(PER_SEGMENT, SUFFIX.log));
+    kit.fs.replaceFile(before, Buffer.concat([Buffer.from('damage'), kit.fs.readFile(before)]));
     const isNamed = repairAll(kit, random).includes('its result is unknown');
     const after = committedOffsets(kit.open());
     expect(committed).toEqual(expect.arrayContaining(after));
@@ -101,4 +104,16 @@ test('a deleted segment makes no aborted record visible, and a repair names the 
     expect([seed, isNamed ? isRefused : hidden.length === 0]).toEqual([seed, true]);
     expect(hidden.filter((offset) => offset >= 2 * PER_SEGMENT)).toEqual([]);
   }
+});
+
+test('a repair warns if no snapshot shows whether a damaged batch was a marker', () => {
+  const kit = new LogFixture();
+  const log = kit.open();
+  append(log, kit.batch(['x'], { producerId: 5, producerEpoch: 0, baseSequence: 0, isTransactional: true }));
+  append(log, kit.marker(5, 0, 'COMMIT'), 0, 'coordinator');
+  kit.endTurn();
+  kit.kill(log);
+  const path = fileIn(kit.directory, fileName(0, SUFFIX.log));
+  kit.fs.replaceFile(path, kit.fs.readFile(path).subarray(0, -1));
+  expect(repairAll(kit, new SeededRandom(1))).toContain('producer 5 may have lost a marker');
 });

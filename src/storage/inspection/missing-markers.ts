@@ -31,11 +31,27 @@ interface Hole {
   readonly isIndexed: boolean;
 }
 
-/**
- * Returns the markers in offset order. The log must still have its indexes and producer snapshots from before the loss.
- * @param shortened the segments that have lost batches of their own, as opposed to a following segment
- */
-export function missingMarkers(fs: FileSystem, directory: string, shortened: ReadonlySet<string>): MissingMarker[] {
+/** What is known about the losses of a log. */
+export interface LogLosses {
+  /** No batch before this offset is lost. A follower copies its log again from here, which removes the new markers. */
+  readonly offset: number;
+  /** The paths of the segments that have lost their last batches. */
+  readonly shortened: ReadonlySet<string>;
+  /** The base offsets of the segments at the last clean shutdown. */
+  readonly listed: readonly number[];
+  /** Up to this offset, compaction has left gaps between segments. */
+  readonly compactedOffset: number;
+}
+
+export interface MissingMarkers {
+  /** In offset order. */
+  readonly markers: readonly MissingMarker[];
+  /** The producers whose transactions were open at a loss that no producer snapshot follows, as after a crash. */
+  readonly uncertain: readonly number[];
+}
+
+/** The log must still have its indexes and producer snapshots from before the loss. */
+export function missingMarkers(fs: FileSystem, directory: string, losses: LogLosses): MissingMarkers {
   const names = fs.list(directory);
   const offsetsOf = (suffix: string): number[] => names.flatMap((name) => offsetOfFileName(name, suffix) ?? []);
   const pathOf = (offset: number, suffix: string): string => join(directory, fileName(offset, suffix));
@@ -47,6 +63,9 @@ export function missingMarkers(fs: FileSystem, directory: string, shortened: Rea
   const bases = segmentsOf(names);
   const [startOffset = 0] = bases;
   const snapshots = offsetsOf(SUFFIX.snapshot);
+  const existing = new Set(bases);
+  const indexed = [SUFFIX.offsetIndex, SUFFIX.timeIndex, SUFFIX.transactionIndex].flatMap(offsetsOf);
+  const deleted = [...losses.listed, ...indexed].filter((offset) => !existing.has(offset));
   const search = new MarkerSearch();
   let [from, partitionLeaderEpoch] = [startOffset, -1];
   for (const [index, baseOffset] of bases.entries()) {
@@ -56,6 +75,7 @@ export function missingMarkers(fs: FileSystem, directory: string, shortened: Rea
     const reach = (to: number, isOwn: boolean): void => {
       const isIndexed = isOwn && aborted !== undefined;
       const passUpTo = (end: number): void => {
+        from = Math.max(from, Math.min(losses.offset, end));
         if (from < end) search.passHole({ path, from, to: end, partitionLeaderEpoch, isIndexed });
         from = Math.max(from, end);
       };
@@ -77,18 +97,23 @@ export function missingMarkers(fs: FileSystem, directory: string, shortened: Rea
     } finally {
       file.close();
     }
-    const endOffset = bases[index + 1] ?? snapshots.at(-1) ?? from;
-    reach(endOffset, shortened.has(path));
+    // Without a later snapshot, only one lost offset is certain.
+    const endOffset = bases[index + 1] ?? snapshots.at(-1) ?? from + Number(losses.shortened.has(path));
+    const isBeforeDeleted = deleted.some((offset) => offset > baseOffset && offset < endOffset);
+    const isShortened = losses.shortened.has(path);
+    if (!isBeforeDeleted && !isShortened && endOffset <= losses.compactedOffset) from = endOffset;
+    reach(endOffset, isShortened && !isBeforeDeleted);
   }
-  return search.markers();
+  return { markers: search.markers(), uncertain: [...search.uncertain] };
 }
 
-/** The aborted transactions of a segment by the offsets of their markers; undefined if its index is damaged. */
+/** The aborted transactions of a segment by the offsets of their markers; undefined if its indexes are damaged or missing. */
 function abortedIn(
   fs: FileSystem,
   path: (suffix: string) => string,
   baseOffset: number,
 ): Map<number, AbortedEntry> | undefined {
+  if (fs.info(path(SUFFIX.timeIndex)) === undefined) return undefined;
   const index = TransactionIndex.from(
     readFileIfThere(fs, path(SUFFIX.transactionIndex)) ?? Buffer.alloc(0),
     baseOffset,
@@ -119,6 +144,7 @@ interface Ended {
 class MarkerSearch {
   /** Of the current segment. */
   aborted: ReadonlyMap<number, AbortedEntry> = new Map();
+  readonly uncertain = new Set<number>();
   /** Since the last marker of each producer, by its id. */
   readonly #open = new Map<number, OpenAt[]>();
   readonly #holes: Hole[] = [];
@@ -127,6 +153,7 @@ class MarkerSearch {
   passHole(hole: Hole): void {
     if (this.#open.size === 0) return;
     this.#holes.push(hole);
+    for (const producerId of this.#open.keys()) this.uncertain.add(producerId);
     for (const { producerId, firstOffset, lastOffset } of this.aborted.values()) {
       if (lastOffset < hole.from || lastOffset >= hole.to) continue;
       this.#endBefore(producerId, firstOffset);
@@ -144,6 +171,7 @@ class MarkerSearch {
 
   passSnapshot(offset: number, entries: readonly ProducerEntry[] | undefined): void {
     if (entries === undefined) return;
+    this.uncertain.clear();
     const open = entries.filter((each) => each.currentTransactionFirstOffset >= 0);
     const firstOffsets = new Map(open.map((each) => [each.producerId, each.currentTransactionFirstOffset]));
     for (const producerId of this.#open.keys()) this.#endBefore(producerId, firstOffsets.get(producerId) ?? offset);

@@ -9,6 +9,7 @@ import {
   type Random,
 } from '../../base/index.ts';
 import { partitionOffsets, writingOffsetCheckpoint } from '../checkpoint-file.ts';
+import { readCleanShutdown } from '../directories/clean-shutdown.ts';
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { INCOMPLETE_CHECKPOINT, IncompleteLogs } from '../directories/incomplete-logs.ts';
 import { parsePartitionDirectoryName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
@@ -61,13 +62,8 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
     const cuts = fs.info(path) === undefined ? [] : cutOut(path, options);
     repairs.push(...(cuts.length > 0 ? cuts : [{ path, done: 'the missing records are recorded as lost' }]));
   }
-  const shortened = new Set(repairable.filter(({ position }) => position !== undefined).map(({ path }) => path));
   const partitions = new Set(repairable.map(({ path }) => dirname(path)).filter((path) => path !== options.directory));
-  // Includes the losses of a repair that was interrupted.
-  const losses = offsetsIn(fs, join(options.directory, INCOMPLETE_CHECKPOINT));
-  for (const partition of partitions)
-    if (losses.has(basename(partition)) && fs.info(partition) !== undefined)
-      repairs.push(...replaceMarkers(partition, shortened, options));
+  repairs.push(...replaceMarkers(partitions, repairable, options));
   for (const path of new Set(repairable.filter(({ remedy }) => remedy === 'rebuild').map((each) => each.path))) {
     fs.remove(path);
     repairs.push({ path, done: 'rebuilt' });
@@ -100,15 +96,39 @@ function acceptGaps(damaged: ReadonlySet<string>, { fs, directory }: RepairOptio
   if (offsets.size < size) runSteps(writingOffsetCheckpoint(fs, path, partitionOffsets(offsets)));
 }
 
-function replaceMarkers(directory: string, shortened: ReadonlySet<string>, options: RepairOptions): Repair[] {
-  const markers = missingMarkers(options.fs, directory, shortened);
-  for (const path of new Set(markers.map((each) => each.path)))
-    cutOut(
-      path,
-      options,
-      markers.filter((each) => each.path === path),
-    );
-  return markers;
+function* replaceMarkers(
+  partitions: Iterable<string>,
+  findings: readonly Finding[],
+  options: RepairOptions,
+): Generator<Repair, void, undefined> {
+  const { fs, directory } = options;
+  // Includes the losses of a repair that was interrupted.
+  const losses = offsetsIn(fs, join(directory, INCOMPLETE_CHECKPOINT));
+  const compacted = offsetsIn(fs, join(directory, CHECKPOINT.cleaner));
+  const inventory = readCleanShutdown(fs, directory, silentLogger)?.segments;
+  const shortened = new Set(findings.filter(({ isAtEnd }) => isAtEnd).map(({ path }) => path));
+  for (const folder of partitions) {
+    const name = basename(folder);
+    const offset = losses.get(name);
+    if (offset === undefined || fs.info(folder) === undefined) continue;
+    const listed = inventory?.[name]?.map(([baseOffset]) => baseOffset) ?? [];
+    const { markers, uncertain } = missingMarkers(fs, folder, {
+      offset,
+      shortened,
+      listed,
+      compactedOffset: compacted.get(name) ?? 0,
+    });
+    for (const path of new Set(markers.map((each) => each.path))) {
+      const own = markers.filter((each) => each.path === path);
+      cutOut(path, options, own);
+    }
+    yield* markers;
+    for (const producerId of uncertain)
+      yield {
+        path: folder,
+        done: `warning: producer ${producerId} may have lost a marker. Its transaction then stays open, or gets the result of the next one`,
+      };
+  }
 }
 
 /** Rewrites the segment with its valid batches only, and with `markers`, which are in offset order. */

@@ -66,7 +66,8 @@ export function* verifyDirectory(
     verifyOffsets(fs, join(directory, name), name === CHECKPOINT.gapless ? new Map() : extents, report);
   const unexplained = verifyGaps(fs, directory, extents, recoveryPoints, report);
   for (const { path, ...lost } of lostSinceShutdown(fs, directory))
-    if (isNew(lost)) report({ path, problem: 'is missing, or shorter than at the shutdown', remedy: 'cut out' });
+    if (isNew(lost))
+      report({ path, problem: 'is missing, or shorter than at the shutdown', remedy: 'cut out', isAtEnd: true });
   return unexplained;
 }
 

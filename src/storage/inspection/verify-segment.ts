@@ -46,8 +46,14 @@ export function* verifySegment(
       endsDamaged = stretch.kind === 'damage';
       if (stretch.kind === 'damage') {
         const { position, problem } = stretch;
-        report({ path, position, problem: `${problem} (${stretch.bytes} bytes)`, remedy: 'cut out' });
         at = position + stretch.bytes;
+        report({
+          path,
+          position,
+          problem: `${problem} (${stretch.bytes} bytes)`,
+          remedy: 'cut out',
+          ...(at === bytes && { isAtEnd: true }),
+        });
         yield stretch.bytes;
         continue;
       }
@@ -69,7 +75,7 @@ export function* verifySegment(
     if (endsDamaged || endOffset === Infinity || content.nextOffset >= endOffset) return undefined;
     if (!hasLostEnd(fs, pathOf, { ...content, size: at })) return content.nextOffset;
     const problem = `is shorter than its indexes: ${missingOffsets(content.nextOffset, endOffset)}`;
-    report({ path, position: at, problem, remedy: 'cut out' });
+    report({ path, position: at, problem, remedy: 'cut out', isAtEnd: true });
     return undefined;
   } finally {
     file.close();
