@@ -134,11 +134,14 @@ export function roll(log: LogState, next?: { readonly firstOffset: number; reado
   log.snapshots.take(producers);
   // Recovery starts at the segment of the recovery point, and would not rebuild this index of aborted transactions.
   const areIndexesDue = old.indexes.mayHaveTransactions && flusher.recoveryPoint > old.baseOffset;
-  const unsynced = writer.isAwaitingSync ? [...flusher.unsynced, old] : [];
+  const unsynced: Syncable[] = writer.isAwaitingSync ? [...flusher.unsynced, old] : [];
+  if (unsynced.length === 0 && areIndexesDue) unsynced.push(old.indexes, context.entries);
+  // If a power loss kept only later files, the log would look as if retention had deleted its first segment.
+  if (unsynced.length === 0 && old === segments.first && !context.entries.wasSynced) unsynced.push(context.entries);
   const active = segments.add(baseOffset);
   writer.moveTo(active, log.logEndOffset, segments.first.baseOffset);
-  if (unsynced.length === 0 && !areIndexesDue) active.createFile();
-  else writer.hold(creatingAfter(unsynced.length > 0 ? unsynced : [old.indexes, context.entries], active));
+  if (unsynced.length === 0) active.createFile();
+  else writer.hold(creatingAfter(unsynced, active));
   context.logger.debug('rolled a segment', { directory, baseOffset });
   flusher.rolled(old);
 }

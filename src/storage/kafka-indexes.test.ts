@@ -16,7 +16,7 @@ function written() {
     kit.clock.advance(10);
     append(log, kit.batch([`${i}a`, `${i}b`, `${i}c`]));
   }
-  kit.endTurn();
+  log.writeQueued();
   const all = values(read(log));
   log.close();
   return { kit, all };

@@ -69,14 +69,18 @@ export class LogSegments {
    * Like `delete`, for the first segments. Until the steps have ended, a crash may restore them, which is harmless only at the start
    * of a log.
    */
-  deleteOldest(segments: readonly Segment[]): DiskSteps {
+  deleteOldest(segments: readonly Segment[], recoveryPoint: number): DiskSteps {
     this.#expired = [...this.#expired, ...segments];
-    return this.#expiring(segments.length, this.delete(segments), this.first.size === 0);
+    return this.#expiring(
+      segments.length,
+      this.delete(segments),
+      this.first.size > 0 && recoveryPoint > this.first.baseOffset,
+    );
   }
 
-  *#expiring(count: number, renaming: DiskSteps, isLeftEmpty: boolean): DiskSteps {
-    // The name of an empty segment alone preserves the log end offset.
-    if (isLeftEmpty) yield this.#options.context.entries;
+  *#expiring(count: number, renaming: DiskSteps, isNextSynced: boolean): DiskSteps {
+    // The name of the next segment preserves the log start offset, and the log end offset if it is empty.
+    if (!isNextSynced) yield this.#options.context.entries;
     yield* renaming;
     this.#expired = this.#expired.slice(count);
   }

@@ -231,7 +231,7 @@ export class LogState {
   deleteOldestSegments(count: number): Promise<void> {
     const oldest = this.segments.all.splice(0, count);
     this.flusher.deleted(oldest);
-    return this.context.steps.add(this.segments.deleteOldest(oldest));
+    return this.context.steps.add(this.segments.deleteOldest(oldest, this.flusher.recoveryPoint));
   }
 
   stopWriting(): void {

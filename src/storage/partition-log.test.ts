@@ -1,5 +1,5 @@
 import { describe, expect, jest, test } from '@jest/globals';
-import { FileError, MemoryFileSystem, type File } from '../base/index.ts';
+import { FileError, MemoryFileSystem, SeededRandom, type File } from '../base/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { append, LogFixture, read, refuse, values } from './log-fixture.ts';
 
@@ -337,6 +337,21 @@ describe('flushing', () => {
     expect(log.recoveryPoint).toBe(4);
   });
 
+  test('no power loss keeps a later segment without the first one', async () => {
+    const fs = new MemoryFileSystem({ simulateCrashes: true });
+    const kit = new LogFixture(fs);
+    const log = kit.open({ segmentBytes: 150 });
+    fs.slowSync = (path) => (path.endsWith('.log') ? new Promise(() => {}) : undefined);
+    for (let i = 0; i < 3; i++) {
+      append(log, kit.batch(['x'.repeat(40)]));
+      await log.settled;
+    }
+    for (let seed = 0; seed < 50; seed++) {
+      const recovered = new LogFixture(fs.afterPowerLoss(new SeededRandom(seed))).open({}, { cleanShutdown: false });
+      expect([seed, recovered.logStartOffset]).toEqual([seed, 0]);
+    }
+  });
+
   test('no sync after a roll blocks the event loop', async () => {
     const blocking: string[] = [];
     class Watched extends MemoryFileSystem {
@@ -355,8 +370,12 @@ describe('flushing', () => {
     const kit = new LogFixture(new Watched());
     const log = kit.open({ segmentBytes: 150 });
     const roll = async (): Promise<void> => {
-      for (let i = 0; i < 5; i++) append(log, kit.batch(['x'.repeat(40)]));
-      kit.endTurn();
+      for (let i = 0; i < 5; i++) {
+        const batch = kit.batch(['x'.repeat(40)]);
+        await log.preparationFor(batch);
+        append(log, batch);
+        kit.endTurn();
+      }
       await new Promise((done) => setImmediate(done));
     };
     blocking.length = 0;
@@ -378,10 +397,11 @@ describe('retention', () => {
     return { kit, log };
   }
 
-  test('by time deletes segments whose latest record is too old, and their files after file.delete.delay.ms', () => {
+  test('by time deletes segments whose latest record is too old, and their files after file.delete.delay.ms', async () => {
     const { kit, log } = rolled({ retentionMs: 250, fileDeleteDelayMs: 1000 });
     expect(log.deleteOldSegments(kit.clock.now())).toBe(3);
     expect(log.logStartOffset).toBe(3);
+    await log.settled;
     expect(kit.fs.list(kit.directory)).toContain('00000000000000000000.log.deleted');
     kit.clock.advance(1000);
     expect(kit.fs.list(kit.directory).filter((name) => name.endsWith('.deleted'))).toEqual([]);

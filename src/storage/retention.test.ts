@@ -88,7 +88,7 @@ describe('retention', () => {
 });
 
 describe('a segment is rolled', () => {
-  test('earlier than segment.ms by a random part of segment.jitter.ms', () => {
+  test('earlier than segment.ms by a random part of segment.jitter.ms', async () => {
     const kit = new LogFixture();
     const log = kit.open({ segmentMs: 10_000, segmentJitterMs: 8_000 });
     const rolledAfterMs: number[] = [];
@@ -99,6 +99,7 @@ describe('a segment is rolled', () => {
       const before = log.segmentCount;
       append(log, kit.batch(['x']));
       if (log.segmentCount === before) continue;
+      await log.settled;
       rolledAfterMs.push(kit.clock.now() - from);
       from = kit.clock.now();
     }

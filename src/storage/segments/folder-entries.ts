@@ -37,6 +37,11 @@ export class FolderEntries {
     return this.#folderExists;
   }
 
+  /** Whether a sync has made the folder durable, with the files that it had then. */
+  get wasSynced(): boolean {
+    return this.#isFolderSynced;
+  }
+
   /** Creates the folder if necessary. Must be called before a file is created. @throws FileError */
   make(): void {
     this.changed();

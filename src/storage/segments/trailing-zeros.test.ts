@@ -39,6 +39,7 @@ describe('a segment that ends with zeros', () => {
     const sent = send('a') + send('b');
     kit.clock.advance(2_000);
     send('c');
+    log.writeQueued();
     kit.kill(log);
     write(Buffer.alloc(ZEROS), sent);
     log = kit.open({}, { cleanShutdown: false });

@@ -74,8 +74,11 @@ describe('on slow disks, no sync blocks the event loop', () => {
 
   test('when a broker returns after the records and the metadata that it lacks were deleted', () =>
     onSlowDisks({ 'retention.bytes': '300' }, async (cluster, client) => {
-      const [, , absent] = cluster.brokers;
+      const [, other, absent] = cluster.brokers;
       await cluster.down(absent);
+      // The restart writes the metadata that the absent broker lacks.
+      await cluster.down(other);
+      await cluster.up(other);
       for (let count = 0; count < RECORDS; count++) await client.produce(0, 'later');
       await cluster.time.sleep(5_000);
       await cluster.up(absent);
