@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { extended, isError, ZERO_UUID, type FileSystem, type Logger } from '../base/index.ts';
 import { readEpochCheckpoint, type CheckpointError } from './checkpoint-file.ts';
 import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
+import { restoreDeletedIndexes } from './deleted-indexes.ts';
 import { EPOCH_CHECKPOINT } from './epoch-checkpoint.ts';
 import { fileIn, offsetOfFileName, SUFFIX } from './segments/file-names.ts';
 import { finishInterruptedSwap } from './interrupted-swap.ts';
@@ -54,9 +55,10 @@ export function loadLog(options: PartitionLogOptions, context: SegmentContext): 
     .filter((offset) => offset !== undefined)
     .map((baseOffset) => new Segment(context, baseOffset, jitterMs()));
   const found = segments.length;
-  if (!names.some((name) => name.includes(SUFFIX.transactionIndex)))
-    segments.at(-1)?.indexes.startWithoutTransactions();
   const snapshots = new ProducerSnapshots(fs, logger, directory, names);
+  const areRestored = restoreDeletedIndexes(segments, snapshots, new Set(names), options);
+  if (!areRestored && !names.some((name) => name.includes(SUFFIX.transactionIndex)))
+    segments.at(-1)?.indexes.startWithoutTransactions();
   const epochs = loadEpochs(fs, directory, logger, names);
   const isTiered = options.config.tiering !== undefined;
   const epochStart = options.isLogStartLost === true ? (epochs.entries[0]?.startOffset ?? 0) : 0;

@@ -214,7 +214,7 @@ export class LogState {
     if (this.#failedRebuild?.segment === segment) throw this.#failedRebuild.error;
     this.writer.writeAll();
     try {
-      rebuildTransactions(this.segments.all, index, this.snapshots, this.logEndOffset);
+      rebuildTransactions(this.segments.all, index, this.snapshots);
     } catch (error) {
       if (isError(error, 'CorruptSegmentError')) this.#failedRebuild = { segment, error };
       throw error;

@@ -1,6 +1,4 @@
 import type { RecordBatch } from '../wire/records/index.ts';
-import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
-import { SUFFIX } from './segments/file-names.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
 import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
 import { ProducerStates, type CompletedTransaction } from './producers/producer-state.ts';
@@ -18,9 +16,7 @@ export function replay(
     if (next <= from || segment.baseOffset >= to) continue;
     const scan = segment.scan(segment.positionOf(from, segment.size), segment.size);
     for (let batch = scan.next(); batch !== undefined && batch.baseOffset < to; batch = scan.next()) visit(batch);
-    if (scan.problem !== undefined) {
-      throw new CorruptSegmentError(segment.path(SUFFIX.log), scan.problem.position, scan.problem.message);
-    }
+    if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
   }
 }
 
@@ -37,21 +33,28 @@ export function producerStateAt(
   return producers;
 }
 
-/** Rebuilds a segment's index of aborted transactions from the batches after the latest producer snapshot before the segment. */
-export function rebuildTransactions(
-  segments: readonly Segment[],
-  index: number,
-  snapshots: ProducerSnapshots,
-  logEndOffset: number,
-): void {
-  const segment = segments[index] as Segment;
-  const producers = producerStateAt(segments, snapshots, segment.baseOffset);
+/**
+ * The transactions whose abort markers are in the segment. Advances `producers` from its start to its end.
+ * @throws FileError, CorruptSegmentError
+ */
+export function abortedIn(segment: Segment, producers: ProducerStates): CompletedTransaction[] {
   const aborted: CompletedTransaction[] = [];
-  const end = segments[index + 1]?.baseOffset ?? logEndOffset;
-  replay(segments, segment.baseOffset, end, (batch) => {
+  const scan = segment.scan(0, segment.size);
+  for (let batch = scan.next(); batch !== undefined; batch = scan.next()) {
+    if (!batch.isValid())
+      throw segment.corrupt(scan.position, `the crc of the batch at offset ${batch.baseOffset} does not match`);
     const completed = producers.update(batch);
+    producers.forgetCompletedBefore(batch.nextOffset);
     if (completed?.isAborted === true) aborted.push(completed);
-  });
+  }
+  if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
+  return aborted;
+}
+
+/** Rebuilds a segment's index of aborted transactions from the batches after the latest producer snapshot before the segment. */
+export function rebuildTransactions(segments: readonly Segment[], index: number, snapshots: ProducerSnapshots): void {
+  const segment = segments[index] as Segment;
+  const aborted = abortedIn(segment, producerStateAt(segments, snapshots, segment.baseOffset));
   // Only now, because a damaged batch would leave an index that lacks the later transactions.
   const transactions = segment.indexes.restartTransactions();
   for (const each of aborted) transactions.append(each);

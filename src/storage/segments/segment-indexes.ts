@@ -163,7 +163,12 @@ export class SegmentIndexes {
   /** Whether the segment may contain markers of aborted transactions. The existence of the index file is checked only once. */
   get mayHaveTransactions(): boolean {
     if (this.#transactions !== undefined) return this.#transactions.count > 0;
-    return (this.#hasTransactionFile ??= this.#exists(SUFFIX.transactionIndex));
+    return (this.#hasTransactionFile ??= this.#hasTransactionFiles());
+  }
+
+  /** A checksum alone shows that the index is lost. */
+  #hasTransactionFiles(): boolean {
+    return this.#exists(SUFFIX.transactionIndex) || this.#exists(SUFFIX.transactionChecksum);
   }
 
   /** Replaces the offset and time index by empty ones. */
@@ -229,8 +234,8 @@ export class SegmentIndexes {
     if (this.#offsets?.isWritten === false) this.#write(SUFFIX.offsetIndex, this.#offsets);
     if (this.#times?.isWritten === false) this.#write(SUFFIX.timeIndex, this.#times);
     const transactions = this.#transactions;
-    if (transactions?.isWritten === false && (transactions.count > 0 || this.#exists(SUFFIX.transactionIndex))) {
-      // The directory entry must be synced, because a missing index of aborted transactions would not be detected. The other
+    if (transactions?.isWritten === false && (transactions.count > 0 || this.#hasTransactionFiles())) {
+      // The directory entry must be synced, because a missing index of aborted transactions may not be detected. The other
       // indexes are rebuilt.
       if (!this.#exists(SUFFIX.transactionIndex)) this.#context.entries.changed();
       this.#write(SUFFIX.transactionIndex, transactions);

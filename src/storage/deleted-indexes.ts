@@ -1,0 +1,60 @@
+import { isError } from '../base/index.ts';
+import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
+import type { ProducerStates } from './producers/producer-state.ts';
+import { abortedIn, producerStateAt } from './replay.ts';
+import { fileName, SUFFIX } from './segments/file-names.ts';
+import type { PartitionLogOptions } from './segments/log-types.ts';
+import type { Segment } from './segments/segment.ts';
+import { TransactionIndex } from './segments/transaction-index.ts';
+
+/**
+ * Rebuilds deleted indexes of aborted transactions, except those that recovery writes. Most segments have none, so only a remaining
+ * checksum shows a deletion or, as in Kafka's LogLoader, a missing offset index. Returns whether files may have changed.
+ * @throws FileError, CorruptSegmentError if synced batches of the last segment are damaged
+ */
+export function restoreDeletedIndexes(
+  segments: readonly Segment[],
+  snapshots: ProducerSnapshots,
+  names: ReadonlySet<string>,
+  { fs, logger, cleanShutdown, recoveryPoint = 0 }: PartitionLogOptions,
+): boolean {
+  let producers: ProducerStates | undefined;
+  let haveChanged = false;
+  for (const [index, segment] of segments.entries()) {
+    const next = segments[index + 1];
+    if (!cleanShutdown && (next?.baseOffset ?? Infinity) > recoveryPoint) break;
+    if (!mayHaveLostIndex(segment, names)) continue;
+    haveChanged = true;
+    const path = segment.path(SUFFIX.transactionIndex);
+    try {
+      if (producers?.endOffset !== segment.baseOffset)
+        producers = producerStateAt(segments, snapshots, segment.baseOffset);
+      const transactions = new TransactionIndex();
+      for (const each of abortedIn(segment, producers)) transactions.append(each);
+      if (transactions.count === 0) fs.remove(segment.path(SUFFIX.transactionChecksum));
+      else {
+        logger.warn('rebuilding a missing index of aborted transactions', { path });
+        fs.replaceFile(path, transactions.toBytes());
+        fs.replaceFile(segment.path(SUFFIX.transactionChecksum), transactions.checksum());
+      }
+      if (next === undefined) break;
+      producers.endOffset = next.baseOffset;
+      // Rebuilds a missing offset index, so that the next start does not read the segment again.
+      segment.indexes.offsets();
+    } catch (error) {
+      if (!isError(error, 'CorruptSegmentError')) throw error;
+      if (next === undefined && recoveryPoint > segment.baseOffset) throw error;
+      logger.error('cannot rebuild the indexes of a segment: stop the broker and run `ottla log repair`', { error });
+      // No index matches an empty checksum, so the reads that need this one fail.
+      fs.replaceFile(segment.path(SUFFIX.transactionChecksum), '');
+      producers = undefined;
+    }
+  }
+  return haveChanged;
+}
+
+function mayHaveLostIndex(segment: Segment, names: ReadonlySet<string>): boolean {
+  const stem = fileName(segment.baseOffset, '');
+  if (names.has(stem + SUFFIX.transactionIndex)) return false;
+  return names.has(stem + SUFFIX.transactionChecksum) || (!names.has(stem + SUFFIX.offsetIndex) && segment.size > 0);
+}

@@ -1,0 +1,70 @@
+/** Operators of Apache Kafka delete index files to have them rebuilt. */
+import { expect, test } from '@jest/globals';
+import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
+import { ErrorCode } from '../../src/wire/index.ts';
+import { Fetch } from '../../src/wire/messages/index.ts';
+import { FIELD } from '../../src/wire/records/index.ts';
+import { startBrokerIn } from '../kit/broker-in.ts';
+import { client } from '../kit/broker.ts';
+import { Clients, disconnectAll } from '../kit/kafkajs-clients.ts';
+import { createTopic } from '../kit/requests.ts';
+import { until } from '../kit/until.ts';
+
+const FOLDER = '/a/orders-0';
+const ABORTED = { errorCode: ErrorCode.NONE, firstOffsets: [0, 4, 8] };
+const start = (fs: MemoryFileSystem) => startBrokerIn({ fs, clock: systemClock }, { 'log.dirs': '/a' });
+
+async function fetchCommitted(port: number) {
+  const topics = [{ topic: 'orders', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1e6 }] }];
+  const request = { maxWaitMs: 0, minBytes: 0, isolationLevel: 1, topics };
+  return (await (await client({ port })).request(Fetch, 12, request)).responses[0]!.partitions[0]!;
+}
+
+/** Five transactions in segments of three batches. The first, third and fifth are aborted. */
+async function folderWithout(deleted: RegExp): Promise<MemoryFileSystem> {
+  const fs = new MemoryFileSystem();
+  const { broker, port } = await start(fs);
+  await createTopic(await client({ port }), 'orders', 1, { 'internal.segment.bytes': '240' });
+  const producer = await new Clients({ addresses: [`127.0.0.1:${port}`] }).producer({ transactionalId: 'orders' });
+  for (let index = 0; index < 5; index++) {
+    const transaction = await producer.transaction();
+    await transaction.send({ topic: 'orders', messages: [{ value: 'x' }] });
+    await (index % 2 === 0 ? transaction.abort() : transaction.commit());
+    await until(async () => (await fetchCommitted(port)).lastStableOffset === 2 * index + 2);
+  }
+  await disconnectAll();
+  await broker.close();
+  for (const name of fs.list(FOLDER)) if (deleted.test(name)) fs.remove(`${FOLDER}/${name}`);
+  return fs;
+}
+
+async function abortedAfterStart(fs: MemoryFileSystem): Promise<unknown> {
+  const { broker, port } = await start(fs);
+  const { errorCode, abortedTransactions } = await fetchCommitted(port);
+  await broker.close();
+  return { errorCode, firstOffsets: abortedTransactions?.map(({ firstOffset }) => firstOffset) };
+}
+
+test.each([
+  ['*.txnindex', /\.txnindex$/],
+  ['*index', /index$/],
+  ['*index*', /index/],
+  ['*index* and *.snapshot', /index|snapshot/],
+])('transactions stay aborted after %s were deleted, after a clean stop and after a crash', async (_, deleted) => {
+  const stopped = await folderWithout(deleted);
+  const crashed = stopped.copy();
+  crashed.remove('/a/.kafka_cleanshutdown');
+  for (const fs of [stopped, stopped, crashed, crashed]) expect(await abortedAfterStart(fs)).toEqual(ABORTED);
+});
+
+test.each([
+  ['a length', FIELD.batchLength],
+  ['a producer id', FIELD.producerId + 7],
+])('a read with read_committed fails if %s in the segment of a deleted index is damaged', async (_, position) => {
+  const fs = await folderWithout(/index/);
+  const file = fs.open(`${FOLDER}/${'3'.padStart(20, '0')}.log`);
+  file.write([Buffer.from([0x7f])], position);
+  file.close();
+  for (let starts = 0; starts < 2; starts++)
+    expect(await abortedAfterStart(fs)).toMatchObject({ errorCode: ErrorCode.CORRUPT_MESSAGE });
+});
