@@ -8,7 +8,7 @@ import { decodeProducerSnapshot } from '../producers/producer-snapshot.ts';
 import type { ProducerEntry } from '../producers/producer-entry.ts';
 import { ProducerStates, type CompletedTransaction } from '../producers/producer-state.ts';
 import { EPOCH_CHECKPOINT } from '../epoch-checkpoint.ts';
-import { TransactionIndex } from '../segments/transaction-index.ts';
+import { TransactionIndex, type AbortedEntry } from '../segments/transaction-index.ts';
 import type { Gap, Report } from './finding.ts';
 import { verifySegment } from './verify-segment.ts';
 
@@ -26,8 +26,8 @@ export function segmentsOf(names: readonly string[]): number[] {
 
 /**
  * Verifies a whole partition: segments with their indexes, then leader epochs, producer snapshots and indexes of aborted
- * transactions against the batches. Leader epochs from `recoveryPoint` on are not checked, because recovery at the next start
- * handles them. Yields the number of log bytes processed since the last yield; returns the log's extent.
+ * transactions against the batches. Epochs and aborted transactions from `recoveryPoint` on are not checked, because recovery
+ * rebuilds them. Yields the number of log bytes processed since the last yield; returns the log's extent.
  * @throws FileError
  */
 export function* verifyPartition(
@@ -55,7 +55,7 @@ export function* verifyPartition(
       endOffset = Math.max(endOffset, batch.nextOffset);
     });
     if (from !== undefined) gaps.push({ path, baseOffset, from, to: segment.endOffset });
-    producers.finishSegment(baseOffset);
+    if (segment.endOffset <= recoveryPoint) producers.finishSegment(baseOffset);
   }
   producers.reach(Infinity);
   return { startOffset, endOffset, gaps };
@@ -98,20 +98,24 @@ class ProducerCheck {
   readonly #report: Report;
   readonly #states: ProducerStates;
   readonly #snapshots: number[];
-  readonly #startOffset: number;
+  /** No offset is missing from here up to the last batch that has passed. */
+  #gaplessOffset: number;
+  #nextOffset: number;
   #aborted: CompletedTransaction[] = [];
 
   constructor(fs: FileSystem, directory: string, names: readonly string[], startOffset: number, report: Report) {
     this.#fs = fs;
     this.#directory = directory;
     this.#report = report;
-    this.#startOffset = startOffset;
+    this.#gaplessOffset = this.#nextOffset = startOffset;
     this.#states = new ProducerStates(startOffset);
     this.#snapshots = names.map((name) => offsetOfFileName(name, SUFFIX.snapshot)).filter((it) => it !== undefined);
   }
 
   pass(batch: RecordBatch): void {
     this.reach(batch.baseOffset);
+    if (batch.baseOffset > this.#nextOffset) this.#gaplessOffset = batch.baseOffset;
+    this.#nextOffset = batch.nextOffset;
     const completed = this.#states.update(batch);
     this.#states.forgetCompletedBefore(batch.nextOffset);
     if (completed?.isAborted === true) this.#aborted.push(completed);
@@ -156,20 +160,20 @@ class ProducerCheck {
   }
 
   #difference(index: TransactionIndex, expected: readonly CompletedTransaction[]): string | undefined {
-    const listed = new Set(Array.from({ length: index.count }, (_, entry) => keyOf(index.at(entry))));
-    const missing = expected.find((each) => !listed.has(keyOf(each)));
+    const entries = Array.from({ length: index.count }, (_, entry) => index.at(entry));
+    const listed = firstOffsetsOf(entries);
+    const missing = expected.find((each) => (listed.get(keyOf(each)) ?? Infinity) > each.firstOffset);
     if (missing !== undefined) return `does not list the transaction that was aborted at offset ${missing.lastOffset}`;
-    const known = new Set(expected.map(keyOf));
-    for (let entry = 0; entry < index.count; entry++) {
-      const each = index.at(entry);
-      // Transactions that started before the log start offset or were compacted exist in the index only and cannot be checked.
-      const canBeChecked = each.firstOffset >= this.#startOffset && expected.length > 0;
-      if (canBeChecked && !known.has(keyOf(each)))
-        return `lists a transaction that was not aborted at offset ${each.lastOffset}`;
-    }
-    return undefined;
+    const known = firstOffsetsOf(expected);
+    // Retention or compaction may have removed the first batches of a transaction that starts before a gap.
+    const wrong = entries.find(
+      (each) => each.firstOffset >= this.#gaplessOffset && known.get(keyOf(each)) !== each.firstOffset,
+    );
+    return wrong && `lists a transaction that was not aborted at offset ${wrong.lastOffset}`;
   }
 }
 
-const keyOf = (each: { producerId: number; firstOffset: number; lastOffset: number }): string =>
-  `${each.producerId} ${each.firstOffset} ${each.lastOffset}`;
+const keyOf = ({ producerId, lastOffset }: AbortedEntry): string => `${producerId} ${lastOffset}`;
+
+const firstOffsetsOf = (transactions: readonly AbortedEntry[]): Map<string, number> =>
+  new Map(transactions.map((each) => [keyOf(each), each.firstOffset]));
