@@ -2,7 +2,7 @@ import type { PartitionLeader, Replicas } from '../../replication/index.ts';
 import type { MarkerChannel, MarkerOutcome, TransactionMarker } from '../../transactions/index.ts';
 import type { Clock } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
-import { buildBatch, controlRecordKey, endTransactionMarker } from '../../wire/records/index.ts';
+import { markerBatch } from '../../wire/records/index.ts';
 import type { GroupCoordinator } from './group-coordinator.ts';
 
 interface Services {
@@ -40,19 +40,12 @@ async function writeOne(
   if (marker.producerId === -1 || marker.producerEpoch === -1) return ErrorCode.UNKNOWN_SERVER_ERROR;
   if (topic === services.groups.topic) return endInGroups(services.groups, leader, marker, partition);
   const { producerId, producerEpoch, isCommit, coordinatorEpoch, transactionVersion } = marker;
-  const batch = buildBatch({
-    baseOffset: 0,
-    isControl: true,
-    isTransactional: true,
+  const timestampMs = services.clock.now();
+  const batch = markerBatch(isCommit ? 'COMMIT' : 'ABORT', {
     producerId,
     producerEpoch,
-    records: [
-      {
-        timestampMs: services.clock.now(),
-        key: controlRecordKey(isCommit ? 'COMMIT' : 'ABORT'),
-        value: endTransactionMarker(coordinatorEpoch),
-      },
-    ],
+    coordinatorEpoch,
+    timestampMs,
   });
   const outcome = leader.appendForAll(batch, 'coordinator', { transactionVersion });
   return outcome.kind === 'refused' ? outcome.errorCode : committed(services, leader, outcome.lastOffset + 1);
