@@ -1,8 +1,8 @@
 /** Incidents of the disks and of the clients of single nodes. */
 import { equal } from 'node:assert/strict';
-import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { batchOf, createTopic, findCoordinator, produceTo } from '../../test/kit/requests.ts';
+import { batchOf, createTopic, deleteTopic, fetchFrom, findCoordinator, produceTo } from '../../test/kit/requests.ts';
 import { eventually } from '../../test/kit/until.ts';
 import { WireClient } from '../../test/kit/wire-client.ts';
 import {
@@ -36,10 +36,11 @@ export async function startForDisks(folder: string): Promise<{ metricsPorts: num
   const port = await freePort();
   const metricsPort = await freePort();
   const store = join(folder, 'store');
+  const first = join(folder, 'first-disk');
   const second = join(folder, 'second-disk');
   const node = new Node(port, {
     listeners: `PLAINTEXT://127.0.0.1:${port}`,
-    'log.dirs': `${join(folder, 'first-disk')},${second}`,
+    'log.dirs': `${first},${second}`,
     'ottla.metrics.listener': `127.0.0.1:${metricsPort}`,
     'ottla.remote.storage': store,
     'remote.log.manager.task.interval.ms': 500,
@@ -59,6 +60,20 @@ export async function startForDisks(folder: string): Promise<{ metricsPorts: num
       cause: () => eventually(() => breakFolder(store)),
       keepUp: () => write('tiered'),
       mend: () => mendFolder(store),
+    },
+    {
+      what: 'a consumer reaches a damaged batch',
+      alerts: ['OttlaLogDamaged'],
+      async cause() {
+        await node.with((wire) => createTopic(wire, 'damaged', 1));
+        await write('damaged');
+        for (const disk of [first, second]) {
+          const segment = join(disk, 'damaged-0', `${'0'.repeat(20)}.log`);
+          if (existsSync(segment)) writeFileSync(segment, readFileSync(segment).fill(0xff));
+        }
+        await node.with((wire) => fetchFrom(wire, 'damaged', 0));
+      },
+      mend: () => node.with((wire) => deleteTopic(wire, 'damaged')),
     },
     {
       what: 'a log directory disappears',

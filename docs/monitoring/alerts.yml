@@ -84,6 +84,12 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot use the logs of {{ $value }} replicas'
           description: A disk has failed, or a log is damaged. The broker's log names it; see `ottla log verify`.
+      - alert: OttlaLogDamaged
+        expr: ottla_damaged_logs > 0
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} has found damage in {{ $value }} logs'
+          description: Consumers stop at the damage. Stop the broker, and run `ottla log verify` and `ottla log repair`.
       - alert: OttlaDiskAlmostFull
         expr: ottla_log_directory_free_bytes / ottla_log_directory_size_bytes < 0.15
         for: 5m

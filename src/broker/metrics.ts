@@ -93,7 +93,7 @@ export class BrokerMetrics {
         directories
           .describe()
           .flatMap(({ directory, absolutePath }) => (directory === undefined ? [absolutePath] : [])),
-      offlineReplicas: () => replicas.startedCounts.offline,
+      damagedReplicas: () => replicas.startedCounts.offline + replicas.damagedLogs,
       lost: storage.failure,
       isShuttingDown,
       isFenced: () => cluster.image().brokers.get(nodeId)?.fenced !== false,

@@ -11,8 +11,8 @@ export interface Health {
 export interface HealthSources {
   /** Paths of the offline log directories. */
   readonly offlineDirectories: () => readonly string[];
-  /** Number of replicas whose log cannot be used. */
-  readonly offlineReplicas: () => number;
+  /** Number of replicas whose log is offline, or has known damage. */
+  readonly damagedReplicas: () => number;
   /** The fatal error of the broker, if any. */
   readonly lost: () => Error | undefined;
   readonly isShuttingDown: () => boolean;
@@ -23,7 +23,7 @@ export interface HealthSources {
   readonly standbyProblem: () => string | undefined;
 }
 
-const DAMAGED_LOGS = 'a log cannot be opened: see the errors of the broker, and run `ottla log verify`';
+const DAMAGED_LOGS = 'a log is damaged or cannot be opened: see the errors of the broker, and run `ottla log verify`';
 
 export function health(sources: HealthSources): Health {
   const failure = sources.lost();
@@ -38,7 +38,7 @@ export function health(sources: HealthSources): Health {
   const standby = sources.standbyProblem();
   const reasons = [
     ...failures,
-    ...(failures.length === 0 && sources.offlineReplicas() > 0 ? [DAMAGED_LOGS] : []),
+    ...(failures.length === 0 && sources.damagedReplicas() > 0 ? [DAMAGED_LOGS] : []),
     ...(controller === undefined ? [] : [`there is no active controller: ${controller}`]),
     ...(standby === undefined ? [] : [`this node cannot work as the controller: ${standby}`]),
   ];

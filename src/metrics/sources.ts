@@ -42,7 +42,10 @@ export interface MetricsSources {
   readonly nodeId: number;
   readonly clusterId: string;
   readonly image: () => MetadataImage;
-  readonly replicas: Pick<Replicas, 'leader' | 'leaders' | 'logs' | 'counts' | 'traffic' | 'topicTraffic' | 'opening'>;
+  readonly replicas: Pick<
+    Replicas,
+    'leader' | 'leaders' | 'logs' | 'counts' | 'damagedLogs' | 'traffic' | 'topicTraffic' | 'opening'
+  >;
   readonly health: () => Health;
   /** Where the active controller runs. Its id is unknown during an election. */
   readonly controller: () =>

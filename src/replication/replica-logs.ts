@@ -101,6 +101,7 @@ export class ReplicaLogs {
         config,
         directoryId: directoryId === UNASSIGNED ? this.#takePreferred(topic.name, partition.index) : directoryId,
       });
+      if (log?.isOffline === true) return ErrorCode.KAFKA_STORAGE_ERROR;
       if (log !== undefined) {
         // The log may have been open without a role, in which it gets no changes of its config.
         log.config = config;
@@ -121,6 +122,11 @@ export class ReplicaLogs {
   #reportOffline({ id: topicId }: Topic, { index }: Partition, image: MetadataImage): void {
     if (knowsDirectories(image, this.#options.nodeId))
       this.#misplaced.push({ topicId, partition: index, directoryId: LOST });
+  }
+
+  /** Like `#reportOffline`, between two metadata updates. */
+  reportFailed({ topicId, partition }: PartitionLog, image: MetadataImage): void {
+    if (knowsDirectories(image, this.#options.nodeId)) void this.#report([{ topicId, partition, directoryId: LOST }]);
   }
 
   #configOf(topic: string, image: MetadataImage): LogConfig {
@@ -173,18 +179,14 @@ export class ReplicaLogs {
     const offset = this.#options.directories.directoryOf(log)?.incomplete.offsetOf(log.topic, log.partition);
     follower.hasLostRecords = offset !== undefined && leader === NO_LEADER;
     if (offset === undefined || leader === NO_LEADER) return;
-    try {
-      follower.truncateTo(offset);
-    } catch (error) {
-      if (!isError(error, 'CorruptSegmentError')) throw error;
-      const { topic, partition, logStartOffset } = log;
+    follower.truncateTo(offset, ({ topic, partition, logStartOffset }, error) => {
       this.#options.logger.warn('copying a whole log again, because an earlier segment is damaged too', {
         topic,
         partition,
         error,
       });
       follower.restartAt(logStartOffset);
-    }
+    });
     const synced = log.syncTruncation();
     if (this.#isStarting) log.flush();
     else this.#truncations.push(synced);

@@ -169,6 +169,13 @@ export class Replicas {
     return { replicas, leaders, offline };
   }
 
+  /** Number of replicas in service whose logs have known damage. Opens no deferred logs. */
+  get damagedLogs(): number {
+    let count = 0;
+    for (const { log } of this.#replicas()) if (log.isDamaged) count++;
+    return count;
+  }
+
   *#replicasOf(topic: string): Generator<HostedReplica, void, undefined> {
     for (const replica of this.#partitions.get(topic)?.values() ?? []) if (typeof replica !== 'number') yield replica;
   }
@@ -344,6 +351,7 @@ export class Replicas {
       partition,
       traffic: this.#trafficOf(topic.name),
       onTruncated: (truncated) => this.#moves.truncated(truncated),
+      onDamaged: (damaged, error) => this.#takeOffline(damaged, error),
     });
     this.#set(topic.name, partition.index, follower);
     this.#logs.checkDirectory(log, partition, image);
@@ -393,6 +401,25 @@ export class Replicas {
       if (this.#logs.isClosed) return;
     }
     yield* this.#logs.delete(logs);
+  }
+
+  /** The log is not emptied and copied again, because its replica may be in the ISR, and be elected meanwhile. */
+  #takeOffline(log: PartitionLog, error: Error): void {
+    const { topic, partition } = log;
+    this.#logger.error('cannot truncate a damaged log: stop the broker and run `ottla log repair`', {
+      topic,
+      partition,
+      error,
+    });
+    log.failAlone();
+    // The truncation may be a part of a change of the replica's role.
+    this.#clock.endOfTurn(() => {
+      const replica = this.#partitions.get(topic)?.get(partition);
+      if (typeof replica !== 'object' || replica.log !== log) return;
+      this.#set(topic, partition, ErrorCode.KAFKA_STORAGE_ERROR);
+      this.#end(replica, ErrorCode.KAFKA_STORAGE_ERROR);
+      if (this.#image !== undefined) this.#logs.reportFailed(log, this.#image);
+    });
   }
 
   /** Partitions in the failed directory answer with KAFKA_STORAGE_ERROR. */

@@ -41,11 +41,15 @@ export class DiskFailure {
    */
   fail(cause: Error): void {
     if (this.#hasFailed || this.#isClosed) return;
-    this.#hasFailed = true;
-    this.#atOnce();
+    this.failSilently();
     this.#clock.endOfTurn(() => {
       for (const listener of this.#listeners) listener(cause);
     });
+  }
+
+  failSilently(): void {
+    this.#hasFailed = true;
+    this.#atOnce();
   }
 
   /** Ignores later errors: operations in progress may fail on deleted files after the log was closed. */

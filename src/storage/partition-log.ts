@@ -128,6 +128,11 @@ export class PartitionLog {
     return config.cleanupPolicy.compact || gaplessOffset >= segments.active.baseOffset ? undefined : gaplessOffset;
   }
 
+  /** Whether a read has found damaged or missing batches in one of the current segments. */
+  get isDamaged(): boolean {
+    return this.#state.segments.all.some(({ verified }) => verified.hasDamage);
+  }
+
   get isOffline(): boolean {
     return this.#state.disk.hasFailed;
   }
@@ -221,6 +226,11 @@ export class PartitionLog {
   /** Takes the log offline, for example because another log on the same disk failed. */
   fail(error: Error): void {
     this.#state.disk.fail(error);
+  }
+
+  /** Like `fail`, without notifying the listeners, so that the log directory stays online. The next start recovers the log. */
+  failAlone(): void {
+    this.#state.disk.failSilently();
   }
 
   /** Writes queued batches synchronously, without waiting for the end of the turn or the thread pool. */

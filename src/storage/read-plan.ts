@@ -3,8 +3,6 @@ import { HeaderCheck, type ReadPart } from './header-check.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
 import type { ReadRefused, ReadRequest } from './segments/log-types.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
-import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
-import { SUFFIX } from './segments/file-names.ts';
 import type { GapBounds } from './segments/gaps.ts';
 import { missingOffsets } from './segments/lost-end.ts';
 import { HeaderScan } from './segments/segment-scan.ts';
@@ -138,7 +136,7 @@ export function assertWholeEnd(segment: Segment, nextOffset: number, bounds: Gap
 /** @throws CorruptSegmentError if the batch at `position` is known to be damaged */
 function assertServed(segment: Segment, position: number): void {
   const damage = segment.verified.damageAt(position);
-  if (damage !== undefined) throw new CorruptSegmentError(segment.path(SUFFIX.log), position, damage);
+  if (damage !== undefined) throw segment.corrupt(position, damage);
 }
 
 /** Number of the read bytes that may be returned. If a batch is damaged, the next plan throws the reason. */
@@ -227,15 +225,14 @@ export function* batchesBetween(
     while (batch !== undefined) {
       if (!batch.isValid()) {
         const reason = `the crc of the batch at offset ${batch.baseOffset} does not match`;
-        throw new CorruptSegmentError(segment.path(SUFFIX.log), scan.position, reason);
+        throw segment.corrupt(scan.position, reason);
       }
       next = batch.nextOffset;
       yield batch;
       if (segment.isMarkedDeleted) break;
       batch = scan.next();
     }
-    if (scan.problem !== undefined)
-      throw new CorruptSegmentError(segment.path(SUFFIX.log), scan.problem.position, scan.problem.message);
+    if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
     if (batch !== undefined) continue;
     const nextOffset = view.segments[index + 1]?.baseOffset;
     if (nextOffset !== undefined && next < Math.min(nextOffset, upTo) && end === segment.size)

@@ -7,6 +7,7 @@ import type { Broker } from '../../src/broker/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
 import { startBroker } from '../../src/testing/index.ts';
 import { CreateTopics, FindCoordinator, InitProducerId, OffsetCommit } from '../../src/wire/messages/index.ts';
+import { FIELD } from '../../src/wire/records/index.ts';
 import { batchOf, broker, client, createTopic, deleteTopic, fetchFrom, produceTo } from '../kit/broker.ts';
 import { getPage, figure, parsePage, type PageFamily } from '../kit/metrics-page.ts';
 import { controller, member } from '../kit/quorum.ts';
@@ -313,6 +314,35 @@ test('a log that cannot be opened degrades /health, and the broker becomes ready
   await second.close();
   expect([health.status, ready.status]).toEqual([503, 200]);
   expect(JSON.parse(health.body)).toEqual({ status: 'degraded', reasons: [expect.stringContaining('log verify')] });
+});
+
+test('damage that a read has found degrades /health until retention deletes its segment', async () => {
+  const fs = new MemoryFileSystem();
+  const configs = {
+    'log.dirs': '/a',
+    'ottla.metrics.listener': '127.0.0.1:0',
+    'log.retention.check.interval.ms': '10',
+    'log.initial.task.delay.ms': '0',
+  };
+  const { broker: node, port } = await startBrokerIn({ fs, clock: systemClock }, configs);
+  const wire = await client({ port });
+  await createTopic(wire, 'lines', 1, {
+    'internal.segment.bytes': '100',
+    'retention.bytes': '100',
+    'retention.ms': '-1',
+  });
+  await produceTo(wire, 'lines', batchOf(['one']));
+  const file = fs.open(`/a/lines-0/${'0'.repeat(20)}.log`);
+  file.write([Buffer.from([9])], FIELD.magic);
+  file.close();
+  const page = (path: string) => getPage(node.metricsPort, path);
+  expect((await page('/health')).status).toBe(200);
+  await fetchFrom(wire, 'lines', 0);
+  expect([(await page('/health')).status, (await page('/ready')).status]).toEqual([503, 200]);
+  expect((await page('/metrics')).body).toContain('\nottla_damaged_logs 1\n');
+  for (const value of ['two', 'three']) await produceTo(wire, 'lines', batchOf([value]));
+  await until(async () => (await page('/health')).status === 200);
+  await node.close();
 });
 
 describe('metrics are not served', () => {

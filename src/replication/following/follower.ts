@@ -1,4 +1,4 @@
-import { assert, type Clock } from '../../base/index.ts';
+import { assert, isError, type Clock } from '../../base/index.ts';
 import { NO_LEADER, type Partition } from '../../metadata/index.ts';
 import type { EpochEnd, LogPrefix, PartitionLog, ReadPlan, ReadRefused } from '../../storage/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
@@ -30,6 +30,8 @@ export interface FollowerOptions {
   readonly traffic: LeaderTraffic;
   /** Called after the log was truncated, possibly during the construction. */
   readonly onTruncated: (follower: PartitionFollower) => void;
+  /** Called instead if the truncation has met damage, and may be half done. */
+  readonly onDamaged: (log: PartitionLog, error: Error) => void;
 }
 
 /**
@@ -42,6 +44,7 @@ export class PartitionFollower implements Replica {
   #leaderEpoch: number;
   readonly #traffic: LeaderTraffic;
   readonly #onTruncated: FollowerOptions['onTruncated'];
+  readonly #onDamaged: FollowerOptions['onDamaged'];
   readonly #advanced: TurnListeners;
   readonly #writing = new OffsetWaiters();
   #unfollowLog: () => void = () => undefined;
@@ -56,12 +59,13 @@ export class PartitionFollower implements Replica {
   /** Called when `position` may have changed. */
   onMoved: () => void = () => undefined;
 
-  constructor({ log, partition, clock, traffic, onTruncated }: FollowerOptions) {
+  constructor({ log, partition, clock, traffic, onTruncated, onDamaged }: FollowerOptions) {
     this.#log = log;
     this.#leader = partition.leader;
     this.#leaderEpoch = partition.leaderEpoch;
     this.#traffic = traffic;
     this.#onTruncated = onTruncated;
+    this.#onDamaged = onDamaged;
     this.#advanced = new TurnListeners(clock);
     this.#follow(log);
     this.#truncateWithoutEpochs();
@@ -238,8 +242,8 @@ export class PartitionFollower implements Replica {
     this.#truncate(() => this.log.truncateToEpochEnd(end));
   }
 
-  truncateTo(offset: number): void {
-    this.#truncate(() => this.log.truncateTo(offset));
+  truncateTo(offset: number, onDamaged?: FollowerOptions['onDamaged']): void {
+    this.#truncate(() => this.log.truncateTo(offset), onDamaged);
   }
 
   /** Deletes all records and continues at `offset`, the start of the leader's log. */
@@ -252,9 +256,14 @@ export class PartitionFollower implements Replica {
     this.#truncate(() => this.log.tiers.startAfter(prefix));
   }
 
-  #truncate(truncate: () => void): void {
-    truncate();
-    this.#onTruncated(this);
+  #truncate(truncate: () => void, onDamaged = this.#onDamaged): void {
+    try {
+      truncate();
+      this.#onTruncated(this);
+    } catch (error) {
+      if (!isError(error, 'CorruptSegmentError')) throw error;
+      return onDamaged(this.log, error);
+    }
     this.onMoved();
     this.#advanced.notify();
   }

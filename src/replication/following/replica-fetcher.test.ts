@@ -87,6 +87,7 @@ class FetcherFixture {
       clock: this.clock,
       traffic: { topic: new TopicTraffic(), broker: new BrokerTraffic() },
       onTruncated: () => undefined,
+      onDamaged: () => undefined,
     });
   }
 

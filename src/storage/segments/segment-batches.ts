@@ -1,7 +1,5 @@
 import { batchAt, isCompressionReady, prepareCompression, RecordBatch } from '../../wire/records/index.ts';
 import type { CleaningPace } from './cleaning-pace.ts';
-import { CorruptSegmentError } from './corrupt-segment-error.ts';
-import { SUFFIX } from './file-names.ts';
 import { frameProblem } from './segment-scan.ts';
 import type { Segment } from './segment.ts';
 
@@ -57,7 +55,7 @@ export class SegmentBatches {
       at += used;
       if (used > 0) continue;
       if (bytes < Math.min(this.#piece.length, end - at))
-        throw corrupt(segment, at, 'the file was truncated during the read');
+        throw segment.corrupt(at, 'the file was truncated during the read');
       // The batch's size was checked against the segment's.
       next = this.#read(segment, at, end, check, new RecordBatch(this.#piece).sizeInBytes);
     }
@@ -88,10 +86,10 @@ export class SegmentBatches {
     let used = 0;
     for (let batch = batchAt(piece); batch !== undefined; batch = batchAt(piece, used)) {
       const problem = frameProblem(batch, end - at - used);
-      if (problem !== undefined) throw corrupt(segment, at + used, problem);
+      if (problem !== undefined) throw segment.corrupt(at + used, problem);
       if (batch.sizeInBytes > bytes - used) break;
       if (!batch.isValid()) {
-        throw corrupt(segment, at + used, `the crc of the batch at offset ${batch.baseOffset} does not match`);
+        throw segment.corrupt(at + used, `the crc of the batch at offset ${batch.baseOffset} does not match`);
       }
       const type = batch.compressionType;
       if (!isCompressionReady(type)) await prepareCompression(type);
@@ -102,7 +100,7 @@ export class SegmentBatches {
         check(segment);
       }
     }
-    if (batchAt(piece) === undefined) throw corrupt(segment, at, `${bytes} bytes are too few for a batch`);
+    if (batchAt(piece) === undefined) throw segment.corrupt(at, `${bytes} bytes are too few for a batch`);
     return { used, isStopped: false };
   }
 }
@@ -115,8 +113,4 @@ function bytesOfWholeBatches(piece: Buffer): number {
     end += header.sizeInBytes;
   }
   return end;
-}
-
-function corrupt(segment: Segment, position: number, message: string): CorruptSegmentError {
-  return new CorruptSegmentError(segment.path(SUFFIX.log), position, message);
 }

@@ -408,8 +408,9 @@ export class Segment implements Releasable {
     return { truncatedAt: reason === undefined ? undefined : end, reason: reason ?? '' };
   }
 
-  /** An error for invalid content at a position of the log file. */
+  /** Notes invalid content at a position of the log file, and returns an error for it. */
   corrupt(position: number, message: string): CorruptSegmentError {
+    this.verified.noteDamage(position);
     return new CorruptSegmentError(this.path(SUFFIX.log), position, message);
   }
 

@@ -28,6 +28,7 @@ export class VerifiedRanges {
   /** The lowest possible offset of the batch at `#to`. */
   #nextOffset: number;
   readonly #damages = new Map<number, string>();
+  #firstDamage = Infinity;
 
   constructor(baseOffset: number, trustFrom: number) {
     this.#nextOffset = baseOffset;
@@ -36,6 +37,7 @@ export class VerifiedRanges {
 
   /** All bytes from `position` on will be written by this process. */
   trustFrom(position: number): void {
+    if (position <= this.#firstDamage) this.#firstDamage = Infinity;
     if (position > this.#trustedFrom) return;
     this.#trustedFrom = position;
     for (const at of this.#damages.keys()) if (at >= position) this.#damages.delete(at);
@@ -49,6 +51,16 @@ export class VerifiedRanges {
 
   markDamaged(position: number, problem: string): void {
     this.#damages.set(position, problem);
+    this.noteDamage(position);
+  }
+
+  /** Unlike `markDamaged`, has no effect on reads. */
+  noteDamage(position: number): void {
+    this.#firstDamage = Math.min(this.#firstDamage, position);
+  }
+
+  get hasDamage(): boolean {
+    return this.#firstDamage < Infinity;
   }
 
   /** The problem of the batch at `position`; undefined if none is known. */
@@ -84,7 +96,7 @@ export class VerifiedRanges {
       if (!isWhole) break;
       const problem = frame ?? batchProblem(batch, position + at, { atLeast, isSure }, segment);
       if (problem !== undefined) {
-        this.#damages.set(position + at, problem);
+        this.markDamaged(position + at, problem);
         this.#note(position, position + at, atLeast);
         return at;
       }

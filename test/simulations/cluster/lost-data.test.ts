@@ -7,7 +7,7 @@ import {
   UnregisterBroker,
   UpdateFeatures,
 } from '../../../src/wire/messages/index.ts';
-import { buildBatch } from '../../../src/wire/records/index.ts';
+import { buildBatch, FIELD } from '../../../src/wire/records/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
 import { DISKS, simulate, type Machine, type SimulatedCluster } from './cluster.ts';
 import { DAMAGES, inflict, isFoundAfterCrash, needsBackup } from './damage.ts';
@@ -65,9 +65,15 @@ class Stage {
     for (const id of this.partition?.replicas ?? [1]) expect(await this.valuesOn(id)).toEqual(this.sent);
   }
 
-  async configure(kind: keyof typeof CONFIG_OF, resourceName: string, name: string, value: string): Promise<void> {
+  async configure(
+    kind: keyof typeof CONFIG_OF,
+    resourceName: string,
+    name: string,
+    value: string,
+    brokerId = 1,
+  ): Promise<void> {
     const resources = [{ resourceType: CONFIG_OF[kind], resourceName, configs: [{ name, configOperation: 0, value }] }];
-    const response = await this.client.send(1, IncrementalAlterConfigs, { resources, validateOnly: false });
+    const response = await this.client.send(brokerId, IncrementalAlterConfigs, { resources, validateOnly: false });
     expect(response?.responses).toMatchObject([{ errorCode: 0 }]);
     await this.cluster.time.sleep(1_000);
   }
@@ -90,6 +96,32 @@ test('a replica with a gap serves no consumer before it has copied the lost reco
     await stage.start(first);
     expect(await stage.valuesOn(first.nodeId)).toEqual([]);
     await stage.start(...others);
+    await stage.expectAllRecords();
+  }));
+
+test('a follower that cannot truncate its damaged log goes offline, and its broker follows other partitions', () =>
+  staged(async (stage, first, second) => {
+    const { cluster, client } = stage;
+    const replicas = [1, 2];
+    await client.createTopic([replicas, replicas], { 'unclean.leader.election.enable': 'true' });
+    await stage.produce();
+    await cluster.down(second);
+    await client.produce(0, 'only on the first broker');
+    await cluster.down(first);
+    await stage.start(second);
+    await stage.produce();
+    await cluster.down(second);
+    await stage.configure('topic', TOPIC, 'unclean.leader.election.enable', 'false', 3);
+    await stage.start(first);
+    const file = first.fs.open('/a/orders-0/00000000000000000000.log');
+    file.write([Buffer.from([0x7f])], FIELD.batchLength);
+    file.close();
+    await stage.start(second);
+    await cluster.time.sleep(10_000);
+    expect(stage.partition).toMatchObject({ leader: 2, isr: [2] });
+    expect(cluster.image.topics.partition(TOPIC, 1)?.isr).toEqual([2, 1]);
+    await cluster.down(first);
+    await stage.start(first);
     await stage.expectAllRecords();
   }));
 
