@@ -16,7 +16,7 @@ import { rollJitterMs } from './rolling.ts';
 import type { SegmentContext } from './segments/segment-context.ts';
 import { Segment } from './segments/segment.ts';
 import { recover, type Recovered } from './recovery.ts';
-import { addLeaderEpoch, replay } from './replay.ts';
+import { addLeaderEpoch, replay, verifyBatches } from './replay.ts';
 
 /** The folder belongs to a deleted topic of the same name, which was recreated while this broker was offline. */
 export class TopicIdMismatchError extends Error {
@@ -184,11 +184,16 @@ function openCleanly(
       (error.path.endsWith(SUFFIX.log) && !hasNoSyncedBatch)
     )
       throw error;
+    // Recovery would take a damaged batch for a torn end, and remove all later ones.
+    if (!hasNoSyncedBatch) verifyBatches(active);
     logger.warn('recovering a log in spite of the clean shutdown marker', { reason: error.message });
     return undefined;
   }
   // The log was shortened after the shutdown, so its index may list aborted transactions at offsets that will be used again.
-  if (recoveryPoint !== undefined && logEndOffset < recoveryPoint) return undefined;
+  if (recoveryPoint !== undefined && logEndOffset < recoveryPoint) {
+    verifyBatches(active);
+    return undefined;
+  }
   if (recoveryPoint !== undefined && logEndOffset > recoveryPoint) {
     const position = active.positionOf(recoveryPoint, active.size);
     throw new CorruptSegmentError(

@@ -34,20 +34,30 @@ export function producerStateAt(
 }
 
 /**
+ * Checks the crc of each batch of a segment, and then calls `visit` for it.
+ * @throws FileError, CorruptSegmentError
+ */
+export function verifyBatches(segment: Segment, visit?: (batch: RecordBatch) => void): void {
+  const scan = segment.scan(0, segment.size);
+  for (let batch = scan.next(); batch !== undefined; batch = scan.next()) {
+    if (!batch.isValid())
+      throw segment.corrupt(scan.position, `the crc of the batch at offset ${batch.baseOffset} does not match`);
+    visit?.(batch);
+  }
+  if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
+}
+
+/**
  * The transactions whose abort markers are in the segment. Advances `producers` from its start to its end.
  * @throws FileError, CorruptSegmentError
  */
 export function abortedIn(segment: Segment, producers: ProducerStates): CompletedTransaction[] {
   const aborted: CompletedTransaction[] = [];
-  const scan = segment.scan(0, segment.size);
-  for (let batch = scan.next(); batch !== undefined; batch = scan.next()) {
-    if (!batch.isValid())
-      throw segment.corrupt(scan.position, `the crc of the batch at offset ${batch.baseOffset} does not match`);
+  verifyBatches(segment, (batch) => {
     const completed = producers.update(batch);
     producers.forgetCompletedBefore(batch.nextOffset);
     if (completed?.isAborted === true) aborted.push(completed);
-  }
-  if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
+  });
   return aborted;
 }
 

@@ -14,6 +14,15 @@ const FOLDER = '/a/orders-0';
 const ABORTED = { errorCode: ErrorCode.NONE, firstOffsets: [0, 4, 8] };
 const start = (fs: MemoryFileSystem) => startBrokerIn({ fs, clock: systemClock }, { 'log.dirs': '/a' });
 
+const pathOf = (baseOffset: number, suffix: string): string =>
+  `${FOLDER}/${String(baseOffset).padStart(20, '0')}${suffix}`;
+
+function damage(fs: MemoryFileSystem, path: string, position: number): void {
+  const file = fs.open(path);
+  file.write([Buffer.from([0x7f])], position);
+  file.close();
+}
+
 async function fetchCommitted(port: number) {
   const topics = [{ topic: 'orders', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1e6 }] }];
   const request = { maxWaitMs: 0, minBytes: 0, isolationLevel: 1, topics };
@@ -62,9 +71,23 @@ test.each([
   ['a producer id', FIELD.producerId + 7],
 ])('a read with read_committed fails if %s in the segment of a deleted index is damaged', async (_, position) => {
   const fs = await folderWithout(/index/);
-  const file = fs.open(`${FOLDER}/${'3'.padStart(20, '0')}.log`);
-  file.write([Buffer.from([0x7f])], position);
-  file.close();
+  damage(fs, pathOf(3, '.log'), position);
   for (let starts = 0; starts < 2; starts++)
     expect(await abortedAfterStart(fs)).toMatchObject({ errorCode: ErrorCode.CORRUPT_MESSAGE });
+});
+
+test.each([
+  ['its index is damaged too', 9, (fs: MemoryFileSystem) => damage(fs, pathOf(9, '.txnindex'), 5)],
+  ['the segment after it was deleted', 6, (fs: MemoryFileSystem) => fs.remove(pathOf(9, '.log'))],
+])('a start after a clean stop does not truncate a damaged last segment if %s', async (_, baseOffset, accident) => {
+  const fs = await folderWithout(/^$/);
+  const path = pathOf(baseOffset, '.log');
+  damage(fs, path, FIELD.producerId + 7);
+  accident(fs);
+  const { size } = fs.info(path)!;
+  for (let starts = 0; starts < 2; starts++) {
+    const result = await abortedAfterStart(fs);
+    expect(fs.info(path)?.size).toBe(size);
+    expect(result).toMatchObject({ errorCode: ErrorCode.KAFKA_STORAGE_ERROR });
+  }
 });
