@@ -3,6 +3,7 @@
  * members is the same for every topic, so topics with equal partition counts and subscribers are co-partitioned.
  * Assignments are sticky only as far as the order of members is stable: static members come first.
  */
+import { addPartition, type TopicPartitions } from '../partitions.ts';
 import type { AssignedMember, Assignment, AssignorInput } from './assignor.ts';
 
 interface Division {
@@ -21,26 +22,19 @@ export function range({ members, partitionCount }: AssignorInput): Assignment {
     const partitions = partitionCount(topicId);
     divisions.set(topicId, { quota: Math.floor(partitions / count), extras: partitions % count, next: 0 });
   }
-  return new Map(
-    [...members].sort(byInstanceThenId).map(({ memberId, topicIds }) => [
-      memberId,
-      new Map(
-        topicIds.flatMap((topicId) => {
-          const partitions = nextRange(divisions.get(topicId));
-          return partitions.size === 0 ? [] : [[topicId, partitions] as const];
-        }),
-      ),
-    ]),
-  );
+  const assignment: Assignment = new Map();
+  for (const { memberId, topicIds } of [...members].sort(byInstanceThenId)) {
+    const partitions: TopicPartitions = new Map();
+    for (const topicId of topicIds) addNextRange(partitions, topicId, divisions.get(topicId) as Division);
+    assignment.set(memberId, partitions);
+  }
+  return assignment;
 }
 
-function nextRange(division: Division | undefined): Set<number> {
-  const partitions = new Set<number>();
-  if (division === undefined) return partitions;
+function addNextRange(partitions: TopicPartitions, topicId: string, division: Division): void {
   const size = division.quota + (division.extras > 0 ? 1 : 0);
   if (division.extras > 0) division.extras--;
-  for (let i = 0; i < size; i++) partitions.add(division.next++);
-  return partitions;
+  for (let i = 0; i < size; i++) addPartition(partitions, topicId, division.next++);
 }
 
 function byInstanceThenId(a: AssignedMember, b: AssignedMember): number {

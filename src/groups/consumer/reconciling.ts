@@ -12,7 +12,8 @@ import type { GroupChange } from '../group-change.ts';
 import type { ListedPartitions } from '../partitions.ts';
 import { Refusal } from '../refusal.ts';
 import type { Step } from '../step.ts';
-import { subscribedTopicsOf } from './subscribed-topics.ts';
+import { idsOfTopics } from '../modern/subscribed-ids.ts';
+import { subscribedNamesOf } from './subscribed-topics.ts';
 import type { Target } from './target-assignment.ts';
 
 type Owned = DeepReadonly<OwnedPartitions>;
@@ -79,7 +80,7 @@ function mayStillOwn(reported: readonly ListedPartitions[] | null, owned: Owned)
 
 function subscribedIds(step: Step, { member, group }: ReconcileInput): ReadonlySet<string> {
   const { topics } = step.environment.image();
-  return new Set(subscribedTopicsOf(member, group.regexes, topics).map(({ id }) => id));
+  return idsOfTopics(subscribedNamesOf(member, group.regexes), topics);
 }
 
 /**

@@ -10,9 +10,10 @@ import type { MemberUpdate, Subscriptions } from './consumer-subscriptions.ts';
 import type { GroupChange } from '../group-change.ts';
 import type { AssignorName } from '../group-requests.ts';
 import { mayAssign } from '../modern/modern-group.ts';
+import { subscriptionResolver } from '../modern/subscribed-ids.ts';
 import { isSamePartitions, type TopicPartitions } from '../partitions.ts';
 import type { Step } from '../step.ts';
-import { subscribedTopicsOf } from './subscribed-topics.ts';
+import { subscribedNamesOf } from './subscribed-topics.ts';
 
 const ASSIGNORS: Readonly<Record<AssignorName, Assignor>> = { uniform, range };
 const NOTHING: DeepReadonly<TopicPartitions> = new Map<string, Set<number>>();
@@ -48,6 +49,7 @@ export function updateTarget(
     return currentTarget(group, after.memberId);
   const members = new Map([...group.members, [after.memberId, after]]);
   const { topics } = step.environment.image();
+  const resolve = subscriptionResolver(topics);
   const assign = ASSIGNORS[preferredAssignor(step, group, update)];
   const assignment = assign({
     members: inHashMapOrder(members.values(), ({ memberId }) => javaHashCode(memberId)).map((member) =>
@@ -71,7 +73,7 @@ export function updateTarget(
       memberId,
       instanceId,
       rackId,
-      topicIds: subscribedTopicsOf(member, group.regexes, topics).map(({ id }) => id),
+      topicIds: resolve(subscribedNamesOf(member, group.regexes)),
       assignment: group.targets.get(memberId) ?? NOTHING,
     };
   }

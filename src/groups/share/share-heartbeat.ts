@@ -6,6 +6,7 @@ import type { GroupChangeReason } from '../group-events.ts';
 import type { GroupApis, GroupRequest, RequestContext } from '../group-requests.ts';
 import { metadataHash } from '../modern/metadata-hash.ts';
 import { mayAssign } from '../modern/modern-group.ts';
+import { idsOfTopics, subscriptionResolver } from '../modern/subscribed-ids.ts';
 import { cancelMemberTimers, mayHaveOtherTopics, softStateOf, startTimer } from '../modern/timers.ts';
 import { isSamePartitions, listPartitions } from '../partitions.ts';
 import { Refusal } from '../refusal.ts';
@@ -185,17 +186,15 @@ interface Target {
   readonly partitions: Assignment;
 }
 
-const topicIdsOf = (step: Step, { subscribedTopicNames }: ShareMember): string[] =>
-  subscribedTopicNames.flatMap((name) => step.environment.image().topics.byName(name)?.id ?? []);
-
 /** Assigns the initialized partitions if the group epoch is ahead and the assignment interval has passed. */
 function updateTargets(step: Step, groupId: string, group: Group, member: ShareMember, groupEpoch: number): Target {
   const intervalMs = step.config.share.assignmentIntervalMs(groupId);
   if (group.assignmentEpoch >= groupEpoch || !mayAssign(group, intervalMs, step.now))
     return { epoch: group.assignmentEpoch, partitions: group.targets.get(member.memberId) ?? NOTHING };
+  const resolve = subscriptionResolver(step.environment.image().topics);
   const subscribers = [...new Map(group.members).set(member.memberId, member).values()].map((each) => ({
     memberId: each.memberId,
-    topicIds: topicIdsOf(step, each),
+    topicIds: resolve(each.subscribedTopicNames),
     previous: group.targets.get(each.memberId) ?? NOTHING,
   }));
   const targets = assignShared(subscribers, group.statePartitions.initialized);
@@ -217,7 +216,7 @@ function updateTargets(step: Step, groupId: string, group: Group, member: ShareM
 /** Gives the member its target, without the topics to which it no longer subscribes. */
 function reconcile(step: Step, groupId: string, member: ShareMember, target: Target): ShareMember {
   const { memberId } = member;
-  const subscribed = new Set(topicIdsOf(step, member));
+  const subscribed = idsOfTopics(member.subscribedTopicNames, step.environment.image().topics);
   const assignment = new Map([...target.partitions].filter(([topicId]) => subscribed.has(topicId)));
   const isSameEpoch = target.epoch === member.memberEpoch;
   if (isSameEpoch && isSamePartitions(assignment, member.assignment)) return member;
