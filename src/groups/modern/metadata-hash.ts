@@ -25,36 +25,23 @@ export function metadataHash(
 function topicHash(topic: Topic, brokers: ReadonlyMap<number, Broker>): bigint {
   let hash = hashes.get(topic);
   if (hash === undefined) {
-    hash = xxh3(Buffer.concat([...described(topic, brokers)]));
+    hash = xxh3(described(topic, brokers));
     hashes.set(topic, hash);
   }
   return hash;
 }
 
-function* described(topic: Topic, brokers: ReadonlyMap<number, Broker>): Generator<Buffer> {
-  yield Buffer.from([MAGIC]);
-  const id = Buffer.from(topic.id, 'base64url');
-  yield id.subarray(0, 8).reverse();
-  yield id.subarray(8, 16).reverse();
-  yield* text(topic.name);
-  yield int32(topic.partitions.length);
+/** Numbers are little-endian. A string is in UTF-16, followed by its length. */
+function described(topic: Topic, brokers: ReadonlyMap<number, Broker>): Buffer {
+  const id = Buffer.from(topic.id, 'base64url').swap64();
+  // A string of 16-bit units is several times faster to build than a buffer for each field.
+  let units = topic.name + int32(topic.name.length) + int32(topic.partitions.length);
   for (const { index, replicas } of topic.partitions) {
-    yield int32(index);
-    for (const rack of replicas.flatMap((id) => brokers.get(id)?.rack ?? []).sort()) {
-      yield int32(rack.length);
-      yield* text(rack);
-    }
+    units += int32(index);
+    const racks = replicas.map((replica) => brokers.get(replica)?.rack).filter((rack) => typeof rack === 'string');
+    for (const rack of racks.sort()) units += int32(rack.length) + rack + int32(rack.length);
   }
+  return Buffer.concat([Buffer.from([MAGIC]), id, Buffer.from(units, 'utf16le')]);
 }
 
-/** The string in UTF-16, followed by its length. */
-function* text(value: string): Generator<Buffer> {
-  yield Buffer.from(value, 'utf16le');
-  yield int32(value.length);
-}
-
-function int32(value: number): Buffer {
-  const bytes = Buffer.alloc(4);
-  bytes.writeInt32LE(value);
-  return bytes;
-}
+const int32 = (value: number): string => String.fromCharCode(value & 0xffff, value >>> 16);

@@ -24,7 +24,10 @@ const STRIPES_PER_BLOCK = (SECRET.length - STRIPE_BYTES) / 8;
 const BLOCK_BYTES = STRIPE_BYTES * STRIPES_PER_BLOCK;
 
 const u64 = (value: bigint): bigint => BigInt.asUintN(64, value);
-const secret = (at: number): bigint => SECRET.readBigUInt64LE(at);
+/** A DataView reads a bigint in one step; Buffer computes it from two halves. */
+const viewOf = (bytes: Buffer): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+const SECRET_VIEW = viewOf(SECRET);
+const secret = (at: number): bigint => SECRET_VIEW.getBigUint64(at, true);
 const rotated = (value: bigint, bits: bigint): bigint => u64((value << bits) | (value >> (64n - bits)));
 
 /** The hash as a signed integer, as in Java. */
@@ -88,38 +91,48 @@ function upTo240(input: Buffer): bigint {
 
 function long(input: Buffer): bigint {
   const { length } = input;
-  const lanes = [PRIME32_3, PRIME64_1, PRIME64_2, PRIME64_3, PRIME64_4, PRIME32_2, PRIME64_5, PRIME32_1];
+  const view = viewOf(input);
+  const lanes = BigUint64Array.of(
+    PRIME32_3,
+    PRIME64_1,
+    PRIME64_2,
+    PRIME64_3,
+    PRIME64_4,
+    PRIME32_2,
+    PRIME64_5,
+    PRIME32_1,
+  );
   const blocks = Math.floor((length - 1) / BLOCK_BYTES);
   for (let block = 0; block < blocks; block++) {
-    for (let i = 0; i < STRIPES_PER_BLOCK; i++) accumulate(lanes, input, block * BLOCK_BYTES + i * STRIPE_BYTES, 8 * i);
+    for (let i = 0; i < STRIPES_PER_BLOCK; i++) accumulate(lanes, view, block * BLOCK_BYTES + i * STRIPE_BYTES, 8 * i);
     scramble(lanes);
   }
   const rest = Math.floor((length - 1 - blocks * BLOCK_BYTES) / STRIPE_BYTES);
-  for (let i = 0; i < rest; i++) accumulate(lanes, input, blocks * BLOCK_BYTES + i * STRIPE_BYTES, 8 * i);
-  accumulate(lanes, input, length - STRIPE_BYTES, SECRET.length - STRIPE_BYTES - 7);
+  for (let i = 0; i < rest; i++) accumulate(lanes, view, blocks * BLOCK_BYTES + i * STRIPE_BYTES, 8 * i);
+  accumulate(lanes, view, length - STRIPE_BYTES, SECRET.length - STRIPE_BYTES - 7);
   let hash = u64(BigInt(length) * PRIME64_1);
   for (let i = 0; i < 4; i++)
     hash = u64(hash + folded(lane(lanes, 2 * i) ^ secret(11 + 16 * i), lane(lanes, 2 * i + 1) ^ secret(19 + 16 * i)));
   return avalanche(hash);
 }
 
-function accumulate(lanes: bigint[], input: Buffer, at: number, secretAt: number): void {
+function accumulate(lanes: BigUint64Array, input: DataView, at: number, secretAt: number): void {
   for (let i = 0; i < 8; i++) {
-    const value = input.readBigUInt64LE(at + 8 * i);
+    const value = input.getBigUint64(at + 8 * i, true);
     const keyed = value ^ secret(secretAt + 8 * i);
     lanes[i ^ 1] = u64(lane(lanes, i ^ 1) + value);
     lanes[i] = u64(lane(lanes, i) + (keyed & MASK_32) * (keyed >> 32n));
   }
 }
 
-function scramble(lanes: bigint[]): void {
+function scramble(lanes: BigUint64Array): void {
   for (let i = 0; i < 8; i++) {
     const value = lane(lanes, i);
     lanes[i] = u64((value ^ (value >> 47n) ^ secret(SECRET.length - STRIPE_BYTES + 8 * i)) * PRIME32_1);
   }
 }
 
-const lane = (lanes: readonly bigint[], i: number): bigint => lanes[i] ?? 0n;
+const lane = (lanes: BigUint64Array, i: number): bigint => lanes[i] ?? 0n;
 
 function mixed(input: Buffer, at: number, secretAt: number): bigint {
   return folded(input.readBigUInt64LE(at) ^ secret(secretAt), input.readBigUInt64LE(at + 8) ^ secret(secretAt + 8));
