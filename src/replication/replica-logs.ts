@@ -99,6 +99,7 @@ export class ReplicaLogs {
         partition: partition.index,
         topicId: topic.id,
         config,
+        isOnlyReplica: partition.replicas.length - partition.addingReplicas.length === 1,
         directoryId: directoryId === UNASSIGNED ? this.#takePreferred(topic.name, partition.index) : directoryId,
       });
       if (log?.isOffline === true) return ErrorCode.KAFKA_STORAGE_ERROR;
@@ -112,7 +113,8 @@ export class ReplicaLogs {
       return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     } catch (error) {
       if (!isOfOneLog(error)) throw error;
-      logger.error('cannot open a partition', { ...where, error });
+      const advice = isError(error, 'CorruptSegmentError') ? ': stop the broker and run `ottla log repair`' : '';
+      logger.error(`cannot open a partition${advice}`, { ...where, error });
       if (partition.replicas.length > 1 && directoryId !== LOST) this.#reportOffline(topic, partition, image);
       return ErrorCode.KAFKA_STORAGE_ERROR;
     }

@@ -374,11 +374,15 @@ export class Replicas {
     const replica = this.#partitions.get(topic)?.get(partition);
     if (replica === undefined) return [];
     this.#partitions.get(topic)?.delete(partition);
-    if (typeof replica === 'number') return [];
-    this.#moves.cancel(replica);
-    this.#end(replica, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    // A replica that is offline or has no leader may still have an open log.
+    const log = typeof replica === 'number' ? this.#directories.log(topic, partition) : replica.log;
+    if (log === undefined) return [];
+    if (typeof replica !== 'number') {
+      this.#moves.cancel(replica);
+      this.#end(replica, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
     this.#logger.info('deleting a replica that is now on other brokers', { topic, partition });
-    return [replica.log];
+    return [log];
   }
 
   #trafficOf(topic: string): LeaderTraffic {

@@ -35,19 +35,19 @@ export function findAborted(
 const firstOpenOffsets = new WeakMap<Segment, number>();
 
 /**
- * A transaction whose abort marker is lost would look committed.
- * @throws FileError, CorruptSegmentError if a transaction with records between the two offsets is open where batches are lost
+ * The number of leading segments that contain all markers of the transactions with records between two offsets.
+ * @throws FileError, CorruptSegmentError if one of them is open where batches are lost: without its marker it would look committed
  */
-export function assertMarkersStored(
+export function segmentsWithMarkers(
   segments: readonly Segment[],
   snapshots: ProducerSnapshots,
   bounds: GapBounds,
   from: number,
   to: number,
-): void {
+): number {
   for (let index = floorSegment(segments, from); index < segments.length - 1; index++) {
     const [segment, { baseOffset }] = [segments[index] as Segment, segments[index + 1] as Segment];
-    if (segment.isEndKnown) return;
+    if (segment.isEndKnown) break;
     const lostFrom = segment.lostFrom(baseOffset, bounds);
     let firstOpen = firstOpenOffsets.get(segment);
     if (firstOpen === undefined) {
@@ -57,8 +57,9 @@ export function assertMarkersStored(
       firstOpenOffsets.set(segment, firstOpen);
     }
     if (firstOpen < to) assertWholeEnd(segment, baseOffset, bounds);
-    else if (baseOffset >= to) return;
+    else if (baseOffset >= to) return index + 1;
   }
+  return segments.length;
 }
 
 /** The segment's index of aborted transactions. @param rebuild called first if it is invalid */

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { extended, isError, ZERO_UUID, type FileSystem, type Logger } from '../base/index.ts';
+import { transactionsOf } from './aborted-transactions.ts';
 import { readEpochCheckpoint, type CheckpointError } from './checkpoint-file.ts';
 import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 import { restoreDeletedIndexes } from './deleted-indexes.ts';
@@ -16,7 +17,7 @@ import { rollJitterMs } from './rolling.ts';
 import type { SegmentContext } from './segments/segment-context.ts';
 import { Segment } from './segments/segment.ts';
 import { recover, type Recovered } from './recovery.ts';
-import { addLeaderEpoch, replay, verifyBatches } from './replay.ts';
+import { addLeaderEpoch, rebuildTransactions, replay, verifyBatches } from './replay.ts';
 
 /** The folder belongs to a deleted topic of the same name, which was recreated while this broker was offline. */
 export class TopicIdMismatchError extends Error {
@@ -161,14 +162,14 @@ function loadEpochs(fs: FileSystem, directory: string, logger: Logger, names: re
 }
 
 /**
- * Opens the log without recovery. Returns undefined if a file that can be rebuilt shows that recovery is necessary.
+ * Opens the log without recovery. Returns undefined if its end shows that recovery is necessary.
  * @throws CorruptSegmentError if batches differ from those at the clean shutdown; they are not truncated
  */
 function openCleanly(
   segments: readonly Segment[],
   snapshots: ProducerSnapshots,
   epochs: LeaderEpochs,
-  { recoveryPoint, logger }: PartitionLogOptions,
+  { fs, recoveryPoint, logger }: PartitionLogOptions,
 ): Recovered | undefined {
   const active = segments.at(-1) as Segment;
   let logEndOffset: number;
@@ -176,21 +177,16 @@ function openCleanly(
     logEndOffset = active.activate();
     if (recoveryPoint !== undefined && logEndOffset < recoveryPoint && active.file().size() > active.end)
       throw active.corrupt(active.end, `zeros instead of batches up to offset ${recoveryPoint}`);
-    active.indexes.transactions();
+    transactionsOf(active, () => rebuildTransactions(fs, segments, segments.length - 1, snapshots));
   } catch (error) {
     const hasNoSyncedBatch = recoveryPoint === undefined || recoveryPoint <= active.baseOffset;
-    if (
-      !isError<CorruptSegmentError>(error, 'CorruptSegmentError') ||
-      (error.path.endsWith(SUFFIX.log) && !hasNoSyncedBatch)
-    )
-      throw error;
-    // Recovery would take a damaged batch for a torn end, and remove all later ones.
-    if (!hasNoSyncedBatch) verifyBatches(active);
+    if (!isError(error, 'CorruptSegmentError') || !hasNoSyncedBatch) throw error;
     logger.warn('recovering a log in spite of the clean shutdown marker', { reason: error.message });
     return undefined;
   }
   // The log was shortened after the shutdown, so its index may list aborted transactions at offsets that will be used again.
   if (recoveryPoint !== undefined && logEndOffset < recoveryPoint) {
+    // Recovery would take a damaged batch for a torn end, and remove all later ones.
     verifyBatches(active);
     return undefined;
   }

@@ -1,6 +1,6 @@
 import { isError, OrderedSteps, type DiskSteps } from '../base/index.ts';
 import { CleanClose } from './clean-close.ts';
-import { assertMarkersStored, findAborted, transactionsOf } from './aborted-transactions.ts';
+import { findAborted, segmentsWithMarkers, transactionsOf } from './aborted-transactions.ts';
 import { DiskFailure } from './disk-failure.ts';
 import { EpochCheckpoint } from './epoch-checkpoint.ts';
 import { LogCompaction } from './compaction/log-compaction.ts';
@@ -199,8 +199,16 @@ export class LogState {
   }
 
   aborted(from: number, to: number): AbortedEntry[] {
-    assertMarkersStored(this.segments.all, this.snapshots, this, from, to);
-    return findAborted(this.segments.all, from, to, (index) => this.#rebuildTransactions(index));
+    const { all } = this.segments;
+    const needed = segmentsWithMarkers(all, this.snapshots, this, from, to);
+    const rebuild = (index: number): void => this.#rebuildTransactions(index);
+    try {
+      if (this.#failedRebuild === undefined) return findAborted(all, from, to, rebuild);
+    } catch (error) {
+      if (!isError(error, 'CorruptSegmentError')) throw error;
+    }
+    // Only a damaged log relies on producer snapshots here, because Kafka replaces deleted ones by empty ones.
+    return findAborted(all.slice(0, needed), from, to, rebuild);
   }
 
   /** Makes sure that the index of aborted transactions of segment number `index` is valid. @throws FileError */
@@ -214,7 +222,7 @@ export class LogState {
     if (this.#failedRebuild?.segment === segment) throw this.#failedRebuild.error;
     this.writer.writeAll();
     try {
-      rebuildTransactions(this.segments.all, index, this.snapshots);
+      rebuildTransactions(this.context.fs, this.segments.all, index, this.snapshots);
     } catch (error) {
       if (isError(error, 'CorruptSegmentError')) this.#failedRebuild = { segment, error };
       throw error;

@@ -293,7 +293,7 @@ describe('an invalid index of aborted transactions', () => {
     const logger = new RecordingLogger();
     expect(kit.open(config, { logger, recoveryPoint: 6 }).abortedTransactions(0, 6)).toEqual(expected);
     expect(logger.lines.some(({ level }) => level === 'warn')).toBe(true);
-    expect(kit.fs.readFile(join(kit.directory, name))[0]).toBe(which === 'first' ? 0 : 9);
+    expect(kit.fs.readFile(join(kit.directory, name))[0]).toBe(0);
   });
 });
 

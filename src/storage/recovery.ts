@@ -7,6 +7,7 @@ import { kindOfGap } from './segments/gaps.ts';
 import type { PartitionLogOptions } from './segments/log-types.ts';
 import { MAX_RELATIVE_OFFSET } from './segments/segment-context.ts';
 import type { Segment } from './segments/segment.ts';
+import { survivingBatches } from './segments/surviving-batches.ts';
 
 export interface Recovered {
   readonly producers: ProducerStates;
@@ -16,12 +17,21 @@ export interface Recovered {
 /**
  * Recovers a log after an unclean shutdown (Kafka's LogLoader.recoverLog): reads and verifies all batches from the recovery point
  * on, truncates the log before the first invalid one, and rebuilds indexes, leader epochs and producer state.
+ * @throws FileError, CorruptSegmentError
  */
 export function recover(
   segments: Segment[],
   snapshots: ProducerSnapshots,
   epochs: LeaderEpochs,
-  { recoveryPoint = 0, firstDirtyOffset = 0, logStartOffset = 0, onGap, config, logger }: PartitionLogOptions,
+  {
+    recoveryPoint = 0,
+    firstDirtyOffset = 0,
+    logStartOffset = 0,
+    onGap,
+    isOnlyReplica,
+    config,
+    logger,
+  }: PartitionLogOptions,
 ): Recovered {
   let index = segments.length - 1;
   while (index > 0 && (segments[index] as Segment).baseOffset > recoveryPoint) index--;
@@ -55,7 +65,9 @@ export function recover(
       removeFrom(index);
       break;
     }
-    const recovered = recoverSegment(segment, Math.max(nextOffset, segment.baseOffset), epochs, producers);
+    const recovered = recoverSegment(segment, Math.max(nextOffset, segment.baseOffset), epochs, producers, () => {
+      if (isOnlyReplica === true) assertTornEnd(segment, segments[index + 1], recoveryPoint);
+    });
     nextOffset = recovered.nextOffset;
     const { truncatedAt, reason } = recovered;
     if (truncatedAt === undefined) {
@@ -72,6 +84,22 @@ export function recover(
 }
 
 /**
+ * A crash tears no synced batch. Kafka truncates at such damage too, which deletes all later records.
+ * @throws CorruptSegmentError if valid batches follow damage below the recovery point
+ */
+function assertTornEnd(segment: Segment, next: Segment | undefined, recoveryPoint: number): void {
+  if (recoveryPoint <= segment.baseOffset) return;
+  let damage: { readonly position: number; readonly problem: string } | undefined;
+  for (const section of survivingBatches(segment.file(), segment.baseOffset, next?.baseOffset)) {
+    if (section.kind === 'damage') damage ??= section;
+    if (section.kind !== 'batch') continue;
+    if (damage !== undefined) throw segment.corrupt(damage.position, damage.problem);
+    if (section.batch.nextOffset >= recoveryPoint) return;
+  }
+  if (damage !== undefined && (next?.size ?? 0) > 0) throw segment.corrupt(damage.position, damage.problem);
+}
+
+/**
  * Recovers one segment, whose batches must not start before `from`, and adds them to the leader epochs and the producer state.
  * Returns the offset after its last valid batch, and the position and reason of a truncation.
  */
@@ -80,6 +108,7 @@ function recoverSegment(
   from: number,
   epochs: LeaderEpochs,
   producers: ProducerStates,
+  beforeRemoval: () => void,
 ): ReturnType<Segment['recover']> & { readonly nextOffset: number } {
   let nextOffset = from;
   const outcome = segment.recover((batch) => {
@@ -92,6 +121,6 @@ function recoverSegment(
     const completed = producers.update(batch);
     if (completed?.isAborted === true) segment.indexes.transactions().append(completed);
     return undefined;
-  });
+  }, beforeRemoval);
   return { ...outcome, nextOffset };
 }

@@ -1,7 +1,9 @@
+import type { FileSystem } from '../base/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
 import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
 import { ProducerStates, type CompletedTransaction } from './producers/producer-state.ts';
+import { hasLostEnd } from './segments/lost-end.ts';
 import type { Segment } from './segments/segment.ts';
 
 /** Calls `visit` for each batch between the two offsets. */
@@ -48,23 +50,42 @@ export function verifyBatches(segment: Segment, visit?: (batch: RecordBatch) => 
 }
 
 /**
- * The transactions whose abort markers are in the segment. Advances `producers` from its start to its end.
+ * The transactions whose abort markers are in segment number `index`. Advances `producers` from its start to its end.
  * @throws FileError, CorruptSegmentError
  */
-export function abortedIn(segment: Segment, producers: ProducerStates): CompletedTransaction[] {
+export function abortedIn(
+  fs: FileSystem,
+  segments: readonly Segment[],
+  index: number,
+  producers: ProducerStates,
+): CompletedTransaction[] {
+  const segment = segments[index] as Segment;
+  const { baseOffset, size } = segment;
+  const content = { baseOffset, size, nextOffset: baseOffset, maxTimestampMs: -1 };
   const aborted: CompletedTransaction[] = [];
   verifyBatches(segment, (batch) => {
     const completed = producers.update(batch);
     producers.forgetCompletedBefore(batch.nextOffset);
     if (completed?.isAborted === true) aborted.push(completed);
+    content.nextOffset = batch.nextOffset;
+    content.maxTimestampMs = Math.max(content.maxTimestampMs, batch.maxTimestamp);
   });
+  // A repair would take an index without the lost abort markers as proof of their commit.
+  const endsEarly = content.nextOffset < (segments[index + 1]?.baseOffset ?? 0);
+  if (endsEarly && hasLostEnd(fs, (suffix) => segment.path(suffix), content))
+    throw segment.corrupt(size, 'the segment is shorter than its indexes');
   return aborted;
 }
 
 /** Rebuilds a segment's index of aborted transactions from the batches after the latest producer snapshot before the segment. */
-export function rebuildTransactions(segments: readonly Segment[], index: number, snapshots: ProducerSnapshots): void {
+export function rebuildTransactions(
+  fs: FileSystem,
+  segments: readonly Segment[],
+  index: number,
+  snapshots: ProducerSnapshots,
+): void {
   const segment = segments[index] as Segment;
-  const aborted = abortedIn(segment, producerStateAt(segments, snapshots, segment.baseOffset));
+  const aborted = abortedIn(fs, segments, index, producerStateAt(segments, snapshots, segment.baseOffset));
   // Only now, because a damaged batch would leave an index that lacks the later transactions.
   const transactions = segment.indexes.restartTransactions();
   for (const each of aborted) transactions.append(each);

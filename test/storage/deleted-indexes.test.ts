@@ -17,20 +17,20 @@ const start = (fs: MemoryFileSystem) => startBrokerIn({ fs, clock: systemClock }
 const pathOf = (baseOffset: number, suffix: string): string =>
   `${FOLDER}/${String(baseOffset).padStart(20, '0')}${suffix}`;
 
-function damage(fs: MemoryFileSystem, path: string, position: number): void {
+function damage(fs: MemoryFileSystem, path: string, position: number, value = 0x7f): void {
   const file = fs.open(path);
-  file.write([Buffer.from([0x7f])], position);
+  file.write([Buffer.from([value])], position);
   file.close();
 }
 
-async function fetchCommitted(port: number) {
-  const topics = [{ topic: 'orders', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1e6 }] }];
+async function fetchCommitted(port: number, partitionMaxBytes = 1e6) {
+  const topics = [{ topic: 'orders', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes }] }];
   const request = { maxWaitMs: 0, minBytes: 0, isolationLevel: 1, topics };
   return (await (await client({ port })).request(Fetch, 12, request)).responses[0]!.partitions[0]!;
 }
 
-/** Five transactions in segments of three batches. The first, third and fifth are aborted. */
-async function folderWithout(deleted: RegExp): Promise<MemoryFileSystem> {
+/** Five transactions in segments of three batches. */
+async function folderWithout(deleted: RegExp, aborted = [0, 2, 4]): Promise<MemoryFileSystem> {
   const fs = new MemoryFileSystem();
   const { broker, port } = await start(fs);
   await createTopic(await client({ port }), 'orders', 1, { 'internal.segment.bytes': '240' });
@@ -38,7 +38,7 @@ async function folderWithout(deleted: RegExp): Promise<MemoryFileSystem> {
   for (let index = 0; index < 5; index++) {
     const transaction = await producer.transaction();
     await transaction.send({ topic: 'orders', messages: [{ value: 'x' }] });
-    await (index % 2 === 0 ? transaction.abort() : transaction.commit());
+    await (aborted.includes(index) ? transaction.abort() : transaction.commit());
     await until(async () => (await fetchCommitted(port)).lastStableOffset === 2 * index + 2);
   }
   await disconnectAll();
@@ -47,9 +47,9 @@ async function folderWithout(deleted: RegExp): Promise<MemoryFileSystem> {
   return fs;
 }
 
-async function abortedAfterStart(fs: MemoryFileSystem): Promise<unknown> {
+async function abortedAfterStart(fs: MemoryFileSystem, maxBytes?: number): Promise<unknown> {
   const { broker, port } = await start(fs);
-  const { errorCode, abortedTransactions } = await fetchCommitted(port);
+  const { errorCode, abortedTransactions } = await fetchCommitted(port, maxBytes);
   await broker.close();
   return { errorCode, firstOffsets: abortedTransactions?.map(({ firstOffset }) => firstOffset) };
 }
@@ -90,4 +90,18 @@ test.each([
     expect(fs.info(path)?.size).toBe(size);
     expect(result).toMatchObject({ errorCode: ErrorCode.KAFKA_STORAGE_ERROR });
   }
+});
+
+test('a read with read_committed works before a damaged segment at whose start none of its transactions is open', async () => {
+  const fs = await folderWithout(/index/, []);
+  damage(fs, pathOf(6, '.log'), FIELD.producerId + 7);
+  expect(await abortedAfterStart(fs, 1)).toEqual({ errorCode: ErrorCode.NONE, firstOffsets: [] });
+});
+
+test('a damaged index is rebuilt also if it is newer than its checksum, as in a copied folder', async () => {
+  const fs = await folderWithout(/^$/);
+  // The first offset of the entry becomes that of a committed transaction.
+  damage(fs, pathOf(3, '.txnindex'), 17, 2);
+  fs.setModified(pathOf(3, '.txnindex.crc'), -1);
+  expect(await abortedAfterStart(fs)).toEqual(ABORTED);
 });

@@ -9,7 +9,7 @@ import { ConfigResourceType } from '../../src/metadata/index.ts';
 import { startBroker, type TestBroker } from '../../src/testing/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { ListOffsets } from '../../src/wire/messages/index.ts';
-import { batchesOf } from '../../src/wire/records/index.ts';
+import { batchesOf, FIELD } from '../../src/wire/records/index.ts';
 import { client, fetchFrom } from '../kit/broker.ts';
 import { COMMAND } from '../kit/command.ts';
 import { Clients, disconnectAll } from '../kit/kafkajs-clients.ts';
@@ -264,4 +264,36 @@ test('a segment that has lost its last batch is not uploaded before `log repair`
   expect(ottlaLog('repair').status).toBe(0);
   broker = await start();
   await until(() => objectsOf(remoteStorage, 'orders').length === 2);
+});
+
+describe('a synced batch of the only replica that is damaged at a crash', () => {
+  async function crashWithDamage(offset: number, field: number): Promise<void> {
+    await produceNine({ 'internal.segment.bytes': 6_000 });
+    rmSync(join(dataDir(), '.kafka_cleanshutdown'));
+    const path = pathOf(`${'0'.repeat(20)}.log`);
+    const bytes = readFileSync(path);
+    bytes[(bytes.length / 9) * offset + field] = 0x7f;
+    writeFileSync(path, bytes);
+  }
+
+  test.each([
+    ['its offset', FIELD.baseOffset + 7],
+    ['its length', FIELD.batchLength + 1],
+    ['its record', 100],
+  ])('in %s costs no later record', async (_, field) => {
+    await crashWithDamage(2, field);
+    for (let starts = 0; starts < 2; starts++)
+      expect(await readFrom(3)).toEqual({ offsets: [], errorCode: ErrorCode.KAFKA_STORAGE_ERROR });
+    expect(messages()).toContain('run `ottla log repair`');
+    await broker.stop();
+    expect(ottlaLog('repair').status).toBe(0);
+    expect(await readFrom(0)).toEqual({ offsets: [0, 1, 3, 4, 5, 6, 7, 8], errorCode: ErrorCode.NONE });
+  });
+
+  test('is truncated if it is the last one', async () => {
+    await crashWithDamage(8, 100);
+    broker = await startBroker({ dataDir: dataDir(), logger });
+    expect(await fetchFrom(await client(broker), 'orders', 0)).toMatchObject({ errorCode: 0, highWatermark: 8 });
+    expect(messages()).toContain('a log has lost records');
+  });
 });

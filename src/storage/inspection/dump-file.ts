@@ -6,7 +6,7 @@ import { OffsetIndex } from '../segments/offset-index.ts';
 import { decodeProducerSnapshot } from '../producers/producer-snapshot.ts';
 import { TimeIndex } from '../segments/time-index.ts';
 import { TransactionIndex } from '../segments/transaction-index.ts';
-import { survivingBatches } from './surviving-batches.ts';
+import { survivingBatches } from '../segments/surviving-batches.ts';
 
 /** One element of a file: its kind and its fields. */
 export interface Item {

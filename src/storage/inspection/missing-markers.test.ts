@@ -117,3 +117,28 @@ test('a repair warns if no snapshot shows whether a damaged batch was a marker',
   kit.fs.replaceFile(path, kit.fs.readFile(path).subarray(0, -1));
   expect(repairAll(kit, new SeededRandom(1))).toContain('producer 5 may have lost a marker');
 });
+
+test.each(['deleted', 'damaged'])(
+  'a lost abort marker whose index is %s stays an abort, also if the log is read before the repair',
+  (how) => {
+    const kit = new LogFixture();
+    const log = kit.open();
+    append(log, kit.batch(['x'], { producerId: 5, producerEpoch: 0, baseSequence: 0, isTransactional: true }));
+    const { sizeInBytes } = log;
+    kit.clock.advance(1);
+    append(log, kit.marker(5, 0, 'ABORT'), 0, 'coordinator');
+    log.roll();
+    append(log, kit.batch(['y']));
+    log.close();
+    writeCleanShutdown(kit.fs, '/data', 1);
+    const pathOf = (suffix: string): string => fileIn(kit.directory, fileName(0, suffix));
+    kit.fs.replaceFile(pathOf(SUFFIX.log), kit.fs.readFile(pathOf(SUFFIX.log)).subarray(0, sizeInBytes));
+    if (how === 'deleted') kit.fs.remove(pathOf(SUFFIX.transactionIndex));
+    else kit.fs.replaceFile(pathOf(SUFFIX.transactionIndex), 'damage');
+    const reopened = kit.open();
+    expect(() => reopened.abortedTransactions(0, 0)).toThrow('shorter than its indexes');
+    reopened.close();
+    expect(repairAll(kit, new SeededRandom(1))).toContain('its result is unknown');
+    expect(committedOffsets(kit.open())).toEqual([2]);
+  },
+);

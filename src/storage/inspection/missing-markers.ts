@@ -9,7 +9,7 @@ import type { ProducerEntry } from '../producers/producer-entry.ts';
 import { decodeProducerSnapshot } from '../producers/producer-snapshot.ts';
 import { fileName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
 import { TransactionIndex, type AbortedEntry } from '../segments/transaction-index.ts';
-import { survivingBatches } from './surviving-batches.ts';
+import { survivingBatches } from '../segments/surviving-batches.ts';
 import { segmentsOf } from './verify-partition.ts';
 
 export interface MissingMarker {

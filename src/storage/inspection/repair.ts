@@ -17,7 +17,7 @@ import { defaultLogConfig, defaultTiering } from '../segments/log-config.ts';
 import { PartitionLog } from '../partition-log.ts';
 import { lossOf, type Finding } from './finding.ts';
 import { missingMarkers, type MissingMarker } from './missing-markers.ts';
-import { survivingBatches } from './surviving-batches.ts';
+import { survivingBatches } from '../segments/surviving-batches.ts';
 import { offsetsIn } from './verify-directory.ts';
 import { segmentsOf } from './verify-partition.ts';
 

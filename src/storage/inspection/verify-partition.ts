@@ -102,6 +102,10 @@ class ProducerCheck {
   #gaplessOffset: number;
   #nextOffset: number;
   #aborted: CompletedTransaction[] = [];
+  /** The offset of each producer's last marker. */
+  readonly #lastMarkers = new Map<number, number>();
+  /** For the offset of each marker in the current segment, that of its producer's previous one. */
+  readonly #previousMarkers = new Map<number, number>();
 
   constructor(fs: FileSystem, directory: string, names: readonly string[], startOffset: number, report: Report) {
     this.#fs = fs;
@@ -119,6 +123,9 @@ class ProducerCheck {
     const completed = this.#states.update(batch);
     this.#states.forgetCompletedBefore(batch.nextOffset);
     if (completed?.isAborted === true) this.#aborted.push(completed);
+    if (!batch.isControl) return;
+    this.#previousMarkers.set(batch.baseOffset, this.#lastMarkers.get(batch.producerId) ?? -1);
+    this.#lastMarkers.set(batch.producerId, batch.baseOffset);
   }
 
   /** Called when all batches below `offset` are processed: compares the snapshots up to this offset. */
@@ -156,6 +163,7 @@ class ProducerCheck {
     const isThere = this.#fs.info(path) !== undefined;
     const index = isThere ? TransactionIndex.from(this.#fs.readFile(path), baseOffset) : new TransactionIndex();
     const problem = index === undefined ? 'the index entries are invalid' : this.#difference(index, expected);
+    this.#previousMarkers.clear();
     if (problem !== undefined) this.#report({ path, problem, remedy: 'rebuild' });
   }
 
@@ -166,8 +174,10 @@ class ProducerCheck {
     if (missing !== undefined) return `does not list the transaction that was aborted at offset ${missing.lastOffset}`;
     const known = firstOffsetsOf(expected);
     // Retention or compaction may have removed the first batches of a transaction that starts before a gap.
-    const wrong = entries.find(
-      (each) => each.firstOffset >= this.#gaplessOffset && known.get(keyOf(each)) !== each.firstOffset,
+    const wrong = entries.find((each) =>
+      each.firstOffset >= this.#gaplessOffset
+        ? known.get(keyOf(each)) !== each.firstOffset
+        : each.firstOffset <= (this.#previousMarkers.get(each.lastOffset) ?? -1),
     );
     return wrong && `lists a transaction that was not aborted at offset ${wrong.lastOffset}`;
   }

@@ -6,7 +6,7 @@ import { hasLostEnd, missingOffsets } from '../segments/lost-end.ts';
 import { OffsetIndex } from '../segments/offset-index.ts';
 import { TimeIndex } from '../segments/time-index.ts';
 import type { Report } from './finding.ts';
-import { survivingBatches } from './surviving-batches.ts';
+import { survivingBatches } from '../segments/surviving-batches.ts';
 
 export interface SegmentToVerify {
   readonly fs: FileSystem;

@@ -130,17 +130,16 @@ export class SegmentIndexes {
       const bytes = this.#read(SUFFIX.transactionIndex) ?? NO_BYTES;
       const index = TransactionIndex.from(bytes, segment.baseOffset);
       const checksum = this.#read(SUFFIX.transactionChecksum);
-      const isComparedWithLog = (): boolean => checksum === undefined || this.#isChecksumOutdated();
       const isAsWritten =
         index !== undefined &&
-        (checksum?.equals(index.checksum()) === true ||
-          (isComparedWithLog() && matchesLog(index, (offset) => segment.headerAt(offset))));
+        (checksum?.equals(index.checksum()) ?? matchesLog(index, (offset) => segment.headerAt(offset)));
       if (!isAsWritten) {
-        this.#context.logger.warn('an index of aborted transactions is damaged', {
-          path: segment.path(SUFFIX.transactionIndex),
-          position: 0,
-          checksum: checksum === undefined ? 'none' : segment.path(SUFFIX.transactionChecksum),
-        });
+        if (checksum === undefined || !this.#isChecksumOutdated())
+          this.#context.logger.warn('an index of aborted transactions is damaged', {
+            path: segment.path(SUFFIX.transactionIndex),
+            position: 0,
+            checksum: checksum === undefined ? 'none' : segment.path(SUFFIX.transactionChecksum),
+          });
         throw new CorruptSegmentError(
           segment.path(SUFFIX.transactionIndex),
           0,
@@ -153,7 +152,7 @@ export class SegmentIndexes {
     return this.#transactions;
   }
 
-  /** Whether Apache Kafka has written the index of aborted transactions after the checksum, which it does not update. */
+  /** Whether Apache Kafka may have written the index of aborted transactions after the checksum, which it does not update. */
   #isChecksumOutdated(): boolean {
     const modifiedMs = (suffix: string): number =>
       this.#context.fs.info(this.#segment.path(suffix))?.modifiedMs ?? -Infinity;

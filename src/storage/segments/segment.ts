@@ -385,7 +385,10 @@ export class Segment implements Releasable {
    * The file is truncated before the first invalid or rejected batch, or before trailing zeros, and the indexes are rebuilt.
    * Returns the position and reason of a truncation that removed batches.
    */
-  recover(accept: (batch: RecordBatch) => string | undefined): { truncatedAt: number | undefined; reason: string } {
+  recover(
+    accept: (batch: RecordBatch) => string | undefined,
+    beforeRemoval: () => void,
+  ): { truncatedAt: number | undefined; reason: string } {
     this.#largestTimestamp = undefined;
     this.#indexEntries.restart();
     this.indexes.restartTransactions();
@@ -404,6 +407,7 @@ export class Segment implements Releasable {
     reason ??= scan.problem?.message;
     // Fewer zero bytes than a batch header may be the start of a batch.
     if (this.#fileSize - end >= RecordBatch.HEADER_BYTES && this.#log.endsInZeros(end)) reason = undefined;
+    if (reason !== undefined) beforeRemoval();
     this.#truncateFile(end);
     return { truncatedAt: reason === undefined ? undefined : end, reason: reason ?? '' };
   }

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { FileError } from '../../../src/base/index.ts';
 import {
+  AlterPartitionReassignments,
   AlterReplicaLogDirs,
   IncrementalAlterConfigs,
   Produce,
@@ -65,6 +66,13 @@ class Stage {
     for (const id of this.partition?.replicas ?? [1]) expect(await this.valuesOn(id)).toEqual(this.sent);
   }
 
+  async reassign(replicas: number[]): Promise<void> {
+    const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, replicas }] }];
+    await this.client.send(3, AlterPartitionReassignments, { ...TIMEOUT, topics });
+    await this.cluster.time.sleep(10_000);
+    expect(this.partition?.replicas).toEqual(replicas);
+  }
+
   async configure(
     kind: keyof typeof CONFIG_OF,
     resourceName: string,
@@ -99,31 +107,36 @@ test('a replica with a gap serves no consumer before it has copied the lost reco
     await stage.expectAllRecords();
   }));
 
-test('a follower that cannot truncate its damaged log goes offline, and its broker follows other partitions', () =>
-  staged(async (stage, first, second) => {
-    const { cluster, client } = stage;
-    const replicas = [1, 2];
-    await client.createTopic([replicas, replicas], { 'unclean.leader.election.enable': 'true' });
-    await stage.produce();
-    await cluster.down(second);
-    await client.produce(0, 'only on the first broker');
-    await cluster.down(first);
-    await stage.start(second);
-    await stage.produce();
-    await cluster.down(second);
-    await stage.configure('topic', TOPIC, 'unclean.leader.election.enable', 'false', 3);
-    await stage.start(first);
-    const file = first.fs.open('/a/orders-0/00000000000000000000.log');
-    file.write([Buffer.from([0x7f])], FIELD.batchLength);
-    file.close();
-    await stage.start(second);
-    await cluster.time.sleep(10_000);
-    expect(stage.partition).toMatchObject({ leader: 2, isr: [2] });
-    expect(cluster.image.topics.partition(TOPIC, 1)?.isr).toEqual([2, 1]);
-    await cluster.down(first);
-    await stage.start(first);
-    await stage.expectAllRecords();
-  }));
+test.each(['a restart', 'a move away and back'])(
+  'a follower that cannot truncate its damaged log is offline alone, until %s',
+  (remedy) =>
+    staged(async (stage, first, second) => {
+      const { cluster, client } = stage;
+      const replicas = [1, 2];
+      await client.createTopic([replicas, replicas], { 'unclean.leader.election.enable': 'true' });
+      await stage.produce();
+      await cluster.down(second);
+      await client.produce(0, 'only on the first broker');
+      await cluster.down(first);
+      await stage.start(second);
+      await stage.produce();
+      await cluster.down(second);
+      await stage.configure('topic', TOPIC, 'unclean.leader.election.enable', 'false', 3);
+      await stage.start(first);
+      const file = first.fs.open('/a/orders-0/00000000000000000000.log');
+      file.write([Buffer.from([0x7f])], FIELD.batchLength);
+      file.close();
+      await stage.start(second);
+      await cluster.time.sleep(10_000);
+      expect(stage.partition).toMatchObject({ leader: 2, isr: [2] });
+      expect(cluster.image.topics.partition(TOPIC, 1)?.isr).toEqual([2, 1]);
+      if (remedy === 'a restart') {
+        await cluster.down(first);
+        await stage.start(first);
+      } else for (const target of [[2, 3], replicas]) await stage.reassign(target);
+      await stage.expectAllRecords();
+    }),
+);
 
 describe('the last leader of a partition does not lead, and gets all records back,', () => {
   const cases = [

@@ -1,8 +1,8 @@
 import type { File } from '../../base/index.ts';
 import { readInt64 } from '../../wire/index.ts';
 import { RecordBatch } from '../../wire/records/index.ts';
-import { SegmentScan } from '../segments/segment-scan.ts';
-import { isZeroFrom } from '../segments/zeros.ts';
+import { SegmentScan } from './segment-scan.ts';
+import { isZeroFrom } from './zeros.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
 const LENGTH_AT = 8;
