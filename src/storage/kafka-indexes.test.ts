@@ -88,15 +88,22 @@ test('an index of aborted transactions is valid after Apache Kafka has added ent
     log.close();
   };
   abort(0);
+  abort(1);
   const { modifiedMs } = kit.fs.info(checksum)!;
   const ofFirst = kit.fs.readFile(checksum);
   kit.clock.advance(60_000);
-  abort(1);
+  abort(2);
   // Apache Kafka does not update the file with the checksum.
   kit.fs.replaceFile(checksum, ofFirst);
   kit.fs.setModified(checksum, modifiedMs);
   const logger = new RecordingLogger();
   const log = kit.open({}, { logger });
-  expect(log.abortedTransactions(0, log.logEndOffset)).toMatchObject([{ firstOffset: 0 }, { firstOffset: 2 }]);
+  expect(log.abortedTransactions(0, log.logEndOffset)).toMatchObject([
+    { firstOffset: 0 },
+    { firstOffset: 2 },
+    { firstOffset: 4 },
+  ]);
+  // A rebuild would rely on producer snapshots, and Apache Kafka replaces deleted ones by empty ones.
+  expect(kit.fs.readFile(checksum)).toEqual(ofFirst);
   expect(logger.lines.filter(({ level }) => level !== 'debug')).toEqual([]);
 });

@@ -130,10 +130,7 @@ export class SegmentIndexes {
       const bytes = this.#read(SUFFIX.transactionIndex) ?? NO_BYTES;
       const index = TransactionIndex.from(bytes, segment.baseOffset);
       const checksum = this.#read(SUFFIX.transactionChecksum);
-      const isAsWritten =
-        index !== undefined &&
-        (checksum?.equals(index.checksum()) ?? matchesLog(index, (offset) => segment.headerAt(offset)));
-      if (!isAsWritten) {
+      if (index === undefined || !this.#isAsWritten(index, checksum)) {
         if (checksum === undefined || !this.#isChecksumOutdated())
           this.#context.logger.warn('an index of aborted transactions is damaged', {
             path: segment.path(SUFFIX.transactionIndex),
@@ -150,6 +147,12 @@ export class SegmentIndexes {
       segment.touch();
     }
     return this.#transactions;
+  }
+
+  #isAsWritten(index: TransactionIndex, checksum: Buffer | undefined): boolean {
+    if (checksum?.equals(index.checksum()) === true) return true;
+    const isOfKafka = checksum === undefined || (this.#isChecksumOutdated() && index.startsWithChecksum(checksum));
+    return isOfKafka && matchesLog(index, (offset) => this.#segment.headerAt(offset));
   }
 
   /** Whether Apache Kafka may have written the index of aborted transactions after the checksum, which it does not update. */

@@ -90,6 +90,20 @@ export class TransactionIndex {
     return checksum;
   }
 
+  /** Whether `checksum` is that of the first entries, as after Apache Kafka has appended further ones. */
+  startsWithChecksum(checksum: Buffer): boolean {
+    if (checksum.length !== 4) return false;
+    const entry = Buffer.alloc(ENTRY_BYTES);
+    for (let at = 0, crc = 0; at < this.count * ENTRY_BYTES; at += ENTRY_BYTES) {
+      if (crc === checksum.readUInt32BE()) return true;
+      this.#entries.bytes.copy(entry, 0, at, at + ENTRY_BYTES);
+      // A CRC continues over further bytes if it is XORed into the first four of them.
+      entry.writeInt32LE(entry.readInt32LE() ^ crc);
+      crc = crc32c(entry);
+    }
+    return false;
+  }
+
   toBytes(): Buffer {
     return this.#entries.toBytes();
   }
