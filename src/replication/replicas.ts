@@ -391,7 +391,7 @@ export class Replicas {
     return { topic: traffic, broker: this.traffic };
   }
 
-  *#deleteTopic({ name }: Topic): Generator<void | Promise<void>, void, undefined> {
+  *#deleteTopic({ name, id: topicId }: Topic): Generator<void | Promise<void>, void, undefined> {
     const replicas = [...this.#replicasOf(name)];
     // Includes the logs of partitions without a leader, for which this broker has no replica in `#partitions`.
     const logs = [...(this.#partitions.get(name)?.keys() ?? [])].flatMap((id) => this.#directories.log(name, id) ?? []);
@@ -405,6 +405,8 @@ export class Replicas {
       if (this.#logs.isClosed) return;
     }
     yield* this.#logs.delete(logs);
+    for (const directory of this.#directories.online)
+      if (!this.#logs.isClosed) yield* directory.deleteUnopened(topicId);
   }
 
   /** The log is not emptied and copied again, because its replica may be in the ISR, and be elected meanwhile. */

@@ -10,7 +10,7 @@ import { startBroker, type TestBroker } from '../../src/testing/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { ListOffsets } from '../../src/wire/messages/index.ts';
 import { batchesOf, FIELD } from '../../src/wire/records/index.ts';
-import { client, fetchFrom } from '../kit/broker.ts';
+import { client, deleteTopic, fetchFrom } from '../kit/broker.ts';
 import { COMMAND } from '../kit/command.ts';
 import { Clients, disconnectAll } from '../kit/kafkajs-clients.ts';
 import { until } from '../kit/until.ts';
@@ -288,6 +288,16 @@ describe('a synced batch of the only replica that is damaged at a crash', () => 
     await broker.stop();
     expect(ottlaLog('repair').status).toBe(0);
     expect(await readFrom(0)).toEqual({ offsets: [0, 1, 3, 4, 5, 6, 7, 8], errorCode: ErrorCode.NONE });
+  });
+
+  test('is deleted with its topic', async () => {
+    await crashWithDamage(2, 100);
+    await readFrom(0);
+    await deleteTopic(await client(broker), 'orders');
+    await until(() => !readdirSync(dataDir()).some((name) => name.startsWith('orders-0')));
+    await broker.stop();
+    expect(readdirSync(dataDir())).toContain('.kafka_cleanshutdown');
+    expect(ottlaLog('verify').status).toBe(0);
   });
 
   test('is truncated if it is the last one', async () => {

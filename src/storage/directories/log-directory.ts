@@ -385,6 +385,13 @@ export class LogDirectory {
     yield this.#deleted.syncLater().then(() => this.checkpointLater());
   }
 
+  /** Like `deleteLogs`, for the logs of a topic that could not be opened. */
+  *deleteUnopened(topicId: string): Generator<void | Promise<void>, void, undefined> {
+    const partitions = this.unopened.deleteTopic(topicId);
+    for (const each of partitions) this.#checkpoints.forget(each);
+    if (partitions.length > 0) yield* this.deleteLogs([]);
+  }
+
   #delete(log: PartitionLog): boolean {
     const name = partitionDirectoryName(log.topic, log.partition);
     const isFuture = this.#futures.get(name) === log;

@@ -103,6 +103,17 @@ export class UnopenedPartitions {
     onDeleted(future === undefined ? [] : [name]);
   }
 
+  /** Deletes the folders of a topic, and returns their partitions. The caller makes that durable. */
+  deleteTopic(topicId: string): string[] {
+    const { path, deleted } = this.#options;
+    const ofTopic = [...this.#partitions].filter(([, found]) => found.topicId === topicId);
+    for (const [name, found] of ofTopic) {
+      this.#partitions.delete(name);
+      deleted.add(join(path, name), found, 0);
+    }
+    return ofTopic.map(([name]) => name);
+  }
+
   /** Renames the folders for which `isStray` returns true, so that they no longer belong to the partition. */
   setStraysAside(isStray: (found: FoundPartition) => boolean): void {
     const { path, deleted, onDeleted } = this.#options;
