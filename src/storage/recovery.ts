@@ -59,8 +59,11 @@ export function recover(
       kindOfGap((segments[index - 1] as Segment).baseOffset, segment.baseOffset, { gapsEndOffset }) !== 'expected';
     if (isIncomplete && onGap !== undefined) onGap(nextOffset);
     else if (isIncomplete) {
-      const path = (segments[index - 1] as Segment).path(SUFFIX.log);
+      const previous = segments[index - 1] as Segment;
+      const path = previous.path(SUFFIX.log);
       const reason = `the next segment begins at ${segment.baseOffset}`;
+      if (isOnlyReplica === true && nextOffset < recoveryPoint && segment.size > 0)
+        throw previous.corrupt(previous.size, reason);
       logger.warn('truncated a log at the end of an incomplete segment', { path, reason, offset: nextOffset });
       removeFrom(index);
       break;
@@ -84,7 +87,7 @@ export function recover(
 }
 
 /**
- * A crash tears no synced batch. Kafka truncates at such damage too, which deletes all later records.
+ * Checks that a crash explains the invalid bytes of a segment: it cannot damage synced batches. Kafka truncates without this check.
  * @throws CorruptSegmentError if valid batches follow damage below the recovery point
  */
 function assertTornEnd(segment: Segment, next: Segment | undefined, recoveryPoint: number): void {

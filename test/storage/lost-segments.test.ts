@@ -307,3 +307,20 @@ describe('a synced batch of the only replica that is damaged at a crash', () => 
     expect(messages()).toContain('a log has lost records');
   });
 });
+
+test.each(['missing', 'zeros'])(
+  'after a crash, the only replica keeps the segments after synced batches that are %s',
+  async (how) => {
+    await produceNine();
+    const { size } = statSync(pathOf(`${SECOND}.log`));
+    shortenSecond(1);
+    if (how === 'zeros') truncateSync(pathOf(`${SECOND}.log`), size);
+    rmSync(join(dataDir(), '.kafka_cleanshutdown'));
+    writeFileSync(join(dataDir(), 'recovery-point-offset-checkpoint'), '0\n1\norders 0 5\n');
+    for (let starts = 0; starts < 2; starts++)
+      expect(await readFrom(6)).toEqual({ offsets: [], errorCode: ErrorCode.KAFKA_STORAGE_ERROR });
+    await broker.stop();
+    expect(ottlaLog('repair').status).toBe(0);
+    expect(await readFrom(0)).toEqual({ offsets: [0, 1, 2, 3, 6, 7, 8], errorCode: ErrorCode.NONE });
+  },
+);
