@@ -1,6 +1,6 @@
 /** Operators of Apache Kafka delete index files to have them rebuilt. */
 import { expect, test } from '@jest/globals';
-import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
+import { MemoryFileSystem, RecordingLogger, systemClock } from '../../src/base/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { Fetch } from '../../src/wire/messages/index.ts';
 import { FIELD } from '../../src/wire/records/index.ts';
@@ -12,7 +12,8 @@ import { until } from '../kit/until.ts';
 
 const FOLDER = '/a/orders-0';
 const ABORTED = { errorCode: ErrorCode.NONE, firstOffsets: [0, 4, 8] };
-const start = (fs: MemoryFileSystem) => startBrokerIn({ fs, clock: systemClock }, { 'log.dirs': '/a' });
+const start = (fs: MemoryFileSystem, logger = new RecordingLogger()) =>
+  startBrokerIn({ fs, clock: systemClock, logger }, { 'log.dirs': '/a' });
 
 const pathOf = (baseOffset: number, suffix: string): string =>
   `${FOLDER}/${String(baseOffset).padStart(20, '0')}${suffix}`;
@@ -103,5 +104,10 @@ test('a damaged index is rebuilt also if it is newer than its checksum, as in a 
   // The first offset of the entry becomes that of a committed transaction.
   damage(fs, pathOf(3, '.txnindex'), 17, 2);
   fs.setModified(pathOf(3, '.txnindex.crc'), -1);
+  const logger = new RecordingLogger();
+  const { broker, port } = await start(fs, logger);
+  await fetchCommitted(port);
+  await broker.close();
+  expect(logger.lines.map(({ message }) => message).join()).toContain('an index of aborted transactions is damaged');
   expect(await abortedAfterStart(fs)).toEqual(ABORTED);
 });

@@ -131,12 +131,11 @@ export class SegmentIndexes {
       const index = TransactionIndex.from(bytes, segment.baseOffset);
       const checksum = this.#read(SUFFIX.transactionChecksum);
       if (index === undefined || !this.#isAsWritten(index, checksum)) {
-        if (checksum === undefined || !this.#isChecksumOutdated())
-          this.#context.logger.warn('an index of aborted transactions is damaged', {
-            path: segment.path(SUFFIX.transactionIndex),
-            position: 0,
-            checksum: checksum === undefined ? 'none' : segment.path(SUFFIX.transactionChecksum),
-          });
+        this.#context.logger.warn('an index of aborted transactions is damaged, or its checksum is outdated', {
+          path: segment.path(SUFFIX.transactionIndex),
+          position: 0,
+          checksum: checksum === undefined ? 'none' : segment.path(SUFFIX.transactionChecksum),
+        });
         throw new CorruptSegmentError(
           segment.path(SUFFIX.transactionIndex),
           0,
