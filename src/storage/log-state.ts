@@ -207,7 +207,8 @@ export class LogState {
     } catch (error) {
       if (!isError(error, 'CorruptSegmentError')) throw error;
     }
-    // Only a damaged log relies on producer snapshots here, because Kafka replaces deleted ones by empty ones.
+    // Skips damaged segments that the read does not need. An intact log searches all segments, because `needed` comes from
+    // producer snapshots, and Kafka replaces deleted snapshots by empty ones.
     return findAborted(all.slice(0, needed), from, to, rebuild);
   }
 

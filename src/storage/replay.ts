@@ -70,7 +70,7 @@ export function abortedIn(
     content.nextOffset = batch.nextOffset;
     content.maxTimestampMs = Math.max(content.maxTimestampMs, batch.maxTimestamp);
   });
-  // A repair would take an index without the lost abort markers as proof of their commit.
+  // A rebuilt index would lack the lost abort markers, and a repair would then commit their transactions.
   const endsEarly = content.nextOffset < (segments[index + 1]?.baseOffset ?? 0);
   if (endsEarly && hasLostEnd(fs, (suffix) => segment.path(suffix), content))
     throw segment.corrupt(size, 'the segment is shorter than its indexes');

@@ -34,7 +34,7 @@ function topicHash(topic: Topic, brokers: ReadonlyMap<number, Broker>): bigint {
 /** Numbers are little-endian. A string is in UTF-16, followed by its length. */
 function described(topic: Topic, brokers: ReadonlyMap<number, Broker>): Buffer {
   const id = Buffer.from(topic.id, 'base64url').swap64();
-  // A string of 16-bit units is several times faster to build than a buffer for each field.
+  // A string of 16-bit units is faster to build than a buffer for each field.
   let units = topic.name + int32(topic.name.length) + int32(topic.partitions.length);
   for (const { index, replicas } of topic.partitions) {
     units += int32(index);

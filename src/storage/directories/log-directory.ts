@@ -382,14 +382,14 @@ export class LogDirectory {
   /** Deletes the logs that are in this directory, one per step. The last step yields the syncs that make all deletions durable. */
   *deleteLogs(logs: Iterable<PartitionLog>): Generator<void | Promise<void>, void, undefined> {
     for (const log of logs) if (this.#delete(log)) yield;
-    yield this.#deleted.syncLater().then(() => this.checkpointLater());
+    yield this.#finishDeletionLater();
   }
 
   /** Like `deleteLogs`, for the logs of a topic that could not be opened. */
   *deleteUnopened(topicId: string): Generator<void | Promise<void>, void, undefined> {
     const partitions = this.unopened.deleteTopic(topicId);
     for (const each of partitions) this.#checkpoints.forget(each);
-    if (partitions.length > 0) yield* this.deleteLogs([]);
+    if (partitions.length > 0) yield this.#finishDeletionLater();
   }
 
   #delete(log: PartitionLog): boolean {
@@ -409,6 +409,10 @@ export class LogDirectory {
   #finishDeletion(): void {
     this.#deleted.sync();
     this.checkpoint();
+  }
+
+  #finishDeletionLater(): Promise<void> {
+    return this.#deleted.syncLater().then(() => this.checkpointLater());
   }
 
   #attempt(work: () => void): void {

@@ -36,7 +36,7 @@ export interface PartitionLogOptions {
   readonly firstDirtyOffset?: number | undefined;
   /** See `GapBounds`. Default: the base offset of the last segment. */
   readonly gaplessOffset?: number | undefined;
-  /** If no other broker has the records, recovery does not truncate valid batches behind damage below the recovery point. */
+  /** Whether the partition has one replica. Recovery then throws if valid batches follow damage below the recovery point. */
   readonly isOnlyReplica?: boolean | undefined;
   /** If set, recovery reports a gap between segments instead of truncating the log there. */
   readonly onGap?: ((offset: number) => void) | undefined;

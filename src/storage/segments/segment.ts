@@ -384,6 +384,7 @@ export class Segment implements Releasable {
    * Recovers the segment after an unclean shutdown. `accept` gets every valid batch, and returns a reason if it must be removed.
    * The file is truncated before the first invalid or rejected batch, or before trailing zeros, and the indexes are rebuilt.
    * Returns the position and reason of a truncation that removed batches.
+   * @param beforeRemoval called before such a truncation; it can throw to prevent it
    */
   recover(
     accept: (batch: RecordBatch) => string | undefined,
