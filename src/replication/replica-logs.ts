@@ -99,7 +99,7 @@ export class ReplicaLogs {
         partition: partition.index,
         topicId: topic.id,
         config,
-        isOnlyReplica: partition.replicas.length - partition.addingReplicas.length === 1,
+        mayBeOnlyCopy: this.#mayBeOnlyCopy(topic, partition, image),
         directoryId: directoryId === UNASSIGNED ? this.#takePreferred(topic.name, partition.index) : directoryId,
       });
       if (log?.isOffline === true) return ErrorCode.KAFKA_STORAGE_ERROR;
@@ -118,6 +118,13 @@ export class ReplicaLogs {
       if (partition.replicas.length > 1 && directoryId !== LOST) this.#reportOffline(topic, partition, image);
       return ErrorCode.KAFKA_STORAGE_ERROR;
     }
+  }
+
+  /** Whether this broker has the only replica, or a candidate of a partition without a leader. */
+  #mayBeOnlyCopy({ name }: Topic, partition: Partition, image: MetadataImage): boolean {
+    const { replicas, addingReplicas, leader } = partition;
+    if (replicas.length - addingReplicas.length === 1) return true;
+    return leader === NO_LEADER && this.withheld.mustWait(name, partition, image);
   }
 
   /** Without this report, the controller would elect a replica that accepts nothing. */

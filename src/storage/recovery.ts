@@ -28,7 +28,7 @@ export function recover(
     firstDirtyOffset = 0,
     logStartOffset = 0,
     onGap,
-    isOnlyReplica,
+    mayBeOnlyCopy,
     config,
     logger,
   }: PartitionLogOptions,
@@ -62,14 +62,14 @@ export function recover(
       const previous = segments[index - 1] as Segment;
       const path = previous.path(SUFFIX.log);
       const reason = `the next segment begins at ${segment.baseOffset}`;
-      if (isOnlyReplica === true && nextOffset < recoveryPoint && segment.size > 0)
+      if (mayBeOnlyCopy === true && nextOffset < recoveryPoint && segment.size > 0)
         throw previous.corrupt(previous.size, reason);
       logger.warn('truncated a log at the end of an incomplete segment', { path, reason, offset: nextOffset });
       removeFrom(index);
       break;
     }
     const recovered = recoverSegment(segment, Math.max(nextOffset, segment.baseOffset), epochs, producers, () => {
-      if (isOnlyReplica === true) assertTornEnd(segment, segments[index + 1], recoveryPoint);
+      if (mayBeOnlyCopy === true) assertTornEnd(segment, segments[index + 1], recoveryPoint);
     });
     nextOffset = recovered.nextOffset;
     const { truncatedAt, reason } = recovered;

@@ -47,13 +47,18 @@ function anySegment({ cluster, fs, folder }: Target): string {
 
 function flipAndRepair(target: Target): void {
   const { cluster, fs, disk } = target;
-  const { random, time } = cluster;
+  const { random } = cluster;
   const path = anySegment(target);
   const bytes = fs.readFile(path);
   // The last byte of the first or of the last batch, which the crc covers.
   const position = random.pick([bytes.readInt32BE(8) + 11, bytes.length - 1]);
   bytes.writeUInt8(bytes.readUInt8(position) ^ 0xff, position);
   fs.replaceFile(path, bytes);
+  repairDisk(cluster, fs, disk);
+}
+
+/** Does what `ottla log repair` does. */
+export function repairDisk({ random, time }: SimulatedCluster, fs: FileSystem, disk: string): void {
   const findings: Finding[] = [];
   for (const _ of verifyDirectory(fs, disk, (finding) => void findings.push(finding)));
   repair(findings, {

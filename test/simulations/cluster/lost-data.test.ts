@@ -11,7 +11,7 @@ import {
 import { buildBatch, FIELD } from '../../../src/wire/records/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
 import { DISKS, simulate, type Machine, type SimulatedCluster } from './cluster.ts';
-import { DAMAGES, inflict, isFoundAfterCrash, needsBackup } from './damage.ts';
+import { DAMAGES, inflict, isFoundAfterCrash, needsBackup, repairDisk } from './damage.ts';
 
 const CONFIG_OF = { topic: 2, broker: 4 } as const;
 const TIMEOUT = { timeoutMs: 1_000 };
@@ -137,6 +137,52 @@ test.each(['a restart', 'a move away and back'])(
       await stage.expectAllRecords();
     }),
 );
+
+describe('after a crash, a replica with a damaged synced batch', () => {
+  async function create(stage: Stage): Promise<void> {
+    await stage.client.createTopic([[1, 2]], { 'flush.messages': '1' });
+    await stage.produce();
+  }
+
+  async function crashWithDamage(stage: Stage, broker: Machine): Promise<void> {
+    // The next checkpoint of the recovery points.
+    await stage.cluster.time.sleep(60_000);
+    stage.cluster.kill(broker);
+    const file = broker.fs.open('/a/orders-0/00000000000000000000.log');
+    file.write([Buffer.from([0x7f])], FIELD.records);
+    file.close();
+    await stage.start(broker);
+  }
+
+  test.each([
+    ['keeps the later records, which only it has', 1],
+    ['gets the batch from a replica that has all records', 0],
+  ])('waits for a repair if it was the last one in sync, and %s', (_, lost) =>
+    staged(async (stage, first, second) => {
+      const { cluster } = stage;
+      await create(stage);
+      await cluster.down(second);
+      if (lost > 0) await stage.produce();
+      await crashWithDamage(stage, first);
+      await stage.start(second);
+      await cluster.down(first);
+      await stage.start(first);
+      expect(stage.partition?.leader).toBe(-1);
+      await cluster.down(first);
+      repairDisk(cluster, first.fs, '/a');
+      await stage.start(first);
+      await cluster.untilInSync();
+      expect(await stage.valuesOn(stage.partition?.leader ?? -1)).toEqual(stage.sent.slice(lost));
+    }),
+  );
+
+  test('needs no repair if another replica leads', () =>
+    staged(async (stage, first) => {
+      await create(stage);
+      await crashWithDamage(stage, first);
+      await stage.expectAllRecords();
+    }));
+});
 
 describe('the last leader of a partition does not lead, and gets all records back,', () => {
   const cases = [
