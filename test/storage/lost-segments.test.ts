@@ -324,3 +324,13 @@ test.each(['missing', 'zeros'])(
     expect(await readFrom(0)).toEqual({ offsets: [0, 1, 2, 3, 6, 7, 8], errorCode: ErrorCode.NONE });
   },
 );
+
+test.each(['index', 'timeindex'])('`log repair` opens a log that ends in zeros and has lost its %s', async (suffix) => {
+  await produceNine();
+  const last = pathOf('00000000000000000006');
+  truncateSync(`${last}.log`, 4096);
+  rmSync(`${last}.${suffix}`);
+  expect(ottlaLog('verify').status).toBe(3);
+  expect(ottlaLog('repair').status).toBe(0);
+  expect((await readFrom(0)).offsets).toHaveLength(9);
+});

@@ -48,14 +48,15 @@ export function* verifyPartition(
     if (baseOffset < endOffset)
       report({ path, problem: `starts before offset ${endOffset}, where the previous segment ends`, remedy: 'none' });
     producers.reach(baseOffset);
-    const segment = { fs, directory, baseOffset, endOffset: bases[index + 1] ?? Infinity };
+    const nextOffset = bases[index + 1] ?? Infinity;
+    const segment = { fs, directory, baseOffset, endOffset: nextOffset, awaitsRecovery: nextOffset > recoveryPoint };
     const from = yield* verifySegment(segment, report, (batch) => {
       producers.pass(batch);
       epochs.pass(batch);
       endOffset = Math.max(endOffset, batch.nextOffset);
     });
     if (from !== undefined) gaps.push({ path, baseOffset, from, to: segment.endOffset });
-    if (segment.endOffset <= recoveryPoint) producers.finishSegment(baseOffset);
+    if (!segment.awaitsRecovery) producers.finishSegment(baseOffset);
   }
   producers.reach(Infinity);
   return { startOffset, endOffset, gaps };

@@ -14,6 +14,8 @@ export interface SegmentToVerify {
   readonly baseOffset: number;
   /** Base offset of the next segment; Infinity for the last one, whose indexes may not be written yet. */
   readonly endOffset: number;
+  /** Whether the next start recovers the segment. */
+  readonly awaitsRecovery: boolean;
 }
 
 /**
@@ -22,7 +24,7 @@ export interface SegmentToVerify {
  * has reported the cause.
  */
 export function* verifySegment(
-  { fs, directory, baseOffset, endOffset }: SegmentToVerify,
+  { fs, directory, baseOffset, endOffset, awaitsRecovery }: SegmentToVerify,
   report: Report,
   visit: (batch: RecordBatch) => void,
 ): Generator<number, number | undefined, undefined> {
@@ -42,7 +44,13 @@ export function* verifySegment(
     const content = { baseOffset, nextOffset: baseOffset, maxTimestampMs: -1 };
     let endsDamaged = false;
     for (const stretch of survivingBatches(file, baseOffset, endOffset)) {
-      if (stretch.kind === 'zeros') continue;
+      if (stretch.kind === 'zeros') {
+        // Without recovery, a broker takes the zeros for damage when it rebuilds an index.
+        for (const each of awaitsRecovery ? [] : [indexPath, timesPath])
+          if (fs.info(each) === undefined)
+            report({ path: each, problem: 'is missing, and its segment ends in zeros', remedy: 'rebuild' });
+        continue;
+      }
       endsDamaged = stretch.kind === 'damage';
       if (stretch.kind === 'damage') {
         const { position, problem } = stretch;
