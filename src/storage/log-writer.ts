@@ -224,6 +224,12 @@ export class LogWriter {
   }
 
   #wrote({ bytes, records, endOffset }: Portion): void {
+    try {
+      // After a crash, only this index tells a repair that a damaged batch was an abort marker.
+      this.#active.indexes.writeTransactions();
+    } catch (error) {
+      return this.#fail(error);
+    }
     this.#fileEndOffset = endOffset;
     this.#fileEnd += bytes;
     this.#reached(endOffset);

@@ -10,15 +10,13 @@ import { repair, verifyDirectory, type Finding } from './index.ts';
 const PER_SEGMENT = 12;
 const STEPS = 60;
 
-/** A closed log with interleaved transactions of three producers, all of which have ended. */
-function transactions(random: SeededRandom): LogFixture {
-  const kit = new LogFixture();
-  const log = kit.open();
-  const producers = [0, 1, 2].map((producerId) => ({ producerId, baseSequence: 0, isOpen: false }));
+/** Appends interleaved transactions of three producers, and ends all of them. */
+function interleave(kit: LogFixture, log: PartitionLog, random: SeededRandom, rolls: boolean): void {
+  const producers = [0, 1, 2].map((id) => ({ producerId: log.logEndOffset + id, baseSequence: 0, isOpen: false }));
   const end = (producerId: number): unknown =>
     append(log, kit.marker(producerId, 0, random.chance(50) ? 'COMMIT' : 'ABORT'), 0, 'coordinator');
   for (let step = 0; step < STEPS; step++) {
-    if (step % PER_SEGMENT === 0) log.roll();
+    if (rolls && step % PER_SEGMENT === 0) log.roll();
     const producer = producers[random.below(3)]!;
     const { producerId } = producer;
     producer.isOpen = !producer.isOpen || random.chance(50);
@@ -27,6 +25,12 @@ function transactions(random: SeededRandom): LogFixture {
     else end(producerId);
   }
   for (const { producerId, isOpen } of producers) if (isOpen) end(producerId);
+}
+
+function transactions(random: SeededRandom): LogFixture {
+  const kit = new LogFixture();
+  const log = kit.open();
+  interleave(kit, log, random, true);
   log.close();
   writeCleanShutdown(kit.fs, '/data', 1);
   return kit;
@@ -77,6 +81,33 @@ test('a repair of damaged batches keeps the result of each transaction', () => {
     expect([seed, committedOffsets(kit.open())]).toEqual([seed, [...committed]]);
   }
 });
+
+test.each(['a new segment', 'a reopened segment'])(
+  'after a crash, a repair restores the abort markers of %s',
+  (kind) => {
+    for (let seed = 1; seed <= 30; seed++) {
+      const written = (): [LogFixture, PartitionLog] => {
+        const random = new SeededRandom(seed);
+        const kit = kind === 'a new segment' ? new LogFixture() : transactions(random);
+        const log = kit.open();
+        interleave(kit, log, random, false);
+        append(log, kit.batch(['last']));
+        kit.endTurn();
+        return [kit, log];
+      };
+      const [kit, log] = written();
+      const markers = log.abortedTransactions(0, log.logEndOffset).map(({ lastOffset }) => lastOffset);
+      const path = fileIn(kit.directory, fileName(log.segmentSizes.at(-1)![0], SUFFIX.log));
+      kit.kill(log);
+      kit.fs.remove('/data/.kafka_cleanshutdown');
+      const bytes = Buffer.from(kit.fs.readFile(path));
+      for (const batch of [...batchesOf(bytes)]) if (markers.includes(batch.baseOffset)) batch.bytes.fill(0xff);
+      kit.fs.replaceFile(path, bytes);
+      repairAll(kit, new SeededRandom(seed));
+      expect([seed, committedOffsets(kit.open())]).toEqual([seed, committedOffsets(written()[1])]);
+    }
+  },
+);
 
 test('a deleted segment makes no aborted record visible, and a repair names the transactions that it aborts', () => {
   for (let seed = 1; seed <= 20; seed++) {

@@ -70,12 +70,12 @@ export function missingMarkers(fs: FileSystem, directory: string, losses: LogLos
   let [from, partitionLeaderEpoch] = [startOffset, -1];
   for (const [index, baseOffset] of bases.entries()) {
     const path = pathOf(baseOffset, SUFFIX.log);
-    const aborted = abortedIn(fs, (suffix) => pathOf(baseOffset, suffix), baseOffset);
-    search.aborted = aborted ?? new Map();
+    const { aborted, indexedOffset } = abortedIn(fs, (suffix) => pathOf(baseOffset, suffix), baseOffset);
+    search.aborted = aborted;
     const reach = (to: number, isOwn: boolean): void => {
-      const isIndexed = isOwn && aborted !== undefined;
       const passUpTo = (end: number): void => {
         from = Math.max(from, Math.min(losses.offset, end));
+        const isIndexed = isOwn && end <= indexedOffset;
         if (from < end) search.passHole({ path, from, to: end, partitionLeaderEpoch, isIndexed });
         from = Math.max(from, end);
       };
@@ -107,20 +107,27 @@ export function missingMarkers(fs: FileSystem, directory: string, losses: LogLos
   return { markers: search.markers(), uncertain: [...search.uncertain] };
 }
 
-/** The aborted transactions of a segment by the offsets of their markers; undefined if its indexes are damaged or missing. */
+/** The aborted transactions of a segment by the offsets of their markers, and the offset below which its index lists all of them. */
 function abortedIn(
   fs: FileSystem,
   path: (suffix: string) => string,
   baseOffset: number,
-): Map<number, AbortedEntry> | undefined {
-  if (fs.info(path(SUFFIX.timeIndex)) === undefined) return undefined;
+): { readonly aborted: ReadonlyMap<number, AbortedEntry>; readonly indexedOffset: number } {
   const index = TransactionIndex.from(
     readFileIfThere(fs, path(SUFFIX.transactionIndex)) ?? Buffer.alloc(0),
     baseOffset,
   );
   const checksum = readFileIfThere(fs, path(SUFFIX.transactionChecksum));
-  if (index === undefined || checksum?.equals(index.checksum()) === false) return undefined;
-  return new Map(Array.from({ length: index.count }, (_, i) => [index.at(i).lastOffset, index.at(i)]));
+  // The checksum and the time index are written when the segment is closed.
+  const isChanged = index !== undefined && checksum?.equals(index.checksum()) === false;
+  if (index === undefined || (isChanged && !index.startsWithChecksum(checksum)))
+    return { aborted: new Map(), indexedOffset: -1 };
+  const entries = Array.from({ length: index.count }, (_, i) => index.at(i));
+  const isClosed = !isChanged && fs.info(path(SUFFIX.timeIndex)) !== undefined;
+  return {
+    aborted: new Map(entries.map((each) => [each.lastOffset, each])),
+    indexedOffset: isClosed ? Infinity : (entries.at(-1)?.lastOffset ?? -1) + 1,
+  };
 }
 
 /** An offset at which a producer's transaction was open. */
@@ -158,6 +165,7 @@ class MarkerSearch {
       if (lastOffset < hole.from || lastOffset >= hole.to) continue;
       this.#endBefore(producerId, firstOffset);
       this.#endBefore(producerId, lastOffset + 1, true);
+      this.uncertain.delete(producerId);
     }
   }
 

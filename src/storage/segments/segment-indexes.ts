@@ -46,6 +46,7 @@ export class SegmentIndexes {
   #isSynced = true;
   /** Whether the files may contain entries of batches that were truncated since the last sync. */
   #wasTruncated = false;
+  #isChecksumDue = false;
   #creation: Promise<void> | undefined;
 
   constructor(segment: IndexedSegment, context: FilesContext) {
@@ -208,8 +209,13 @@ export class SegmentIndexes {
    */
   get isDurable(): boolean {
     const isWritten = [this.#offsets, this.#times, this.#transactions].every((index) => index?.isWritten !== false);
-    if (this.#isSynced && isWritten) return true;
-    return this.#offsets?.count === 0 && !this.#wasTruncated && !this.mayHaveTransactions;
+    if (this.#isSynced && isWritten && !this.#isChecksumDue) return true;
+    return this.#offsets?.count === 0 && !this.#wasTruncated && !this.usesTransactionFile;
+  }
+
+  /** Also true for an emptied index of aborted transactions, whose former entries could return after a power failure. */
+  get usesTransactionFile(): boolean {
+    return this.mayHaveTransactions || (this.#hasTransactionFile ??= this.#hasTransactionFiles());
   }
 
   /**
@@ -234,15 +240,23 @@ export class SegmentIndexes {
   write(): void {
     if (this.#offsets?.isWritten === false) this.#write(SUFFIX.offsetIndex, this.#offsets);
     if (this.#times?.isWritten === false) this.#write(SUFFIX.timeIndex, this.#times);
+    this.writeTransactions();
     const transactions = this.#transactions;
-    if (transactions?.isWritten === false && (transactions.count > 0 || this.#hasTransactionFiles())) {
-      // The directory entry must be synced, because a missing index of aborted transactions may not be detected. The other
-      // indexes are rebuilt.
-      if (!this.#exists(SUFFIX.transactionIndex)) this.#context.entries.changed();
-      this.#write(SUFFIX.transactionIndex, transactions);
-      this.#write(SUFFIX.transactionChecksum, { writeTo: (file) => file.write([transactions.checksum()], 0) });
-      this.#hasTransactionFile = true;
-    }
+    if (!this.#isChecksumDue || transactions === undefined) return;
+    if (!this.#exists(SUFFIX.transactionChecksum)) this.#context.entries.changed();
+    this.#write(SUFFIX.transactionChecksum, { writeTo: (file) => file.write([transactions.checksum()], 0) });
+    this.#isChecksumDue = false;
+  }
+
+  /** Writes new aborted transactions. Leaves their checksum to `write`, because it covers all entries. */
+  writeTransactions(): void {
+    const transactions = this.#transactions;
+    if (transactions?.isWritten !== false || !this.usesTransactionFile) return;
+    // The directory entry must be synced, because a missing index of aborted transactions may not be detected. The other
+    // indexes are rebuilt.
+    if (!this.#exists(SUFFIX.transactionIndex)) this.#context.entries.changed();
+    this.#write(SUFFIX.transactionIndex, transactions);
+    this.#hasTransactionFile = this.#isChecksumDue = true;
   }
 
   sync(): void {

@@ -90,7 +90,7 @@ export class TransactionIndex {
     return checksum;
   }
 
-  /** Whether `checksum` is that of the first entries, as after Apache Kafka has appended further ones. */
+  /** Whether `checksum` is that of the first entries, as after a crash, or after Apache Kafka has appended further ones. */
   startsWithChecksum(checksum: Buffer): boolean {
     if (checksum.length !== 4) return false;
     const entry = Buffer.alloc(ENTRY_BYTES);
