@@ -174,8 +174,11 @@ async function readFrom(log: PartitionLog, from: number, maxBytes: number): Prom
   return { bytes: bytes.length, next: plan.endOffset };
 }
 
-/** Reused for all reads, like the broker's buffers. */
-const memory = Buffer.allocUnsafeSlow(4 * FETCH_BYTES);
+/**
+ * Reused for all reads, like the broker's buffers. Large buffers start 16 bytes into a page, and some AMD processors copy whole pages
+ * to such an address five times slower, which would flatter the log beside `plainRate`.
+ */
+const memory = Buffer.allocUnsafeSlow(4 * FETCH_BYTES).subarray(2048);
 const target = (bytes: number): Buffer => memory.subarray(0, bytes);
 
 /** Reads the whole log with one read per turn of the event loop. Returns MB/s. */
