@@ -106,7 +106,10 @@ export class LogState {
       active: this.segments.active,
       scheduler: options.writeScheduler ?? new WriteScheduler(clock, fs),
       config: () => this.config,
-      onWritten: (end) => this.readableListeners.forEach((listener) => listener(end)),
+      onWritten: (end) => {
+        this.#prepareFirstRoll();
+        this.readableListeners.forEach((listener) => listener(end));
+      },
       flusher: () => this.flusher,
     });
     this.flusher = new LogFlusher({
@@ -144,6 +147,13 @@ export class LogState {
       aborted: (from, to) => this.aborted(from, to),
       discard: (segments) => this.deleteSegments(segments),
     });
+  }
+
+  /** Syncs the folder when the first segment is half full. The roll would wait for that, perhaps behind the sync of a large file. */
+  #prepareFirstRoll(): void {
+    const { entries, steps } = this.context;
+    const isDue = !entries.wasSynced && this.segments.active.end > this.config.segmentBytes / 2;
+    if (isDue && this.segments.all.length === 1 && steps.settled === undefined) void steps.add(entries.syncing());
   }
 
   /** Whether the log is closed or offline, so that its files are no longer used. */

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import type { FileSystem } from '../../base/index.ts';
+import type { DiskSteps, FileSystem } from '../../base/index.ts';
 import { fileIn } from './file-names.ts';
 import type { PartitionLogOptions } from './log-types.ts';
 import { ParentFolder } from './parent-folder.ts';
@@ -64,6 +64,10 @@ export class FolderEntries {
   changed(): void {
     this.#isSynced = false;
     this.#changes++;
+  }
+
+  *syncing(): DiskSteps {
+    yield this;
   }
 
   /** @throws FileError */
