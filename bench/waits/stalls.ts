@@ -47,6 +47,12 @@ async function takeLongest(pid: number, file: string): Promise<Longest> {
   return JSON.parse(readFileSync(file, 'utf8')) as Longest;
 }
 
+function startProbe(file: string, ...args: readonly string[]): { take(): Promise<Longest>; stop(): void } {
+  const probe = spawn(process.execPath, [WATCHER, ...args], { env: { TURNS_FILE: file } });
+  killAtExit(probe);
+  return { take: () => takeLongest(probe.pid ?? NaN, file), stop: () => void probe.kill() };
+}
+
 async function start(checkout: string, turnsFile: string): Promise<Broker> {
   const configs = { ...CONFIGS, ...(await pluginOnFolder()) };
   if (checkout === APACHE) return Broker.start('apache', configs, false, prepareFolder);
@@ -62,27 +68,25 @@ async function start(checkout: string, turnsFile: string): Promise<Broker> {
 
 async function measure(checkout: string, loads: readonly Flags[]): Promise<Figures> {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-waits-'));
-  const [brokerFile, probeFile] = [join(folder, 'broker'), join(folder, 'probe')];
-  const probe = spawn(process.execPath, [WATCHER], { env: { TURNS_FILE: probeFile } });
-  killAtExit(probe);
+  const brokerFile = join(folder, 'broker');
   const broker = await start(checkout, brokerFile);
+  const idle = startProbe(join(folder, 'idle'));
+  const appender = startProbe(join(folder, 'appender'), join(folder, 'appended'));
   const tiered = await new TieredTopic(broker.port).create(64 * MIB, 128 * MIB);
   await tiered.withWire(async (wire) => {
     await createTopic(wire, 'load', PARTITIONS, { 'retention.bytes': String(256 * MIB) });
     await createTopic(wire, 'compacted', 1, { 'cleanup.policy': 'compact' });
   });
-  const take = (): Promise<[Longest, Longest | undefined]> =>
-    Promise.all([
-      takeLongest(probe.pid ?? NaN, probeFile),
-      checkout === APACHE ? undefined : takeLongest(broker.pid, brokerFile),
-    ]);
+  const take = (): Promise<[Longest, Longest, Longest | undefined]> =>
+    Promise.all([idle.take(), appender.take(), checkout === APACHE ? undefined : takeLongest(broker.pid, brokerFile)]);
   const common = ['produce', '--port', broker.port, '--warm-up', WARM_UP_SECONDS, '--seconds', SECONDS];
   const running = Promise.all(loads.map((flags) => runLoad([...common, ...flags])));
   await sleep(WARM_UP_SECONDS * 1000);
   await take();
   const results = await running;
-  const [ofProbe, ofBroker] = await take();
-  probe.kill();
+  const [ofIdle, ofAppender, ofBroker] = await take();
+  idle.stop();
+  appender.stop();
   await broker.kill();
   await broker.dispose();
   rmSync(folder, { recursive: true });
@@ -93,7 +97,8 @@ async function measure(checkout: string, loads: readonly Flags[]): Promise<Figur
     'longest turn, ms': ofBroker?.turnMs ?? NaN,
     'the same without waits for a processor, ms': ofBroker?.ownTurnMs ?? NaN,
     'longest synchronous file call, ms': ofBroker?.callMs ?? NaN,
-    'longest pause of an idle process, ms': ofProbe.turnMs,
+    'longest pause of an idle process, ms': ofIdle.turnMs,
+    'longest pause of a process that only appends, ms': ofAppender.turnMs,
   };
 }
 

@@ -33,6 +33,11 @@ const timer = setInterval(() => {
   last = now;
 }, 1);
 if (require.main !== module) timer.unref();
+else if (process.argv[2] !== undefined) {
+  // A probe of the file system's pauses: appends 2.7 MB/s, like one partition of the steady workload, and never syncs.
+  const [file, batch] = [fs.openSync(process.argv[2], 'w'), Buffer.alloc(16 * 1024, 1)];
+  setInterval(() => fs.writeSync(file, batch), 6);
+}
 
 process.on('SIGUSR2', () => {
   writeFileSync(process.env.TURNS_FILE, JSON.stringify(longest));
