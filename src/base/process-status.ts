@@ -41,3 +41,13 @@ export function diskTraffic(): { readonly readBytes: number; readonly writtenByt
     return undefined;
   }
 }
+
+/** The number of files that this process may have open (proc_pid_limits(5)). Undefined outside of Linux. */
+export function openFileLimit(): number | undefined {
+  try {
+    const limit = /Max open files +(\d+)/.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1];
+    return limit === undefined ? undefined : Number(limit);
+  } catch {
+    return undefined;
+  }
+}

@@ -65,7 +65,7 @@ export class Stopping {
   /** From now on, signals stop the broker cleanly. */
   started(broker: Stoppable): void {
     this.#broker = broker;
-    this.#spareFiles.hold();
+    this.#spareFiles.hold(systemClock);
     void broker.failed?.then((error) => this.#fail(broker, error));
   }
 
