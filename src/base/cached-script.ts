@@ -1,4 +1,4 @@
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { Script, type Context } from 'node:vm';
@@ -6,8 +6,32 @@ import { Script, type Context } from 'node:vm';
 /** The file name of V8's code cache for a script. A cache is valid for one version of Node and one kind of processor. */
 export const codeCacheName = (script: string): string => `${script}-${process.version}-${process.arch}.cache`;
 
-/** The bundles have only ASCII characters, and Latin-1 is the fastest decoding. Throws the system's error. */
-export const readBundle = (path: string): string => readFileSync(path, 'latin1');
+/** Large buffers start 16 bytes into a page, and some AMD processors copy whole pages to such an address five times slower. */
+const SKIPPED_BYTES = 2048;
+
+/**
+ * Returns a function that reads a file into the memory of the previous one, because the first use of a page takes longer than
+ * reading it. That function throws the system's error.
+ */
+function fileReader(): (path: string) => Buffer {
+  let memory: Buffer | undefined;
+  return (path) => {
+    const file = openSync(path, 'r');
+    try {
+      const { size } = fstatSync(file);
+      if (memory === undefined || memory.length < size)
+        memory = Buffer.allocUnsafeSlow(SKIPPED_BYTES + 2 * size).subarray(SKIPPED_BYTES);
+      for (let at = 0; at < size;) {
+        const bytes = readSync(file, memory, at, size - at, at);
+        if (!(bytes > 0)) throw new Error(`${path} ends after ${at} of ${size} bytes`);
+        at += bytes;
+      }
+      return memory.subarray(0, size);
+    } finally {
+      closeSync(file);
+    }
+  };
+}
 
 /** Turns a CommonJS module into a script for `runAsModule`. */
 export const moduleScript = (source: string): string =>
@@ -25,8 +49,12 @@ export class CachedScript {
   readonly #cachePath: string;
   #isCacheSettled: boolean;
 
-  constructor(source: string, path: string, cachePath: string) {
-    const cachedData = ignoringFileError(() => readFileSync(cachePath));
+  /** @param toScript gets the text of the bundle */
+  constructor(path: string, cachePath: string, toScript = (text: string): string => text) {
+    const read = fileReader();
+    // The bundles have only ASCII characters, and Latin-1 is the fastest decoding.
+    const source = toScript(read(path).toString('latin1'));
+    const cachedData = ignoringFileError(() => read(cachePath));
     this.#script = new Script(source, { filename: path, ...(cachedData && { cachedData }) });
     this.#path = path;
     this.#cachePath = cachePath;

@@ -1,7 +1,7 @@
 export { AdvancingClock } from './advancing-clock.ts';
 export { assert, InvariantError, never } from './assert.ts';
 export { Backoff } from './backoff.ts';
-export { CachedScript, codeCacheName, moduleScript, readBundle } from './cached-script.ts';
+export { CachedScript, codeCacheName, moduleScript } from './cached-script.ts';
 export { systemClock, type Clock, type Timer } from './clock.ts';
 export { copyTree, inside, type Place } from './copy-tree.ts';
 export { counted } from './counted.ts';

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { CachedScript, codeCacheName, moduleScript, readBundle, systemClock } from '../base/index.ts';
+import { CachedScript, codeCacheName, moduleScript, systemClock } from '../base/index.ts';
 
 /**
  * The compiled command as a function of `require`, `__url` and `__import`. `scripts/build.mjs` builds it from
@@ -32,9 +32,9 @@ export function runCached(folder: string, options: RunOptions = {}): void {
   const { withTestBroker = false, onLoaded, onSettled } = options;
   const path = join(folder, SCRIPT);
   const brokerPath = join(folder, TEST_BROKER);
-  const command = new CachedScript(readBundle(path), path, join(folder, CACHE));
+  const command = new CachedScript(path, join(folder, CACHE));
   const testBroker = withTestBroker
-    ? new CachedScript(moduleScript(readBundle(brokerPath)), brokerPath, join(folder, TEST_BROKER_CACHE))
+    ? new CachedScript(brokerPath, join(folder, TEST_BROKER_CACHE), moduleScript)
     : undefined;
   onLoaded?.();
   const unsettled = [command, ...(testBroker ? [testBroker] : [])].filter((script) => !script.isCacheSettled);

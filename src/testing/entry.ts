@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isContext, runInContext, runInThisContext, type Context } from 'node:vm';
-import { CachedScript, codeCacheName, moduleScript, readBundle } from '../base/index.ts';
+import { CachedScript, codeCacheName, moduleScript } from '../base/index.ts';
 import type * as Testing from './index.ts';
 
 /** The size of `broker.cjs`, and a function that loads it without a cache; set by scripts/bundles.mjs. */
@@ -31,10 +31,10 @@ function ownContext(): Context | undefined {
 function compile(): CachedScript | undefined {
   try {
     const folder = fileURLToPath(new URL('.', import.meta.url).href);
-    const path = join(folder, 'broker.cjs');
-    const source = readBundle(path);
-    if (source.length !== BROKER_BYTES) return undefined;
-    return new CachedScript(moduleScript(source), path, join(folder, codeCacheName('broker')));
+    return new CachedScript(join(folder, 'broker.cjs'), join(folder, codeCacheName('broker')), (source) => {
+      if (source.length !== BROKER_BYTES) throw new Error('the bundle has changed');
+      return moduleScript(source);
+    });
   } catch {
     return undefined;
   }
