@@ -7,7 +7,7 @@ import { releasedOttla } from '../../compat-tests/toolchain.ts';
 import { median } from '../slope.ts';
 import { registryRequests } from './registry.ts';
 import { largeRecords, stalls, steady } from './stalls.ts';
-import { commandStart, firstBrokerInJest, firstBrokerInNode, manyPartitions } from './starts.ts';
+import { commandStart, crashRecovery, firstBrokerInJest, firstBrokerInNode, manyPartitions } from './starts.ts';
 import { APACHE, type Figures, type Workload } from './workload.ts';
 
 const WORKLOADS: Readonly<Record<string, Workload>> = {
@@ -15,6 +15,7 @@ const WORKLOADS: Readonly<Record<string, Workload>> = {
   jest: firstBrokerInJest,
   start: commandStart,
   partitions: manyPartitions,
+  recovery: crashRecovery,
   registry: registryRequests,
   stalls,
   steady,

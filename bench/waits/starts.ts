@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { repository, type Broker } from '../../compat-tests/brokers.ts';
+import { batchOf, createTopic, produceTo } from '../../test/kit/requests.ts';
+import { WireClient } from '../../test/kit/wire-client.ts';
 import { createAll, PARTITIONS_PER_TOPIC, writeToAll } from '../scale/partitions.ts';
 import { cpuMs, startCommand, type Figures, type Workload } from './workload.ts';
 
@@ -91,5 +93,29 @@ export const manyPartitions: Workload = {
     await writeToAll(target, topics);
     if ((await broker.down()) !== 0) throw new Error('the broker did not stop cleanly');
     return { measure: () => restart(broker), dispose: () => broker.dispose() };
+  },
+};
+
+export const crashRecovery: Workload = {
+  title: 'start after a crash, with 500,000 unsynced batches',
+  rounds: 3,
+  async prepare(checkout) {
+    const broker = await startCommand(checkout, ...FREE_PORTS);
+    const wire = await WireClient.connect(broker.port);
+    await createTopic(wire, 'load', 1);
+    const batch = batchOf(['x'.repeat(100)]);
+    for (let sent = 0; sent < 500_000; sent += 200) {
+      const results = await Promise.all(Array.from({ length: 200 }, () => produceTo(wire, 'load', batch)));
+      if (results.some(({ errorCode }) => errorCode !== 0)) throw new Error('the broker refused a batch');
+    }
+    wire.close();
+    return {
+      async measure() {
+        await broker.kill();
+        await broker.up();
+        return { ms: broker.startMs };
+      },
+      dispose: () => broker.dispose(),
+    };
   },
 };

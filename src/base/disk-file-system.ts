@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { systemClock } from './clock.ts';
 import { lockDirectory } from './directory-lock.ts';
 import { FileError, type File, type FileInfo, type FileSystem, type OpenOptions } from './file-system.ts';
+import { countRead } from './heavy-reading.ts';
 import { Slots } from './slots.ts';
 import { Writeback } from './writeback.ts';
 
@@ -118,6 +119,7 @@ class DiskFile implements File {
         if (step === 0) break;
         filled += step;
       }
+      countRead(filled);
       return filled;
     });
   }
@@ -280,7 +282,11 @@ export const diskFileSystem: FileSystem = {
     );
     return new DiskFile(path, fd, stat && identityOf(stat));
   },
-  readFile: (path) => attempt('read', path, () => fs.readFileSync(path)),
+  readFile(path) {
+    const content = attempt('read', path, () => fs.readFileSync(path));
+    countRead(content.length);
+    return content;
+  },
   replaceFile(path, content) {
     attempt('write', path, () => {
       const temporary = `${path}.tmp`;

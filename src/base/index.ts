@@ -36,6 +36,7 @@ export {
 export { awaitInSlices, inSlices, mapInSlices } from './in-slices.ts';
 export { bootId } from './boot-id.ts';
 export { holdProcess } from './hold-process.ts';
+export { onHeavyReading } from './heavy-reading.ts';
 export { Histogram } from './histogram.ts';
 export { nodeCrypto, nodeZlib } from './lazy-modules.ts';
 export { listen, probePort, type Listening } from './listen.ts';

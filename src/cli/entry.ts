@@ -3,7 +3,7 @@
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
-import { systemClock } from '../base/index.ts';
+import { onHeavyReading, systemClock } from '../base/index.ts';
 import { startClientCommand } from './client-call.ts';
 import { runCached } from './code-cache.ts';
 import { startScript } from './script-call.ts';
@@ -17,21 +17,24 @@ if ('bun' in process.versions) {
 /** Duration of a start without log recovery. */
 const START_MS = 500;
 
-/**
- * V8's flags during the start, and their default values afterwards. Without them,
- *
- * - V8 would double the young generation for objects that only the start allocates, and never shrink it again
- * - a few functions that a start calls often would load the optimizing compiler, which takes time and memory
- */
-const flags = {
-  start: ['--semi-space-growth-factor=1', '--no-opt'],
-  // In Node 22, `--no-opt` also clears the last flag. V8 would reject a code cache that is written without it.
-  afterwards: [
-    '--semi-space-growth-factor=2',
-    '--opt',
-    ...(process.version.startsWith('v22.') ? ['--osr-from-maglev'] : []),
-  ],
-} as const;
+const nodeMajor = parseInt(process.versions.node, 10);
+
+/** V8's flags during the start, and their default values afterwards. */
+const flags = [
+  // V8 would double the young generation for objects that only the start allocates, and never shrink it again.
+  { start: '--semi-space-growth-factor=1', afterwards: '--semi-space-growth-factor=2' },
+  // Postpones the baseline compiler. To turn it off and on again would crash a process with `--jitless`.
+  {
+    start: '--baseline-batch-compilation-threshold=1000000',
+    afterwards: '--baseline-batch-compilation-threshold=4096',
+  },
+  // A few functions that a start calls often would load the optimizing compiler, which takes time and memory. Later versions of
+  // Node use Maglev for them, and its code stays slow if it was compiled under this flag.
+  // In Node 22, the flag also clears `--osr-from-maglev`. V8 would reject a code cache that is written without it.
+  ...(nodeMajor <= 22
+    ? [{ start: '--no-opt', afterwards: nodeMajor === 22 ? '--opt --osr-from-maglev' : '--opt' }]
+    : []),
+];
 
 const hasFlag = (flag: string): boolean => process.argv.some((word) => word.split('=')[0] === flag);
 const needsTestBroker = (): boolean =>
@@ -61,8 +64,11 @@ if (process.argv[2] === 'start') process.env['UV_THREADPOOL_SIZE'] ??= '12';
 const keepYoungGenerationSmall = (): void => setFlagsFromString('--semi-space-growth-factor=1');
 
 function setFlagsOfStart(): void {
-  flags.start.forEach(setFlagsFromString);
-  systemClock.after(START_MS, () => flags.afterwards.forEach(setFlagsFromString));
+  for (const { start } of flags) setFlagsFromString(start);
+  const restore = (): void => flags.forEach(({ afterwards }) => setFlagsFromString(afterwards));
+  systemClock.after(START_MS, restore);
+  // Log recovery and `ottla log verify` take many times as long without the compilers.
+  onHeavyReading(restore);
 }
 
 /**
