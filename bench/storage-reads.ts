@@ -2,7 +2,7 @@ import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { systemRandom } from '../src/base/index.ts';
-import { isInPageCache, type PartitionLog } from '../src/storage/index.ts';
+import { isInPageCache, type PartitionLog, type ReadPlan } from '../src/storage/index.ts';
 import {
   append,
   batchMaker,
@@ -58,7 +58,7 @@ export function reads({ segments }: Scale): Promise<Row[]> {
     });
 
     dropFromPageCache(folder);
-    const diskColdRate = await plainRate(join(folder, 'large-0'));
+    const diskColdRate = plainRate(join(folder, 'large-0'));
     rows.push(...(await hotRows('1 MiB', log, join(folder, 'large-0'))));
     makeCold();
     const coldRate = await replay(log);
@@ -125,19 +125,19 @@ export function reads({ segments }: Scale): Promise<Row[]> {
 
 /** The first replay verifies the checksums of a reopened log. */
 async function hotRows(segmentSize: string, log: PartitionLog, folder: string): Promise<Row[]> {
-  await plainRate(folder);
+  plainRate(folder);
   const first = await replay(log);
   const rates = { log: [] as number[], plain: [] as number[], inTurns: [] as number[] };
   for (let round = 0; round < ROUNDS; round++) {
-    rates.plain.push(await plainRate(folder));
-    rates.inTurns.push(await plainRate(folder, nextTurn));
+    rates.plain.push(plainRate(folder));
+    rates.inTurns.push(await plannedRate(log));
     rates.log.push(await replay(log));
   }
   const [what, unit, figure] = [`replay, hot, segments of ${segmentSize}`, 'MB/s', median(rates.log)];
   const reference = { what: 'pread, hot', figure: median(rates.plain) };
   return [
     { what, unit, figure, reference },
-    { what, unit, figure, reference: { what: 'a pread in each turn', figure: median(rates.inTurns) } },
+    { what, unit, figure, reference: { what: 'its preads alone', figure: median(rates.inTurns) } },
     { what: 'the first replay after opening', unit, figure: first, reference },
   ];
 }
@@ -162,11 +162,16 @@ async function fill(folder: string, segments: number): Promise<void> {
   directory.close();
 }
 
+function planFrom(log: PartitionLog, from: number, maxBytes: number): ReadPlan {
+  const plan = log.plan({ from, maxBytes, upTo: log.logEndOffset, minOneBatch: true });
+  if (plan.kind === 'refused') throw new Error(`refused: ${plan.errorCode}`);
+  return plan;
+}
+
 /** Reads like the Fetch handler. Returns the number of bytes and the next offset. */
 async function readFrom(log: PartitionLog, from: number, maxBytes: number): Promise<{ bytes: number; next: number }> {
   await log.planPreparation(from, maxBytes);
-  const plan = log.plan({ from, maxBytes, upTo: log.logEndOffset, minOneBatch: true });
-  if (plan.kind === 'refused') throw new Error(`refused: ${plan.errorCode}`);
+  const plan = planFrom(log, from, maxBytes);
   const bytes = isInPageCache(plan)
     ? log.read(plan, target(plan.sizeInBytes))
     : await log.readLater(plan, target(plan.sizeInBytes));
@@ -220,17 +225,40 @@ async function appendLatencies(log: PartitionLog, over: Promise<unknown>): Promi
 }
 
 /** Plain reads of the same bytes with the same read size, MB/s. */
-async function plainRate(folder: string, afterRead?: () => Promise<void>): Promise<number> {
+function plainRate(folder: string): number {
   const paths = readdirSync(folder).filter((name) => name.endsWith('.log'));
   const start = performance.now();
   let bytes = 0;
   for (const path of paths) {
     const file = openSync(join(folder, path), 'r');
-    for (let read = -1, at = 0; read !== 0; at += read) {
-      bytes += read = readSync(file, memory, 0, FETCH_BYTES, at);
-      if (afterRead !== undefined && read > 0) await afterRead();
-    }
+    for (let read = -1, at = 0; read !== 0; at += read) bytes += read = readSync(file, memory, 0, FETCH_BYTES, at);
     closeSync(file);
   }
   return bytes / ((performance.now() - start) / 1000) / MB;
+}
+
+/** Plain reads of the ranges that `replay` reads, with the same turns of the event loop, MB/s. */
+async function plannedRate(log: PartitionLog): Promise<number> {
+  const plans: { readonly path: string; readonly position: number; readonly bytes: number }[][] = [];
+  for (let from = 0; from < log.logEndOffset;) {
+    const { parts, endOffset } = planFrom(log, from, FETCH_BYTES);
+    plans.push(parts.map(({ segment, position, bytes }) => ({ path: segment.path('.log'), position, bytes })));
+    from = endOffset;
+  }
+  let total = 0;
+  const took = await seconds(async () => {
+    let open: { readonly path: string; readonly file: number } | undefined;
+    for (const parts of plans) {
+      for (const { path, position, bytes } of parts) {
+        if (open?.path !== path) {
+          if (open !== undefined) closeSync(open.file);
+          open = { path, file: openSync(path, 'r') };
+        }
+        total += readSync(open.file, memory, 0, bytes, position);
+      }
+      await nextTurn();
+    }
+    if (open !== undefined) closeSync(open.file);
+  });
+  return total / took / MB;
 }
