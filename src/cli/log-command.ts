@@ -12,6 +12,7 @@ import {
 } from '../base/index.ts';
 import {
   bytesToVerify,
+  lacksInventory,
   dumpFile,
   partitionsOf,
   repair,
@@ -187,6 +188,10 @@ async function verify(folders: string[]): Promise<void> {
       const { findings, gaps } = inspect(folder);
       found += findings.length;
       unexplained += gaps.length;
+      if (lacksInventory(fs, folder))
+        process.stderr.write(
+          `warning: ${folder} is not from a clean stop. Missing partitions, last records, and first or compacted segments may go unnoticed.\n`,
+        );
       for (const { path, from, to } of gaps)
         process.stderr.write(
           `warning: no segment has the offsets ${from} to ${to - 1} after ${path}. They are lost, unless the topic was compacted.\n`,

@@ -107,7 +107,7 @@ describe('a segment that was deleted with its indexes', () => {
   ])('after %s fails `log verify`, and stops consumers until `log repair`', async (_, removed) => {
     await produceNine();
     for (const name of removed) rmSync(join(dataDir(), name));
-    expect(ottlaLog('verify')).toMatchObject({ status: 0, stderr: '' });
+    expect(ottlaLog('verify')).toMatchObject({ status: 0, stdout: 'no problems found\n' });
     deleteSegment(SECOND);
     for (let starts = 0; starts < 2; starts++) {
       expect(ottlaLog('verify')).toMatchObject({ status: 3, stdout: expect.stringContaining('3 to 5 are missing') });
@@ -333,4 +333,12 @@ test.each(['index', 'timeindex'])('`log repair` opens a log that ends in zeros a
   expect(ottlaLog('verify').status).toBe(3);
   expect(ottlaLog('repair').status).toBe(0);
   expect((await readFrom(0)).offsets).toHaveLength(9);
+});
+
+test('`log verify` warns that a folder may be incomplete after a crash', async () => {
+  await produceNine();
+  expect(ottlaLog('verify')).toMatchObject({ status: 0, stderr: '' });
+  rmSync(join(dataDir(), '.kafka_cleanshutdown'));
+  rmSync(pathOf(`${'0'.repeat(20)}.log`));
+  expect(ottlaLog('verify').stderr).toContain('is not from a clean stop');
 });

@@ -71,6 +71,12 @@ export function* verifyDirectory(
   return unexplained;
 }
 
+/** Whether a broker's log directory has no clean shutdown marker. A folder with only metadata never has one. */
+export const lacksInventory = (fs: FileSystem, directory: string): boolean =>
+  !wasStoppedCleanly(fs, directory) &&
+  (fs.info(join(directory, CHECKPOINT.recoveryPoint)) !== undefined ||
+    partitionsOf(fs, directory).some((name) => !name.startsWith('__cluster_metadata-')));
+
 /** After a crash, a missing segment or folder may have been deleted on purpose. */
 function lostSinceShutdown(fs: FileSystem, directory: string): LostSegment[] {
   const shutdown = readCleanShutdown(fs, directory, silentLogger);
