@@ -37,6 +37,7 @@ const flags = [
 ];
 
 const hasFlag = (flag: string): boolean => process.argv.some((word) => word.split('=')[0] === flag);
+const startsBroker = (): boolean => process.argv[2] === 'start' || process.argv[2] === 'run';
 const needsTestBroker = (): boolean =>
   process.argv[2] === 'run' || (process.argv[2] === 'start' && ['--control', '--on-request'].some(hasFlag));
 
@@ -44,7 +45,7 @@ const needsTestBroker = (): boolean =>
  * The modules of Node that a start needs. Node has compiled code for them, which V8 rejects once a flag has changed, so they are
  * loaded first.
  */
-if (process.argv[2] === 'start' || process.argv[2] === 'run') {
+if (startsBroker()) {
   const isPlain = !needsTestBroker() && !['--brokers', '--image'].some(hasFlag);
   for (const name of ['net', 'os', 'tty', ...(isPlain ? [] : ['child_process', 'dns/promises'])])
     createRequire(import.meta.url)(`node:${name}`);
@@ -67,7 +68,7 @@ function setFlagsOfStart(): void {
   for (const { start } of flags) setFlagsFromString(start);
   const restore = (): void => flags.forEach(({ afterwards }) => setFlagsFromString(afterwards));
   systemClock.after(START_MS, restore);
-  // Log recovery and `ottla log verify` take many times as long without the compilers.
+  // Log recovery takes many times as long without the compilers.
   onHeavyReading(restore);
 }
 
@@ -93,6 +94,6 @@ if (startScript() || startClientCommand()) keepYoungGenerationSmall();
 else
   runCached(fileURLToPath(new URL('.', import.meta.url)), {
     withTestBroker: needsTestBroker(),
-    onLoaded: setFlagsOfStart,
+    ...(startsBroker() && { onLoaded: setFlagsOfStart }),
     ...(hasFlag('--on-request') && { onSettled: cacheFromFirstCall }),
   });

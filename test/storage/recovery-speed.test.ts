@@ -1,11 +1,10 @@
 /** The command turns V8's optimizing compiler off during its start, and no timer fires during synchronous work. */
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { batchOf, createTopic, produceTo } from '../kit/broker.ts';
-import { COMMAND, endAll, ottla, ready } from '../kit/command.ts';
+import { endAll, ottla, ready, SHELL } from '../kit/command.ts';
 import { WireClient } from '../kit/wire-client.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ottla-recovery-'));
@@ -14,17 +13,23 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('the scan of a long log runs as optimized code', async () => {
-  const wire = await WireClient.connect(
-    await ready(ottla(['start', '--port', '0', '--no-metrics', '--data-dir', folder])),
-  );
-  await createTopic(wire, 'orders', 1);
-  const batch = batchOf(['x'.repeat(200)]);
-  for (let round = 0; round < 150; round++)
-    await Promise.all(Array.from({ length: 200 }, () => produceTo(wire, 'orders', batch)));
-  await endAll();
-  const { stdout } = spawnSync(process.execPath, ['--trace-opt', COMMAND, 'log', 'verify', folder], {
-    encoding: 'utf8',
-  });
-  expect(stdout).toMatch(/marking .* for optimization to TURBOFAN/);
-}, 120_000);
+(existsSync(SHELL) ? test : test.skip)(
+  'the recovery of a long log runs as optimized code',
+  async () => {
+    const args = ['start', '--port', '0', '--no-metrics', '--data-dir', folder];
+    const first = ottla(args);
+    const wire = await WireClient.connect(await ready(first));
+    await createTopic(wire, 'orders', 1);
+    const batch = batchOf(['x'.repeat(200)]);
+    for (let round = 0; round < 150; round++)
+      await Promise.all(Array.from({ length: 200 }, () => produceTo(wire, 'orders', batch)));
+    first.process.kill('SIGKILL');
+    await first.ended;
+    const second = ottla(args, { through: [SHELL, '-c', 'exec "$0" --trace-opt "$@"'] });
+    await ready(second);
+    second.process.kill('SIGTERM');
+    await second.ended;
+    expect(second.output()).toMatch(/marking .*(batchAt|frameProblem|isValid).* for optimization to TURBOFAN/);
+  },
+  120_000,
+);
