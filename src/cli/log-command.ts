@@ -10,6 +10,7 @@ import {
   systemClock,
   systemRandom,
 } from '../base/index.ts';
+import { wasStoppedCleanly } from '../storage/index.ts';
 import {
   bytesToVerify,
   lacksInventory,
@@ -98,7 +99,8 @@ class NotADataFolderError extends Error {
 
 /** Locks a data directory, as a broker does. @throws FileError, NotADataFolderError */
 function claim(folder: string): { release(): void } {
-  if (partitionsOf(fs, folder).length === 0) throw new NotADataFolderError(folder);
+  // A broker can have no partition; after a clean stop, missing ones are found.
+  if (partitionsOf(fs, folder).length === 0 && !wasStoppedCleanly(fs, folder)) throw new NotADataFolderError(folder);
   const lock = fs.lock(folder);
   if (lock.warning !== undefined) process.stderr.write(`ottla: ${lock.warning}\n`);
   return lock;

@@ -342,3 +342,10 @@ test('`log verify` warns that a folder may be incomplete after a crash', async (
   rmSync(pathOf(`${'0'.repeat(20)}.log`));
   expect(ottlaLog('verify').stderr).toContain('is not from a clean stop');
 });
+
+test('`log verify` accepts a cleanly stopped log directory without partitions', async () => {
+  broker = await startBroker({ dataDir: dataDir() });
+  await broker.stop();
+  rmSync(join(dataDir(), '__cluster_metadata-0'), { recursive: true });
+  expect(ottlaLog('verify')).toMatchObject({ status: 0, stderr: '' });
+});

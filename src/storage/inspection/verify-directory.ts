@@ -73,7 +73,7 @@ export function* verifyDirectory(
 
 /** Whether a broker's log directory has no clean shutdown marker. A folder with only metadata never has one. */
 export const lacksInventory = (fs: FileSystem, directory: string): boolean =>
-  !wasStoppedCleanly(fs, directory) &&
+  readCleanShutdown(fs, directory, silentLogger) === undefined &&
   (fs.info(join(directory, CHECKPOINT.recoveryPoint)) !== undefined ||
     partitionsOf(fs, directory).some((name) => !name.startsWith('__cluster_metadata-')));
 
