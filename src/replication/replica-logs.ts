@@ -9,7 +9,13 @@ import {
   type Partition,
   type Topic,
 } from '../metadata/index.ts';
-import { isSameTopicId, type LogConfig, type LogDirectory, type PartitionLog } from '../storage/index.ts';
+import {
+  isSameTopicId,
+  type CorruptSegmentError,
+  type LogConfig,
+  type LogDirectory,
+  type PartitionLog,
+} from '../storage/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { PartitionFollower } from './following/follower.ts';
 import type { Assignment } from './replica-moves.ts';
@@ -115,6 +121,9 @@ export class ReplicaLogs {
       if (!isOfOneLog(error)) throw error;
       const advice = isError(error, 'CorruptSegmentError') ? ': stop the broker and run `ottla log repair`' : '';
       logger.error(`cannot open a partition${advice}`, { ...where, error });
+      const damagedEnd = isError<CorruptSegmentError>(error, 'CorruptSegmentError') ? error.logEnd : undefined;
+      if (damagedEnd !== undefined && this.withheld.mustWait(topic.name, partition, image))
+        this.withheld.addDamaged({ ...where, topicId: topic.id, damagedEnd });
       if (partition.replicas.length > 1 && directoryId !== LOST) this.#reportOffline(topic, partition, image);
       return ErrorCode.KAFKA_STORAGE_ERROR;
     }

@@ -8,7 +8,7 @@ import {
   type MetadataImage,
   type Partition,
 } from '../metadata/index.ts';
-import type { LogDirectories, PartitionLog } from '../storage/index.ts';
+import type { CorruptSegmentError, LogDirectories, PartitionLog } from '../storage/index.ts';
 import type { Assignment } from './replica-moves.ts';
 
 export interface WithheldReplicasOptions {
@@ -19,7 +19,11 @@ export interface WithheldReplicasOptions {
   readonly logger: Logger;
 }
 
-export type ReplicaName = Pick<PartitionLog, 'topic' | 'topicId' | 'partition'>;
+export interface ReplicaName extends Pick<PartitionLog, 'topic' | 'topicId' | 'partition'> {
+  /** Set if the log needs a repair before it can lead. */
+  readonly damagedEnd?: CorruptSegmentError['logEnd'];
+}
+
 type ReplicaId = Pick<Assignment, 'topicId' | 'partition'>;
 
 /**
@@ -55,6 +59,11 @@ export class WithheldReplicas {
       partition,
       replicas: state.replicas.join(),
     });
+  }
+
+  /** Adds a replica whose log could not be opened, so that another one with all its records is elected. */
+  addDamaged(replica: ReplicaName): void {
+    this.#replicas.set(keyOf(replica), replica);
   }
 
   /** Whether a controller could elect this broker without a comparison of logs, although the topic does not accept a loss. */

@@ -1,4 +1,5 @@
 import type { LeaderEpochs } from './leader-epochs.ts';
+import { OnlyCopyGuard } from './only-copy.ts';
 import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
 import type { ProducerStates } from './producers/producer-state.ts';
 import { addLeaderEpoch, producerStateAt, replay } from './replay.ts';
@@ -7,7 +8,6 @@ import { kindOfGap } from './segments/gaps.ts';
 import type { PartitionLogOptions } from './segments/log-types.ts';
 import { MAX_RELATIVE_OFFSET } from './segments/segment-context.ts';
 import type { Segment } from './segments/segment.ts';
-import { survivingBatches } from './segments/surviving-batches.ts';
 
 export interface Recovered {
   readonly producers: ProducerStates;
@@ -29,6 +29,7 @@ export function recover(
     logStartOffset = 0,
     onGap,
     mayBeOnlyCopy,
+    fs,
     config,
     logger,
   }: PartitionLogOptions,
@@ -42,6 +43,7 @@ export function recover(
   epochs.truncateFromEnd(from);
   const producers = producerStateAt(segments, snapshots, from);
 
+  const guard = mayBeOnlyCopy === true ? new OnlyCopyGuard(fs, segments, recoveryPoint) : undefined;
   const removeFrom = (first: number): void => {
     for (const later of segments.splice(first)) {
       logger.warn('removing a segment after a truncated one', { path: later.path(SUFFIX.log) });
@@ -62,15 +64,14 @@ export function recover(
       const previous = segments[index - 1] as Segment;
       const path = previous.path(SUFFIX.log);
       const reason = `the next segment begins at ${segment.baseOffset}`;
-      if (mayBeOnlyCopy === true && nextOffset < recoveryPoint && segment.size > 0)
-        throw previous.corrupt(previous.size, reason);
+      guard?.atGap(previous, nextOffset, segment);
       logger.warn('truncated a log at the end of an incomplete segment', { path, reason, offset: nextOffset });
       removeFrom(index);
       break;
     }
-    const recovered = recoverSegment(segment, Math.max(nextOffset, segment.baseOffset), epochs, producers, () => {
-      if (mayBeOnlyCopy === true) assertTornEnd(segment, segments[index + 1], recoveryPoint);
-    });
+    const recovered = recoverSegment(segment, Math.max(nextOffset, segment.baseOffset), epochs, producers, () =>
+      guard?.beforeTruncation(segment, segments[index + 1]),
+    );
     nextOffset = recovered.nextOffset;
     const { truncatedAt, reason } = recovered;
     if (truncatedAt === undefined) {
@@ -81,25 +82,11 @@ export function recover(
     logger.warn('truncated a log at an invalid batch', { path, position: truncatedAt, reason, offset: nextOffset });
     removeFrom(index + 1);
   }
-  (segments.at(-1) as Segment).activate();
+  const last = segments.at(-1) as Segment;
+  guard?.atEnd(last, nextOffset);
+  last.activate();
   producers.endOffset = nextOffset;
   return { producers, logEndOffset: nextOffset };
-}
-
-/**
- * Checks that a crash explains the invalid bytes of a segment: it cannot damage synced batches. Kafka truncates without this check.
- * @throws CorruptSegmentError if valid batches follow damage below the recovery point
- */
-function assertTornEnd(segment: Segment, next: Segment | undefined, recoveryPoint: number): void {
-  if (recoveryPoint <= segment.baseOffset) return;
-  let damage: { readonly position: number; readonly problem: string } | undefined;
-  for (const section of survivingBatches(segment.file(), segment.baseOffset, next?.baseOffset)) {
-    if (section.kind === 'damage') damage ??= section;
-    if (section.kind !== 'batch') continue;
-    if (damage !== undefined) throw segment.corrupt(damage.position, damage.problem);
-    if (section.batch.nextOffset >= recoveryPoint) return;
-  }
-  if (damage !== undefined && (next?.size ?? 0) > 0) throw segment.corrupt(damage.position, damage.problem);
 }
 
 /**

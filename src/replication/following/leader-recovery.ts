@@ -87,6 +87,8 @@ export class LeaderRecovery {
     const best = this.#best(replica, candidates);
     // Another withheld replica is released by its own broker.
     if (best === undefined || (best.isWithheld && best.brokerId !== nodeId)) return;
+    // The partition waits for a repair of the damaged log, which has records that no other one has.
+    if (replica.damagedEnd !== undefined && compareEnds(best, replica.damagedEnd) < 0) return;
     if (best.brokerId === nodeId) release(replica);
     else {
       const isFirst = best === candidates.find(({ isWithheld }) => !isWithheld);
@@ -102,10 +104,12 @@ export class LeaderRecovery {
     });
   }
 
-  /** The replicas on registered brokers, in their order; none if one of them cannot be compared. */
-  async #candidates({ topic, partition }: ReplicaName, state: Partition): Promise<readonly Candidate[]> {
-    const { image, peers } = this.#options;
-    const brokers = state.replicas.flatMap((id) => image().brokers.get(id) ?? []);
+  /** The open replicas on registered brokers, in their order; none if one of them cannot be compared. */
+  async #candidates({ topic, partition, damagedEnd }: ReplicaName, state: Partition): Promise<readonly Candidate[]> {
+    const { nodeId, image, peers } = this.#options;
+    const brokers = state.replicas
+      .filter((id) => id !== nodeId || damagedEnd === undefined)
+      .flatMap((id) => image().brokers.get(id) ?? []);
     if (brokers.some(({ fenced, inControlledShutdown }) => fenced || inControlledShutdown)) return [];
     const clients = brokers.flatMap(({ id }) => peers.to(id) ?? []);
     if (clients.length < brokers.length) return [];

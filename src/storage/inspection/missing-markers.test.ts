@@ -173,3 +173,26 @@ test.each(['deleted', 'damaged'])(
     expect(committedOffsets(kit.open())).toEqual([2]);
   },
 );
+
+test.each([
+  ['damaged', (bytes: Buffer, at: number) => Buffer.from(bytes).fill(0xff, at)],
+  ['zeroed', (bytes: Buffer, at: number) => Buffer.from(bytes).fill(0, at)],
+  ['cut off', (bytes: Buffer, at: number) => bytes.subarray(0, at)],
+])('the only copy waits for a repair if its synced end with an abort marker is %s', (_, damage) => {
+  const kit = new LogFixture();
+  const log = kit.open();
+  const producer = { producerId: 5, producerEpoch: 0, isTransactional: true };
+  append(log, kit.batch(['x'], { ...producer, baseSequence: 0 }));
+  const { sizeInBytes } = log;
+  append(log, kit.batch(['y'], { ...producer, baseSequence: 1 }));
+  append(log, kit.marker(5, 0, 'ABORT'), 0, 'coordinator');
+  log.flush();
+  kit.kill(log);
+  kit.fs.replaceFile('/data/recovery-point-offset-checkpoint', '0\n1\norders 0 3\n');
+  const path = fileIn(kit.directory, fileName(0, SUFFIX.log));
+  kit.fs.replaceFile(path, damage(kit.fs.readFile(path), sizeInBytes));
+  const open = (): PartitionLog => kit.open({}, { cleanShutdown: false, recoveryPoint: 3, mayBeOnlyCopy: true });
+  for (let starts = 0; starts < 2; starts++) expect(open).toThrow('the abort marker at offset 2 is lost');
+  expect(repairAll(kit, new SeededRandom(1))).toContain('is aborted');
+  expect(committedOffsets(open())).toEqual([]);
+});

@@ -99,6 +99,7 @@ export function missingMarkers(fs: FileSystem, directory: string, losses: LogLos
     }
     // Without a later snapshot, only one lost offset is certain.
     const endOffset = bases[index + 1] ?? snapshots.at(-1) ?? from + Number(losses.shortened.has(path));
+    if (index === bases.length - 1) reach(([...aborted.keys()].at(-1) ?? -1) + 1, true);
     const isBeforeDeleted = deleted.some((offset) => offset > baseOffset && offset < endOffset);
     const isShortened = losses.shortened.has(path);
     if (!isBeforeDeleted && !isShortened && endOffset <= losses.compactedOffset) from = endOffset;
@@ -174,6 +175,7 @@ class MarkerSearch {
     if (batch.isControl) {
       this.#endBefore(producerId, this.aborted.get(offset)?.firstOffset ?? -1);
       this.#open.delete(producerId);
+      if (this.aborted.has(offset)) this.uncertain.delete(producerId);
     } else if (batch.isTransactional) this.#add({ offset, producerId, producerEpoch, timestampMs });
   }
 

@@ -63,6 +63,9 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
     repairs.push(...(cuts.length > 0 ? cuts : [{ path, done: 'the missing records are recorded as lost' }]));
   }
   const partitions = new Set(repairable.map(({ path }) => dirname(path)).filter((path) => path !== options.directory));
+  for (const { lost } of repairable)
+    if (lost !== undefined && lost.partition !== METADATA_PARTITION)
+      partitions.add(join(options.directory, lost.partition));
   repairs.push(...replaceMarkers(partitions, repairable, options));
   for (const path of new Set(repairable.filter(({ remedy }) => remedy === 'rebuild').map((each) => each.path))) {
     fs.remove(path);

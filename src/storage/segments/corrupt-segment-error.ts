@@ -1,12 +1,21 @@
+/** The offset after the last valid or synced batch of a log, and the leader epoch of the last valid one. */
+export interface DamagedLogEnd {
+  readonly offset: number;
+  readonly epoch: number;
+}
+
 /** A segment's log file contains an invalid batch in a range that was valid before. */
 export class CorruptSegmentError extends Error {
   override name = 'CorruptSegmentError';
   readonly path: string;
   readonly position: number;
+  /** Set if the recovery of the log has stopped to keep its records. */
+  readonly logEnd: DamagedLogEnd | undefined;
 
-  constructor(path: string, position: number, message: string) {
+  constructor(path: string, position: number, message: string, logEnd?: DamagedLogEnd) {
     super(`${path} is damaged at position ${position}: ${message}`);
     this.path = path;
     this.position = position;
+    this.logEnd = logEnd;
   }
 }

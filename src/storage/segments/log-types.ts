@@ -36,7 +36,7 @@ export interface PartitionLogOptions {
   readonly firstDirtyOffset?: number | undefined;
   /** See `GapBounds`. Default: the base offset of the last segment. */
   readonly gaplessOffset?: number | undefined;
-  /** Whether no other replica is known to be complete. Recovery then throws if valid batches follow damage below the recovery point. */
+  /** Whether no other replica is known to be complete. See `OnlyCopyGuard`. */
   readonly mayBeOnlyCopy?: boolean | undefined;
   /** If set, recovery reports a gap between segments instead of truncating the log there. */
   readonly onGap?: ((offset: number) => void) | undefined;

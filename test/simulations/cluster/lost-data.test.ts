@@ -154,15 +154,24 @@ describe('after a crash, a replica with a damaged synced batch', () => {
     await stage.start(broker);
   }
 
-  test.each([
-    ['keeps the later records, which only it has', 1],
-    ['gets the batch from a replica that has all records', 0],
-  ])('waits for a repair if it was the last one in sync, and %s', (_, lost) =>
+  test('lets a replica with all its records lead, and copies them after a restart', () =>
+    staged(async (stage, first, second) => {
+      await create(stage);
+      await stage.cluster.down(second);
+      await crashWithDamage(stage, first);
+      await stage.start(second);
+      expect(stage.partition?.leader).toBe(2);
+      await stage.cluster.down(first);
+      await stage.start(first);
+      await stage.expectAllRecords();
+    }));
+
+  test('waits for a repair if only it has the later records', () =>
     staged(async (stage, first, second) => {
       const { cluster } = stage;
       await create(stage);
       await cluster.down(second);
-      if (lost > 0) await stage.produce();
+      await stage.produce();
       await crashWithDamage(stage, first);
       await stage.start(second);
       await cluster.down(first);
@@ -172,9 +181,8 @@ describe('after a crash, a replica with a damaged synced batch', () => {
       repairDisk(cluster, first.fs, '/a');
       await stage.start(first);
       await cluster.untilInSync();
-      expect(await stage.valuesOn(stage.partition?.leader ?? -1)).toEqual(stage.sent.slice(lost));
-    }),
-  );
+      expect(await stage.valuesOn(stage.partition?.leader ?? -1)).toEqual(stage.sent.slice(1));
+    }));
 
   test('needs no repair if another replica leads', () =>
     staged(async (stage, first) => {
