@@ -61,7 +61,9 @@ export class OnlyCopyGuard {
       for (const section of survivingBatches(segment.file(), segment.baseOffset))
         if (section.kind === 'batch') {
           const { nextOffset, partitionLeaderEpoch } = section.batch;
-          end = { offset: Math.max(nextOffset, this.#recoveryPoint), epoch: partitionLeaderEpoch };
+          // The crc does not cover the epoch.
+          const epoch = Math.max(partitionLeaderEpoch, end?.epoch ?? -1);
+          end = { offset: Math.max(nextOffset, this.#recoveryPoint), epoch };
         }
       if (end !== undefined) return end;
     }

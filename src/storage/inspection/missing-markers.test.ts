@@ -137,7 +137,10 @@ test('a deleted segment makes no aborted record visible, and a repair names the 
   }
 });
 
-test('a repair warns if no snapshot shows whether a damaged batch was a marker', () => {
+test.each([
+  ['damaged', 1],
+  ['missing', 78],
+])('a repair warns if no snapshot shows whether a %s batch was a marker', (how, lostBytes) => {
   const kit = new LogFixture();
   const log = kit.open();
   append(log, kit.batch(['x'], { producerId: 5, producerEpoch: 0, baseSequence: 0, isTransactional: true }));
@@ -145,7 +148,8 @@ test('a repair warns if no snapshot shows whether a damaged batch was a marker',
   kit.endTurn();
   kit.kill(log);
   const path = fileIn(kit.directory, fileName(0, SUFFIX.log));
-  kit.fs.replaceFile(path, kit.fs.readFile(path).subarray(0, -1));
+  kit.fs.replaceFile(path, kit.fs.readFile(path).subarray(0, -lostBytes));
+  if (how === 'missing') kit.fs.replaceFile('/data/recovery-point-offset-checkpoint', '0\n1\norders 0 2\n');
   expect(repairAll(kit, new SeededRandom(1))).toContain('producer 5 may have lost a marker');
 });
 

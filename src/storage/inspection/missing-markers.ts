@@ -37,6 +37,8 @@ export interface LogLosses {
   readonly offset: number;
   /** The paths of the segments that have lost their last batches. */
   readonly shortened: ReadonlySet<string>;
+  /** Whether a checkpoint lies beyond the end of the log. */
+  readonly endsEarly: boolean;
   /** The base offsets of the segments at the last clean shutdown. */
   readonly listed: readonly number[];
   /** Up to this offset, compaction has left gaps between segments. */
@@ -98,7 +100,8 @@ export function missingMarkers(fs: FileSystem, directory: string, losses: LogLos
       file.close();
     }
     // Without a later snapshot, only one lost offset is certain.
-    const endOffset = bases[index + 1] ?? snapshots.at(-1) ?? from + Number(losses.shortened.has(path));
+    const endOffset =
+      bases[index + 1] ?? snapshots.at(-1) ?? from + Number(losses.endsEarly || losses.shortened.has(path));
     if (index === bases.length - 1) reach(([...aborted.keys()].at(-1) ?? -1) + 1, true);
     const isBeforeDeleted = deleted.some((offset) => offset > baseOffset && offset < endOffset);
     const isShortened = losses.shortened.has(path);

@@ -110,6 +110,7 @@ function* replaceMarkers(
   const compacted = offsetsIn(fs, join(directory, CHECKPOINT.cleaner));
   const inventory = readCleanShutdown(fs, directory, silentLogger)?.segments;
   const shortened = new Set(findings.filter(({ isAtEnd }) => isAtEnd).map(({ path }) => path));
+  const endingEarly = new Set(findings.map(({ lost }) => lost?.partition));
   for (const folder of partitions) {
     const name = basename(folder);
     const offset = losses.get(name);
@@ -118,6 +119,7 @@ function* replaceMarkers(
     const { markers, uncertain } = missingMarkers(fs, folder, {
       offset,
       shortened,
+      endsEarly: endingEarly.has(name),
       listed,
       compactedOffset: compacted.get(name) ?? 0,
     });

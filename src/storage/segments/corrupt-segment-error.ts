@@ -1,4 +1,4 @@
-/** The offset after the last valid or synced batch of a log, and the leader epoch of the last valid one. */
+/** The offset after the last valid or synced batch of a log, and its latest leader epoch. */
 export interface DamagedLogEnd {
   readonly offset: number;
   readonly epoch: number;

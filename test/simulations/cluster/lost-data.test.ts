@@ -144,12 +144,14 @@ describe('after a crash, a replica with a damaged synced batch', () => {
     await stage.produce();
   }
 
-  async function crashWithDamage(stage: Stage, broker: Machine): Promise<void> {
+  async function crashWithDamage(stage: Stage, broker: Machine, flipsEpoch = false): Promise<void> {
     // The next checkpoint of the recovery points.
     await stage.cluster.time.sleep(60_000);
     stage.cluster.kill(broker);
     const file = broker.fs.open('/a/orders-0/00000000000000000000.log');
     file.write([Buffer.from([0x7f])], FIELD.records);
+    if (flipsEpoch)
+      file.write([Buffer.from([0xff])], file.size() - file.size() / stage.sent.length + FIELD.partitionLeaderEpoch);
     file.close();
     await stage.start(broker);
   }
@@ -182,6 +184,16 @@ describe('after a crash, a replica with a damaged synced batch', () => {
       await stage.start(first);
       await cluster.untilInSync();
       expect(await stage.valuesOn(stage.partition?.leader ?? -1)).toEqual(stage.sent.slice(1));
+    }));
+
+  test('lets no shorter replica lead if its last leader epoch is damaged too', () =>
+    staged(async (stage, first, second) => {
+      await create(stage);
+      await stage.cluster.down(second);
+      await stage.produce();
+      await crashWithDamage(stage, first, true);
+      await stage.start(second);
+      expect(stage.partition?.leader).toBe(-1);
     }));
 
   test('needs no repair if another replica leads', () =>
