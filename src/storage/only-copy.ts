@@ -43,7 +43,7 @@ export class OnlyCopyGuard {
   atEnd(segment: Segment, endOffset: number): void {
     if (endOffset >= this.#recoveryPoint) return;
     const bytes = readFileIfThere(this.#fs, segment.path(SUFFIX.transactionIndex));
-    const aborted = (bytes && TransactionIndex.from(bytes, segment.baseOffset)) ?? new TransactionIndex();
+    const aborted = (bytes && TransactionIndex.fromTorn(bytes, segment.baseOffset)) ?? new TransactionIndex();
     for (let i = 0; i < aborted.count; i++) {
       const { firstOffset, lastOffset } = aborted.at(i);
       if (firstOffset < endOffset && lastOffset >= endOffset && lastOffset < this.#recoveryPoint)

@@ -103,6 +103,9 @@ test.each(['a new segment', 'a reopened segment'])(
       const bytes = Buffer.from(kit.fs.readFile(path));
       for (const batch of [...batchesOf(bytes)]) if (markers.includes(batch.baseOffset)) batch.bytes.fill(0xff);
       kit.fs.replaceFile(path, bytes);
+      const index = path.replace(SUFFIX.log, SUFFIX.transactionIndex);
+      const tornEntry = Buffer.alloc(seed % 2);
+      kit.fs.replaceFile(index, Buffer.concat([kit.fs.readFile(index), tornEntry]));
       repairAll(kit, new SeededRandom(seed));
       expect([seed, committedOffsets(kit.open())]).toEqual([seed, committedOffsets(written()[1])]);
     }

@@ -117,17 +117,15 @@ function abortedIn(
   path: (suffix: string) => string,
   baseOffset: number,
 ): { readonly aborted: ReadonlyMap<number, AbortedEntry>; readonly indexedOffset: number } {
-  const index = TransactionIndex.from(
-    readFileIfThere(fs, path(SUFFIX.transactionIndex)) ?? Buffer.alloc(0),
-    baseOffset,
-  );
+  const bytes = readFileIfThere(fs, path(SUFFIX.transactionIndex)) ?? Buffer.alloc(0);
+  const index = TransactionIndex.fromTorn(bytes, baseOffset);
   const checksum = readFileIfThere(fs, path(SUFFIX.transactionChecksum));
   // The checksum and the time index are written when the segment is closed.
   const isChanged = index !== undefined && checksum?.equals(index.checksum()) === false;
   if (index === undefined || (isChanged && !index.startsWithChecksum(checksum)))
     return { aborted: new Map(), indexedOffset: -1 };
   const entries = Array.from({ length: index.count }, (_, i) => index.at(i));
-  const isClosed = !isChanged && fs.info(path(SUFFIX.timeIndex)) !== undefined;
+  const isClosed = !isChanged && index.sizeInBytes === bytes.length && fs.info(path(SUFFIX.timeIndex)) !== undefined;
   return {
     aborted: new Map(entries.map((each) => [each.lastOffset, each])),
     indexedOffset: isClosed ? Infinity : (entries.at(-1)?.lastOffset ?? -1) + 1,

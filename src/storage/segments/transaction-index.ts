@@ -44,6 +44,11 @@ export class TransactionIndex {
     return index;
   }
 
+  /** Like `from`, without a last entry that a crash has torn. */
+  static fromTorn(bytes: Buffer, baseOffset: number): TransactionIndex | undefined {
+    return TransactionIndex.from(bytes.subarray(0, bytes.length - (bytes.length % ENTRY_BYTES)), baseOffset);
+  }
+
   get count(): number {
     return this.#entries.count;
   }
