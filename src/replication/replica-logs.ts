@@ -105,7 +105,7 @@ export class ReplicaLogs {
         partition: partition.index,
         topicId: topic.id,
         config,
-        mayBeOnlyCopy: this.#mayBeOnlyCopy(topic, partition, image),
+        onlyCopy: this.#onlyCopy(topic, partition, image),
         directoryId: directoryId === UNASSIGNED ? this.#takePreferred(topic.name, partition.index) : directoryId,
       });
       if (log?.isOffline === true) return ErrorCode.KAFKA_STORAGE_ERROR;
@@ -130,10 +130,10 @@ export class ReplicaLogs {
   }
 
   /** Whether this broker has the only replica, or a candidate of a partition without a leader. */
-  #mayBeOnlyCopy({ name }: Topic, partition: Partition, image: MetadataImage): boolean {
+  #onlyCopy({ name }: Topic, partition: Partition, image: MetadataImage): 'certain' | 'possible' | undefined {
     const { replicas, addingReplicas, leader } = partition;
-    if (replicas.length - addingReplicas.length === 1) return true;
-    return leader === NO_LEADER && this.withheld.mustWait(name, partition, image);
+    if (replicas.length - addingReplicas.length === 1) return 'certain';
+    return leader === NO_LEADER && this.withheld.mustWait(name, partition, image) ? 'possible' : undefined;
   }
 
   /** Without this report, the controller would elect a replica that accepts nothing. */

@@ -28,7 +28,7 @@ export function recover(
     firstDirtyOffset = 0,
     logStartOffset = 0,
     onGap,
-    mayBeOnlyCopy,
+    onlyCopy,
     fs,
     config,
     logger,
@@ -43,7 +43,7 @@ export function recover(
   epochs.truncateFromEnd(from);
   const producers = producerStateAt(segments, snapshots, from);
 
-  const guard = mayBeOnlyCopy === true ? new OnlyCopyGuard(fs, segments, recoveryPoint) : undefined;
+  const guard = onlyCopy !== undefined ? new OnlyCopyGuard(fs, segments, recoveryPoint) : undefined;
   const removeFrom = (first: number): void => {
     for (const later of segments.splice(first)) {
       logger.warn('removing a segment after a truncated one', { path: later.path(SUFFIX.log) });
@@ -83,7 +83,8 @@ export function recover(
     removeFrom(index + 1);
   }
   const last = segments.at(-1) as Segment;
-  guard?.atEnd(last, nextOffset);
+  // One of several replicas stays online, so that it can copy its lost end from another one.
+  if (onlyCopy === 'certain') guard?.atEnd(last, nextOffset);
   last.activate();
   producers.endOffset = nextOffset;
   return { producers, logEndOffset: nextOffset };

@@ -41,7 +41,7 @@ export interface LogDirectoryOptions extends Pick<
   readonly clusterId?: string | undefined;
 }
 
-export interface OpenLogOptions extends Pick<PartitionLogOptions, 'mayBeOnlyCopy'> {
+export interface OpenLogOptions extends Pick<PartitionLogOptions, 'onlyCopy'> {
   readonly topic: string;
   readonly partition: number;
   readonly topicId?: string | undefined;
@@ -305,7 +305,7 @@ export class LogDirectory {
 
   #open(
     name: string,
-    { topic, partition, topicId, config, makeFolder, mayBeOnlyCopy }: OpenLogOptions,
+    { topic, partition, topicId, config, makeFolder, onlyCopy }: OpenLogOptions,
     {
       folder,
       cleanShutdown,
@@ -328,7 +328,7 @@ export class LogDirectory {
         topicId,
         config,
         makeFolder,
-        mayBeOnlyCopy,
+        onlyCopy,
         producerIdExpirationMs: this.#producerIdExpirationMs,
         cleanShutdown,
         found,

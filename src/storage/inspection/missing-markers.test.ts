@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { SeededRandom, silentLogger } from '../../base/index.ts';
+import { MemoryFileSystem, SeededRandom, silentLogger } from '../../base/index.ts';
 import { batchesOf, FIELD } from '../../wire/records/index.ts';
 import { writeCleanShutdown } from '../directories/clean-shutdown.ts';
 import { append, LogFixture } from '../log-fixture.ts';
@@ -186,7 +186,8 @@ test.each([
   ['zeroed', (bytes: Buffer, at: number) => Buffer.from(bytes).fill(0, at)],
   ['cut off', (bytes: Buffer, at: number) => bytes.subarray(0, at)],
 ])('the only copy waits for a repair if its synced end with an abort marker is %s', (_, damage) => {
-  const kit = new LogFixture();
+  const fs = new MemoryFileSystem();
+  const kit = new LogFixture(fs);
   const log = kit.open();
   const producer = { producerId: 5, producerEpoch: 0, isTransactional: true };
   append(log, kit.batch(['x'], { ...producer, baseSequence: 0 }));
@@ -198,7 +199,9 @@ test.each([
   kit.fs.replaceFile('/data/recovery-point-offset-checkpoint', '0\n1\norders 0 3\n');
   const path = fileIn(kit.directory, fileName(0, SUFFIX.log));
   kit.fs.replaceFile(path, damage(kit.fs.readFile(path), sizeInBytes));
-  const open = (): PartitionLog => kit.open({}, { cleanShutdown: false, recoveryPoint: 3, mayBeOnlyCopy: true });
+  const ofSeveral = { cleanShutdown: false, recoveryPoint: 3, onlyCopy: 'possible' } as const;
+  expect(new LogFixture(fs.copy()).open({}, ofSeveral).logEndOffset).toBe(1);
+  const open = (): PartitionLog => kit.open({}, { cleanShutdown: false, recoveryPoint: 3, onlyCopy: 'certain' });
   for (let starts = 0; starts < 2; starts++) expect(open).toThrow('the abort marker at offset 2 is lost');
   expect(repairAll(kit, new SeededRandom(1))).toContain('is aborted');
   expect(committedOffsets(open())).toEqual([]);

@@ -36,8 +36,8 @@ export interface PartitionLogOptions {
   readonly firstDirtyOffset?: number | undefined;
   /** See `GapBounds`. Default: the base offset of the last segment. */
   readonly gaplessOffset?: number | undefined;
-  /** Whether no other replica is known to be complete. See `OnlyCopyGuard`. */
-  readonly mayBeOnlyCopy?: boolean | undefined;
+  /** Set if the partition has no other replica, or none that is known to be complete. See `OnlyCopyGuard`. */
+  readonly onlyCopy?: 'certain' | 'possible' | undefined;
   /** If set, recovery reports a gap between segments instead of truncating the log there. */
   readonly onGap?: ((offset: number) => void) | undefined;
   /** Shared by all logs of a log directory. */
