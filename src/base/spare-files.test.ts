@@ -1,7 +1,7 @@
+import { execSync } from 'node:child_process';
 import { readdirSync, statSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { until } from '../../test/kit/until.ts';
-import { openFileLimit } from './process-status.ts';
 import { SimulatedClock } from './simulated-clock.ts';
 import { SpareFiles } from './spare-files.ts';
 
@@ -10,15 +10,14 @@ const openNulls = (): number =>
     (name) => statSync(`/proc/self/fd/${name}`, { throwIfNoEntry: false })?.rdev === statSync('/dev/null').rdev,
   ).length;
 
-((openFileLimit() ?? 0) > 16_000 ? test : test.skip)(
-  'far from the limit, spare files are opened after the start',
-  async () => {
-    const [files, clock, before] = [new SpareFiles(), new SimulatedClock(), openNulls()];
-    files.hold(clock);
-    expect(openNulls()).toBe(before + 1);
-    clock.advance(1_000);
-    await until(() => openNulls() === before + 64);
-    files.release();
-    expect(openNulls()).toBe(before);
-  },
-);
+const hasHighLimit = process.platform === 'linux' && Number(execSync('ulimit -n', { encoding: 'utf8' })) > 16_000;
+
+(hasHighLimit ? test : test.skip)('far from the limit, spare files are opened after the start', async () => {
+  const [files, clock, before] = [new SpareFiles(), new SimulatedClock(), openNulls()];
+  files.hold(clock);
+  expect(openNulls()).toBe(before + 1);
+  clock.advance(1_000);
+  await until(() => openNulls() === before + 64);
+  files.release();
+  expect(openNulls()).toBe(before);
+});

@@ -107,7 +107,10 @@ describe('a segment that was deleted with its indexes', () => {
   ])('after %s fails `log verify`, and stops consumers until `log repair`', async (_, removed) => {
     await produceNine();
     for (const name of removed) rmSync(join(dataDir(), name));
-    expect(ottlaLog('verify')).toMatchObject({ status: 0, stdout: 'no problems found\n' });
+    const stderr: unknown = removed.some((name) => name === '.kafka_cleanshutdown')
+      ? expect.stringMatching(/^warning: .* is not from a clean stop\..*\n$/)
+      : '';
+    expect(ottlaLog('verify')).toMatchObject({ status: 0, stdout: 'no problems found\n', stderr });
     deleteSegment(SECOND);
     for (let starts = 0; starts < 2; starts++) {
       expect(ottlaLog('verify')).toMatchObject({ status: 3, stdout: expect.stringContaining('3 to 5 are missing') });
