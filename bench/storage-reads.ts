@@ -181,7 +181,7 @@ async function readFrom(log: PartitionLog, from: number, maxBytes: number): Prom
 
 /**
  * Reused for all reads, like the broker's buffers. Large buffers start 16 bytes into a page, and some AMD processors copy whole pages
- * to such an address five times slower, which would flatter the log beside `plainRate`.
+ * to such an address five times slower, which would lower the reference, `plainRate`.
  */
 const memory = Buffer.allocUnsafeSlow(4 * FETCH_BYTES).subarray(2048);
 const target = (bytes: number): Buffer => memory.subarray(0, bytes);

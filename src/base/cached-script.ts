@@ -10,8 +10,8 @@ export const codeCacheName = (script: string): string => `${script}-${process.ve
 const SKIPPED_BYTES = 2048;
 
 /**
- * Returns a function that reads a file into the memory of the previous one, because the first use of a page takes longer than
- * reading it. That function throws the system's error.
+ * Returns a function that reads files into one buffer, which saves page faults. Each call overwrites the previous result.
+ * It throws the system's error.
  */
 function fileReader(): (path: string) => Buffer {
   let memory: Buffer | undefined;

@@ -11,7 +11,7 @@ export function countRead(bytes: number): void {
   if (bytesLeft > 0 && (bytesLeft -= bytes + CALL_BYTES) <= 0) (process as NodeJS.EventEmitter).emit(EVENT);
 }
 
-/** Calls `listener` once the process has read much. Unlike a timer, this works during synchronous work, such as log recovery. */
+/** Calls `listener` once the process has read 2 MiB. Unlike a timer, this works during synchronous work, such as log recovery. */
 export function onHeavyReading(listener: () => void): void {
   process.once(EVENT, listener);
 }

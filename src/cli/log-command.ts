@@ -99,7 +99,7 @@ class NotADataFolderError extends Error {
 
 /** Locks a data directory, as a broker does. @throws FileError, NotADataFolderError */
 function claim(folder: string): { release(): void } {
-  // A broker can have no partition; after a clean stop, missing ones are found.
+  // A broker may have no partitions. After a clean stop, its checkpoints show whether any are missing.
   if (partitionsOf(fs, folder).length === 0 && !wasStoppedCleanly(fs, folder)) throw new NotADataFolderError(folder);
   const lock = fs.lock(folder);
   if (lock.warning !== undefined) process.stderr.write(`ottla: ${lock.warning}\n`);

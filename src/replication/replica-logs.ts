@@ -22,7 +22,7 @@ import type { Assignment } from './replica-moves.ts';
 import {
   knowsDirectories,
   WithheldReplicas,
-  type ReplicaName,
+  type WithheldReplica,
   type WithheldReplicasOptions,
 } from './withheld-replicas.ts';
 
@@ -119,9 +119,10 @@ export class ReplicaLogs {
       return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     } catch (error) {
       if (!isOfOneLog(error)) throw error;
-      const advice = isError(error, 'CorruptSegmentError') ? ': stop the broker and run `ottla log repair`' : '';
+      const isDamaged = isError<CorruptSegmentError>(error, 'CorruptSegmentError');
+      const advice = isDamaged ? ': stop the broker and run `ottla log repair`' : '';
       logger.error(`cannot open a partition${advice}`, { ...where, error });
-      const damagedEnd = isError<CorruptSegmentError>(error, 'CorruptSegmentError') ? error.logEnd : undefined;
+      const damagedEnd = isDamaged ? error.logEnd : undefined;
       if (damagedEnd !== undefined && this.withheld.mustWait(topic.name, partition, image))
         this.withheld.addDamaged({ ...where, topicId: topic.id, damagedEnd });
       if (partition.replicas.length > 1 && directoryId !== LOST) this.#reportOffline(topic, partition, image);
@@ -129,7 +130,7 @@ export class ReplicaLogs {
     }
   }
 
-  /** Whether this broker has the only replica, or a candidate of a partition without a leader. */
+  /** `certain` for the only replica; `possible` for one that the controller could elect for a partition without a leader. */
   #onlyCopy({ name }: Topic, partition: Partition, image: MetadataImage): 'certain' | 'possible' | undefined {
     const { replicas, addingReplicas, leader } = partition;
     if (replicas.length - addingReplicas.length === 1) return 'certain';
@@ -227,7 +228,7 @@ export class ReplicaLogs {
   }
 
   /** Lets a withheld replica take part in elections again. */
-  release(replica: ReplicaName): void {
+  release(replica: WithheldReplica): void {
     const assignments = this.withheld.release(replica);
     // Twice, because Apache Kafka's controller elects by the directories from before a request.
     void this.#report(assignments).then(() => this.#report(assignments));

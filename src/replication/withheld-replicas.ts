@@ -19,7 +19,7 @@ export interface WithheldReplicasOptions {
   readonly logger: Logger;
 }
 
-export interface ReplicaName extends Pick<PartitionLog, 'topic' | 'topicId' | 'partition'> {
+export interface WithheldReplica extends Pick<PartitionLog, 'topic' | 'topicId' | 'partition'> {
   /** Set if the log needs a repair before it can lead. */
   readonly damagedEnd?: CorruptSegmentError['logEnd'];
 }
@@ -33,13 +33,13 @@ type ReplicaId = Pick<Assignment, 'topicId' | 'partition'>;
  */
 export class WithheldReplicas {
   readonly #options: WithheldReplicasOptions;
-  readonly #replicas = new Map<string, ReplicaName>();
+  readonly #replicas = new Map<string, WithheldReplica>();
 
   constructor(options: WithheldReplicasOptions) {
     this.#options = options;
   }
 
-  all(): readonly ReplicaName[] {
+  all(): readonly WithheldReplica[] {
     return [...this.#replicas.values()];
   }
 
@@ -62,7 +62,7 @@ export class WithheldReplicas {
   }
 
   /** Adds a replica whose log could not be opened, so that another one with all its records is elected. */
-  addDamaged(replica: ReplicaName): void {
+  addDamaged(replica: WithheldReplica): void {
     this.#replicas.set(keyOf(replica), replica);
   }
 
@@ -107,7 +107,7 @@ export class WithheldReplicas {
   }
 
   /** Ends the wait of a replica. Returns the assignment to its real directory, unless its log is deleted or offline. */
-  release({ topic, topicId, partition }: ReplicaName): Assignment[] {
+  release({ topic, topicId, partition }: WithheldReplica): Assignment[] {
     const { directories } = this.#options;
     if (!this.#replicas.delete(keyOf({ topicId, partition }))) return [];
     const log = directories.log(topic, partition);

@@ -6,8 +6,8 @@ import { survivingBatches } from './segments/surviving-batches.ts';
 import { TransactionIndex } from './segments/transaction-index.ts';
 
 /**
- * Stops the recovery of a log that may be the only copy if a repair would save more. A crash cannot damage the batches below the
- * recovery point; Kafka truncates there too. All methods throw CorruptSegmentError.
+ * Stops the recovery of a log that may be the only copy if a repair would keep more records. A crash does not explain damage
+ * below the recovery point. Kafka truncates without these checks. A failed check throws CorruptSegmentError.
  */
 export class OnlyCopyGuard {
   readonly #fs: FileSystem;

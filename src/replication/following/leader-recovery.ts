@@ -10,7 +10,7 @@ import {
 import type { Peers } from '../../network/index.ts';
 import type { LogDirectories } from '../../storage/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
-import type { ReplicaName } from '../withheld-replicas.ts';
+import type { WithheldReplica } from '../withheld-replicas.ts';
 import { compareEnds, logEndsAt, type LogEnd } from './log-ends.ts';
 
 const INTERVAL_MS = 500;
@@ -22,9 +22,9 @@ export interface LeaderRecoveryOptions {
   readonly directories: LogDirectories;
   readonly image: () => MetadataImage;
   /** The replicas on this broker that are kept out of elections. */
-  readonly withheld: () => readonly ReplicaName[];
+  readonly withheld: () => readonly WithheldReplica[];
   /** Lets the controller elect a withheld replica. */
-  readonly release: (replica: ReplicaName) => void;
+  readonly release: (replica: WithheldReplica) => void;
   readonly controller: ControllerRequests;
   readonly peers: Peers;
   readonly clock: Clock;
@@ -43,7 +43,7 @@ interface Candidate extends LogEnd {
 export class LeaderRecovery {
   readonly #options: LeaderRecoveryOptions;
   /** Replicas for which a failure was logged. */
-  readonly #reported = new WeakSet<ReplicaName>();
+  readonly #reported = new WeakSet<WithheldReplica>();
   #timer: Timer | undefined;
   #isClosed = false;
 
@@ -70,7 +70,7 @@ export class LeaderRecovery {
   }
 
   /** The state of the partition, if it has no leader and no other candidate for which the controller waits. */
-  #withoutCandidate({ topicId, partition }: ReplicaName): Partition | undefined {
+  #withoutCandidate({ topicId, partition }: WithheldReplica): Partition | undefined {
     const state = this.#options.image().topics.byId(topicId)?.partitions[partition];
     if (this.#isClosed || state?.leader !== NO_LEADER) return undefined;
     return [...state.isr, ...state.eligibleLeaderReplicas].every((id) => directoryOf(state, id) === LOST)
@@ -78,7 +78,7 @@ export class LeaderRecovery {
       : undefined;
   }
 
-  async #recover(replica: ReplicaName): Promise<void> {
+  async #recover(replica: WithheldReplica): Promise<void> {
     const { nodeId, release, logger } = this.#options;
     const state = this.#withoutCandidate(replica);
     if (state === undefined) return;
@@ -105,7 +105,10 @@ export class LeaderRecovery {
   }
 
   /** The open replicas on registered brokers, in their order; none if one of them cannot be compared. */
-  async #candidates({ topic, partition, damagedEnd }: ReplicaName, state: Partition): Promise<readonly Candidate[]> {
+  async #candidates(
+    { topic, partition, damagedEnd }: WithheldReplica,
+    state: Partition,
+  ): Promise<readonly Candidate[]> {
     const { nodeId, image, peers } = this.#options;
     const brokers = state.replicas
       .filter((id) => id !== nodeId || damagedEnd === undefined)
@@ -120,7 +123,7 @@ export class LeaderRecovery {
     });
   }
 
-  #best({ topic, partition }: ReplicaName, candidates: readonly Candidate[]): Candidate | undefined {
+  #best({ topic, partition }: WithheldReplica, candidates: readonly Candidate[]): Candidate | undefined {
     const { nodeId, directories } = this.#options;
     const [first, second] = [...candidates].sort(
       (one, other) => compareEnds(other, one) || Number(one.isWithheld) - Number(other.isWithheld),
@@ -137,7 +140,7 @@ export class LeaderRecovery {
 
   /** An unclean election takes the first available replica, so the wanted one is put first for the time of the election. */
   async #elect(
-    replica: ReplicaName,
+    replica: WithheldReplica,
     { replicas, addingReplicas, removingReplicas }: Partition,
     brokerId: number,
   ): Promise<number> {
@@ -151,7 +154,7 @@ export class LeaderRecovery {
     }
   }
 
-  async #electFirst({ topic, partition }: ReplicaName): Promise<number> {
+  async #electFirst({ topic, partition }: WithheldReplica): Promise<number> {
     const { errorCode, replicaElectionResults } = await this.#options.controller.request('electLeaders', {
       electionType: UNCLEAN_ELECTION,
       topicPartitions: [{ topic, partitions: [partition] }],
@@ -160,7 +163,7 @@ export class LeaderRecovery {
     return replicaElectionResults[0]?.partitionResult[0]?.errorCode ?? errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
   }
 
-  async #reorder({ topic, partition }: ReplicaName, replicas: number[]): Promise<number> {
+  async #reorder({ topic, partition }: WithheldReplica, replicas: number[]): Promise<number> {
     const { errorCode, responses } = await this.#options.controller.request('alterPartitionReassignments', {
       topics: [{ name: topic, partitions: [{ partitionIndex: partition, replicas }] }],
       allowReplicationFactorChange: true,
@@ -169,7 +172,7 @@ export class LeaderRecovery {
     return responses[0]?.partitions[0]?.errorCode ?? errorCode;
   }
 
-  #failed(replica: ReplicaName, error: unknown): void {
+  #failed(replica: WithheldReplica, error: unknown): void {
     if (this.#isClosed || this.#reported.has(replica)) return;
     this.#reported.add(replica);
     this.#options.logger.warn(

@@ -11,7 +11,7 @@ import type { DeletedFolders } from './deleted-folders.ts';
 import { OpeningProgress, type OpeningProgressOptions } from './opening-progress.ts';
 
 /** The KRaft controllers' metadata log, which is not managed as a topic partition. */
-const CLUSTER_METADATA_TOPIC = '__cluster_metadata';
+export const CLUSTER_METADATA_TOPIC = '__cluster_metadata';
 
 /** A partition folder found at startup. */
 export interface FoundPartition {

@@ -99,12 +99,12 @@ export function missingMarkers(fs: FileSystem, directory: string, losses: LogLos
     } finally {
       file.close();
     }
+    const isShortened = losses.shortened.has(path);
     // Without a later snapshot, only one lost offset is certain.
-    const endOffset =
-      bases[index + 1] ?? snapshots.at(-1) ?? from + Number(losses.endsEarly || losses.shortened.has(path));
+    const endOffset = bases[index + 1] ?? snapshots.at(-1) ?? from + Number(losses.endsEarly || isShortened);
+    // The index may list abort markers beyond the last surviving batch.
     if (index === bases.length - 1) reach(([...aborted.keys()].at(-1) ?? -1) + 1, true);
     const isBeforeDeleted = deleted.some((offset) => offset > baseOffset && offset < endOffset);
-    const isShortened = losses.shortened.has(path);
     if (!isBeforeDeleted && !isShortened && endOffset <= losses.compactedOffset) from = endOffset;
     reach(endOffset, isShortened && !isBeforeDeleted);
   }

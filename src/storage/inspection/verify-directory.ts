@@ -6,6 +6,7 @@ import { areGaplessOffsetsOutdated, readCleanShutdown, wasStoppedCleanly } from 
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { INCOMPLETE_CHECKPOINT } from '../directories/incomplete-logs.ts';
 import { lostSegments, type LostSegment } from '../directories/segment-inventory.ts';
+import { CLUSTER_METADATA_TOPIC } from '../directories/unopened-partitions.ts';
 import { kindOfGap } from '../segments/gaps.ts';
 import { isDeletedDirectoryName, parsePartitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
 import { missingOffsets } from '../segments/lost-end.ts';
@@ -75,7 +76,7 @@ export function* verifyDirectory(
 export const lacksInventory = (fs: FileSystem, directory: string): boolean =>
   readCleanShutdown(fs, directory, silentLogger) === undefined &&
   (fs.info(join(directory, CHECKPOINT.recoveryPoint)) !== undefined ||
-    partitionsOf(fs, directory).some((name) => !name.startsWith('__cluster_metadata-')));
+    partitionsOf(fs, directory).some((name) => !name.startsWith(`${CLUSTER_METADATA_TOPIC}-`)));
 
 /** After a crash, a missing segment or folder may have been deleted on purpose. */
 function lostSinceShutdown(fs: FileSystem, directory: string): LostSegment[] {

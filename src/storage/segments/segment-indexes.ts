@@ -213,7 +213,7 @@ export class SegmentIndexes {
     return this.#offsets?.count === 0 && !this.#wasTruncated && !this.usesTransactionFile;
   }
 
-  /** Also true for an emptied index of aborted transactions, whose former entries could return after a power failure. */
+  /** Whether the segment has or needs a `.txnindex`. An emptied one counts: a power failure could restore its entries. */
   get usesTransactionFile(): boolean {
     return this.mayHaveTransactions || (this.#hasTransactionFile ??= this.#hasTransactionFiles());
   }
