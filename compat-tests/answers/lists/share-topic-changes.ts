@@ -36,6 +36,8 @@ async function workers(talk: Talk) {
       const topics = [{ name: topic.name, count, assignments: null }];
       await talk.askUnrecorded('CreatePartitions', { topics, timeoutMs: 10_000 });
       await talk.untilReady(topic.name, count);
+      // Apache Kafka's group coordinator gets the new partitions after their leaders, but before the next metadata change.
+      await talk.untilConfigsApplied();
       await append(talk, topic, 3, count - 1);
     },
     /** Apache Kafka needs a second fetch if the start offset is below the log start offset. */
