@@ -104,7 +104,7 @@ export class PartitionLeader implements Replica {
     return this.#log;
   }
 
-  /** Replaces the log by a copy in another directory, which has the same records, all written. */
+  /** Replaces the log by a copy in another directory, which has the same records. */
   moveTo(log: PartitionLog): void {
     assert(log.logEndOffset === this.#log.logEndOffset, 'a moved log has the same end offset');
     log.setHighWatermark(this.#log.highWatermark);

@@ -1,15 +1,21 @@
-import { nextTurn, type Clock, type Timer } from '../base/index.ts';
+import { nextTurn, type Clock, type Logger, type Timer } from '../base/index.ts';
 import type { LogDirectory, PartitionLog, ReadPlan } from '../storage/index.ts';
 import { errorName } from '../wire/index.ts';
 import { batchAt } from '../wire/records/index.ts';
+import { discardIfDamaged, futureConfigOf, planChunk } from './future-log.ts';
+import { WritePause } from './write-pause.ts';
 
-/** Bytes copied per event loop turn. */
-const CHUNK_BYTES = 1024 * 1024;
+/** A write and a sync that were in progress at the start of a pause can each make a further round necessary. */
+const ROUNDS_PER_PAUSE = 3;
+/** The time between two attempts to begin the copy, or to replace the log. */
+const RETRY_MS = 200;
 
 /** A replica whose log can be replaced by a copy, whatever its role. */
 export interface MovableReplica {
   readonly log: PartitionLog;
   readonly leaderEpoch: number;
+  /** Set while a follower waits for a leader from which it can copy lost records. */
+  readonly hasLostRecords?: boolean;
   moveTo(log: PartitionLog): void;
 }
 
@@ -19,10 +25,13 @@ export interface ReplicaMoveOptions {
   readonly directory: LogDirectory;
   readonly future: PartitionLog;
   readonly clock: Clock;
+  readonly logger: Logger;
   /** Undefined for no limit. */
   readonly bytesPerSecond: () => number | undefined;
   /** Reports the replica's new directory to the controller; resolves when the controller has confirmed it. */
   readonly assign: (directory: LogDirectory) => Promise<void>;
+  /** Called in the turn in which the replica gets its new log. */
+  readonly onReplaced: (former: PartitionLog) => void;
 }
 
 /** A replica could not be moved; the message contains the reason. */
@@ -36,8 +45,8 @@ export class ReplicaMoveError extends Error {
 
 /**
  * Moves one replica to another log directory of this broker (Kafka's ReplicaAlterLogDirsThread). It copies the log in limited
- * chunks while the partition is in use. When the copy has caught up, it reports the new directory to the controller and replaces
- * the log within one event loop turn.
+ * chunks while the partition is in use. When the copy has caught up, it reports the new directory to the controller, and pauses
+ * the partition's writes until the rest is copied and synced. It then replaces the log within one event loop turn.
  */
 export class ReplicaMove {
   readonly directory: LogDirectory;
@@ -46,6 +55,9 @@ export class ReplicaMove {
   readonly #replica: MovableReplica;
   #isAssigned = false;
   #isStopped = false;
+  /** Set until the future log has only records that the replica has too. */
+  #validEndOffset: number | undefined;
+  #writePause: WritePause | undefined;
   #timer: Timer | undefined;
   #wake: (() => void) | undefined;
 
@@ -54,21 +66,13 @@ export class ReplicaMove {
     this.#replica = options.replica;
     this.directory = options.directory;
     this.future = options.future;
-    this.truncate();
+    // The replica may have lost records in a restart.
+    this.truncated();
   }
 
-  /** Deletes copied records that the replica no longer has: after a truncation, or a restart in which it lost them. */
-  truncate(): void {
-    const { future } = this;
-    const { log } = this.#replica;
-    let formerEndOffset: number;
-    // Each step removes the last leader epoch in which the two logs differ.
-    do {
-      formerEndOffset = future.logEndOffset;
-      const end = log.endOffsetForEpoch(Math.min(future.latestEpoch, log.latestEpoch));
-      if (end.leaderEpoch !== -1) future.truncateToEpochEnd(end);
-    } while (future.logEndOffset < formerEndOffset);
-    if (future.logEndOffset > log.logEndOffset) future.truncateTo(log.logEndOffset);
+  /** Must be called after the replica's log was truncated. The next chunk waits until the future log is truncated too. */
+  truncated(): void {
+    this.#validEndOffset = Math.min(this.#validEndOffset ?? Infinity, this.#replica.log.logEndOffset);
   }
 
   /** Whether the target directory was already sent to the controller, although the log was not replaced yet. */
@@ -79,6 +83,7 @@ export class ReplicaMove {
   /** Stops copying. */
   cancel(): void {
     this.#isStopped = true;
+    this.#writePause?.end();
     this.wake();
   }
 
@@ -88,50 +93,67 @@ export class ReplicaMove {
     this.#wake?.();
   }
 
-  /**
-   * Resolves to the former log after its replacement, or to undefined if cancelled.
-   * Rejects with ReplicaMoveError, FileError or CorruptSegmentError.
-   */
-  async run(): Promise<PartitionLog | undefined> {
+  /** Resolves when the log is replaced, or the move is cancelled. Rejects with ReplicaMoveError, FileError or CorruptSegmentError. */
+  async run(): Promise<void> {
+    // Only the replica's current directory knows of the loss.
+    while (!this.#isStopped && this.#replica.hasLostRecords === true) await this.#sleep(RETRY_MS);
+    await discardIfDamaged(this.future, this.#replica.log, { ...this.#options, isStopped: () => this.#isStopped });
+    // An earlier move may have left its folder, or its recovery point, in the target directory.
+    await this.#replica.log.settled;
+    await this.directory.checkpointLater();
     while (!this.#isStopped) {
       const copied = await this.#copy();
       if (this.#isStopped) break;
-      if (copied > 0) await this.#pause(copied);
+      if (copied > 0) await this.#throttle(copied);
       else if (!this.#isAssigned) await this.#reportDirectory();
       else {
-        const former = await this.#replaceInNextTurn();
-        if (former !== undefined) return former;
+        await this.#tryToReplace();
+        if (!this.#isStopped) await this.#sleep(RETRY_MS);
       }
     }
-    return undefined;
   }
 
   async #reportDirectory(): Promise<void> {
-    this.future.writeQueued();
     await this.future.flushLater();
+    await this.directory.checkpointLater();
     if (this.#isStopped) return;
     this.#isAssigned = true;
     await this.#options.assign(this.directory);
   }
 
-  /** Copies the next chunk. Resolves to its size in bytes. */
+  /** Copies the next chunk. Resolves to the number of bytes that it has read. */
   async #copy(): Promise<number> {
+    await this.future.settled;
+    while (!this.#isStopped && this.#validEndOffset !== undefined) await this.#truncateOnce(this.#validEndOffset);
+    if (this.#isStopped) return 0;
     const plan = this.#plan();
     if (plan.sizeInBytes === 0) return 0;
     const records = await this.#replica.log.readLater(plan);
-    if (!this.#isStopped) this.#append(records);
+    if (!this.#isStopped && this.#validEndOffset === undefined) this.#append(records);
     return records.length;
+  }
+
+  /** Removes the copied records from `endOffset` on, or else the last leader epoch in which the two logs differ. */
+  async #truncateOnce(endOffset: number): Promise<void> {
+    const { future } = this;
+    const { log } = this.#replica;
+    const formerEndOffset = future.logEndOffset;
+    const epochEnd = log.endOffsetForEpoch(Math.min(future.latestEpoch, log.latestEpoch));
+    if (formerEndOffset > endOffset) future.truncateTo(endOffset);
+    else if (epochEnd.leaderEpoch !== -1) future.truncateToEpochEnd(epochEnd);
+    if (future.logEndOffset === formerEndOffset) this.#validEndOffset = undefined;
+    else await Promise.all([future.settled, this.directory.checkpointRecoveryPointsLater()]);
   }
 
   #plan(): ReadPlan {
     const { future } = this;
     const { log } = this.#replica;
-    future.config = log.config;
+    future.config = futureConfigOf(log);
     if (log.logStartOffset < log.localStartOffset && future.logEndOffset < log.localStartOffset)
       future.tiers.startAfter(log.tiers.localPrefix());
     else if (future.logEndOffset < log.logStartOffset) future.truncateFullyAndStartAt(log.logStartOffset);
     else if (future.logEndOffset > log.logEndOffset) future.truncateTo(log.logEndOffset);
-    const plan = log.plan({ from: future.logEndOffset, maxBytes: CHUNK_BYTES, upTo: Infinity, minOneBatch: true });
+    const plan = planChunk(log, future.logEndOffset);
     if (plan.kind === 'refused')
       throw new ReplicaMoveError(future, `the log cannot be read: ${errorName(plan.errorCode)}`);
     return plan;
@@ -139,15 +161,19 @@ export class ReplicaMove {
 
   #append(records: Buffer): void {
     const { future } = this;
-    const { log, leaderEpoch } = this.#replica;
+    const { log } = this.#replica;
     const first = batchAt(records)?.baseOffset;
     if (first === undefined) return;
     // The first retained batch may start below the log start offset.
     if (first < future.logEndOffset && future.logEndOffset <= log.logStartOffset) future.truncateFullyAndStartAt(first);
-    const outcome = future.append(records, { leaderEpoch, origin: 'replication' });
-    if (outcome.kind === 'refused')
-      throw new ReplicaMoveError(future, outcome.errorMessage || errorName(outcome.errorCode));
+    this.#appendTo(future, records, { mayStop: true });
     this.#copyOffsets();
+  }
+
+  #appendTo(log: PartitionLog, records: Buffer, { mayStop }: { readonly mayStop: boolean }): void {
+    const outcome = log.append(records, { leaderEpoch: this.#replica.leaderEpoch, origin: 'replication', mayStop });
+    if (outcome.kind === 'refused')
+      throw new ReplicaMoveError(log, outcome.errorMessage || errorName(outcome.errorCode));
   }
 
   /** Copies high watermark and log start offset to the future log. */
@@ -159,35 +185,62 @@ export class ReplicaMove {
   }
 
   /** Yields to the event loop, or waits longer if the rate is limited. */
-  async #pause(copiedBytes: number): Promise<void> {
+  async #throttle(copiedBytes: number): Promise<void> {
     const { clock, bytesPerSecond } = this.#options;
     if (bytesPerSecond() === undefined) return nextTurn(clock);
     const startMs = clock.elapsed();
     for (let isOver = false; !isOver && !this.#isStopped;) {
       const pauseMs = (copiedBytes / Math.max(bytesPerSecond() ?? Infinity, 1)) * 1000;
-      isOver = await new Promise<boolean>((resolve) => {
-        this.#wake = () => resolve(false);
-        this.#timer = clock.after(Math.max(0, startMs + pauseMs - clock.elapsed()), () => resolve(true));
-      });
+      isOver = await this.#sleep(Math.max(0, startMs + pauseMs - clock.elapsed()));
     }
   }
 
-  /** Replaces the log at the start of a turn, when no planned read is outstanding. */
-  async #replaceInNextTurn(): Promise<PartitionLog | undefined> {
-    await nextTurn(this.#options.clock);
-    return this.#isStopped ? undefined : this.#replace();
+  /** Resolves to false if `wake` ends it early. */
+  #sleep(ms: number): Promise<boolean> {
+    return new Promise((resolve) => {
+      this.#wake = () => resolve(false);
+      this.#timer = this.#options.clock.after(ms, () => resolve(true));
+    });
   }
 
-  /** Returns undefined if more is left to copy than fits into one turn. */
-  #replace(): PartitionLog | undefined {
+  /** Pauses the partition's writes, completes the copy, and replaces the log. Does nothing more if the log changes meanwhile. */
+  async #tryToReplace(): Promise<void> {
+    const { log } = this.#replica;
+    while (log.settled !== undefined) await log.settled;
+    if (this.#isStopped) return;
+    const pause = (this.#writePause = new WritePause(log));
+    try {
+      for (let round = 0; round < ROUNDS_PER_PAUSE; round++) {
+        while (pause.isActive && (await this.#copy()) > 0);
+        if (!pause.isActive) return;
+        this.#copyOffsets();
+        await Promise.all([this.future.flushLater(), this.directory.checkpointLogStartsLater()]);
+        // At the start of a turn, no planned read is outstanding.
+        await nextTurn(this.#options.clock);
+        if (pause.isActive && this.#isCopyDurable) return this.#replace();
+      }
+    } finally {
+      pause.end();
+    }
+  }
+
+  /** Whether the future log has everything on disk that the replica may have acknowledged. */
+  get #isCopyDurable(): boolean {
+    const { logStartOffset, logEndOffset, recoveryPoint, settled } = this.future;
+    const { log } = this.#replica;
+    if (this.#validEndOffset !== undefined) return false;
+    const isSynced = settled === undefined && recoveryPoint === logEndOffset;
+    return isSynced && logEndOffset === log.writtenEndOffset && logStartOffset >= log.logStartOffset;
+  }
+
+  #replace(): void {
     const former = this.#replica.log;
-    if (former.writtenEndOffset < former.logEndOffset) former.flush();
-    const plan = this.#plan();
-    if (plan.sizeInBytes > 0) this.#append(former.read(plan));
-    if (this.future.logEndOffset < former.logEndOffset) return undefined;
-    this.#copyOffsets();
-    this.#replica.moveTo(this.directory.promote(this.future, former.highWatermark));
+    const unacknowledged = Array.from(former.batches(this.future.logEndOffset), ({ bytes }) => bytes);
+    if (former.isOffline) throw new ReplicaMoveError(former, 'its log is offline');
+    const log = this.directory.promote(this.future, former.config);
+    for (const batch of unacknowledged) this.#appendTo(log, batch, { mayStop: false });
     this.#isStopped = true;
-    return former;
+    this.#replica.moveTo(log);
+    this.#options.onReplaced(former);
   }
 }

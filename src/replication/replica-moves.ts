@@ -1,6 +1,7 @@
 import { isFileError, type Clock, type Logger } from '../base/index.ts';
 import { canMove, type LogDirectories, type LogDirectory } from '../storage/index.ts';
 import { ErrorCode } from '../wire/index.ts';
+import { openFutureLog } from './future-log.ts';
 import { ReplicaMove, type MovableReplica } from './replica-move.ts';
 
 /** The log directory that contains a replica. */
@@ -66,17 +67,23 @@ export class ReplicaMoves {
   }
 
   #begin(replica: MovableReplica, directory: LogDirectory): number {
-    const { clock, logger, assign, moveBytesPerSecond } = this.#options;
-    const { topic, partition, topicId, config } = replica.log;
+    const { directories, clock, logger, assign, moveBytesPerSecond } = this.#options;
+    const { topic, partition, topicId } = replica.log;
     try {
-      const future = directory.openFuture({ topic, partition, topicId, config });
+      const future = openFutureLog(replica.log, directory, logger);
       const move = new ReplicaMove({
         replica,
         directory,
         future,
         clock,
+        logger,
         bytesPerSecond: moveBytesPerSecond,
         assign: ({ directoryId }) => assign([{ topicId, partition, directoryId }]),
+        onReplaced: (former) => {
+          this.#moves.delete(replica);
+          directories.directoryOf(former)?.deleteReplaced(former, replica.log);
+          logger.info('moved a replica to another log directory', { topic, partition, to: directory.path });
+        },
       });
       this.#moves.set(replica, move);
       logger.info('moving a replica to another log directory', { topic, partition, to: directory.path });
@@ -99,15 +106,10 @@ export class ReplicaMoves {
   }
 
   async #run(replica: MovableReplica, move: ReplicaMove): Promise<void> {
-    const { directories, logger } = this.#options;
+    const { logger } = this.#options;
     const { topic, partition } = move.future;
     try {
-      const former = await move.run();
-      if (former !== undefined) {
-        this.#moves.delete(replica);
-        directories.deleteLog(former);
-        logger.info('moved a replica to another log directory', { topic, partition, to: move.directory.path });
-      }
+      await move.run();
     } catch (error) {
       // After a cancellation, errors are ignored: the files may already be deleted.
       if (this.#moves.get(replica) === move) {
@@ -126,7 +128,7 @@ export class ReplicaMoves {
     if (move === undefined) return;
     this.#moves.delete(replica);
     move.cancel();
-    this.#options.directories.deleteLog(move.future);
+    move.directory.deleteFuture(move.future);
     if (move.isAssigned) this.#revert(replica);
   }
 
@@ -151,7 +153,7 @@ export class ReplicaMoves {
 
   /** Must be called after the replica's log was truncated. */
   truncated(replica: MovableReplica): void {
-    this.#moves.get(replica)?.truncate();
+    this.#moves.get(replica)?.truncated();
   }
 
   /** Stops the move but keeps the copied data, to continue in the replica's next role. */

@@ -53,6 +53,15 @@ export class CleanClose {
     }
   }
 
+  /** Writes the indexes and the producer snapshot of a flushed log. */
+  writeUnsynced(): void {
+    const { disk, segments, snapshots, producers } = this.#options;
+    disk.attempt(() => {
+      segments.active.deactivate();
+      snapshots.take(producers());
+    });
+  }
+
   /** Writes and syncs the files synchronously, unless `prepare` has already done so. */
   finish(): void {
     const { disk, segments, flusher, snapshots, producers, logEndOffset, isUnavailable } = this.#options;

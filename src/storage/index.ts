@@ -18,7 +18,8 @@ export { wasStoppedCleanly } from './directories/clean-shutdown.ts';
 export { asLogDirectoryError } from './directories/directory-claim.ts';
 export { LogDirectoryError } from './directories/log-directory-error.ts';
 export { checkMetaProperties, identityOf, readMetaFields, writeMetaProperties } from './directories/meta-properties.ts';
-export { LogDirectory, type LogDirectoryOptions, type OpenLogOptions } from './directories/log-directory.ts';
+export { LogDirectory, type LogDirectoryOptions } from './directories/log-directory.ts';
+export type { OpenLogOptions } from './directories/log-opener.ts';
 export type {
   AbortedTransaction,
   Appended,

@@ -1,4 +1,4 @@
-import type { DiskSteps } from '../base/index.ts';
+import type { DiskSteps, Syncable } from '../base/index.ts';
 import type { StreamedBytes } from '../wire/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
@@ -243,6 +243,11 @@ export class PartitionLog {
     return this.#state.context.steps.settled;
   }
 
+  /** Keeps new batches in memory until the steps have ended. */
+  holdWrites(steps: DiskSteps): void {
+    this.#state.writer.hold(steps);
+  }
+
   // Flushing
 
   /** Writes and syncs all batches. */
@@ -444,6 +449,22 @@ export class PartitionLog {
     this.#state.cleanClose.finish();
     this.#state.writer.close();
     this.#state.closeFiles();
+  }
+
+  /** Like `close`, for a flushed log that is opened again at once. Leaves the remaining syncs to `syncReopened`. */
+  closeUnsynced(): void {
+    this.#state.cleanClose.writeUnsynced();
+    this.#state.closeFiles();
+  }
+
+  /** Syncs what `closeUnsynced` has written, and then `parent`. New batches wait for that. */
+  syncReopened(parent: Syncable): void {
+    const { segments, context } = this.#state;
+    function* syncing(): DiskSteps {
+      context.entries.changed();
+      yield* [segments.active.indexes, context.entries, parent];
+    }
+    this.holdWrites(syncing());
   }
 
   /** Closes all files without writing, because the log is about to be deleted. */

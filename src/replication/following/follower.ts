@@ -100,13 +100,13 @@ export class PartitionFollower implements Replica {
     return this.#log;
   }
 
-  /** Replaces the log by a copy in another directory, which has the same records, all written. */
+  /** Replaces the log by a copy in another directory, which has the same records. */
   moveTo(log: PartitionLog): void {
     assert(log.logEndOffset === this.#log.logEndOffset, 'a moved log has the same end offset');
     log.setHighWatermark(this.#log.highWatermark);
     this.#log = log;
     this.#follow(log);
-    this.#writing.notifyAll(ErrorCode.NONE);
+    this.#writing.reached(log.writtenEndOffset, ErrorCode.NONE);
     this.onMoved();
   }
 

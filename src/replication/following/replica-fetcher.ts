@@ -268,10 +268,16 @@ export class ReplicaFetcher {
     this.#wake();
   }
 
-  *#handlePartitions(responses: FetchResponse['responses'], handled: Handled): Generator<void, void, undefined> {
+  *#handlePartitions(
+    responses: FetchResponse['responses'],
+    handled: Handled,
+  ): Generator<void | Promise<void>, void, undefined> {
     for (const { topicId, partitions } of responses) {
       for (const answer of partitions) {
         const key = sessionKey(topicId, answer.partitionIndex);
+        // A truncation would complete the log's earlier steps on the event loop.
+        const pending = (): Promise<void> | undefined => this.#session.follower(key)?.log.settled;
+        while (answer.divergingEpoch.epoch >= 0 && pending() !== undefined) yield pending();
         const [follower, position] = [this.#session.follower(key), this.#session.sentPosition(key)];
         // Since the request, the follower may have been removed or truncated, or may have a new leader epoch.
         if (follower === undefined || position === undefined) continue;

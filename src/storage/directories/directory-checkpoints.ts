@@ -120,8 +120,7 @@ export class DirectoryCheckpoints {
   }
 
   /** Sets the offsets that `offsetsOf` returns, for a log that is about to be opened again. */
-  set(partition: string, offsets: Pick<PartitionLog, 'logStartOffset' | 'highWatermark' | 'gaplessOffset'>): void {
-    if (offsets.gaplessOffset !== undefined) this.#unopened[CHECKPOINT.gapless].set(partition, offsets.gaplessOffset);
+  set(partition: string, offsets: Pick<PartitionLog, 'logStartOffset' | 'highWatermark'>): void {
     this.#unopened[CHECKPOINT.logStart].set(partition, offsets.logStartOffset);
     this.#unopened[CHECKPOINT.highWatermark].set(partition, offsets.highWatermark);
   }

@@ -1,11 +1,11 @@
-import { join, sep } from 'node:path';
+import { join } from 'node:path';
 import {
   FileError,
   isFileError,
   runSteps,
   type Clock,
+  type DiskSteps,
   type FileSystem,
-  type Logger,
   type Random,
 } from '../../base/index.ts';
 import {
@@ -20,16 +20,14 @@ import { asLogDirectoryError, claimDirectory, type DirectoryClaim } from './dire
 import { CHECKPOINT, DirectoryCheckpoints, type CheckpointName } from './directory-checkpoints.ts';
 import { DirectoryRetention } from './directory-retention.ts';
 import { IncompleteLogs } from './incomplete-logs.ts';
+import { LogOpener, type OpenLogOptions } from './log-opener.ts';
 import { listSegments, lostSegments } from './segment-inventory.ts';
 import { UnopenedPartitions, type FoundPartition } from './unopened-partitions.ts';
 import { futureDirectoryName, partitionDirectoryName } from '../segments/file-names.ts';
 import type { LogConfig } from '../segments/log-config.ts';
-import { OpenSegments } from '../segments/open-segments.ts';
 import type { PartitionLogOptions } from '../segments/log-types.ts';
-import { PageCache } from '../segments/page-cache.ts';
 import { ParentFolder } from '../segments/parent-folder.ts';
-import { PartitionLog } from '../partition-log.ts';
-import { WriteScheduler } from '../segments/write-scheduler.ts';
+import type { PartitionLog } from '../partition-log.ts';
 
 export interface LogDirectoryOptions extends Pick<
   PartitionLogOptions,
@@ -39,15 +37,6 @@ export interface LogDirectoryOptions extends Pick<
   readonly nodeId: number;
   /** Must match the directory's meta.properties; a new directory without a given id gets a random one. */
   readonly clusterId?: string | undefined;
-}
-
-export interface OpenLogOptions extends Pick<PartitionLogOptions, 'onlyCopy'> {
-  readonly topic: string;
-  readonly partition: number;
-  readonly topicId?: string | undefined;
-  readonly config: LogConfig;
-  /** Create the folder of a new log at once instead of with its first record. */
-  readonly makeFolder?: boolean;
 }
 
 /** The content of the clean shutdown marker. */
@@ -80,19 +69,16 @@ export class LogDirectory {
   /** Whether the directory had no partition at startup. */
   readonly isEmpty: boolean;
 
-  /** The directory path with a separator, computed once for thousands of logs. */
-  readonly #prefix: string;
   readonly #fs: FileSystem;
   readonly #clock: Clock;
   readonly #random: Random;
-  readonly #logger: Logger;
-  readonly #producerIdExpirationMs: () => number;
   readonly #claim: DirectoryClaim;
-  /** Objects that all logs of this directory share. */
-  readonly #shared: Pick<PartitionLogOptions, 'openSegments' | 'pageCache' | 'writeScheduler'>;
+  readonly #opener: LogOpener;
   readonly #parent: ParentFolder;
   readonly #logs = new Map<string, PartitionLog>();
   readonly #futures = new Map<string, PartitionLog>();
+  /** See `deleteReplaced`. The checkpoints keep their offsets, because a crash may bring them back. */
+  readonly #replaced = new Map<string, PartitionLog>();
   readonly #checkpoints: DirectoryCheckpoints;
   /** The segments at the last clean shutdown, for logs that are not open yet. */
   readonly #listedSegments: Map<string, SegmentSizes>;
@@ -120,15 +106,10 @@ export class LogDirectory {
   private constructor(options: LogDirectoryOptions, claim: DirectoryClaim) {
     const { fs, path } = options;
     this.path = path;
-    this.#prefix = join(path, sep);
     this.#parent = new ParentFolder(fs, path);
     this.#fs = fs;
     this.#clock = options.clock;
-    const writeScheduler = new WriteScheduler(options.clock, fs);
-    this.#shared = { openSegments: new OpenSegments(), pageCache: new PageCache(), writeScheduler };
     this.#random = options.random;
-    this.#logger = options.logger;
-    this.#producerIdExpirationMs = options.producerIdExpirationMs;
     this.#claim = claim;
     const shutdown = readCleanShutdown(fs, path, options.logger);
     if (areGaplessOffsetsOutdated(shutdown)) fs.remove(join(path, CHECKPOINT.gapless));
@@ -169,9 +150,16 @@ export class LogDirectory {
       isFound: (partition) => this.unopened.has(partition),
       isEmpty: this.isEmpty,
       onMissing: (partition) => this.incomplete.add(partition, 0, 'its folder is missing'),
-      logs: () => this.#logs.values(),
-      futureLogs: () => this.#futures.values(),
+      logs: () => [...this.#logs.values(), ...this.#replaced.values()],
+      futureLogs: () => [...this.#futures].flatMap(([name, log]) => (this.#replaced.has(name) ? [] : [log])),
       isUnavailable: () => this.#isOffline || this.#isClosed,
+    });
+    this.#opener = new LogOpener({
+      ...options,
+      parent: this.#parent,
+      checkpoints: this.#checkpoints,
+      incomplete: this.incomplete,
+      onFailed: (error) => this.fail(error),
     });
     this.#retention = new DirectoryRetention({
       logs: () => this.#logs.values(),
@@ -255,25 +243,7 @@ export class LogDirectory {
     const open = this.#logs.get(name);
     if (open !== undefined) return open;
     const found = this.unopened.get(options.topic, options.partition);
-    const { recoveryPoint = 0, highWatermark = 0 } = this.#checkpoints.offsetsOf(name);
-    // A gap may come from `ottla log repair` instead of a power loss, so a truncation could delete synced segments.
-    const keepsGaps =
-      this.#checkpoints.areRecoveryPointsLost ||
-      this.incomplete.offsetOf(options.topic, options.partition) !== undefined;
-    const gaps: number[] = [];
-    // Compaction by Apache Kafka or release 0.1.0 may leave gaps beyond the recovery point.
-    const onGap =
-      keepsGaps || options.config.cleanupPolicy.compact ? (offset: number) => void gaps.push(offset) : undefined;
-    const log = this.#open(name, options, { folder: name, cleanShutdown: this.wasCleanShutdown, found, onGap });
-    if (gaps[0] !== undefined) {
-      this.incomplete.add(name, gaps[0], 'offsets are missing between two segments');
-      // Moves the recovery point past the gaps, for the next crash.
-      log.flush();
-    }
-    if (log.logEndOffset < Math.max(recoveryPoint, highWatermark))
-      this.incomplete.add(name, log.logEndOffset, 'it ends before its last checkpoint');
-    if (options.config.tiering !== undefined && log.tiers.lacksProducerState)
-      this.incomplete.add(name, log.logStartOffset, 'the producer snapshot at its first local offset is missing');
+    const log = this.#trying(() => this.#opener.openChecked(options, { cleanShutdown: this.wasCleanShutdown, found }));
     this.#listedSegments.delete(name);
     this.#logs.set(name, log);
     this.unopened.opened(name);
@@ -281,7 +251,7 @@ export class LogDirectory {
   }
 
   /**
-   * Opens the log of a future replica, which has its own folder until `promote`.
+   * Opens the log of a future replica, which has its own folder until `promote`. Each gap between its segments is a loss.
    * @throws as `openLog`
    */
   openFuture(options: OpenLogOptions): PartitionLog {
@@ -290,87 +260,68 @@ export class LogDirectory {
     const open = this.#futures.get(name);
     if (open !== undefined) return open;
     const found = this.unopened.getFuture(topic, partition);
-    const folder = found?.folder ?? futureDirectoryName(topic, partition, this.#uniqueName());
+    const folder = found?.folder ?? futureDirectoryName(topic, partition, this.#random.bytes(16).toString('hex'));
     // The folder must exist, so that the move continues after a restart.
     const made = { ...options, makeFolder: true };
-    const log = this.#open(name, made, { folder, cleanShutdown: this.wasCleanShutdown });
+    const log = this.#trying(() =>
+      this.#opener.open(folder, made, { cleanShutdown: this.wasCleanShutdown, gaplessOffset: 0 }),
+    );
     this.#futures.set(name, log);
     this.unopened.openedFuture(name);
     return log;
   }
 
-  #uniqueName(): string {
-    return this.#random.bytes(16).toString('hex');
-  }
-
-  #open(
-    name: string,
-    { topic, partition, topicId, config, makeFolder, onlyCopy }: OpenLogOptions,
-    {
-      folder,
-      cleanShutdown,
-      found,
-      onGap,
-    }: { readonly folder: string } & Pick<PartitionLogOptions, 'cleanShutdown' | 'found' | 'onGap'>,
-  ): PartitionLog {
-    const { recoveryPoint, logStartOffset, isLogStartLost, highWatermark, firstDirtyOffset, gaplessOffset } =
-      this.#checkpoints.offsetsOf(name);
-    const { openSegments, pageCache, writeScheduler } = this.#shared;
-    const log = this.#trying(() =>
-      PartitionLog.open({
-        fs: this.#fs,
-        clock: this.#clock,
-        random: this.#random,
-        logger: this.#logger,
-        directory: `${this.#prefix}${folder}`,
-        topic,
-        partition,
-        topicId,
-        config,
-        makeFolder,
-        onlyCopy,
-        producerIdExpirationMs: this.#producerIdExpirationMs,
-        cleanShutdown,
-        found,
-        recoveryPoint,
-        logStartOffset,
-        isLogStartLost,
-        highWatermark,
-        firstDirtyOffset,
-        // Recovery may keep gaps.
-        gaplessOffset: cleanShutdown || onGap === undefined ? gaplessOffset : undefined,
-        onGap,
-        openSegments,
-        pageCache,
-        writeScheduler,
-        parent: this.#parent,
-      }),
-    );
-    log.onFailed((error) => this.fail(error));
-    this.#checkpoints.forget(name);
+  /**
+   * Makes a synced future replica the partition's log: closes it, renames its folder, and opens it again with `config`. The returned
+   * log writes no batch before the new name is durable.
+   * @throws FileError
+   */
+  promote(future: PartitionLog, config: LogConfig): PartitionLog {
+    const { topic, partition, topicId, directory } = future;
+    const name = partitionDirectoryName(topic, partition);
+    future.closeUnsynced();
+    this.#futures.delete(name);
+    this.#checkpoints.set(name, future);
+    const log = this.#trying(() => {
+      if (future.isOffline) throw new FileError('EIO', 'close', directory);
+      this.#fs.rename(directory, join(this.path, name));
+      this.#parent.changed();
+      return this.#opener.open(name, { topic, partition, topicId, config }, { cleanShutdown: true, gaplessOffset: 0 });
+    });
+    this.#logs.set(name, log);
+    log.syncReopened(this.#parent);
     return log;
   }
 
   /**
-   * Replaces the partition's log by its future replica: closes the future log, renames its folder to the partition's name, and
-   * opens it again with the partition's `highWatermark`.
-   * @throws FileError
+   * Deletes a log that `promote` of another directory has replaced. Its folder stays until the name of `successor` is durable, and
+   * `successor` writes no batch until the folder is gone. After a crash, each remaining folder thus has all acknowledged records.
    */
-  promote(future: PartitionLog, highWatermark: number): PartitionLog {
-    const { topic, partition, topicId, config, directory, logStartOffset, gaplessOffset } = future;
+  deleteReplaced(log: PartitionLog, successor: PartitionLog): void {
+    const name = partitionDirectoryName(log.topic, log.partition);
+    this.#logs.delete(name);
+    this.#replaced.set(name, log);
+    log.abandon();
+    successor.holdWrites(this.#deletingReplaced(log));
+  }
+
+  *#deletingReplaced(log: PartitionLog): DiskSteps {
+    if (this.#isClosed) return;
+    this.#deleteReplacedFolder(log);
+    yield this.#deleted;
+    void this.checkpointLater();
+  }
+
+  #deleteReplacedFolder({ topic, partition }: PartitionLog): void {
     const name = partitionDirectoryName(topic, partition);
-    future.close();
-    this.#futures.delete(name);
-    this.#trying(() => {
-      if (future.isOffline) throw new FileError('EIO', 'close', directory);
-      this.#fs.rename(directory, join(this.path, name));
-      this.#fs.syncDirectory(this.path);
-    });
-    this.#checkpoints.set(name, { logStartOffset, highWatermark, gaplessOffset });
-    const log = this.#open(name, { topic, partition, topicId, config }, { folder: name, cleanShutdown: true });
-    this.#logs.set(name, log);
-    this.checkpoint();
-    return log;
+    const log = this.#replaced.get(name);
+    this.#replaced.delete(name);
+    if (log !== undefined) this.#deleteFolder(log);
+  }
+
+  /** Deletes a future replica, and makes that durable in the background. */
+  deleteFuture(future: PartitionLog): void {
+    if (this.#delete(future)) void this.#finishDeletionLater();
   }
 
   /** Deletes a log: renames its folder at once and removes it after `file.delete.delay.ms`. */
@@ -381,7 +332,10 @@ export class LogDirectory {
 
   /** Deletes the logs that are in this directory, one per step. The last step yields the syncs that make all deletions durable. */
   *deleteLogs(logs: Iterable<PartitionLog>): Generator<void | Promise<void>, void, undefined> {
-    for (const log of logs) if (this.#delete(log)) yield;
+    for (const log of logs) {
+      this.#deleteReplacedFolder(log);
+      if (this.#delete(log)) yield;
+    }
     yield this.#finishDeletionLater();
   }
 
@@ -398,8 +352,12 @@ export class LogDirectory {
     if (!isFuture && this.#logs.get(name) !== log) return false;
     (isFuture ? this.#futures : this.#logs).delete(name);
     log.abandon();
-    if (log.hasFolder) this.#deleted.add(log.directory, log, log.config.fileDeleteDelayMs);
+    this.#deleteFolder(log);
     return true;
+  }
+
+  #deleteFolder(log: PartitionLog): void {
+    if (log.hasFolder) this.#deleted.add(log.directory, log, log.config.fileDeleteDelayMs);
   }
 
   /**
@@ -501,7 +459,7 @@ export class LogDirectory {
     this.#attempt(() => {
       const isHealthy = !this.#isOffline && [...this.#allLogs()].every((log) => !log.isOffline);
       const isRecovered = this.wasCleanShutdown || this.unopened.size === 0;
-      if (isHealthy && isRecovered) {
+      if (isHealthy && isRecovered && this.#replaced.size === 0) {
         const unopened = [...this.#listedSegments].filter(([name]) => this.unopened.has(name));
         const listed = [...unopened, ...listSegments(this.#logs, listsAllLogs)];
         const inventory = listed.length > 0 && {

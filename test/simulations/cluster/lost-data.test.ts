@@ -382,6 +382,9 @@ describe('a broker with three disks', () => {
   const configs = { 'log.dirs': '/a,/b,/c' };
   const moveTo = (path: string) => ({ dirs: [{ path, topics: [{ name: TOPIC, partitions: [0] }] }] });
 
+  const setRate = (stage: Stage, rate: string): Promise<void> =>
+    stage.configure('broker', '1', 'replica.alter.log.dirs.io.max.bytes.per.second', rate);
+
   test('accepts records for a new partition while one disk has failed', () =>
     staged(async (stage, first) => {
       await stage.cluster.down(first);
@@ -408,16 +411,68 @@ describe('a broker with three disks', () => {
       expect(first.fs.list('/c')).toContainEqual(expect.stringMatching(/^orders-0\..*-stray$/));
     }, configs));
 
+  test.each(['was in progress', 'is requested'])(
+    'copies the lost records of a replica again when its move %s',
+    (when) =>
+      staged(async (stage, first, ...others) => {
+        const move = (): Promise<unknown> => stage.client.send(1, AlterReplicaLogDirs, moveTo('/c'));
+        await stage.create();
+        await setRate(stage, '1');
+        if (when === 'was in progress') await move();
+        await stage.produce();
+        await stage.stopAll();
+        first.fs.remove('/a/orders-0/00000000000000000000.log');
+        await stage.start(first);
+        if (when === 'is requested') await move();
+        await setRate(stage, '1000000');
+        await stage.start(...others);
+        await stage.expectAllRecords();
+        expect(first.fs.list('/c')).toContain('orders-0');
+      }, configs),
+  );
+
+  const spoil = (at: number) => (bytes: Buffer) => bytes.fill(0xff, at, at + 4);
+  test.each<[string, 'kill' | 'down', number, (bytes: Buffer) => Buffer | undefined]>([
+    ['a power loss has emptied a segment', 'kill', 1, () => Buffer.alloc(0)],
+    ['the first segment was deleted', 'down', 0, () => undefined],
+    ['a later segment was deleted', 'down', 1, () => undefined],
+    ['a record is damaged', 'down', 0, spoil(70)],
+    ['the last header is damaged', 'down', 2, spoil(FIELD.batchLength)],
+    ['nothing is damaged', 'down', 0, (bytes) => bytes],
+  ])('moves all records of a compacted log after a restart if, in its copy, %s', (what, stop, offset, change) =>
+    staged(
+      async (stage, first) => {
+        const { cluster } = stage;
+        await stage.create([1]);
+        await stage.configure('topic', TOPIC, 'min.compaction.lag.ms', '3600000');
+        await stage.configure('topic', TOPIC, 'cleanup.policy', 'compact');
+        await setRate(stage, '100');
+        await stage.client.send(1, AlterReplicaLogDirs, moveTo('/c'));
+        const folder = first.fs.list('/c').find((name) => name.endsWith('-future'));
+        const segment = (base: number): string => `/c/${folder}/${String(base).padStart(20, '0')}.log`;
+        await cluster.time.until('the copy has three segments', () => (first.fs.info(segment(2))?.size ?? 0) > 0);
+        await cluster[stop](first);
+        const changed = change(first.fs.readFile(segment(offset)));
+        if (changed === undefined) first.fs.remove(segment(offset));
+        else first.fs.replaceFile(segment(offset), changed);
+        await stage.start(first);
+        await setRate(stage, '1000000');
+        expect(first.fs.list('/c')).toContain('orders-0');
+        expect(await stage.valuesOn(1)).toEqual(stage.sent);
+        expect(/a move starts again|truncated a log/.test(cluster.log.join())).toBe(what !== 'nothing is damaged');
+      },
+      { ...configs, 'log.index.size.max.bytes': '12' },
+    ),
+  );
+
   test('finishes a throttled move when the rate is raised, and not before', () =>
     staged(async (stage, first) => {
-      const setRate = (rate: string): Promise<void> =>
-        stage.configure('broker', '1', 'replica.alter.log.dirs.io.max.bytes.per.second', rate);
       await stage.create([1]);
-      await setRate('1');
+      await setRate(stage, '1');
       await stage.client.send(1, AlterReplicaLogDirs, moveTo('/c'));
-      for (const rate of ['2', '1', '2', '1']) await setRate(rate);
+      for (const rate of ['2', '1', '2', '1']) await setRate(stage, rate);
       expect(first.fs.list('/c')).not.toContain('orders-0');
-      await setRate('1000000');
+      await setRate(stage, '1000000');
       expect(first.fs.list('/c')).toContain('orders-0');
     }, configs));
 });

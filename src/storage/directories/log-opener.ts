@@ -1,0 +1,129 @@
+import { join, sep } from 'node:path';
+import { PartitionLog } from '../partition-log.ts';
+import { partitionDirectoryName } from '../segments/file-names.ts';
+import type { LogConfig } from '../segments/log-config.ts';
+import type { PartitionLogOptions } from '../segments/log-types.ts';
+import { OpenSegments } from '../segments/open-segments.ts';
+import { PageCache } from '../segments/page-cache.ts';
+import type { ParentFolder } from '../segments/parent-folder.ts';
+import { WriteScheduler } from '../segments/write-scheduler.ts';
+import type { DirectoryCheckpoints } from './directory-checkpoints.ts';
+import type { IncompleteLogs } from './incomplete-logs.ts';
+
+export interface LogOpenerOptions extends Pick<
+  PartitionLogOptions,
+  'fs' | 'clock' | 'random' | 'logger' | 'producerIdExpirationMs'
+> {
+  /** The log directory. */
+  readonly path: string;
+  readonly parent: ParentFolder;
+  readonly checkpoints: DirectoryCheckpoints;
+  readonly incomplete: IncompleteLogs;
+  /** Called when the disk of an open log fails. */
+  readonly onFailed: (error: Error) => void;
+}
+
+export interface OpenLogOptions extends Pick<PartitionLogOptions, 'onlyCopy'> {
+  readonly topic: string;
+  readonly partition: number;
+  readonly topicId?: string | undefined;
+  readonly config: LogConfig;
+  /** Create the folder of a new log at once instead of with its first record. */
+  readonly makeFolder?: boolean;
+}
+
+type FolderState = Pick<PartitionLogOptions, 'cleanShutdown' | 'found' | 'onGap' | 'gaplessOffset'>;
+
+/**
+ * Opens the logs of a log directory with the offsets of its checkpoints. Its methods throw FileError, TopicIdMismatchError and
+ * CorruptSegmentError.
+ */
+export class LogOpener {
+  readonly #options: LogOpenerOptions;
+  /** The directory path with a separator, computed once for thousands of logs. */
+  readonly #prefix: string;
+  readonly #openSegments = new OpenSegments();
+  readonly #pageCache = new PageCache();
+  readonly #writeScheduler: WriteScheduler;
+
+  constructor(options: LogOpenerOptions) {
+    this.#options = options;
+    this.#prefix = join(options.path, sep);
+    this.#writeScheduler = new WriteScheduler(options.clock, options.fs);
+  }
+
+  /** Opens the log in the partition's own folder, and notes in `incomplete` if it has lost records. */
+  openChecked(
+    options: OpenLogOptions,
+    { cleanShutdown, found }: Pick<FolderState, 'cleanShutdown' | 'found'>,
+  ): PartitionLog {
+    const { checkpoints, incomplete } = this.#options;
+    const { topic, partition, config } = options;
+    const name = partitionDirectoryName(topic, partition);
+    const { recoveryPoint = 0, highWatermark = 0, gaplessOffset } = checkpoints.offsetsOf(name);
+    // A gap may come from `ottla log repair` instead of a power loss, so a truncation could delete synced segments.
+    const keepsGaps = checkpoints.areRecoveryPointsLost || incomplete.offsetOf(topic, partition) !== undefined;
+    const gaps: number[] = [];
+    // Compaction by Apache Kafka or release 0.1.0 may leave gaps beyond the recovery point.
+    const onGap = keepsGaps || config.cleanupPolicy.compact ? (offset: number) => void gaps.push(offset) : undefined;
+    const log = this.open(name, options, {
+      cleanShutdown,
+      found,
+      onGap,
+      // Recovery may keep gaps.
+      gaplessOffset: cleanShutdown || onGap === undefined ? gaplessOffset : undefined,
+    });
+    if (gaps[0] !== undefined) {
+      incomplete.add(name, gaps[0], 'offsets are missing between two segments');
+      // Moves the recovery point past the gaps, for the next crash.
+      log.flush();
+    }
+    if (log.logEndOffset < Math.max(recoveryPoint, highWatermark))
+      incomplete.add(name, log.logEndOffset, 'it ends before its last checkpoint');
+    if (config.tiering !== undefined && log.tiers.lacksProducerState)
+      incomplete.add(name, log.logStartOffset, 'the producer snapshot at its first local offset is missing');
+    return log;
+  }
+
+  /** @param folder a name in the log directory */
+  open(
+    folder: string,
+    { topic, partition, topicId, config, makeFolder, onlyCopy }: OpenLogOptions,
+    { cleanShutdown, found, onGap, gaplessOffset }: FolderState,
+  ): PartitionLog {
+    const { fs, clock, random, logger, producerIdExpirationMs, parent, checkpoints, onFailed } = this.#options;
+    const name = partitionDirectoryName(topic, partition);
+    const { recoveryPoint, logStartOffset, isLogStartLost, highWatermark, firstDirtyOffset } =
+      checkpoints.offsetsOf(name);
+    const log = PartitionLog.open({
+      fs,
+      clock,
+      random,
+      logger,
+      directory: `${this.#prefix}${folder}`,
+      topic,
+      partition,
+      topicId,
+      config,
+      makeFolder,
+      onlyCopy,
+      producerIdExpirationMs,
+      cleanShutdown,
+      found,
+      recoveryPoint,
+      logStartOffset,
+      isLogStartLost,
+      highWatermark,
+      firstDirtyOffset,
+      gaplessOffset,
+      onGap,
+      openSegments: this.#openSegments,
+      pageCache: this.#pageCache,
+      writeScheduler: this.#writeScheduler,
+      parent,
+    });
+    log.onFailed(onFailed);
+    checkpoints.forget(name);
+    return log;
+  }
+}
