@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { FileError, MemoryFileSystem, RecordingLogger, SeededRandom, SimulatedClock } from '../../base/index.ts';
 import { defaultLogConfig as config } from '../segments/log-config.ts';
 import { DuplicateLogError, LogDirectories, type LogDirectoriesOptions } from './log-directories.ts';
+import type { LogDirectory } from './log-directory.ts';
 import { append, LogFixture } from '../log-fixture.ts';
 import type { PartitionLog } from '../partition-log.ts';
 
@@ -248,4 +249,32 @@ test('an incomplete start after a crash does not count as a clean shutdown', asy
   open(second, 0);
   second.close();
   expect(killed.fs.info('/a/.kafka_cleanshutdown')).toBeDefined();
+});
+
+describe('while the name of a moved log is not durable', () => {
+  function moved() {
+    const disks = new Disks();
+    const directories = disks.open();
+    const [source, target] = directories.online as [LogDirectory, LogDirectory];
+    const former = open(directories, 0, source.directoryId);
+    disks.fs.slowSync = () => new Promise(() => {});
+    const log = target.promote(target.openFuture({ topic: 'orders', partition: 0, topicId: TOPIC_ID, config }), config);
+    source.deleteReplaced(former, log);
+    expect(disks.fs.list('/a')).toContain('orders-0');
+    return { fs: disks.fs, directories, log };
+  }
+
+  test('its deletion also deletes the former folder', () => {
+    const { fs, directories, log } = moved();
+    void [...directories.deleteLogs([log])];
+    expect([...fs.list('/a'), ...fs.list('/b')]).not.toContain('orders-0');
+  });
+
+  test('a failure of its disk keeps the former folder, which the next start recovers', () => {
+    const { fs, directories, log } = moved();
+    log.fail(new FileError('EIO', 'sync', '/b'));
+    directories.close();
+    expect(fs.list('/a')).toContain('orders-0');
+    expect(fs.list('/a')).not.toContain('.kafka_cleanshutdown');
+  });
 });

@@ -10,6 +10,8 @@ import { Workload } from './workload.ts';
 
 const SEEDS = Array.from({ length: Number(process.env['OTTLA_CLUSTER_SEEDS'] ?? 2) }, (_, index) => index + 1);
 const SYNC_MS = 20;
+/** The duration of the sync at which a scenario acts. */
+const LONG_SYNC_MS = 600;
 const FOLDER = `${TOPIC}-0`;
 
 const moveTo = (path: string, name = TOPIC, partition = 0) => ({
@@ -65,6 +67,7 @@ class MovingReplica {
     await admin.createTopic([[broker.nodeId]], { 'flush.messages': '1', 'min.insync.replicas': '1' });
     void this.#produce();
     await cluster.time.until('the log has records', () => this.#acknowledged.size > 2);
+    await this.deleteFirstRecord();
     const noteSync = broker.fs.slowSync;
     return new Promise((resolve) => {
       let syncs = 0;
@@ -72,8 +75,9 @@ class MovingReplica {
         if (isBlocking) return noteSync?.(path, isBlocking);
         if (countMoves(cluster) > 0 && path.startsWith(`/b/${FOLDER}/`) && path.endsWith('.log')) resolve(false);
         const isOfMove = countMoves(cluster) > 0 || path.includes('-future');
-        if (isOfMove && ++syncs === count) resolve(true);
-        return cluster.time.sleep(SYNC_MS);
+        const isChosen = isOfMove && ++syncs === count;
+        if (isChosen) resolve(true);
+        return cluster.time.sleep(isChosen ? LONG_SYNC_MS : SYNC_MS);
       };
       void admin.send(broker.nodeId, AlterReplicaLogDirs, moveTo('/b'));
     });
@@ -93,11 +97,11 @@ class MovingReplica {
   }
 
   async deleteFirstRecord(): Promise<void> {
-    const request = { topics: [{ name: TOPIC, partitions: [{ partitionIndex: 0, offset: 1 }] }], timeoutMs: 1_000 };
+    const offset = this.#startOffset + 1;
+    const request = { topics: [{ name: TOPIC, partitions: [{ partitionIndex: 0, offset }] }], timeoutMs: 1_000 };
     const response = await this.admin.send(this.broker.nodeId, DeleteRecords, request);
     expect(response?.topics[0]?.partitions).toMatchObject([{ errorCode: 0 }]);
-    this.#acknowledged.delete(0);
-    this.#startOffset = 1;
+    this.#acknowledged.delete(this.#startOffset++);
   }
 
   /** The partition's folders, except deleted ones. */
@@ -149,6 +153,16 @@ describe('at each sync of a move', () => {
       await replica.expectAllRecords();
     }));
 
+  test('records can be deleted, and stay deleted if the broker is killed right after the rename', () =>
+    atEachSync(async (replica) => {
+      const { cluster, broker } = replica;
+      await replica.deleteFirstRecord();
+      await cluster.time.until('the log is replaced', () => countMoves(cluster) > 0);
+      cluster.kill(broker);
+      await cluster.up(broker);
+      await replica.expectAllRecords();
+    }));
+
   test('the broker can stop, and finishes the move after its start', () =>
     atEachSync(async (replica) => {
       await replica.cluster.down(replica.broker);
@@ -180,7 +194,7 @@ describe('at each sync of a move', () => {
       };
       await cluster.time.sleep(1_000);
       await cluster.down(broker);
-      broker.fs.fault = undefined;
+      broker.fs = broker.fs.afterPowerLoss(cluster.random);
       await cluster.up(broker);
       await replica.expectAllRecords();
     }));

@@ -431,6 +431,26 @@ describe('a broker with three disks', () => {
       }, configs),
   );
 
+  test('removes the records that a follower truncates from its copy too', () =>
+    staged(async (stage, first, second) => {
+      const { cluster, client } = stage;
+      await client.createTopic([[1, 2]], { 'unclean.leader.election.enable': 'true' });
+      await stage.produce();
+      await cluster.down(second);
+      await client.produce(0, 'only on the first broker');
+      await setRate(stage, '1');
+      await client.send(1, AlterReplicaLogDirs, moveTo('/c'));
+      await cluster.time.sleep(1_000);
+      first.running?.process.clock.pause();
+      await stage.start(second);
+      await stage.produce();
+      first.running?.process.clock.resume();
+      await cluster.untilInSync();
+      await setRate(stage, '1000000');
+      expect(first.fs.list('/c')).toContain('orders-0');
+      await stage.expectAllRecords();
+    }, configs));
+
   const spoil = (at: number) => (bytes: Buffer) => bytes.fill(0xff, at, at + 4);
   test.each<[string, 'kill' | 'down', number, (bytes: Buffer) => Buffer | undefined]>([
     ['a power loss has emptied a segment', 'kill', 1, () => Buffer.alloc(0)],
