@@ -346,9 +346,16 @@ test('`log verify` warns that a folder may be incomplete after a crash', async (
   expect(ottlaLog('verify').stderr).toContain('is not from a clean stop');
 });
 
-test('`log verify` accepts a cleanly stopped log directory without partitions', async () => {
-  broker = await startBroker({ dataDir: dataDir() });
-  await broker.stop();
+test('`log verify` fails if the metadata log was deleted after a clean stop', async () => {
+  await produceNine();
   rmSync(join(dataDir(), '__cluster_metadata-0'), { recursive: true });
+  expect(ottlaLog('verify')).toMatchObject({ status: 3, stdout: expect.stringContaining('metadata log is missing') });
+  expect(ottlaLog('repair').status).toBe(3);
+});
+
+test('`log verify` accepts a cleanly stopped log directory without partitions', async () => {
+  broker = await startBroker({ dataDir: dataDir(), config: { 'metadata.log.dir': join(dataDir(), 'metadata') } });
+  await broker.stop();
+  rmSync(join(dataDir(), 'metadata'), { recursive: true });
   expect(ottlaLog('verify')).toMatchObject({ status: 0, stderr: '' });
 });

@@ -14,6 +14,8 @@ export interface Inventory {
   readonly segments?: Readonly<Record<string, SegmentSizes>> | undefined;
   /** Set with `segments`. Apache Kafka and release 0.1.0 leave an outdated checkpoint of gapless offsets. */
   readonly hasGaplessOffsets?: true;
+  /** Set if the metadata log is in this directory. */
+  readonly hasMetadataLog?: true | undefined;
 }
 
 export interface CleanShutdown extends Inventory {

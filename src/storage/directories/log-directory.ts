@@ -21,7 +21,7 @@ import { CHECKPOINT, DirectoryCheckpoints, type CheckpointName } from './directo
 import { DirectoryRetention } from './directory-retention.ts';
 import { IncompleteLogs } from './incomplete-logs.ts';
 import { LogOpener, type OpenLogOptions } from './log-opener.ts';
-import { listSegments, lostSegments } from './segment-inventory.ts';
+import { containsMetadataLog, listSegments, lostSegments } from './segment-inventory.ts';
 import { UnopenedPartitions, type FoundPartition } from './unopened-partitions.ts';
 import { futureDirectoryName, partitionDirectoryName } from '../segments/file-names.ts';
 import type { LogConfig } from '../segments/log-config.ts';
@@ -466,7 +466,8 @@ export class LogDirectory {
           segments: Object.fromEntries(listed),
           hasGaplessOffsets: true as const,
         };
-        writeCleanShutdown(this.#fs, this.path, brokerEpoch, { directoryIds, ...inventory });
+        const hasMetadataLog = containsMetadataLog(this.#fs, this.path) ? true : undefined;
+        writeCleanShutdown(this.#fs, this.path, brokerEpoch, { directoryIds, hasMetadataLog, ...inventory });
       }
     });
     this.#isClosed = true;

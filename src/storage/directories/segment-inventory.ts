@@ -3,6 +3,7 @@ import type { FileSystem } from '../../base/index.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { fileName, SUFFIX } from '../segments/file-names.ts';
 import type { Inventory, SegmentSizes } from './clean-shutdown.ts';
+import { METADATA_PARTITION } from './unopened-partitions.ts';
 
 export interface LostSegment {
   /** `<topic>-<partition>` */
@@ -18,6 +19,12 @@ export function lostSegments(fs: FileSystem, directory: string, { segments = {} 
     const offset = sizes.find(([base, bytes]) => (fs.info(pathOf(base))?.size ?? 0) < bytes)?.[0];
     return offset === undefined ? [] : [{ partition, offset, path: pathOf(offset) }];
   });
+}
+
+/** Whether the directory has a segment of the metadata log. @throws FileError */
+export function containsMetadataLog(fs: FileSystem, directory: string): boolean {
+  const folder = join(directory, METADATA_PARTITION);
+  return fs.info(folder)?.isDirectory === true && fs.list(folder).some((name) => name.endsWith(SUFFIX.log));
 }
 
 /**

@@ -12,6 +12,7 @@ import { OpeningProgress, type OpeningProgressOptions } from './opening-progress
 
 /** The KRaft controllers' metadata log, which is not managed as a topic partition. */
 export const CLUSTER_METADATA_TOPIC = '__cluster_metadata';
+export const METADATA_PARTITION = `${CLUSTER_METADATA_TOPIC}-0`;
 
 /** A partition folder found at startup. */
 export interface FoundPartition {

@@ -12,7 +12,7 @@ import { partitionOffsets, writingOffsetCheckpoint } from '../checkpoint-file.ts
 import { readCleanShutdown } from '../directories/clean-shutdown.ts';
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { INCOMPLETE_CHECKPOINT, IncompleteLogs } from '../directories/incomplete-logs.ts';
-import { CLUSTER_METADATA_TOPIC } from '../directories/unopened-partitions.ts';
+import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
 import { parsePartitionDirectoryName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
 import { defaultLogConfig, defaultTiering } from '../segments/log-config.ts';
 import { PartitionLog } from '../partition-log.ts';
@@ -21,8 +21,6 @@ import { missingMarkers, type MissingMarker } from './missing-markers.ts';
 import { survivingBatches } from '../segments/surviving-batches.ts';
 import { offsetsIn } from './verify-directory.ts';
 import { segmentsOf } from './verify-partition.ts';
-
-const METADATA_PARTITION = `${CLUSTER_METADATA_TOPIC}-0`;
 
 export interface RepairOptions {
   readonly fs: FileSystem;

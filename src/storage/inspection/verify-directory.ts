@@ -5,8 +5,8 @@ import { readOffsetCheckpoint, type CheckpointError } from '../checkpoint-file.t
 import { areGaplessOffsetsOutdated, readCleanShutdown, wasStoppedCleanly } from '../directories/clean-shutdown.ts';
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { INCOMPLETE_CHECKPOINT } from '../directories/incomplete-logs.ts';
-import { lostSegments, type LostSegment } from '../directories/segment-inventory.ts';
-import { CLUSTER_METADATA_TOPIC } from '../directories/unopened-partitions.ts';
+import { containsMetadataLog, lostSegments, type LostSegment } from '../directories/segment-inventory.ts';
+import { CLUSTER_METADATA_TOPIC, METADATA_PARTITION } from '../directories/unopened-partitions.ts';
 import { kindOfGap } from '../segments/gaps.ts';
 import { isDeletedDirectoryName, parsePartitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
 import { missingOffsets } from '../segments/lost-end.ts';
@@ -69,6 +69,8 @@ export function* verifyDirectory(
   for (const { path, ...lost } of lostSinceShutdown(fs, directory))
     if (isNew(lost))
       report({ path, problem: 'is missing, or shorter than at the shutdown', remedy: 'cut out', isAtEnd: true });
+  if (readCleanShutdown(fs, directory, silentLogger)?.hasMetadataLog === true && !containsMetadataLog(fs, directory))
+    report({ path: join(directory, METADATA_PARTITION), problem: 'the metadata log is missing', remedy: 'none' });
   return unexplained;
 }
 
