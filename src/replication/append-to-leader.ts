@@ -73,7 +73,7 @@ async function appendHere(
   leader: PartitionLeader,
   records: Buffer,
 ): Promise<LeaderAppendResult> {
-  const preparation = leader.log.preparationFor(records);
+  const preparation = leader.preparationFor(records);
   if (preparation !== undefined) await preparation;
   const ended = leader.checkEpoch(ANY_EPOCH);
   if (ended !== ErrorCode.NONE) return failed(ended);

@@ -20,7 +20,7 @@ export const futureConfigOf = ({ config }: PartitionLog): LogConfig => ({
 });
 
 function warnOfDamage(logger: Logger, { topic, partition }: PartitionLog): void {
-  logger.warn('a move starts again, because its copy is damaged or incomplete', { topic, partition });
+  logger.warn('a move starts again, because its copy is damaged or may be outdated', { topic, partition });
 }
 
 /** Opens or creates the future log for `log`. @throws FileError */
@@ -43,16 +43,21 @@ interface CheckOptions {
   readonly isStopped: () => boolean;
 }
 
-/** Reads what an earlier process has copied, and deletes all of it if a part is damaged or missing. Rejects with FileError. */
+/** Reads what an earlier process has copied, and deletes all of it if a part is damaged, missing or outdated. Rejects with FileError. */
 export async function discardIfDamaged(future: PartitionLog, log: PartitionLog, options: CheckOptions): Promise<void> {
   if (checked.has(future)) return;
-  const isIntact = future.localStartOffset <= log.localStartOffset && (await isReadable(future, options));
+  const isIntact = canContinue(future, log) && (await isReadable(future, options));
   if (options.isStopped()) return;
   checked.add(future);
   if (isIntact) return;
   warnOfDamage(options.logger, log);
   future.truncateFullyAndStartAt(log.logStartOffset);
 }
+
+/** The log may have been compacted while the copy's disk was offline, which removes tombstones and markers of copied records. */
+const canContinue = (future: PartitionLog, log: PartitionLog): boolean =>
+  future.localStartOffset <= log.localStartOffset &&
+  (future.sizeInBytes === 0 || future.logEndOffset >= (log.compaction.firstDirtyOffset ?? 0));
 
 async function isReadable(future: PartitionLog, { clock, isStopped }: CheckOptions): Promise<boolean> {
   for (let offset = future.localStartOffset; offset < future.logEndOffset && !isStopped(); await nextTurn(clock)) {

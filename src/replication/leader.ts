@@ -113,6 +113,12 @@ export class PartitionLeader implements Replica {
     this.#written();
   }
 
+  /** See `PartitionLog.preparationFor`. A move may replace the log meanwhile. */
+  preparationFor(records: Buffer): Promise<unknown> | undefined {
+    const log = this.#log;
+    return log.preparationFor(records)?.then(() => (log === this.#log ? undefined : this.preparationFor(records)));
+  }
+
   get leaderEpoch(): number {
     return this.#leaderEpoch;
   }

@@ -115,7 +115,8 @@ export class ReplicaLogs {
         return log;
       }
       logger.warn('a partition may be in an offline log directory', { ...where, directoryId });
-      if (directoryId === MIGRATING) this.#reportOffline(topic, partition, image);
+      if (directoryId === MIGRATING || directories.directoryIds.includes(directoryId))
+        this.#reportOffline(topic, partition, image);
       return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     } catch (error) {
       if (!isOfOneLog(error)) throw error;

@@ -239,6 +239,7 @@ export class ReplicaMove {
     if (former.isOffline) throw new ReplicaMoveError(former, 'its log is offline');
     const log = this.directory.promote(this.future, former.config);
     for (const batch of unacknowledged) this.#appendTo(log, batch, { mayStop: false });
+    log.takeProducersOf(former);
     this.#isStopped = true;
     this.#replica.moveTo(log);
     this.#options.onReplaced(former);

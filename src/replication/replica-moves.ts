@@ -56,14 +56,16 @@ export class ReplicaMoves {
 
   /** Continues a move that a shutdown interrupted. */
   resume(replica: MovableReplica): void {
-    const { log } = replica;
-    const directory = this.#options.directories.futureDirectoryOf(log.topic, log.partition);
-    if (directory === undefined) return;
-    const isHere = this.#options.directories.directoryOf(log) === directory;
-    const found = directory.unopened.getFuture(log.topic, log.partition);
-    const isOther = found !== undefined && found.topicId !== log.topicId;
-    if (isHere || isOther) directory.unopened.deleteFuture(log.topic, log.partition, log.config.fileDeleteDelayMs);
-    else this.#begin(replica, directory);
+    const { directories } = this.#options;
+    const { topic, partition, topicId, config } = replica.log;
+    for (const directory of directories.online) {
+      if (!directory.hasFuture(topic, partition)) continue;
+      const found = directory.unopened.getFuture(topic, partition);
+      // A power loss can bring back the copy of a cancelled move beside that of the next one.
+      const isNeeded = !this.#moves.has(replica) && directories.directoryOf(replica.log) !== directory;
+      if (isNeeded && (found === undefined || found.topicId === topicId)) this.#begin(replica, directory);
+      else directory.unopened.deleteFuture(topic, partition, config.fileDeleteDelayMs);
+    }
   }
 
   #begin(replica: MovableReplica, directory: LogDirectory): number {

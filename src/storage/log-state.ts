@@ -1,4 +1,4 @@
-import { isError, OrderedSteps, type DiskSteps } from '../base/index.ts';
+import { FileError, isError, OrderedSteps, type DiskSteps } from '../base/index.ts';
 import { CleanClose } from './clean-close.ts';
 import { findAborted, segmentsWithMarkers, transactionsOf } from './aborted-transactions.ts';
 import { DiskFailure } from './disk-failure.ts';
@@ -209,6 +209,8 @@ export class LogState {
   }
 
   aborted(from: number, to: number): AbortedEntry[] {
+    // The folder of a moved log is renamed, so it would seem to have no aborted transactions.
+    if (this.isClosed) throw new FileError('EBADF', 'read', this.directory);
     const { all } = this.segments;
     const needed = segmentsWithMarkers(all, this.snapshots, this, from, to);
     const rebuild = (index: number): void => this.#rebuildTransactions(index);

@@ -248,6 +248,11 @@ export class PartitionLog {
     this.#state.writer.hold(steps);
   }
 
+  /** Resolves when no steps so far hold writes; undefined if none do. */
+  get released(): Promise<void> | undefined {
+    return this.#state.context.steps.released;
+  }
+
   // Flushing
 
   /** Writes and syncs all batches. */
@@ -346,6 +351,11 @@ export class PartitionLog {
   /** Checks of a producer's state before its batches are appended. */
   get producerChecks(): Pick<ProducerStates, 'checkProducer' | 'entry' | 'startVerification'> {
     return this.#state.producers;
+  }
+
+  /** For a copy that replaces `former`. Its files lack the verifications in progress, and the producers of deleted batches. */
+  takeProducersOf(former: PartitionLog): void {
+    this.#state.producers = former.#state.producers;
   }
 
   /** Removes the state of producers that have been inactive for longer than this, by default `producer.id.expiration.ms`. */

@@ -149,9 +149,11 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
   }
   if (timestamp < 0 && timestamp !== MAX_TIMESTAMP) return nothing;
   try {
-    const record = await (timestamp === MAX_TIMESTAMP
-      ? log.maxTimestampOffset()
-      : (tier?.offsetForTimestamp(log, timestamp, wanted.timeoutMs) ?? log.offsetForTimestamp(timestamp)));
+    const record = await searchCurrentLog(replica, (current) =>
+      timestamp === MAX_TIMESTAMP
+        ? current.maxTimestampOffset()
+        : (tier?.offsetForTimestamp(current, timestamp, wanted.timeoutMs) ?? current.offsetForTimestamp(timestamp)),
+    );
     if (typeof record === 'number') return failed(record);
     if (record === undefined || record.offset >= replica.endFor(isolation)) return notVisible;
     return found(record.offset, record.leaderEpoch, record.timestampMs);
@@ -160,6 +162,21 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
     // During the search, the log may be deleted or its disk may fail.
     if (!isFileError(error)) throw error;
     return failed(ErrorCode.KAFKA_STORAGE_ERROR);
+  }
+}
+
+/** Repeats the search if a move to another log directory has replaced the log meanwhile. */
+async function searchCurrentLog<T>(
+  replica: { readonly log: PartitionLog },
+  search: (log: PartitionLog) => Promise<T>,
+): Promise<T> {
+  for (;;) {
+    // A search writes the queued batches, which would complete the log's steps on the event loop.
+    while (replica.log.released !== undefined) await replica.log.released;
+    const { log } = replica;
+    const result = search(log);
+    await Promise.allSettled([result]);
+    if (log === replica.log) return result;
   }
 }
 

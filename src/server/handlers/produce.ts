@@ -207,7 +207,7 @@ function prepare(
     if (topic === undefined) continue;
     for (const { index: partition, records, leader } of writes) {
       if (typeof leader === 'number' || records === null) continue;
-      const preparation = leader.log.preparationFor(records);
+      const preparation = leader.preparationFor(records);
       if (preparation !== undefined) loading.push(preparation);
       if (transactionalId !== null && isTransactional(records))
         transactional.push({ topic, partition, records, leader });

@@ -114,7 +114,10 @@ export class LogCleaner {
 
   #dirtiest(now: number): Candidate | undefined {
     let dirtiest: Candidate | undefined;
+    const directories = [...this.#options.directories()];
     for (const [directory, log] of this.#compacted()) {
+      // The copy of a moving log would keep a record, and miss its tombstone or abort marker.
+      if (directories.some((other) => other !== directory && other.hasFuture(log.topic, log.partition))) continue;
       const part = this.#partOf(directory, log, now);
       if (part === undefined || !isDue(part, log.config)) continue;
       if (dirtiest === undefined || part.dirtyRatio > dirtiest.part.dirtyRatio) dirtiest = { directory, log, part };

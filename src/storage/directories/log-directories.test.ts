@@ -251,6 +251,15 @@ test('an incomplete start after a crash does not count as a clean shutdown', asy
   expect(killed.fs.info('/a/.kafka_cleanshutdown')).toBeDefined();
 });
 
+test('the deletion of a log also deletes the copy of its interrupted move', () => {
+  const directories = new Disks().open();
+  const log = open(directories, 0);
+  directories.online[1]?.openFuture({ topic: 'orders', partition: 0, topicId: TOPIC_ID, config });
+  expect(directories.futureDirectoryOf('orders', 0)?.path).toBe('/b');
+  void [...directories.deleteLogs([log])];
+  expect(directories.futureDirectoryOf('orders', 0)).toBeUndefined();
+});
+
 describe('while the name of a moved log is not durable', () => {
   function moved() {
     const disks = new Disks();
@@ -261,8 +270,13 @@ describe('while the name of a moved log is not durable', () => {
     const log = target.promote(target.openFuture({ topic: 'orders', partition: 0, topicId: TOPIC_ID, config }), config);
     source.deleteReplaced(former, log);
     expect(disks.fs.list('/a')).toContain('orders-0');
-    return { fs: disks.fs, directories, log };
+    return { fs: disks.fs, directories, log, former };
   }
+
+  test('a read that still uses the former log gets no list of aborted transactions', () => {
+    const { former } = moved();
+    expect(() => former.abortedTransactions(0, 1)).toThrow(FileError);
+  });
 
   test('its deletion also deletes the former folder', () => {
     const { fs, directories, log } = moved();

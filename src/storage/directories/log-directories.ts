@@ -247,6 +247,11 @@ export class LogDirectories {
     if (open !== undefined) return open;
     const holder = this.#holder(directoryId, options);
     if (holder !== undefined) return holder.openLog(options);
+    const target = this.futureDirectoryOf(options.topic, options.partition);
+    const future = target?.unopened.getFuture(options.topic, options.partition);
+    // A move assigns its target before the copy is complete.
+    if (target !== undefined && future !== undefined && isOfTopic(future, options.topicId))
+      return this.hasOffline ? undefined : target.adoptFuture(future, options);
     const assigned = this.online.find((directory) => directory.directoryId === directoryId);
     if (assigned !== undefined) return assigned.openLog(options);
     if (directoryId !== undefined && this.hasOffline) return undefined;
@@ -262,7 +267,7 @@ export class LogDirectories {
     const holders = this.online.filter((directory) => {
       const found = directory.unopened.get(topic, partition);
       if (found === undefined) return false;
-      if (found.topicId === undefined || topicId === undefined || isSameTopicId(found.topicId, topicId)) return true;
+      if (isOfTopic(found, topicId)) return true;
       this.#logger.warn(
         'renaming the folder of another topic of the same name: it ends in -stray now, and nothing removes it',
         {
@@ -386,6 +391,9 @@ export class LogDirectories {
     this.#metadataClaim?.release();
   }
 }
+
+const isOfTopic = (found: FoundPartition, topicId: string | undefined): boolean =>
+  found.topicId === undefined || topicId === undefined || isSameTopicId(found.topicId, topicId);
 
 function isIn(log: PartitionLog, directory: LogDirectory): boolean {
   if (directory.log(log.topic, log.partition) === log) return true;

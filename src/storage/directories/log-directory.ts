@@ -22,7 +22,7 @@ import { DirectoryRetention } from './directory-retention.ts';
 import { IncompleteLogs } from './incomplete-logs.ts';
 import { LogOpener, type OpenLogOptions } from './log-opener.ts';
 import { containsMetadataLog, listSegments, lostSegments } from './segment-inventory.ts';
-import { UnopenedPartitions, type FoundPartition } from './unopened-partitions.ts';
+import { UnopenedPartitions, type FoundFuture, type FoundPartition } from './unopened-partitions.ts';
 import { futureDirectoryName, partitionDirectoryName } from '../segments/file-names.ts';
 import type { LogConfig } from '../segments/log-config.ts';
 import type { PartitionLogOptions } from '../segments/log-types.ts';
@@ -272,6 +272,18 @@ export class LogDirectory {
   }
 
   /**
+   * Opens the copy of an interrupted move as the partition's log, because the original is gone (Kafka's
+   * recoverAbandonedFutureLogs). Its loss is stored first, so that a replica with a leader copies all records again.
+   * @throws as `openLog`
+   */
+  adoptFuture(future: FoundFuture, options: OpenLogOptions): PartitionLog {
+    this.incomplete.add(partitionDirectoryName(future.topic, future.partition), 0, 'only the copy of a move is left');
+    this.checkpoint();
+    this.#trying(() => this.unopened.adoptFuture(future));
+    return this.openLog(options);
+  }
+
+  /**
    * Makes a synced future replica the partition's log: closes it, renames its folder, and opens it again with `config`. The returned
    * log writes no batch before the new name is durable.
    * @throws FileError
@@ -334,6 +346,9 @@ export class LogDirectory {
   *deleteLogs(logs: Iterable<PartitionLog>): Generator<void | Promise<void>, void, undefined> {
     for (const log of logs) {
       this.#deleteReplacedFolder(log);
+      // A move is interrupted, and not cancelled, while its replica has no role.
+      const future = this.#futures.get(partitionDirectoryName(log.topic, log.partition));
+      if (future !== undefined) this.#delete(future);
       if (this.#delete(log)) yield;
     }
     yield this.#finishDeletionLater();

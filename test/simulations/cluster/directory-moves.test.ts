@@ -1,8 +1,15 @@
 /** Moves of replicas between log directories. Each simulation also fails if a sync blocks the event loop. */
 import { describe, expect, test } from '@jest/globals';
 import { FileError } from '../../../src/base/index.ts';
-import { AlterReplicaLogDirs, DeleteRecords } from '../../../src/wire/messages/index.ts';
-import { SimulatedClient, TOPIC } from './client.ts';
+import {
+  AlterReplicaLogDirs,
+  DeleteRecords,
+  InitProducerId,
+  ListOffsets,
+  Produce,
+} from '../../../src/wire/messages/index.ts';
+import { buildBatch } from '../../../src/wire/records/index.ts';
+import { SimulatedClient, TOPIC, type ReadRecord } from './client.ts';
 import { DISKS, simulate, type Machine, type SimulatedCluster } from './cluster.ts';
 import { logOf } from './remote-store.ts';
 import { deleteTopic } from './tiered-load.ts';
@@ -17,6 +24,12 @@ const FOLDER = `${TOPIC}-0`;
 const moveTo = (path: string, name = TOPIC, partition = 0) => ({
   dirs: [{ path, topics: [{ name, partitions: [partition] }] }],
 });
+
+const failing =
+  (disk: string): Machine['fs']['fault'] =>
+  (operation, path) => {
+    if (path.startsWith(disk)) throw new FileError('EIO', operation, path);
+  };
 
 const countMoves = ({ log }: SimulatedCluster): number => log.filter((line) => line.includes('moved a replica')).length;
 
@@ -50,8 +63,7 @@ class MovingReplica {
   readonly cluster: SimulatedCluster;
   readonly broker: Machine;
   readonly admin: SimulatedClient;
-  /** The records that a consumer must get, by offset. */
-  readonly #acknowledged = new Map<number, string>();
+  readonly #acknowledged: ReadRecord[] = [];
   #startOffset = 0;
   #isProducing = true;
 
@@ -66,7 +78,7 @@ class MovingReplica {
     const { cluster, broker, admin } = this;
     await admin.createTopic([[broker.nodeId]], { 'flush.messages': '1', 'min.insync.replicas': '1' });
     void this.#produce();
-    await cluster.time.until('the log has records', () => this.#acknowledged.size > 2);
+    await cluster.time.until('the log has records', () => this.#acknowledged.length > 2);
     await this.deleteFirstRecord();
     const noteSync = broker.fs.slowSync;
     return new Promise((resolve) => {
@@ -87,9 +99,13 @@ class MovingReplica {
     const client = new SimulatedClient(this.cluster);
     for (let count = 0; this.#isProducing; count++) {
       const response = await client.produceAttempt(0, `record ${count}`, {})(this.broker.nodeId);
-      if (response?.errorCode === 0) this.#acknowledged.set(response.baseOffset, `record ${count}`);
+      if (response?.errorCode === 0) this.#acknowledged.push({ offset: response.baseOffset, value: `record ${count}` });
       else await this.cluster.time.sleep(200);
     }
+  }
+
+  get firstRecord(): ReadRecord | undefined {
+    return this.#acknowledged[0];
   }
 
   stopProducer(): void {
@@ -101,7 +117,8 @@ class MovingReplica {
     const request = { topics: [{ name: TOPIC, partitions: [{ partitionIndex: 0, offset }] }], timeoutMs: 1_000 };
     const response = await this.admin.send(this.broker.nodeId, DeleteRecords, request);
     expect(response?.topics[0]?.partitions).toMatchObject([{ errorCode: 0 }]);
-    this.#acknowledged.delete(this.#startOffset++);
+    this.#startOffset = offset;
+    this.#acknowledged.shift();
   }
 
   /** The partition's folders, except deleted ones. */
@@ -120,8 +137,8 @@ class MovingReplica {
   }
 
   async expectAllRecords(): Promise<void> {
-    const before = [...this.#acknowledged].map(([offset, value]) => ({ offset, value }));
-    await this.cluster.time.until('the producer advances', () => this.#acknowledged.size > before.length + 1);
+    const before = [...this.#acknowledged];
+    await this.cluster.time.until('the producer advances', () => this.#acknowledged.length > before.length + 1);
     expect(await this.admin.read(this.broker.nodeId, 0, this.#startOffset)).toEqual(expect.arrayContaining(before));
     expect(logOf(this.broker)?.logStartOffset).toBe(this.#startOffset);
   }
@@ -131,7 +148,7 @@ class MovingReplica {
 async function atEachSync(scenario: (replica: MovingReplica) => Promise<void>): Promise<void> {
   let count = 0;
   for (let hasMore = true; hasMore;)
-    await simulate({ seed: ++count }, async (cluster) => {
+    await simulate({ seed: ++count, configs: { 'metadata.log.dir': '/metadata' } }, async (cluster) => {
       const replica = new MovingReplica(cluster);
       hasMore = await replica.moveUntilSync(count);
       await scenario(replica).finally(() => replica.stopProducer());
@@ -186,16 +203,97 @@ describe('at each sync of a move', () => {
       expect(replica.folders).toEqual([]);
     }));
 
+  test('a client can search by time', () =>
+    atEachSync(async ({ cluster, admin, broker }) => {
+      await cluster.time.sleep(5 * SYNC_MS);
+      const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, timestamp: 1 }] }];
+      const response = await admin.send(broker.nodeId, ListOffsets, { replicaId: -1, topics });
+      expect(response?.topics[0]?.partitions).toMatchObject([{ errorCode: 0, offset: 1 }]);
+    }));
+
+  test('a transaction can begin', () =>
+    atEachSync(async ({ admin, broker }) => {
+      const transactionalId = 'billing';
+      const request = { transactionalId, transactionTimeoutMs: 60_000 };
+      const { producerId, producerEpoch } = await admin.retry(async () =>
+        admin.send(await admin.coordinatorOf(transactionalId), InitProducerId, request, 4),
+      );
+      const sendTo = admin.produceAttempt(0, 'first', { transactionalId, producerId, producerEpoch, baseSequence: 0 });
+      expect(await sendTo(broker.nodeId)).toMatchObject({ errorCode: 0 });
+    }));
+
+  test('the broker can crash and start without the source disk, and all records are back with it', () =>
+    atEachSync(async (replica) => {
+      const { cluster, broker } = replica;
+      cluster.kill(broker);
+      broker.fs.fault = failing('/a');
+      await cluster.up(broker);
+      await cluster.time.sleep(1_000);
+      await cluster.down(broker);
+      broker.fs.fault = undefined;
+      await cluster.up(broker);
+      await replica.expectAllRecords();
+    }));
+
+  test('the source disk can be lost, and the copied records stay', () =>
+    atEachSync(async (replica) => {
+      const { cluster, broker, admin } = replica;
+      const sizeOf = (folder: string): number => broker.fs.info(`${folder}/${'1'.padStart(20, '0')}.log`)?.size ?? 0;
+      await cluster.time.until('the copy has records', () => replica.folders.some((folder) => sizeOf(folder) > 0));
+      cluster.kill(broker);
+      broker.fs.removeTree('/a');
+      await cluster.up(broker);
+      await cluster.time.sleep(1_000);
+      const [first] = await admin.read(broker.nodeId, 0, 1);
+      expect(first).toEqual(replica.firstRecord);
+    }));
+
   test('the target disk can fail, and all records are back with it', () =>
     atEachSync(async (replica) => {
       const { cluster, broker } = replica;
-      broker.fs.fault = (operation, path) => {
-        if (path.startsWith('/b')) throw new FileError('EIO', operation, path);
-      };
+      broker.fs.fault = failing('/b');
       await cluster.time.sleep(1_000);
       await cluster.down(broker);
       broker.fs = broker.fs.afterPowerLoss(cluster.random);
       await cluster.up(broker);
       await replica.expectAllRecords();
     }));
+});
+
+describe('a key that is deleted during a move stays deleted', () => {
+  const RATE = 'replica.alter.log.dirs.io.max.bytes.per.second';
+
+  test.each(['without a restart', 'if the target disk is away meanwhile'])('%s', (when) =>
+    simulate({ seed: 1, configs: { 'log.cleaner.backoff.ms': '200', [RATE]: '10' } }, async (cluster) => {
+      const [broker] = cluster.brokers;
+      const client = new SimulatedClient(cluster);
+      const write = (key: string, value: Buffer | null) => {
+        const record = { timestampMs: cluster.time.clock.now(), key: Buffer.from(key), value };
+        const partitionData = [{ index: 0, records: buildBatch({ baseOffset: 0, records: [record] }) }];
+        const request = { acks: 1, timeoutMs: 1_000, topicData: [{ name: TOPIC, partitionData }] };
+        return client.retry(
+          async () => (await client.send(1, Produce, request, 12))?.responses[0]?.partitionResponses[0],
+        );
+      };
+      const restart = async (fault: Machine['fs']['fault']): Promise<void> => {
+        if (when === 'without a restart') return;
+        await cluster.down(broker);
+        broker.fs.fault = fault;
+        await cluster.up(broker);
+      };
+      const eager = { 'segment.index.bytes': '12', 'min.cleanable.dirty.ratio': '0', 'delete.retention.ms': '1' };
+      await client.createTopic([[1]], { 'cleanup.policy': 'compact', ...eager });
+      await write('key', Buffer.from('deleted'));
+      await client.send(1, AlterReplicaLogDirs, moveTo('/b'));
+      await cluster.time.sleep(100);
+      await restart(failing('/b'));
+      await write('key', null);
+      for (const key of ['a', 'b', 'c']) await write(key, Buffer.from(key)).then(() => cluster.time.sleep(1_000));
+      await restart(undefined);
+      await cluster.time.until('the log is replaced', () => countMoves(cluster) > 0);
+      await cluster.time.sleep(1_000);
+      const values = (await client.read(1, 0)).map(({ value }) => value);
+      expect(values.filter((value) => value !== 'null')).toEqual(['a', 'b', 'c']);
+    }),
+  );
 });
