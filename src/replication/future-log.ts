@@ -46,6 +46,7 @@ interface CheckOptions {
 /** Reads what an earlier process has copied, and deletes all of it if a part is damaged, missing or outdated. Rejects with FileError. */
 export async function discardIfDamaged(future: PartitionLog, log: PartitionLog, options: CheckOptions): Promise<void> {
   if (checked.has(future)) return;
+  await future.settled;
   const isIntact = canContinue(future, log) && (await isReadable(future, options));
   if (options.isStopped()) return;
   checked.add(future);

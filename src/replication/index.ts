@@ -1,4 +1,5 @@
 export { appendToLeader, findLeader, type LeaderAppendOptions, type LeaderLookup } from './append-to-leader.ts';
+export { readCurrentLog } from './current-log.ts';
 export type { FollowerFetch, FollowerSession } from './follower-state.ts';
 export type { LeaderContext } from './in-sync-replicas.ts';
 export { IsrChanges } from './isr-changes.ts';

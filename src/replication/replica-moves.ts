@@ -56,7 +56,7 @@ export class ReplicaMoves {
 
   /** Continues a move that a shutdown interrupted. */
   resume(replica: MovableReplica): void {
-    const { directories } = this.#options;
+    const { directories, logger } = this.#options;
     const { topic, partition, topicId, config } = replica.log;
     for (const directory of directories.online) {
       if (!directory.hasFuture(topic, partition)) continue;
@@ -64,7 +64,14 @@ export class ReplicaMoves {
       // A power loss can bring back the copy of a cancelled move beside that of the next one.
       const isNeeded = !this.#moves.has(replica) && directories.directoryOf(replica.log) !== directory;
       if (isNeeded && (found === undefined || found.topicId === topicId)) this.#begin(replica, directory);
-      else directory.unopened.deleteFuture(topic, partition, config.fileDeleteDelayMs);
+      else {
+        logger.warn('cancelling a move whose copy is outdated or lacks the topic id', {
+          topic,
+          partition,
+          to: directory.path,
+        });
+        directory.unopened.deleteFuture(topic, partition, config.fileDeleteDelayMs);
+      }
     }
   }
 
@@ -131,14 +138,13 @@ export class ReplicaMoves {
     this.#moves.delete(replica);
     move.cancel();
     move.directory.deleteFuture(move.future);
-    if (move.isAssigned) this.#revert(replica);
+    const source = this.#options.directories.directoryOf(replica.log);
+    if (move.isAssigned && source !== undefined) this.#revert(replica, source);
   }
 
-  #revert({ log }: MovableReplica): void {
-    const { directories, assign, logger } = this.#options;
+  #revert({ log }: MovableReplica, directory: LogDirectory): void {
+    const { assign, logger } = this.#options;
     const { topicId, partition } = log;
-    const directory = directories.directoryOf(log);
-    if (directory === undefined) return;
     assign([{ topicId, partition, directoryId: directory.directoryId }]).catch((error: unknown) =>
       logger.warn('cannot report the log directory of a replica to the controller', {
         topic: log.topic,
@@ -164,8 +170,13 @@ export class ReplicaMoves {
     this.#moves.delete(replica);
   }
 
-  /** Cancels moves into a failed directory. */
+  /** Cancels moves into a failed directory, and assigns the replicas that were leaving it to it again. */
   directoryFailed(directory: LogDirectory): void {
-    for (const [replica, move] of [...this.#moves]) if (move.directory === directory) this.cancel(replica);
+    for (const [replica, move] of [...this.#moves]) {
+      const { log } = replica;
+      if (move.directory === directory) this.cancel(replica);
+      // The controller would take the replica for online in its target, and elect no other one.
+      else if (move.isAssigned && directory.log(log.topic, log.partition) === log) this.#revert(replica, directory);
+    }
   }
 }

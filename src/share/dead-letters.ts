@@ -1,7 +1,7 @@
 /** Writes rejected and undeliverable records to the dead-letter topic of their group (KIP-1191, ShareGroupDLQStateManager). */
 import type { Clock, Logger } from '../base/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
-import type { RemoteTier } from '../replication/index.ts';
+import { readCurrentLog, type RemoteTier } from '../replication/index.ts';
 import type { PartitionLog } from '../storage/index.ts';
 import { ErrorCode, errorName, isRetriable } from '../wire/index.ts';
 import {
@@ -109,7 +109,7 @@ async function topicProblem({ image, rulesOf, createTopic }: DeadLettersOptions,
 /** One record for each offset. It has no key and value if the original is gone or cannot be read. */
 async function* lettersOf(
   { clock, logger, remoteTier }: DeadLettersOptions,
-  { key, leader: { log } }: LedPartition,
+  { key, leader }: LedPartition,
   ranges: readonly DeadRange[],
   copiesRecords: boolean,
 ): AsyncGenerator<RecordInput> {
@@ -117,9 +117,11 @@ async function* lettersOf(
   let [readFrom, readUpTo] = [0, 0];
   for (const { firstOffset, lastOffset, deliveryCount, cause } of ranges) {
     for (let offset = firstOffset; offset <= lastOffset; offset++) {
+      const { log } = leader;
       if (copiesRecords && (offset < readFrom || offset >= readUpTo) && offset >= log.logStartOffset) {
         readFrom = offset;
-        [originals, readUpTo] = await readRecords(log, offset, remoteTier()).catch((error: unknown) => {
+        const reading = readCurrentLog(leader, (current) => readRecords(current, offset, remoteTier()));
+        [originals, readUpTo] = await reading.catch((error: unknown) => {
           logger.warn('records could not be copied to the dead-letter topic', { topic: log.topic, offset, error });
           return [new Map<number, Record>(), lastOffset + 1] as const;
         });

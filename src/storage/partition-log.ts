@@ -353,7 +353,7 @@ export class PartitionLog {
     return this.#state.producers;
   }
 
-  /** For a copy that replaces `former`. Its files lack the verifications in progress, and the producers of deleted batches. */
+  /** For a copy that replaces `former`. No file has the verifications in progress, or the transactions whose end is not committed. */
   takeProducersOf(former: PartitionLog): void {
     this.#state.producers = former.#state.producers;
   }

@@ -14,6 +14,7 @@ import {
   Metadata,
 } from '../../src/wire/messages/index.ts';
 import { batchOf, createTopic, deleteTopic, fetchFrom, findCoordinator, produceTo } from '../kit/broker.ts';
+import { configureGroup, REJECT, ShareSession } from '../kit/share-member.ts';
 import { until } from '../kit/until.ts';
 import { WireClient } from '../kit/wire-client.ts';
 
@@ -359,6 +360,31 @@ describe('moving a replica to another log directory', () => {
     expect(again).toMatchObject({ errorCode: NONE, baseOffset: 3 });
     const next = await produceTo(machine.wire, 'orders', batchOf([], { ...idempotent, baseSequence: 2 }));
     expect(next).toMatchObject({ errorCode: NONE, baseOffset: 5 });
+  });
+
+  test('keeps the values of dead letters that are being written', async () => {
+    const machine = await new Machine().start({ 'group.share.assignment.interval.ms': '0' });
+    const { wire, fs } = machine;
+    await createTopic(wire, 'orders', 1);
+    await createTopic(wire, 'dlq.orders', 1, { 'errors.deadletterqueue.group.enable': 'true', 'flush.messages': '1' });
+    await configureGroup(wire, 'workers', {
+      'share.auto.offset.reset': 'earliest',
+      'errors.deadletterqueue.topic.name': 'dlq.orders',
+      'errors.deadletterqueue.copy.record.enable': 'true',
+    });
+    // Each record needs a read and a batch of its own.
+    const bytes = 600_000;
+    for (const letter of 'abc') await machine.produce('orders', 0, letter.repeat(bytes));
+    const member = await ShareSession.join(machine.broker?.addresses[0]?.port ?? 0, 'workers', 'member', 'orders');
+    for (let acquired = 0; acquired < 3;) acquired += (await member.fetch()).length;
+    let moved: Promise<void> | undefined;
+    const move = (): Promise<void> => machine.move('orders', 0, '/c').then(() => until(() => arrived(machine, '/c')));
+    fs.slowSync = (path) => (path.includes('dlq.orders') ? (moved ??= move()) : undefined);
+    await member.acknowledge(REJECT, 0, 2);
+    await until(async () => (await fetchFrom(member.wire, 'dlq.orders', 0)).highWatermark === 3);
+    const [letters] = (await machine.directories('dlq.orders')).flatMap(({ partitions }) => partitions);
+    expect(letters?.partitionSize).toBeGreaterThan(3 * bytes);
+    member.wire.close();
   });
 
   test('does not affect the coordinator of an internal topic', async () => {

@@ -11,7 +11,13 @@
  * - v4 carries leader epochs (KIP-320). Unlike in Apache Kafka, the latest offset of a partition without a leader comes with the
  *   epoch of its last record, by which brokers find the most complete replica. Only replica id -2 gets an answer there.
  */
-import { PartitionLeader, type PlanRequest, type RemoteTier, type Replicas } from '../../replication/index.ts';
+import {
+  readCurrentLog,
+  PartitionLeader,
+  type PlanRequest,
+  type RemoteTier,
+  type Replicas,
+} from '../../replication/index.ts';
 import { isError, isFileError } from '../../base/index.ts';
 import type { PartitionLog } from '../../storage/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
@@ -149,7 +155,7 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
   }
   if (timestamp < 0 && timestamp !== MAX_TIMESTAMP) return nothing;
   try {
-    const record = await searchCurrentLog(replica, (current) =>
+    const record = await readCurrentLog(replica, (current) =>
       timestamp === MAX_TIMESTAMP
         ? current.maxTimestampOffset()
         : (tier?.offsetForTimestamp(current, timestamp, wanted.timeoutMs) ?? current.offsetForTimestamp(timestamp)),
@@ -162,21 +168,6 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
     // During the search, the log may be deleted or its disk may fail.
     if (!isFileError(error)) throw error;
     return failed(ErrorCode.KAFKA_STORAGE_ERROR);
-  }
-}
-
-/** Repeats the search if a move to another log directory has replaced the log meanwhile. */
-async function searchCurrentLog<T>(
-  replica: { readonly log: PartitionLog },
-  search: (log: PartitionLog) => Promise<T>,
-): Promise<T> {
-  for (;;) {
-    // A search writes the queued batches, which would complete the log's steps on the event loop.
-    while (replica.log.released !== undefined) await replica.log.released;
-    const { log } = replica;
-    const result = search(log);
-    await Promise.allSettled([result]);
-    if (log === replica.log) return result;
   }
 }
 

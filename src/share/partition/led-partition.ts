@@ -1,5 +1,5 @@
 import { extended, type Clock } from '../../base/index.ts';
-import type { PartitionLeader, RemoteRecords, RemoteTier } from '../../replication/index.ts';
+import { readCurrentLog, type PartitionLeader, type RemoteRecords, type RemoteTier } from '../../replication/index.ts';
 import { isInPageCache } from '../../storage/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { storageErrorCode } from '../expected-errors.ts';
@@ -232,8 +232,11 @@ export class LedPartition {
     const { highWatermark } = leader;
     try {
       const timestampMs = this.#services.clock.now() - reset.beforeNowMs;
-      const found = await (this.#services.remoteTier()?.offsetForTimestamp(leader.log, timestampMs) ??
-        leader.log.offsetForTimestamp(timestampMs));
+      const found = await readCurrentLog(
+        leader,
+        (log) =>
+          this.#services.remoteTier()?.offsetForTimestamp(log, timestampMs) ?? log.offsetForTimestamp(timestampMs),
+      );
       if (typeof found === 'number') return failure(found);
       return Math.min(found?.offset ?? highWatermark, highWatermark);
     } catch (error) {

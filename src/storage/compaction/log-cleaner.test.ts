@@ -144,6 +144,25 @@ describe('a log is compacted', () => {
     expect(cleanerCheckpoint(fixture)).toBe('0\n0\n');
   });
 
+  test('not while it has a future replica, which also stops a compaction in progress', async () => {
+    const fixture = new CleanerFixture();
+    const log = fixture.open();
+    filled(fixture, log, 5);
+    fixture.cleaner.start();
+    expect(fixture.cleaner.figures.inProgress).toBe(1);
+    const future = fixture.directory.openFuture({
+      topic: log.topic,
+      partition: 0,
+      topicId: log.topicId,
+      config: log.config,
+    });
+    await fixture.clean();
+    expect(fixture.cleaner.figures.compactions).toBe(0);
+    fixture.directory.deleteFuture(future);
+    await fixture.clean();
+    expect(fixture.cleaner.figures.compactions).toBe(1);
+  });
+
   test('from its start if the checkpointed offset is invalid for it', async () => {
     const fixture = new CleanerFixture();
     fixture.fs.replaceFile('/data/cleaner-offset-checkpoint', '0\n1\norders 0 1000\n');

@@ -114,15 +114,18 @@ export class LogCleaner {
 
   #dirtiest(now: number): Candidate | undefined {
     let dirtiest: Candidate | undefined;
-    const directories = [...this.#options.directories()];
     for (const [directory, log] of this.#compacted()) {
-      // The copy of a moving log would keep a record, and miss its tombstone or abort marker.
-      if (directories.some((other) => other !== directory && other.hasFuture(log.topic, log.partition))) continue;
+      if (this.#isMoving(log)) continue;
       const part = this.#partOf(directory, log, now);
       if (part === undefined || !isDue(part, log.config)) continue;
       if (dirtiest === undefined || part.dirtyRatio > dirtiest.part.dirtyRatio) dirtiest = { directory, log, part };
     }
     return dirtiest;
+  }
+
+  /** The copy of a log that is compacted during its move would keep a record, and miss its tombstone or abort marker. */
+  #isMoving({ topic, partition }: PartitionLog): boolean {
+    return [...this.#options.directories()].some((directory) => directory.hasFuture(topic, partition));
   }
 
   #partOf(directory: LogDirectory, log: PartitionLog, now: number): CleanablePart | undefined {
@@ -165,7 +168,7 @@ export class LogCleaner {
         loadFactor,
         // One buffer is processed while the other one is filled.
         readBytes: Math.floor(ioBufferBytes / share / 2),
-        isStopped: () => this.#isClosed,
+        isStopped: () => this.#isClosed || this.#isMoving(log),
       });
       log.compaction.firstDirtyOffset = endOffset;
       await directory.checkpointCompactionLater();

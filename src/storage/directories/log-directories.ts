@@ -8,6 +8,7 @@ import { identityOf } from './meta-properties.ts';
 import { refuseUnfinishedClone } from './unfinished-clone.ts';
 import type { FoundPartition } from './unopened-partitions.ts';
 import type { PartitionLog } from '../partition-log.ts';
+import { partitionDirectoryName } from '../segments/file-names.ts';
 import { isSameTopicId } from '../segments/partition-metadata.ts';
 
 /** Number of logs synced concurrently: a journaling file system combines concurrent syncs into one commit. */
@@ -249,9 +250,9 @@ export class LogDirectories {
     if (holder !== undefined) return holder.openLog(options);
     const target = this.futureDirectoryOf(options.topic, options.partition);
     const future = target?.unopened.getFuture(options.topic, options.partition);
-    // A move assigns its target before the copy is complete.
-    if (target !== undefined && future !== undefined && isOfTopic(future, options.topicId))
-      return this.hasOffline ? undefined : target.adoptFuture(future, options);
+    // A move assigns its target before the copy is complete, so the assignment does not show that the log's disk is away.
+    if (target !== undefined && future !== undefined && future.topicId === options.topicId)
+      return this.hasOffline ? undefined : openAfterLostSource(target, future, options);
     const assigned = this.online.find((directory) => directory.directoryId === directoryId);
     if (assigned !== undefined) return assigned.openLog(options);
     if (directoryId !== undefined && this.hasOffline) return undefined;
@@ -267,7 +268,7 @@ export class LogDirectories {
     const holders = this.online.filter((directory) => {
       const found = directory.unopened.get(topic, partition);
       if (found === undefined) return false;
-      if (isOfTopic(found, topicId)) return true;
+      if (found.topicId === undefined || topicId === undefined || isSameTopicId(found.topicId, topicId)) return true;
       this.#logger.warn(
         'renaming the folder of another topic of the same name: it ends in -stray now, and nothing removes it',
         {
@@ -392,8 +393,13 @@ export class LogDirectories {
   }
 }
 
-const isOfTopic = (found: FoundPartition, topicId: string | undefined): boolean =>
-  found.topicId === undefined || topicId === undefined || isSameTopicId(found.topicId, topicId);
+/** Opens an empty log, and keeps the copy of its move. The copy is not served, because it may lack markers of its transactions. */
+function openAfterLostSource(target: LogDirectory, future: FoundPartition, options: OpenLogOptions): PartitionLog {
+  const reason = 'only the copy of a move is left, whose folder ends in -stray now';
+  target.incomplete.add(partitionDirectoryName(future.topic, future.partition), 0, reason);
+  target.unopened.setStraysAside((each) => each === future);
+  return target.openLog(options);
+}
 
 function isIn(log: PartitionLog, directory: LogDirectory): boolean {
   if (directory.log(log.topic, log.partition) === log) return true;

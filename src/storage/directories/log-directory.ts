@@ -22,11 +22,12 @@ import { DirectoryRetention } from './directory-retention.ts';
 import { IncompleteLogs } from './incomplete-logs.ts';
 import { LogOpener, type OpenLogOptions } from './log-opener.ts';
 import { containsMetadataLog, listSegments, lostSegments } from './segment-inventory.ts';
-import { UnopenedPartitions, type FoundFuture, type FoundPartition } from './unopened-partitions.ts';
+import { UnopenedPartitions, type FoundPartition } from './unopened-partitions.ts';
 import { futureDirectoryName, partitionDirectoryName } from '../segments/file-names.ts';
 import type { LogConfig } from '../segments/log-config.ts';
 import type { PartitionLogOptions } from '../segments/log-types.ts';
 import { ParentFolder } from '../segments/parent-folder.ts';
+import { syncingTopicId } from '../segments/partition-metadata.ts';
 import type { PartitionLog } from '../partition-log.ts';
 
 export interface LogDirectoryOptions extends Pick<
@@ -254,7 +255,7 @@ export class LogDirectory {
    * Opens the log of a future replica, which has its own folder until `promote`. Each gap between its segments is a loss.
    * @throws as `openLog`
    */
-  openFuture(options: OpenLogOptions): PartitionLog {
+  openFuture(options: OpenLogOptions & { readonly topicId: string }): PartitionLog {
     const { topic, partition } = options;
     const name = partitionDirectoryName(topic, partition);
     const open = this.#futures.get(name);
@@ -266,21 +267,11 @@ export class LogDirectory {
     const log = this.#trying(() =>
       this.#opener.open(folder, made, { cleanShutdown: this.wasCleanShutdown, gaplessOffset: 0 }),
     );
+    // After a power loss, only the id shows that the copy belongs to the topic.
+    log.holdWrites(syncingTopicId(this.#fs, log.directory));
     this.#futures.set(name, log);
     this.unopened.openedFuture(name);
     return log;
-  }
-
-  /**
-   * Opens the copy of an interrupted move as the partition's log, because the original is gone (Kafka's
-   * recoverAbandonedFutureLogs). Its loss is stored first, so that a replica with a leader copies all records again.
-   * @throws as `openLog`
-   */
-  adoptFuture(future: FoundFuture, options: OpenLogOptions): PartitionLog {
-    this.incomplete.add(partitionDirectoryName(future.topic, future.partition), 0, 'only the copy of a move is left');
-    this.checkpoint();
-    this.#trying(() => this.unopened.adoptFuture(future));
-    return this.openLog(options);
   }
 
   /**

@@ -22,7 +22,7 @@ export interface FoundPartition {
 }
 
 /** The folder of a future replica (one being moved here from another log directory), found at startup. */
-export interface FoundFuture extends FoundPartition {
+interface FoundFuture extends FoundPartition {
   readonly folder: string;
 }
 
@@ -92,16 +92,6 @@ export class UnopenedPartitions {
   /** Like `opened`, for the log of a future replica. */
   openedFuture(name: string): void {
     if (this.#futures.delete(name)) this.#progress.advance();
-  }
-
-  /** Gives the folder of a future replica the name of its partition. @throws FileError */
-  adoptFuture({ folder, ...found }: FoundFuture): void {
-    const { fs, path } = this.#options;
-    const name = partitionDirectoryName(found.topic, found.partition);
-    fs.rename(join(path, folder), join(path, name));
-    fs.syncDirectory(path);
-    this.#futures.delete(name);
-    this.#partitions.set(name, found);
   }
 
   /** Deletes the folder of a future replica. */

@@ -104,10 +104,6 @@ class MovingReplica {
     }
   }
 
-  get firstRecord(): ReadRecord | undefined {
-    return this.#acknowledged[0];
-  }
-
   stopProducer(): void {
     this.#isProducing = false;
   }
@@ -222,10 +218,10 @@ describe('at each sync of a move', () => {
       expect(await sendTo(broker.nodeId)).toMatchObject({ errorCode: 0 });
     }));
 
-  test('the broker can crash and start without the source disk, and all records are back with it', () =>
+  test('the broker can lose power and start without the source disk, and all records are back with it', () =>
     atEachSync(async (replica) => {
       const { cluster, broker } = replica;
-      cluster.kill(broker);
+      cluster.kill(broker, { powerLoss: true });
       broker.fs.fault = failing('/a');
       await cluster.up(broker);
       await cluster.time.sleep(1_000);
@@ -235,17 +231,17 @@ describe('at each sync of a move', () => {
       await replica.expectAllRecords();
     }));
 
-  test('the source disk can be lost, and the copied records stay', () =>
+  test('the source disk can be lost, and the copied records are not deleted', () =>
     atEachSync(async (replica) => {
-      const { cluster, broker, admin } = replica;
+      const { cluster, broker } = replica;
       const sizeOf = (folder: string): number => broker.fs.info(`${folder}/${'1'.padStart(20, '0')}.log`)?.size ?? 0;
       await cluster.time.until('the copy has records', () => replica.folders.some((folder) => sizeOf(folder) > 0));
       cluster.kill(broker);
       broker.fs.removeTree('/a');
       await cluster.up(broker);
       await cluster.time.sleep(1_000);
-      const [first] = await admin.read(broker.nodeId, 0, 1);
-      expect(first).toEqual(replica.firstRecord);
+      expect(replica.folders.filter((folder) => sizeOf(folder) > 0)).toHaveLength(1);
+      expect(replica.folders).toContain(`/b/${FOLDER}`);
     }));
 
   test('the target disk can fail, and all records are back with it', () =>
@@ -297,3 +293,20 @@ describe('a key that is deleted during a move stays deleted', () => {
     }),
   );
 });
+
+test('another replica leads if the source disk fails after the controller has learned of the target', () =>
+  simulate({ seed: 1, configs: { 'metadata.log.dir': '/metadata' } }, async (cluster) => {
+    const [broker] = cluster.brokers;
+    const client = new SimulatedClient(cluster);
+    const partition = () => cluster.image.topics.partition(TOPIC, 0);
+    await client.createTopic([[1, 2, 3]]);
+    await client.produce(0, 'first');
+    await cluster.time.sleep(1_000);
+    const source = partition()?.directories[0];
+    broker.fs.slowSync = () => cluster.time.sleep(LONG_SYNC_MS);
+    await client.send(1, AlterReplicaLogDirs, moveTo('/b'));
+    await cluster.time.until('the target is assigned', () => partition()?.directories[0] !== source);
+    logOf(broker)?.fail(new FileError('ENOSPC', 'write', '/a'));
+    await cluster.time.until('another replica leads', () => partition()?.leader === 2);
+    expect(await client.produce(0, 'second')).toMatchObject({ errorCode: 0, baseOffset: 1 });
+  }));
