@@ -11,6 +11,7 @@ export {
   replacingFile,
   runSteps,
   runStepsLater,
+  syncingFile,
   syncableDirectory,
   type DiskSteps,
   type Syncable,

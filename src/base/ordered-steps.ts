@@ -38,6 +38,16 @@ export function* replacingFile(fs: FileSystem, path: string, content: Uint8Array
   yield syncableDirectory(fs, dirname(path));
 }
 
+/** Syncs a file that is not open. */
+export function* syncingFile(fs: FileSystem, path: string): DiskSteps {
+  const file = fs.open(path);
+  try {
+    yield file;
+  } finally {
+    file.close();
+  }
+}
+
 export const syncableDirectory = (fs: FileSystem, path: string): Syncable => ({
   sync: () => fs.syncDirectory(path),
   syncLater: () => fs.syncDirectoryLater(path),

@@ -6,7 +6,7 @@ export async function readCurrentLog<T>(
   read: (log: PartitionLog) => Promise<T>,
 ): Promise<T> {
   for (;;) {
-    // A search by time writes the queued batches, which would complete the log's steps on the event loop.
+    // A search by time writes the queued batches, which would run the log's pending syncs on the event loop.
     while (replica.log.released !== undefined) await replica.log.released;
     const { log } = replica;
     const result = read(log);

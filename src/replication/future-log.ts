@@ -6,7 +6,7 @@ import { batchesOf } from '../wire/records/index.ts';
 /** Bytes read per event loop turn. */
 const CHUNK_BYTES = 1024 * 1024;
 
-/** The future logs that `discardIfDamaged` has checked. A move begins again at each change of the replica's role. */
+/** The future logs that `discardIfUnusable` has checked. A move begins again at each change of the replica's role. */
 const checked = new WeakSet<PartitionLog>();
 
 export const planChunk = (log: PartitionLog, from: number): ReadPlan | ReadRefused =>
@@ -19,7 +19,7 @@ export const futureConfigOf = ({ config }: PartitionLog): LogConfig => ({
   cleanupPolicy: { compact: false, delete: true },
 });
 
-function warnOfDamage(logger: Logger, { topic, partition }: PartitionLog): void {
+function warnOfDiscard(logger: Logger, { topic, partition }: PartitionLog): void {
   logger.warn('a move starts again, because its copy is damaged or may be outdated', { topic, partition });
 }
 
@@ -31,7 +31,7 @@ export function openFutureLog(log: PartitionLog, directory: LogDirectory, logger
     return directory.openFuture(options);
   } catch (error) {
     if (!isError(error, 'CorruptSegmentError')) throw error;
-    warnOfDamage(logger, log);
+    warnOfDiscard(logger, log);
     directory.unopened.deleteFuture(topic, partition, log.config.fileDeleteDelayMs);
     return directory.openFuture(options);
   }
@@ -44,14 +44,14 @@ interface CheckOptions {
 }
 
 /** Reads what an earlier process has copied, and deletes all of it if a part is damaged, missing or outdated. Rejects with FileError. */
-export async function discardIfDamaged(future: PartitionLog, log: PartitionLog, options: CheckOptions): Promise<void> {
+export async function discardIfUnusable(future: PartitionLog, log: PartitionLog, options: CheckOptions): Promise<void> {
   if (checked.has(future)) return;
   await future.settled;
-  const isIntact = canContinue(future, log) && (await isReadable(future, options));
+  const isUsable = canContinue(future, log) && (await isReadable(future, options));
   if (options.isStopped()) return;
   checked.add(future);
-  if (isIntact) return;
-  warnOfDamage(options.logger, log);
+  if (isUsable) return;
+  warnOfDiscard(options.logger, log);
   future.truncateFullyAndStartAt(log.logStartOffset);
 }
 

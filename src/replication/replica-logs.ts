@@ -115,6 +115,7 @@ export class ReplicaLogs {
         return log;
       }
       logger.warn('a partition may be in an offline log directory', { ...where, directoryId });
+      // After an interrupted move, the assigned directory can be online although the log's directory is not.
       if (directoryId === MIGRATING || directories.directoryIds.includes(directoryId))
         this.#reportOffline(topic, partition, image);
       return ErrorCode.NOT_LEADER_OR_FOLLOWER;

@@ -2,7 +2,7 @@ import { nextTurn, type Clock, type Logger, type Timer } from '../base/index.ts'
 import type { LogDirectory, PartitionLog, ReadPlan } from '../storage/index.ts';
 import { errorName } from '../wire/index.ts';
 import { batchAt } from '../wire/records/index.ts';
-import { discardIfDamaged, futureConfigOf, planChunk } from './future-log.ts';
+import { discardIfUnusable, futureConfigOf, planChunk } from './future-log.ts';
 import { WritePause } from './write-pause.ts';
 
 /** A write and a sync that were in progress at the start of a pause can each make a further round necessary. */
@@ -87,7 +87,7 @@ export class ReplicaMove {
     this.wake();
   }
 
-  /** Computes the end of the current pause again, because the rate may have changed. */
+  /** Computes the throttle delay again, because the rate may have changed. */
   wake(): void {
     this.#timer?.cancel();
     this.#wake?.();
@@ -95,9 +95,9 @@ export class ReplicaMove {
 
   /** Resolves when the log is replaced, or the move is cancelled. Rejects with ReplicaMoveError, FileError or CorruptSegmentError. */
   async run(): Promise<void> {
-    // Only the replica's current directory knows of the loss.
+    // The loss is recorded only in the replica's current log directory.
     while (!this.#isStopped && this.#replica.hasLostRecords === true) await this.#sleep(RETRY_MS);
-    await discardIfDamaged(this.future, this.#replica.log, { ...this.#options, isStopped: () => this.#isStopped });
+    await discardIfUnusable(this.future, this.#replica.log, { ...this.#options, isStopped: () => this.#isStopped });
     // An earlier move may have left its folder, or its recovery point, in the target directory.
     await this.#replica.log.settled;
     await this.directory.checkpointLater();
@@ -203,7 +203,7 @@ export class ReplicaMove {
     });
   }
 
-  /** Pauses the partition's writes, completes the copy, and replaces the log. Does nothing more if the log changes meanwhile. */
+  /** Pauses the partition's writes, completes the copy, and replaces the log. Gives up if the log keeps changing. */
   async #tryToReplace(): Promise<void> {
     const { log } = this.#replica;
     while (log.settled !== undefined) await log.settled;

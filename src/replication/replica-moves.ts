@@ -170,12 +170,12 @@ export class ReplicaMoves {
     this.#moves.delete(replica);
   }
 
-  /** Cancels moves into a failed directory, and assigns the replicas that were leaving it to it again. */
+  /** Cancels moves into a failed directory, and reverts the assignments of moves out of it. */
   directoryFailed(directory: LogDirectory): void {
     for (const [replica, move] of [...this.#moves]) {
       const { log } = replica;
       if (move.directory === directory) this.cancel(replica);
-      // The controller would take the replica for online in its target, and elect no other one.
+      // Otherwise the controller considers the replica online in the target directory, and elects no other leader.
       else if (move.isAssigned && directory.log(log.topic, log.partition) === log) this.#revert(replica, directory);
     }
   }

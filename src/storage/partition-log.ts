@@ -248,7 +248,7 @@ export class PartitionLog {
     this.#state.writer.hold(steps);
   }
 
-  /** Resolves when no steps so far hold writes; undefined if none do. */
+  /** Resolves when the steps that now delay writes have ended; undefined if there are none. */
   get released(): Promise<void> | undefined {
     return this.#state.context.steps.released;
   }
@@ -353,7 +353,10 @@ export class PartitionLog {
     return this.#state.producers;
   }
 
-  /** For a copy that replaces `former`. No file has the verifications in progress, or the transactions whose end is not committed. */
+  /**
+   * Takes over the producer state of the log that this copy replaces. Snapshots lack verification guards, and the completed
+   * transactions whose markers are above the high watermark.
+   */
   takeProducersOf(former: PartitionLog): void {
     this.#state.producers = former.#state.producers;
   }

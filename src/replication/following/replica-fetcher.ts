@@ -275,9 +275,7 @@ export class ReplicaFetcher {
     for (const { topicId, partitions } of responses) {
       for (const answer of partitions) {
         const key = sessionKey(topicId, answer.partitionIndex);
-        // A truncation would complete the log's earlier steps on the event loop.
-        const pending = (): Promise<void> | undefined => this.#session.follower(key)?.log.settled;
-        while (answer.divergingEpoch.epoch >= 0 && pending() !== undefined) yield pending();
+        if (answer.divergingEpoch.epoch >= 0) yield* this.#untilSettled(key);
         const [follower, position] = [this.#session.follower(key), this.#session.sentPosition(key)];
         // Since the request, the follower may have been removed or truncated, or may have a new leader epoch.
         if (follower === undefined || position === undefined) continue;
@@ -288,6 +286,15 @@ export class ReplicaFetcher {
         this.#handlePartition(follower, answer, handled);
         yield;
       }
+    }
+  }
+
+  /** Waits for the pending syncs of a follower's log. A truncation would otherwise run them on the event loop. */
+  *#untilSettled(key: string): Generator<Promise<void>, void, undefined> {
+    for (;;) {
+      const settled = this.#session.follower(key)?.log.settled;
+      if (settled === undefined) return;
+      yield settled;
     }
   }
 

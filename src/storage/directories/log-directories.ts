@@ -250,7 +250,7 @@ export class LogDirectories {
     if (holder !== undefined) return holder.openLog(options);
     const target = this.futureDirectoryOf(options.topic, options.partition);
     const future = target?.unopened.getFuture(options.topic, options.partition);
-    // A move assigns its target before the copy is complete, so the assignment does not show that the log's disk is away.
+    // A move assigns its target before the copy is complete, so the log may still be in an offline directory.
     if (target !== undefined && future !== undefined && future.topicId === options.topicId)
       return this.hasOffline ? undefined : openAfterLostSource(target, future, options);
     const assigned = this.online.find((directory) => directory.directoryId === directoryId);

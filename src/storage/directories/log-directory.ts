@@ -3,6 +3,7 @@ import {
   FileError,
   isFileError,
   runSteps,
+  syncingFile,
   type Clock,
   type DiskSteps,
   type FileSystem,
@@ -27,7 +28,7 @@ import { futureDirectoryName, partitionDirectoryName } from '../segments/file-na
 import type { LogConfig } from '../segments/log-config.ts';
 import type { PartitionLogOptions } from '../segments/log-types.ts';
 import { ParentFolder } from '../segments/parent-folder.ts';
-import { syncingTopicId } from '../segments/partition-metadata.ts';
+import { topicIdPath } from '../segments/partition-metadata.ts';
 import type { PartitionLog } from '../partition-log.ts';
 
 export interface LogDirectoryOptions extends Pick<
@@ -78,7 +79,7 @@ export class LogDirectory {
   readonly #parent: ParentFolder;
   readonly #logs = new Map<string, PartitionLog>();
   readonly #futures = new Map<string, PartitionLog>();
-  /** See `deleteReplaced`. The checkpoints keep their offsets, because a crash may bring them back. */
+  /** Moved logs whose folders are not deleted yet. They stay in the checkpoints, because a start after a crash may open them. */
   readonly #replaced = new Map<string, PartitionLog>();
   readonly #checkpoints: DirectoryCheckpoints;
   /** The segments at the last clean shutdown, for logs that are not open yet. */
@@ -268,7 +269,7 @@ export class LogDirectory {
       this.#opener.open(folder, made, { cleanShutdown: this.wasCleanShutdown, gaplessOffset: 0 }),
     );
     // After a power loss, only the id shows that the copy belongs to the topic.
-    log.holdWrites(syncingTopicId(this.#fs, log.directory));
+    log.holdWrites(syncingFile(this.#fs, topicIdPath(log.directory)));
     this.#futures.set(name, log);
     this.unopened.openedFuture(name);
     return log;
@@ -337,7 +338,7 @@ export class LogDirectory {
   *deleteLogs(logs: Iterable<PartitionLog>): Generator<void | Promise<void>, void, undefined> {
     for (const log of logs) {
       this.#deleteReplacedFolder(log);
-      // A move is interrupted, and not cancelled, while its replica has no role.
+      // A replica that neither leads nor follows can still have the future log of an interrupted move.
       const future = this.#futures.get(partitionDirectoryName(log.topic, log.partition));
       if (future !== undefined) this.#delete(future);
       if (this.#delete(log)) yield;

@@ -2,7 +2,12 @@ import { join } from 'node:path';
 import { isError, isFileError, silentLogger, type FileSystem } from '../../base/index.ts';
 import { scanBatches } from '../../wire/records/index.ts';
 import { readOffsetCheckpoint, type CheckpointError } from '../checkpoint-file.ts';
-import { areGaplessOffsetsOutdated, readCleanShutdown, wasStoppedCleanly } from '../directories/clean-shutdown.ts';
+import {
+  areGaplessOffsetsOutdated,
+  readCleanShutdown,
+  wasStoppedCleanly,
+  type CleanShutdown,
+} from '../directories/clean-shutdown.ts';
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { INCOMPLETE_CHECKPOINT } from '../directories/incomplete-logs.ts';
 import { containsMetadataLog, lostSegments, type LostSegment } from '../directories/segment-inventory.ts';
@@ -66,10 +71,11 @@ export function* verifyDirectory(
     // An outdated gapless offset shows no loss.
     verifyOffsets(fs, join(directory, name), name === CHECKPOINT.gapless ? new Map() : extents, report);
   const unexplained = verifyGaps(fs, directory, extents, recoveryPoints, report);
-  for (const { path, ...lost } of lostSinceShutdown(fs, directory))
+  const shutdown = readCleanShutdown(fs, directory, silentLogger);
+  for (const { path, ...lost } of lostSinceShutdown(fs, directory, shutdown))
     if (isNew(lost))
       report({ path, problem: 'is missing, or shorter than at the shutdown', remedy: 'cut out', isAtEnd: true });
-  if (readCleanShutdown(fs, directory, silentLogger)?.hasMetadataLog === true && !containsMetadataLog(fs, directory))
+  if (shutdown?.hasMetadataLog === true && !containsMetadataLog(fs, directory))
     report({ path: join(directory, METADATA_PARTITION), problem: 'the metadata log is missing', remedy: 'none' });
   return unexplained;
 }
@@ -81,8 +87,7 @@ export const lacksInventory = (fs: FileSystem, directory: string): boolean =>
     partitionsOf(fs, directory).some((name) => !name.startsWith(`${CLUSTER_METADATA_TOPIC}-`)));
 
 /** After a crash, a missing segment or folder may have been deleted on purpose. */
-function lostSinceShutdown(fs: FileSystem, directory: string): LostSegment[] {
-  const shutdown = readCleanShutdown(fs, directory, silentLogger);
+function lostSinceShutdown(fs: FileSystem, directory: string, shutdown: CleanShutdown | undefined): LostSegment[] {
   if (shutdown === undefined) return [];
   const folders = new Set(fs.list(directory).map((name) => name.replace(/\.\w+-future$/, '')));
   const withoutFolder = [...offsetsIn(fs, join(directory, CHECKPOINT.recoveryPoint))]

@@ -1,4 +1,4 @@
-import { isFileError, type DiskSteps, type FileSystem, type Logger } from '../../base/index.ts';
+import { isFileError, syncingFile, type DiskSteps, type FileSystem, type Logger } from '../../base/index.ts';
 import { fileIn, fileName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts';
 import { ProducerStates } from './producer-state.ts';
@@ -45,12 +45,7 @@ export class ProducerSnapshots {
    */
   *storing(offset: number, content: Buffer): DiskSteps {
     if (!this.#offsets.includes(offset)) this.#write(offset, content);
-    const file = this.#fs.open(this.#path(offset));
-    try {
-      yield file;
-    } finally {
-      file.close();
-    }
+    yield* syncingFile(this.#fs, this.#path(offset));
   }
 
   #write(offset: number, content: Buffer): void {

@@ -1,4 +1,4 @@
-import { readFileIfThere, type DiskSteps, type FileSystem } from '../../base/index.ts';
+import { readFileIfThere, type FileSystem } from '../../base/index.ts';
 import { fileIn } from './file-names.ts';
 
 const FILE = 'partition.metadata';
@@ -30,15 +30,6 @@ export function writeTopicId(fs: FileSystem, directory: string, topicId: string)
   try {
     file.truncate(0);
     file.write([Buffer.from(`version: 0\ntopic_id: ${topicId}`)], 0);
-  } finally {
-    file.close();
-  }
-}
-
-export function* syncingTopicId(fs: FileSystem, directory: string): DiskSteps {
-  const file = fs.open(topicIdPath(directory));
-  try {
-    yield file;
   } finally {
     file.close();
   }

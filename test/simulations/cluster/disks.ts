@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { SeededRandom, sleep, type MemoryFileSystem } from '../../../src/base/index.ts';
 import type { Process } from './process.ts';
 
-/** The first folder of a voter, and a change of role during a roll: see docs/design/performance.md. */
+/** The first folder of a voter, and a change of role during a roll or a move: see docs/design/performance.md. */
 const MAY_BLOCK =
   /completeFolder|handOver|forgetOnlyController|writeMetaProperties|makeDurableDirectory|LogCopy\.#(open|writing)|writeQueued|OrderedSteps\.release < Replicas\.#?end\b/;
 
