@@ -1,6 +1,6 @@
 /**
  * Measures how long heartbeats block the broker while each assignor rebalances a group of the usual size, and of ten times that.
- * The figures are CPU time of the broker's main thread, from /proc. Prints a table.
+ * The figures are the most CPU time of the broker's main thread, from /proc, for which a request of another client waits. Prints a table.
  *
  *   node --import tsx bench/assignors.ts [--only REGEX] [--package FOLDER] [--profile FOLDER]
  */
@@ -10,7 +10,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ErrorCode, errorName } from '../src/wire/index.ts';
-import { ConsumerGroupHeartbeat, IncrementalAlterConfigs, ShareGroupHeartbeat } from '../src/wire/messages/index.ts';
+import {
+  ApiVersions,
+  ConsumerGroupHeartbeat,
+  IncrementalAlterConfigs,
+  ShareGroupHeartbeat,
+} from '../src/wire/messages/index.ts';
 import { createTopic, findCoordinator } from '../test/kit/requests.ts';
 import { joinShareGroup } from '../test/kit/share-member.ts';
 import { StreamsMember, topologyOf } from '../test/kit/streams-member.ts';
@@ -160,11 +165,11 @@ async function startBroker() {
   const port = (): number => Number(/127\.0\.0\.1:(\d+)/.exec(output)?.[1]);
   await until(() => port() > 0, 'the port of the broker');
   const cpuMs = (): number => Number(readFileSync(`/proc/${child.pid}/schedstat`, 'utf8').split(' ')[0]) / 1e6;
-  return { child, cpuMs, wire: await WireClient.connect(port()) };
+  return { child, cpuMs, wire: await WireClient.connect(port()), other: await WireClient.connect(port()) };
 }
 
 async function measure(scenario: Scenario): Promise<string> {
-  const { child, cpuMs, wire } = await startBroker();
+  const { child, cpuMs, wire, other } = await startBroker();
   try {
     const { kind, name, partitions } = scenario;
     const isStreams = kind === 'streams';
@@ -185,10 +190,17 @@ async function measure(scenario: Scenario): Promise<string> {
         validateOnly: false,
       });
     const timed = async (member: Member): Promise<number> => {
-      const before = cpuMs();
-      const errorCode = await member.heartbeat();
+      let isAnswered = false;
+      const heartbeat = member.heartbeat().finally(() => (isAnswered = true));
+      let longestMs = 0;
+      while (!isAnswered) {
+        const before = cpuMs();
+        await other.request(ApiVersions, 0, {});
+        longestMs = Math.max(longestMs, cpuMs() - before);
+      }
+      const errorCode = await heartbeat;
       if (errorCode !== ErrorCode.NONE) throw new Error(`${name}: a heartbeat has failed with ${errorName(errorCode)}`);
-      return cpuMs() - before;
+      return longestMs;
     };
     const longest = async (members: readonly Member[]): Promise<number> => {
       let max = 0;
@@ -213,6 +225,7 @@ async function measure(scenario: Scenario): Promise<string> {
     return `| ${row.join(' | ')} |`;
   } finally {
     wire.close();
+    other.close();
     child.kill();
     await once(child, 'exit');
   }

@@ -4,6 +4,17 @@ import { nextTurn } from './next-turn.ts';
 /** Maximum time that a slice blocks the event loop, ms. */
 const SLICE_MS = 4;
 
+/** A computation that may be long. It yields wherever `inSlices` may end a slice. */
+export type Work<Result = void> = Generator<void, Result, undefined>;
+
+/** Runs `work` without a pause. */
+export function atOnce<Result>(work: Work<Result>): Result {
+  for (;;) {
+    const step = work.next();
+    if (step.done === true) return step.value;
+  }
+}
+
 /**
  * Runs `steps` in slices, with other work of the event loop in between. Returns undefined if it completes in the first
  * slice, else a promise. A step that yields a promise ends its slice, and the next one starts after it.
@@ -26,14 +37,21 @@ export function inSlices(clock: Clock, steps: Iterator<void | Promise<void>>): P
   return first && rest(first);
 }
 
+/** Like `Array.map`, with a step for each item. */
+export function* mapping<T, R>(items: Iterable<T>, map: (item: T) => R): Work<R[]> {
+  const mapped: R[] = [];
+  for (const item of items) {
+    mapped.push(map(item));
+    yield;
+  }
+  return mapped;
+}
+
 /** Maps the items in order: synchronously if that is quick, otherwise in slices. */
 export function mapInSlices<T, R>(clock: Clock, items: Iterable<T>, map: (item: T) => R): R[] | Promise<R[]> {
-  const mapped: R[] = [];
-  function* steps(): Generator<void, void, undefined> {
-    for (const item of items) {
-      mapped.push(map(item));
-      yield;
-    }
+  let mapped: R[] = [];
+  function* steps(): Work {
+    mapped = yield* mapping(items, map);
   }
   return inSlices(clock, steps())?.then(() => mapped) ?? mapped;
 }

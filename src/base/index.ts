@@ -34,7 +34,7 @@ export {
   type FileInfo,
   type FileSystem,
 } from './file-system.ts';
-export { awaitInSlices, inSlices, mapInSlices } from './in-slices.ts';
+export { atOnce, awaitInSlices, inSlices, mapInSlices, mapping, type Work } from './in-slices.ts';
 export { bootId } from './boot-id.ts';
 export { holdProcess } from './hold-process.ts';
 export { onHeavyReading } from './heavy-reading.ts';

@@ -9,6 +9,7 @@ export type {
   DeepReadonly,
   ReadDependencies,
   RequestId,
+  SlicedMachine,
 } from './machine.ts';
 export {
   CommitTimeoutError,

@@ -6,6 +6,8 @@ export interface Log<Rec> {
   endOffset(): number;
   /** All records before this offset are committed: replicated, and never truncated. */
   committedOffset(): number;
+  /** Encodes the next record of the following `append` in advance, which shortens that call. */
+  encode?(record: Rec): void;
   /**
    * Appends the records synchronously and returns the new end offset. `onCommitted` reports when they are committed.
    * Throws if an append fails (no longer the leader, failed disk, record too large). Some of the records may be in the

@@ -98,6 +98,8 @@ export class PartitionedLog<Rec> implements Log<Rec> {
   readonly #serializer: RecordSerializer<Rec>;
   readonly #compressionType: CompressionType;
   readonly #clock: Pick<Clock, 'now'>;
+  /** The first records of the next `append`. */
+  readonly #encoded: WrittenRecord[] = [];
 
   constructor(partition: CoordinatedPartition, options: PartitionedLogOptions<Rec>) {
     this.#partition = partition;
@@ -112,6 +114,10 @@ export class PartitionedLog<Rec> implements Log<Rec> {
 
   committedOffset(): number {
     return this.#partition.highWatermark;
+  }
+
+  encode(record: Rec): void {
+    this.#encoded.push(this.#serializer.toRecord(record));
   }
 
   /** Throws AppendRefusedError. Batches before the rejected one stay in the log, so the shard must be reloaded. */
@@ -166,8 +172,9 @@ export class PartitionedLog<Rec> implements Log<Rec> {
 
   #changes(records: readonly Rec[]): WrittenRecord[][] {
     const changes: WrittenRecord[][] = [];
+    const encoded = this.#encoded.splice(0);
     records.forEach((record, i) => {
-      const written = this.#serializer.toRecord(record);
+      const written = encoded[i] ?? this.#serializer.toRecord(record);
       const last = changes.at(-1);
       const isContinued =
         last !== undefined &&

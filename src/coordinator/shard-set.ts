@@ -1,6 +1,6 @@
 import type { Clock, Logger } from '../base/index.ts';
 import type { CompressionType } from '../wire/records/index.ts';
-import type { Machine } from './machine.ts';
+import type { AnyMachine } from './machine.ts';
 import { PartitionedLog, type CoordinatedPartition, type RecordSerializer } from './partitioned-log.ts';
 import { NotCoordinatorError, Shard } from './shard.ts';
 
@@ -10,7 +10,7 @@ const RELOAD_MS = 1_000;
 /** A coordinator: its internal topic, state machine and record format. */
 export interface ShardSetOptions<Hard, Soft, Request, Reply, Rec, Event = never> {
   readonly topic: string;
-  readonly machine: () => Machine<Hard, Soft, Request, Reply, Rec, Event>;
+  readonly machine: () => AnyMachine<Hard, Soft, Request, Reply, Rec, Event>;
   readonly serializer: RecordSerializer<Rec>;
   readonly compressionType: CompressionType;
   readonly clock: Clock;

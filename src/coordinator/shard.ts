@@ -1,6 +1,16 @@
-import { asError, assert, nextTurn, type Clock, type Logger, type Timer } from '../base/index.ts';
+import {
+  asError,
+  assert,
+  atOnce,
+  inSlices,
+  nextTurn,
+  type Clock,
+  type Logger,
+  type Timer,
+  type Work,
+} from '../base/index.ts';
 import type { Log } from './log.ts';
-import type { Input, Machine, Moment, Outcome, DeepReadonly, RequestId } from './machine.ts';
+import type { Input, AnyMachine, Moment, Outcome, DeepReadonly, RequestId } from './machine.ts';
 import { UncommittedKeys } from './uncommitted-keys.ts';
 
 /** NOT_COORDINATOR (16): the shard is closed or has failed. The client must find the coordinator again. */
@@ -25,7 +35,7 @@ export class CommitTimeoutError extends Error {
 }
 
 export interface ShardOptions<Hard, Soft, Request, Reply, Rec, Event = never> {
-  readonly machine: Machine<Hard, Soft, Request, Reply, Rec, Event>;
+  readonly machine: AnyMachine<Hard, Soft, Request, Reply, Rec, Event>;
   readonly log: Log<Rec>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -59,6 +69,12 @@ interface HeldReply<Reply> {
   readonly reply: Reply;
 }
 
+interface QueuedInput<Request> {
+  readonly input: Input<Request>;
+  /** The arrival at a `SlicedMachine`, so that a session does not expire while its heartbeat waits. */
+  readonly moment?: Moment | undefined;
+}
+
 type State = 'loading' | 'active' | 'closed';
 
 /**
@@ -67,7 +83,7 @@ type State = 'loading' | 'active' | 'closed';
  * machine's `reads` show that it does not depend on them.
  */
 export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
-  readonly #machine: Machine<Hard, Soft, Request, Reply, Rec, Event>;
+  readonly #machine: AnyMachine<Hard, Soft, Request, Reply, Rec, Event>;
   readonly #log: Log<Rec>;
   readonly #clock: Clock;
   readonly #logger: Logger;
@@ -82,7 +98,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
   #committed = 0;
   readonly #uncommitted = new UncommittedKeys();
   #nextRequestId: RequestId = 1;
-  readonly #inputs: Input<Request>[] = [];
+  readonly #inputs: QueuedInput<Request>[] = [];
   #isWorking = false;
   /** Whether other inputs wait until the rest of a long input is handled. */
   #mustFinishInput = false;
@@ -195,7 +211,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
   }
 
   #step(input: Input<Request>): void {
-    this.#inputs.push(input);
+    this.#inputs.push({ input, moment: 'handling' in this.#machine ? this.#moment() : undefined });
     this.#work();
   }
 
@@ -203,39 +219,47 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
   #work(): void {
     if (this.#isWorking) return;
     this.#isWorking = true;
-    while (!this.#mustFinishInput && this.#state === 'active') {
-      const input = this.#inputs.shift();
-      if (input === undefined) break;
-      this.#take(input);
+    if ('handling' in this.#machine) void inSlices(this.#clock, this.#working());
+    else atOnce(this.#working());
+  }
+
+  *#working(): Work {
+    try {
+      while (!this.#mustFinishInput && this.isActive) {
+        const next = this.#inputs.shift();
+        if (next === undefined) break;
+        for (const taking = this.#taking(next); this.isActive && taking.next().done !== true;) yield;
+        if (this.#inputs.length > 0) yield;
+      }
+    } catch (cause) {
+      // The state in memory may be inconsistent now, or ahead of the log.
+      this.#fail(cause);
     }
     this.#isWorking = false;
   }
 
-  #take(input: Input<Request>): void {
-    let outcome: Outcome<Reply, Rec, Request, Event>;
-    try {
-      outcome = this.#machine.handle(this.#reading(), this.#soft as Soft, input, this.#moment());
-    } catch (cause) {
-      // The soft state may be inconsistent now. The hard state and the log are unchanged.
-      this.#fail(cause);
-      return;
+  *#taking({ input, moment = this.#moment() }: QueuedInput<Request>): Work {
+    const [machine, hard, soft] = [this.#machine, this.#reading(), this.#soft as Soft];
+    const outcome =
+      'handling' in machine
+        ? yield* machine.handling(hard, soft, input, moment)
+        : machine.handle(hard, soft, input, moment);
+    const { records = [] } = outcome;
+    if (records.length > 0) {
+      let offset = this.#end;
+      for (const record of records) {
+        if (offset > this.#end) yield;
+        this.#replay(record, offset++);
+        this.#log.encode?.(record);
+      }
+      this.#end = this.#log.append(records);
+      assert(this.#end === offset, `the end offset of ${this.#name} is ${this.#end} instead of ${offset}`);
     }
-    this.#apply(outcome);
+    this.#publish(outcome);
   }
 
-  #apply(outcome: Outcome<Reply, Rec, Request, Event>): void {
-    const { records = [], replies = [], events = [], wakeAt, rest, restComesNext = false } = outcome;
-    if (records.length > 0) {
-      try {
-        let offset = this.#end;
-        for (const record of records) this.#replay(record, offset++);
-        this.#end = this.#log.append(records);
-        assert(this.#end === offset, `the end offset of ${this.#name} is ${this.#end} instead of ${offset}`);
-      } catch (cause) {
-        this.#fail(cause);
-        return;
-      }
-    }
+  #publish(outcome: Outcome<Reply, Rec, Request, Event>): void {
+    const { replies = [], events = [], wakeAt, rest, restComesNext = false } = outcome;
     for (const event of events) this.#onEvent?.(event);
     const sinceMs = this.#clock.elapsed();
     for (const [requestId, reply] of replies) {
@@ -268,7 +292,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
     this.#clock.endOfTurn(() => {
       if (!comesNext) return this.#step(rest);
       this.#mustFinishInput = false;
-      this.#inputs.unshift(rest);
+      this.#inputs.unshift({ input: rest });
       this.#work();
     });
   }

@@ -1,4 +1,5 @@
 /** The interface that each kind of group implements. `kinds.ts` lists the kinds. */
+import type { Work } from '../base/index.ts';
 import type { DeepReadonly, RequestId, WrittenRecord } from '../coordinator/index.ts';
 import type { DeletedTopics, GroupApi, GroupRequest } from './group-requests.ts';
 import type { Group } from './group.ts';
@@ -6,7 +7,8 @@ import type { ModernDue, ModernGroup, ModernRecord } from './modern/modern-group
 import type { Step } from './step.ts';
 
 export interface RequestHandler<A extends GroupApi> {
-  handle(step: Step, requestId: RequestId, request: GroupRequest<A>): void;
+  /** Returns its work if that can be long, as an assignment can. */
+  handle(step: Step, requestId: RequestId, request: GroupRequest<A>): Work | void;
   /**
    * Which uncommitted records delay the reply: those of the group's `members`, or `nothing`. By default all earlier
    * records do.
@@ -48,7 +50,7 @@ export interface ModernGroupKind<
   /** Undefined for an unknown record type. Throws WireError if the bytes do not match the record's type. */
   read(key: Buffer, value: Buffer | null): Rec | undefined;
   /** Called in a step that has no other records of the group, so the stored group is up to date. */
-  deadlineReached(step: Step, due: ModernDue): void;
+  deadlineReached(step: Step, due: ModernDue): Work | void;
   /** @param before undefined if the records create the group */
   transition(
     step: Step,

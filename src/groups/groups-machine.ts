@@ -1,5 +1,5 @@
-import { assert, never } from '../base/index.ts';
-import type { Machine, Outcome, RequestId } from '../coordinator/index.ts';
+import { assert, never, type Work } from '../base/index.ts';
+import type { Outcome, RequestId, SlicedMachine } from '../coordinator/index.ts';
 import { joinDeadlineReached } from './classic/rebalancing.ts';
 import { sessionExpired } from './classic/sessions.ts';
 import { syncDeadlineReached } from './classic/syncing.ts';
@@ -23,7 +23,7 @@ import { replayGroupRecord } from './replaying.ts';
 import { emptySoft, Step, type Due, type GroupsSoftState } from './step.ts';
 
 /** The coordinator of all groups in one partition of `__consumer_offsets`. */
-export type GroupsMachine = Machine<Groups, GroupsSoftState, GroupRequest, GroupReply, GroupRecord, GroupEvent>;
+export type GroupsMachine = SlicedMachine<Groups, GroupsSoftState, GroupRequest, GroupReply, GroupRecord, GroupEvent>;
 
 /**
  * Mirrors GroupMetadataManager and OffsetMetadataManager of Kafka 4.3. Records in the log
@@ -50,13 +50,13 @@ export function groupsMachine(config: GroupsConfig, environment: GroupsEnvironme
       return soft;
     },
 
-    handle(hard, soft, input, moment) {
+    *handling(hard, soft, input, moment) {
       const step = new Step({ config, environment, hard, soft, moment }, kindOf);
-      const isExpiryDue = handleDue(step, { isTick: input.kind === 'tick' });
+      const isExpiryDue = yield* handleDue(step, { isTick: input.kind === 'tick' });
       // Offsets expire only in ticks: a request in the same step would still see the offsets that the step removes.
       if (input.kind === 'request') {
         if (isExpiryDue) soft.deadlines.set(soft.expiry, moment.elapsed);
-        handleRequest(step, input.requestId, input.request);
+        yield* handleRequest(step, input.requestId, input.request) ?? [];
       } else if (isExpiryDue) {
         expireOffsets(step);
       }
@@ -73,7 +73,7 @@ export function groupsMachine(config: GroupsConfig, environment: GroupsEnvironme
  * Handles all deadlines that have passed except the expiry of offsets; returns whether that is due. Handling a deadline of a
  * modern group requires its stored state without unwritten records, so only ticks do it, for one deadline per group.
  */
-function handleDue(step: Step, { isTick }: { readonly isTick: boolean }): boolean {
+function* handleDue(step: Step, { isTick }: { readonly isTick: boolean }): Work<boolean> {
   let isExpiryDue = false;
   const touched = new Set<string>();
   const postponed: Deadline<Due>[] = [];
@@ -85,7 +85,7 @@ function handleDue(step: Step, { isTick }: { readonly isTick: boolean }): boolea
       case 'modern':
         if (isTick && !touched.has(due.groupId)) {
           touched.add(due.groupId);
-          modernKind(due.type).deadlineReached(step, due);
+          yield* modernKind(due.type).deadlineReached(step, due) ?? [];
         } else postponed.push(taken);
         break;
       case 'session':
@@ -125,8 +125,8 @@ const SHARED_REQUESTS: RequestHandlers = {
   postponeTimeouts: { handle: postponeTimeouts },
 };
 
-function handleRequest<A extends GroupApi>(step: Step, requestId: RequestId, request: GroupRequest<A>): void {
+function handleRequest<A extends GroupApi>(step: Step, requestId: RequestId, request: GroupRequest<A>): Work | void {
   const handler: RequestHandler<A> | undefined = SHARED_REQUESTS[request.api] ?? handlerOf(request.api);
   assert(handler !== undefined, 'a kind is loaded before its requests are handled');
-  handler.handle(step, requestId, request);
+  return handler.handle(step, requestId, request);
 }

@@ -125,6 +125,8 @@ export class SimulatedGroups {
   lastReplies: readonly (readonly [RequestId, GroupReply])[] = [];
   readonly topics = new SimulatedTopics();
   readonly events: GroupEvent[] = [];
+  /** Called wherever a step can pause. */
+  betweenSlices: (() => void) | undefined;
   #machine: GroupsMachine;
   #seed: number;
   #requestId = 0;
@@ -392,8 +394,10 @@ export class SimulatedGroups {
       requestId === undefined || request === undefined
         ? ({ kind: 'tick' } as const)
         : ({ kind: 'request', requestId, request } as const);
-    const outcome = this.#machine.handle(this.#reading(), this.soft, input, this);
-    const { records = [], replies = [], events = [], wakeAt } = outcome;
+    const handling = this.#machine.handling(this.#reading(), this.soft, input, this);
+    let next = handling.next();
+    for (; next.done !== true; next = handling.next()) this.betweenSlices?.();
+    const { records = [], replies = [], events = [], wakeAt } = next.value;
     for (const record of records) {
       this.#machine.replay(this.hard, record, { offset: this.log.length });
       this.log.push(record);

@@ -40,6 +40,7 @@ type KindOf = (type: GroupType) => { find(step: Step, groupId: string): Group | 
 /** The context of one handled input: state, clocks, and the resulting records and responses. */
 export class Step {
   readonly config: GroupsConfig;
+  /** Has the metadata of the start of the step, which can last several turns of the event loop. */
   readonly environment: GroupsEnvironment;
   readonly hard: DeepReadonly<Groups>;
   readonly soft: GroupsSoftState;
@@ -59,7 +60,9 @@ export class Step {
   ) {
     this.#kindOf = kindOf;
     this.config = from.config;
-    this.environment = from.environment;
+    const { environment } = from;
+    const [image, newestTopicAt] = [environment.image(), environment.newestTopicAt()];
+    this.environment = { random: environment.random, image: () => image, newestTopicAt: () => newestTopicAt };
     this.hard = from.hard;
     this.soft = from.soft;
     this.now = from.moment.now;

@@ -1,3 +1,4 @@
+import type { Work } from '../../base/index.ts';
 import type { DeepReadonly } from '../../coordinator/index.ts';
 import type { TopicPartitions } from '../partitions.ts';
 
@@ -24,4 +25,4 @@ export interface AssignorInput {
 export type Assignment = Map<string, TopicPartitions>;
 
 /** A pure function: the same input gives the same assignment. */
-export type Assignor = (input: AssignorInput) => Assignment;
+export type Assignor = (input: AssignorInput) => Work<Assignment>;

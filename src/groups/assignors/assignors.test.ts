@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { randomUuid, SeededRandom } from '../../base/index.ts';
+import { atOnce, randomUuid, SeededRandom } from '../../base/index.ts';
 import { sorted, type TopicPartitions } from '../partitions.ts';
 import type { AssignedMember, Assignment, Assignor, AssignorInput } from './assignor.ts';
 import { range } from './range.ts';
@@ -44,8 +44,8 @@ describe('range', () => {
   test('assigns ranges; the first members get one more partition, and static members come first', () => {
     const members = { b: [ORDERS], a: [ORDERS], c: [ORDERS] };
     const given = { topics: { [ORDERS]: 7 }, members };
-    expect(shown(range(input(given)), ORDERS)).toEqual({ a: [0, 1, 2], b: [3, 4], c: [5, 6] });
-    expect(shown(range(input({ ...given, instances: { c: 'one' } })), ORDERS)).toEqual({
+    expect(shown(atOnce(range(input(given))), ORDERS)).toEqual({ a: [0, 1, 2], b: [3, 4], c: [5, 6] });
+    expect(shown(atOnce(range(input({ ...given, instances: { c: 'one' } }))), ORDERS)).toEqual({
       c: [0, 1, 2],
       a: [3, 4],
       b: [5, 6],
@@ -54,13 +54,13 @@ describe('range', () => {
 
   test('topics with equal partition counts are co-partitioned', () => {
     const members = { a: [ORDERS, PAYMENTS], b: [ORDERS, PAYMENTS] };
-    const assignment = range(input({ topics: { [ORDERS]: 3, [PAYMENTS]: 3 }, members }));
+    const assignment = atOnce(range(input({ topics: { [ORDERS]: 3, [PAYMENTS]: 3 }, members })));
     expect(shown(assignment, ORDERS)).toEqual(shown(assignment, PAYMENTS));
   });
 
   test('assigns a topic to its subscribers only', () => {
     const members = { a: [ORDERS], b: [ORDERS, PAYMENTS] };
-    const assignment = range(input({ topics: { [ORDERS]: 2, [PAYMENTS]: 2 }, members }));
+    const assignment = atOnce(range(input({ topics: { [ORDERS]: 2, [PAYMENTS]: 2 }, members })));
     expect(shown(assignment, PAYMENTS)).toEqual({ a: [], b: [0, 1] });
     expect(shown(assignment, ORDERS)).toEqual({ a: [0], b: [1] });
   });
@@ -69,30 +69,32 @@ describe('range', () => {
 describe('uniform', () => {
   test("when a member joins, the others keep their partitions except the new member's share", () => {
     const topics = { [ORDERS]: 6 };
-    const first = uniform(input({ topics, members: { a: [ORDERS], b: [ORDERS] } }));
+    const first = atOnce(uniform(input({ topics, members: { a: [ORDERS], b: [ORDERS] } })));
     expect(shown(first, ORDERS)).toEqual({ a: [0, 1, 2], b: [3, 4, 5] });
-    const second = uniform(input({ topics, members: { a: [ORDERS], b: [ORDERS], c: [ORDERS] }, before: first }));
+    const second = atOnce(
+      uniform(input({ topics, members: { a: [ORDERS], b: [ORDERS], c: [ORDERS] }, before: first })),
+    );
     expect(shown(second, ORDERS)).toEqual({ a: [0, 1], b: [3, 4], c: [2, 5] });
   });
 
   test('when a member leaves, its partitions are assigned to the others', () => {
     const topics = { [ORDERS]: 4 };
-    const before = uniform(input({ topics, members: { a: [ORDERS], b: [ORDERS], c: [ORDERS] } }));
+    const before = atOnce(uniform(input({ topics, members: { a: [ORDERS], b: [ORDERS], c: [ORDERS] } })));
     before.delete('a');
-    const after = uniform(input({ topics, members: { b: [ORDERS], c: [ORDERS] }, before }));
+    const after = atOnce(uniform(input({ topics, members: { b: [ORDERS], c: [ORDERS] }, before })));
     expect(shown(after, ORDERS)).toEqual({ b: [0, 1], c: [2, 3] });
   });
 
   test('a member with fewer topics gets more partitions of them', () => {
     const topics = { [ORDERS]: 4, [PAYMENTS]: 4 };
-    const assignment = uniform(input({ topics, members: { a: [ORDERS, PAYMENTS], b: [PAYMENTS] } }));
+    const assignment = atOnce(uniform(input({ topics, members: { a: [ORDERS, PAYMENTS], b: [PAYMENTS] } })));
     expect(shown(assignment, ORDERS)).toEqual({ a: [0, 1, 2, 3], b: [] });
     expect(shown(assignment, PAYMENTS)).toEqual({ a: [], b: [0, 1, 2, 3] });
   });
 
   test('without members or topics, the assignment is empty', () => {
-    expect(uniform(input({ topics: {}, members: {} })).size).toBe(0);
-    expect(uniform(input({ topics: {}, members: { a: [] } })).size).toBe(0);
+    expect(atOnce(uniform(input({ topics: {}, members: {} }))).size).toBe(0);
+    expect(atOnce(uniform(input({ topics: {}, members: { a: [] } }))).size).toBe(0);
   });
 });
 
@@ -116,11 +118,11 @@ describe.each([
           before.delete(memberId);
         } else members[memberId] = someTopics();
         const given = input({ topics, members, before });
-        const after = assignor(given);
+        const after = atOnce(assignor(given));
         check(given, after, topics, seed);
         if (name === 'uniform') {
           // Without changed members or topics, the assignment stays the same.
-          expect(assignor(input({ topics, members, before: after }))).toEqual(after);
+          expect(atOnce(assignor(input({ topics, members, before: after })))).toEqual(after);
           if (given.isHomogeneous) {
             const sizes = Object.keys(members).map((id) => size(after.get(id) ?? new Map<string, Set<number>>()));
             if (sizes.length > 0) expect(Math.max(...sizes) - Math.min(...sizes)).toBeLessThanOrEqual(1);

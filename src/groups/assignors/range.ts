@@ -3,6 +3,7 @@
  * members is the same for every topic, so topics with equal partition counts and subscribers are co-partitioned.
  * Assignments are sticky only as far as the order of members is stable: static members come first.
  */
+import type { Work } from '../../base/index.ts';
 import { addPartition, type TopicPartitions } from '../partitions.ts';
 import type { AssignedMember, Assignment, AssignorInput } from './assignor.ts';
 
@@ -13,10 +14,12 @@ interface Division {
   next: number;
 }
 
-export function range({ members, partitionCount }: AssignorInput): Assignment {
+export function* range({ members, partitionCount }: AssignorInput): Work<Assignment> {
   const subscribers = new Map<string, number>();
-  for (const { topicIds } of members)
+  for (const { topicIds } of members) {
     for (const topicId of topicIds) subscribers.set(topicId, (subscribers.get(topicId) ?? 0) + 1);
+    yield;
+  }
   const divisions = new Map<string, Division>();
   for (const [topicId, count] of subscribers) {
     const partitions = partitionCount(topicId);
@@ -27,6 +30,7 @@ export function range({ members, partitionCount }: AssignorInput): Assignment {
     const partitions: TopicPartitions = new Map();
     for (const topicId of topicIds) addNextRange(partitions, topicId, divisions.get(topicId) as Division);
     assignment.set(memberId, partitions);
+    yield;
   }
   return assignment;
 }

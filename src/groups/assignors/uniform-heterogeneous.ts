@@ -3,6 +3,7 @@
  * partitions go to the members with the fewest partitions. Then, topic by topic, partitions move from the most loaded
  * to the least loaded members until the balance no longer improves. All other partitions keep their owner.
  */
+import type { Work } from '../../base/index.ts';
 import { compareUuids } from '../consumer/uuid-order.ts';
 import { addPartition, type TopicPartitions } from '../partitions.ts';
 import type { Assignment, AssignorInput } from './assignor.ts';
@@ -19,28 +20,33 @@ interface Topic {
   readonly owners: number[];
 }
 
-export function uniformHeterogeneous({ members, partitionCount }: AssignorInput): Assignment {
+export function* uniformHeterogeneous({ members, partitionCount }: AssignorInput): Work<Assignment> {
   const topics = new Map<string, Topic>();
-  members.forEach(({ topicIds }, index) => {
+  for (const [index, { topicIds }] of members.entries()) {
     for (const id of topicIds) {
       const topic = topics.get(id) ?? newTopic(id, partitionCount(id));
       topics.set(id, topic);
       topic.subscribers.push(index);
     }
-  });
+    yield;
+  }
   const loads = members.map(() => 0);
-  members.forEach(({ topicIds, assignment }, index) => {
+  for (const [index, { topicIds, assignment }] of members.entries()) {
     const subscribed = new Set(topicIds);
     for (const [topicId, partitions] of assignment) {
       const topic = subscribed.has(topicId) ? topics.get(topicId) : undefined;
       if (topic === undefined) continue;
       for (const partition of partitions) assignTo(topic, partition, index, loads);
     }
-  });
+    yield;
+  }
 
   const ordered = [...topics.values()].sort(byPartitionsPerSubscriber);
-  for (const topic of ordered) assignUnowned(topic, loads);
-  balance(
+  for (const topic of ordered) {
+    assignUnowned(topic, loads);
+    yield;
+  }
+  yield* balance(
     ordered.filter(({ subscribers }) => subscribers.length > 1),
     loads,
   );
@@ -51,6 +57,7 @@ export function uniformHeterogeneous({ members, partitionCount }: AssignorInput)
       const partitions = assigned[owner];
       if (partitions !== undefined) addPartition(partitions, id, partition);
     });
+    yield;
   }
   return new Map(members.map(({ memberId }, index) => [memberId, assigned[index] ?? new Map<string, Set<number>>()]));
 }
@@ -81,12 +88,13 @@ function assignUnowned(topic: Topic, loads: number[]): void {
 }
 
 /** Repeats over all topics until a full round changes nothing, or MAX_ROUNDS is reached. */
-function balance(topics: readonly Topic[], loads: number[]): void {
+function* balance(topics: readonly Topic[], loads: number[]): Work {
   let lastChanged = -1;
   for (let round = 0; round < MAX_ROUNDS; round++) {
     for (const [index, topic] of topics.entries()) {
       if (index === lastChanged) return;
       if (balanceTopic(topic, loads) || lastChanged === -1) lastChanged = index;
+      yield;
     }
   }
 }

@@ -2,18 +2,19 @@
  * The uniform assignor (UniformAssignor): partition counts of members differ by at most one, and members keep as many
  * of their partitions as possible. uniform-heterogeneous.ts handles members with different subscriptions.
  */
+import type { Work } from '../../base/index.ts';
 import { inHashMapOrder } from '../../coordinator/index.ts';
 import { uuidHashCode } from '../consumer/uuid-order.ts';
 import { addPartition, sorted, type TopicPartitions } from '../partitions.ts';
 import type { Assignment, AssignorInput } from './assignor.ts';
 import { uniformHeterogeneous } from './uniform-heterogeneous.ts';
 
-export function uniform(input: AssignorInput): Assignment {
+export function* uniform(input: AssignorInput): Work<Assignment> {
   if (input.members.length === 0) return new Map();
-  return input.isHomogeneous ? uniformHomogeneous(input) : uniformHeterogeneous(input);
+  return yield* input.isHomogeneous ? uniformHomogeneous(input) : uniformHeterogeneous(input);
 }
 
-function uniformHomogeneous({ members, partitionCount }: AssignorInput): Assignment {
+function* uniformHomogeneous({ members, partitionCount }: AssignorInput): Work<Assignment> {
   const topicIds = new Set(inHashMapOrder(members[0]?.topicIds ?? [], uuidHashCode));
   const assignment: Assignment = new Map();
   if (topicIds.size === 0) return assignment;
@@ -25,7 +26,7 @@ function uniformHomogeneous({ members, partitionCount }: AssignorInput): Assignm
   /** Number of further members that may get one partition above the quota. */
   let extras = total % members.length;
   const unfilled: { readonly partitions: TopicPartitions; readonly room: number }[] = [];
-  members.forEach(({ memberId, assignment: before }, i) => {
+  for (const [i, { memberId, assignment: before }] of members.entries()) {
     let mayHaveExtra = extras > 0;
     let room = quota + (mayHaveExtra ? 1 : 0);
     const partitions: TopicPartitions = new Map();
@@ -45,7 +46,8 @@ function uniformHomogeneous({ members, partitionCount }: AssignorInput): Assignm
     if (room > 0) unfilled.push({ partitions, room });
     if (mayHaveExtra) extras--;
     assignment.set(memberId, partitions);
-  });
+    yield;
+  }
 
   const rest = unassigned.values();
   for (const { partitions, room } of unfilled) {
@@ -54,6 +56,7 @@ function uniformHomogeneous({ members, partitionCount }: AssignorInput): Assignm
       if (next.done === true) return assignment;
       addPartition(partitions, next.value.topicId, next.value.partition);
     }
+    yield;
   }
   return assignment;
 }

@@ -1,4 +1,5 @@
 /** JoinGroup 0-9 (GroupMetadataManager.classicGroupJoin). */
+import type { Work } from '../../base/index.ts';
 import type { RequestId } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { JoinGroupRequest } from '../../wire/messages/index.ts';
@@ -18,7 +19,11 @@ import { isStorable, MAX_STRING_BYTES } from '../storable.ts';
 /** How long a new member's JoinGroup may be pending (GroupCoordinatorConfig: 5 minutes, not configurable). */
 const NEW_MEMBER_JOIN_TIMEOUT_MS = 300_000;
 
-export function joinGroup(step: Step, requestId: RequestId, { request, context }: GroupRequest<'joinGroup'>): void {
+export function joinGroup(
+  step: Step,
+  requestId: RequestId,
+  { request, context }: GroupRequest<'joinGroup'>,
+): Work | void {
   const waiting = { requestId, version: context.version };
   const { groupId, memberId, sessionTimeoutMs } = request;
   const refuse = (errorCode: number, id = memberId): void => replyToJoin(step, waiting, joinError(errorCode, id));

@@ -3,7 +3,7 @@
  * answered from the group's target assignment, so an application can migrate to the consumer protocol one member at a
  * time.
  */
-import { randomUuid } from '../../base/index.ts';
+import { randomUuid, type Work } from '../../base/index.ts';
 import type { RequestId } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { HeartbeatRequest, JoinGroupRequest, LeaveGroupRequest } from '../../wire/messages/index.ts';
@@ -33,14 +33,14 @@ import { currentTarget, updateTarget } from './target-assignment.ts';
 /** The first JoinGroup version in which a new member must rejoin with the member id it gets (KIP-394). */
 const FIRST_WITH_MEMBER_ID_REQUIRED = 4;
 
-export function joinConsumerGroup(
+export function* joinConsumerGroup(
   step: Step,
   requestId: RequestId,
   { request, context }: GroupRequest<'joinGroup'>,
   group: Group,
-): void {
+): Work {
   const change = new GroupChange();
-  const outcome = join(step, change, { request, context, found: group });
+  const outcome = yield* join(step, change, { request, context, found: group });
   const waiting = { requestId, version: context.version };
   if (outcome instanceof Refusal) {
     replyToJoin(step, waiting, joinError(outcome.errorCode));
@@ -56,7 +56,7 @@ interface Joining {
   readonly found: Group;
 }
 
-function join(step: Step, change: GroupChange, { request, context, found }: Joining): JoinResponse | Refusal {
+function* join(step: Step, change: GroupChange, { request, context, found }: Joining): Work<JoinResponse | Refusal> {
   const { groupId, groupInstanceId: instanceId } = request;
   const { protocols, rebalanceTimeoutMs, sessionTimeoutMs } = memberFields({ request, context });
   const isNewMember = request.memberId === '';
@@ -111,7 +111,7 @@ function join(step: Step, change: GroupChange, { request, context, found }: Join
   const isStale = group.assignmentEpoch < subscriptions.groupEpoch;
   const target = replacesLast
     ? currentTarget(group, memberId)
-    : updateTarget(step, change, { groupId, group, update, subscriptions });
+    : yield* updateTarget(step, change, { groupId, group, update, subscriptions });
   const reconciled =
     replacesLast && isStale
       ? after

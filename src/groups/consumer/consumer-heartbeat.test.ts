@@ -48,6 +48,17 @@ describe('joining', () => {
     expect(groups.beat({ epoch: 3 })).toMatchObject({ memberEpoch: 3, assignment: { topicPartitions: [] } });
   });
 
+  test('a topic that is replaced during an assignment is assigned by the next heartbeat', () => {
+    const groups = withOrders(1);
+    groups.betweenSlices = () => {
+      groups.betweenSlices = undefined;
+      groups.topics.delete('orders');
+      groups.topics.set('orders', 3);
+    };
+    expect(groups.beat().assignment?.topicPartitions).toMatchObject([{ partitions: [0] }]);
+    expect(groups.assigned(groups.beat({ epoch: 2, owns: {} }))).toEqual({ orders: [0, 1, 2] });
+  });
+
   test('requests are validated as in Apache Kafka', () => {
     const groups = withOrders();
     const heartbeat = (more: object, version = 1): unknown => {

@@ -1,5 +1,5 @@
 /** ConsumerGroupHeartbeat 0-1 (KIP-848; GroupMetadataManager.consumerGroupHeartbeat): joins, heartbeats and leaves. */
-import { randomUuid } from '../../base/index.ts';
+import { randomUuid, type Work } from '../../base/index.ts';
 import type { RequestId } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { ConsumerGroupHeartbeatRequest } from '../../wire/messages/index.ts';
@@ -45,13 +45,13 @@ const JOINING_EPOCH = 0;
 /** The value of `rebalanceTimeoutMs` for "unchanged since the last heartbeat". */
 const UNCHANGED_TIMEOUT = -1;
 
-export function consumerGroupHeartbeat(
+export function* consumerGroupHeartbeat(
   step: Step,
   requestId: RequestId,
   { request, context }: GroupRequest<'consumerGroupHeartbeat'>,
-): void {
+): Work {
   const change = new GroupChange();
-  const outcome = responseTo(step, change, request, context);
+  const outcome = yield* responseTo(step, change, request, context);
   if (outcome instanceof Refusal) {
     const { errorCode, errorMessage } = outcome;
     const response = { errorCode, errorMessage, memberEpoch: 0, heartbeatIntervalMs: 0 };
@@ -62,17 +62,17 @@ export function consumerGroupHeartbeat(
   step.answer(requestId, 'consumerGroupHeartbeat', outcome);
 }
 
-function responseTo(
+function* responseTo(
   step: Step,
   change: GroupChange,
   request: ConsumerGroupHeartbeatRequest,
   context: RequestContext,
-): Response | Refusal {
+): Work<Response | Refusal> {
   const invalid = validate(step, request, context.version);
   if (invalid !== undefined) return invalid;
   if (request.memberEpoch === LEAVE_EPOCH || request.memberEpoch === STATIC_LEAVE_EPOCH)
     return leave(step, change, request);
-  return keep(step, change, request, context);
+  return yield* keep(step, change, request, context);
 }
 
 /** The checks of GroupCoordinatorService that do not depend on the group. */
@@ -111,12 +111,12 @@ function validate(step: Step, request: ConsumerGroupHeartbeatRequest, version: n
   return texts.every((text) => isStorable(text ?? '')) ? undefined : TOO_LARGE;
 }
 
-function keep(
+function* keep(
   step: Step,
   change: GroupChange,
   request: ConsumerGroupHeartbeatRequest,
   context: RequestContext,
-): Response | Refusal {
+): Work<Response | Refusal> {
   const { groupId, instanceId, memberEpoch } = request;
   const isJoining = memberEpoch === JOINING_EPOCH;
   const found = consumerGroupFor(step, change, groupId, isJoining);
@@ -138,7 +138,7 @@ function keep(
     hasChanged || mayHaveOtherTopics(step, groupId)
       ? updateSubscriptions(step, change, { groupId, group, update, hasChanged })
       : currentSubscriptions(group);
-  const target = updateTarget(step, change, { groupId, group, update, subscriptions });
+  const target = yield* updateTarget(step, change, { groupId, group, update, subscriptions });
   const after = reconcile(step, change, {
     groupId,
     group,

@@ -1,4 +1,5 @@
 /** The target assignment of a consumer group (TargetAssignmentBuilder). */
+import { mapping, type Work } from '../../base/index.ts';
 import { inHashMapOrder, javaHashCode, type DeepReadonly } from '../../coordinator/index.ts';
 import { range } from '../assignors/range.ts';
 import { uniform } from '../assignors/uniform.ts';
@@ -32,7 +33,7 @@ export function currentTarget(group: Group, memberId: string): Target {
  * Computes a new target assignment if the group epoch is ahead of the assignment epoch. If the group's assignment
  * interval has not passed yet, a later heartbeat does it.
  */
-export function updateTarget(
+export function* updateTarget(
   step: Step,
   change: GroupChange,
   {
@@ -41,7 +42,7 @@ export function updateTarget(
     update,
     subscriptions,
   }: { groupId: string; group: Group; update: MemberUpdate; subscriptions: Subscriptions },
-): Target {
+): Work<Target> {
   const { after } = update;
   const { groupEpoch } = subscriptions;
   const intervalMs = step.config.consumer.assignmentIntervalMs(groupId);
@@ -51,9 +52,10 @@ export function updateTarget(
   const { topics } = step.environment.image();
   const resolve = subscriptionResolver(topics);
   const assign = ASSIGNORS[preferredAssignor(step, group, update)];
-  const assignment = assign({
-    members: inHashMapOrder(members.values(), ({ memberId }) => javaHashCode(memberId)).map((member) =>
-      assignedMember(member),
+  const assignment = yield* assign({
+    members: yield* mapping(
+      inHashMapOrder(members.values(), ({ memberId }) => javaHashCode(memberId)),
+      assignedMember,
     ),
     isHomogeneous: subscriptions.isHomogeneous,
     partitionCount: (topicId) => topics.byId(topicId)?.partitions.length ?? 0,
@@ -63,6 +65,7 @@ export function updateTarget(
     const before = group.targets.get(memberId);
     if (before === undefined || !isSamePartitions(before, target))
       change.write(memberTargetRecord(groupId, memberId, target));
+    yield;
   }
   change.write(targetRecord(groupId, groupEpoch, step.now));
   return { epoch: groupEpoch, partitions: assignment.get(after.memberId) ?? NOTHING };

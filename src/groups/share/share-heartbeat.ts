@@ -1,4 +1,5 @@
 /** ShareGroupHeartbeat (GroupMetadataManager.shareGroupHeartbeat). Members need not give up partitions before others get them. */
+import { mapping, type Work } from '../../base/index.ts';
 import type { RequestId } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { ShareGroupHeartbeatRequest } from '../../wire/messages/index.ts';
@@ -38,12 +39,12 @@ const LENGTH_BYTES = 3;
 
 const write = (step: Step, record: ShareGroupRecord): void => void step.records.push(record);
 
-export function shareGroupHeartbeat(
+export function* shareGroupHeartbeat(
   step: Step,
   requestId: RequestId,
   { api, request, context }: GroupRequest<'shareGroupHeartbeat'>,
-): void {
-  const result = requestRefusal(step, request, context) ?? heartbeat(step, request, context);
+): Work {
+  const result = requestRefusal(step, request, context) ?? (yield* heartbeat(step, request, context));
   step.answer(
     requestId,
     api,
@@ -67,7 +68,11 @@ function requestRefusal(step: Step, request: ShareGroupHeartbeatRequest, context
     : invalid('The ids or the subscription are too large to be stored.');
 }
 
-function heartbeat(step: Step, request: ShareGroupHeartbeatRequest, context: RequestContext): Response | Refusal {
+function* heartbeat(
+  step: Step,
+  request: ShareGroupHeartbeatRequest,
+  context: RequestContext,
+): Work<Response | Refusal> {
   const { groupId, memberId, memberEpoch } = request;
   const missing = `${memberEpoch === LEAVING ? 'Group' : 'Share group'} ${groupId} not found.`;
   const group = findShareGroup(step, groupId, memberEpoch === JOINING ? newShareGroup() : missing);
@@ -82,7 +87,7 @@ function heartbeat(step: Step, request: ShareGroupHeartbeatRequest, context: Req
     return new Refusal(ErrorCode.UNKNOWN_MEMBER_ID, `Member ${memberId} is not a member of group ${groupId}.`);
   const before = known ?? newMember(memberId);
   if (memberEpoch !== LEAVING)
-    return epochRefusal(before, memberEpoch) ?? update(step, group, before, request, context);
+    return epochRefusal(before, memberEpoch) ?? (yield* update(step, group, before, request, context));
   removeMember(step, groupId, group, before, { kind: 'membersLeft', members: [{ memberId, clientReason: null }] });
   return { errorCode: ErrorCode.NONE, memberId, memberEpoch, heartbeatIntervalMs: 0 };
 }
@@ -102,13 +107,13 @@ function epochRefusal({ memberEpoch, previousMemberEpoch }: ShareMember, given: 
   );
 }
 
-function update(
+function* update(
   step: Step,
   group: Group,
   before: ShareMember,
   request: ShareGroupHeartbeatRequest,
   { clientId, clientHost }: RequestContext,
-): Response {
+): Work<Response> {
   const { groupId, memberId } = request;
   const given = request.subscribedTopicNames;
   const subscribedTopicNames = given === null ? before.subscribedTopicNames : [...new Set(given)].sort();
@@ -124,13 +129,13 @@ function update(
   const hash = mayDiffer ? metadataHash(subscriptions.keys(), image) : group.metadataHash;
   softStateOf(step, groupId).topics = image.topics;
   let { groupEpoch } = group;
-  if (hasResubscribed || hash !== group.metadataHash || hasUnassignedPartitions(step, group)) {
+  if (hasResubscribed || hash !== group.metadataHash || (yield* hasUnassignedPartitions(step, group))) {
     write(step, { type: 'shareGroup', groupId, value: { epoch: ++groupEpoch, metadataHash: hash } });
     const kind = group.members.has(memberId) ? 'subscriptionChanged' : 'memberJoined';
     step.reasons.set(groupId, hasResubscribed ? { kind, memberId, clientReason: null } : { kind: 'topicsChanged' });
   }
 
-  const target = updateTargets(step, groupId, group, member, groupEpoch);
+  const target = yield* updateTargets(step, groupId, group, member, groupEpoch);
   const after =
     target.epoch === member.memberEpoch && groupEpoch === group.groupEpoch
       ? member
@@ -162,7 +167,7 @@ function subscriptionsWith(group: Group, member: ShareMember, names: readonly st
 const assignedAtEpoch = new WeakMap<Assignment, number>();
 
 /** Whether partitions were initialized after the last assignment, which is up to date otherwise. */
-function hasUnassignedPartitions(step: Step, group: Group): boolean {
+function* hasUnassignedPartitions(step: Step, group: Group): Work<boolean> {
   const { initialized } = group.statePartitions;
   if (group.assignmentEpoch < group.groupEpoch || assignedAtEpoch.get(initialized) === group.assignmentEpoch)
     return false;
@@ -174,6 +179,7 @@ function hasUnassignedPartitions(step: Step, group: Group): boolean {
       for (const partition of partitions) all.add(partition);
       assigned.set(topicId, all);
     }
+    yield;
   }
   for (const [topicId, { size }] of initialized)
     if (group.subscriptions.has(topics.byId(topicId)?.name ?? '') && assigned.get(topicId)?.size !== size) return true;
@@ -187,17 +193,23 @@ interface Target {
 }
 
 /** Assigns the initialized partitions if the group epoch is ahead and the assignment interval has passed. */
-function updateTargets(step: Step, groupId: string, group: Group, member: ShareMember, groupEpoch: number): Target {
+function* updateTargets(
+  step: Step,
+  groupId: string,
+  group: Group,
+  member: ShareMember,
+  groupEpoch: number,
+): Work<Target> {
   const intervalMs = step.config.share.assignmentIntervalMs(groupId);
   if (group.assignmentEpoch >= groupEpoch || !mayAssign(group, intervalMs, step.now))
     return { epoch: group.assignmentEpoch, partitions: group.targets.get(member.memberId) ?? NOTHING };
   const resolve = subscriptionResolver(step.environment.image().topics);
-  const subscribers = [...new Map(group.members).set(member.memberId, member).values()].map((each) => ({
+  const subscribers = yield* mapping(new Map(group.members).set(member.memberId, member).values(), (each) => ({
     memberId: each.memberId,
     topicIds: resolve(each.subscribedTopicNames),
     previous: group.targets.get(each.memberId) ?? NOTHING,
   }));
-  const targets = assignShared(subscribers, group.statePartitions.initialized);
+  const targets = yield* assignShared(subscribers, group.statePartitions.initialized);
   for (const [memberId, target] of targets) {
     const previous = group.targets.get(memberId);
     if (previous === undefined || !isSamePartitions(previous, target))
@@ -207,6 +219,7 @@ function updateTargets(step: Step, groupId: string, group: Group, member: ShareM
         memberId,
         value: { topicPartitions: listPartitions(target) },
       });
+    yield;
   }
   const value = { assignmentEpoch: groupEpoch, assignmentTimestamp: step.now };
   write(step, { type: 'shareGroupTarget', groupId, value });

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { atOnce } from '../../base/index.ts';
 import { fc } from '../../../test/kit/fast-check.ts';
 import { NOTHING, type Assignment } from './share-group.ts';
 import { assignShared } from './simple-assignor.ts';
@@ -15,7 +16,7 @@ function assign(count: number, topics: Assignment, previous = new Map<string, As
     topicIds: [...topics.keys()],
     previous: previous.get(`m${i}`) ?? NOTHING,
   }));
-  return assignShared(members, topics);
+  return atOnce(assignShared(members, topics));
 }
 
 const partitionCounts = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 3 });
@@ -43,7 +44,10 @@ test('a new member takes only its share from the others', () => {
 
 test('members with different subscriptions get only their topics', () => {
   const members = [['t0'], ['t0', 't1']].map((topicIds, i) => ({ memberId: `m${i}`, topicIds, previous: NOTHING }));
-  expect([...assignShared(members, topicsOf([2, 1])).values()].map(names)).toEqual([['t0-0'], ['t0-1', 't1-0']]);
+  expect([...atOnce(assignShared(members, topicsOf([2, 1]))).values()].map(names)).toEqual([
+    ['t0-0'],
+    ['t0-1', 't1-0'],
+  ]);
 });
 
 test('with different subscriptions, the work grows with the number of topics and not with its square', () => {
@@ -58,7 +62,7 @@ test('with different subscriptions, the work grows with the number of topics and
     }
     const previous = new Map([...topics.keys()].map((topicId) => [topicId, new Counted([0])]));
     const members = [0, 1].map((i) => ({ memberId: `m${i}`, topicIds: [...topics.keys()].slice(i), previous }));
-    assignShared(members, topics);
+    atOnce(assignShared(members, topics));
     return count;
   };
   expect(reads(100)).toBeLessThan(11 * reads(10));

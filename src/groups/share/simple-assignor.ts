@@ -1,4 +1,5 @@
 /** The assignor of share groups, with the goals of Kafka's SimpleAssignor. */
+import type { Work } from '../../base/index.ts';
 import { addPartition, type TopicPartitions } from '../partitions.ts';
 import type { Assignment } from './share-group.ts';
 
@@ -13,7 +14,10 @@ export interface Subscriber {
  * the same number of members. Within this balance, members keep their partitions. If the subscriptions differ, each topic is
  * balanced by itself.
  */
-export function assignShared(members: readonly Subscriber[], partitions: Assignment): Map<string, TopicPartitions> {
+export function* assignShared(
+  members: readonly Subscriber[],
+  partitions: Assignment,
+): Work<Map<string, TopicPartitions>> {
   const result = new Map(
     members.map(({ memberId }): [string, TopicPartitions] => [memberId, new Map<string, Set<number>>()]),
   );
@@ -24,12 +28,13 @@ export function assignShared(members: readonly Subscriber[], partitions: Assignm
       if (known === undefined) subscribers.set(topicId, [member]);
       else known.push(member);
     }
+    yield;
   }
   const only = (topicIds: readonly string[]): Assignment =>
     new Map(topicIds.map((topicId) => [topicId, partitions.get(topicId) ?? new Set()]));
   const isHomogeneous = [...subscribers.values()].every(({ length }) => length === members.length);
-  if (isHomogeneous) balance(members, only([...subscribers.keys()]), result);
-  else for (const [topicId, ofTopic] of subscribers) balance(ofTopic, only([topicId]), result);
+  if (isHomogeneous) yield* balance(members, only([...subscribers.keys()]), result);
+  else for (const [topicId, ofTopic] of subscribers) yield* balance(ofTopic, only([topicId]), result);
   return result;
 }
 
@@ -49,13 +54,14 @@ interface Taker {
 
 type Slots = ReadonlyMap<string, ReadonlyMap<number, Slot>>;
 
-function balance(members: readonly Subscriber[], topics: Assignment, result: Map<string, TopicPartitions>): void {
+function* balance(members: readonly Subscriber[], topics: Assignment, result: Map<string, TopicPartitions>): Work {
   const count = [...topics.values()].reduce((sum, { size }) => sum + size, 0);
   if (count === 0) return;
   const sharing = Math.ceil(members.length / count);
   const slots = new Map<string, Map<number, Slot>>();
   for (const [topicId, partitions] of topics)
     slots.set(topicId, new Map([...partitions].map((partition) => [partition, { topicId, partition, free: sharing }])));
+  yield;
   const places = sharing * count;
   const takers = members.map(({ memberId, previous }): Taker => ({
     previous: slotsIn(previous, slots),
@@ -66,6 +72,7 @@ function balance(members: readonly Subscriber[], topics: Assignment, result: Map
   takers.sort((one, other) => other.previous.length - one.previous.length);
   for (const taker of takers.slice(0, places % members.length)) taker.free++;
   for (const taker of takers) for (const slot of taker.previous) give(taker, slot);
+  yield;
   const queue = takers.filter(({ free }) => free > 0);
   let next = 0;
   for (const ofTopic of slots.values())

@@ -2,6 +2,7 @@
  * Spreads tasks evenly over the members, and leaves each task where its state is if the balance allows it (Kafka's
  * StickyTaskAssignor). No process gets a task twice.
  */
+import type { Work } from '../../base/index.ts';
 import { inBucketOrder, inHashMapOrder, javaHashCode } from '../../coordinator/index.ts';
 import { LeastLoaded } from './least-loaded.ts';
 import { Placements, type AssignedSubtopology, type TaskIndex } from './placements.ts';
@@ -76,7 +77,7 @@ class Quota {
 }
 
 /** Returns the target tasks of each member. */
-export function assignSticky(input: AssignorInput): Map<string, ByRole<readonly Task[]>> {
+export function* assignSticky(input: AssignorInput): Work<Map<string, ByRole<readonly Task[]>>> {
   const { threads, processes } = threadsOf(input);
   const { standbyReplicas } = input;
   const placements = new Placements(input.subtopologies, Math.min(1 + standbyReplicas, processes.length));
@@ -86,9 +87,9 @@ export function assignSticky(input: AssignorInput): Map<string, ByRole<readonly 
     active: new Quota(count, threads.length),
     all: new Quota(count + stateful * standbyReplicas, threads.length),
   };
-  const placer = { processes, placements, quotas, ...holdersOf(placements, threads) };
-  placeActive(placer);
-  if (standbyReplicas > 0 && processes.length > 1) placeStandby(placer, standbyReplicas);
+  const placer = { processes, placements, quotas, ...(yield* holdersOf(placements, threads)) };
+  yield* placeActive(placer);
+  if (standbyReplicas > 0 && processes.length > 1) yield* placeStandby(placer, standbyReplicas);
   return new Map(threads.map(({ member, tasks }) => [member.memberId, tasks]));
 }
 
@@ -98,36 +99,49 @@ interface Placer extends Holders {
   readonly quotas: { readonly active: Quota; readonly all: Quota };
 }
 
-function placeActive(placer: Placer): void {
+/** A step for each task would take longer than placing it. */
+const TASKS_PER_STEP = 512;
+
+function* visiting(indexes: Int32Array, visit: (index: TaskIndex) => void): Work {
+  for (let from = 0; from < indexes.length; from += TASKS_PER_STEP) {
+    yield;
+    indexes.subarray(from, from + TASKS_PER_STEP).forEach(visit);
+  }
+}
+
+function* placeActive(placer: Placer): Work {
   const { placements, owners, quotas } = placer;
   const { bySubtopology, byPartition } = placements.inBothOrders('all');
   const offer = (index: TaskIndex, thread: Thread | undefined): void => {
     if (thread !== undefined && countOf(thread) < quotas.active.limit) giveToThread(placer, thread, index, 'active');
   };
   // Partition by partition, so that a thread keeps tasks of all subtopologies.
-  for (const index of byPartition) offer(index, owners[index]);
-  for (const index of byPartition) if (placements.count(index) === 0) offer(index, bestCopy(placer, index));
+  yield* visiting(byPartition, (index) => offer(index, owners[index]));
+  yield* visiting(byPartition, (index) => {
+    if (placements.count(index) === 0) offer(index, bestCopy(placer, index));
+  });
   const byLoad = new LeastLoaded(placer.processes, loadOf);
-  for (const index of bySubtopology)
+  yield* visiting(bySubtopology, (index) => {
     if (placements.count(index) === 0) giveToLeastLoaded(placer, byLoad, index, 'active');
+  });
 }
 
-function placeStandby(placer: Placer, replicas: number): void {
+function* placeStandby(placer: Placer, replicas: number): Work {
   const { placements, owners, quotas } = placer;
   const { bySubtopology, byPartition } = placements.inBothOrders('stateful');
   const fits = (thread: Thread | undefined, index: TaskIndex): thread is Thread =>
     thread !== undefined && !placements.has(index, thread.process.number) && countOf(thread) < quotas.all.limit;
-  for (const index of byPartition.reverse()) {
+  yield* visiting(byPartition.reverse(), (index) => {
     while (placements.count(index) <= replicas) {
       const thread = fits(owners[index], index) ? owners[index] : bestCopy(placer, index);
       if (!fits(thread, index)) break;
       giveToThread(placer, thread, index, 'standby');
     }
-  }
+  });
   const byLoad = new LeastLoaded(placer.processes, loadOf);
-  for (const index of bySubtopology.reverse()) {
+  yield* visiting(bySubtopology.reverse(), (index) => {
     while (placements.count(index) <= replicas) if (!giveToLeastLoaded(placer, byLoad, index, 'standby')) break;
-  }
+  });
 }
 
 /** The first thread with a copy whose process does not have the task yet, unless a later one has less load. */
@@ -198,7 +212,7 @@ function threadsOf({ members }: AssignorInput): { threads: Thread[]; processes: 
   return { threads, processes: ordered.map(([, process]) => process) };
 }
 
-function holdersOf(placements: Placements, threads: readonly Thread[]): Holders {
+function* holdersOf(placements: Placements, threads: readonly Thread[]): Work<Holders> {
   const owners = new Array<Thread | undefined>(placements.tasks.length).fill(undefined);
   const copies = new Array<Copy[] | undefined>(placements.tasks.length).fill(undefined);
   const several: Copy[][] = [];
@@ -225,6 +239,7 @@ function holdersOf(placements: Placements, threads: readonly Thread[]): Holders 
       const index = placements.indexOf(task);
       if (index !== undefined) owners[index] = thread;
     }
+    yield;
   }
   for (const each of several) each.sort((a, b) => Number(b.isStandby) - Number(a.isStandby) || b.offset - a.offset);
   return { owners, copies };

@@ -1,4 +1,5 @@
 /** StreamsGroupHeartbeat 0-1 (KIP-1071; GroupMetadataManager.streamsGroupHeartbeat): joins, heartbeats and leaves. */
+import type { Work } from '../../base/index.ts';
 import type { RequestId } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { GroupChange } from '../group-change.ts';
@@ -33,15 +34,17 @@ const EMPTY: Response = {
   status: [],
 };
 
-export function streamsGroupHeartbeat(
+export function* streamsGroupHeartbeat(
   step: Step,
   requestId: RequestId,
   heartbeat: GroupRequest<'streamsGroupHeartbeat'>,
-): void {
+): Work {
   const { memberId, memberEpoch } = heartbeat.request;
   const outcome =
     refusalOfRequest(heartbeat.request) ??
-    (memberEpoch < 0 ? (leave(step, heartbeat.request) ?? { ...EMPTY, memberId, memberEpoch }) : keep(step, heartbeat));
+    (memberEpoch < 0
+      ? (leave(step, heartbeat.request) ?? { ...EMPTY, memberId, memberEpoch })
+      : yield* keep(step, heartbeat));
   const response =
     outcome instanceof Refusal
       ? { ...EMPTY, errorCode: outcome.errorCode, errorMessage: outcome.errorMessage }
@@ -49,7 +52,7 @@ export function streamsGroupHeartbeat(
   step.answer(requestId, 'streamsGroupHeartbeat', response);
 }
 
-function keep(step: Step, { request, context }: GroupRequest<'streamsGroupHeartbeat'>): Response | Refusal {
+function* keep(step: Step, { request, context }: GroupRequest<'streamsGroupHeartbeat'>): Work<Response | Refusal> {
   const { groupId, memberId } = request;
   const change = new GroupChange();
   const heartbeat = readHeartbeat(step, change, request, context);
@@ -58,10 +61,13 @@ function keep(step: Step, { request, context }: GroupRequest<'streamsGroupHeartb
   const member = writeMember(step, change, heartbeat);
   const epoch = updateEpoch(step, change, heartbeat);
   const delay = delayOf(step, change, heartbeat, epoch.groupEpoch);
-  const target = updateTarget(step, change, heartbeat, { epoch, member, isDelayed: delay !== undefined });
+  const target = yield* updateTarget(step, change, heartbeat, { epoch, member, isDelayed: delay !== undefined });
+  yield;
   const after = reconcile(group, member, target, reported);
   if (after instanceof Refusal) return after;
+  yield;
   if (!isSameProgress(member, after)) writeAssignment(step, change, groupId, after);
+  yield;
 
   change.apply(step);
   startTimer(
@@ -152,17 +158,17 @@ function delayOf(
   return mayAssign(group, streams.assignmentIntervalMs(groupId), step.now) ? undefined : 'assignment interval';
 }
 
-function updateTarget(
+function* updateTarget(
   step: Step,
   change: GroupChange,
   heartbeat: Heartbeat,
   { epoch, member, isDelayed }: { readonly epoch: Epoch; readonly member: Member; readonly isDelayed: boolean },
-): Target {
+): Work<Target> {
   const { group, memory, configured, replacedId, request } = heartbeat;
   const { groupId, memberId } = request;
   if (isDelayed || group.assignmentEpoch >= epoch.groupEpoch)
     return { epoch: group.assignmentEpoch, tasks: group.targets.get(replacedId ?? memberId) ?? NO_TASKS };
-  const { targets, records } = assignTasks(step, {
+  const { targets, records } = yield* assignTasks(step, {
     groupId,
     group: { ...epoch, targets: replacedId === undefined ? group.targets : withoutTarget(group, memberId) },
     members: membersWith(heartbeat, member),

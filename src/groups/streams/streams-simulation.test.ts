@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { SeededRandom } from '../../base/index.ts';
+import { atOnce, SeededRandom } from '../../base/index.ts';
 import { defaults, ErrorCode } from '../../wire/index.ts';
 import { StreamsGroupHeartbeatRequest } from '../../wire/messages/index.ts';
 import type { GroupApis, GroupsConfig } from '../group-requests.ts';
@@ -230,16 +230,18 @@ test.each<[string, Subtopology[], Partial<Request>, RegExp]>([
 
 test('the assignor moves only the tasks that a new member needs, and gives a lost task to its standby', () => {
   const assign = (before: ReadonlyMap<string, Assignment>, ids: readonly string[]): Map<string, Assignment> => {
-    const targets = assignSticky({
-      members: ids.map((id) => ({
-        memberId: id,
-        processId: id,
-        assigned: before.get(id) ?? NO_TASKS,
-        offsets: undefined,
-      })),
-      subtopologies: [{ id: '0', taskCount: 12, isStateful: true }],
-      standbyReplicas: 1,
-    });
+    const targets = atOnce(
+      assignSticky({
+        members: ids.map((id) => ({
+          memberId: id,
+          processId: id,
+          assigned: before.get(id) ?? NO_TASKS,
+          offsets: undefined,
+        })),
+        subtopologies: [{ id: '0', taskCount: 12, isStateful: true }],
+        standbyReplicas: 1,
+      }),
+    );
     return new Map(ids.map((id) => [id, assignmentOf(targets.get(id))]));
   };
   const two = assign(new Map(), ['a', 'b']);

@@ -1,4 +1,5 @@
 /** The target assignment of a streams group (TargetAssignmentBuilder). */
+import type { Work } from '../../base/index.ts';
 import type { TimerKey } from '../modern/modern-group.ts';
 import type { Step } from '../step.ts';
 import type { ConfiguredTopology } from './configured-topology.ts';
@@ -33,11 +34,14 @@ interface Assigning {
 }
 
 /** Computes the target assignment for the group epoch. Nobody gets tasks while the topology is not ready. */
-export function assignTasks(
+export function* assignTasks(
   step: Step,
   { groupId, group, members, topology, offsets }: Assigning,
-): { readonly targets: ReadonlyMap<string, ByRole<readonly Task[]>>; readonly records: readonly StreamsRecord[] } {
-  const targets = assignSticky({
+): Work<{
+  readonly targets: ReadonlyMap<string, ByRole<readonly Task[]>>;
+  readonly records: readonly StreamsRecord[];
+}> {
+  const targets = yield* assignSticky({
     members: members.map(({ memberId, metadata: { processId }, assigned }) => ({
       memberId,
       processId,
@@ -64,6 +68,7 @@ export function assignTasks(
         }),
       );
     }
+    yield;
   }
   records.push(targetRecord(groupId, group.groupEpoch, step.now));
   return { targets, records };
@@ -76,12 +81,18 @@ const hasExactly = (assignment: Assignment, tasks: ByRole<readonly Task[]>): boo
   });
 
 /** Assigns tasks to the members that have joined during the initial rebalance delay. */
-export function initialDelayPassed(step: Step, groupId: string): void {
+export function* initialDelayPassed(step: Step, groupId: string): Work {
   const group = storedGroup(step, groupId);
   if (group === undefined || group.members.size === 0 || group.assignmentEpoch >= group.groupEpoch) return;
   const { configured: topology, offsets } = memoryOf(step, groupId);
   // Otherwise the next heartbeat computes the assignment.
   if (topology === undefined) return;
-  const { records } = assignTasks(step, { groupId, group, members: [...group.members.values()], topology, offsets });
+  const { records } = yield* assignTasks(step, {
+    groupId,
+    group,
+    members: [...group.members.values()],
+    topology,
+    offsets,
+  });
   for (const record of records) step.records.push(record);
 }
