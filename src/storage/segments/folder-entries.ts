@@ -1,9 +1,9 @@
 import { dirname } from 'node:path';
-import type { DiskSteps, FileSystem } from '../../base/index.ts';
+import { runSteps, runStepsLater, syncingFile, type DiskSteps, type FileSystem } from '../../base/index.ts';
 import { fileIn } from './file-names.ts';
 import type { PartitionLogOptions } from './log-types.ts';
 import { ParentFolder } from './parent-folder.ts';
-import { writeTopicId } from './partition-metadata.ts';
+import { topicIdPath, writeTopicId } from './partition-metadata.ts';
 
 /**
  * The folder of a log, which is created with its first file. Tracks whether the folder and the names of its files are durable.
@@ -70,9 +70,15 @@ export class FolderEntries {
     yield this;
   }
 
+  /** Without its id, a folder with synced records would count as that of a later topic of the same name. */
+  *#syncingTopicId(): DiskSteps {
+    if (this.#topicId !== undefined) yield* syncingFile(this.#fs, topicIdPath(this.#directory));
+  }
+
   /** @throws FileError */
   sync(): void {
     if (!this.#folderExists) return;
+    if (!this.#isFolderSynced) runSteps(this.#syncingTopicId());
     if (!this.#isSynced) {
       this.#isSynced = true;
       this.#fs.syncDirectory(this.#directory);
@@ -85,6 +91,7 @@ export class FolderEntries {
   /** Like `sync`, without blocking the event loop. @throws FileError */
   async syncLater(): Promise<void> {
     if (!this.#folderExists) return;
+    if (!this.#isFolderSynced) await runStepsLater(this.#syncingTopicId());
     if (!this.#isSynced) {
       const changes = this.#changes;
       await this.#fs.syncDirectoryLater(this.#directory);

@@ -24,7 +24,7 @@ export function isSameTopicId(found: string, expected: string): boolean {
   return different < 2;
 }
 
-/** Not synced, because the controller has the id, and a file damaged by a power failure is written again. */
+/** The first sync of the folder includes this file. If a power failure damages it before that, it is written again. */
 export function writeTopicId(fs: FileSystem, directory: string, topicId: string): void {
   const file = fs.open(fileIn(directory, FILE), { create: true });
   try {
