@@ -242,6 +242,7 @@ export class Replicas {
     const removed: PartitionLog[] = [];
     for (const { after, partitions } of delta.topics.changed) {
       for (const partition of partitions) {
+        yield* this.#untilReleased(after.name, partition.index, partition);
         if (this.#logs.isClosed) return;
         if (!partition.replicas.includes(this.#nodeId)) removed.push(...this.#remove(after.name, partition.index));
         else if (this.#clock.elapsed() < deferFromMs || !this.#logs.needsNoCheck(after, partition))
@@ -255,6 +256,18 @@ export class Replicas {
     if (this.#logs.isClosed) return;
     yield* this.#logs.finishUpdate(image);
     if (!this.#logs.isClosed) this.#following?.settle();
+  }
+
+  /** The end of a role writes the queued batches, which would run the log's pending syncs on the event loop. */
+  *#untilReleased(topic: string, index: number, next?: Partition): Generator<Promise<void>, void, undefined> {
+    while (this.#loaded) {
+      const replica = this.#partitions.get(topic)?.get(index);
+      if (typeof replica !== 'object' || replica.log.released === undefined) return;
+      // A leader that gets its first followers writes its queued batches too.
+      const isAlone = replica instanceof PartitionLeader && replica.replicas === undefined;
+      if (next?.leaderEpoch === replica.leaderEpoch && !isAlone) return;
+      yield replica.log.released;
+    }
   }
 
   /** Tiered storage lists all logs from its start on. */
@@ -392,6 +405,8 @@ export class Replicas {
   }
 
   *#deleteTopic({ name, id: topicId }: Topic): Generator<void | Promise<void>, void, undefined> {
+    for (const index of this.#partitions.get(name)?.keys() ?? []) yield* this.#untilReleased(name, index);
+    if (this.#logs.isClosed) return;
     const replicas = [...this.#replicasOf(name)];
     // Includes the logs of partitions without a leader, for which this broker has no replica in `#partitions`.
     const logs = [...(this.#partitions.get(name)?.keys() ?? [])].flatMap((id) => this.#directories.log(name, id) ?? []);

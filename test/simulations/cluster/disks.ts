@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { SeededRandom, sleep, type MemoryFileSystem } from '../../../src/base/index.ts';
 import type { Process } from './process.ts';
 
-/** The first folder of a voter, and a change of role during a roll or a move: see docs/design/performance.md. */
+/** The first folder of a voter, and a roll that begins during the deletion of its topic: see docs/design/performance.md. */
 const MAY_BLOCK =
-  /completeFolder|handOver|forgetOnlyController|writeMetaProperties|makeDurableDirectory|LogCopy\.#(open|writing)|writeQueued|OrderedSteps\.release < Replicas\.#?end\b/;
+  /completeFolder|handOver|forgetOnlyController|writeMetaProperties|makeDurableDirectory|LogCopy\.#(open|writing)|writeQueued.*#deleteTopic/;
 
 /** Most slow syncs take up to the first time, and one in twenty up to the second, ms. */
 const SYNC_MS = [30, 600] as const;
