@@ -4,7 +4,7 @@ import type { LogConfig, LogDirectory, PartitionLog, ReadPlan, ReadRefused } fro
 import { batchesOf } from '../wire/records/index.ts';
 
 /** Bytes read per event loop turn. */
-const CHUNK_BYTES = 1024 * 1024;
+export const CHUNK_BYTES = 1024 * 1024;
 
 /** The future logs that `discardIfUnusable` has checked. A move begins again at each change of the replica's role. */
 const checked = new WeakSet<PartitionLog>();
@@ -52,7 +52,7 @@ export async function discardIfUnusable(future: PartitionLog, log: PartitionLog,
   checked.add(future);
   if (isUsable) return;
   warnOfDiscard(options.logger, log);
-  future.truncateFullyAndStartAt(log.logStartOffset);
+  future.restartAsCopyOf(log, log.logStartOffset);
 }
 
 /** The log may have been compacted while the copy's disk was offline, which removes tombstones and markers of copied records. */

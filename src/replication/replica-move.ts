@@ -2,7 +2,7 @@ import { nextTurn, type Clock, type Logger, type Timer } from '../base/index.ts'
 import type { LogDirectory, PartitionLog, ReadPlan } from '../storage/index.ts';
 import { errorName } from '../wire/index.ts';
 import { batchAt } from '../wire/records/index.ts';
-import { discardIfUnusable, futureConfigOf, planChunk } from './future-log.ts';
+import { CHUNK_BYTES, discardIfUnusable, futureConfigOf, planChunk } from './future-log.ts';
 import { WritePause } from './write-pause.ts';
 
 /** A write and a sync that were in progress at the start of a pause can each make a further round necessary. */
@@ -123,6 +123,7 @@ export class ReplicaMove {
 
   /** Copies the next chunk. Resolves to the number of bytes that it has read. */
   async #copy(): Promise<number> {
+    await this.#replica.log.planPreparation(this.future.logEndOffset, CHUNK_BYTES);
     await this.future.settled;
     while (!this.#isStopped && this.#validEndOffset !== undefined) await this.#truncateOnce(this.#validEndOffset);
     if (this.#isStopped) return 0;
@@ -137,6 +138,8 @@ export class ReplicaMove {
   async #truncateOnce(endOffset: number): Promise<void> {
     const { future } = this;
     const { log } = this.#replica;
+    await future.truncationPreparation(endOffset);
+    if (this.#isStopped || endOffset !== this.#validEndOffset) return;
     const formerEndOffset = future.logEndOffset;
     const epochEnd = log.endOffsetForEpoch(Math.min(future.latestEpoch, log.latestEpoch));
     if (formerEndOffset > endOffset) future.truncateTo(endOffset);
@@ -151,7 +154,7 @@ export class ReplicaMove {
     future.config = futureConfigOf(log);
     if (log.logStartOffset < log.localStartOffset && future.logEndOffset < log.localStartOffset)
       future.tiers.startAfter(log.tiers.localPrefix());
-    else if (future.logEndOffset < log.logStartOffset) future.truncateFullyAndStartAt(log.logStartOffset);
+    else if (future.logEndOffset < log.logStartOffset) future.restartAsCopyOf(log, log.logStartOffset);
     else if (future.logEndOffset > log.logEndOffset) future.truncateTo(log.logEndOffset);
     const plan = planChunk(log, future.logEndOffset);
     if (plan.kind === 'refused')
@@ -165,7 +168,7 @@ export class ReplicaMove {
     const first = batchAt(records)?.baseOffset;
     if (first === undefined) return;
     // The first retained batch may start below the log start offset.
-    if (first < future.logEndOffset && future.logEndOffset <= log.logStartOffset) future.truncateFullyAndStartAt(first);
+    if (first < future.logEndOffset && future.logEndOffset <= log.logStartOffset) future.restartAsCopyOf(log, first);
     this.#appendTo(future, records, { mayStop: true });
     this.#copyOffsets();
   }

@@ -1,4 +1,4 @@
-import { isError } from '../base/index.ts';
+import { atOnce, isError } from '../base/index.ts';
 import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
 import type { ProducerStates } from './producers/producer-state.ts';
 import { abortedIn, producerStateAt } from './replay.ts';
@@ -30,7 +30,7 @@ export function restoreDeletedIndexes(
       if (producers?.endOffset !== segment.baseOffset)
         producers = producerStateAt(segments, snapshots, segment.baseOffset);
       const transactions = new TransactionIndex();
-      for (const each of abortedIn(fs, segments, index, producers)) transactions.append(each);
+      for (const each of atOnce(abortedIn(fs, segments, index, producers))) transactions.append(each);
       if (transactions.count === 0) fs.remove(segment.path(SUFFIX.transactionChecksum));
       else {
         logger.warn('rebuilding a missing index of aborted transactions', { path });

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { extended, isError, ZERO_UUID, type FileSystem, type Logger } from '../base/index.ts';
+import { atOnce, extended, isError, runSteps, ZERO_UUID, type FileSystem, type Logger } from '../base/index.ts';
 import { transactionsOf } from './aborted-transactions.ts';
 import { readEpochCheckpoint, type CheckpointError } from './checkpoint-file.ts';
 import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
@@ -17,7 +17,7 @@ import { rollJitterMs } from './rolling.ts';
 import type { SegmentContext } from './segments/segment-context.ts';
 import { Segment } from './segments/segment.ts';
 import { recover, type Recovered } from './recovery.ts';
-import { addLeaderEpoch, rebuildTransactions, replay, verifyBatches } from './replay.ts';
+import { addLeaderEpoch, rebuildingTransactions, replay, verifyingBatches } from './replay.ts';
 
 /** The folder belongs to a deleted topic of the same name, which was recreated while this broker was offline. */
 export class TopicIdMismatchError extends Error {
@@ -70,7 +70,7 @@ export function loadLog(options: PartitionLogOptions, context: SegmentContext): 
 
   const recoveryPoint = options.recoveryPoint ?? 0;
   const { producers, logEndOffset } = entries.folderExists
-    ? ((options.cleanShutdown ? openCleanly(segments, snapshots, epochs, options) : undefined) ??
+    ? ((options.cleanShutdown ? openCleanly(segments, snapshots, epochs, options, context) : undefined) ??
       recover(segments, snapshots, epochs, extended(options, { logStartOffset: startOffset })))
     : { producers: new ProducerStates(startOffset), logEndOffset: startOffset };
   const first = segments[0] as Segment;
@@ -169,7 +169,8 @@ function openCleanly(
   segments: readonly Segment[],
   snapshots: ProducerSnapshots,
   epochs: LeaderEpochs,
-  { fs, recoveryPoint, logger }: PartitionLogOptions,
+  { recoveryPoint, logger }: PartitionLogOptions,
+  context: SegmentContext,
 ): Recovered | undefined {
   const active = segments.at(-1) as Segment;
   let logEndOffset: number;
@@ -177,7 +178,9 @@ function openCleanly(
     logEndOffset = active.activate();
     if (recoveryPoint !== undefined && logEndOffset < recoveryPoint && active.file().size() > active.end)
       throw active.corrupt(active.end, `zeros instead of batches up to offset ${recoveryPoint}`);
-    transactionsOf(active, () => rebuildTransactions(fs, segments, segments.length - 1, snapshots));
+    transactionsOf(active, () =>
+      runSteps(atOnce(rebuildingTransactions(context, segments, segments.length - 1, snapshots))),
+    );
   } catch (error) {
     const hasNoSyncedBatch = recoveryPoint === undefined || recoveryPoint <= active.baseOffset;
     if (!isError(error, 'CorruptSegmentError') || !hasNoSyncedBatch) throw error;
@@ -187,7 +190,7 @@ function openCleanly(
   // The log was shortened after the shutdown, so its index may list aborted transactions at offsets that will be used again.
   if (recoveryPoint !== undefined && logEndOffset < recoveryPoint) {
     // Recovery would take a damaged batch for a torn end, and remove all later ones.
-    verifyBatches(active);
+    atOnce(verifyingBatches(active));
     return undefined;
   }
   if (recoveryPoint !== undefined && logEndOffset > recoveryPoint) {

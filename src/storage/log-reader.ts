@@ -4,7 +4,6 @@ import type { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 import type { ReadRefused, ReadRequest } from './segments/log-types.ts';
 import { PiecewiseRead } from './piecewise-read.ts';
 import { isVerified, planRead, readPlan, readPlanLater, type ReadPlan, type ReadView } from './read-plan.ts';
-import { prepareToPlan } from './read-preparation.ts';
 
 const STORAGE_ERROR: ReadRefused = { kind: 'refused', errorCode: ErrorCode.KAFKA_STORAGE_ERROR };
 
@@ -25,11 +24,6 @@ export class LogReader {
 
   constructor(options: LogReaderOptions) {
     this.#options = options;
-  }
-
-  planPreparation(from: number, maxBytes: number): Promise<void> | undefined {
-    if (this.#options.isUnavailable()) return undefined;
-    return prepareToPlan(this.#options.view(), from, maxBytes);
   }
 
   plan(request: ReadRequest): ReadPlan | ReadRefused {

@@ -1,4 +1,5 @@
-import { FileError, isError, OrderedSteps, type DiskSteps } from '../base/index.ts';
+import { LongScans } from './segments/long-scans.ts';
+import { FileError, isError, OrderedSteps, type DiskSteps, type Work } from '../base/index.ts';
 import { CleanClose } from './clean-close.ts';
 import { findAborted, segmentsWithMarkers, transactionsOf } from './aborted-transactions.ts';
 import { DiskFailure } from './disk-failure.ts';
@@ -11,9 +12,9 @@ import { LogSegments } from './log-segments.ts';
 import { LogWriter } from './log-writer.ts';
 import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
 import type { ProducerStates } from './producers/producer-state.ts';
-import type { ReadView } from './read-plan.ts';
+import { floorSegment, type ReadView } from './read-plan.ts';
 import { loadLog, type LoadedLog } from './loading.ts';
-import { rebuildTransactions } from './replay.ts';
+import { rebuildingTransactions } from './replay.ts';
 import { FolderEntries } from './segments/folder-entries.ts';
 import type { LogConfig } from './segments/log-config.ts';
 import type { PartitionLogOptions } from './segments/log-types.ts';
@@ -55,6 +56,8 @@ export class LogState {
   /** See `LogTiers.copiedEndOffset`. */
   copiedEndOffset = 0;
   isClosed = false;
+  /** The producer state that `truncationPreparation` has replayed, at its `endOffset`. A truncation removes it. */
+  producersAtTruncation: ProducerStates | undefined;
   #failedRebuild: { readonly segment: Segment; readonly error: Error } | undefined;
 
   /** @throws FileError, TopicIdMismatchError, CorruptSegmentError */
@@ -67,6 +70,8 @@ export class LogState {
     this.producerIdExpirationMs = options.producerIdExpirationMs;
     const onFailed = (error: unknown): void => this.disk.report(error);
     const steps = new OrderedSteps(onFailed);
+    const isUnavailable = (): boolean => this.isUnavailable;
+    const truncations = (): number => this.compaction.truncations;
     this.context = {
       fs,
       clock,
@@ -75,6 +80,7 @@ export class LogState {
       openSegments: options.openSegments ?? new OpenSegments(),
       entries: new FolderEntries(options),
       steps,
+      scans: new LongScans(clock, { isUnavailable, truncations, logger }),
       pageCache: options.pageCache ?? new PageCache(),
       indexIntervalBytes: () => this.config.indexIntervalBytes,
     };
@@ -95,7 +101,6 @@ export class LogState {
     this.gaplessOffset = Math.min(gaplessOffset ?? Infinity, this.segments.active.baseOffset);
     this.setHighWatermark(options.highWatermark ?? 0);
     const logEndOffset = (): number => this.logEndOffset;
-    const isUnavailable = (): boolean => this.isUnavailable;
     this.disk = new DiskFailure(clock, logger, directory, () => this.stopWriting());
     this.epochCheckpoint = new EpochCheckpoint({ context: this.context, epochs: this.epochs, logEndOffset });
     this.writer = new LogWriter({
@@ -124,7 +129,6 @@ export class LogState {
       steps,
       epochs: this.epochCheckpoint,
     });
-    const truncations = (): number => this.compaction.truncations;
     this.reader = new LogReader({ isUnavailable, onFailed, view: () => this.view(), truncations, logger });
     this.cleanClose = new CleanClose({
       logEndOffset,
@@ -145,6 +149,7 @@ export class LogState {
       firstDirtyOffset: options.firstDirtyOffset,
       producer: (producerId) => this.producers.entry(producerId),
       aborted: (from, to) => this.aborted(from, to),
+      indexPreparation: (segment) => this.indexPreparation(segment),
       discard: (segments) => this.deleteSegments(segments),
     });
   }
@@ -229,13 +234,28 @@ export class LogState {
     transactionsOf(this.segments.all[index] as Segment, () => this.#rebuildTransactions(index));
   }
 
+  /** A promise to await so that no index of the segment is rebuilt within a turn; undefined if none is damaged. */
+  indexPreparation(segment: Segment): Promise<void> | undefined {
+    return this.context.scans.preparation(() => {
+      if (segment.isMarkedDeleted) return;
+      segment.indexes.offsets();
+      segment.indexes.times();
+      this.checkTransactions(floorSegment(this.segments.all, segment.baseOffset));
+    });
+  }
+
   #rebuildTransactions(index: number): void {
     const segment = this.segments.all[index] as Segment;
     // Each fetch would read the segment again.
     if (this.#failedRebuild?.segment === segment) throw this.#failedRebuild.error;
-    this.writer.writeAll();
+    if (segment === this.segments.active) this.writer.writeAll();
+    this.context.scans.run(segment, this.#rebuildingTransactions(segment, index));
+  }
+
+  *#rebuildingTransactions(segment: Segment, index: number): Work {
+    const { context, segments, snapshots } = this;
     try {
-      rebuildTransactions(this.context.fs, this.segments.all, index, this.snapshots);
+      void context.steps.add(yield* rebuildingTransactions(context, [...segments.all], index, snapshots));
     } catch (error) {
       if (isError(error, 'CorruptSegmentError')) this.#failedRebuild = { segment, error };
       throw error;

@@ -17,6 +17,8 @@ export interface ClosedSegment {
   /** The base offset of the next segment. */
   readonly nextOffset: number;
   readonly sizeInBytes: number;
+  /** A promise to await before `timestampMs` and `indexes`; undefined unless a damaged index is being rebuilt. */
+  preparation(): Promise<void> | undefined;
   /** The time that retention compares with: the maximum timestamp, or the file's modification time if there is none. */
   timestampMs(): number;
   /** Reads bytes of the log file. @throws FileError, also if the segment was deleted */
@@ -87,8 +89,8 @@ export class LogTiers {
   }
 
   /** Applies the local retention. Resolves to the number of deleted segments. */
-  async deleteCopied(now: number): Promise<number> {
-    return this.#log.isUnavailable ? 0 : deleteCopied(this.#log, now);
+  deleteCopied(now: number): Promise<number> {
+    return deleteCopied(this.#log, now);
   }
 
   /** Deletes the segments before the one with this base offset, which must all be copied. Resolves to their number. */
@@ -113,6 +115,7 @@ export class LogTiers {
       baseOffset: segment.baseOffset,
       nextOffset,
       sizeInBytes,
+      preparation: () => log.indexPreparation(segment),
       timestampMs: () => retentionTimestamp(segment),
       async readLater(target, position) {
         checkUnchanged();

@@ -39,6 +39,7 @@ export async function findOriginal(
   // Each later sequence number of the producer has taken an offset.
   const highestOffset = latest.lastOffset - distance;
   const search = new SequenceSearch(log, retry, readRemote);
+  for (const { steps } = log.context; steps.released !== undefined;) await steps.released;
   try {
     log.writer.writeAll();
     await search.between(entry.epochStartOffset, highestOffset + 1);

@@ -1,3 +1,4 @@
+import { prepareToRead } from './read-preparation.ts';
 import type { DiskSteps, Syncable } from '../base/index.ts';
 import type { StreamedBytes } from '../wire/index.ts';
 import { ErrorCode } from '../wire/index.ts';
@@ -25,7 +26,15 @@ import { batchesBetween, type ReadPlan } from './read-plan.ts';
 import { logStartAfterRetention, segmentsPastRetention } from './retention.ts';
 import { maxSegmentMs } from './rolling.ts';
 import { findMaxTimestamp, findTimestamp } from './timestamp-search.ts';
-import { deleteOldSegments, divergenceFrom, raiseLogStart, truncateFullyAndStartAt, truncateTo } from './truncating.ts';
+import {
+  deleteOldSegments,
+  divergenceFrom,
+  raiseLogStart,
+  restartAsCopyOf,
+  truncateFullyAndStartAt,
+  truncateTo,
+  truncationPreparation,
+} from './truncating.ts';
 import { preparationFor } from './validation/validate.ts';
 
 /**
@@ -275,9 +284,10 @@ export class PartitionLog {
   /**
    * A promise to await before `plan`, so that `plan` does not block on disk reads. Undefined if the needed parts were recently
    * read or written, as at the end of the log. An error during this preparation occurs again in `plan`.
+   * @param needsAborted whether `abortedTransactions` follows
    */
-  planPreparation(from: number, maxBytes: number): Promise<void> | undefined {
-    return this.#state.reader.planPreparation(from, maxBytes);
+  planPreparation(from: number, maxBytes: number, needsAborted = false): Promise<void> | undefined {
+    return prepareToRead(this.#state, from, maxBytes, needsAborted);
   }
 
   /** Determines which bytes a read returns, without reading the records. At the end of the log this needs no disk access. */
@@ -309,13 +319,13 @@ export class PartitionLog {
   }
 
   /** The first record with a timestamp of at least `timestampMs`. */
-  async offsetForTimestamp(timestampMs: number): Promise<TimestampOffset | undefined> {
-    return findTimestamp(this.#state.viewOfAll([...this.#state.segments.all]), timestampMs, this.#state.context.clock);
+  offsetForTimestamp(timestampMs: number): Promise<TimestampOffset | undefined> {
+    return findTimestamp(this.#state, timestampMs);
   }
 
   /** The first record with the maximum timestamp of the log. */
-  async maxTimestampOffset(): Promise<TimestampOffset | undefined> {
-    return findMaxTimestamp(this.#state.viewOfAll([...this.#state.segments.all]), this.#state.context.clock);
+  maxTimestampOffset(): Promise<TimestampOffset | undefined> {
+    return findMaxTimestamp(this.#state);
   }
 
   // Leader epochs, transactions and producers
@@ -367,6 +377,12 @@ export class PartitionLog {
   }
 
   // Deleting and truncating
+
+  /** A promise to await before retention is checked; undefined unless a damaged time index is being rebuilt. */
+  retentionPreparation(now: number): Promise<void> | undefined {
+    const { context, segments } = this.#state;
+    return context.scans.preparation(() => segmentsPastRetention(this, segments.all, now, Infinity));
+  }
 
   /** A promise to await so that `deleteOldSegments` does not wait for the disk; undefined if no segment has expired. */
   deletionPreparation(now: number): Promise<void> | undefined {
@@ -420,6 +436,14 @@ export class PartitionLog {
     if (!this.#state.isUnavailable) this.#state.disk.attempt(() => roll(this.#state));
   }
 
+  /**
+   * A promise to await so that a truncation at this offset or epoch end does not block the event loop; undefined if it would not. A
+   * truncation completes pending syncs, and replays the batches since the last producer snapshot. Nothing may be appended meanwhile.
+   */
+  truncationPreparation(at: number | EpochEnd): Promise<void> | undefined {
+    return truncationPreparation(this.#state, typeof at === 'number' ? at : divergenceFrom(this.#state, at));
+  }
+
   /** Deletes all records from `offset` on: a follower does this when it diverges from its leader. */
   truncateTo(offset: number): void {
     if (!this.#state.isUnavailable) this.#state.disk.attempt(() => truncateTo(this.#state, offset));
@@ -449,6 +473,11 @@ export class PartitionLog {
   /** Deletes all records and continues at `offset`, for a follower whose log end is below its leader's log start. */
   truncateFullyAndStartAt(offset: number): void {
     if (!this.#state.isUnavailable) this.#state.disk.attempt(() => truncateFullyAndStartAt(this.#state, offset));
+  }
+
+  /** Like `truncateFullyAndStartAt`, and stores the producers of `source` that have no batch from `offset` on. */
+  restartAsCopyOf(source: PartitionLog, offset: number): void {
+    if (!this.#state.isUnavailable) this.#state.disk.attempt(() => restartAsCopyOf(this.#state, source.#state, offset));
   }
 
   /** Does most of the writing and syncing of `close` without blocking the event loop. Nothing may be appended afterwards. */

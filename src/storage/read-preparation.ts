@@ -1,23 +1,47 @@
+import type { LogState } from './log-state.ts';
 import { isFileError } from '../base/index.ts';
-import { floorSegment, type ReadView } from './read-plan.ts';
+import { floorSegment, planRead } from './read-plan.ts';
 import { warm } from './segments/page-cache.ts';
 import type { Segment } from './segments/segment.ts';
 
+/** The segments for whose records the indexes of aborted transactions were checked. */
+const checkedForAborts = new WeakSet<Segment>();
+
 /**
  * Undefined if a read can be planned without waiting for the disk. Otherwise a promise to await first, which never rejects: it
- * loads the offset indexes and batch headers that `planRead` needs.
+ * loads the offset indexes and batch headers that `planRead` needs, and rebuilds damaged indexes.
  */
-export function prepareToPlan(
-  { segments, localStartOffset, writtenEndOffset }: ReadView,
+export function prepareToRead(
+  log: LogState,
   from: number,
   maxBytes: number,
+  needsAborted: boolean,
 ): Promise<void> | undefined {
+  const { all, active } = log.segments;
+  // During a rebuild, a loaded index may be the damaged one.
+  const { isRunning } = log.context.scans;
   // Most reads are at the end of the log, so the active segment is checked first.
-  const active = segments.at(-1);
-  if (active !== undefined && from >= active.baseOffset && isPlannable(active)) return undefined;
-  if (from < localStartOffset || from >= writtenEndOffset || maxBytes <= 0) return undefined;
-  const missing = firstSegmentToLoad(segments, from, maxBytes);
-  return missing && load(segments, missing);
+  if (log.isUnavailable || (!isRunning && from >= active.baseOffset && isPlannable(active))) return undefined;
+  if (from < log.localStartOffset || from >= log.writer.writtenEndOffset || maxBytes <= 0) return undefined;
+  const missing = firstSegmentToLoad(all, from, maxBytes);
+  const isChecked = !needsAborted || checkedForAborts.has(all[floorSegment(all, from)] as Segment);
+  if (missing === undefined && isChecked && !isRunning) return undefined;
+  const rebuild = (): Promise<void> | undefined =>
+    log.context.scans.preparation(() => {
+      planRead(log.view(), { from, maxBytes, upTo: Infinity, minOneBatch: true });
+      if (needsAborted) checkAborts(log, from);
+    });
+  return missing === undefined ? rebuild() : load(all, missing).then(rebuild);
+}
+
+function checkAborts(log: LogState, from: number): void {
+  const { all } = log.segments;
+  const index = floorSegment(all, from);
+  const segment = all[index] as Segment;
+  if (checkedForAborts.has(segment)) return;
+  // A read can continue in the next segment.
+  log.aborted(from, all[index + 2]?.baseOffset ?? log.logEndOffset);
+  checkedForAborts.add(segment);
 }
 
 /** Whether every read of the segment can be planned at once. */

@@ -1,4 +1,5 @@
-import type { FileSystem } from '../base/index.ts';
+import type { SegmentContext } from './segments/segment-context.ts';
+import { atOnce, type DiskSteps, type FileSystem, type Work } from '../base/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
 import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
@@ -6,18 +7,25 @@ import { ProducerStates, type CompletedTransaction } from './producers/producer-
 import { hasLostEnd } from './segments/lost-end.ts';
 import type { Segment } from './segments/segment.ts';
 
-/** Calls `visit` for each batch between the two offsets. */
+/** Calls `visit` for each whole batch between the two offsets. */
 export function replay(
   segments: readonly Segment[],
   from: number,
   to: number,
   visit: (batch: RecordBatch) => void,
 ): void {
+  atOnce(replaying(segments, from, to, visit));
+}
+
+function* replaying(segments: readonly Segment[], from: number, to: number, visit: (batch: RecordBatch) => void): Work {
   for (const [index, segment] of segments.entries()) {
     const next = segments[index + 1]?.baseOffset ?? Infinity;
     if (next <= from || segment.baseOffset >= to) continue;
     const scan = segment.scan(segment.positionOf(from, segment.size), segment.size);
-    for (let batch = scan.next(); batch !== undefined && batch.baseOffset < to; batch = scan.next()) visit(batch);
+    yield* scan.visiting((batch) => {
+      if (batch.nextOffset <= to) visit(batch);
+      return batch.nextOffset < to;
+    });
     if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
   }
 }
@@ -28,9 +36,18 @@ export function producerStateAt(
   snapshots: ProducerSnapshots,
   offset: number,
 ): ProducerStates {
+  return atOnce(replayingProducers(segments, snapshots, offset));
+}
+
+/** Like `producerStateAt`. The list of segments must not change between the steps. */
+export function* replayingProducers(
+  segments: readonly Segment[],
+  snapshots: ProducerSnapshots,
+  offset: number,
+): Work<ProducerStates> {
   const start = (segments[0] as Segment).baseOffset;
   const producers = snapshots.latestAtMost(offset) ?? new ProducerStates(start);
-  replay(segments, Math.max(producers.endOffset, start), offset, (batch) => producers.update(batch));
+  yield* replaying(segments, Math.max(producers.endOffset, start), offset, (batch) => producers.update(batch));
   producers.endOffset = offset;
   return producers;
 }
@@ -39,13 +56,13 @@ export function producerStateAt(
  * Checks the crc of each batch of a segment, and then calls `visit` for it.
  * @throws FileError, CorruptSegmentError
  */
-export function verifyBatches(segment: Segment, visit?: (batch: RecordBatch) => void): void {
+export function* verifyingBatches(segment: Segment, visit?: (batch: RecordBatch) => void): Work {
   const scan = segment.scan(0, segment.size);
-  for (let batch = scan.next(); batch !== undefined; batch = scan.next()) {
+  yield* scan.visiting((batch) => {
     if (!batch.isValid())
       throw segment.corrupt(scan.position, `the crc of the batch at offset ${batch.baseOffset} does not match`);
     visit?.(batch);
-  }
+  });
   if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
 }
 
@@ -53,17 +70,17 @@ export function verifyBatches(segment: Segment, visit?: (batch: RecordBatch) => 
  * The transactions whose abort markers are in segment number `index`. Advances `producers` from its start to its end.
  * @throws FileError, CorruptSegmentError
  */
-export function abortedIn(
+export function* abortedIn(
   fs: FileSystem,
   segments: readonly Segment[],
   index: number,
   producers: ProducerStates,
-): CompletedTransaction[] {
+): Work<CompletedTransaction[]> {
   const segment = segments[index] as Segment;
   const { baseOffset, size } = segment;
   const content = { baseOffset, size, nextOffset: baseOffset, maxTimestampMs: -1 };
   const aborted: CompletedTransaction[] = [];
-  verifyBatches(segment, (batch) => {
+  yield* verifyingBatches(segment, (batch) => {
     const completed = producers.update(batch);
     producers.forgetCompletedBefore(batch.nextOffset);
     if (completed?.isAborted === true) aborted.push(completed);
@@ -77,20 +94,28 @@ export function abortedIn(
   return aborted;
 }
 
-/** Rebuilds a segment's index of aborted transactions from the batches after the latest producer snapshot before the segment. */
-export function rebuildTransactions(
-  fs: FileSystem,
+/**
+ * Rebuilds a segment's index of aborted transactions from the batches after the latest producer snapshot before the segment. Returns
+ * the steps that sync it.
+ */
+export function* rebuildingTransactions(
+  { fs, entries }: SegmentContext,
   segments: readonly Segment[],
   index: number,
   snapshots: ProducerSnapshots,
-): void {
+): Work<DiskSteps> {
   const segment = segments[index] as Segment;
-  const aborted = abortedIn(fs, segments, index, producerStateAt(segments, snapshots, segment.baseOffset));
+  const producers = yield* replayingProducers(segments, snapshots, segment.baseOffset);
+  const aborted = yield* abortedIn(fs, segments, index, producers);
   // Only now, because a damaged batch would leave an index that lacks the later transactions.
   const transactions = segment.indexes.restartTransactions();
   for (const each of aborted) transactions.append(each);
   segment.writeIndexes();
-  segment.syncIndexes();
+  // Recovery does not rebuild missing entries below the recovery point.
+  function* syncing(): DiskSteps {
+    yield* [segment.indexes, entries];
+  }
+  return syncing();
 }
 
 /** Records the leader epoch of a batch, if it is a new one. */

@@ -1,4 +1,5 @@
-import { nextTurn, type Clock } from '../base/index.ts';
+import type { LogState } from './log-state.ts';
+import { FileError, nextTurn } from '../base/index.ts';
 import {
   MAX_DECOMPRESSED_BYTES,
   isCompressionReady,
@@ -12,19 +13,35 @@ import { SUFFIX } from './segments/file-names.ts';
 import { HeaderScan } from './segments/segment-scan.ts';
 import type { Segment } from './segments/segment.ts';
 
+/** The time index has no entries for batches whose timestamps do not rise, so a search may pass a whole segment. */
+const HEADERS_PER_TURN = 512;
+
+/** @throws FileError if the log was closed or truncated during a search */
+function assertUnchanged(log: LogState, view: ReadView): void {
+  if (log.isUnavailable || log.compaction.truncations !== view.truncations)
+    throw new FileError('EBADF', 'read', log.directory);
+}
+
 /** The first record from the log start offset on with a timestamp of at least `timestampMs`. */
-export async function findTimestamp(
-  view: ReadView,
-  timestampMs: number,
-  clock: Clock,
-): Promise<TimestampOffset | undefined> {
+export async function findTimestamp(log: LogState, timestampMs: number): Promise<TimestampOffset | undefined> {
+  const { clock, scans } = log.context;
+  const view = log.viewOfAll([...log.segments.all]);
   for (const [index, segment] of view.segments.entries()) {
     // Loading the indexes of many segments may block for long.
     if (index > 0) await nextTurn(clock);
     // Retention may have deleted the segment in the meantime.
-    if (segment.isRemoved || segment.largestTimestamp().timestampMs < timestampMs) continue;
+    const mayHaveIt = (): boolean => !segment.isRemoved && segment.largestTimestamp().timestampMs >= timestampMs;
+    await scans.preparation(() => mayHaveIt() && startOfSearch(segment, timestampMs, view, segment.end));
+    assertUnchanged(log, view);
+    if (!mayHaveIt()) continue;
     const end = endOfReadable(view, index, view.writtenEndOffset);
-    const position = positionOfTimestamp(segment, timestampMs, view, end);
+    let position = startOfSearch(segment, timestampMs, view, end);
+    for (let isFound = false; !isFound && !segment.isRemoved;) {
+      ({ position, isFound } = skipOlder(segment, timestampMs, position, end));
+      if (!isFound) await nextTurn(clock);
+      assertUnchanged(log, view);
+    }
+    if (segment.isRemoved) continue;
     if (position === 0) assertNoLossBefore(view, index);
     const scan = segment.scan(position, end);
     for (let batch = scan.next(); batch !== undefined; batch = scan.next()) {
@@ -44,33 +61,50 @@ function assertNoLossBefore(view: ReadView, index: number): void {
     assertWholeEnd(previous, baseOffset, view);
 }
 
-/** Position of the first readable batch with a timestamp of at least `timestampMs`; `end` if there is none. */
-function positionOfTimestamp(segment: Segment, timestampMs: number, view: ReadView, end: number): number {
+/** A position before which the time index rules out a timestamp of at least `timestampMs`. */
+function startOfSearch(segment: Segment, timestampMs: number, view: ReadView, end: number): number {
   const times = segment.indexes.times();
   const below = times.countBelow(timestampMs, view.writtenEndOffset);
   let offset = view.localStartOffset;
   if (below > 0) {
     if (!times.matchesLog(below - 1, segment)) {
       segment.rebuildIndexes(segment.path(SUFFIX.timeIndex), `entry ${below - 1} does not match the log`);
-      return positionOfTimestamp(segment, timestampMs, view, end);
+      return startOfSearch(segment, timestampMs, view, end);
     }
     offset = Math.max(offset, times.offsetAt(below - 1) + 1);
   }
-  const scan = new HeaderScan(segment.file(), segment.positionOf(offset, end), end);
-  for (let header = scan.next(); header !== undefined; header = scan.next()) {
-    if (header.maxTimestamp >= timestampMs) return scan.position;
+  return segment.positionOf(offset, end);
+}
+
+/** Goes towards the first batch with a timestamp of at least `timestampMs`, or to `end` if there is none. */
+function skipOlder(
+  segment: Segment,
+  timestampMs: number,
+  from: number,
+  end: number,
+): { position: number; isFound: boolean } {
+  const scan = new HeaderScan(segment.file(), from, end);
+  for (let left = HEADERS_PER_TURN; left > 0 && scan.end < end; left--) {
+    const header = scan.next();
+    if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
+    if (header !== undefined && header.maxTimestamp >= timestampMs) return { position: scan.position, isFound: true };
   }
-  if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
-  return end;
+  return { position: scan.end, isFound: scan.end >= end };
 }
 
 /** The first record with the maximum timestamp of the log. */
-export async function findMaxTimestamp(view: ReadView, clock: Clock): Promise<TimestampOffset | undefined> {
+export async function findMaxTimestamp(log: LogState): Promise<TimestampOffset | undefined> {
+  const { clock, scans } = log.context;
+  const view = log.viewOfAll([...log.segments.all]);
   let best: Segment | undefined;
   let greatest = { timestampMs: -1, offset: -1 };
   // Starts with the active segment, which may get batches during the search that are not written yet.
   for (const segment of view.segments.toReversed()) {
-    if (segment !== view.segments.at(-1)) await nextTurn(clock);
+    if (segment !== view.segments.at(-1)) {
+      await nextTurn(clock);
+      await scans.preparation(() => segment.isRemoved || segment.largestTimestamp());
+      assertUnchanged(log, view);
+    }
     if (segment.isRemoved) continue;
     const largest = segment.largestTimestamp();
     if (largest.timestampMs < Math.max(greatest.timestampMs, 0)) continue;

@@ -1,11 +1,11 @@
-import { assert, isError, type DiskSteps } from '../base/index.ts';
+import { assert, isError, type DiskSteps, type Work } from '../base/index.ts';
 import { roll } from './appending.ts';
 import type { EpochStart } from './leader-epochs.ts';
 import type { LogState } from './log-state.ts';
 import { encodeProducerSnapshot } from './producers/producer-snapshot.ts';
 import { ProducerStates } from './producers/producer-state.ts';
 import { floorSegment } from './read-plan.ts';
-import { producerStateAt } from './replay.ts';
+import { producerStateAt, replayingProducers } from './replay.ts';
 import { segmentsPastLocalRetention, segmentsPastRetention } from './retention.ts';
 import type { EpochEnd } from './segments/log-types.ts';
 import type { Segment } from './segments/segment.ts';
@@ -32,7 +32,10 @@ export function deleteOldSegments(log: LogState, now: number, upTo: number): num
 }
 
 /** Applies the local retention of a tiered log to the segments that are in remote storage. Resolves to their number. */
-export function deleteCopied(log: LogState, now: number): Promise<number> {
+export async function deleteCopied(log: LogState, now: number): Promise<number> {
+  const preparation = log.context.scans.preparation(() => segmentsPastLocalRetention(log, log.segments.all, now));
+  if (preparation !== undefined) await preparation;
+  if (log.isUnavailable) return 0;
   const localStart = log.disk.attempt(() => localStartAfterRetention(log, now)) ?? -1;
   return deleteLocalBefore(log, localStart, () => log.copiedEndOffset >= localStart);
 }
@@ -106,6 +109,31 @@ function storingSnapshot(
   return steps();
 }
 
+/** Implements `PartitionLog.truncationPreparation`. */
+export function truncationPreparation(log: LogState, offset: number): Promise<void> | undefined {
+  const { segments, snapshots, context, writer } = log;
+  if (offset >= log.logEndOffset || log.isUnavailable) return undefined;
+  const again = (): Promise<void> | undefined => truncationPreparation(log, offset);
+  const pending = context.steps.settled ?? writer.untilInFile();
+  if (pending !== undefined) return pending.then(again);
+  function* replaying(): Work {
+    log.producersAtTruncation = yield* replayingProducers([...segments.all], snapshots, offset);
+  }
+  const scanning = context.scans.preparation(() => {
+    const isInFile = offset >= segments.first.baseOffset && offset < writer.fileEnd.writtenEndOffset;
+    if (!isInFile || log.producersAtTruncation?.endOffset === offset) return;
+    const index = floorSegment(segments.all, offset);
+    const segment = segments.all[index] as Segment;
+    if (segment.baseOffset < offset) {
+      segment.positionOf(offset, segment.end);
+      segment.indexes.times();
+      log.checkTransactions(index);
+    }
+    context.scans.run(segment, replaying());
+  });
+  return scanning?.then(() => context.steps.settled);
+}
+
 /** Implements `PartitionLog.truncateTo`. @throws FileError */
 export function truncateTo(log: LogState, offset: number): void {
   assert(offset >= 0, 'the truncation offset is not negative');
@@ -124,6 +152,7 @@ export function truncateTo(log: LogState, offset: number): void {
   // A tiered log starts again from the beginning: only the leader can tell which remote records belong to it.
   const emptyStart = log.config.tiering === undefined ? offset : Math.min(offset, log.logStartOffset);
   if (offset < segments.first.baseOffset) return truncateFullyAndStartAt(log, emptyStart);
+  const prepared = log.producersAtTruncation;
   completeWrites(log);
   const last = floorSegment(segments.all, offset);
   // If nothing of this segment remains, it is not read: it may be damaged.
@@ -138,7 +167,7 @@ export function truncateTo(log: LogState, offset: number): void {
     truncated(log, offset, log.deleteSegments(later), truncating);
   }
   log.logStartOffset = Math.min(log.logStartOffset, offset);
-  log.producers = producerStateAt(segments.all, snapshots, offset);
+  log.producers = prepared?.endOffset === offset ? prepared : producerStateAt(segments.all, snapshots, offset);
   log.producers.expire(context.clock.now(), log.producerIdExpirationMs());
 }
 
@@ -152,6 +181,16 @@ export function truncateFullyAndStartAt(log: LogState, offset: number): void {
   log.epochs.clear();
   log.snapshots.deleteAfter(-1);
   log.producers = new ProducerStates(offset);
+}
+
+/** Implements `PartitionLog.restartAsCopyOf`. @throws FileError */
+export function restartAsCopyOf(log: LogState, source: LogState, offset: number): void {
+  // A marker that raises the epoch leaves an entry without batches, which fences the former epoch.
+  const entries = [...source.producers.entries()]
+    .filter(({ batches }) => (batches.at(-1)?.lastOffset ?? 0) < offset)
+    .map((entry) => ({ ...entry, batches: [...entry.batches] }));
+  if (entries.length === 0) truncateFullyAndStartAt(log, offset);
+  else startAfter(log, { logStartOffset: offset, epochs: [] }, new ProducerStates(offset, entries));
 }
 
 /** Implements `LogTiers.startAfter`. @throws FileError */
@@ -198,6 +237,7 @@ function truncated(log: LogState, offset: number, ...steps: readonly DiskSteps[]
   log.copiedEndOffset = Math.min(log.copiedEndOffset, offset);
   log.gaplessOffset = Math.min(log.gaplessOffset, offset);
   log.compaction.truncated(offset);
+  log.producersAtTruncation = undefined;
   log.logEndOffset = offset;
   log.flusher.truncated(offset);
   log.highWatermark = Math.min(log.highWatermark, offset);

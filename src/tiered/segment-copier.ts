@@ -67,6 +67,7 @@ export class SegmentCopier {
     );
     for (const local of segments) {
       bytesAfter -= local.sizeInBytes;
+      await local.preparation();
       if (!isWanted() || local.nextOffset > log.lastStableOffset) return;
       if (local.nextOffset <= coverages.copiedEndOf(log)) continue;
       if (!isDue(log, clock.now() - local.timestampMs(), bytesAfter)) return;

@@ -29,9 +29,12 @@ export async function followFromLeaderOffsets(
   const { logger } = options;
   const failed = new Map<PartitionFollower, number>();
   const shorter: PartitionFollower[] = [];
-  await forEachOffset(followers, TIMESTAMPS.latest, options, failed, (follower, leaderEndOffset) => {
+  await forEachOffset(followers, TIMESTAMPS.latest, options, failed, async (follower, leaderEndOffset) => {
     const { topic, partition, logEndOffset } = follower.log;
     if (leaderEndOffset >= logEndOffset) return void shorter.push(follower);
+    const { position } = follower;
+    await follower.log.truncationPreparation(leaderEndOffset);
+    if (!follower.isAt(position)) return;
     logger.warn("truncating a log that is longer than its leader's", {
       topic,
       partition,
@@ -56,7 +59,7 @@ export async function forEachOffset(
   timestamp: number,
   { client, nodeId, timeoutMs }: LeaderOffsetsOptions,
   failed: Map<PartitionFollower, number>,
-  use: (follower: PartitionFollower, offset: number) => void,
+  use: (follower: PartitionFollower, offset: number) => unknown,
 ): Promise<void> {
   if (followers.length === 0) return;
   const sent = followers.map((follower) => ({ follower, position: follower.position }));
@@ -77,7 +80,7 @@ export async function forEachOffset(
   for (const { follower, position } of sent) {
     const answer = answers.get(`${follower.log.topic}-${follower.log.partition}`);
     if (answer === undefined || !follower.isAt(position)) continue;
-    if (answer.errorCode === ErrorCode.NONE) use(follower, answer.offset);
+    if (answer.errorCode === ErrorCode.NONE) await use(follower, answer.offset);
     else failed.set(follower, answer.errorCode);
   }
 }

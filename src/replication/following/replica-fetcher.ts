@@ -275,7 +275,8 @@ export class ReplicaFetcher {
     for (const { topicId, partitions } of responses) {
       for (const answer of partitions) {
         const key = sessionKey(topicId, answer.partitionIndex);
-        if (answer.divergingEpoch.epoch >= 0) yield* this.#untilSettled(key);
+        const { epoch: leaderEpoch, endOffset } = answer.divergingEpoch;
+        if (leaderEpoch >= 0) yield this.#session.follower(key)?.log.truncationPreparation({ leaderEpoch, endOffset });
         const [follower, position] = [this.#session.follower(key), this.#session.sentPosition(key)];
         // Since the request, the follower may have been removed or truncated, or may have a new leader epoch.
         if (follower === undefined || position === undefined) continue;
@@ -286,15 +287,6 @@ export class ReplicaFetcher {
         this.#handlePartition(follower, answer, handled);
         yield;
       }
-    }
-  }
-
-  /** Waits for the pending syncs of a follower's log. A truncation would otherwise run them on the event loop. */
-  *#untilSettled(key: string): Generator<Promise<void>, void, undefined> {
-    for (;;) {
-      const settled = this.#session.follower(key)?.log.settled;
-      if (settled === undefined) return;
-      yield settled;
     }
   }
 

@@ -114,14 +114,14 @@ const EXCLUDING: ReadonlySet<number> = new Set([
 ]);
 
 /** Loads index data from disk without blocking the event loop; undefined if it is in memory, as for recent records. */
-export function prepare({ services, session, context, maxBytes }: Query): Promise<unknown> | undefined {
+export function prepare({ services, session, context, maxBytes, isolation }: Query): Promise<unknown> | undefined {
   let left = maxBytes;
   let preparations: Promise<void>[] | undefined;
   for (const target of session.targets()) {
     const replica = replicaFor(services.replicas, target, context.version);
     if (typeof replica === 'number') continue;
     const most = Math.min(target.maxBytes, left);
-    const prepared = replica.log.planPreparation(target.fetchOffset, most);
+    const prepared = replica.log.planPreparation(target.fetchOffset, most, isolation === 'read committed');
     if (prepared === undefined) continue;
     (preparations ??= []).push(prepared);
     left -= most;

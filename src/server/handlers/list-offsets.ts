@@ -167,7 +167,8 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
     if (isError(error, 'CorruptSegmentError')) return failed(ErrorCode.CORRUPT_MESSAGE);
     // During the search, the log may be deleted or its disk may fail.
     if (!isFileError(error)) throw error;
-    return failed(ErrorCode.KAFKA_STORAGE_ERROR);
+    const ended = replica.checkEpoch(-1);
+    return failed(ended === ErrorCode.NONE ? ErrorCode.KAFKA_STORAGE_ERROR : ended);
   }
 }
 

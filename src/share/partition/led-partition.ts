@@ -253,7 +253,7 @@ export class LedPartition {
     if (ahead?.from === range.from && isUsable) return ahead.records;
     const later = { ...range, maxBytes: Math.min(range.maxBytes, maxReadAheadBytes) };
     if (range.from < log.localStartOffset) return this.#readRemote(later);
-    const preparation = log.planPreparation(range.from, range.maxBytes);
+    const preparation = log.planPreparation(range.from, range.maxBytes, range.isolation === 'read committed');
     if (preparation !== undefined) return this.#readLater(later, preparation);
     const plan = planRead(this.leader, range);
     if (plan.kind === 'refused') return plan.errorCode;

@@ -1,4 +1,4 @@
-import { isError, isFileError, type Clock, type Logger, type Timer } from '../../base/index.ts';
+import { inSlices, isError, isFileError, type Clock, type Logger, type Timer } from '../../base/index.ts';
 import { cleanablePart, isDue, type CleanablePart } from './cleanable.ts';
 import { CleaningPace } from '../segments/cleaning-pace.ts';
 import { clean } from './cleaning.ts';
@@ -130,6 +130,7 @@ export class LogCleaner {
 
   #partOf(directory: LogDirectory, log: PartitionLog, now: number): CleanablePart | undefined {
     try {
+      if (log.compaction.preparation(() => cleanablePart(log.compaction, now)) !== undefined) return undefined;
       const part = cleanablePart(log.compaction, now);
       if (part.isRestarted) {
         log.compaction.firstDirtyOffset = part.firstDirtyOffset;
@@ -160,6 +161,7 @@ export class LogCleaner {
       // With older checkpoints, a start after a change of cleanup.policy would take the new gaps for losses.
       await log.tiers.syncClosed();
       await directory.checkpointRecoveryPointsLater();
+      await inSlices(clock, log.compaction.preparingIndexes());
       if (log.compaction.isUnavailable || truncations !== log.compaction.truncations) return;
       const { endOffset, bytesRead, bytesWritten } = await clean(log.compaction, part, {
         clock,
@@ -210,6 +212,7 @@ export class LogCleaner {
   }
 
   #deleteOldSegments(now: number): void {
-    for (const [, log] of this.#compacted()) this.#done.retiredSegments += log.deleteOldSegments(now);
+    for (const [, log] of this.#compacted())
+      if (log.retentionPreparation(now) === undefined) this.#done.retiredSegments += log.deleteOldSegments(now);
   }
 }

@@ -23,6 +23,7 @@ export interface LogInternals {
   readonly snapshots: ProducerSnapshots;
   readonly firstDirtyOffset: number | undefined;
   readonly producer: (producerId: number) => ProducerEntry | undefined;
+  readonly indexPreparation: (segment: Segment) => Promise<void> | undefined;
   readonly aborted: (from: number, to: number) => AbortedEntry[];
   /** Whether the log is closed or its disk has failed. */
   readonly isUnavailable: () => boolean;
@@ -97,6 +98,16 @@ export class LogCompaction implements CleanableLog {
 
   producer(producerId: number): ProducerEntry | undefined {
     return this.#interior.producer(producerId);
+  }
+
+  /** See `LongScans.preparation`. */
+  preparation(trial: () => unknown): Promise<void> | undefined {
+    return this.#interior.context.scans.preparation(trial);
+  }
+
+  /** Rebuilds the damaged indexes of the closed segments, one per step. */
+  *preparingIndexes(): Generator<Promise<void> | undefined, void, undefined> {
+    for (const segment of this.segments.slice(0, -1)) yield this.#interior.indexPreparation(segment);
   }
 
   /** The aborted transactions with records between two offsets, by first offset. */

@@ -38,6 +38,8 @@ export class DirectoryRetention {
   async #deleteExpired(now: number): Promise<void> {
     const { plannedStarts, checkpointLogStarts } = this.#options;
     for (const log of this.#uncompactedLogs()) {
+      const rebuilding = log.retentionPreparation(now);
+      if (rebuilding !== undefined) await rebuilding;
       const preparation = log.deletionPreparation(now);
       if (preparation === undefined) continue;
       await preparation;

@@ -1,10 +1,11 @@
-import { isError, type File } from '../../base/index.ts';
+import { OffsetIndex } from './offset-index.ts';
+import { isError, type File, type Work } from '../../base/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import type { CorruptSegmentError } from './corrupt-segment-error.ts';
 import { MAX_RELATIVE_OFFSET, type SegmentContext } from './segment-context.ts';
 import type { SegmentIndexes } from './segment-indexes.ts';
 import { SegmentScan, type HeaderScan } from './segment-scan.ts';
-import type { LargestTimestamp } from './time-index.ts';
+import { TimeIndex, type LargestTimestamp } from './time-index.ts';
 
 /** A segment's log file and its indexes. */
 interface IndexedFile {
@@ -24,6 +25,8 @@ interface IndexedFile {
 export class IndexEntries {
   readonly #segment: IndexedFile;
   readonly #intervalBytes: SegmentContext['indexIntervalBytes'];
+  /** The new indexes of a rebuild, which the segment does not use yet. */
+  #detached: Pick<SegmentIndexes, 'offsets' | 'times'> | undefined;
   #bytesSinceLast = 0;
   /** The largest timestamp so far and the last offset of its batch; -1 if there is none. */
   #maxTimestampMs = -1;
@@ -43,12 +46,12 @@ export class IndexEntries {
   /** Counts a batch, which gets entries if the last ones are far enough away. */
   add(lastOffset: number, maxTimestampMs: number, position: number, sizeInBytes: number): void {
     this.#noteTimestamp(maxTimestampMs, lastOffset);
+    const indexes = this.#detached ?? this.#segment.indexes;
     if (this.#bytesSinceLast > this.#intervalBytes()) {
-      const { indexes } = this.#segment;
       indexes.offsets().append(lastOffset, position);
       indexes.times().append(this.#maxTimestampMs, this.#offsetOfMaxTimestamp);
       this.#bytesSinceLast = 0;
-    } else if (position > 0) this.#segment.indexes.offsets().skipBatch();
+    } else if (position > 0) indexes.offsets().skipBatch();
     this.#bytesSinceLast += sizeInBytes;
   }
 
@@ -98,21 +101,34 @@ export class IndexEntries {
     return nextOffset;
   }
 
-  /** Replaces both indexes by new ones, made from the log file. Returns the offset after its last batch. @throws CorruptSegmentError */
-  rebuild(): number {
+  /**
+   * Makes new indexes from the log file, which replace both in the last step. Returns the offset after its last batch.
+   * @throws FileError, CorruptSegmentError
+   */
+  *rebuilding(): Work<number> {
     const segment = this.#segment;
-    const before = this.largestTimestamp;
-    this.restart();
+    const [offsets, times] = [new OffsetIndex(segment.baseOffset), new TimeIndex(segment.baseOffset)];
+    const rebuilt = new IndexEntries(segment, this.#intervalBytes);
+    rebuilt.#detached = { offsets: () => offsets, times: () => times };
+    let nextOffset = segment.baseOffset;
     try {
-      return this.#addAll();
+      nextOffset = yield* rebuilt.#addingAll();
     } catch (error) {
-      if (isError<CorruptSegmentError>(error, 'CorruptSegmentError')) this.#damage = error;
-      throw error;
-    } finally {
-      // The timestamps of queued batches, and of those after a damaged one, may be known from their appends.
-      if (segment.size > segment.end || this.#damage !== undefined)
-        this.#noteTimestamp(before.timestampMs, before.offset);
+      if (!isError<CorruptSegmentError>(error, 'CorruptSegmentError')) throw error;
+      rebuilt.#damage = error;
     }
+    // Queued batches, and those after a damaged one, have no entries. Their timestamps may be known from their appends.
+    if (segment.size > segment.end || rebuilt.#damage !== undefined) {
+      offsets.skipBatch();
+      rebuilt.#noteTimestamp(this.#maxTimestampMs, this.#offsetOfMaxTimestamp);
+    }
+    segment.indexes.reset(offsets, times);
+    this.#bytesSinceLast = rebuilt.#bytesSinceLast;
+    this.#maxTimestampMs = rebuilt.#maxTimestampMs;
+    this.#offsetOfMaxTimestamp = rebuilt.#offsetOfMaxTimestamp;
+    this.#damage = rebuilt.#damage;
+    if (this.#damage !== undefined) throw this.#damage;
+    return nextOffset;
   }
 
   /** The damaged batch at which the last rebuild stopped. The indexes lack the batches from there on. */
@@ -120,16 +136,20 @@ export class IndexEntries {
     return this.#damage;
   }
 
-  #addAll(): number {
+  *#addingAll(): Work<number> {
     const segment = this.#segment;
-    const scan = new SegmentScan(segment.file(), 0, segment.end);
     let nextOffset = segment.baseOffset;
-    for (let batch = scan.next(); batch !== undefined; batch = scan.next()) {
-      this.#assertFollows(batch, nextOffset, scan.position);
-      nextOffset = batch.nextOffset;
-      this.add(batch.lastOffset, batch.maxTimestamp, scan.position, batch.sizeInBytes);
+    // The active segment grows between the steps.
+    for (let position = 0; position < segment.end;) {
+      const scan = new SegmentScan(() => segment.file(), position, segment.end);
+      yield* scan.visiting((batch) => {
+        this.#assertFollows(batch, nextOffset, scan.position);
+        nextOffset = batch.nextOffset;
+        this.add(batch.lastOffset, batch.maxTimestamp, scan.position, batch.sizeInBytes);
+      });
+      if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
+      position = scan.end;
     }
-    if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
     return nextOffset;
   }
 

@@ -1,3 +1,4 @@
+import type { LongScans } from './long-scans.ts';
 import type { Clock, FileSystem, Logger, OrderedSteps } from '../../base/index.ts';
 import type { FolderEntries } from './folder-entries.ts';
 import type { OpenSegments } from './open-segments.ts';
@@ -16,6 +17,7 @@ export interface SegmentContext {
   readonly entries: FolderEntries;
   /** The changes of files that wait for a sync. */
   readonly steps: OrderedSteps;
+  readonly scans: LongScans;
   readonly pageCache: PageCache;
   readonly indexIntervalBytes: () => number;
 }

@@ -50,13 +50,13 @@ export class SegmentEnd {
    */
   lostFrom(nextOffset: number, bounds: GapBounds): number | undefined {
     if (!this.#isCompared) {
-      this.#isCompared = true;
       try {
         this.#compareWithNext(nextOffset, bounds);
       } catch (error) {
         // The read that reaches the damaged batch reports it.
         if (!isError(error, 'CorruptSegmentError')) throw error;
       }
+      this.#isCompared = true;
     }
     return this.#lostFrom !== undefined && this.#lostFrom < nextOffset ? this.#lostFrom : undefined;
   }

@@ -1,3 +1,4 @@
+import { isScanInProgress } from './long-scans.ts';
 import { isFileError, readFileIfThere, type File } from '../../base/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import { CorruptSegmentError } from './corrupt-segment-error.ts';
@@ -26,7 +27,7 @@ interface IndexedSegment {
   path(suffix: string): string;
   /** The header of the first written batch whose last offset is at least `offset`. */
   headerAt(offset: number): RecordBatch | undefined;
-  /** Calls `reset`, and fills the offset and time index from the log. */
+  /** Calls `reset` with indexes that are made from the log. */
   rebuildIndexes(path: string, reason: string): void;
   /** Called after an index was loaded. */
   touch(): void;
@@ -116,12 +117,22 @@ export class SegmentIndexes {
       const bytes = readFileIfThere(this.#context.fs, segment.path(SUFFIX.timeIndex));
       const times = (this.#times = bytes && TimeIndex.from(segment.baseOffset, bytes));
       if (times === undefined) segment.rebuildIndexes(segment.path(SUFFIX.timeIndex), problemOf(bytes));
-      // The last entry has the maximum timestamp of the whole segment.
-      else if (times.count > 0 && !times.matchesLog(times.count - 1, segment))
-        segment.rebuildIndexes(segment.path(SUFFIX.timeIndex), `entry ${times.count - 1} does not match the log`);
+      else if (times.count > 0) this.#checkLastEntry(times);
       segment.touch();
     }
     return this.#times as TimeIndex;
+  }
+
+  /** The last entry has the maximum timestamp of the whole segment. */
+  #checkLastEntry(times: TimeIndex): void {
+    const segment = this.#segment;
+    try {
+      if (!times.matchesLog(times.count - 1, segment))
+        segment.rebuildIndexes(segment.path(SUFFIX.timeIndex), `entry ${times.count - 1} does not match the log`);
+    } catch (error) {
+      if (isScanInProgress(error) || isFileError(error)) this.#times = undefined;
+      throw error;
+    }
   }
 
   /** The aborted transactions whose markers are in this segment. @throws CorruptSegmentError if the index file is invalid */
@@ -173,10 +184,10 @@ export class SegmentIndexes {
     return this.#exists(SUFFIX.transactionIndex) || this.#exists(SUFFIX.transactionChecksum);
   }
 
-  /** Replaces the offset and time index by empty ones. */
-  reset(): void {
-    this.#offsets = new OffsetIndex(this.#segment.baseOffset);
-    this.#times = new TimeIndex(this.#segment.baseOffset);
+  /** Replaces the offset and time index, by default with empty ones. */
+  reset(offsets = new OffsetIndex(this.#segment.baseOffset), times = new TimeIndex(this.#segment.baseOffset)): void {
+    this.#offsets = offsets;
+    this.#times = times;
   }
 
   /** For a segment that is known to have no index of aborted transactions. */

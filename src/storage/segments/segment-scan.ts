@@ -1,4 +1,4 @@
-import type { File } from '../../base/index.ts';
+import type { File, Work } from '../../base/index.ts';
 import { batchAt, RecordBatch } from '../../wire/records/index.ts';
 
 const CHUNK_BYTES = 256 * 1024;
@@ -60,6 +60,16 @@ export class SegmentScan {
   /** Position after the last returned batch. */
   get end(): number {
     return this.#next;
+  }
+
+  /** Calls `visit` for each further batch until it returns false, with a step for each chunk. */
+  *visiting(visit: (batch: RecordBatch) => unknown): Work {
+    let stepAt = this.#next;
+    for (let batch = this.next(); batch !== undefined && visit(batch) !== false; batch = this.next()) {
+      if (this.#next - stepAt < CHUNK_BYTES) continue;
+      stepAt = this.#next;
+      yield;
+    }
   }
 
   #has(at: number, bytes: number): boolean {

@@ -1,4 +1,4 @@
-import { FileError, runSteps, type DiskSteps, type File } from '../../base/index.ts';
+import { FileError, runSteps, type DiskSteps, type File, type Work } from '../../base/index.ts';
 import { RecordBatch } from '../../wire/records/index.ts';
 import { BatchPositions } from './batch-positions.ts';
 import { CorruptSegmentError } from './corrupt-segment-error.ts';
@@ -279,12 +279,6 @@ export class Segment implements Releasable {
     this.#context.entries.sync();
   }
 
-  /** Syncs the written indexes, because recovery does not rebuild missing entries below the recovery point. */
-  syncIndexes(): void {
-    this.indexes.sync();
-    this.#context.entries.sync();
-  }
-
   /** Writes new index entries to the index files. */
   writeIndexes(): void {
     if (!this.#mustCreateFile) this.indexes.write();
@@ -355,9 +349,13 @@ export class Segment implements Releasable {
 
   /** Replaces the offset and time index by new ones, made from the log file. @throws CorruptSegmentError */
   rebuildIndexes(path: string, reason: string): void {
+    this.#context.scans.run(this, this.#rebuildingIndexes(path, reason));
+  }
+
+  *#rebuildingIndexes(path: string, reason: string): Work {
     this.#context.logger.warn('rebuilding the indexes of a segment from its log file', { path, reason });
+    const nextOffset = yield* this.#indexEntries.rebuilding();
     this.#largestTimestamp = undefined;
-    const nextOffset = this.#indexEntries.rebuild();
     if (!this.#isActive) {
       this.#indexEntries.complete();
       const maxTimestampMs = this.#indexEntries.largestTimestamp.timestampMs;

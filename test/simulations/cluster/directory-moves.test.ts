@@ -294,6 +294,42 @@ describe('a key that is deleted during a move stays deleted', () => {
   );
 });
 
+test.each(['stop', 'power loss'])('a moved log knows a producer without remaining batches after a %s', (end) =>
+  simulate({ seed: 1 }, async (cluster) => {
+    const { time, brokers } = cluster;
+    const [broker] = brokers;
+    const admin = new SimulatedClient(cluster);
+    await admin.createTopic([[broker.nodeId]], { 'min.insync.replicas': '1' });
+    await cluster.untilInSync();
+    const produce = async (): Promise<number | undefined> => {
+      const record = { timestampMs: time.clock.now(), key: null, value: Buffer.from('once') };
+      const records = buildBatch({
+        baseOffset: 0,
+        records: [record],
+        producerId: 7,
+        producerEpoch: 0,
+        baseSequence: 0,
+      });
+      const topicData = [
+        { name: TOPIC, topicId: logOf(broker)?.topicId ?? '', partitionData: [{ index: 0, records }] },
+      ];
+      const response = await admin.send(broker.nodeId, Produce, { acks: -1, timeoutMs: 5000, topicData });
+      return response?.responses[0]?.partitionResponses[0]?.baseOffset;
+    };
+    expect(await produce()).toBe(0);
+    const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, offset: 1 }] }];
+    await admin.send(broker.nodeId, DeleteRecords, { topics, timeoutMs: 5000 });
+    await admin.send(broker.nodeId, AlterReplicaLogDirs, moveTo('/b'));
+    await time.until('the replica has moved', () => countMoves(cluster) === 1);
+    await time.sleep(1000);
+    if (end === 'stop') await cluster.down(broker);
+    else cluster.kill(broker, { powerLoss: true });
+    await cluster.up(broker);
+    await cluster.untilInSync();
+    expect(await produce()).toBe(0);
+  }),
+);
+
 test('another replica leads if the source disk fails after the controller has learned of the target', () =>
   simulate({ seed: 1, configs: { 'metadata.log.dir': '/metadata' } }, async (cluster) => {
     const [broker] = cluster.brokers;
