@@ -105,9 +105,9 @@ test('each further partition costs the same small number of file operations', as
   };
   const costPerPartition = costs(some, many, 120);
   expect(costPerPartition).toEqual(costs(few, some, 30));
-  // A shutdown syncs the batches and the folder. After a restart, which starts a leader epoch, it also syncs the epochs.
+  // A shutdown syncs the batches and the folder. The first one also syncs the topic id, and a later one the new leader epoch.
   expect(costPerPartition).toMatchObject({
-    'clean stop': { syncs: 2 },
+    'clean stop': { syncs: 3 },
     'second stop': { syncs: 3 },
     deletion: { syncs: 0 },
   });
