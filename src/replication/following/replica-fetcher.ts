@@ -275,8 +275,7 @@ export class ReplicaFetcher {
     for (const { topicId, partitions } of responses) {
       for (const answer of partitions) {
         const key = sessionKey(topicId, answer.partitionIndex);
-        const { epoch: leaderEpoch, endOffset } = answer.divergingEpoch;
-        if (leaderEpoch >= 0) yield this.#session.follower(key)?.log.truncationPreparation({ leaderEpoch, endOffset });
+        if (answer.divergingEpoch.epoch >= 0) yield* this.#preparingTruncation(key, answer.divergingEpoch);
         const [follower, position] = [this.#session.follower(key), this.#session.sentPosition(key)];
         // Since the request, the follower may have been removed or truncated, or may have a new leader epoch.
         if (follower === undefined || position === undefined) continue;
@@ -287,6 +286,20 @@ export class ReplicaFetcher {
         this.#handlePartition(follower, answer, handled);
         yield;
       }
+    }
+  }
+
+  /** Starts again if a move replaces or pauses the log meanwhile. */
+  *#preparingTruncation(
+    key: string,
+    { epoch, endOffset }: PartitionAnswer['divergingEpoch'],
+  ): Generator<Promise<void>, void, undefined> {
+    for (;;) {
+      const log = this.#session.follower(key)?.log;
+      const preparation = log?.truncationPreparation({ leaderEpoch: epoch, endOffset });
+      if (preparation === undefined) return;
+      yield preparation;
+      if (log === this.#session.follower(key)?.log && log?.settled === undefined) return;
     }
   }
 

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { SeededRandom, sleep, type MemoryFileSystem } from '../../../src/base/index.ts';
 import type { Process } from './process.ts';
 
-/** The first folder of a voter, and a roll that begins during the deletion of its topic: see docs/design/performance.md. */
+/** The first folder of a voter, and a roll during a topic's deletion or a broker's stop: see docs/design/performance.md. */
 const MAY_BLOCK =
-  /completeFolder|handOver|forgetOnlyController|writeMetaProperties|makeDurableDirectory|LogCopy\.#(open|writing)|writeQueued.*#deleteTopic/;
+  /completeFolder|handOver|forgetOnlyController|writeMetaProperties|makeDurableDirectory|LogCopy\.#(open|writing)|(writeQueued|Replicas\.#?end\b).*(#deleteTopic|Replicas\.close)/;
 
 /** Most slow syncs take up to the first time, and one in twenty up to the second, ms. */
 const SYNC_MS = [30, 600] as const;
