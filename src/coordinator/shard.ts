@@ -71,7 +71,7 @@ interface HeldReply<Reply> {
 
 interface QueuedInput<Request> {
   readonly input: Input<Request>;
-  /** The arrival at a `SlicedMachine`, so that a session does not expire while its heartbeat waits. */
+  /** The time of arrival, which a `SlicedMachine` uses so that a session does not expire while its heartbeat waits. */
   readonly moment?: Moment | undefined;
 }
 

@@ -30,15 +30,15 @@ export async function findTimestamp(log: LogState, timestampMs: number): Promise
     // Loading the indexes of many segments may block for long.
     if (index > 0) await nextTurn(clock);
     // Retention may have deleted the segment in the meantime.
-    const mayHaveIt = (): boolean => !segment.isRemoved && segment.largestTimestamp().timestampMs >= timestampMs;
-    await scans.preparation(() => mayHaveIt() && startOfSearch(segment, timestampMs, view, segment.end));
+    const mayHaveRecord = (): boolean => !segment.isRemoved && segment.largestTimestamp().timestampMs >= timestampMs;
+    await scans.preparation(() => mayHaveRecord() && startOfSearch(segment, timestampMs, view, segment.end));
     assertUnchanged(log, view);
-    if (!mayHaveIt()) continue;
+    if (!mayHaveRecord()) continue;
     const end = endOfReadable(view, index, view.writtenEndOffset);
     let position = startOfSearch(segment, timestampMs, view, end);
-    for (let isFound = false; !isFound && !segment.isRemoved;) {
-      ({ position, isFound } = skipOlder(segment, timestampMs, position, end));
-      if (!isFound) await nextTurn(clock);
+    for (let isDone = false; !isDone && !segment.isRemoved;) {
+      ({ position, isDone } = skipOlder(segment, timestampMs, position, end));
+      if (!isDone) await nextTurn(clock);
       assertUnchanged(log, view);
     }
     if (segment.isRemoved) continue;
@@ -76,20 +76,20 @@ function startOfSearch(segment: Segment, timestampMs: number, view: ReadView, en
   return segment.positionOf(offset, end);
 }
 
-/** Goes towards the first batch with a timestamp of at least `timestampMs`, or to `end` if there is none. */
+/** Skips older batches for one turn. It is done at the first batch with a timestamp of at least `timestampMs`, or at `end`. */
 function skipOlder(
   segment: Segment,
   timestampMs: number,
   from: number,
   end: number,
-): { position: number; isFound: boolean } {
+): { position: number; isDone: boolean } {
   const scan = new HeaderScan(segment.file(), from, end);
   for (let left = HEADERS_PER_TURN; left > 0 && scan.end < end; left--) {
     const header = scan.next();
     if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
-    if (header !== undefined && header.maxTimestamp >= timestampMs) return { position: scan.position, isFound: true };
+    if (header !== undefined && header.maxTimestamp >= timestampMs) return { position: scan.position, isDone: true };
   }
-  return { position: scan.end, isFound: scan.end >= end };
+  return { position: scan.end, isDone: scan.end >= end };
 }
 
 /** The first record with the maximum timestamp of the log. */

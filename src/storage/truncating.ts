@@ -125,6 +125,7 @@ export function truncationPreparation(log: LogState, offset: number): Promise<vo
     const index = floorSegment(segments.all, offset);
     const segment = segments.all[index] as Segment;
     if (segment.baseOffset < offset) {
+      // Loads and checks the indexes that the truncation uses.
       segment.positionOf(offset, segment.end);
       segment.indexes.times();
       log.checkTransactions(index);

@@ -46,8 +46,8 @@ export class LongScans {
     try {
       trial();
     } catch (error) {
-      if (isScanInProgress(error)) return this.#running?.then(() => this.preparation(trial), ignoreIfOfStorage);
-      ignoreIfOfStorage(error);
+      if (isScanInProgress(error)) return this.#running?.then(() => this.preparation(trial), ignoreStorageError);
+      ignoreStorageError(error);
     } finally {
       this.#isTrial = false;
     }
@@ -57,7 +57,7 @@ export class LongScans {
   /** @param scan must store its result in its last step, because a change of the log abandons it */
   run(segment: ScannedSegment, scan: Work): void {
     if (!this.#isTrial) return atOnce(scan);
-    // A scan cannot wait for another one.
+    // A scan that this one needs runs at once, because ScanInProgressError would end this one.
     this.#isTrial = false;
     try {
       this.#running ??= inSlices(this.#clock, this.#whileValid(segment, scan))?.finally(
@@ -85,6 +85,6 @@ export class LongScans {
   }
 }
 
-function ignoreIfOfStorage(error: unknown): void {
+function ignoreStorageError(error: unknown): void {
   if (!isError(error, 'FileError', 'CorruptSegmentError')) throw error;
 }
