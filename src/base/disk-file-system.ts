@@ -41,9 +41,14 @@ const writeback = new Writeback(systemClock);
 /** Number of asynchronous writes in progress by file, see `DiskFile.#identity`. */
 const writing = new Map<string, number>();
 
+/** Counts the calls that may have removed the name of an open file. Without one, `close` saves an `fstat`. */
+let unlinks = 0;
+const countUnlink = (): void => void unlinks++;
+
 class DiskFile implements File {
   readonly path: string;
   readonly #fd: number;
+  readonly #unlinksBefore = unlinks;
   #knownIdentity: string | undefined;
 
   constructor(path: string, fd: number, identity?: string) {
@@ -152,7 +157,7 @@ class DiskFile implements File {
 
   close(): void {
     attempt('close', this.path, () => {
-      if (fs.fstatSync(this.#fd).nlink === 0) closeLater(this.#fd);
+      if (unlinks !== this.#unlinksBefore && fs.fstatSync(this.#fd).nlink === 0) closeLater(this.#fd);
       else fs.closeSync(this.#fd);
     });
   }
@@ -190,10 +195,17 @@ function freeingLater(path: string, unlink: () => void): void {
     // `unlink` frees the blocks itself.
   }
   try {
+    countUnlink();
     unlink();
   } finally {
     if (fd !== undefined) closeLater(fd);
   }
+}
+
+/** A file can be closed during the call, or opened during it and closed afterwards. */
+function unlinkingLater(call: Promise<void>): Promise<void> {
+  countUnlink();
+  return call.finally(countUnlink);
 }
 
 const identityOf = ({ dev, ino }: fs.BigIntStats): string => `${dev}:${ino}`;
@@ -211,7 +223,7 @@ async function removeOneByOne(path: string): Promise<void> {
   if ((await fs.promises.lstat(path).catch(() => undefined))?.isDirectory() === true) {
     for (const name of await fs.promises.readdir(path)) await removeOneByOne(join(path, name));
   }
-  await fs.promises.rm(path, { force: true, recursive: true });
+  await unlinkingLater(fs.promises.rm(path, { force: true, recursive: true }));
 }
 
 /** Node's recursive mkdir never returns if a parent refuses new directories, as /proc does. */
@@ -306,10 +318,14 @@ export const diskFileSystem: FileSystem = {
   makeDirectoryLater: (path) =>
     attemptLater('make directory', path, (done) => fs.mkdir(path, done)).catch(unlessCode('EEXIST')),
   rename: (from, to) => attempt('rename', from, () => freeingLater(to, () => fs.renameSync(from, to))),
-  renameLater: (from, to) => attemptLater('rename', from, (done) => fs.rename(from, to, done)),
+  renameLater: (from, to) => unlinkingLater(attemptLater('rename', from, (done) => fs.rename(from, to, done))),
   remove: (path) => attempt('remove', path, () => freeingLater(path, () => fs.rmSync(path, { force: true }))),
-  removeFileLater: (path) => attemptLater('remove', path, (done) => fs.unlink(path, done)).catch(unlessCode('ENOENT')),
-  removeTree: (path) => attempt('remove', path, () => fs.rmSync(path, { force: true, recursive: true })),
+  removeFileLater: (path) =>
+    unlinkingLater(attemptLater('remove', path, (done) => fs.unlink(path, done))).catch(unlessCode('ENOENT')),
+  removeTree(path) {
+    countUnlink();
+    attempt('remove', path, () => fs.rmSync(path, { force: true, recursive: true }));
+  },
   removeLater(path) {
     const removal = removals.then(() => removeOneByOne(path));
     removals = removal.catch(() => undefined);
