@@ -1,7 +1,8 @@
-import type { Clock } from '../base/index.ts';
+import { isFileError, type Clock, type FileSystem } from '../base/index.ts';
 import type { HttpEndpoint } from '../http/index.ts';
-import type { MetadataImage } from '../metadata/index.ts';
+import { readBrokerCopy, type MetadataImage } from '../metadata/index.ts';
 import type { Connect } from '../network/index.ts';
+import type { LogDirectories } from '../storage/index.ts';
 import type { BrokerExtras, Environment } from './broker.ts';
 import { clusterIdToJoin, hasRemoteController, openCluster, type OpenedCluster } from './cluster.ts';
 import type { BrokerContext } from './context.ts';
@@ -45,6 +46,7 @@ export async function joinCluster(
   const forCluster = { fs, config, connect: connect ?? toControllers, clock: clusterClock, logger };
   const storage = openDirectories(context, fs, newClusterId ?? (await clusterIdToJoin(forCluster)));
   const { directories } = storage;
+  if (hasRemoteController(config)) restoreTopicIds(fs, directories, nodeId);
   void candidate?.failed.then(storage.metadataFailed);
   const listeners = await openListeners(context, plans, security.listeners, controls?.keptPorts);
   const { listening, openPorts, endpoints } = listeners;
@@ -77,4 +79,22 @@ export async function joinCluster(
     image,
   });
   return { ...opened, ...listeners, security, storage, dynamicListeners, clusterClock, connect: connect ?? toBrokers };
+}
+
+/**
+ * A power loss can tear the topic id of a log that was never synced. The id must come from the metadata before this start,
+ * because a topic of the same name may have replaced that topic since.
+ */
+function restoreTopicIds(fs: FileSystem, directories: LogDirectories, nodeId: number): void {
+  const affected = directories.online.filter(({ found }) => found.some(({ topicId }) => topicId === undefined));
+  if (affected.length === 0) return;
+  const former = readBrokerCopy({ fs, path: directories.metadataPath }, nodeId, directories.clusterId)?.image;
+  for (const directory of affected) {
+    try {
+      directory.unopened.restoreTopicIds((topic) => former?.topics.byName(topic)?.id);
+    } catch (error) {
+      if (!isFileError(error)) throw error;
+      directory.fail(error);
+    }
+  }
 }

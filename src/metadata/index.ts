@@ -71,3 +71,4 @@ export { writeBootstrapFiles } from './bootstrap.ts';
 export { agreedVoters, hasQuorumState, isOfController, refuseForVoter, storeAgreedVoters } from './voter-folder.ts';
 export { CORDONED_DIRECTORIES_LEVEL, type MetadataRecord } from './record.ts';
 export { StripedPlacement } from './controller/striped-placement.ts';
+export { readBrokerCopy } from './rebuild/copy.ts';

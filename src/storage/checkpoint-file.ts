@@ -127,3 +127,23 @@ export function createEpochCheckpoint(fs: FileSystem, path: string, epochs: read
 
 export const writingEpochCheckpoint = (fs: FileSystem, path: string, epochs: readonly EpochStart[]): DiskSteps =>
   replacingFile(fs, path, formatEpochs(epochs));
+
+/** Reads lines with the base offset of a segment, and `txnindex` if it has that file. @throws CheckpointError */
+export function readSegmentCheckpoint(fs: FileSystem, path: string): Map<number, boolean> {
+  return new Map(
+    readLines(fs, path).map((line, index) => {
+      const match = /^(\d{1,16})( txnindex)?$/.exec(line);
+      if (match === null) throw new CheckpointError(path, index + 3, 'not the base offset of a segment');
+      return [Number(match[1]), match[2] !== undefined];
+    }),
+  );
+}
+
+export const formatSegmentList = (segments: ReadonlyMap<number, boolean>): string =>
+  format(Array.from(segments, ([offset, hasIndex]) => (hasIndex ? `${offset} txnindex` : String(offset))));
+
+/** Whether the file has entries without a checksum, as Apache Kafka writes them. */
+export function isCheckpointOfKafka(fs: FileSystem, path: string): boolean {
+  const content = readFileIfThere(fs, path)?.toString('utf8') ?? '';
+  return content.length > format([]).length && withoutChecksum(content) === content;
+}

@@ -2,20 +2,23 @@ import { atOnce, isError } from '../base/index.ts';
 import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
 import type { ProducerStates } from './producers/producer-state.ts';
 import { abortedIn, producerStateAt } from './replay.ts';
+import type { ListedSegments } from './segment-list.ts';
 import { fileName, SUFFIX } from './segments/file-names.ts';
 import type { PartitionLogOptions } from './segments/log-types.ts';
 import type { Segment } from './segments/segment.ts';
 import { TransactionIndex } from './segments/transaction-index.ts';
 
 /**
- * Rebuilds deleted indexes of aborted transactions, except those that recovery writes. Most segments have none, so only a remaining
- * checksum shows a deletion or, as in Kafka's LogLoader, a missing offset index. Returns whether files may have changed.
+ * Rebuilds deleted indexes of aborted transactions, except those that recovery writes. Most segments have none, so a deletion shows
+ * only by the list of segments, a remaining checksum or, as in Kafka's LogLoader, a missing offset index. Returns whether files may
+ * have changed.
  * @throws FileError, CorruptSegmentError if synced batches of the last segment are damaged
  */
 export function restoreDeletedIndexes(
   segments: readonly Segment[],
   snapshots: ProducerSnapshots,
   names: ReadonlySet<string>,
+  listed: ListedSegments | undefined,
   { fs, logger, cleanShutdown, recoveryPoint = 0 }: PartitionLogOptions,
 ): boolean {
   let producers: ProducerStates | undefined;
@@ -23,7 +26,8 @@ export function restoreDeletedIndexes(
   for (const [index, segment] of segments.entries()) {
     const next = segments[index + 1];
     if (!cleanShutdown && (next?.baseOffset ?? Infinity) > recoveryPoint) break;
-    if (!mayHaveLostIndex(segment, names)) continue;
+    if (segment.hasTransactionFile) continue;
+    if (listed?.get(segment.baseOffset) !== true && !mayHaveLostIndex(segment, names)) continue;
     haveChanged = true;
     const path = segment.path(SUFFIX.transactionIndex);
     try {
@@ -36,6 +40,7 @@ export function restoreDeletedIndexes(
         logger.warn('rebuilding a missing index of aborted transactions', { path });
         fs.replaceFile(path, transactions.toBytes());
         fs.replaceFile(segment.path(SUFFIX.transactionChecksum), transactions.checksum());
+        segment.hasTransactionFile = true;
       }
       if (next === undefined) break;
       producers.endOffset = next.baseOffset;
@@ -55,6 +60,5 @@ export function restoreDeletedIndexes(
 
 function mayHaveLostIndex(segment: Segment, names: ReadonlySet<string>): boolean {
   const stem = fileName(segment.baseOffset, '');
-  if (names.has(stem + SUFFIX.transactionIndex)) return false;
   return names.has(stem + SUFFIX.transactionChecksum) || (!names.has(stem + SUFFIX.offsetIndex) && segment.size > 0);
 }

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { FileSystem, Logger } from '../base/index.ts';
+import { removeSegmentList } from './segment-list.ts';
 import { fileName, offsetOfFileName, SUFFIX } from './segments/file-names.ts';
 import { HeaderScan } from './segments/segment-scan.ts';
 
@@ -28,6 +29,7 @@ export function finishInterruptedSwap(
     logger.info('removing a file of an interrupted compaction', { path: join(directory, name) });
     fs.remove(join(directory, name));
   }
+  if (valid.length > 0) removeSegmentList(fs, directory);
   const replaced = replacedRange(fs, directory, valid);
   for (const name of names) {
     const offset = SEGMENT_FILE.test(name) ? offsetOf(name) : -1;

@@ -265,6 +265,7 @@ describe('reads of data outside of the page cache', () => {
     const { reading, release } = await stuckRead(log, fs);
     log.deleteRecordsBefore(380);
     expect(log.deleteOldSegments(kit.clock.now())).toBeGreaterThan(0);
+    await log.settled;
     kit.clock.advance(log.config.fileDeleteDelayMs);
     release();
     expect(['', '30']).toContain(firstValue(await reading));
@@ -276,6 +277,7 @@ describe('reads of data outside of the page cache', () => {
     const plan = planned(log, 30, 50_000);
     log.deleteRecordsBefore(380);
     log.deleteOldSegments(kit.clock.now());
+    await log.settled;
     kit.clock.advance(log.config.fileDeleteDelayMs);
     expect(await log.readLater(plan)).toHaveLength(0);
   });

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { atOnce, extended, isError, runSteps, ZERO_UUID, type FileSystem, type Logger } from '../base/index.ts';
 import { transactionsOf } from './aborted-transactions.ts';
 import { readEpochCheckpoint, type CheckpointError } from './checkpoint-file.ts';
+import { readSegmentList, removeSegmentList, SEGMENT_LIST, type ListedSegments } from './segment-list.ts';
 import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 import { restoreDeletedIndexes } from './deleted-indexes.ts';
 import { EPOCH_CHECKPOINT } from './epoch-checkpoint.ts';
@@ -28,10 +29,14 @@ export class TopicIdMismatchError extends Error {
   }
 }
 
+const NOTHING_LISTED: ListedSegments = new Map();
+
 export interface LoadedLog {
   readonly topicId: string;
   /** In offset order, never empty; the last one is active. */
   readonly segments: Segment[];
+  /** See `readSegmentList`. */
+  readonly listed: ListedSegments | undefined;
   readonly epochs: LeaderEpochs;
   readonly producers: ProducerStates;
   readonly snapshots: ProducerSnapshots;
@@ -51,13 +56,11 @@ export function loadLog(options: PartitionLogOptions, context: SegmentContext): 
   const jitterMs = (): number => rollJitterMs(options.config, options.random);
   const names = entries.folderExists ? namesAfterCleanup(fs, directory, logger) : [];
   const topicId = entries.folderExists ? checkTopicId(options) : (options.topicId ?? ZERO_UUID);
-  const segments = names
-    .map((name) => offsetOfFileName(name, SUFFIX.log))
-    .filter((offset) => offset !== undefined)
-    .map((baseOffset) => new Segment(context, baseOffset, jitterMs()));
+  const segments = segmentsAmong(names, context, jitterMs);
+  const listed = names.includes(SEGMENT_LIST) ? readSegmentList(fs, directory, logger) : NOTHING_LISTED;
   const found = segments.length;
   const snapshots = new ProducerSnapshots(fs, logger, directory, names);
-  const areRestored = restoreDeletedIndexes(segments, snapshots, new Set(names), options);
+  const areRestored = restoreDeletedIndexes(segments, snapshots, new Set(names), listed, options);
   if (!areRestored && !names.some((name) => name.includes(SUFFIX.transactionIndex)))
     segments.at(-1)?.indexes.startWithoutTransactions();
   const epochs = loadEpochs(fs, directory, logger, names);
@@ -80,6 +83,7 @@ export function loadLog(options: PartitionLogOptions, context: SegmentContext): 
       logEndOffset,
       wantedStart: startOffset,
     });
+    removeSegmentList(fs, directory);
     for (const segment of segments.splice(0)) segment.removeFiles();
     snapshots.deleteAfter(-1);
     epochs.clear();
@@ -88,6 +92,7 @@ export function loadLog(options: PartitionLogOptions, context: SegmentContext): 
     return {
       topicId,
       segments,
+      listed: NOTHING_LISTED,
       epochs,
       producers: new ProducerStates(startOffset),
       snapshots,
@@ -107,6 +112,7 @@ export function loadLog(options: PartitionLogOptions, context: SegmentContext): 
   return {
     topicId,
     segments,
+    listed,
     epochs,
     producers,
     snapshots,
@@ -114,6 +120,16 @@ export function loadLog(options: PartitionLogOptions, context: SegmentContext): 
     logEndOffset,
     recoveryPoint: Math.min(options.cleanShutdown ? logEndOffset : recoveryPoint, logEndOffset),
   };
+}
+
+function segmentsAmong(names: readonly string[], context: SegmentContext, jitterMs: () => number): Segment[] {
+  const offsetsOf = (suffix: string): number[] => names.flatMap((name) => offsetOfFileName(name, suffix) ?? []);
+  const withTransactions = new Set(offsetsOf(SUFFIX.transactionIndex));
+  return offsetsOf(SUFFIX.log).map((baseOffset) => {
+    const segment = new Segment(context, baseOffset, jitterMs());
+    segment.hasTransactionFile = withTransactions.has(baseOffset);
+    return segment;
+  });
 }
 
 /** The file names in the folder, after interrupted renames and deletions were completed. */

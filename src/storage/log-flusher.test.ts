@@ -28,6 +28,7 @@ class Disk {
       syncInBackground: (sync) => this.#cache.syncInBackground(sync),
       epochs: { write: () => undefined } as EpochCheckpoint,
       isUnavailable: () => false,
+      onSegmentSynced: () => undefined,
       onFailed: (error) => this.failures.push(error),
     });
     const roll = (name: string): void => {

@@ -17,6 +17,8 @@ export interface LogFlusherOptions {
   readonly epochs: EpochCheckpoint;
   /** Whether the log is closed or its disk has failed. */
   readonly isUnavailable: () => boolean;
+  /** Called when the recovery point may have passed a rolled segment. */
+  readonly onSegmentSynced: () => void;
   readonly onFailed: (error: unknown) => void;
 }
 
@@ -120,6 +122,7 @@ export class LogFlusher {
       }
       const next = segments.find(({ baseOffset }) => baseOffset > segment.baseOffset);
       if (next !== undefined) this.#advance(next.baseOffset);
+      this.#options.onSegmentSynced();
     }
   }
 
@@ -134,6 +137,7 @@ export class LogFlusher {
     void epochs.write();
     steps.finish();
     if (!isUnavailable()) this.#advance(logEndOffset());
+    this.#options.onSegmentSynced();
     this.#lastFlushMs = clock.elapsed();
   }
 

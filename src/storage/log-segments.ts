@@ -1,4 +1,4 @@
-import type { DiskSteps, Random, Timer } from '../base/index.ts';
+import type { DiskSteps, Random, Syncable, Timer } from '../base/index.ts';
 import { SUFFIX } from './segments/file-names.ts';
 import type { LogConfig } from './segments/log-config.ts';
 import { rollJitterMs } from './rolling.ts';
@@ -9,6 +9,8 @@ export interface LogSegmentsOptions {
   readonly context: SegmentContext;
   readonly random: Random;
   readonly config: () => LogConfig;
+  /** Steps that must end before the files of deleted segments are renamed. */
+  readonly unlisting: (segments: readonly Segment[]) => Iterable<Syncable>;
   /** Called when files cannot be removed. */
   readonly onFailed: (error: unknown) => void;
 }
@@ -86,7 +88,8 @@ export class LogSegments {
   }
 
   *#renaming(segments: readonly Segment[]): DiskSteps {
-    const { context, config, onFailed } = this.#options;
+    const { context, config, unlisting, onFailed } = this.#options;
+    yield* unlisting(segments);
     for (const segment of segments) {
       segment.rename(SUFFIX.deleted);
       const remove = (): void => {

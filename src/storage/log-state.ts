@@ -1,3 +1,5 @@
+import { SegmentList } from './segment-list.ts';
+import { CLUSTER_METADATA_TOPIC } from './segments/file-names.ts';
 import { LongScans } from './segments/long-scans.ts';
 import { FileError, isError, OrderedSteps, type DiskSteps, type Work } from '../base/index.ts';
 import { CleanClose } from './clean-close.ts';
@@ -36,6 +38,8 @@ export class LogState {
   readonly producerIdExpirationMs: () => number;
   readonly context: SegmentContext;
   readonly segments: LogSegments;
+  /** Undefined for the metadata log, whose snapshots show where it must start. */
+  readonly segmentList: SegmentList | undefined;
   readonly epochs: LeaderEpochs;
   readonly snapshots: ProducerSnapshots;
   readonly disk: DiskFailure;
@@ -80,16 +84,19 @@ export class LogState {
       openSegments: options.openSegments ?? new OpenSegments(),
       entries: new FolderEntries(options),
       steps,
-      scans: new LongScans(clock, { isUnavailable, truncations, logger }),
+      scans: new LongScans(clock, { isUnavailable, truncations, logger, onFailed }),
       pageCache: options.pageCache ?? new PageCache(),
       indexIntervalBytes: () => this.config.indexIntervalBytes,
     };
     const loaded: LoadedLog = loadLog(options, this.context);
     this.topicId = loaded.topicId;
+    this.segmentList = this.topic === CLUSTER_METADATA_TOPIC ? undefined : new SegmentList(this, loaded.listed);
+    const updateList = (): void => this.segmentList?.update();
     this.segments = new LogSegments(loaded.segments, {
       context: this.context,
       random,
       config: () => this.config,
+      unlisting: (segments) => this.segmentList?.updating(segments) ?? [],
       onFailed,
     });
     this.epochs = loaded.epochs;
@@ -128,6 +135,7 @@ export class LogState {
       syncInBackground: (sync) => this.context.pageCache.syncInBackground(sync),
       steps,
       epochs: this.epochCheckpoint,
+      onSegmentSynced: updateList,
     });
     this.reader = new LogReader({ isUnavailable, onFailed, view: () => this.view(), truncations, logger });
     this.cleanClose = new CleanClose({
@@ -151,7 +159,9 @@ export class LogState {
       aborted: (from, to) => this.aborted(from, to),
       indexPreparation: (segment) => this.indexPreparation(segment),
       discard: (segments) => this.deleteSegments(segments),
+      onReplaced: updateList,
     });
+    updateList();
   }
 
   /** Syncs the folder when the first segment is half full. The roll would wait for that, perhaps behind the sync of a large file. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { silentLogger } from '../base/index.ts';
+import { FileError, silentLogger } from '../base/index.ts';
 import { append, LogFixture, read } from './log-fixture.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { WatchedFileSystem } from './segments/watched-file-system.ts';
@@ -150,4 +150,14 @@ describe('a damaged index is rebuilt in short turns', () => {
     await slow.kit.settled(Promise.resolve(preparation));
     expect(slow.fs.opened).toEqual([]);
   });
+});
+
+test('a log goes offline if its rebuilt index cannot be written', async () => {
+  const slow = new SlowLog();
+  slow.damage('.index', 0);
+  slow.fs.fault = (operation, path) => {
+    if (operation === 'write') throw new FileError('EIO', operation, path);
+  };
+  await slow.inShortTurns(async (log) => log.planPreparation(102, 1));
+  expect(slow.log.isOffline).toBe(true);
 });

@@ -87,7 +87,9 @@ export class PartitionLog {
     const { localStartOffset } = state;
     if (state.config.cleanupPolicy.compact && !config.cleanupPolicy.compact)
       state.gaplessOffset = state.segments.active.baseOffset;
+    const becomesCompacted = config.cleanupPolicy.compact && !state.config.cleanupPolicy.compact;
     state.config = config;
+    if (becomesCompacted) state.segmentList?.update();
     if (config.tiering !== undefined) return;
     state.copiedEndOffset = 0;
     // Tiered storage was disabled, which deletes the remote records.
@@ -489,6 +491,7 @@ export class PartitionLog {
   close(): void {
     if (this.#state.isClosed) return;
     this.#state.cleanClose.finish();
+    this.#state.segmentList?.update();
     this.#state.writer.close();
     this.#state.closeFiles();
   }

@@ -8,6 +8,7 @@ import { expect, test } from '@jest/globals';
 import { MemoryFileSystem, SeededRandom, type FileOperation } from '../base/index.ts';
 import { recordsOf } from '../wire/records/index.ts';
 import { CleanerFixture } from './compaction/cleaner-fixture.ts';
+import { lostSegments } from './directories/segment-inventory.ts';
 import type { AbortedTransaction } from './segments/log-types.ts';
 import type { PartitionLog } from './partition-log.ts';
 
@@ -214,6 +215,7 @@ function checkAfterCrash(
   seed: number,
   isCut: (step: number) => boolean,
 ): CrashedDisk[] {
+  assert.deepEqual(lostSegments(fs, '/data', undefined), [], 'no listed segment is missing');
   const crashedDisks = recordCrashes(fs, seed, isCut, () => known);
   const fixture = new CleanerFixture(fs);
   const log = openLog(fixture, shape);

@@ -18,3 +18,12 @@ test.each(['flush', 'flushLater'] as const)(
     }
   },
 );
+
+test('a log stays online if its topic id is deleted before its first sync', () => {
+  const kit = new LogFixture();
+  const log = kit.open({}, { topicId: 'B'.repeat(22), makeFolder: true });
+  append(log, kit.batch(['kept']));
+  kit.fs.remove(`${kit.directory}/partition.metadata`);
+  log.flush();
+  expect([log.isOffline, log.recoveryPoint]).toEqual([false, 1]);
+});

@@ -1,6 +1,7 @@
 /** Operators of Apache Kafka delete index files to have them rebuilt. */
-import { expect, test } from '@jest/globals';
-import { MemoryFileSystem, RecordingLogger, systemClock } from '../../src/base/index.ts';
+import { describe, expect, test } from '@jest/globals';
+import { MemoryFileSystem, RecordingLogger, systemClock, systemRandom } from '../../src/base/index.ts';
+import { repair, verifyDirectory, type Finding } from '../../src/storage/inspection/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { Fetch } from '../../src/wire/messages/index.ts';
 import { FIELD } from '../../src/wire/records/index.ts';
@@ -13,7 +14,7 @@ import { until } from '../kit/until.ts';
 const FOLDER = '/a/orders-0';
 const ABORTED = { errorCode: ErrorCode.NONE, firstOffsets: [0, 4, 8] };
 const start = (fs: MemoryFileSystem, logger = new RecordingLogger()) =>
-  startBrokerIn({ fs, clock: systemClock, logger }, { 'log.dirs': '/a' });
+  startBrokerIn({ fs, clock: systemClock, logger }, { 'log.dirs': '/a', 'log.cleaner.enable': 'false' });
 
 const pathOf = (baseOffset: number, suffix: string): string =>
   `${FOLDER}/${String(baseOffset).padStart(20, '0')}${suffix}`;
@@ -31,14 +32,14 @@ async function fetchCommitted(port: number, partitionMaxBytes = 1e6) {
 }
 
 /** Five transactions in segments of three batches. */
-async function folderWithout(deleted: RegExp, aborted = [0, 2, 4]): Promise<MemoryFileSystem> {
+async function folderWithout(deleted: RegExp, aborted = [0, 2, 4], policy = 'delete'): Promise<MemoryFileSystem> {
   const fs = new MemoryFileSystem();
   const { broker, port } = await start(fs);
-  await createTopic(await client({ port }), 'orders', 1, { 'internal.segment.bytes': '240' });
+  await createTopic(await client({ port }), 'orders', 1, { 'internal.segment.bytes': '240', 'cleanup.policy': policy });
   const producer = await new Clients({ addresses: [`127.0.0.1:${port}`] }).producer({ transactionalId: 'orders' });
   for (let index = 0; index < 5; index++) {
     const transaction = await producer.transaction();
-    await transaction.send({ topic: 'orders', messages: [{ value: 'x' }] });
+    await transaction.send({ topic: 'orders', messages: [{ key: '', value: 'x' }] });
     await (aborted.includes(index) ? transaction.abort() : transaction.commit());
     await until(async () => (await fetchCommitted(port)).lastStableOffset === 2 * index + 2);
   }
@@ -57,6 +58,7 @@ async function abortedAfterStart(fs: MemoryFileSystem, maxBytes?: number): Promi
 
 test.each([
   ['*.txnindex', /\.txnindex$/],
+  ['*.txnindex*', /txnindex/],
   ['*index', /index$/],
   ['*index*', /index/],
   ['*index* and *.snapshot', /index|snapshot/],
@@ -110,4 +112,25 @@ test('a damaged index is rebuilt also if it is newer than its checksum, as in a 
   await broker.close();
   expect(logger.lines.map(({ message }) => message).join()).toContain('an index of aborted transactions is damaged');
   expect(await abortedAfterStart(fs)).toEqual(ABORTED);
+});
+
+describe.each(['a clean stop', 'a crash'])('a segment with an abort marker that is deleted after %s', (end) => {
+  function findingsIn(fs: MemoryFileSystem): Finding[] {
+    const findings: Finding[] = [];
+    for (const _ of verifyDirectory(fs, '/a', (finding) => void findings.push(finding)));
+    return findings;
+  }
+
+  test.each([
+    ['delete', ErrorCode.CORRUPT_MESSAGE],
+    ['compact', ErrorCode.KAFKA_STORAGE_ERROR],
+  ])('exposes no aborted record with cleanup.policy=%s, before and after a repair', async (policy, errorCode) => {
+    const fs = await folderWithout(/^0+3\./, [1], policy);
+    if (end === 'a crash') fs.remove('/a/.kafka_cleanshutdown');
+    for (let starts = 0; starts < 2; starts++) expect(await abortedAfterStart(fs)).toMatchObject({ errorCode });
+    const services = { fs, clock: systemClock, random: systemRandom, logger: new RecordingLogger() };
+    repair(findingsIn(fs), { ...services, directory: '/a', damagedDirectory: '/damaged' });
+    expect(findingsIn(fs)).toEqual([]);
+    expect(await abortedAfterStart(fs)).toEqual({ errorCode: ErrorCode.NONE, firstOffsets: [2] });
+  });
 });

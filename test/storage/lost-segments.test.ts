@@ -359,3 +359,26 @@ test('`log verify` accepts a cleanly stopped log directory without partitions', 
   rmSync(join(dataDir(), 'metadata'), { recursive: true });
   expect(ottlaLog('verify')).toMatchObject({ status: 0, stderr: '' });
 });
+
+describe.each([
+  ['the first segment', {}, '00000000000000000000'],
+  ['a segment of a compacted topic', COMPACTED, SECOND],
+])('%s, deleted with all its files after a crash', (_, config, stem) => {
+  beforeEach(async () => {
+    await produceNine(config);
+    rmSync(join(dataDir(), '.kafka_cleanshutdown'));
+    for (const name of readdirSync(pathOf('.'))) if (name.startsWith(stem)) rmSync(pathOf(name));
+  });
+
+  test('is reported by verify and by the start', async () => {
+    expect(ottlaLog('verify')).toMatchObject({ status: 3, stdout: expect.stringContaining(`${stem}.log`) });
+    expect((await readFrom(6)).offsets).toEqual([6, 7, 8]);
+    expect(messages()).toContain('a log has lost records');
+  });
+
+  test('counts as retention or compaction if Apache Kafka ran last', async () => {
+    writeFileSync(join(dataDir(), 'recovery-point-offset-checkpoint'), '0\n1\norders 0 9\n');
+    expect((await readFrom(6)).offsets).toEqual([6, 7, 8]);
+    expect(messages()).not.toContain('a log has lost records');
+  });
+});

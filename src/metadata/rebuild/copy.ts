@@ -41,6 +41,10 @@ export function readCopy(folder: DataFolder, nodeId: number, clusterId: string):
   return copies.sort((one, other) => other.endOffset - one.endOffset)[0];
 }
 
+/** Like `readCopy`, for the copy of the node's broker. It has all metadata that the broker has applied. */
+export const readBrokerCopy = (folder: DataFolder, nodeId: number, clusterId: string): MetadataCopy | undefined =>
+  readLog(folder, METADATA_FOLDER, nodeId, clusterId);
+
 function readLog({ fs, path }: DataFolder, name: string, nodeId: number, clusterId: string): MetadataCopy | undefined {
   const directory = join(path, name);
   if (fs.info(directory) === undefined) return undefined;

@@ -106,7 +106,9 @@ describe('a log is compacted', () => {
         const { compactions, bytesRead } = fixture.cleaner.figures;
         expect(compactions).toBe(1);
         expect(bytesRead).toBeLessThan(3 * sizeInBytes);
-        expect(fixture.files(log).filter((name) => !/^(\d{20}\.|leader-epoch|partition\.)/.test(name))).toEqual([]);
+        expect(
+          fixture.files(log).filter((name) => !/^(\d{20}\.|leader-epoch|ottla-segments|partition\.)/.test(name)),
+        ).toEqual([]);
       }
     });
 

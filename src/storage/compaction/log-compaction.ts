@@ -29,6 +29,7 @@ export interface LogInternals {
   readonly isUnavailable: () => boolean;
   /** Returns the steps that delete the files of segments that were removed from the log. */
   readonly discard: (segments: readonly Segment[]) => DiskSteps;
+  readonly onReplaced: () => void;
 }
 
 /** The interface of a log for the cleaner: gives access to its segments, and replaces them by compacted ones. */
@@ -172,6 +173,7 @@ export class LogCompaction implements CleanableLog {
       yield context.entries;
     }
     await context.steps.add(swapping(discard(replaced)));
+    this.#interior.onReplaced();
   }
 
   /** Deletes a cleaned segment that has not replaced others. */

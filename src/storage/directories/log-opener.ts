@@ -1,6 +1,8 @@
 import { join, sep } from 'node:path';
 import { PartitionLog } from '../partition-log.ts';
-import { partitionDirectoryName } from '../segments/file-names.ts';
+import { segmentWithLostAborts } from '../segment-list.ts';
+import { CorruptSegmentError } from '../segments/corrupt-segment-error.ts';
+import { fileName, partitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
 import type { LogConfig } from '../segments/log-config.ts';
 import type { PartitionLogOptions } from '../segments/log-types.ts';
 import { OpenSegments } from '../segments/open-segments.ts';
@@ -60,19 +62,18 @@ export class LogOpener {
     const { checkpoints, incomplete } = this.#options;
     const { topic, partition, config } = options;
     const name = partitionDirectoryName(topic, partition);
-    const { recoveryPoint = 0, highWatermark = 0, gaplessOffset } = checkpoints.offsetsOf(name);
+    const { recoveryPoint = 0, highWatermark = 0, ...offsets } = checkpoints.offsetsOf(name);
+    const hasLoss = incomplete.offsetOf(topic, partition) !== undefined;
+    // Recovery from the first segment may keep gaps.
+    const gaplessOffset = cleanShutdown || !checkpoints.areRecoveryPointsLost ? offsets.gaplessOffset : undefined;
+    if (hasLoss && options.onlyCopy === 'certain' && config.tiering === undefined)
+      this.#refuseLostAborts(name, config.cleanupPolicy.compact ? undefined : gaplessOffset);
     // A gap may come from `ottla log repair` instead of a power loss, so a truncation could delete synced segments.
-    const keepsGaps = checkpoints.areRecoveryPointsLost || incomplete.offsetOf(topic, partition) !== undefined;
+    const keepsGaps = checkpoints.areRecoveryPointsLost || hasLoss;
     const gaps: number[] = [];
     // Compaction by Apache Kafka or release 0.1.0 may leave gaps beyond the recovery point.
     const onGap = keepsGaps || config.cleanupPolicy.compact ? (offset: number) => void gaps.push(offset) : undefined;
-    const log = this.open(name, options, {
-      cleanShutdown,
-      found,
-      onGap,
-      // Recovery may keep gaps.
-      gaplessOffset: cleanShutdown || onGap === undefined ? gaplessOffset : undefined,
-    });
+    const log = this.open(name, options, { cleanShutdown, found, onGap, gaplessOffset });
     if (gaps[0] !== undefined) {
       incomplete.add(name, gaps[0], 'offsets are missing between two segments');
       // Moves the recovery point past the gaps, for the next crash.
@@ -83,6 +84,18 @@ export class LogOpener {
     if (config.tiering !== undefined && log.tiers.lacksProducerState)
       incomplete.add(name, log.logStartOffset, 'the producer snapshot at its first local offset is missing');
     return log;
+  }
+
+  /** From `gaplessOffset` on, the log can stay online, because reads stop at a gap. */
+  #refuseLostAborts(name: string, gaplessOffset = Infinity): void {
+    const folder = `${this.#prefix}${name}`;
+    const offset = segmentWithLostAborts(this.#options.fs, folder);
+    if (offset !== undefined && offset < gaplessOffset)
+      throw new CorruptSegmentError(
+        join(folder, fileName(offset, SUFFIX.log)),
+        0,
+        'the segment is missing, and had abort markers',
+      );
   }
 
   /** @param folder a name in the log directory */

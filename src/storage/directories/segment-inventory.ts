@@ -1,8 +1,11 @@
 import { join } from 'node:path';
-import type { FileSystem } from '../../base/index.ts';
+import { silentLogger, type FileSystem } from '../../base/index.ts';
+import { isCheckpointOfKafka } from '../checkpoint-file.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { fileName, SUFFIX } from '../segments/file-names.ts';
+import { readSegmentList, SEGMENT_LIST } from '../segment-list.ts';
+import { fileIn, fileName, parsePartitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
 import type { Inventory, SegmentSizes } from './clean-shutdown.ts';
+import { CHECKPOINT } from './directory-checkpoints.ts';
 import { METADATA_PARTITION } from './unopened-partitions.ts';
 
 export interface LostSegment {
@@ -12,13 +15,39 @@ export interface LostSegment {
   readonly path: string;
 }
 
-/** For each partition, the first segment that is missing or has become shorter since a clean shutdown. @throws FileError */
-export function lostSegments(fs: FileSystem, directory: string, { segments = {} }: Inventory = {}): LostSegment[] {
-  return Object.entries(segments).flatMap(([partition, sizes]) => {
-    const pathOf = (offset: number): string => join(directory, partition, fileName(offset, SUFFIX.log));
-    const offset = sizes.find(([base, bytes]) => (fs.info(pathOf(base))?.size ?? 0) < bytes)?.[0];
-    return offset === undefined ? [] : [{ partition, offset, path: pathOf(offset) }];
-  });
+/**
+ * For each partition, the first segment that is missing or has become shorter since a clean shutdown. Without one, the lists in
+ * the logs' folders show missing segments.
+ * @throws FileError
+ */
+export function lostSegments(fs: FileSystem, directory: string, shutdown: Inventory | undefined): LostSegment[] {
+  const pathOf = (partition: string, offset: number): string =>
+    join(directory, partition, fileName(offset, SUFFIX.log));
+  const lostAt = (partition: string, offset: number | undefined): LostSegment[] =>
+    offset === undefined ? [] : [{ partition, offset, path: pathOf(partition, offset) }];
+  if (shutdown === undefined)
+    return [...listedInFolders(fs, directory)].flatMap(([partition, offsets]) =>
+      lostAt(
+        partition,
+        offsets.find((base) => fs.info(pathOf(partition, base)) === undefined),
+      ),
+    );
+  return Object.entries(shutdown.segments ?? {}).flatMap(([partition, sizes]) =>
+    lostAt(partition, sizes.find(([base, bytes]) => (fs.info(pathOf(partition, base))?.size ?? 0) < bytes)?.[0]),
+  );
+}
+
+/** The base offsets in each `SegmentList`, by partition. None if Apache Kafka, which does not update the lists, ran last. */
+export function listedInFolders(fs: FileSystem, directory: string): Map<string, number[]> {
+  const listed = new Map<string, number[]>();
+  for (const name of fs.list(directory)) {
+    const folder = fileIn(directory, name);
+    const isPartition = parsePartitionDirectoryName(name) !== undefined && fs.info(folder)?.isDirectory === true;
+    if (isPartition && fs.info(fileIn(folder, SEGMENT_LIST)) !== undefined)
+      listed.set(name, [...(readSegmentList(fs, folder, silentLogger)?.keys() ?? [])]);
+  }
+  if (listed.size > 0 && isCheckpointOfKafka(fs, fileIn(directory, CHECKPOINT.recoveryPoint))) listed.clear();
+  return listed;
 }
 
 /** Whether the directory has a segment of the metadata log. @throws FileError */

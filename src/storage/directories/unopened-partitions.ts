@@ -1,17 +1,16 @@
 import { join } from 'node:path';
 import { extended, type FileSystem } from '../../base/index.ts';
 import {
+  CLUSTER_METADATA_TOPIC,
   fileIn,
   parseFutureDirectoryName,
   parsePartitionDirectoryName,
   partitionDirectoryName,
 } from '../segments/file-names.ts';
-import { readTopicId } from '../segments/partition-metadata.ts';
+import { readTopicId, topicIdPath, topicIdText } from '../segments/partition-metadata.ts';
 import type { DeletedFolders } from './deleted-folders.ts';
 import { OpeningProgress, type OpeningProgressOptions } from './opening-progress.ts';
 
-/** The KRaft controllers' metadata log, which is not managed as a topic partition. */
-export const CLUSTER_METADATA_TOPIC = '__cluster_metadata';
 export const METADATA_PARTITION = `${CLUSTER_METADATA_TOPIC}-0`;
 
 /** A partition folder found at startup. */
@@ -92,6 +91,19 @@ export class UnopenedPartitions {
   /** Like `opened`, for the log of a future replica. */
   openedFuture(name: string): void {
     if (this.#futures.delete(name)) this.#progress.advance();
+  }
+
+  /** Writes the topic id into each folder that has lost it, if `idOf` knows the topic. @throws FileError */
+  restoreTopicIds(idOf: (topic: string) => string | undefined): void {
+    const { fs, path, logger } = this.#options;
+    for (const [name, found] of this.#partitions) {
+      const topicId = found.topicId === undefined ? idOf(found.topic) : undefined;
+      if (topicId === undefined) continue;
+      const folder = fileIn(path, name);
+      logger.warn('restoring the topic id in partition.metadata', { path: topicIdPath(folder), position: 0, topicId });
+      fs.replaceFile(topicIdPath(folder), topicIdText(topicId));
+      this.#partitions.set(name, { ...found, topicId });
+    }
   }
 
   /** Deletes the folder of a future replica. */

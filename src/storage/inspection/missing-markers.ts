@@ -39,7 +39,7 @@ export interface LogLosses {
   readonly shortened: ReadonlySet<string>;
   /** Whether a checkpoint lies beyond the end of the log. */
   readonly endsEarly: boolean;
-  /** The base offsets of the segments at the last clean shutdown. */
+  /** The base offsets of the segments that the broker had listed when it stopped. */
   readonly listed: readonly number[];
   /** Up to this offset, compaction has left gaps between segments. */
   readonly compactedOffset: number;

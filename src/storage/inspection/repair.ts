@@ -12,6 +12,7 @@ import { partitionOffsets, writingOffsetCheckpoint } from '../checkpoint-file.ts
 import { readCleanShutdown } from '../directories/clean-shutdown.ts';
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { INCOMPLETE_CHECKPOINT, IncompleteLogs } from '../directories/incomplete-logs.ts';
+import { listedInFolders } from '../directories/segment-inventory.ts';
 import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
 import { parsePartitionDirectoryName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
 import { defaultLogConfig, defaultTiering } from '../segments/log-config.ts';
@@ -107,14 +108,15 @@ function* replaceMarkers(
   // Includes the losses of a repair that was interrupted.
   const losses = offsetsIn(fs, join(directory, INCOMPLETE_CHECKPOINT));
   const compacted = offsetsIn(fs, join(directory, CHECKPOINT.cleaner));
-  const inventory = readCleanShutdown(fs, directory, silentLogger)?.segments;
+  const shutdown = readCleanShutdown(fs, directory, silentLogger);
+  const listedAtCrash = shutdown === undefined ? listedInFolders(fs, directory) : undefined;
   const shortened = new Set(findings.filter(({ isAtEnd }) => isAtEnd).map(({ path }) => path));
   const endingEarly = new Set(findings.map(({ lost }) => lost?.partition));
   for (const folder of partitions) {
     const name = basename(folder);
     const offset = losses.get(name);
     if (offset === undefined || fs.info(folder) === undefined) continue;
-    const listed = inventory?.[name]?.map(([baseOffset]) => baseOffset) ?? [];
+    const listed = shutdown?.segments?.[name]?.map(([baseOffset]) => baseOffset) ?? listedAtCrash?.get(name) ?? [];
     const { markers, uncertain } = missingMarkers(fs, folder, {
       offset,
       shortened,

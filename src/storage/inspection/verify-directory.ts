@@ -11,9 +11,15 @@ import {
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { INCOMPLETE_CHECKPOINT } from '../directories/incomplete-logs.ts';
 import { containsMetadataLog, lostSegments, type LostSegment } from '../directories/segment-inventory.ts';
-import { CLUSTER_METADATA_TOPIC, METADATA_PARTITION } from '../directories/unopened-partitions.ts';
+import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
+import { segmentWithLostAborts } from '../segment-list.ts';
 import { kindOfGap } from '../segments/gaps.ts';
-import { isDeletedDirectoryName, parsePartitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
+import {
+  CLUSTER_METADATA_TOPIC,
+  isDeletedDirectoryName,
+  parsePartitionDirectoryName,
+  SUFFIX,
+} from '../segments/file-names.ts';
 import { missingOffsets } from '../segments/lost-end.ts';
 import { lossOf, type Gap, type Loss, type Report } from './finding.ts';
 import { verifyPartition, type PartitionExtent } from './verify-partition.ts';
@@ -50,6 +56,9 @@ export function* verifyDirectory(
   // The first known loss of each log. A repair lists its losses, and leaves the clean shutdown marker as it is.
   const losses = offsetsIn(fs, join(directory, INCOMPLETE_CHECKPOINT));
   const isNew = ({ partition, offset }: Loss): boolean => offset < (losses.get(partition) ?? Infinity);
+  const recorded = new Set(losses.keys());
+  const awaitsRepair = ({ partition }: Loss): boolean =>
+    recorded.has(partition) && segmentWithLostAborts(fs, join(directory, partition)) !== undefined;
   const report: Report = (finding) => {
     const lost = lossOf(finding);
     if (lost !== undefined && isNew(lost)) losses.set(lost.partition, lost.offset);
@@ -73,7 +82,7 @@ export function* verifyDirectory(
   const unexplained = verifyGaps(fs, directory, extents, recoveryPoints, report);
   const shutdown = readCleanShutdown(fs, directory, silentLogger);
   for (const { path, ...lost } of lostSinceShutdown(fs, directory, shutdown))
-    if (isNew(lost))
+    if (isNew(lost) || awaitsRepair(lost))
       report({ path, problem: 'is missing, or shorter than at the shutdown', remedy: 'cut out', isAtEnd: true });
   if (shutdown?.hasMetadataLog === true && !containsMetadataLog(fs, directory))
     report({ path: join(directory, METADATA_PARTITION), problem: 'the metadata log is missing', remedy: 'none' });
@@ -86,9 +95,9 @@ export const lacksInventory = (fs: FileSystem, directory: string): boolean =>
   (fs.info(join(directory, CHECKPOINT.recoveryPoint)) !== undefined ||
     partitionsOf(fs, directory).some((name) => !name.startsWith(`${CLUSTER_METADATA_TOPIC}-`)));
 
-/** After a crash, a missing segment or folder may have been deleted on purpose. */
+/** After a crash, a missing folder may have been deleted on purpose. */
 function lostSinceShutdown(fs: FileSystem, directory: string, shutdown: CleanShutdown | undefined): LostSegment[] {
-  if (shutdown === undefined) return [];
+  if (shutdown === undefined) return lostSegments(fs, directory, shutdown);
   const folders = new Set(fs.list(directory).map((name) => name.replace(/\.\w+-future$/, '')));
   const withoutFolder = [...offsetsIn(fs, join(directory, CHECKPOINT.recoveryPoint))]
     .filter(([partition, endOffset]) => endOffset > 0 && !folders.has(partition))

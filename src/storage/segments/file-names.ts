@@ -87,3 +87,6 @@ export function canMove(topic: string, partition: number): boolean {
 export function isDeletedDirectoryName(name: string): boolean {
   return /^.+-\d+\.[0-9a-f]{32}-delete$/.test(name);
 }
+
+/** The KRaft controllers' metadata log, which is not managed as a topic partition. */
+export const CLUSTER_METADATA_TOPIC = '__cluster_metadata';

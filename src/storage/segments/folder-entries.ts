@@ -72,7 +72,10 @@ export class FolderEntries {
 
   /** Without its id, a folder with synced records would count as that of a later topic of the same name. */
   *#syncingTopicId(): DiskSteps {
-    if (this.#topicId !== undefined) yield* syncingFile(this.#fs, topicIdPath(this.#directory));
+    if (this.#topicId === undefined) return;
+    const path = topicIdPath(this.#directory);
+    // The next start writes a deleted file again.
+    if (this.#fs.info(path) !== undefined) yield* syncingFile(this.#fs, path);
   }
 
   /** @throws FileError */

@@ -1,4 +1,4 @@
-import { atOnce, inSlices, isError, type Clock, type Logger, type Work } from '../../base/index.ts';
+import { atOnce, inSlices, isError, isFileError, type Clock, type Logger, type Work } from '../../base/index.ts';
 
 /** Ends the trial of a `preparation` at a scan that continues in later turns. */
 class ScanInProgressError extends Error {
@@ -11,6 +11,7 @@ interface ScannedLog {
   readonly isUnavailable: () => boolean;
   readonly truncations: () => number;
   readonly logger: Logger;
+  readonly onFailed: (error: unknown) => void;
 }
 
 interface ScannedSegment {
@@ -80,6 +81,7 @@ export class LongScans {
     } catch (error) {
       // The call that follows may succeed with a partial index.
       this.#log.logger.error('cannot scan a segment', { error });
+      if (isFileError(error) && !segment.isMarkedDeleted) this.#log.onFailed(error);
       throw error;
     }
   }

@@ -24,12 +24,14 @@ export function isSameTopicId(found: string, expected: string): boolean {
   return different < 2;
 }
 
+export const topicIdText = (topicId: string): string => `version: 0\ntopic_id: ${topicId}`;
+
 /** The first sync of the folder includes this file. If a power failure damages it before that, it is written again. */
 export function writeTopicId(fs: FileSystem, directory: string, topicId: string): void {
   const file = fs.open(fileIn(directory, FILE), { create: true });
   try {
     file.truncate(0);
-    file.write([Buffer.from(`version: 0\ntopic_id: ${topicId}`)], 0);
+    file.write([Buffer.from(topicIdText(topicId))], 0);
   } finally {
     file.close();
   }

@@ -23,6 +23,7 @@ interface IndexedSegment {
   readonly baseOffset: number;
   /** Size of all batches in bytes. */
   readonly size: number;
+  hasTransactionFile: boolean;
   /** The current path of the file with this suffix. */
   path(suffix: string): string;
   /** The header of the first written batch whose last offset is at least `offset`. */
@@ -267,7 +268,7 @@ export class SegmentIndexes {
     // indexes are rebuilt.
     if (!this.#exists(SUFFIX.transactionIndex)) this.#context.entries.changed();
     this.#write(SUFFIX.transactionIndex, transactions);
-    this.#hasTransactionFile = this.#isChecksumDue = true;
+    this.#segment.hasTransactionFile = this.#hasTransactionFile = this.#isChecksumDue = true;
   }
 
   sync(): void {

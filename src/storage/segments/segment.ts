@@ -52,6 +52,8 @@ export class Segment implements Releasable {
   readonly batches: BatchPositions;
   /** Byte ranges whose CRCs were verified, so that they can be served to consumers. */
   readonly verified: VerifiedRanges;
+  /** Set when its `.txnindex` is written, or found while the log is opened. */
+  hasTransactionFile = false;
 
   /** @param ending is appended to the names of its files, see `rename` */
   constructor(context: SegmentContext, baseOffset: number, rollJitterMs = 0, ending = '') {

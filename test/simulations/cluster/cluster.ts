@@ -9,6 +9,7 @@ import {
 } from '../../../src/broker/index.ts';
 import { directoryOf, isOnline, type MetadataImage, type Partition } from '../../../src/metadata/index.ts';
 import { MemoryStore } from '../../../src/object-store/index.ts';
+import { lostSegments } from '../../../src/storage/directories/segment-inventory.ts';
 import { Disks } from './disks.ts';
 import { SimulatedNetwork } from './network.ts';
 import { Process } from './process.ts';
@@ -77,6 +78,9 @@ export async function simulateOn<C extends SimulatedCluster>(
     await cluster.time.drive(cluster.end());
   }
 }
+
+const missingSegments = (fs: MemoryFileSystem): unknown[] =>
+  DISKS.flatMap((disk) => (fs.info(disk) === undefined ? [] : lostSegments(fs, disk, undefined)));
 
 function withFilesId(fs: MemoryFileSystem, identity: string | undefined): MemoryFileSystem {
   if (identity === undefined) return fs;
@@ -215,6 +219,12 @@ export class SimulatedCluster {
     this.note(`${machine.host} is killed`);
     machine.running = undefined;
     machine.fs = powerLoss ? fs.afterPowerLoss(this.random) : fs.copy();
+    if (powerLoss)
+      assert.deepEqual(
+        missingSegments(machine.fs),
+        missingSegments(fs.copy()),
+        'a power loss removes no listed segment',
+      );
     this.network.disconnect(running.process);
     running.process.clock.resume();
     // Closes the sockets of the process. Later writes go to its old copy of the disks.

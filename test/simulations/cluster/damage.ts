@@ -30,7 +30,7 @@ const DAMAGE = {
 export type Damage = keyof typeof DAMAGE;
 export const DAMAGES = Object.keys(DAMAGE) as Damage[];
 export const needsBackup = (damage: Damage): boolean => damage.includes('backup');
-/** Only a clean shutdown lists the segments. */
+/** Only a clean shutdown lists all segments. */
 export const isFoundAfterCrash = (damage: Damage): boolean => !damage.endsWith('segment');
 
 /** Damages the first partition of the topic, and others with it. */

@@ -12,6 +12,7 @@ import { buildBatch, FIELD } from '../../../src/wire/records/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
 import { DISKS, simulate, type Machine, type SimulatedCluster } from './cluster.ts';
 import { DAMAGES, inflict, isFoundAfterCrash, needsBackup, repairDisk } from './damage.ts';
+import { deleteTopic } from './tiered-load.ts';
 
 const CONFIG_OF = { topic: 2, broker: 4 } as const;
 const TIMEOUT = { timeoutMs: 1_000 };
@@ -106,6 +107,46 @@ test('a replica with a gap serves no consumer before it has copied the lost reco
     await stage.start(...others);
     await stage.expectAllRecords();
   }));
+
+test('a first segment that is deleted after a crash is copied again, and the other replicas keep it', () =>
+  staged(async (stage, first, ...others) => {
+    await stage.create();
+    for (const broker of others) await stage.cluster.down(broker);
+    stage.cluster.kill(first);
+    first.fs.remove('/a/orders-0/00000000000000000000.log');
+    await stage.start(first);
+    await stage.start(...others);
+    await stage.expectAllRecords();
+  }));
+
+describe('a folder whose topic id was torn', () => {
+  async function tear(stage: Stage, broker: Machine, replicas: number[]): Promise<void> {
+    await stage.create(replicas);
+    stage.cluster.kill(broker);
+    broker.fs.replaceFile('/a/orders-0/partition.metadata', '');
+    await stage.cluster.time.sleep(5_000);
+  }
+
+  test('keeps its records', () =>
+    staged(async (stage, first) => {
+      await tear(stage, first, [1]);
+      await stage.start(first);
+      await stage.expectAllRecords();
+    }));
+
+  test('does not become that of a later topic of the same name', () =>
+    staged(async (stage, _first, _second, third) => {
+      await tear(stage, third, [1, 2, 3]);
+      await deleteTopic(stage.cluster);
+      const client = new SimulatedClient(stage.cluster);
+      await client.createTopic([[1, 2, 3]]);
+      const later = ['a', 'b', 'c', 'd'];
+      for (const value of later) await client.produce(0, value);
+      await stage.start(third);
+      await stage.cluster.untilInSync();
+      expect(await stage.valuesOn(third.nodeId)).toEqual(later);
+    }));
+});
 
 test.each(['a restart', 'a move away and back'])(
   'a follower that cannot truncate its damaged log is offline alone, until %s',

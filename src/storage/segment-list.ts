@@ -1,0 +1,109 @@
+import { isError, silentLogger, syncingFile, type DiskSteps, type FileSystem, type Logger } from '../base/index.ts';
+import { formatSegmentList, readSegmentCheckpoint, type CheckpointError } from './checkpoint-file.ts';
+import { fileIn, offsetOfFileName, SUFFIX } from './segments/file-names.ts';
+import type { SegmentContext } from './segments/segment-context.ts';
+import type { Segment } from './segments/segment.ts';
+
+/** A file in the folder of a log. Apache Kafka ignores it. */
+export const SEGMENT_LIST = 'ottla-segments';
+
+/** By base offset, whether the segment has an index of aborted transactions. */
+export type ListedSegments = ReadonlyMap<number, boolean>;
+
+/** Empty if the file is missing; undefined if it is damaged, which a crash can cause. @throws FileError */
+export function readSegmentList(fs: FileSystem, directory: string, logger: Logger): ListedSegments | undefined {
+  try {
+    return readSegmentCheckpoint(fs, fileIn(directory, SEGMENT_LIST));
+  } catch (error) {
+    if (!isError<CheckpointError>(error, 'CheckpointError')) throw error;
+    logger.warn('a list of segments is damaged and will be replaced', { path: error.path, reason: error.problem });
+    return undefined;
+  }
+}
+
+/** Must be called before segments of a closed log are removed on purpose. @throws FileError */
+export function removeSegmentList(fs: FileSystem, directory: string): void {
+  const path = fileIn(directory, SEGMENT_LIST);
+  if (fs.info(path) === undefined) return;
+  fs.remove(path);
+  fs.syncDirectory(directory);
+}
+
+/**
+ * The base offset of the first missing segment whose abort markers may belong to records of earlier ones. Without a repair, these
+ * would look committed.
+ * @throws FileError
+ */
+export function segmentWithLostAborts(fs: FileSystem, directory: string): number | undefined {
+  const listed = [...(readSegmentList(fs, directory, silentLogger) ?? [])];
+  if (listed.length === 0) return undefined;
+  const existing = new Set(fs.list(directory).flatMap((name) => offsetOfFileName(name, SUFFIX.log) ?? []));
+  const [first = Infinity] = existing;
+  return listed.find(([offset, hasAborts]) => hasAborts && offset > first && !existing.has(offset))?.[0];
+}
+
+interface ListedLog {
+  readonly context: Pick<SegmentContext, 'fs' | 'directory' | 'steps'>;
+  readonly segments: { readonly all: readonly Segment[] };
+  readonly flusher: { readonly recoveryPoint: number };
+  readonly config: { readonly cleanupPolicy: { readonly compact: boolean } };
+  readonly gaplessOffset: number;
+}
+
+/**
+ * Lists the files of a log whose loss nothing else would show: the first segment, segments that may have gaps between them, and
+ * indexes of aborted transactions. A segment enters the list after its sync, and leaves it before its deletion. Only that removal
+ * needs a sync of the list, because a missing entry does no harm.
+ */
+export class SegmentList {
+  readonly #log: ListedLog;
+  #stored: ListedSegments | undefined;
+
+  /** @param stored see `readSegmentList` */
+  constructor(log: ListedLog, stored: ListedSegments | undefined) {
+    this.#log = log;
+    this.#stored = stored;
+  }
+
+  update(): void {
+    const { segments, context } = this.#log;
+    const isPlain = segments.all.length === 1 && segments.all[0]?.hasTransactionFile === false;
+    if (!isPlain || this.#stored?.size !== 0) void context.steps.add(this.updating());
+  }
+
+  /** @param deleted segments whose files are renamed next; the log may already have new ones with the same names */
+  *updating(deleted: readonly Segment[] = []): DiskSteps {
+    const [former, current] = [this.#stored, this.#current()];
+    for (const { baseOffset } of deleted) current.delete(baseOffset);
+    if (former?.size === current.size && [...current].every(([offset, value]) => former.get(offset) === value)) return;
+    const { fs, directory } = this.#log.context;
+    const path = fileIn(directory, SEGMENT_LIST);
+    overwrite(fs, path, Buffer.from(formatSegmentList(current)));
+    this.#stored = current;
+    if (former === undefined || [...former.keys()].some((offset) => !current.has(offset))) yield* syncingFile(fs, path);
+  }
+
+  #current(): Map<number, boolean> {
+    const { segments, flusher, config, gaplessOffset } = this.#log;
+    const current = new Map<number, boolean>();
+    segments.all.forEach(({ baseOffset, hasTransactionFile }, index) => {
+      const isLossHidden = index === 0 || config.cleanupPolicy.compact || baseOffset < gaplessOffset;
+      const isWanted = hasTransactionFile || (isLossHidden && index < segments.all.length - 1);
+      // After a crash, the recovery point is that of the last checkpoint.
+      if (isWanted && (baseOffset < flusher.recoveryPoint || this.#stored?.has(baseOffset) === true))
+        current.set(baseOffset, hasTransactionFile);
+    });
+    return current;
+  }
+}
+
+/** Does not empty the file first, because ext4 would then write it back in `close`. */
+function overwrite(fs: FileSystem, path: string, content: Buffer): void {
+  const file = fs.open(path, { create: true });
+  try {
+    file.write([content], 0);
+    if (file.size() > content.length) file.truncate(content.length);
+  } finally {
+    file.close();
+  }
+}
