@@ -1,10 +1,13 @@
-import { closeSync, fstatSync, openSync, readSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync, renameSync, rmSync, writeFile, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { Script, type Context } from 'node:vm';
 
 /** The file name of V8's code cache for a script. A cache is valid for one version of Node and one kind of processor. */
 export const codeCacheName = (script: string): string => `${script}-${process.version}-${process.arch}.cache`;
+
+/** V8 does not verify the content of a cache, so a crash must not leave a part of it. */
+const SYNCED = { flush: true } as const;
 
 /** Large buffers start 16 bytes into a page, and some AMD processors copy whole pages to such an address five times slower. */
 const SKIPPED_BYTES = 2048;
@@ -81,15 +84,34 @@ export class CachedScript {
 
   /** Writes a cache with the functions that have run so far, unless there is a valid one or the folder is not writable. */
   keepCache(): void {
-    if (this.#isCacheSettled) return;
+    const fresh = this.#beginCache();
+    if (fresh === undefined) return;
+    const isWritten = ignoringFileError(() => {
+      writeFileSync(fresh, this.#script.createCachedData(), SYNCED);
+      return true;
+    });
+    this.#endCache(fresh, isWritten === true);
+  }
+
+  /** Like `keepCache`, with the write and its sync in the thread pool. */
+  keepCacheLater(): void {
+    const fresh = this.#beginCache();
+    if (fresh === undefined) return;
+    ignoringFileError(() =>
+      writeFile(fresh, this.#script.createCachedData(), SYNCED, (error) => this.#endCache(fresh, !error)),
+    );
+  }
+
+  /** Returns a temporary path; undefined if no cache is due. */
+  #beginCache(): string | undefined {
+    if (this.#isCacheSettled) return undefined;
     this.#isCacheSettled = true;
     // Threads and containers that start at the same time can have the same process id.
-    const fresh = `${this.#cachePath}.${Math.random().toString(36).slice(2)}`;
-    ignoringFileError(() => {
-      // V8 does not verify the content, so a crash must not leave a part of it.
-      writeFileSync(fresh, this.#script.createCachedData(), { flush: true });
-      renameSync(fresh, this.#cachePath);
-    });
+    return `${this.#cachePath}.${Math.random().toString(36).slice(2)}`;
+  }
+
+  #endCache(fresh: string, isWritten: boolean): void {
+    if (isWritten) ignoringFileError(() => renameSync(fresh, this.#cachePath));
     ignoringFileError(() => rmSync(fresh, { force: true }));
   }
 }

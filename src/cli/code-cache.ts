@@ -42,7 +42,7 @@ export function runCached(folder: string, options: RunOptions = {}): void {
   // After `onLoaded`, so that flags which it sets for a shorter time are restored when a cache is written.
   else
     systemClock.after(KEEP_AFTER_MS, () => {
-      for (const script of unsettled) script.keepCache();
+      for (const script of unsettled) script.keepCacheLater();
       onSettled?.();
     });
   const program = command.run() as (

@@ -247,8 +247,8 @@ export class ManagedEtcd implements EtcdServices {
   async #run(): Promise<string | undefined> {
     const { clock } = this.#options;
     const folder = this.#folder;
+    await folder.noteData();
     if (this.#isClosed) return undefined;
-    folder.noteData();
     const { dataPath, founding, firstStart } = folder;
     const token = founding?.token ?? '';
     const etcd = new EtcdProcess({ ...this.#options, dataPath, socketFolder: this.#socketFolder, token, firstStart });
@@ -284,7 +284,7 @@ export class ManagedEtcd implements EtcdServices {
   async #observe(): Promise<void> {
     const { clock, logger } = this.#options;
     this.#role = await this.#cluster.role();
-    this.#folder.noteData();
+    await this.#folder.noteData();
     if (this.#hasLeader) {
       if (this.#wait?.logged !== undefined) logger.info(`${NAME} is available`);
       this.#wait = undefined;

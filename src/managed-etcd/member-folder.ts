@@ -1,6 +1,15 @@
 import { join, resolve } from 'node:path';
 import * as v from 'valibot';
-import { makeDurableDirectory, randomUuid, type FileSystem, type Random } from '../base/index.ts';
+import {
+  makeDurableDirectory,
+  randomUuid,
+  replacingFile,
+  runSteps,
+  runStepsLater,
+  type DiskSteps,
+  type FileSystem,
+  type Random,
+} from '../base/index.ts';
 
 /** Stands for the token of a folder whose file is damaged. */
 export const UNKNOWN_TOKEN = 'unknown';
@@ -15,7 +24,7 @@ export type Founding = v.InferOutput<typeof Founding>;
 /** The permission to start etcd once without data. */
 export type FirstStart = v.InferOutput<typeof FirstStart>;
 
-/** A voter's folder for etcd: etcd's own data, and what the voter knows about the cluster. Its methods throw FileError. */
+/** A voter's folder for etcd: etcd's own data, and what the voter knows about the cluster. Its methods fail with FileError. */
 export class MemberFolder {
   readonly path: string;
   readonly dataPath: string;
@@ -36,7 +45,7 @@ export class MemberFolder {
     const founding = wasUsed ? { token: UNKNOWN_TOKEN, founders: [] } : undefined;
     this.#state = stored.success ? stored.output : { folderId, founding };
     makeDurableDirectory(fs, this.path);
-    if (!stored.success) this.#store(this.#state);
+    if (!stored.success) runSteps(this.#storing(this.#state));
   }
 
   get id(): string {
@@ -57,21 +66,22 @@ export class MemberFolder {
   }
 
   /** Without `firstStart`, the member needs an admission. With it, the data of an earlier membership is removed. */
-  join(founding: Founding, firstStart: FirstStart | undefined): void {
+  async join(founding: Founding, firstStart: FirstStart | undefined): Promise<void> {
     if (firstStart !== undefined) {
-      this.#fs.removeTree(this.dataPath);
-      this.#fs.syncDirectory(this.path);
+      await this.#fs.removeLater(this.dataPath);
+      await this.#fs.syncDirectoryLater(this.path);
     }
-    this.#store({ folderId: this.id, founding, firstStart });
+    await runStepsLater(this.#storing({ folderId: this.id, founding, firstStart }));
   }
 
   /** Withdraws the permission once etcd has data: a member that loses its data has forgotten its votes, and needs a new identity. */
-  noteData(): void {
-    if (this.firstStart !== undefined && this.hasData) this.#store({ ...this.#state, firstStart: undefined });
+  async noteData(): Promise<void> {
+    if (this.firstStart !== undefined && this.hasData)
+      await runStepsLater(this.#storing({ ...this.#state, firstStart: undefined }));
   }
 
-  #store(state: v.InferOutput<typeof State>): void {
-    this.#fs.replaceFile(this.#file, `${JSON.stringify(state)}\n`);
+  *#storing(state: v.InferOutput<typeof State>): DiskSteps {
+    yield* replacingFile(this.#fs, this.#file, `${JSON.stringify(state)}\n`);
     this.#state = state;
   }
 }

@@ -42,9 +42,11 @@ function voters() {
   /** Resolves to the way in which etcd starts, or to the obstacle. */
   const step = async (id: number): Promise<string> => {
     const { fs, folder, membership } = node(id);
+    fs.slowSync = (_, isBlocking) => void expect(isBlocking).toBe(false);
     const outcome = (await membership.prepare()) ?? folder.firstStart?.state ?? 'with its data';
     if (folder.firstStart !== undefined) fs.makeDirectory('/etcd/data/member/wal');
-    folder.noteData();
+    await folder.noteData();
+    fs.slowSync = undefined;
     return outcome;
   };
   for (const id of IDS) start(id);

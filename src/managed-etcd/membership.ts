@@ -86,7 +86,7 @@ export class Membership {
     const { description, obstacle } = await sponsor.ask('admit');
     this.#needsAdmission = false;
     if (description === undefined) return obstacle;
-    folder.join(foundingIn(description), {
+    await folder.join(foundingIn(description), {
       state: 'existing',
       members: description.members.map((each) => each.voterId),
     });
@@ -132,7 +132,7 @@ export class Membership {
     const firstStart = { state: 'new' as const, members: this.#voterIds };
     if (known !== undefined) {
       const founding = foundingIn(known);
-      folder.join(founding, founding.founders.includes(folder.id) ? firstStart : undefined);
+      await folder.join(founding, founding.founders.includes(folder.id) ? firstStart : undefined);
       return undefined;
     }
     const obstacles = findings.flatMap(({ description, obstacle }, at) =>
@@ -141,7 +141,7 @@ export class Membership {
     if (obstacles.length > 0) return `a new etcd needs all voters. ${obstacles.join('; ')}`;
     if (nodeId !== this.#voterIds[0]) return `voter ${this.#voterIds[0]} has not founded etcd yet; see its log`;
     const founders = [folder.id, ...descriptions.map(({ folderId }) => folderId)];
-    folder.join({ token: randomUuid(random), founders }, firstStart);
+    await folder.join({ token: randomUuid(random), founders }, firstStart);
     logger.info(`the voters ${this.#voterIds.join(', ')} found their etcd`);
     return undefined;
   }

@@ -1,6 +1,6 @@
 /** What a data folder says about the controller of its cluster. These checks keep a folder from making a second controller. */
 import { dirname, join } from 'node:path';
-import { makeDurableDirectory, type FileSystem } from '../base/index.ts';
+import { makeDurableDirectory, syncableDirectory, type DiskSteps, type FileSystem } from '../base/index.ts';
 import { withoutChecksum } from '../storage/index.ts';
 import { refuseCandidateFolder } from './candidate-folder.ts';
 import { METADATA_FOLDER, metadataEndOffset } from './log-files.ts';
@@ -73,11 +73,11 @@ export function wasOnlyController(fs: FileSystem, folder: string, nodeId: number
 }
 
 /** A store has the metadata now, so the log in this folder is only a broker's copy. */
-export function forgetOnlyController(fs: FileSystem, folder: string): void {
+export function* forgettingOnlyController(fs: FileSystem, folder: string): DiskSteps {
   for (const path of [quorumStatePath(folder), join(folder, FILE)]) {
     if (fs.info(path) === undefined) continue;
     fs.remove(path);
-    fs.syncDirectory(dirname(path));
+    yield syncableDirectory(fs, dirname(path));
   }
 }
 

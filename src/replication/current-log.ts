@@ -1,4 +1,4 @@
-import type { PartitionLog } from '../storage/index.ts';
+import type { EpochEnd, PartitionLog } from '../storage/index.ts';
 
 /** Runs a read that takes several turns. Repeats it if a move to another log directory has replaced the log meanwhile. */
 export async function readCurrentLog<T>(
@@ -12,5 +12,19 @@ export async function readCurrentLog<T>(
     const result = read(log);
     await Promise.allSettled([result]);
     if (log === replica.log) return result;
+  }
+}
+
+/** Yields what must be awaited right before a truncation. Starts again if a move replaces or pauses the log meanwhile. */
+export function* preparingTruncation(
+  currentLog: () => PartitionLog | undefined,
+  at: number | EpochEnd,
+): Generator<Promise<void>, void, undefined> {
+  for (;;) {
+    const log = currentLog();
+    const preparation = log?.truncationPreparation(at);
+    if (preparation === undefined) return;
+    yield preparation;
+    if (log === currentLog() && log?.settled === undefined) return;
   }
 }

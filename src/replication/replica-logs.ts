@@ -17,6 +17,7 @@ import {
   type PartitionLog,
 } from '../storage/index.ts';
 import { ErrorCode } from '../wire/index.ts';
+import { preparingTruncation } from './current-log.ts';
 import type { PartitionFollower } from './following/follower.ts';
 import type { Assignment } from './replica-moves.ts';
 import {
@@ -192,12 +193,21 @@ export class ReplicaLogs {
       this.#misplaced.push({ topicId: log.topicId, partition: partition.index, directoryId });
   }
 
+  #lostFrom(log: PartitionLog): number | undefined {
+    return this.#options.directories.directoryOf(log)?.incomplete.offsetOf(log.topic, log.partition);
+  }
+
+  /** Must precede `truncateAtLoss` while clients are served. */
+  *preparingTruncationAtLoss({ log }: Pick<PartitionFollower, 'log'>): Generator<Promise<void>, void, undefined> {
+    yield* preparingTruncation(() => log, this.#lostFrom(log) ?? Infinity);
+  }
+
   /** Truncates a follower at its first lost record, if there is a leader to copy from: fetches do not fill a gap. */
   truncateAtLoss(
     follower: Pick<PartitionFollower, 'log' | 'leader' | 'hasLostRecords' | 'truncateTo' | 'restartAt'>,
   ): void {
     const { log, leader } = follower;
-    const offset = this.#options.directories.directoryOf(log)?.incomplete.offsetOf(log.topic, log.partition);
+    const offset = this.#lostFrom(log);
     follower.hasLostRecords = offset !== undefined && leader === NO_LEADER;
     if (offset === undefined || leader === NO_LEADER) return;
     follower.truncateTo(offset, ({ topic, partition, logStartOffset }, error) => {

@@ -1,5 +1,5 @@
 import { nextTurn, type Clock, type Logger, type Timer } from '../base/index.ts';
-import type { LogDirectory, PartitionLog, ReadPlan } from '../storage/index.ts';
+import type { EpochEnd, LogDirectory, PartitionLog, ReadPlan } from '../storage/index.ts';
 import { errorName } from '../wire/index.ts';
 import { batchAt } from '../wire/records/index.ts';
 import { CHUNK_BYTES, discardIfUnusable, futureConfigOf, planChunk } from './future-log.ts';
@@ -138,10 +138,12 @@ export class ReplicaMove {
   async #truncateOnce(endOffset: number): Promise<void> {
     const { future } = this;
     const { log } = this.#replica;
-    await future.truncationPreparation(endOffset);
+    const commonEnd = (): EpochEnd => log.endOffsetForEpoch(Math.min(future.latestEpoch, log.latestEpoch));
+    const isByEpoch = future.logEndOffset <= endOffset && commonEnd().leaderEpoch !== -1;
+    await future.truncationPreparation(isByEpoch ? commonEnd() : endOffset);
     if (this.#isStopped || endOffset !== this.#validEndOffset) return;
     const formerEndOffset = future.logEndOffset;
-    const epochEnd = log.endOffsetForEpoch(Math.min(future.latestEpoch, log.latestEpoch));
+    const epochEnd = commonEnd();
     if (formerEndOffset > endOffset) future.truncateTo(endOffset);
     else if (epochEnd.leaderEpoch !== -1) future.truncateToEpochEnd(epochEnd);
     if (future.logEndOffset === formerEndOffset) this.#validEndOffset = undefined;

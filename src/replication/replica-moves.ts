@@ -1,5 +1,5 @@
 import { isFileError, type Clock, type Logger } from '../base/index.ts';
-import { canMove, type LogDirectories, type LogDirectory } from '../storage/index.ts';
+import { canMove, type LogDirectories, type LogDirectory, type PartitionLog } from '../storage/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { openFutureLog } from './future-log.ts';
 import { ReplicaMove, type MovableReplica } from './replica-move.ts';
@@ -54,16 +54,37 @@ export class ReplicaMoves {
     return this.#begin(replica, directory);
   }
 
+  /** Opens the copies of replicas that have no role at the start. Their recovery would block the event loop later. */
+  openInterrupted(): void {
+    const { directories, logger } = this.#options;
+    for (const log of directories.logs()) {
+      const directory = this.#interruptedTarget(log);
+      try {
+        if (directory !== undefined) openFutureLog(log, directory, logger);
+      } catch (error) {
+        // The directory is offline now, and has logged the reason.
+        if (!isFileError(error)) throw error;
+      }
+    }
+  }
+
   /** Continues a move that a shutdown interrupted. */
   resume(replica: MovableReplica): void {
+    const directory = this.#interruptedTarget(replica.log);
+    if (directory !== undefined && !this.#moves.has(replica)) this.#begin(replica, directory);
+  }
+
+  /** The directory with a copy of the log that a move can continue. Deletes other copies. */
+  #interruptedTarget(log: PartitionLog): LogDirectory | undefined {
     const { directories, logger } = this.#options;
-    const { topic, partition, topicId, config } = replica.log;
+    const { topic, partition, topicId, config } = log;
+    let target: LogDirectory | undefined;
     for (const directory of directories.online) {
       if (!directory.hasFuture(topic, partition)) continue;
       const found = directory.unopened.getFuture(topic, partition);
       // A power loss can bring back the copy of a cancelled move beside that of the next one.
-      const isNeeded = !this.#moves.has(replica) && directories.directoryOf(replica.log) !== directory;
-      if (isNeeded && (found === undefined || found.topicId === topicId)) this.#begin(replica, directory);
+      const isNeeded = target === undefined && directories.directoryOf(log) !== directory;
+      if (isNeeded && (found === undefined || found.topicId === topicId)) target = directory;
       else {
         logger.warn('cancelling a move whose copy is outdated or lacks the topic id', {
           topic,
@@ -73,6 +94,7 @@ export class ReplicaMoves {
         directory.unopened.deleteFuture(topic, partition, config.fileDeleteDelayMs);
       }
     }
+    return target;
   }
 
   #begin(replica: MovableReplica, directory: LogDirectory): number {

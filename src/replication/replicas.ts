@@ -11,8 +11,8 @@ import type { LogDirectories, LogDirectory, PartitionLog } from '../storage/inde
 import type { Address } from '../network/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { DeferredLeaders } from './deferred-leaders.ts';
-import type { PartitionFollower } from './following/follower.ts';
 import { Following, type FollowingOptions } from './following/following.ts';
+import { HostedReplicas, type HostedReplica, type ReplicaCounts } from './hosted-replicas.ts';
 import type { LeaderContext } from './in-sync-replicas.ts';
 import { PartitionLeader, type LeaderTraffic } from './leader.ts';
 import type { RemoteTier, ResumeLog } from './remote-tier.ts';
@@ -23,8 +23,6 @@ import { ReplicaMoves, type ReplicaMovesOptions } from './replica-moves.ts';
 
 /** A start opens logs for this long before it defers those that need no check, ms. */
 const OPENING_MS = 100;
-
-type HostedReplica = PartitionLeader | PartitionFollower;
 
 /** Settings for fetching from other brokers. */
 export type FollowingSettings = Omit<
@@ -65,8 +63,7 @@ export class Replicas {
   readonly #throttles: ReplicationThrottles;
   /** Undefined until this broker follows another one. */
   #following: Following | undefined;
-  /** The replica, or the error code for a partition that this broker cannot serve. */
-  readonly #partitions = new Map<string, Map<number, HostedReplica | number>>();
+  readonly #hosted = new HostedReplicas();
   /** By topic, for topics with a leader on this broker. */
   readonly #topicTraffic = new Map<string, TopicTraffic>();
   /** The latest metadata, which may not be applied completely. */
@@ -109,7 +106,7 @@ export class Replicas {
 
   /** The replica of a partition on this broker, leader or follower, or a Kafka error code. */
   replica(topic: string, partition: number): HostedReplica | number {
-    const known = this.#partitions.get(topic)?.get(partition);
+    const known = this.#hosted.get(topic, partition);
     if (known !== undefined) return known;
     if (this.#deferred.start(topic, partition)) return this.replica(topic, partition);
     const isElsewhere = this.#image?.topics.byName(topic)?.partitions[partition] !== undefined;
@@ -131,17 +128,13 @@ export class Replicas {
 
   *leaders(): Generator<PartitionLeader, void, undefined> {
     this.#deferred.startAll();
-    for (const replica of this.#replicas()) if (replica instanceof PartitionLeader) yield replica;
+    for (const replica of this.#hosted.replicas()) if (replica instanceof PartitionLeader) yield replica;
   }
 
   /** The logs of all leaders and followers. */
   *logs(): Generator<PartitionLog, void, undefined> {
     this.#deferred.startAll();
-    for (const { log } of this.#replicas()) yield log;
-  }
-
-  *#replicas(): Generator<HostedReplica, void, undefined> {
-    for (const topic of this.#partitions.keys()) yield* this.#replicasOf(topic);
+    for (const { log } of this.#hosted.replicas()) yield log;
   }
 
   /** Traffic of each topic that has or had a leader on this broker. */
@@ -151,39 +144,21 @@ export class Replicas {
   }
 
   /** Number of replicas and leaders on this broker, and of replicas that are offline because of a disk failure. */
-  get counts(): Replicas['startedCounts'] {
+  get counts(): ReplicaCounts {
     this.#deferred.startAll();
     return this.startedCounts;
   }
 
   /** Like `counts`, without opening deferred logs. */
-  get startedCounts(): { readonly replicas: number; readonly leaders: number; readonly offline: number } {
-    let [replicas, leaders, offline] = [0, 0, 0];
-    for (const partitions of this.#partitions.values()) {
-      replicas += partitions.size;
-      for (const replica of partitions.values()) {
-        if (replica instanceof PartitionLeader) leaders++;
-        else if (replica === ErrorCode.KAFKA_STORAGE_ERROR) offline++;
-      }
-    }
-    return { replicas, leaders, offline };
+  get startedCounts(): ReplicaCounts {
+    return this.#hosted.counts;
   }
 
   /** Number of replicas in service whose logs have known damage. Opens no deferred logs. */
   get damagedLogs(): number {
     let count = 0;
-    for (const { log } of this.#replicas()) if (log.isDamaged) count++;
+    for (const { log } of this.#hosted.replicas()) if (log.isDamaged) count++;
     return count;
-  }
-
-  *#replicasOf(topic: string): Generator<HostedReplica, void, undefined> {
-    for (const replica of this.#partitions.get(topic)?.values() ?? []) if (typeof replica !== 'number') yield replica;
-  }
-
-  #set(topic: string, partition: number, replica: HostedReplica | number): void {
-    let partitions = this.#partitions.get(topic);
-    if (partitions === undefined) this.#partitions.set(topic, (partitions = new Map<number, HostedReplica>()));
-    partitions.set(partition, replica);
   }
 
   #mustFollow(partitions: readonly Partition[]): boolean {
@@ -216,6 +191,7 @@ export class Replicas {
     if (this.#loaded) return inSlices(this.#clock, steps);
     while (steps.next().done !== true);
     this.#logs.setStraysAside(image);
+    this.#moves.openInterrupted();
     this.#loaded = true;
     if (!this.#deferred.isEmpty)
       this.#opening = this.#deferred.startAllLater(this.#clock).finally(() => (this.#opening = undefined));
@@ -242,7 +218,7 @@ export class Replicas {
     const removed: PartitionLog[] = [];
     for (const { after, partitions } of delta.topics.changed) {
       for (const partition of partitions) {
-        yield* this.#untilReleased(after.name, partition.index, partition);
+        if (this.#loaded) yield* this.#preparingRole(after.name, partition);
         if (this.#logs.isClosed) return;
         if (!partition.replicas.includes(this.#nodeId)) removed.push(...this.#remove(after.name, partition.index));
         else if (this.#clock.elapsed() < deferFromMs || !this.#logs.needsNoCheck(after, partition))
@@ -258,16 +234,12 @@ export class Replicas {
     if (!this.#logs.isClosed) this.#following?.settle();
   }
 
-  /** The end of a role writes the queued batches, which would run the log's pending syncs on the event loop. */
-  *#untilReleased(topic: string, index: number, next?: Partition): Generator<Promise<void>, void, undefined> {
-    while (this.#loaded) {
-      const replica = this.#partitions.get(topic)?.get(index);
-      if (typeof replica !== 'object' || replica.log.released === undefined) return;
-      // A leader that gets its first followers writes its queued batches too.
-      const isAlone = replica instanceof PartitionLeader && replica.replicas === undefined;
-      if (next?.leaderEpoch === replica.leaderEpoch && !isAlone) return;
-      yield replica.log.released;
-    }
+  /** Waits until a change of the replica's role needs no sync or scan on the event loop. */
+  *#preparingRole(topic: string, partition: Partition): Generator<Promise<void>, void, undefined> {
+    const known = this.#hosted.get(topic, partition.index);
+    if (typeof known === 'object' && !(known instanceof PartitionLeader) && known.hasLostRecords)
+      yield* this.#logs.preparingTruncationAtLoss(known);
+    yield* this.#hosted.untilReleased(topic, partition.index, partition);
   }
 
   /** Tiered storage lists all logs from its start on. */
@@ -279,13 +251,13 @@ export class Replicas {
   close(): void {
     this.#logs.close();
     this.#deferred.cancel();
-    for (const replica of this.#replicas()) this.#end(replica, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    for (const replica of this.#hosted.replicas()) this.#end(replica, ErrorCode.NOT_LEADER_OR_FOLLOWER);
     this.#following?.close();
-    this.#partitions.clear();
+    this.#hosted.clear();
   }
 
   #assignRole(topic: Topic, partition: Partition, image: MetadataImage): void {
-    const known = this.#partitions.get(topic.name)?.get(partition.index);
+    const known = this.#hosted.get(topic.name, partition.index);
     // The replica stays offline until the next start, when the directory may be available again.
     if (known === ErrorCode.KAFKA_STORAGE_ERROR) return;
     const former = typeof known === 'number' ? undefined : known;
@@ -295,12 +267,12 @@ export class Replicas {
     } else if (this.#following !== undefined && partition.replicas.length > 1) {
       this.#follow(this.#following, topic, partition, image, former);
     } else {
-      this.#set(topic.name, partition.index, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+      this.#hosted.set(topic.name, partition.index, ErrorCode.NOT_LEADER_OR_FOLLOWER);
       if (former !== undefined) this.#end(former, ErrorCode.NOT_LEADER_OR_FOLLOWER);
       if (known !== undefined) return;
       // The only replica is elected when the controller knows its directory, which is a new one after a disk was replaced.
       const log = this.#logs.open(topic, partition, image);
-      if (typeof log === 'number') this.#set(topic.name, partition.index, log);
+      if (typeof log === 'number') this.#hosted.set(topic.name, partition.index, log);
       else this.#logs.checkDirectory(log, partition, image);
     }
   }
@@ -308,7 +280,7 @@ export class Replicas {
   #lead(topic: Topic, partition: Partition, image: MetadataImage, former: HostedReplica | undefined): void {
     if (former !== undefined) this.#end(former, ErrorCode.NOT_LEADER_OR_FOLLOWER);
     const log = this.#logs.open(topic, partition, image);
-    if (typeof log === 'number') return this.#set(topic.name, partition.index, log);
+    if (typeof log === 'number') return this.#hosted.set(topic.name, partition.index, log);
     this.#logs.checkDirectory(log, partition, image);
     const isCurrent = (): boolean =>
       !this.#logs.isClosed &&
@@ -321,7 +293,7 @@ export class Replicas {
       isCurrent,
     });
     if (resuming === undefined) return this.#startLeader(log, partition);
-    this.#set(topic.name, partition.index, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    this.#hosted.set(topic.name, partition.index, ErrorCode.NOT_LEADER_OR_FOLLOWER);
     void resuming.then(() => {
       if (!isCurrent()) return;
       // Its configs may have changed in the meantime.
@@ -333,7 +305,7 @@ export class Replicas {
   #startLeader(log: PartitionLog, partition: Partition): void {
     const leader = new PartitionLeader(log, partition, this.#leaderContext, this.#trafficOf(log.topic));
     this.#logs.incompleteTiered.delete(log);
-    this.#set(log.topic, partition.index, leader);
+    this.#hosted.set(log.topic, partition.index, leader);
     for (const listener of this.#listeners) listener.elected(log.topic, partition.index, leader);
     this.#moves.resume(leader);
   }
@@ -358,7 +330,7 @@ export class Replicas {
     }
     if (former !== undefined) this.#end(former, ErrorCode.NOT_LEADER_OR_FOLLOWER);
     const log = this.#logs.open(topic, partition, image);
-    if (typeof log === 'number') return this.#set(topic.name, partition.index, log);
+    if (typeof log === 'number') return this.#hosted.set(topic.name, partition.index, log);
     const follower = following.follower({
       log,
       partition,
@@ -366,7 +338,7 @@ export class Replicas {
       onTruncated: (truncated) => this.#moves.truncated(truncated),
       onDamaged: (damaged, error) => this.#takeOffline(damaged, error),
     });
-    this.#set(topic.name, partition.index, follower);
+    this.#hosted.set(topic.name, partition.index, follower);
     this.#logs.checkDirectory(log, partition, image);
     this.#logs.truncateAtLoss(follower);
     if (isNeeded) following.start(follower);
@@ -384,9 +356,9 @@ export class Replicas {
 
   /** Ends a replica that is no longer assigned to this broker. Returns its log, if it is open. */
   #remove(topic: string, partition: number): readonly PartitionLog[] {
-    const replica = this.#partitions.get(topic)?.get(partition);
+    const replica = this.#hosted.get(topic, partition);
     if (replica === undefined) return [];
-    this.#partitions.get(topic)?.delete(partition);
+    this.#hosted.delete(topic, partition);
     // A replica that is offline or has no leader may still have an open log.
     const log = typeof replica === 'number' ? this.#directories.log(topic, partition) : replica.log;
     if (log === undefined) return [];
@@ -405,16 +377,18 @@ export class Replicas {
   }
 
   *#deleteTopic({ name, id: topicId }: Topic): Generator<void | Promise<void>, void, undefined> {
-    for (const index of this.#partitions.get(name)?.keys() ?? []) yield* this.#untilReleased(name, index);
+    for (const index of this.#hosted.partitionsOf(name)) yield* this.#hosted.untilReleased(name, index);
     if (this.#logs.isClosed) return;
-    const replicas = [...this.#replicasOf(name)];
-    // Includes the logs of partitions without a leader, for which this broker has no replica in `#partitions`.
-    const logs = [...(this.#partitions.get(name)?.keys() ?? [])].flatMap((id) => this.#directories.log(name, id) ?? []);
+    const replicas = [...this.#hosted.replicasOf(name)];
+    // Includes the logs of partitions without a leader, for which this broker has no replica in `#hosted`.
+    const logs = [...this.#hosted.partitionsOf(name)].flatMap((id) => this.#directories.log(name, id) ?? []);
     // Waiting requests must not find the partition when they are notified.
-    this.#partitions.delete(name);
+    this.#hosted.deleteTopic(name);
     this.#topicTraffic.delete(name);
     for (const replica of replicas) {
       this.#moves.cancel(replica);
+      // A roll may have begun during the wait for another partition.
+      while (replica.log.released !== undefined) yield replica.log.released;
       this.#end(replica, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
       yield;
       if (this.#logs.isClosed) return;
@@ -435,9 +409,9 @@ export class Replicas {
     log.failAlone();
     // The truncation may be a part of a change of the replica's role.
     this.#clock.endOfTurn(() => {
-      const replica = this.#partitions.get(topic)?.get(partition);
+      const replica = this.#hosted.get(topic, partition);
       if (typeof replica !== 'object' || replica.log !== log) return;
-      this.#set(topic, partition, ErrorCode.KAFKA_STORAGE_ERROR);
+      this.#hosted.set(topic, partition, ErrorCode.KAFKA_STORAGE_ERROR);
       this.#end(replica, ErrorCode.KAFKA_STORAGE_ERROR);
       if (this.#image !== undefined) this.#logs.reportFailed(log, this.#image);
     });
@@ -447,17 +421,18 @@ export class Replicas {
   #directoryFailed(directory: LogDirectory): void {
     this.#deferred.cancel();
     this.#moves.directoryFailed(directory);
-    for (const replica of this.#replicas()) {
+    for (const replica of this.#hosted.replicas()) {
       const { topic, partition } = replica.log;
       if (directory.log(topic, partition) !== replica.log) continue;
-      this.#set(topic, partition, ErrorCode.KAFKA_STORAGE_ERROR);
+      this.#hosted.set(topic, partition, ErrorCode.KAFKA_STORAGE_ERROR);
       this.#end(replica, ErrorCode.KAFKA_STORAGE_ERROR);
     }
   }
 
   /** Removes lagging followers from the in-sync replicas. Called every half `replica.lag.time.max.ms`. */
   removeLagging(): void {
-    for (const replica of this.#replicas()) if (replica instanceof PartitionLeader) replica.replicas?.removeLagging();
+    for (const replica of this.#hosted.replicas())
+      if (replica instanceof PartitionLeader) replica.replicas?.removeLagging();
   }
 
   /**
@@ -493,9 +468,9 @@ export class Replicas {
     const changed = new Set<string>();
     for (const { type, name } of delta.configs.changed) {
       if (type === ConfigResourceType.topic) changed.add(name);
-      else if (type === ConfigResourceType.broker) for (const topic of this.#partitions.keys()) changed.add(topic);
+      else if (type === ConfigResourceType.broker) for (const topic of this.#hosted.topics()) changed.add(topic);
     }
     if (delta.configs.changed.length > 0) this.#moves.configChanged();
-    for (const topic of changed) this.#logs.configure(topic, image, this.#replicasOf(topic));
+    for (const topic of changed) this.#logs.configure(topic, image, this.#hosted.replicasOf(topic));
   }
 }

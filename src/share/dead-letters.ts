@@ -141,6 +141,7 @@ async function* lettersOf(
 }
 
 async function readBatches(log: PartitionLog, from: number, tier: RemoteTier | undefined): Promise<Buffer> {
+  await log.planPreparation(from, READ_BYTES);
   const request = { from, maxBytes: READ_BYTES, upTo: log.highWatermark, minOneBatch: true };
   if (tier !== undefined && from < log.localStartOffset) {
     const read = await tier.read(log, { ...request, needsAborted: false });

@@ -202,6 +202,7 @@ export class RemoteReads implements RemoteTier {
 
   /** A segment's index lists the transactions whose markers it has, so the search continues until none of the range is open. */
   async #aborted(log: PartitionLog, from: number, to: number): Promise<Aborted[]> {
+    await log.planPreparation(log.localStartOffset, 1, true);
     const found: Aborted[] = [];
     const sorted = (): Aborted[] => found.sort((a, b) => a.firstOffset - b.firstOffset);
     const indexed = (): Coverage => this.#finder.indexedCoverage(log);

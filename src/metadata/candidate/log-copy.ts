@@ -3,12 +3,12 @@ import * as v from 'valibot';
 import {
   asError,
   assert,
-  makeDurableDirectory,
   replacingFile,
   runSteps,
   runStepsLater,
-  type DiskSteps,
+  syncableDirectory,
   type DirectoryLock,
+  type DiskSteps,
 } from '../../base/index.ts';
 import { BrokerConfig } from '../../config/index.ts';
 import { checkMetaProperties } from '../../storage/index.ts';
@@ -18,7 +18,7 @@ import { emptyImage, type MetadataImage } from '../image.ts';
 import { metadataEndOffset } from '../log-files.ts';
 import { MetadataLogError } from '../metadata-log-error.ts';
 import { MetadataStore } from '../metadata-store.ts';
-import { forgetOnlyController, wasOnlyController } from '../voter-folder.ts';
+import { forgettingOnlyController, wasOnlyController } from '../voter-folder.ts';
 import { decodeJson, type Head } from './head.ts';
 import type { CandidateOptions } from './options.ts';
 
@@ -53,7 +53,9 @@ export class LogCopy {
     this.#folderEndOffset = metadataEndOffset(fs, folder);
     this.#epoch = hasCandidateFolder(fs, folder) ? this.#readEpoch() : { clusterId, epoch: 0, epochId: '' };
     this.#wasOnlyController = this.#epoch.epoch === 0 && wasOnlyController(fs, folder, nodeId);
-    if (this.#epoch.epoch > 0) this.#open();
+    if (this.#epoch.epoch === 0) return;
+    runSteps(forgettingOnlyController(fs, folder));
+    this.#open();
   }
 
   get position(): Position {
@@ -121,7 +123,6 @@ export class LogCopy {
   #open(): void {
     const { fs, folder } = this.#options;
     const directory = join(folder, CANDIDATE_FOLDER);
-    forgetOnlyController(fs, folder);
     const lock = fs.lock(directory);
     try {
       const { clusterId } = this.#epoch;
@@ -153,9 +154,13 @@ export class LogCopy {
     );
   }
 
-  #writing(epoch: StoreEpoch): DiskSteps {
+  *#writing(epoch: StoreEpoch): DiskSteps {
     const { fs, folder } = this.#options;
-    makeDurableDirectory(fs, join(folder, CANDIDATE_FOLDER));
-    return replacingFile(fs, storeEpochPath(folder), `${JSON.stringify(epoch)}\n`);
+    if (!hasCandidateFolder(fs, folder)) {
+      fs.makeDirectory(join(folder, CANDIDATE_FOLDER));
+      yield syncableDirectory(fs, folder);
+    }
+    yield* replacingFile(fs, storeEpochPath(folder), `${JSON.stringify(epoch)}\n`);
+    if (epoch.epochId !== '' && this.#opened === undefined) yield* forgettingOnlyController(fs, folder);
   }
 }

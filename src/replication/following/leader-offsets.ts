@@ -2,6 +2,7 @@ import type { Logger } from '../../base/index.ts';
 import type { NodeClient } from '../../network/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
 import { ListOffsets, type ListOffsetsRequest } from '../../wire/messages/index.ts';
+import { preparingTruncation } from '../current-log.ts';
 import type { PartitionFollower } from './follower.ts';
 
 type ListedPartition = Input<typeof ListOffsetsRequest>['topics'][number]['partitions'][number];
@@ -33,7 +34,7 @@ export async function followFromLeaderOffsets(
     const { topic, partition, logEndOffset } = follower.log;
     if (leaderEndOffset >= logEndOffset) return void shorter.push(follower);
     const { position } = follower;
-    await follower.log.truncationPreparation(leaderEndOffset);
+    for (const step of preparingTruncation(() => follower.log, leaderEndOffset)) await step;
     if (!follower.isAt(position)) return;
     logger.warn("truncating a log that is longer than its leader's", {
       topic,

@@ -2,6 +2,7 @@ import { inSlices, isError, type Clock, type Logger } from '../../base/index.ts'
 import type { NodeClient, NodeUnavailableError } from '../../network/index.ts';
 import { ErrorCode, errorName, type Input } from '../../wire/index.ts';
 import { Fetch, type FetchRequest, type FetchResponse } from '../../wire/messages/index.ts';
+import { preparingTruncation } from '../current-log.ts';
 import type { ResponseBuffer } from './response-buffer.ts';
 import type { RemoteTier } from '../remote-tier.ts';
 import type { ReplicationThrottle } from '../replication-throttle.ts';
@@ -275,7 +276,9 @@ export class ReplicaFetcher {
     for (const { topicId, partitions } of responses) {
       for (const answer of partitions) {
         const key = sessionKey(topicId, answer.partitionIndex);
-        if (answer.divergingEpoch.epoch >= 0) yield* this.#preparingTruncation(key, answer.divergingEpoch);
+        const { epoch: leaderEpoch, endOffset } = answer.divergingEpoch;
+        if (leaderEpoch >= 0)
+          yield* preparingTruncation(() => this.#session.follower(key)?.log, { leaderEpoch, endOffset });
         const [follower, position] = [this.#session.follower(key), this.#session.sentPosition(key)];
         // Since the request, the follower may have been removed or truncated, or may have a new leader epoch.
         if (follower === undefined || position === undefined) continue;
@@ -286,20 +289,6 @@ export class ReplicaFetcher {
         this.#handlePartition(follower, answer, handled);
         yield;
       }
-    }
-  }
-
-  /** Starts again if a move replaces or pauses the log meanwhile. */
-  *#preparingTruncation(
-    key: string,
-    { epoch, endOffset }: PartitionAnswer['divergingEpoch'],
-  ): Generator<Promise<void>, void, undefined> {
-    for (;;) {
-      const log = this.#session.follower(key)?.log;
-      const preparation = log?.truncationPreparation({ leaderEpoch: epoch, endOffset });
-      if (preparation === undefined) return;
-      yield preparation;
-      if (log === this.#session.follower(key)?.log && log?.settled === undefined) return;
     }
   }
 

@@ -234,6 +234,8 @@ export class MetadataLog {
   }
 
   async #readOnce(leader: PartitionLeader, position: Position): Promise<boolean> {
+    await leader.log.planPreparation(position.offset, FETCH_BYTES);
+    if (this.#isClosed || leader.checkEpoch(-1) !== ErrorCode.NONE) return true;
     const from = position.offset;
     const plan = leader.plan({ from, maxBytes: FETCH_BYTES, isolation: 'read uncommitted', minOneBatch: true });
     if (plan.kind === 'refused') return this.#failed(position, plan.errorCode);

@@ -208,7 +208,10 @@ export class SimulatedCluster {
 
   protected newProcess(machine: Machine): Process {
     const process = new Process(machine.host, this.time.clock);
-    this.disks.watch(machine.fs, process, () => machine.running?.process === process && !process.isStopping);
+    // A voter without metadata is still starting.
+    const isServing = (): boolean =>
+      machine.running?.process === process && !process.isStopping && machine.running.node.image().features.size > 0;
+    this.disks.watch(machine.fs, process, isServing);
     return process;
   }
 

@@ -2,9 +2,8 @@ import assert from 'node:assert/strict';
 import { SeededRandom, sleep, type MemoryFileSystem } from '../../../src/base/index.ts';
 import type { Process } from './process.ts';
 
-/** The first folder of a voter, and a roll during a topic's deletion or a broker's stop: see docs/design/performance.md. */
-const MAY_BLOCK =
-  /completeFolder|handOver|forgetOnlyController|writeMetaProperties|makeDurableDirectory|LogCopy\.#(open|writing)|(writeQueued|Replicas\.#?end\b).*(#deleteTopic|Replicas\.close)/;
+/** A broker that stops by itself, because another process has replaced it, serves no partition any more. */
+const STOPPING = 'Replicas.close';
 
 /** Most slow syncs take up to the first time, and one in twenty up to the second, ms. */
 const SYNC_MS = [30, 600] as const;
@@ -35,7 +34,7 @@ export class Disks {
       .map(([, name]) => name)
       .join(' < ');
     Error.stackTraceLimit = stackTraceLimit;
-    if (!MAY_BLOCK.test(callers)) this.#blockingSyncs.add(`${path}: ${callers}`);
+    if (!callers.includes(STOPPING)) this.#blockingSyncs.add(`${path}: ${callers}`);
   }
 
   assertNoBlockingSync(): void {

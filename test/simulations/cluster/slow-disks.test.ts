@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, expect, test } from '@jest/globals';
 import { ErrorCode } from '../../../src/wire/index.ts';
-import { DeleteRecords, Produce } from '../../../src/wire/messages/index.ts';
+import { AlterReplicaLogDirs, DeleteRecords, Produce } from '../../../src/wire/messages/index.ts';
 import { buildBatch } from '../../../src/wire/records/index.ts';
 import { batchOf } from '../../kit/requests.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
@@ -18,6 +18,7 @@ const BROKER = {
   'log.flush.start.offset.checkpoint.interval.ms': '700',
   'metadata.log.max.record.bytes.between.snapshots': '200',
 };
+const MOVE_RATE = 'replica.alter.log.dirs.io.max.bytes.per.second';
 const RECORDS = 12;
 
 /** Runs a scenario on a topic with a segment for each record. */
@@ -70,6 +71,42 @@ describe('on slow disks, no sync blocks the event loop', () => {
       await cluster.time.until('the folders are removed', () =>
         cluster.brokers.every(({ fs }) => ['/a', '/b'].every((disk) => !fs.list(disk).join().includes(TOPIC))),
       );
+    }));
+
+  test.each([1, 2, 3])('when a topic is deleted while its partitions roll (seed %i)', (seed) =>
+    simulate({ seed, hasSlowDisks: true }, async (cluster) => {
+      const replicas = Array.from({ length: 8 }, () => [1]);
+      const configs = { 'segment.index.bytes': '12', 'flush.messages': '1', 'min.insync.replicas': '1' };
+      await new SimulatedClient(cluster).createTopic(replicas, configs);
+      let isProducing = true;
+      const producers = [...replicas.keys(), ...replicas.keys()].map(async (partition) => {
+        const client = new SimulatedClient(cluster);
+        while (isProducing) await client.produceAttempt(partition, 'record', {})(1);
+      });
+      await cluster.time.sleep(1_000);
+      await deleteTopic(cluster);
+      await cluster.time.until('the logs are deleted', () => logOf(cluster.brokers[0]) === undefined);
+      isProducing = false;
+      await Promise.all(producers);
+    }),
+  );
+
+  test('when a move continues after a crash, because the fenced broker recovers its copy', () =>
+    simulate({ seed: 1, configs: { [MOVE_RATE]: '1' } }, async (cluster) => {
+      const [client, [broker]] = [new SimulatedClient(cluster), cluster.brokers];
+      await client.createTopic([[1]]);
+      await client.produce(0, 'record');
+      const path = broker.fs.info(`/a/${TOPIC}-0`) === undefined ? '/a' : '/b';
+      await client.send(1, AlterReplicaLogDirs, { dirs: [{ path, topics: [{ name: TOPIC, partitions: [0] }] }] });
+      await cluster.time.sleep(1_000);
+      cluster.kill(broker);
+      const copy = broker.fs.list(path).find((name) => name.endsWith('-future'));
+      broker.fs.replaceFile(`${path}/${copy}/${'0'.repeat(20)}.log`, 'torn');
+      await cluster.up(broker);
+      expect(cluster.log.join('\n')).toMatch(/invalid batch.*-future[^]*broker 1 is unfenced/);
+      await cluster.time.sleep(90_000);
+      expect(logOf(broker)?.directory).toBe(`${path}/${TOPIC}-0`);
+      expect(await client.read(1, 0)).toMatchObject([{ value: 'record' }]);
     }));
 
   test('when a broker returns after the records and the metadata that it lacks were deleted', () =>
