@@ -1,4 +1,15 @@
-import { closeSync, fstatSync, openSync, readSync, renameSync, rmSync, writeFile, writeFileSync } from 'node:fs';
+import {
+  accessSync,
+  closeSync,
+  constants,
+  fstatSync,
+  openSync,
+  readSync,
+  renameSync,
+  rmSync,
+  writeFile,
+  writeFileSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { Script, type Context } from 'node:vm';
@@ -86,11 +97,8 @@ export class CachedScript {
   keepCache(): void {
     const fresh = this.#beginCache();
     if (fresh === undefined) return;
-    const isWritten = ignoringFileError(() => {
-      writeFileSync(fresh, this.#script.createCachedData(), SYNCED);
-      return true;
-    });
-    this.#endCache(fresh, isWritten === true);
+    const isWritten = succeeds(() => writeFileSync(fresh, this.#script.createCachedData(), SYNCED));
+    this.#endCache(fresh, isWritten);
   }
 
   /** Like `keepCache`, with the write and its sync in the thread pool. */
@@ -106,6 +114,7 @@ export class CachedScript {
   #beginCache(): string | undefined {
     if (this.#isCacheSettled) return undefined;
     this.#isCacheSettled = true;
+    if (!succeeds(() => accessSync(dirname(this.#cachePath), constants.W_OK))) return undefined;
     // Threads and containers that start at the same time can have the same process id.
     return `${this.#cachePath}.${Math.random().toString(36).slice(2)}`;
   }
@@ -122,5 +131,14 @@ function ignoringFileError<T>(work: () => T): T | undefined {
     return work();
   } catch {
     return undefined;
+  }
+}
+
+function succeeds(work: () => void): boolean {
+  try {
+    work();
+    return true;
+  } catch {
+    return false;
   }
 }

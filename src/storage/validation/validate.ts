@@ -1,14 +1,15 @@
 import { assert, inSlices, isError, type Clock } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import {
-  estimatedBytes,
-  decompressToSharedMemory,
   decompressLarge,
+  decompressToSharedMemory,
+  estimatedBytes,
   frameAt,
   hasDependentBlocks,
   isCompressionReady,
   MAX_DECOMPRESSED_BYTES,
   MAX_SYNC_BYTES,
+  maxBytesToCompressInATurn,
   packBatch,
   packLargeBatch,
   prepareCompression,
@@ -89,7 +90,10 @@ export function preparationFor(records: Buffer, rules: ValidationRules, clock: C
   }
   const target = targetType(from, rules.config);
   if (from === 'none' && target === 'none') return undefined;
-  const most = target === from || target === 'none' ? MAX_SYNC_BYTES : MOST_BYTES_TO_COMPRESS_IN_A_TURN;
+  const most =
+    target === from || target === 'none'
+      ? MAX_SYNC_BYTES
+      : maxBytesToCompressInATurn(target, rules.config.compressionLevel);
   if (estimatedBytes(from, batch.recordBytes) <= most) return undefined;
   const checked = largeBatches.then(async () => {
     checkedBefore.set(records, await validateLarge(batch, rules, clock));
@@ -97,9 +101,6 @@ export function preparationFor(records: Buffer, rules: ValidationRules, clock: C
   largeBatches = checked.catch(() => {});
   return checked;
 }
-
-/** Compression takes ten times as long as decompression. */
-const MOST_BYTES_TO_COMPRESS_IN_A_TURN = MAX_SYNC_BYTES / 16;
 
 /** Large batches are validated one at a time to limit memory. */
 let largeBatches: Promise<void> = Promise.resolve();

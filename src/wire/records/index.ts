@@ -19,6 +19,7 @@ export {
   hasDependentBlocks,
   MAX_DECOMPRESSED_BYTES,
   MAX_SYNC_BYTES,
+  maxBytesToCompressInATurn,
   isReady as isCompressionReady,
   prepare as prepareCompression,
 } from './compression/index.ts';

@@ -1,4 +1,5 @@
 import { isError, messageOf, type Clock } from '../../../base/index.ts';
+import type { CompressionType } from '../compression-type.ts';
 import { CorruptRecordError } from '../errors.ts';
 
 /** Implementation of one compression type. It loads packages on first use, never at import. */
@@ -31,3 +32,7 @@ export function decodingError(compression: string, error: unknown): Error {
   if (isError(error, 'CorruptRecordError', 'CorruptCompressionError', 'RecordsTooLargeError')) return error;
   return new CorruptRecordError(`${compression}: ${messageOf(error)}`, 0);
 }
+
+/** Compression takes ten times as long as decompression. Above level 5, zstd takes up to 1 ms for each KiB. */
+export const maxBytesToCompressInATurn = (type: CompressionType, level = 0): number =>
+  type === 'zstd' && level > 5 ? 8 * 1024 : MAX_SYNC_BYTES / 16;

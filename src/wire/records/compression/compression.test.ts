@@ -1,6 +1,7 @@
 import zlib from 'node:zlib';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { fc } from '../../../../test/kit/fast-check.ts';
+import { systemClock } from '../../../base/index.ts';
 import { CorruptRecordError, RecordsTooLargeError, UnsupportedCompressionError } from '../errors.ts';
 import type { Codec } from './codec.ts';
 import { gzipCodec } from './gzip.ts';
@@ -254,4 +255,19 @@ describe('data compressed by other libraries', () => {
     expect(() => codec.decompress(twice, line.length * 15)).toThrow(RecordsTooLargeError);
     expect(() => codec.decompress(twice.subarray(0, -1), 1_000)).toThrow(CorruptRecordError);
   });
+});
+
+test('zstd in WebAssembly leaves the event loop free for a high level and for a large frame', async () => {
+  const blocking = (): never => {
+    throw new Error('called on the event loop');
+  };
+  const guarded = { init: async () => {}, compress: blocking, decompress: blocking };
+  const codec = zstdCodec({ ...nodeModules, require: () => guarded }, {});
+  await Promise.all([codec.prepare(), wasmZstd.prepare()]);
+  const [small, large] = [Buffer.alloc(20_000, 'small'), Buffer.alloc(5 * 2 ** 20, 'large')];
+  const [high, usual] = await Promise.all([codec.compressInThread!(small, 19), codec.compressInThread!(large, 3)]);
+  expect(wasmZstd.decompress(high, small.length).equals(small)).toBe(true);
+  expect((await codec.decompressLarge(usual, large.length, systemClock)).equals(large)).toBe(true);
+  usual.fill(0xff, 13, 20);
+  await expect(codec.decompressLarge(usual, large.length, systemClock)).rejects.toThrow(/zstd.*code -\d+/);
 });

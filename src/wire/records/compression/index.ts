@@ -3,7 +3,7 @@ import type { CompressionType } from '../compression-type.ts';
 import { CorruptCompressionError, type CorruptRecordError } from '../errors.ts';
 import type { Codec } from './codec.ts';
 
-export { MAX_SYNC_BYTES } from './codec.ts';
+export { MAX_SYNC_BYTES, maxBytesToCompressInATurn } from './codec.ts';
 import { gzipCodec } from './gzip.ts';
 import { hasDependentLz4Blocks } from './lz4-frame.ts';
 import { lz4Codec } from './lz4.ts';

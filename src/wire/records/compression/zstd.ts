@@ -1,9 +1,10 @@
 import { assert, isError, nodeZlib } from '../../../base/index.ts';
 import { CorruptRecordError, RecordsTooLargeError, UnsupportedCompressionError } from '../errors.ts';
-import { decodingError, type Codec } from './codec.ts';
+import { decodingError, MAX_SYNC_BYTES, maxBytesToCompressInATurn, type Codec } from './codec.ts';
 import { chunkBytes, isTooLarge } from './gzip.ts';
 import { nodeModules, type ModuleLoader } from './module-loader.ts';
 import { zstdFrames } from './zstd-frames.ts';
+import { ZstdThread } from './zstd-thread.ts';
 
 /** node:zlib has these functions from Node 22.15 on. */
 export interface NodeZstd {
@@ -43,11 +44,11 @@ const TOO_SMALL = /code -70$/;
 
 interface Implementation {
   compress(data: Buffer, level: number): Buffer;
-  /** Like `compress`, in another thread if the implementation supports it. */
+  /** Like `compress`, in another thread. */
   compressInThread(data: Buffer, level: number): Promise<Buffer>;
   /** Decompresses one complete frame; null if the result exceeds `room` bytes. */
   decompressFrame(frame: Buffer, room: number): Uint8Array | null;
-  /** Like `decompressFrame`, in another thread if the implementation supports it. */
+  /** Like `decompressFrame`, in another thread. */
   decompressFrameInThread(frame: Buffer, room: number): Promise<Uint8Array | null>;
 }
 
@@ -180,19 +181,31 @@ function nodeZstd(node: NodeZstd): Implementation {
 }
 
 function wasmZstd(wasm: ZstdWasm): Implementation {
+  const thread = new ZstdThread();
+  const nullIfTooSmall = (error: unknown): null => {
+    if (isError(error) && TOO_SMALL.test(error.message)) return null;
+    throw error;
+  };
   const decompressFrame = (frame: Buffer, room: number): Uint8Array | null => {
     try {
       return wasm.decompress(frame, { defaultHeapSize: room });
     } catch (error) {
-      if (isError(error) && TOO_SMALL.test(error.message)) return null;
-      throw error;
+      return nullIfTooSmall(error);
     }
   };
   return {
     compress: (data, level) => asBuffer(wasm.compress(data, level)),
-    compressInThread: async (data, level) => asBuffer(wasm.compress(data, level)),
+    async compressInThread(data, level) {
+      const isLong = data.length > maxBytesToCompressInATurn('zstd', level);
+      const packed = isLong ? await thread.call({ method: 'compress', option: level }, data) : undefined;
+      return asBuffer(packed ?? wasm.compress(data, level));
+    },
     decompressFrame,
-    decompressFrameInThread: async (frame, room) => decompressFrame(frame, room),
+    async decompressFrameInThread(frame, room) {
+      if (room <= MAX_SYNC_BYTES) return decompressFrame(frame, room);
+      const call = thread.call({ method: 'decompress', option: { defaultHeapSize: room } }, frame);
+      return call.then((content) => content ?? decompressFrame(frame, room), nullIfTooSmall);
+    },
   };
 }
 
