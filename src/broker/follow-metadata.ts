@@ -1,3 +1,4 @@
+import { nextTurn, within } from '../base/index.ts';
 import { unsupportedConfigs } from '../config/index.ts';
 import { ConfigResourceType, MetadataLogError, type Cluster, type MetadataImage } from '../metadata/index.ts';
 import { recoveredPartitions } from '../replication/index.ts';
@@ -7,19 +8,24 @@ import { LOGGERS } from './loggers.ts';
 import type { OpenedPartitions } from './open-partitions.ts';
 import { UnusableConfigError } from './settings.ts';
 
+/** A stop waits this long for the metadata updates in progress. */
+const STOP_WAIT_MS = 5_000;
+
 /** Applies the metadata to configs, replicas and coordinators, in this order. Resolves when the current metadata is applied. */
 export async function followMetadata(
-  { nodeId, current, cleanups }: BrokerContext,
+  { nodeId, current, networkClock, cleanups }: BrokerContext,
   cluster: Cluster,
   { replicas, coordinators }: Pick<OpenedPartitions, 'replicas' | 'coordinators'>,
   onConfigs: (change: { readonly isOfThisBroker: boolean }) => Promise<void> | undefined,
 ): Promise<void> {
   await coordinators.prepareCodecs(cluster.image());
+  let applying: Promise<unknown> | undefined;
   const unsubscribe = cluster.subscribe((delta, image) => {
     // The roles in these metadata are those of the other process.
     if (isReplaced(cluster, image, nodeId)) return void replicas.close();
     const follow = (): Promise<void> | undefined => {
       const busy = replicas.apply(delta, image);
+      applying = busy?.catch(() => undefined);
       coordinators.follow(delta, image);
       return busy;
     };
@@ -33,6 +39,11 @@ export async function followMetadata(
     return (codecs ?? applied) === undefined ? follow() : Promise.all([codecs, applied]).then(follow);
   });
   cleanups.add(unsubscribe);
+  // An interrupted deletion of a topic would leave stray folders.
+  const untilApplied = async (): Promise<void> => {
+    for (let awaited; applying !== awaited; await nextTurn(networkClock)) await (awaited = applying);
+  };
+  cleanups.add(() => applying && within(networkClock, STOP_WAIT_MS, untilApplied(), undefined));
 }
 
 const isReplaced = ({ brokerEpoch }: Cluster, { brokers }: MetadataImage, nodeId: number): boolean =>

@@ -137,6 +137,22 @@ test('a Produce request that times out is answered after its batch has left the 
     expect(logOf(leader)?.writtenEndOffset).toBe(RECORDS + 1);
   }));
 
+test('a broker that stops while the deletion of a topic waits for a sync leaves no stray folder', () =>
+  simulate({ seed: 1, configs: { 'controlled.shutdown.enable': 'false' } }, async (cluster) => {
+    const [client, [broker]] = [new SimulatedClient(cluster), cluster.brokers];
+    await client.createTopic([[1]], { 'segment.index.bytes': '12' });
+    await client.produce(0, 'first');
+    const synced = cluster.time.sleep(2_500);
+    broker.fs.slowSync = (path) => (path.includes(TOPIC) ? synced : undefined);
+    void client.produceAttempt(0, 'rolls', {})(1);
+    await cluster.time.sleep(100);
+    await deleteTopic(cluster);
+    await cluster.time.sleep(1_000);
+    await cluster.down(broker);
+    await cluster.up(broker);
+    expect([...broker.fs.list('/a'), ...broker.fs.list('/b')].join()).not.toContain('-stray');
+  }));
+
 test('a simulation fails if a sync blocks the event loop', async () => {
   const run = simulate({ seed: 1 }, async ({ brokers }) => brokers[0].fs.syncDirectory('/a'));
   await expect(run).rejects.toThrow('no sync blocks the event loop');
