@@ -192,7 +192,7 @@ async function verify(folders: string[]): Promise<void> {
       unexplained += gaps.length;
       if (lacksInventory(fs, folder))
         process.stderr.write(
-          `warning: ${folder} is not from a clean stop. Missing partitions and last records may go unnoticed.\n`,
+          `warning: ${folder} is not from a clean stop. Missing partitions, last records, and first or compacted segments may go unnoticed.\n`,
         );
       for (const { path, from, to } of gaps)
         process.stderr.write(

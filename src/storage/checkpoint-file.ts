@@ -141,9 +141,3 @@ export function readSegmentCheckpoint(fs: FileSystem, path: string): Map<number,
 
 export const formatSegmentList = (segments: ReadonlyMap<number, boolean>): string =>
   format(Array.from(segments, ([offset, hasIndex]) => (hasIndex ? `${offset} txnindex` : String(offset))));
-
-/** Whether the file has entries without a checksum, as Apache Kafka writes them. */
-export function isCheckpointOfKafka(fs: FileSystem, path: string): boolean {
-  const content = readFileIfThere(fs, path)?.toString('utf8') ?? '';
-  return content.length > format([]).length && withoutChecksum(content) === content;
-}

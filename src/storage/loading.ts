@@ -74,7 +74,7 @@ export function loadLog(options: PartitionLogOptions, context: SegmentContext): 
   const recoveryPoint = options.recoveryPoint ?? 0;
   const { producers, logEndOffset } = entries.folderExists
     ? ((options.cleanShutdown ? openCleanly(segments, snapshots, epochs, options, context) : undefined) ??
-      recover(segments, snapshots, epochs, extended(options, { logStartOffset: startOffset })))
+      recover(segments, snapshots, epochs, extended(options, { logStartOffset: startOffset, listed })))
     : { producers: new ProducerStates(startOffset), logEndOffset: startOffset };
   const first = segments[0] as Segment;
   if (logEndOffset < startOffset) {
@@ -143,7 +143,7 @@ function namesAfterCleanup(fs: FileSystem, directory: string, logger: Logger): s
 function removeLeftovers(fs: FileSystem, directory: string, names: readonly string[], logger: Logger): string[] {
   const logs = new Set(names.filter((name) => offsetOfFileName(name, SUFFIX.log) !== undefined));
   return names.filter((name) => {
-    const isLeftover = name.endsWith(SUFFIX.deleted);
+    const isLeftover = name.endsWith(SUFFIX.deleted) && name !== SEGMENT_LIST;
     const index = /^(\d{20})\.(?:index|timeindex|txnindex|txnindex\.crc)$/.exec(name);
     const isOrphan = index !== null && !logs.has(`${index[1]}${SUFFIX.log}`);
     if (isOrphan) logger.warn('removing an index without a segment', { path: join(directory, name) });

@@ -3,9 +3,11 @@ import { OnlyCopyGuard } from './only-copy.ts';
 import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
 import type { ProducerStates } from './producers/producer-state.ts';
 import { addLeaderEpoch, producerStateAt, replay } from './replay.ts';
+import type { ListedSegments } from './segment-list.ts';
 import { SUFFIX } from './segments/file-names.ts';
 import { kindOfGap } from './segments/gaps.ts';
 import type { PartitionLogOptions } from './segments/log-types.ts';
+import { missingOffsets } from './segments/lost-end.ts';
 import { MAX_RELATIVE_OFFSET } from './segments/segment-context.ts';
 import type { Segment } from './segments/segment.ts';
 
@@ -32,7 +34,8 @@ export function recover(
     fs,
     config,
     logger,
-  }: PartitionLogOptions,
+    listed,
+  }: PartitionLogOptions & { readonly listed: ListedSegments | undefined },
 ): Recovered {
   let index = segments.length - 1;
   while (index > 0 && (segments[index] as Segment).baseOffset > recoveryPoint) index--;
@@ -55,6 +58,14 @@ export function recover(
   let nextOffset = from;
   for (; index < segments.length; index++) {
     const segment = segments[index] as Segment;
+    // Recovering an emptied segment would erase the indexes from which a repair restores its markers.
+    const resumesAt = (segment.size === 0 ? (segments[index + 1] ?? segment) : segment).baseOffset;
+    const isSyncedGap = resumesAt > nextOffset && [nextOffset, resumesAt].some((offset) => listed?.has(offset));
+    // If its marker is lost, an open transaction would get the result of its producer's next one.
+    const needsRepair =
+      isSyncedGap && onGap !== undefined && onlyCopy === 'certain' && producers.firstOpenOffset() !== undefined;
+    if (needsRepair && kindOfGap(nextOffset, resumesAt, { gapsEndOffset }) !== 'expected')
+      throw segment.corrupt(0, `${missingOffsets(nextOffset, resumesAt)} within a transaction`);
     // A segment starts where the previous one ended, also after a truncation within a batch.
     const isIncomplete =
       segment.baseOffset > nextOffset &&

@@ -4,8 +4,11 @@ import { fileIn, offsetOfFileName, SUFFIX } from './segments/file-names.ts';
 import type { SegmentContext } from './segments/segment-context.ts';
 import type { Segment } from './segments/segment.ts';
 
-/** A file in the folder of a log. Apache Kafka ignores it. */
-export const SEGMENT_LIST = 'ottla-segments';
+/**
+ * A file in the folder of a log. Apache Kafka (LogLoader) and release 0.1.0 do not update it. They remove all files with this suffix
+ * when they open a log, so no outdated list remains.
+ */
+export const SEGMENT_LIST = `ottla-segments.not${SUFFIX.deleted}`;
 
 /** By base offset, whether the segment has an index of aborted transactions. */
 export type ListedSegments = ReadonlyMap<number, boolean>;

@@ -114,23 +114,40 @@ test('a damaged index is rebuilt also if it is newer than its checksum, as in a 
   expect(await abortedAfterStart(fs)).toEqual(ABORTED);
 });
 
-describe.each(['a clean stop', 'a crash'])('a segment with an abort marker that is deleted after %s', (end) => {
-  function findingsIn(fs: MemoryFileSystem): Finding[] {
-    const findings: Finding[] = [];
-    for (const _ of verifyDirectory(fs, '/a', (finding) => void findings.push(finding)));
-    return findings;
-  }
+function findingsIn(fs: MemoryFileSystem): Finding[] {
+  const findings: Finding[] = [];
+  for (const _ of verifyDirectory(fs, '/a', (finding) => void findings.push(finding)));
+  return findings;
+}
 
+async function expectErrorUntilRepair(fs: MemoryFileSystem, errorCode: number, firstOffsets: number[]): Promise<void> {
+  for (let starts = 0; starts < 2; starts++) expect(await abortedAfterStart(fs)).toMatchObject({ errorCode });
+  const services = { fs, clock: systemClock, random: systemRandom, logger: new RecordingLogger() };
+  repair(findingsIn(fs), { ...services, directory: '/a', damagedDirectory: '/damaged' });
+  expect(findingsIn(fs)).toEqual([]);
+  expect(await abortedAfterStart(fs)).toEqual({ errorCode: ErrorCode.NONE, firstOffsets });
+}
+
+describe.each(['a clean stop', 'a crash'])('a segment with an abort marker that is deleted after %s', (end) => {
   test.each([
     ['delete', ErrorCode.CORRUPT_MESSAGE],
     ['compact', ErrorCode.KAFKA_STORAGE_ERROR],
   ])('exposes no aborted record with cleanup.policy=%s, before and after a repair', async (policy, errorCode) => {
     const fs = await folderWithout(/^0+3\./, [1], policy);
     if (end === 'a crash') fs.remove('/a/.kafka_cleanshutdown');
-    for (let starts = 0; starts < 2; starts++) expect(await abortedAfterStart(fs)).toMatchObject({ errorCode });
-    const services = { fs, clock: systemClock, random: systemRandom, logger: new RecordingLogger() };
-    repair(findingsIn(fs), { ...services, directory: '/a', damagedDirectory: '/damaged' });
-    expect(findingsIn(fs)).toEqual([]);
-    expect(await abortedAfterStart(fs)).toEqual({ errorCode: ErrorCode.NONE, firstOffsets: [2] });
+    await expectErrorUntilRepair(fs, errorCode, [2]);
   });
 });
+
+test.each([
+  ['an abort marker', [1], [2]],
+  ['a commit marker', [3], [6]],
+])(
+  'recovery of a compacted log does not join two transactions if a synced segment has lost %s',
+  async (_, aborted, firstOffsets) => {
+    const fs = await folderWithout(/^$/, aborted, 'compact');
+    fs.remove('/a/.kafka_cleanshutdown');
+    for (const path of ['/a/recovery-point-offset-checkpoint', pathOf(3, '.log')]) fs.replaceFile(path, '');
+    await expectErrorUntilRepair(fs, ErrorCode.KAFKA_STORAGE_ERROR, firstOffsets);
+  },
+);

@@ -376,8 +376,8 @@ describe.each([
     expect(messages()).toContain('a log has lost records');
   });
 
-  test('counts as retention or compaction if Apache Kafka ran last', async () => {
-    writeFileSync(join(dataDir(), 'recovery-point-offset-checkpoint'), '0\n1\norders 0 9\n');
+  test('counts as retention or compaction after Apache Kafka or 0.1.0, which remove all *.deleted files', async () => {
+    for (const name of readdirSync(pathOf('.'))) if (name.endsWith('.deleted')) rmSync(pathOf(name));
     expect((await readFrom(6)).offsets).toEqual([6, 7, 8]);
     expect(messages()).not.toContain('a log has lost records');
   });

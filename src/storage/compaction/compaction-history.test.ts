@@ -185,7 +185,7 @@ describe.each(['killed', 'without power'] as const)('a compaction during which t
       fs.rename('/data', '/found');
       const next = new CleanerFixture(fs, '/found');
       log = next.open(config);
-      expect(next.files(log).filter((name) => /cleaned|swap|deleted/.test(name))).toEqual([]);
+      expect(next.files(log).filter((name) => /^\d.*(cleaned|swap|deleted)/.test(name))).toEqual([]);
       expect(table(readCommitted(log))).toEqual(table(committed));
       const offsets = recordLines(log.batches(0)).map((line) => Number.parseInt(line, 10));
       expect(offsets).toEqual([...new Set(offsets)].sort((a, b) => a - b));

@@ -208,7 +208,7 @@ describe('compacted segments', () => {
     expect(fixture.files(log)).toContain(`${fileName(0, '.log')}.deleted`);
     expect(fixture.files(log).filter((name) => /cleaned|swap/.test(name))).toEqual([]);
     fixture.clock.advance(5000);
-    expect(fixture.files(log).filter((name) => name.endsWith('.deleted'))).toEqual([]);
+    expect(fixture.files(log).filter((name) => /^\d.*\.deleted$/.test(name))).toEqual([]);
   });
 
   test('do not affect a reader of the original segments', async () => {
@@ -234,7 +234,7 @@ describe('compacted segments', () => {
     const loaded = [loading.next().value, loading.next().value].filter((batch) => batch !== undefined);
     await fixture.clean();
     fixture.clock.advance(1);
-    expect(fixture.files(log).filter((name) => name.endsWith('.deleted'))).toEqual([]);
+    expect(fixture.files(log).filter((name) => /^\d.*\.deleted$/.test(name))).toEqual([]);
     const lines = recordLines([...loaded, ...loading]);
     expect(lines.slice(0, 3)).toEqual(['0 k0=0', '1 k1=1', '10 k10=10']);
     expect(lines).toHaveLength(2 + 20 + 1);

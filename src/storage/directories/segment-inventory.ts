@@ -1,11 +1,9 @@
 import { join } from 'node:path';
 import { silentLogger, type FileSystem } from '../../base/index.ts';
-import { isCheckpointOfKafka } from '../checkpoint-file.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { readSegmentList, SEGMENT_LIST } from '../segment-list.ts';
 import { fileIn, fileName, parsePartitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
 import type { Inventory, SegmentSizes } from './clean-shutdown.ts';
-import { CHECKPOINT } from './directory-checkpoints.ts';
 import { METADATA_PARTITION } from './unopened-partitions.ts';
 
 export interface LostSegment {
@@ -37,7 +35,7 @@ export function lostSegments(fs: FileSystem, directory: string, shutdown: Invent
   );
 }
 
-/** The base offsets in each `SegmentList`, by partition. None if Apache Kafka, which does not update the lists, ran last. */
+/** The base offsets in each `SegmentList`, by partition. */
 export function listedInFolders(fs: FileSystem, directory: string): Map<string, number[]> {
   const listed = new Map<string, number[]>();
   for (const name of fs.list(directory)) {
@@ -46,7 +44,6 @@ export function listedInFolders(fs: FileSystem, directory: string): Map<string, 
     if (isPartition && fs.info(fileIn(folder, SEGMENT_LIST)) !== undefined)
       listed.set(name, [...(readSegmentList(fs, folder, silentLogger)?.keys() ?? [])]);
   }
-  if (listed.size > 0 && isCheckpointOfKafka(fs, fileIn(directory, CHECKPOINT.recoveryPoint))) listed.clear();
   return listed;
 }
 
