@@ -17,7 +17,7 @@ export interface LogFlusherOptions {
   readonly epochs: EpochCheckpoint;
   /** Whether the log is closed or its disk has failed. */
   readonly isUnavailable: () => boolean;
-  /** Called when the recovery point may have passed a rolled segment. */
+  /** Called when the thread pool has synced a rolled segment. */
   readonly onSegmentSynced: () => void;
   readonly onFailed: (error: unknown) => void;
 }
@@ -137,7 +137,6 @@ export class LogFlusher {
     void epochs.write();
     steps.finish();
     if (!isUnavailable()) this.#advance(logEndOffset());
-    this.#options.onSegmentSynced();
     this.#lastFlushMs = clock.elapsed();
   }
 

@@ -161,7 +161,7 @@ export class LogState {
       discard: (segments) => this.deleteSegments(segments),
       onReplaced: updateList,
     });
-    updateList();
+    this.disk.attempt(() => this.segmentList?.updateNow());
   }
 
   /** Syncs the folder when the first segment is half full. The roll would wait for that, perhaps behind the sync of a large file. */

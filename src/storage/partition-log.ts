@@ -491,7 +491,7 @@ export class PartitionLog {
   close(): void {
     if (this.#state.isClosed) return;
     this.#state.cleanClose.finish();
-    this.#state.segmentList?.update();
+    if (!this.isOffline) this.#state.disk.attempt(() => this.#state.segmentList?.updateNow());
     this.#state.writer.close();
     this.#state.closeFiles();
   }

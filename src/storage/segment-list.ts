@@ -1,6 +1,7 @@
-import { isError, silentLogger, syncingFile, type DiskSteps, type FileSystem, type Logger } from '../base/index.ts';
+import { isError, silentLogger, runSteps, type DiskSteps, type FileSystem, type Logger } from '../base/index.ts';
 import { formatSegmentList, readSegmentCheckpoint, type CheckpointError } from './checkpoint-file.ts';
 import { fileIn, offsetOfFileName, SUFFIX } from './segments/file-names.ts';
+import { overwriting } from './segments/overwriting.ts';
 import type { SegmentContext } from './segments/segment-context.ts';
 import type { Segment } from './segments/segment.ts';
 
@@ -46,7 +47,7 @@ export function segmentWithLostAborts(fs: FileSystem, directory: string): number
 }
 
 interface ListedLog {
-  readonly context: Pick<SegmentContext, 'fs' | 'directory' | 'steps'>;
+  readonly context: SegmentContext;
   readonly segments: { readonly all: readonly Segment[] };
   readonly flusher: { readonly recoveryPoint: number };
   readonly config: { readonly cleanupPolicy: { readonly compact: boolean } };
@@ -69,9 +70,17 @@ export class SegmentList {
   }
 
   update(): void {
-    const { segments, context } = this.#log;
-    const isPlain = segments.all.length === 1 && segments.all[0]?.hasTransactionFile === false;
-    if (!isPlain || this.#stored?.size !== 0) void context.steps.add(this.updating());
+    if (this.#isUsed) void this.#log.context.steps.add(this.updating());
+  }
+
+  /** Like `update`, on the event loop, for a log that is being opened or closed. @throws FileError */
+  updateNow(): void {
+    if (this.#isUsed) runSteps(this.updating());
+  }
+
+  get #isUsed(): boolean {
+    const { all } = this.#log.segments;
+    return all.length > 1 || all[0]?.hasTransactionFile === true || this.#stored?.size !== 0;
   }
 
   /** @param deleted segments whose files are renamed next; the log may already have new ones with the same names */
@@ -79,11 +88,10 @@ export class SegmentList {
     const [former, current] = [this.#stored, this.#current()];
     for (const { baseOffset } of deleted) current.delete(baseOffset);
     if (former?.size === current.size && [...current].every(([offset, value]) => former.get(offset) === value)) return;
-    const { fs, directory } = this.#log.context;
-    const path = fileIn(directory, SEGMENT_LIST);
-    overwrite(fs, path, Buffer.from(formatSegmentList(current)));
+    const { context } = this.#log;
+    const needsSync = former === undefined || [...former.keys()].some((offset) => !current.has(offset));
+    yield* overwriting(context, SEGMENT_LIST, Buffer.from(formatSegmentList(current)), needsSync);
     this.#stored = current;
-    if (former === undefined || [...former.keys()].some((offset) => !current.has(offset))) yield* syncingFile(fs, path);
   }
 
   #current(): Map<number, boolean> {
@@ -97,16 +105,5 @@ export class SegmentList {
         current.set(baseOffset, hasTransactionFile);
     });
     return current;
-  }
-}
-
-/** Does not empty the file first, because ext4 would then write it back in `close`. */
-function overwrite(fs: FileSystem, path: string, content: Buffer): void {
-  const file = fs.open(path, { create: true });
-  try {
-    file.write([content], 0);
-    if (file.size() > content.length) file.truncate(content.length);
-  } finally {
-    file.close();
   }
 }

@@ -23,6 +23,7 @@ export class PageCache {
   readonly #warmBytes: number;
   readonly #slowReads = new Slots(MOST_SLOW_READS);
   readonly #backgroundSyncs = new Slots(1);
+  readonly #smallWrites = new Slots(2);
 
   constructor(warmBytes = WARM_BYTES) {
     this.#movedBytes = this.#warmBytes = warmBytes;
@@ -48,6 +49,11 @@ export class PageCache {
   /** Runs reads that may wait for the disk, with limited concurrency. */
   readWithinLimit<T>(work: () => Promise<T>): Promise<T> {
     return this.#slowReads.run(work);
+  }
+
+  /** Limits threads and open files when retention reaches thousands of logs at once. */
+  writeSmallFile(write: () => Promise<void>): Promise<void> {
+    return this.#smallWrites.run(write);
   }
 
   /**
