@@ -133,11 +133,11 @@ export class ReplicaLogs {
     }
   }
 
-  /** `certain` for the only replica; `possible` for one that the controller could elect for a partition without a leader. */
+  /** `certain` for the only replica; `possible` while there is no leader to copy from, unless the topic accepts a loss. */
   #onlyCopy({ name }: Topic, partition: Partition, image: MetadataImage): 'certain' | 'possible' | undefined {
     const { replicas, addingReplicas, leader } = partition;
     if (replicas.length - addingReplicas.length === 1) return 'certain';
-    return leader === NO_LEADER && this.withheld.mustWait(name, partition, image) ? 'possible' : undefined;
+    return leader === NO_LEADER && this.withheld.comparesLogs(name, image) ? 'possible' : undefined;
   }
 
   /** Without this report, the controller would elect a replica that accepts nothing. */

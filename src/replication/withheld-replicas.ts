@@ -68,13 +68,19 @@ export class WithheldReplicas {
 
   /** Whether a controller could elect this broker without a comparison of logs, although the topic does not accept a loss. */
   mustWait(topic: string, partition: Partition, image: MetadataImage): boolean {
-    const { nodeId, allowsUncleanElection } = this.#options;
+    const { nodeId } = this.#options;
     if (partition.replicas.length < 2 || !partition.replicas.includes(nodeId)) return false;
     const isCandidate =
       partition.eligibleLeaderReplicas.includes(nodeId) ||
       (partition.leader === NO_LEADER &&
         (partition.isr.includes(nodeId) || partition.lastKnownEligibleLeaderReplicas.includes(nodeId)));
-    return isCandidate && knowsDirectories(image, nodeId) && !allowsUncleanElection(topic, image);
+    return isCandidate && this.comparesLogs(topic, image);
+  }
+
+  /** Whether a partition without a complete replica gets the one with the most complete log as leader. */
+  comparesLogs(topic: string, image: MetadataImage): boolean {
+    const { nodeId, allowsUncleanElection } = this.#options;
+    return knowsDirectories(image, nodeId) && !allowsUncleanElection(topic, image);
   }
 
   /** The reason why the log is known to lack records that it had. Valid only at the start. */

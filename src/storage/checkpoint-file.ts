@@ -128,16 +128,28 @@ export function createEpochCheckpoint(fs: FileSystem, path: string, epochs: read
 export const writingEpochCheckpoint = (fs: FileSystem, path: string, epochs: readonly EpochStart[]): DiskSteps =>
   replacingFile(fs, path, formatEpochs(epochs));
 
-/** Reads lines with the base offset of a segment, and `txnindex` if it has that file. @throws CheckpointError */
-export function readSegmentCheckpoint(fs: FileSystem, path: string): Map<number, boolean> {
-  return new Map(
-    readLines(fs, path).map((line, index) => {
-      const match = /^(\d{1,16})( txnindex)?$/.exec(line);
-      if (match === null) throw new CheckpointError(path, index + 3, 'not the base offset of a segment');
-      return [Number(match[1]), match[2] !== undefined];
-    }),
-  );
+export interface ListedSegments {
+  /** By base offset, whether the segment has an index of aborted transactions. */
+  readonly segments: ReadonlyMap<number, boolean>;
+  /** All segments before this base offset are synced. The checkpoint of recovery points can be a minute older. */
+  readonly syncedOffset: number;
 }
 
-export const formatSegmentList = (segments: ReadonlyMap<number, boolean>): string =>
-  format(Array.from(segments, ([offset, hasIndex]) => (hasIndex ? `${offset} txnindex` : String(offset))));
+/** Reads the lines `<base offset>`, `<base offset> txnindex` and `<synced offset> synced`. @throws CheckpointError */
+export function readSegmentCheckpoint(fs: FileSystem, path: string): ListedSegments {
+  const segments = new Map<number, boolean>();
+  let syncedOffset = 0;
+  for (const [index, line] of readLines(fs, path).entries()) {
+    const match = /^(\d{1,16})(?: (txnindex|synced))?$/.exec(line);
+    if (match === null) throw new CheckpointError(path, index + 3, 'not the base offset of a segment');
+    if (match[2] === 'synced') syncedOffset = Number(match[1]);
+    else segments.set(Number(match[1]), match[2] === 'txnindex');
+  }
+  return { segments, syncedOffset };
+}
+
+export const formatSegmentList = ({ segments, syncedOffset }: ListedSegments): string =>
+  format([
+    ...Array.from(segments, ([offset, hasIndex]) => (hasIndex ? `${offset} txnindex` : String(offset))),
+    `${syncedOffset} synced`,
+  ]);

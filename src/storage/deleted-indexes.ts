@@ -1,8 +1,8 @@
-import { atOnce, isError } from '../base/index.ts';
+import { atOnce, isError, type FileSystem } from '../base/index.ts';
+import type { ListedSegments } from './checkpoint-file.ts';
 import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
 import type { ProducerStates } from './producers/producer-state.ts';
 import { abortedIn, producerStateAt } from './replay.ts';
-import type { ListedSegments } from './segment-list.ts';
 import { fileName, SUFFIX } from './segments/file-names.ts';
 import type { PartitionLogOptions } from './segments/log-types.ts';
 import type { Segment } from './segments/segment.ts';
@@ -27,7 +27,7 @@ export function restoreDeletedIndexes(
     const next = segments[index + 1];
     if (!cleanShutdown && (next?.baseOffset ?? Infinity) > recoveryPoint) break;
     if (segment.hasTransactionFile) continue;
-    if (listed?.get(segment.baseOffset) !== true && !mayHaveLostIndex(segment, names)) continue;
+    if (listed?.segments.get(segment.baseOffset) !== true && !mayHaveLostIndex(segment, names)) continue;
     haveChanged = true;
     const path = segment.path(SUFFIX.transactionIndex);
     try {
@@ -35,7 +35,9 @@ export function restoreDeletedIndexes(
         producers = producerStateAt(segments, snapshots, segment.baseOffset);
       const transactions = new TransactionIndex();
       for (const each of atOnce(abortedIn(fs, segments, index, producers))) transactions.append(each);
-      if (transactions.count === 0) fs.remove(segment.path(SUFFIX.transactionChecksum));
+      // The lost end may have had abort markers. Recovery rebuilds the index, unless the log needs a repair.
+      if (next === undefined && producers.endOffset < recoveryPoint) markAsUnknown(fs, segment);
+      else if (transactions.count === 0) fs.remove(segment.path(SUFFIX.transactionChecksum));
       else {
         logger.warn('rebuilding a missing index of aborted transactions', { path });
         fs.replaceFile(path, transactions.toBytes());
@@ -50,12 +52,16 @@ export function restoreDeletedIndexes(
       if (!isError(error, 'CorruptSegmentError')) throw error;
       if (next === undefined && recoveryPoint > segment.baseOffset) throw error;
       logger.error('cannot rebuild the indexes of a segment: stop the broker and run `ottla log repair`', { error });
-      // No index matches an empty checksum, so the reads that need this one fail.
-      fs.replaceFile(segment.path(SUFFIX.transactionChecksum), '');
+      markAsUnknown(fs, segment);
       producers = undefined;
     }
   }
   return haveChanged;
+}
+
+/** No index matches an empty checksum, so the reads that need this one fail, and a repair does not rely on it. */
+function markAsUnknown(fs: FileSystem, segment: Segment): void {
+  fs.replaceFile(segment.path(SUFFIX.transactionChecksum), '');
 }
 
 function mayHaveLostIndex(segment: Segment, names: ReadonlySet<string>): boolean {

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { atOnce, extended, isError, runSteps, ZERO_UUID, type FileSystem, type Logger } from '../base/index.ts';
 import { transactionsOf } from './aborted-transactions.ts';
-import { readEpochCheckpoint, type CheckpointError } from './checkpoint-file.ts';
-import { readSegmentList, removeSegmentList, SEGMENT_LIST, type ListedSegments } from './segment-list.ts';
+import { readEpochCheckpoint, type CheckpointError, type ListedSegments } from './checkpoint-file.ts';
+import { NOTHING_LISTED, readSegmentList, removeSegmentList, SEGMENT_LIST } from './segment-list.ts';
 import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 import { restoreDeletedIndexes } from './deleted-indexes.ts';
 import { EPOCH_CHECKPOINT } from './epoch-checkpoint.ts';
-import { fileIn, offsetOfFileName, SUFFIX } from './segments/file-names.ts';
+import { fileIn, offsetOfFileName, offsetsAmong, SUFFIX } from './segments/file-names.ts';
 import { finishInterruptedSwap } from './interrupted-swap.ts';
 import { LeaderEpochs } from './leader-epochs.ts';
 import type { PartitionLogOptions } from './segments/log-types.ts';
@@ -28,8 +28,6 @@ export class TopicIdMismatchError extends Error {
     super(`${directory} belongs to topic id ${found}, not ${expected}: the folder was left by a deleted topic`);
   }
 }
-
-const NOTHING_LISTED: ListedSegments = new Map();
 
 export interface LoadedLog {
   readonly topicId: string;
@@ -123,9 +121,8 @@ export function loadLog(options: PartitionLogOptions, context: SegmentContext): 
 }
 
 function segmentsAmong(names: readonly string[], context: SegmentContext, jitterMs: () => number): Segment[] {
-  const offsetsOf = (suffix: string): number[] => names.flatMap((name) => offsetOfFileName(name, suffix) ?? []);
-  const withTransactions = new Set(offsetsOf(SUFFIX.transactionIndex));
-  return offsetsOf(SUFFIX.log).map((baseOffset) => {
+  const withTransactions = new Set(offsetsAmong(names, SUFFIX.transactionIndex));
+  return offsetsAmong(names, SUFFIX.log).map((baseOffset) => {
     const segment = new Segment(context, baseOffset, jitterMs());
     segment.hasTransactionFile = withTransactions.has(baseOffset);
     return segment;
@@ -194,9 +191,11 @@ function openCleanly(
     logEndOffset = active.activate();
     if (recoveryPoint !== undefined && logEndOffset < recoveryPoint && active.file().size() > active.end)
       throw active.corrupt(active.end, `zeros instead of batches up to offset ${recoveryPoint}`);
-    transactionsOf(active, () =>
-      runSteps(atOnce(rebuildingTransactions(context, segments, segments.length - 1, snapshots))),
-    );
+    // A rebuilt index would lack the abort markers of a lost end, and a repair would commit their transactions.
+    if (logEndOffset >= (recoveryPoint ?? 0))
+      transactionsOf(active, () =>
+        runSteps(atOnce(rebuildingTransactions(context, segments, segments.length - 1, snapshots))),
+      );
   } catch (error) {
     const hasNoSyncedBatch = recoveryPoint === undefined || recoveryPoint <= active.baseOffset;
     if (!isError(error, 'CorruptSegmentError') || !hasNoSyncedBatch) throw error;

@@ -1,13 +1,12 @@
+import type { ListedSegments } from './checkpoint-file.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
 import { OnlyCopyGuard } from './only-copy.ts';
 import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
 import type { ProducerStates } from './producers/producer-state.ts';
 import { addLeaderEpoch, producerStateAt, replay } from './replay.ts';
-import type { ListedSegments } from './segment-list.ts';
 import { SUFFIX } from './segments/file-names.ts';
 import { kindOfGap } from './segments/gaps.ts';
 import type { PartitionLogOptions } from './segments/log-types.ts';
-import { missingOffsets } from './segments/lost-end.ts';
 import { MAX_RELATIVE_OFFSET } from './segments/segment-context.ts';
 import type { Segment } from './segments/segment.ts';
 
@@ -25,18 +24,9 @@ export function recover(
   segments: Segment[],
   snapshots: ProducerSnapshots,
   epochs: LeaderEpochs,
-  {
-    recoveryPoint = 0,
-    firstDirtyOffset = 0,
-    logStartOffset = 0,
-    onGap,
-    onlyCopy,
-    fs,
-    config,
-    logger,
-    listed,
-  }: PartitionLogOptions & { readonly listed: ListedSegments | undefined },
+  options: PartitionLogOptions & { readonly listed: ListedSegments | undefined },
 ): Recovered {
+  const { recoveryPoint = 0, firstDirtyOffset = 0, logStartOffset = 0, onGap, config, logger, listed } = options;
   let index = segments.length - 1;
   while (index > 0 && (segments[index] as Segment).baseOffset > recoveryPoint) index--;
   const from = (segments[index] as Segment).baseOffset;
@@ -46,7 +36,7 @@ export function recover(
   epochs.truncateFromEnd(from);
   const producers = producerStateAt(segments, snapshots, from);
 
-  const guard = onlyCopy !== undefined ? new OnlyCopyGuard(fs, segments, recoveryPoint) : undefined;
+  const guard = options.onlyCopy === undefined ? undefined : new OnlyCopyGuard(options, listed);
   const removeFrom = (first: number): void => {
     for (const later of segments.splice(first)) {
       logger.warn('removing a segment after a truncated one', { path: later.path(SUFFIX.log) });
@@ -60,12 +50,10 @@ export function recover(
     const segment = segments[index] as Segment;
     // Recovering an emptied segment would erase the indexes from which a repair restores its markers.
     const resumesAt = (segment.size === 0 ? (segments[index + 1] ?? segment) : segment).baseOffset;
-    const isSyncedGap = resumesAt > nextOffset && [nextOffset, resumesAt].some((offset) => listed?.has(offset));
-    // If its marker is lost, an open transaction would get the result of its producer's next one.
-    const needsRepair =
-      isSyncedGap && onGap !== undefined && onlyCopy === 'certain' && producers.firstOpenOffset() !== undefined;
-    if (needsRepair && kindOfGap(nextOffset, resumesAt, { gapsEndOffset }) !== 'expected')
-      throw segment.corrupt(0, `${missingOffsets(nextOffset, resumesAt)} within a transaction`);
+    const isSyncedGap =
+      resumesAt > nextOffset && [nextOffset, resumesAt].some((offset) => listed?.segments.has(offset));
+    if (isSyncedGap && onGap !== undefined && kindOfGap(nextOffset, resumesAt, { gapsEndOffset }) !== 'expected')
+      guard?.atKeptGap(segment, nextOffset, resumesAt, producers);
     // A segment starts where the previous one ended, also after a truncation within a batch.
     const isIncomplete =
       segment.baseOffset > nextOffset &&
@@ -94,8 +82,7 @@ export function recover(
     removeFrom(index + 1);
   }
   const last = segments.at(-1) as Segment;
-  // One of several replicas stays online, so that it can copy its lost end from another one.
-  if (onlyCopy === 'certain') guard?.atEnd(last, nextOffset);
+  guard?.atEnd(last, nextOffset, producers);
   last.activate();
   producers.endOffset = nextOffset;
   return { producers, logEndOffset: nextOffset };

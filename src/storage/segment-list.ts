@@ -1,6 +1,11 @@
 import { isError, silentLogger, runSteps, type DiskSteps, type FileSystem, type Logger } from '../base/index.ts';
-import { formatSegmentList, readSegmentCheckpoint, type CheckpointError } from './checkpoint-file.ts';
-import { fileIn, offsetOfFileName, SUFFIX } from './segments/file-names.ts';
+import {
+  formatSegmentList,
+  readSegmentCheckpoint,
+  type CheckpointError,
+  type ListedSegments,
+} from './checkpoint-file.ts';
+import { fileIn, offsetsAmong, SUFFIX } from './segments/file-names.ts';
 import { overwriting } from './segments/overwriting.ts';
 import type { SegmentContext } from './segments/segment-context.ts';
 import type { Segment } from './segments/segment.ts';
@@ -11,8 +16,7 @@ import type { Segment } from './segments/segment.ts';
  */
 export const SEGMENT_LIST = `ottla-segments.not${SUFFIX.deleted}`;
 
-/** By base offset, whether the segment has an index of aborted transactions. */
-export type ListedSegments = ReadonlyMap<number, boolean>;
+export const NOTHING_LISTED: ListedSegments = { segments: new Map(), syncedOffset: 0 };
 
 /** Empty if the file is missing; undefined if it is damaged, which a crash can cause. @throws FileError */
 export function readSegmentList(fs: FileSystem, directory: string, logger: Logger): ListedSegments | undefined {
@@ -24,6 +28,10 @@ export function readSegmentList(fs: FileSystem, directory: string, logger: Logge
     return undefined;
   }
 }
+
+/** Like `readSegmentList`; a damaged list counts as empty. */
+export const listedIn = (fs: FileSystem, directory: string): ListedSegments =>
+  (fs.info(fileIn(directory, SEGMENT_LIST)) && readSegmentList(fs, directory, silentLogger)) ?? NOTHING_LISTED;
 
 /** Must be called before segments of a closed log are removed on purpose. @throws FileError */
 export function removeSegmentList(fs: FileSystem, directory: string): void {
@@ -39,9 +47,9 @@ export function removeSegmentList(fs: FileSystem, directory: string): void {
  * @throws FileError
  */
 export function segmentWithLostAborts(fs: FileSystem, directory: string): number | undefined {
-  const listed = [...(readSegmentList(fs, directory, silentLogger) ?? [])];
+  const listed = [...listedIn(fs, directory).segments];
   if (listed.length === 0) return undefined;
-  const existing = new Set(fs.list(directory).flatMap((name) => offsetOfFileName(name, SUFFIX.log) ?? []));
+  const existing = new Set(offsetsAmong(fs.list(directory), SUFFIX.log));
   const [first = Infinity] = existing;
   return listed.find(([offset, hasAborts]) => hasAborts && offset > first && !existing.has(offset))?.[0];
 }
@@ -80,30 +88,43 @@ export class SegmentList {
 
   get #isUsed(): boolean {
     const { all } = this.#log.segments;
-    return all.length > 1 || all[0]?.hasTransactionFile === true || this.#stored?.size !== 0;
+    return all.length > 1 || all[0]?.hasTransactionFile === true || this.#stored !== NOTHING_LISTED;
   }
 
   /** @param deleted segments whose files are renamed next; the log may already have new ones with the same names */
   *updating(deleted: readonly Segment[] = []): DiskSteps {
-    const [former, current] = [this.#stored, this.#current()];
-    for (const { baseOffset } of deleted) current.delete(baseOffset);
-    if (former?.size === current.size && [...current].every(([offset, value]) => former.get(offset) === value)) return;
-    const { context } = this.#log;
-    const needsSync = former === undefined || [...former.keys()].some((offset) => !current.has(offset));
-    yield* overwriting(context, SEGMENT_LIST, Buffer.from(formatSegmentList(current)), needsSync);
+    const [former, segments] = [this.#stored, this.#segments()];
+    for (const { baseOffset } of deleted) segments.delete(baseOffset);
+    // The deletion may be a truncation, after which the stored offset no longer holds.
+    const current = { segments, syncedOffset: this.#syncedOffset(deleted.length > 0 ? 0 : former?.syncedOffset) };
+    const needsSync = former === undefined || !covers(current, former);
+    if (!needsSync && covers(former, current)) return;
+    yield* overwriting(this.#log.context, SEGMENT_LIST, Buffer.from(formatSegmentList(current)), needsSync);
     this.#stored = current;
   }
 
-  #current(): Map<number, boolean> {
+  /** Always a base offset, so that a truncation below it deletes a segment, which updates the list first. */
+  #syncedOffset(stored = 0): number {
+    const { segments, flusher } = this.#log;
+    const synced = Math.max(stored, flusher.recoveryPoint);
+    return segments.all.findLast(({ baseOffset }, index) => index > 0 && baseOffset <= synced)?.baseOffset ?? 0;
+  }
+
+  #segments(): Map<number, boolean> {
     const { segments, flusher, config, gaplessOffset } = this.#log;
     const current = new Map<number, boolean>();
     segments.all.forEach(({ baseOffset, hasTransactionFile }, index) => {
       const isLossHidden = index === 0 || config.cleanupPolicy.compact || baseOffset < gaplessOffset;
       const isWanted = hasTransactionFile || (isLossHidden && index < segments.all.length - 1);
       // After a crash, the recovery point is that of the last checkpoint.
-      if (isWanted && (baseOffset < flusher.recoveryPoint || this.#stored?.has(baseOffset) === true))
+      if (isWanted && (baseOffset < flusher.recoveryPoint || this.#stored?.segments.has(baseOffset) === true))
         current.set(baseOffset, hasTransactionFile);
     });
     return current;
   }
 }
+
+/** Whether the first list states all that the second does. */
+const covers = (one: ListedSegments, other: ListedSegments): boolean =>
+  one.syncedOffset >= other.syncedOffset &&
+  [...other.segments].every(([offset, hasAborts]) => (hasAborts ? one.segments.get(offset) : one.segments.has(offset)));

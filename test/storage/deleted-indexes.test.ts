@@ -31,11 +31,19 @@ async function fetchCommitted(port: number, partitionMaxBytes = 1e6) {
   return (await (await client({ port })).request(Fetch, 12, request)).responses[0]!.partitions[0]!;
 }
 
-/** Five transactions in segments of three batches. */
-async function folderWithout(deleted: RegExp, aborted = [0, 2, 4], policy = 'delete'): Promise<MemoryFileSystem> {
+/** Five transactions, by default in segments of three batches. */
+async function folderWithout(
+  deleted: RegExp,
+  aborted = [0, 2, 4],
+  policy = 'delete',
+  segmentBytes = 240,
+): Promise<MemoryFileSystem> {
   const fs = new MemoryFileSystem();
   const { broker, port } = await start(fs);
-  await createTopic(await client({ port }), 'orders', 1, { 'internal.segment.bytes': '240', 'cleanup.policy': policy });
+  await createTopic(await client({ port }), 'orders', 1, {
+    'internal.segment.bytes': String(segmentBytes),
+    'cleanup.policy': policy,
+  });
   const producer = await new Clients({ addresses: [`127.0.0.1:${port}`] }).producer({ transactionalId: 'orders' });
   for (let index = 0; index < 5; index++) {
     const transaction = await producer.transaction();
@@ -122,6 +130,10 @@ function findingsIn(fs: MemoryFileSystem): Finding[] {
 
 async function expectErrorUntilRepair(fs: MemoryFileSystem, errorCode: number, firstOffsets: number[]): Promise<void> {
   for (let starts = 0; starts < 2; starts++) expect(await abortedAfterStart(fs)).toMatchObject({ errorCode });
+  await expectRepaired(fs, firstOffsets);
+}
+
+async function expectRepaired(fs: MemoryFileSystem, firstOffsets: number[]): Promise<void> {
   const services = { fs, clock: systemClock, random: systemRandom, logger: new RecordingLogger() };
   repair(findingsIn(fs), { ...services, directory: '/a', damagedDirectory: '/damaged' });
   expect(findingsIn(fs)).toEqual([]);
@@ -149,5 +161,26 @@ test.each([
     fs.remove('/a/.kafka_cleanshutdown');
     for (const path of ['/a/recovery-point-offset-checkpoint', pathOf(3, '.log')]) fs.replaceFile(path, '');
     await expectErrorUntilRepair(fs, ErrorCode.KAFKA_STORAGE_ERROR, firstOffsets);
+  },
+);
+
+describe.each([
+  ['several segments', 240, 9],
+  ['one segment', 24_000, 0],
+])(
+  'a cleanly closed log of %s waits for a repair, which keeps the result, if its end has lost',
+  (_, segmentBytes, last) => {
+    const MARKER_BYTES = 78;
+    test.each([
+      ['a commit marker', [], /^$/, []],
+      ['an abort marker', [4], /^$/, [8]],
+      ['an abort marker and its index', [4], /txnindex/, [8]],
+      ['an abort marker and all indexes', [4], /index/, [8]],
+    ])('%s', async (_, aborted, deleted, firstOffsets) => {
+      const fs = await folderWithout(deleted, aborted, 'delete', segmentBytes);
+      fs.replaceFile(pathOf(last, '.log'), fs.readFile(pathOf(last, '.log')).subarray(0, -MARKER_BYTES));
+      await expectErrorUntilRepair(fs.copy(), ErrorCode.KAFKA_STORAGE_ERROR, firstOffsets);
+      await expectRepaired(fs, firstOffsets);
+    });
   },
 );

@@ -382,3 +382,48 @@ describe.each([
     expect(messages()).not.toContain('a log has lost records');
   });
 });
+
+describe('after a crash before the first checkpoint of the recovery points', () => {
+  beforeEach(async () => {
+    await produceNine();
+    rmSync(join(dataDir(), '.kafka_cleanshutdown'));
+    for (const name of readdirSync(dataDir())) if (name.endsWith('-checkpoint')) truncateSync(join(dataDir(), name));
+  });
+
+  test.each([
+    ['deleted', () => deleteSegment(SECOND), [0, 1, 2]],
+    ['cut within a batch', () => truncateSync(pathOf(`${SECOND}.log`), 200), [0, 1, 2, 3]],
+    [
+      'emptied, and the one before it cut',
+      () => {
+        shortenSecond(0);
+        truncateSync(pathOf(`${'0'.repeat(20)}.log`), 200);
+      },
+      [0],
+    ],
+  ])('later segments stay if a synced one is %s', async (_, damage, before) => {
+    damage();
+    for (let starts = 0; starts < 2; starts++)
+      expect(await readFrom(6)).toEqual({ offsets: [], errorCode: ErrorCode.KAFKA_STORAGE_ERROR });
+    await broker.stop();
+    expect(ottlaLog('repair').status).toBe(0);
+    expect((await readFrom(0)).offsets).toEqual([...before, 6, 7, 8]);
+  });
+
+  test('verify and the start report that the last segments are deleted', async () => {
+    for (const stem of [SECOND, '00000000000000000006']) deleteSegment(stem);
+    expect(ottlaLog('verify')).toMatchObject({ status: 3, stdout: expect.stringContaining('the log ends at 3') });
+    broker = await startBroker({ dataDir: dataDir(), logger });
+    expect(messages()).toContain('a log has lost records');
+  });
+});
+
+test('`log verify` fails for a damaged list of segments, and `log repair` writes it again', async () => {
+  await produceNine();
+  const path = pathOf('ottla-segments.not.deleted');
+  const list = readFileSync(path, 'utf8');
+  writeFileSync(path, list.replace('6', '7'));
+  expect(ottlaLog('verify')).toMatchObject({ status: 3, stdout: expect.stringContaining('checksum') });
+  expect(ottlaLog('repair').status).toBe(0);
+  expect(readFileSync(path, 'utf8')).toContain('6 synced');
+});

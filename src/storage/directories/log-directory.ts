@@ -169,7 +169,7 @@ export class LogDirectory {
       checkpointLogStarts: () => this.checkpointLogStartsLater(),
     });
     for (const { partition, offset } of lostSegments(fs, path, shutdown))
-      this.incomplete.add(partition, offset, 'a segment is missing, or shorter than at the shutdown');
+      this.incomplete.add(partition, offset, 'a segment is missing, or shorter than before');
     runSteps(this.incomplete.writing());
     removeCleanShutdown(fs, path);
   }

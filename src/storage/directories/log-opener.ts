@@ -1,8 +1,8 @@
 import { join, sep } from 'node:path';
+import { OnlyCopyGuard } from '../only-copy.ts';
 import { PartitionLog } from '../partition-log.ts';
-import { segmentWithLostAborts } from '../segment-list.ts';
-import { CorruptSegmentError } from '../segments/corrupt-segment-error.ts';
-import { fileName, partitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
+import { listedIn, NOTHING_LISTED } from '../segment-list.ts';
+import { partitionDirectoryName } from '../segments/file-names.ts';
 import type { LogConfig } from '../segments/log-config.ts';
 import type { PartitionLogOptions } from '../segments/log-types.ts';
 import { OpenSegments } from '../segments/open-segments.ts';
@@ -59,15 +59,19 @@ export class LogOpener {
     options: OpenLogOptions,
     { cleanShutdown, found }: Pick<FolderState, 'cleanShutdown' | 'found'>,
   ): PartitionLog {
-    const { checkpoints, incomplete } = this.#options;
-    const { topic, partition, config } = options;
+    const { fs, logger, checkpoints, incomplete } = this.#options;
+    const { topic, partition, config, onlyCopy } = options;
     const name = partitionDirectoryName(topic, partition);
     const { recoveryPoint = 0, highWatermark = 0, ...offsets } = checkpoints.offsetsOf(name);
     const hasLoss = incomplete.offsetOf(topic, partition) !== undefined;
     // Recovery from the first segment may keep gaps.
     const gaplessOffset = cleanShutdown || !checkpoints.areRecoveryPointsLost ? offsets.gaplessOffset : undefined;
-    if (hasLoss && options.onlyCopy === 'certain' && config.tiering === undefined)
-      this.#refuseLostAborts(name, config.cleanupPolicy.compact ? undefined : gaplessOffset);
+    const directory = `${this.#prefix}${name}`;
+    const listed = cleanShutdown || found === undefined ? NOTHING_LISTED : listedIn(fs, directory);
+    if (hasLoss && onlyCopy !== undefined)
+      new OnlyCopyGuard({ fs, logger, directory, recoveryPoint }, listed).beforeOpening(
+        config.cleanupPolicy.compact ? undefined : gaplessOffset,
+      );
     // A gap may come from `ottla log repair` instead of a power loss, so a truncation could delete synced segments.
     const keepsGaps = checkpoints.areRecoveryPointsLost || hasLoss;
     const gaps: number[] = [];
@@ -79,23 +83,11 @@ export class LogOpener {
       // Moves the recovery point past the gaps, for the next crash.
       log.flush();
     }
-    if (log.logEndOffset < Math.max(recoveryPoint, highWatermark))
+    if (log.logEndOffset < Math.max(recoveryPoint, highWatermark, listed.syncedOffset))
       incomplete.add(name, log.logEndOffset, 'it ends before its last checkpoint');
     if (config.tiering !== undefined && log.tiers.lacksProducerState)
       incomplete.add(name, log.logStartOffset, 'the producer snapshot at its first local offset is missing');
     return log;
-  }
-
-  /** From `gaplessOffset` on, the log can stay online, because reads stop at a gap. */
-  #refuseLostAborts(name: string, gaplessOffset = Infinity): void {
-    const folder = `${this.#prefix}${name}`;
-    const offset = segmentWithLostAborts(this.#options.fs, folder);
-    if (offset !== undefined && offset < gaplessOffset)
-      throw new CorruptSegmentError(
-        join(folder, fileName(offset, SUFFIX.log)),
-        0,
-        'the segment is missing, and had abort markers',
-      );
   }
 
   /** @param folder a name in the log directory */

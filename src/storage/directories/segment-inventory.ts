@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { silentLogger, type FileSystem } from '../../base/index.ts';
+import type { FileSystem } from '../../base/index.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { readSegmentList, SEGMENT_LIST } from '../segment-list.ts';
+import { listedIn } from '../segment-list.ts';
 import { fileIn, fileName, parsePartitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
 import type { Inventory, SegmentSizes } from './clean-shutdown.ts';
 import { METADATA_PARTITION } from './unopened-partitions.ts';
@@ -24,27 +24,24 @@ export function lostSegments(fs: FileSystem, directory: string, shutdown: Invent
   const lostAt = (partition: string, offset: number | undefined): LostSegment[] =>
     offset === undefined ? [] : [{ partition, offset, path: pathOf(partition, offset) }];
   if (shutdown === undefined)
-    return [...listedInFolders(fs, directory)].flatMap(([partition, offsets]) =>
-      lostAt(
-        partition,
-        offsets.find((base) => fs.info(pathOf(partition, base)) === undefined),
-      ),
-    );
+    return partitionsOf(fs, directory).flatMap((partition) => {
+      const offsets = [...listedIn(fs, fileIn(directory, partition)).segments.keys()];
+      const missing = offsets.find((base) => fs.info(pathOf(partition, base)) === undefined);
+      return lostAt(partition, missing);
+    });
   return Object.entries(shutdown.segments ?? {}).flatMap(([partition, sizes]) =>
     lostAt(partition, sizes.find(([base, bytes]) => (fs.info(pathOf(partition, base))?.size ?? 0) < bytes)?.[0]),
   );
 }
 
-/** The base offsets in each `SegmentList`, by partition. */
-export function listedInFolders(fs: FileSystem, directory: string): Map<string, number[]> {
-  const listed = new Map<string, number[]>();
-  for (const name of fs.list(directory)) {
-    const folder = fileIn(directory, name);
-    const isPartition = parsePartitionDirectoryName(name) !== undefined && fs.info(folder)?.isDirectory === true;
-    if (isPartition && fs.info(fileIn(folder, SEGMENT_LIST)) !== undefined)
-      listed.set(name, [...(readSegmentList(fs, folder, silentLogger)?.keys() ?? [])]);
-  }
-  return listed;
+/** Names of the partition folders in a log directory, without deleted, stray and future ones. */
+export function partitionsOf(fs: FileSystem, directory: string): string[] {
+  return fs
+    .list(directory)
+    .filter(
+      (name) =>
+        parsePartitionDirectoryName(name) !== undefined && fs.info(fileIn(directory, name))?.isDirectory === true,
+    );
 }
 
 /** Whether the directory has a segment of the metadata log. @throws FileError */
@@ -59,6 +56,9 @@ export function containsMetadataLog(fs: FileSystem, directory: string): boolean 
  */
 export function listSegments(logs: ReadonlyMap<string, PartitionLog>, listsAll: boolean): [string, SegmentSizes][] {
   return [...logs]
-    .filter(([, log]) => log.hasFolder && (listsAll || log.segmentCount > 1))
+    .filter(([, log]) => log.hasFolder && (listsAll || log.segmentCount > 1 || hasMarkers(log)))
     .map(([name, log]) => [name, log.segmentSizes]);
 }
+
+/** To replace a lost commit marker, a repair must know that no later segment is lost, which could have had an abort marker. */
+const hasMarkers = (log: PartitionLog): boolean => log.producers.some(({ coordinatorEpoch }) => coordinatorEpoch >= 0);

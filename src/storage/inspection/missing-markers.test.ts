@@ -200,7 +200,10 @@ test.each([
   const path = fileIn(kit.directory, fileName(0, SUFFIX.log));
   kit.fs.replaceFile(path, damage(kit.fs.readFile(path), sizeInBytes));
   const ofSeveral = { cleanShutdown: false, recoveryPoint: 3, onlyCopy: 'possible' } as const;
-  expect(new LogFixture(fs.copy()).open({}, ofSeveral).logEndOffset).toBe(1);
+  const openFollower = (highWatermark: number): PartitionLog =>
+    new LogFixture(fs.copy()).open({}, { ...ofSeveral, highWatermark });
+  expect(openFollower(1).logEndOffset).toBe(1);
+  expect(() => openFollower(3)).toThrow('the abort marker at offset 2 is lost');
   const open = (): PartitionLog => kit.open({}, { cleanShutdown: false, recoveryPoint: 3, onlyCopy: 'certain' });
   for (let starts = 0; starts < 2; starts++) expect(open).toThrow('the abort marker at offset 2 is lost');
   expect(repairAll(kit, new SeededRandom(1))).toContain('is aborted');

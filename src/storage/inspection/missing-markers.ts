@@ -7,10 +7,10 @@ import { readFileIfThere, type FileSystem } from '../../base/index.ts';
 import { markerBatch, type RecordBatch } from '../../wire/records/index.ts';
 import type { ProducerEntry } from '../producers/producer-entry.ts';
 import { decodeProducerSnapshot } from '../producers/producer-snapshot.ts';
-import { fileName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
+import { listedIn } from '../segment-list.ts';
+import { fileName, offsetsAmong, SUFFIX } from '../segments/file-names.ts';
 import { TransactionIndex, type AbortedEntry } from '../segments/transaction-index.ts';
 import { survivingBatches } from '../segments/surviving-batches.ts';
-import { segmentsOf } from './verify-partition.ts';
 
 export interface MissingMarker {
   /** The segment that gets the marker. */
@@ -55,24 +55,30 @@ export interface MissingMarkers {
 /** The log must still have its indexes and producer snapshots from before the loss. */
 export function missingMarkers(fs: FileSystem, directory: string, losses: LogLosses): MissingMarkers {
   const names = fs.list(directory);
-  const offsetsOf = (suffix: string): number[] => names.flatMap((name) => offsetOfFileName(name, suffix) ?? []);
+  const offsetsOf = (suffix: string): number[] => offsetsAmong(names, suffix);
   const pathOf = (offset: number, suffix: string): string => join(directory, fileName(offset, suffix));
   const snapshotAt = (offset: number): readonly ProducerEntry[] | undefined => {
     const bytes = readFileIfThere(fs, pathOf(offset, SUFFIX.snapshot));
     const entries = bytes && decodeProducerSnapshot(bytes);
     return typeof entries === 'string' ? undefined : entries;
   };
-  const bases = segmentsOf(names);
+  const bases = offsetsOf(SUFFIX.log);
   const [startOffset = 0] = bases;
   const snapshots = offsetsOf(SUFFIX.snapshot);
   const existing = new Set(bases);
   const indexed = [SUFFIX.offsetIndex, SUFFIX.timeIndex, SUFFIX.transactionIndex].flatMap(offsetsOf);
   const deleted = [...losses.listed, ...indexed].filter((offset) => !existing.has(offset));
+  const listed = listedIn(fs, directory).segments;
   const search = new MarkerSearch();
   let [from, partitionLeaderEpoch] = [startOffset, -1];
   for (const [index, baseOffset] of bases.entries()) {
     const path = pathOf(baseOffset, SUFFIX.log);
-    const { aborted, indexedOffset } = abortedIn(fs, (suffix) => pathOf(baseOffset, suffix), baseOffset);
+    const { aborted, indexedOffset } = abortedIn(
+      fs,
+      (suffix) => pathOf(baseOffset, suffix),
+      baseOffset,
+      listed.get(baseOffset),
+    );
     search.aborted = aborted;
     const reach = (to: number, isOwn: boolean): void => {
       const passUpTo = (end: number): void => {
@@ -116,9 +122,11 @@ function abortedIn(
   fs: FileSystem,
   path: (suffix: string) => string,
   baseOffset: number,
+  hadIndex = false,
 ): { readonly aborted: ReadonlyMap<number, AbortedEntry>; readonly indexedOffset: number } {
-  const bytes = readFileIfThere(fs, path(SUFFIX.transactionIndex)) ?? Buffer.alloc(0);
-  const index = TransactionIndex.fromTorn(bytes, baseOffset);
+  const stored = readFileIfThere(fs, path(SUFFIX.transactionIndex));
+  const bytes = stored ?? Buffer.alloc(0);
+  const index = hadIndex && stored === undefined ? undefined : TransactionIndex.fromTorn(bytes, baseOffset);
   const checksum = readFileIfThere(fs, path(SUFFIX.transactionChecksum));
   // The checksum and the time index are written when the segment is closed.
   const isChanged = index !== undefined && checksum?.equals(index.checksum()) === false;

@@ -12,16 +12,21 @@ import { partitionOffsets, writingOffsetCheckpoint } from '../checkpoint-file.ts
 import { readCleanShutdown } from '../directories/clean-shutdown.ts';
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { INCOMPLETE_CHECKPOINT, IncompleteLogs } from '../directories/incomplete-logs.ts';
-import { listedInFolders } from '../directories/segment-inventory.ts';
 import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
-import { parsePartitionDirectoryName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
+import { listedIn } from '../segment-list.ts';
+import {
+  fileName,
+  offsetOfFileName,
+  offsetsAmong,
+  parsePartitionDirectoryName,
+  SUFFIX,
+} from '../segments/file-names.ts';
 import { defaultLogConfig, defaultTiering } from '../segments/log-config.ts';
 import { PartitionLog } from '../partition-log.ts';
 import { lossOf, type Finding } from './finding.ts';
 import { missingMarkers, type MissingMarker } from './missing-markers.ts';
 import { survivingBatches } from '../segments/surviving-batches.ts';
 import { offsetsIn } from './verify-directory.ts';
-import { segmentsOf } from './verify-partition.ts';
 
 export interface RepairOptions {
   readonly fs: FileSystem;
@@ -109,14 +114,18 @@ function* replaceMarkers(
   const losses = offsetsIn(fs, join(directory, INCOMPLETE_CHECKPOINT));
   const compacted = offsetsIn(fs, join(directory, CHECKPOINT.cleaner));
   const shutdown = readCleanShutdown(fs, directory, silentLogger);
-  const listedAtCrash = shutdown === undefined ? listedInFolders(fs, directory) : undefined;
   const shortened = new Set(findings.filter(({ isAtEnd }) => isAtEnd).map(({ path }) => path));
   const endingEarly = new Set(findings.map(({ lost }) => lost?.partition));
   for (const folder of partitions) {
     const name = basename(folder);
     const offset = losses.get(name);
     if (offset === undefined || fs.info(folder) === undefined) continue;
-    const listed = shutdown?.segments?.[name]?.map(([baseOffset]) => baseOffset) ?? listedAtCrash?.get(name) ?? [];
+    const listed = shutdown?.segments?.[name]?.map(([baseOffset]) => baseOffset) ?? [
+      ...listedIn(fs, folder).segments.keys(),
+    ];
+    const lastAtShutdown = shutdown?.segments?.[name]?.at(-1)?.[0];
+    if (endingEarly.has(name) && lastAtShutdown !== undefined)
+      shortened.add(join(folder, fileName(lastAtShutdown, SUFFIX.log)));
     const { markers, uncertain } = missingMarkers(fs, folder, {
       offset,
       shortened,
@@ -151,7 +160,7 @@ function cutOut(path: string, { fs, damagedDirectory }: RepairOptions, markers: 
       size += bytes.length;
     };
     const baseOffset = offsetOfFileName(basename(path), SUFFIX.log) ?? 0;
-    const endOffset = segmentsOf(fs.list(dirname(path))).find((each) => each > baseOffset);
+    const endOffset = offsetsAmong(fs.list(dirname(path)), SUFFIX.log).find((each) => each > baseOffset);
     for (const stretch of survivingBatches(source, baseOffset, endOffset)) {
       if (stretch.kind === 'batch') {
         while ((markers[0]?.offset ?? Infinity) < stretch.batch.baseOffset)
@@ -195,7 +204,7 @@ function recoverPartition(directory: string, damaged: ReadonlySet<string>, optio
   if ([...damaged].some((path) => dirname(path) === directory)) {
     const files = fs.list(directory);
     // The first snapshot and the earlier leader epochs describe records that may be in remote storage. Recovery renews later epochs.
-    const [localStart = 0] = segmentsOf(files);
+    const [localStart = 0] = offsetsAmong(files, SUFFIX.log);
     for (const file of files) {
       const isIndex = /\.(?:index|timeindex|txnindex|txnindex\.crc)$/.test(file);
       if (isIndex || (offsetOfFileName(file, SUFFIX.snapshot) ?? -1) > localStart) fs.remove(join(directory, file));

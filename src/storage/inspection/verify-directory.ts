@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { isError, isFileError, silentLogger, type FileSystem } from '../../base/index.ts';
 import { scanBatches } from '../../wire/records/index.ts';
-import { readOffsetCheckpoint, type CheckpointError } from '../checkpoint-file.ts';
+import { readOffsetCheckpoint, readSegmentCheckpoint, type CheckpointError } from '../checkpoint-file.ts';
 import {
   areGaplessOffsetsOutdated,
   readCleanShutdown,
@@ -10,27 +10,14 @@ import {
 } from '../directories/clean-shutdown.ts';
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { INCOMPLETE_CHECKPOINT } from '../directories/incomplete-logs.ts';
-import { containsMetadataLog, lostSegments, type LostSegment } from '../directories/segment-inventory.ts';
+import { containsMetadataLog, lostSegments, partitionsOf, type LostSegment } from '../directories/segment-inventory.ts';
 import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
-import { segmentWithLostAborts } from '../segment-list.ts';
+import { SEGMENT_LIST, segmentWithLostAborts } from '../segment-list.ts';
 import { kindOfGap } from '../segments/gaps.ts';
-import {
-  CLUSTER_METADATA_TOPIC,
-  isDeletedDirectoryName,
-  parsePartitionDirectoryName,
-  SUFFIX,
-} from '../segments/file-names.ts';
+import { CLUSTER_METADATA_TOPIC, SUFFIX } from '../segments/file-names.ts';
 import { missingOffsets } from '../segments/lost-end.ts';
 import { lossOf, type Gap, type Loss, type Report } from './finding.ts';
 import { verifyPartition, type PartitionExtent } from './verify-partition.ts';
-
-/** Names of the partition folders in a log directory, without those of deleted partitions. */
-export function partitionsOf(fs: FileSystem, directory: string): string[] {
-  return fs.list(directory).filter((name) => {
-    const isPartition = parsePartitionDirectoryName(name) !== undefined && !isDeletedDirectoryName(name);
-    return isPartition && fs.info(join(directory, name))?.isDirectory === true;
-  });
-}
 
 /** Number of log bytes that `verifyDirectory` will read. */
 export function bytesToVerify(fs: FileSystem, directory: string): number {
@@ -69,7 +56,9 @@ export function* verifyDirectory(
   for (const partition of partitionsOf(fs, directory)) {
     const path = join(directory, partition);
     try {
-      extents.set(partition, yield* verifyPartition(fs, path, recoveryPoints(partition), report));
+      const extent = yield* verifyPartition(fs, path, recoveryPoints(partition), report);
+      extents.set(partition, extent);
+      verifySegmentList(fs, join(path, SEGMENT_LIST), { partition, offset: extent.endOffset }, report);
       verifySnapshots(fs, path, report);
     } catch (error) {
       if (!isFileError(error)) throw error;
@@ -83,7 +72,7 @@ export function* verifyDirectory(
   const shutdown = readCleanShutdown(fs, directory, silentLogger);
   for (const { path, ...lost } of lostSinceShutdown(fs, directory, shutdown))
     if (isNew(lost) || awaitsRepair(lost))
-      report({ path, problem: 'is missing, or shorter than at the shutdown', remedy: 'cut out', isAtEnd: true });
+      report({ path, problem: 'is missing, or shorter than before', remedy: 'cut out', isAtEnd: true });
   if (shutdown?.hasMetadataLog === true && !containsMetadataLog(fs, directory))
     report({ path: join(directory, METADATA_PARTITION), problem: 'the metadata log is missing', remedy: 'none' });
   return unexplained;
@@ -162,6 +151,17 @@ function verifySnapshots(fs: FileSystem, directory: string, report: Report): voi
       if (!batch.isValid()) report({ path, position, problem: 'the crc of a batch does not match', remedy: 'none' });
       position += batch.sizeInBytes;
     }
+  }
+}
+
+function verifySegmentList(fs: FileSystem, path: string, end: Loss, report: Report): void {
+  try {
+    const { syncedOffset } = readSegmentCheckpoint(fs, path);
+    const problem = `has offset ${syncedOffset}, but the log ends at ${end.offset}`;
+    if (syncedOffset > end.offset) report({ path, problem, remedy: 'rebuild', lost: end });
+  } catch (error) {
+    if (!isError<CheckpointError>(error, 'CheckpointError')) throw error;
+    report({ path, problem: error.problem, remedy: 'rebuild' });
   }
 }
 

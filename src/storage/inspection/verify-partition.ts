@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { isError, type FileSystem } from '../../base/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import { readEpochCheckpoint, type CheckpointError } from '../checkpoint-file.ts';
-import { fileName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
+import { fileName, offsetsAmong, SUFFIX } from '../segments/file-names.ts';
 import { LeaderEpochs } from '../leader-epochs.ts';
 import { decodeProducerSnapshot } from '../producers/producer-snapshot.ts';
 import type { ProducerEntry } from '../producers/producer-entry.ts';
@@ -19,11 +19,6 @@ export interface PartitionExtent {
   readonly gaps: readonly Gap[];
 }
 
-/** The base offsets of a partition's segments, in ascending order. */
-export function segmentsOf(names: readonly string[]): number[] {
-  return names.map((name) => offsetOfFileName(name, SUFFIX.log)).filter((offset) => offset !== undefined);
-}
-
 /**
  * Verifies a whole partition: segments with their indexes, then leader epochs, producer snapshots and indexes of aborted
  * transactions against the batches. Epochs and aborted transactions from `recoveryPoint` on are not checked, because recovery
@@ -37,7 +32,7 @@ export function* verifyPartition(
   report: Report,
 ): Generator<number, PartitionExtent, undefined> {
   const names = fs.list(directory);
-  const bases = segmentsOf(names);
+  const bases = offsetsAmong(names, SUFFIX.log);
   const startOffset = bases[0] ?? 0;
   const epochs = new EpochCheck(fs, join(directory, EPOCH_CHECKPOINT), recoveryPoint, report);
   const producers = new ProducerCheck(fs, directory, names, startOffset, report);
@@ -114,7 +109,7 @@ class ProducerCheck {
     this.#report = report;
     this.#gaplessOffset = this.#nextOffset = startOffset;
     this.#states = new ProducerStates(startOffset);
-    this.#snapshots = names.map((name) => offsetOfFileName(name, SUFFIX.snapshot)).filter((it) => it !== undefined);
+    this.#snapshots = offsetsAmong(names, SUFFIX.snapshot);
   }
 
   pass(batch: RecordBatch): void {

@@ -38,6 +38,10 @@ export function offsetOfFileName(name: string, suffix: string): number | undefin
   return /^\d{20}$/.test(digits) ? Number(digits) : undefined;
 }
 
+/** The offsets of the files with this suffix, in the order of `names`. */
+export const offsetsAmong = (names: readonly string[], suffix: string): number[] =>
+  names.flatMap((name) => offsetOfFileName(name, suffix) ?? []);
+
 export interface PartitionName {
   readonly topic: string;
   readonly partition: number;

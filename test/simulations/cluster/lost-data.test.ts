@@ -1,101 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
 import { FileError } from '../../../src/base/index.ts';
-import {
-  AlterPartitionReassignments,
-  AlterReplicaLogDirs,
-  IncrementalAlterConfigs,
-  Produce,
-  UnregisterBroker,
-  UpdateFeatures,
-} from '../../../src/wire/messages/index.ts';
+import { AlterReplicaLogDirs, Produce, UnregisterBroker, UpdateFeatures } from '../../../src/wire/messages/index.ts';
 import { buildBatch, FIELD } from '../../../src/wire/records/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
-import { DISKS, simulate, type Machine, type SimulatedCluster } from './cluster.ts';
+import { DISKS, type Machine } from './cluster.ts';
 import { DAMAGES, inflict, isFoundAfterCrash, needsBackup, repairDisk } from './damage.ts';
+import { staged, TIMEOUT, type Stage } from './loss-stage.ts';
 import { deleteTopic } from './tiered-load.ts';
-
-const CONFIG_OF = { topic: 2, broker: 4 } as const;
-const TIMEOUT = { timeoutMs: 1_000 };
-
-/** One partition, with a segment for each record. */
-class Stage {
-  readonly cluster: SimulatedCluster;
-  readonly client: SimulatedClient;
-  readonly sent: string[] = [];
-
-  constructor(cluster: SimulatedCluster) {
-    this.cluster = cluster;
-    this.client = new SimulatedClient(cluster);
-  }
-
-  get partition() {
-    return this.cluster.image.topics.partition(TOPIC, 0);
-  }
-
-  async create(replicas = [1, 2, 3]): Promise<void> {
-    await this.client.createTopic([replicas], { 'segment.ms': '1' });
-    await this.produce();
-  }
-
-  /** Sends three records, and waits for the next checkpoint. */
-  async produce(): Promise<void> {
-    for (let left = 3; left > 0; left--) {
-      const value = `record ${this.sent.length}`;
-      expect(await this.client.produce(0, value)).toMatchObject({ errorCode: 0 });
-      this.sent.push(value);
-    }
-    await this.cluster.time.sleep(2_000);
-  }
-
-  /** Broker 1 stops last. */
-  async stopAll(): Promise<void> {
-    for (const broker of [...this.cluster.brokers].reverse()) await this.cluster.down(broker);
-  }
-
-  async start(...brokers: readonly Machine[]): Promise<void> {
-    await Promise.all(brokers.map((broker) => this.cluster.up(broker)));
-    await this.cluster.time.sleep(2_000);
-  }
-
-  async valuesOn(brokerId: number): Promise<string[]> {
-    return (await this.client.read(brokerId, 0)).map(({ value }) => value);
-  }
-
-  async expectAllRecords(): Promise<void> {
-    await this.cluster.untilInSync();
-    await this.produce();
-    for (const id of this.partition?.replicas ?? [1]) expect(await this.valuesOn(id)).toEqual(this.sent);
-  }
-
-  async reassign(replicas: number[]): Promise<void> {
-    const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, replicas }] }];
-    await this.client.send(3, AlterPartitionReassignments, { ...TIMEOUT, topics });
-    await this.cluster.time.sleep(10_000);
-    expect(this.partition?.replicas).toEqual(replicas);
-  }
-
-  async configure(
-    kind: keyof typeof CONFIG_OF,
-    resourceName: string,
-    name: string,
-    value: string,
-    brokerId = 1,
-  ): Promise<void> {
-    const resources = [{ resourceType: CONFIG_OF[kind], resourceName, configs: [{ name, configOperation: 0, value }] }];
-    const response = await this.client.send(brokerId, IncrementalAlterConfigs, { resources, validateOnly: false });
-    expect(response?.responses).toMatchObject([{ errorCode: 0 }]);
-    await this.cluster.time.sleep(1_000);
-  }
-}
-
-/** With min.insync.replicas=1, the controller has no other candidate than the last leader. */
-const staged = (
-  scenario: (stage: Stage, ...brokers: SimulatedCluster['brokers']) => Promise<void>,
-  configs = {},
-): Promise<void> =>
-  simulate({ seed: 1, configs: { 'min.insync.replicas': '1', ...configs } }, (cluster) =>
-    scenario(new Stage(cluster), ...cluster.brokers),
-  );
 
 test('a replica with a gap serves no consumer before it has copied the lost records', () =>
   staged(async (stage, first, ...others) => {
@@ -235,6 +146,23 @@ describe('after a crash, a replica with a damaged synced batch', () => {
       await crashWithDamage(stage, first, true);
       await stage.start(second);
       expect(stage.partition?.leader).toBe(-1);
+    }));
+
+  test('keeps its later records also as a follower, if the last leader has lost its disks', () =>
+    staged(async (stage, first, second) => {
+      const { cluster } = stage;
+      await create(stage);
+      await stage.stopAll();
+      await stage.start(second);
+      await crashWithDamage(stage, second);
+      inflict('wiped disks', cluster, first.fs);
+      await stage.start(first);
+      expect(stage.partition?.leader).toBe(-1);
+      await cluster.down(second);
+      repairDisk(cluster, second.fs, '/a');
+      await stage.start(second);
+      await cluster.untilInSync();
+      expect(await stage.valuesOn(stage.partition?.leader ?? -1)).toEqual(stage.sent.slice(1));
     }));
 
   test('needs no repair if another replica leads', () =>
