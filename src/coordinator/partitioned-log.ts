@@ -50,6 +50,8 @@ export interface CoordinatedPartition {
     readonly logStartOffset: number;
     readonly logEndOffset: number;
     readonly config: { readonly maxMessageBytes: number };
+    /** A promise to await so that `batches` does not block the event loop. */
+    scanPreparation(): Promise<void> | undefined;
     /** The batches from the one that contains offset `from`. */
     batches(from: number): Iterable<RecordBatch>;
   };
@@ -147,6 +149,7 @@ export class PartitionedLog<Rec> implements Log<Rec> {
   /** Also loads the codec that `append` needs, because `append` is synchronous. */
   async *read(): AsyncGenerator<readonly LogEntry<Rec>[]> {
     await prepareCodec(this.#compressionType);
+    await this.#partition.log.scanPreparation();
     let slice: LogEntry<Rec>[] = [];
     for (const batch of this.#partition.log.batches(this.#partition.log.logStartOffset)) {
       await prepareCodec(batch.compressionType);

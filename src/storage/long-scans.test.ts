@@ -99,6 +99,17 @@ describe('a damaged index is rebuilt in short turns', () => {
     expect(batches.map(({ baseOffset }) => baseOffset)).toEqual([102]);
   });
 
+  test('for a coordinator that loads its partition', async () => {
+    const slow = new SlowLog();
+    slow.damage('.index', 0);
+    slow.log.deleteRecordsBefore(102);
+    const first = await slow.inShortTurns(async (log) => {
+      await log.scanPreparation();
+      return log.batches(102).next().value;
+    });
+    expect(first?.baseOffset).toBe(102);
+  });
+
   test('for a read of committed records', async () => {
     const slow = new SlowLog();
     slow.damage('.txnindex', 9);

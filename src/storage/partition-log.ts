@@ -1,4 +1,4 @@
-import { prepareToRead } from './read-preparation.ts';
+import { prepareToRead, prepareToScan } from './read-preparation.ts';
 import type { DiskSteps, Syncable } from '../base/index.ts';
 import type { StreamedBytes } from '../wire/index.ts';
 import { ErrorCode } from '../wire/index.ts';
@@ -310,6 +310,11 @@ export class PartitionLog {
   /** Like `read`, without blocking the event loop, for data that may not be in the page cache. @throws FileError */
   readLater(plan: ReadPlan, target: Buffer = Buffer.allocUnsafe(plan.sizeInBytes)): Promise<Buffer> {
     return this.#state.reader.readLater(plan, target);
+  }
+
+  /** Like `planPreparation`, for `batches` from the log start offset on. */
+  scanPreparation(): Promise<void> | undefined {
+    return prepareToScan(this.#state);
   }
 
   /**

@@ -34,6 +34,15 @@ export function prepareToRead(
   return missing === undefined ? rebuild() : load(all, missing).then(rebuild);
 }
 
+/** Rebuilds the damaged indexes that a scan of all batches needs to find its start, and to check gaps between segments. */
+export function prepareToScan(log: LogState): Promise<void> | undefined {
+  return log.context.scans.preparation(() => {
+    const segments = log.segments.all.slice(floorSegment(log.segments.all, log.logStartOffset));
+    segments[0]?.positionOf(log.logStartOffset, segments[0].end);
+    segments.slice(1).forEach((next, index) => segments[index]?.lostFrom(next.baseOffset, log));
+  });
+}
+
 function checkAborts(log: LogState, from: number): void {
   const { all } = log.segments;
   const index = floorSegment(all, from);

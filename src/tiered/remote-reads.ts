@@ -194,6 +194,7 @@ export class RemoteReads implements RemoteTier {
   }
 
   async #readLocal(log: PartitionLog, request: RemoteRead): Promise<RemoteRecords | number> {
+    await log.planPreparation(request.from, request.maxBytes, request.needsAborted);
     const plan = log.plan(request);
     if (plan.kind === 'refused') return plan.errorCode;
     const aborted = request.needsAborted ? log.abortedTransactions(request.from, plan.endOffset) : [];
