@@ -53,6 +53,8 @@ export class ReplicaLogs {
   #reportedAtStart: Promise<void> | undefined;
   /** The syncs of `truncateAtLoss` in this update. */
   readonly #truncations: Promise<void>[] = [];
+  /** The paths of the damaged segments in logs that stay closed because their partitions had no leader, by topic id and partition. */
+  readonly #awaitingLeader = new Map<string, string>();
   #isStarting = true;
   #isClosed = false;
 
@@ -100,13 +102,14 @@ export class ReplicaLogs {
     }
     const directoryId = this.#assignedTo(partition);
     const config = this.#configOf(topic.name, image);
+    const onlyCopy = this.#onlyCopy(topic, partition, image);
     try {
       const log = directories.openLog({
         topic: topic.name,
         partition: partition.index,
         topicId: topic.id,
         config,
-        onlyCopy: this.#onlyCopy(topic, partition, image),
+        onlyCopy,
         directoryId: directoryId === UNASSIGNED ? this.#takePreferred(topic.name, partition.index) : directoryId,
       });
       if (log?.isOffline === true) return ErrorCode.KAFKA_STORAGE_ERROR;
@@ -126,11 +129,29 @@ export class ReplicaLogs {
       const advice = isDamaged ? ': stop the broker and run `ottla log repair`' : '';
       logger.error(`cannot open a partition${advice}`, { ...where, error });
       const damagedEnd = isDamaged ? error.logEnd : undefined;
+      if (isDamaged && damagedEnd !== undefined && onlyCopy === 'possible')
+        this.#awaitingLeader.set(`${topic.id}-${partition.index}`, error.path);
       if (damagedEnd !== undefined && this.withheld.mustWait(topic.name, partition, image))
         this.withheld.addDamaged({ ...where, topicId: topic.id, damagedEnd });
       if (partition.replicas.length > 1 && directoryId !== LOST) this.#reportOffline(topic, partition, image);
       return ErrorCode.KAFKA_STORAGE_ERROR;
     }
+  }
+
+  /** Removes the damaged end of a closed log as soon as there is a leader to copy from. Returns whether the log can be opened now. */
+  *cuttingOffDamage(
+    { id, name }: Topic,
+    { index, leader, replicas, isr }: Partition,
+  ): Generator<Promise<void>, boolean, undefined> {
+    const { directories, nodeId } = this.#options;
+    const path = this.#awaitingLeader.get(`${id}-${index}`);
+    if (path === undefined || leader === NO_LEADER || !replicas.includes(nodeId) || isr.includes(nodeId)) return false;
+    this.#awaitingLeader.delete(`${id}-${index}`);
+    const directory = directories.online.find(({ unopened }) => unopened.get(name, index) !== undefined);
+    // The copy of an interrupted move needs a recovery, which only a start may do.
+    if (directory === undefined || directories.futureDirectoryOf(name, index) !== undefined) return false;
+    yield directory.cutOff({ topic: name, partition: index }, path);
+    return !directory.isOffline;
   }
 
   /** `certain` for the only replica; `possible` while there is no leader to copy from, unless the topic accepts a loss. */

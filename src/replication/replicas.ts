@@ -218,7 +218,7 @@ export class Replicas {
     const removed: PartitionLog[] = [];
     for (const { after, partitions } of delta.topics.changed) {
       for (const partition of partitions) {
-        if (this.#loaded) yield* this.#preparingRole(after.name, partition);
+        if (this.#loaded) yield* this.#preparingRole(after, partition);
         if (this.#logs.isClosed) return;
         if (!partition.replicas.includes(this.#nodeId)) removed.push(...this.#remove(after.name, partition.index));
         else if (this.#clock.elapsed() < deferFromMs || !this.#logs.needsNoCheck(after, partition))
@@ -235,11 +235,12 @@ export class Replicas {
   }
 
   /** Waits until a change of the replica's role needs no sync or scan on the event loop. */
-  *#preparingRole(topic: string, partition: Partition): Generator<Promise<void>, void, undefined> {
-    const known = this.#hosted.get(topic, partition.index);
+  *#preparingRole(topic: Topic, partition: Partition): Generator<Promise<void>, void, undefined> {
+    if (yield* this.#logs.cuttingOffDamage(topic, partition)) this.#hosted.delete(topic.name, partition.index);
+    const known = this.#hosted.get(topic.name, partition.index);
     if (typeof known === 'object' && !(known instanceof PartitionLeader) && known.hasLostRecords)
       yield* this.#logs.preparingTruncationAtLoss(known);
-    yield* this.#hosted.untilReleased(topic, partition.index, partition);
+    yield* this.#hosted.untilReleased(topic.name, partition.index, partition);
   }
 
   /** Tiered storage lists all logs from its start on. */

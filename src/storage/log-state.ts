@@ -154,7 +154,8 @@ export class LogState {
       segments: this.segments.all,
       context: this.context,
       snapshots: this.snapshots,
-      firstDirtyOffset: options.firstDirtyOffset,
+      // Records that replace a lost end are not compacted yet.
+      firstDirtyOffset: options.firstDirtyOffset && Math.min(options.firstDirtyOffset, loaded.logEndOffset),
       producer: (producerId) => this.producers.entry(producerId),
       aborted: (from, to) => this.aborted(from, to),
       indexPreparation: (segment) => this.indexPreparation(segment),

@@ -458,3 +458,19 @@ describe('after a power failure', () => {
     }
   });
 });
+
+test('recovery rebuilds leader epochs whose file starts after the records that a power loss has left', () => {
+  const kit = new LogFixture();
+  const log = kit.open();
+  append(log, kit.batch(['a']), 3);
+  log.roll();
+  log.close();
+  kit.fs.replaceFile(join(kit.directory, 'leader-epoch-checkpoint'), '0\n1\n3 2\n');
+  expect(kit.open({}, { cleanShutdown: false, recoveryPoint: 1 }).latestEpoch).toBe(3);
+});
+
+test('a log that has lost its end is not compacted beyond it', () => {
+  const { kit, config, log } = fiveSegments();
+  log.close();
+  expect(kit.open(config, { firstDirtyOffset: 100 }).compaction.firstDirtyOffset).toBe(log.logEndOffset);
+});

@@ -30,10 +30,11 @@ export function recover(
   let index = segments.length - 1;
   while (index > 0 && (segments[index] as Segment).baseOffset > recoveryPoint) index--;
   const from = (segments[index] as Segment).baseOffset;
-  const start = (segments[0] as Segment).baseOffset;
+  const start = Math.max((segments[0] as Segment).baseOffset, logStartOffset);
+  // This may remove all epochs: after DeleteRecords, their file can be newer than the checkpoint of the log start offset.
+  epochs.truncateFromEnd(from);
   if (epochs.entries.length === 0 && from > start)
     replay(segments, start, from, (batch) => addLeaderEpoch(epochs, batch));
-  epochs.truncateFromEnd(from);
   const producers = producerStateAt(segments, snapshots, from);
 
   const guard = options.onlyCopy === undefined ? undefined : new OnlyCopyGuard(options, listed);

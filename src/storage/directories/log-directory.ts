@@ -24,7 +24,7 @@ import { IncompleteLogs } from './incomplete-logs.ts';
 import { LogOpener, type OpenLogOptions } from './log-opener.ts';
 import { containsMetadataLog, listSegments, lostSegments } from './segment-inventory.ts';
 import { UnopenedPartitions, type FoundPartition } from './unopened-partitions.ts';
-import { futureDirectoryName, partitionDirectoryName } from '../segments/file-names.ts';
+import { futureDirectoryName, partitionDirectoryName, type PartitionName } from '../segments/file-names.ts';
 import type { LogConfig } from '../segments/log-config.ts';
 import type { PartitionLogOptions } from '../segments/log-types.ts';
 import { ParentFolder } from '../segments/parent-folder.ts';
@@ -252,6 +252,11 @@ export class LogDirectory {
     return log;
   }
 
+  /** See `LogOpener.cutOff`. A disk failure takes the directory offline. */
+  cutOff(partition: PartitionName, damagedPath: string): Promise<void> {
+    return this.#attemptLater(this.#opener.cutOff(partition, damagedPath, () => !this.#isClosed && !this.#isOffline));
+  }
+
   /**
    * Opens the log of a future replica, which has its own folder until `promote`. Each gap between its segments is a loss.
    * @throws as `openLog`
@@ -425,9 +430,13 @@ export class LogDirectory {
     return this.#checkpointLater([CHECKPOINT.highWatermark]);
   }
 
-  async #checkpointLater(names?: readonly CheckpointName[]): Promise<void> {
+  #checkpointLater(names?: readonly CheckpointName[]): Promise<void> {
+    return this.#attemptLater(this.#checkpoints.writeLater(names));
+  }
+
+  async #attemptLater(work: Promise<void>): Promise<void> {
     try {
-      await this.#checkpoints.writeLater(names);
+      await work;
     } catch (error) {
       if (!isFileError(error)) throw error;
       if (!this.#isClosed) this.fail(error);

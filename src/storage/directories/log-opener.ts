@@ -1,8 +1,10 @@
-import { join, sep } from 'node:path';
+import { basename, join, sep } from 'node:path';
+import { runStepsLater } from '../../base/index.ts';
+import { cutOffsetIn, cuttingOff } from '../cutting-off.ts';
 import { OnlyCopyGuard } from '../only-copy.ts';
 import { PartitionLog } from '../partition-log.ts';
 import { listedIn, NOTHING_LISTED } from '../segment-list.ts';
-import { partitionDirectoryName } from '../segments/file-names.ts';
+import { offsetOfFileName, partitionDirectoryName, SUFFIX, type PartitionName } from '../segments/file-names.ts';
 import type { LogConfig } from '../segments/log-config.ts';
 import type { PartitionLogOptions } from '../segments/log-types.ts';
 import { OpenSegments } from '../segments/open-segments.ts';
@@ -88,6 +90,24 @@ export class LogOpener {
     if (config.tiering !== undefined && log.tiers.lacksProducerState)
       incomplete.add(name, log.logStartOffset, 'the producer snapshot at its first local offset is missing');
     return log;
+  }
+
+  /** Removes the end of a closed log from a damaged segment on, and its unsynced part, so that opening it needs no scan or sync. */
+  async cutOff({ topic, partition }: PartitionName, damagedPath: string, isWanted: () => boolean): Promise<void> {
+    const { fs, checkpoints, incomplete } = this.#options;
+    const name = partitionDirectoryName(topic, partition);
+    const directory = `${this.#prefix}${name}`;
+    const { recoveryPoint = 0, logStartOffset } = checkpoints.offsetsOf(name);
+    const limit = Math.min(
+      offsetOfFileName(basename(damagedPath), SUFFIX.log) ?? 0,
+      incomplete.offsetOf(topic, partition) ?? Infinity,
+      recoveryPoint,
+    );
+    const offset = cutOffsetIn(fs, directory, limit);
+    incomplete.add(name, offset, 'its damaged end is removed, and copied again from the leader');
+    // Stores the loss first, for a start after a crash.
+    await checkpoints.writeLater([]);
+    if (isWanted()) await runStepsLater(cuttingOff(fs, directory, offset, logStartOffset), isWanted);
   }
 
   /** @param folder a name in the log directory */

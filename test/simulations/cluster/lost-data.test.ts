@@ -1,6 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
 import { FileError } from '../../../src/base/index.ts';
-import { AlterReplicaLogDirs, Produce, UnregisterBroker, UpdateFeatures } from '../../../src/wire/messages/index.ts';
+import {
+  AlterReplicaLogDirs,
+  DeleteRecords,
+  Produce,
+  UnregisterBroker,
+  UpdateFeatures,
+} from '../../../src/wire/messages/index.ts';
 import { buildBatch, FIELD } from '../../../src/wire/records/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
 import { DISKS, type Machine } from './cluster.ts';
@@ -108,16 +114,26 @@ describe('after a crash, a replica with a damaged synced batch', () => {
     await stage.start(broker);
   }
 
-  test('lets a replica with all its records lead, and copies them after a restart', () =>
+  test('lets a replica with all its records lead, and copies them', () =>
     staged(async (stage, first, second) => {
       await create(stage);
       await stage.cluster.down(second);
       await crashWithDamage(stage, first);
       await stage.start(second);
       expect(stage.partition?.leader).toBe(2);
-      await stage.cluster.down(first);
-      await stage.start(first);
       await stage.expectAllRecords();
+    }));
+
+  test('copies the records from a log start offset within the damaged segment', () =>
+    staged(async (stage, first, second) => {
+      await create(stage);
+      const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, offset: 1 }] }];
+      await stage.client.send(1, DeleteRecords, { topics, ...TIMEOUT });
+      await stage.cluster.down(second);
+      await crashWithDamage(stage, first);
+      await stage.start(second);
+      await stage.cluster.untilInSync();
+      expect((await stage.client.read(1, 0, 1)).map(({ value }) => value)).toEqual(stage.sent.slice(1));
     }));
 
   test('waits for a repair if only it has the later records', () =>

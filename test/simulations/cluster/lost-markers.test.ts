@@ -35,13 +35,11 @@ describe.each(['at the end of its log', 'in a part with unexplained gaps'])(
       await stage.start(...stage.cluster.brokers);
     }
 
-    test('lets a complete replica lead, and copies the marker after a restart', () =>
+    test('lets a complete replica lead, and copies the marker', () =>
       staged(async (stage, first) => {
         await stage.create([1, 2]);
         await loseMarker(stage, first);
         expect(stage.partition?.leader).toBe(2);
-        await stage.cluster.down(first);
-        await stage.start(first);
         await transact(stage, 'committed');
         await stage.expectAllRecords();
       }));

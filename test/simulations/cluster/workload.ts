@@ -3,6 +3,7 @@ import { SimulatedClient, type ReadRecord } from './client.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import { OvertakingProducer } from './overtaking-producer.ts';
 import { PARTITIONS, SimulatedProducer } from './producers.ts';
+import { logOf } from './remote-store.ts';
 
 /** Time in which the last markers and high watermarks reach all replicas of a healthy cluster, ms. */
 const SETTLE_MS = 2_000;
@@ -83,6 +84,12 @@ export class Workload {
     await this.untilProgress();
     await this.pause();
     for (const partition of PARTITIONS) {
+      // Several slow syncs in a row can delay the last marker for longer than the pause.
+      await this.#cluster.time.until('all replicas know that their logs are committed', () =>
+        this.#cluster.brokers
+          .map((broker) => logOf(broker, partition))
+          .every((log) => log?.highWatermark === log?.logEndOffset),
+      );
       const byProducer = this.#producers.map(({ acknowledged }) =>
         acknowledged.filter((record) => record.partition === partition),
       );
