@@ -64,6 +64,12 @@ export function logCommand(): Command {
 
 function withUserErrors<A extends unknown[]>(action: (...args: A) => Promise<void>): (...args: A) => Promise<void> {
   return async (...args) => {
+    // A reader such as `head` may close the pipe, which must not change the exit code.
+    process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+      if (error.code === 'EPIPE') return;
+      process.stderr.write(`ottla: the output cannot be written: ${error.message}\n`);
+      process.exit(EXIT.failed);
+    });
     try {
       await action(...args);
     } catch (error) {

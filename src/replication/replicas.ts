@@ -20,6 +20,7 @@ import type { ReplicationThrottles } from './replication-throttle.ts';
 import { BrokerTraffic, TopicTraffic } from './topic-traffic.ts';
 import { ReplicaLogs, type ReplicaLogsOptions } from './replica-logs.ts';
 import { ReplicaMoves, type ReplicaMovesOptions } from './replica-moves.ts';
+import type { WithheldReplica } from './withheld-replicas.ts';
 
 /** A start opens logs for this long before it defers those that need no check, ms. */
 const OPENING_MS = 100;
@@ -111,6 +112,11 @@ export class Replicas {
     if (this.#deferred.start(topic, partition)) return this.replica(topic, partition);
     const isElsewhere = this.#image?.topics.byName(topic)?.partitions[partition] !== undefined;
     return isElsewhere ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  }
+
+  /** The end of a log that waits for a repair or a leader; undefined for other logs. */
+  damagedEndOf(topic: string, partition: number): WithheldReplica['damagedEnd'] {
+    return this.#logs.withheld.damagedEndOf({ topicId: this.#image?.topics.byName(topic)?.id ?? '', partition });
   }
 
   /** The name of a topic, or undefined. */

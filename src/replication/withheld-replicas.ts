@@ -66,15 +66,17 @@ export class WithheldReplicas {
     this.#replicas.set(keyOf(replica), replica);
   }
 
-  /** Whether a controller could elect this broker without a comparison of logs, although the topic does not accept a loss. */
+  /** The end of a log that needs a repair; undefined for other logs. */
+  damagedEndOf(replica: ReplicaId): WithheldReplica['damagedEnd'] {
+    return this.#replicas.get(keyOf(replica))?.damagedEnd;
+  }
+
+  /** Whether this broker could be elected before it has copied from a leader, although the topic does not accept a loss. */
   mustWait(topic: string, partition: Partition, image: MetadataImage): boolean {
     const { nodeId } = this.#options;
-    if (partition.replicas.length < 2 || !partition.replicas.includes(nodeId)) return false;
-    const isCandidate =
-      partition.eligibleLeaderReplicas.includes(nodeId) ||
-      (partition.leader === NO_LEADER &&
-        (partition.isr.includes(nodeId) || partition.lastKnownEligibleLeaderReplicas.includes(nodeId)));
-    return isCandidate && this.comparesLogs(topic, image);
+    const { replicas, leader, eligibleLeaderReplicas } = partition;
+    if (replicas.length < 2 || !replicas.includes(nodeId)) return false;
+    return (leader === NO_LEADER || eligibleLeaderReplicas.includes(nodeId)) && this.comparesLogs(topic, image);
   }
 
   /** Whether a partition without a complete replica gets the one with the most complete log as leader. */
@@ -102,6 +104,11 @@ export class WithheldReplicas {
 
   #signOfLoss(log: PartitionLog, partition: Partition): string | undefined {
     const { nodeId, directories } = this.#options;
+    if (!electableIn(partition).includes(nodeId)) {
+      // Only a comparison of log ends elects this replica, and that would not show a gap.
+      const lostFrom = directories.directoryOf(log)?.incomplete.offsetOf(log.topic, log.partition) ?? Infinity;
+      return lostFrom < log.logEndOffset ? 'it has a gap' : undefined;
+    }
     const known = this.knownLoss(log, partition);
     if (known !== undefined) return known;
     // After a clean shutdown a last leader stays eligible, unless files were lost or restored, or a directory is offline.
@@ -121,6 +128,13 @@ export class WithheldReplicas {
     return directory === undefined ? [] : [{ topicId, partition, directoryId: directory.directoryId }];
   }
 }
+
+/** The replicas that a controller elects without a comparison of logs. */
+export const electableIn = ({ isr, eligibleLeaderReplicas, lastKnownEligibleLeaderReplicas }: Partition): number[] => [
+  ...isr,
+  ...eligibleLeaderReplicas,
+  ...lastKnownEligibleLeaderReplicas,
+];
 
 /** Whether the controllers accept assignments to directories: from metadata.version 3.7 on. */
 export const knowsDirectories = ({ brokers }: MetadataImage, nodeId: number): boolean =>

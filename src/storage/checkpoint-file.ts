@@ -139,7 +139,9 @@ export interface ListedSegments {
 export function readSegmentCheckpoint(fs: FileSystem, path: string): ListedSegments {
   const segments = new Map<number, boolean>();
   let syncedOffset = 0;
-  for (const [index, line] of readLines(fs, path).entries()) {
+  // The file is overwritten in place, so a crash can leave the end of a longer list behind the last line.
+  const content = (readFileIfThere(fs, path)?.toString('utf8') ?? '').replace(/( synced[ \t]+\n).*/s, '$1');
+  for (const [index, line] of parseLines(path, content).entries()) {
     const match = /^(\d{1,16})(?: (txnindex|synced))?$/.exec(line);
     if (match === null) throw new CheckpointError(path, index + 3, 'not the base offset of a segment');
     if (match[2] === 'synced') syncedOffset = Number(match[1]);

@@ -42,7 +42,7 @@ export class HeaderCheck {
   damageIn(piece: Buffer, position: number): { readonly position: number; readonly problem: string } | undefined {
     if (this.#begun !== undefined)
       this.#walk(Buffer.concat([this.#begun, piece.subarray(0, RecordBatch.HEADER_BYTES)]), this.#position);
-    if (this.#position >= position) this.#walk(piece, position);
+    if (this.#problem === undefined && this.#position >= position) this.#walk(piece, position);
     return this.#problem === undefined ? undefined : { position: this.#position, problem: this.#problem };
   }
 
@@ -52,6 +52,7 @@ export class HeaderCheck {
     while (this.#skipUsual(view, position) < position + bytes.length) {
       const batch = batchAt(bytes, this.#position - position);
       if (batch === undefined) {
+        if (position + bytes.length >= this.#part.segment.size) this.#problem = 'the file ends within a batch header';
         this.#begun = Buffer.from(bytes.subarray(this.#position - position));
         return;
       }

@@ -51,8 +51,7 @@ export function recover(
     const segment = segments[index] as Segment;
     // Recovering an emptied segment would erase the indexes from which a repair restores its markers.
     const resumesAt = (segment.size === 0 ? (segments[index + 1] ?? segment) : segment).baseOffset;
-    const isSyncedGap =
-      resumesAt > nextOffset && [nextOffset, resumesAt].some((offset) => listed?.segments.has(offset));
+    const isSyncedGap = resumesAt > nextOffset && nextOffset < (listed?.syncedOffset ?? 0);
     if (isSyncedGap && onGap !== undefined && kindOfGap(nextOffset, resumesAt, { gapsEndOffset }) !== 'expected')
       guard?.atKeptGap(segment, nextOffset, resumesAt, producers);
     // A segment starts where the previous one ended, also after a truncation within a batch.
@@ -69,15 +68,14 @@ export function recover(
       removeFrom(index);
       break;
     }
+    // Only after the checks above, because a repair needs the former indexes of a shortened segment.
+    if (segment.baseOffset > from) segments[index - 1]?.deactivate();
     const recovered = recoverSegment(segment, Math.max(nextOffset, segment.baseOffset), epochs, producers, () =>
       guard?.beforeTruncation(segment, segments[index + 1]),
     );
     nextOffset = recovered.nextOffset;
     const { truncatedAt, reason } = recovered;
-    if (truncatedAt === undefined) {
-      if (index < segments.length - 1) segment.deactivate();
-      continue;
-    }
+    if (truncatedAt === undefined) continue;
     const path = segment.path(SUFFIX.log);
     logger.warn('truncated a log at an invalid batch', { path, position: truncatedAt, reason, offset: nextOffset });
     removeFrom(index + 1);

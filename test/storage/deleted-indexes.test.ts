@@ -1,6 +1,6 @@
 /** Operators of Apache Kafka delete index files to have them rebuilt. */
 import { describe, expect, test } from '@jest/globals';
-import { MemoryFileSystem, RecordingLogger, systemClock, systemRandom } from '../../src/base/index.ts';
+import { MemoryFileSystem, RecordingLogger, sleep, systemClock, systemRandom } from '../../src/base/index.ts';
 import { repair, verifyDirectory, type Finding } from '../../src/storage/inspection/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { Fetch } from '../../src/wire/messages/index.ts';
@@ -12,6 +12,7 @@ import { createTopic } from '../kit/requests.ts';
 import { until } from '../kit/until.ts';
 
 const FOLDER = '/a/orders-0';
+const MARKER_BYTES = 78;
 const ABORTED = { errorCode: ErrorCode.NONE, firstOffsets: [0, 4, 8] };
 const start = (fs: MemoryFileSystem, logger = new RecordingLogger()) =>
   startBrokerIn({ fs, clock: systemClock, logger }, { 'log.dirs': '/a', 'log.cleaner.enable': 'false' });
@@ -48,6 +49,8 @@ async function folderWithout(
   for (let index = 0; index < 5; index++) {
     const transaction = await producer.transaction();
     await transaction.send({ topic: 'orders', messages: [{ key: '', value: 'x' }] });
+    // The time index shows a lost marker only if that has the latest timestamp.
+    await sleep(systemClock, 3);
     await (aborted.includes(index) ? transaction.abort() : transaction.commit());
     await until(async () => (await fetchCommitted(port)).lastStableOffset === 2 * index + 2);
   }
@@ -170,7 +173,6 @@ describe.each([
 ])(
   'a cleanly closed log of %s waits for a repair, which keeps the result, if its end has lost',
   (_, segmentBytes, last) => {
-    const MARKER_BYTES = 78;
     test.each([
       ['a commit marker', [], /^$/, []],
       ['an abort marker', [4], /^$/, [8]],
@@ -184,3 +186,27 @@ describe.each([
     });
   },
 );
+
+describe.each(['delete', 'compact'])(
+  'with cleanup.policy=%s, a crash and a refused start keep the result',
+  (policy) => {
+    test.each([
+      ['an abort marker', [2], [4]],
+      ['a commit marker', [3], [6]],
+    ])('of %s that a synced segment has lost at its end', async (_, aborted, firstOffsets) => {
+      const fs = await folderWithout(/^$/, aborted, policy);
+      fs.remove('/a/.kafka_cleanshutdown');
+      fs.replaceFile('/a/recovery-point-offset-checkpoint', '');
+      fs.replaceFile(pathOf(3, '.log'), fs.readFile(pathOf(3, '.log')).subarray(0, -MARKER_BYTES));
+      await expectErrorUntilRepair(fs, ErrorCode.KAFKA_STORAGE_ERROR, firstOffsets);
+    });
+  },
+);
+
+test('a compacted log waits for a repair if the segment before the last one has lost an abort marker at a crash', async () => {
+  const fs = await folderWithout(/^$/, [3], 'compact', 320);
+  fs.remove('/a/.kafka_cleanshutdown');
+  fs.replaceFile('/a/recovery-point-offset-checkpoint', '');
+  fs.replaceFile(pathOf(4, '.log'), fs.readFile(pathOf(4, '.log')).subarray(0, -MARKER_BYTES));
+  await expectErrorUntilRepair(fs, ErrorCode.KAFKA_STORAGE_ERROR, [6]);
+});

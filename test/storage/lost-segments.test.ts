@@ -422,8 +422,26 @@ test('`log verify` fails for a damaged list of segments, and `log repair` writes
   await produceNine();
   const path = pathOf('ottla-segments.not.deleted');
   const list = readFileSync(path, 'utf8');
+  writeFileSync(path, `${list}the end of a longer list, after a crash`);
+  expect(ottlaLog('verify').status).toBe(0);
   writeFileSync(path, list.replace('6', '7'));
   expect(ottlaLog('verify')).toMatchObject({ status: 3, stdout: expect.stringContaining('checksum') });
   expect(ottlaLog('repair').status).toBe(0);
   expect(readFileSync(path, 'utf8')).toContain('6 synced');
+});
+
+test.each([5, 30])('consumers stop at a segment that is cut %i bytes into a batch header', async (bytes) => {
+  await produceNine();
+  const path = pathOf(`${SECOND}.log`);
+  truncateSync(path, (statSync(path).size / 3) * 2 + bytes);
+  expect(await readFrom(0)).toEqual({ offsets: [0, 1, 2, 3, 4], errorCode: ErrorCode.CORRUPT_MESSAGE });
+  const { records } = await fetchFrom(await client(broker), 'orders', 3);
+  expect(records).toHaveLength(statSync(path).size - bytes);
+});
+
+test('`log verify` keeps its exit code if its output is closed', async () => {
+  await produceNine();
+  deleteSegment(SECOND);
+  const script = ['-o', 'pipefail', '-c', '"$0" "$1" log verify "$2" | true', process.execPath, COMMAND, dataDir()];
+  expect(spawnSync('bash', script, { encoding: 'utf8' })).toMatchObject({ status: 3, stderr: '' });
 });

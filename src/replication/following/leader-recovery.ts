@@ -10,7 +10,7 @@ import {
 import type { Peers } from '../../network/index.ts';
 import type { LogDirectories } from '../../storage/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
-import type { WithheldReplica } from '../withheld-replicas.ts';
+import { electableIn, type WithheldReplica } from '../withheld-replicas.ts';
 import { compareEnds, logEndsAt, type LogEnd } from './log-ends.ts';
 
 const INTERVAL_MS = 500;
@@ -34,10 +34,12 @@ export interface LeaderRecoveryOptions {
 interface Candidate extends LogEnd {
   readonly brokerId: number;
   readonly isWithheld: boolean;
+  /** A replica that no controller would elect is withheld only for that reason. */
+  readonly hasKnownGap: boolean;
 }
 
 /**
- * Finds leaders for partitions whose last candidate is a withheld replica on this broker. When the brokers of all replicas run, the
+ * Finds leaders for partitions with a withheld replica on this broker, if their last candidate is withheld. When the brokers of all replicas run, the
  * most complete log is elected, as in the unclean recovery of KIP-966. Uses only requests that Apache Kafka's nodes answer too.
  */
 export class LeaderRecovery {
@@ -73,7 +75,8 @@ export class LeaderRecovery {
   #withoutCandidate({ topicId, partition }: WithheldReplica): Partition | undefined {
     const state = this.#options.image().topics.byId(topicId)?.partitions[partition];
     if (this.#isClosed || state?.leader !== NO_LEADER) return undefined;
-    return [...state.isr, ...state.eligibleLeaderReplicas].every((id) => directoryOf(state, id) === LOST)
+    const isWithheld = (id: number): boolean => directoryOf(state, id) === LOST;
+    return electableIn(state).some(isWithheld) && [...state.isr, ...state.eligibleLeaderReplicas].every(isWithheld)
       ? state
       : undefined;
   }
@@ -84,11 +87,14 @@ export class LeaderRecovery {
     if (state === undefined) return;
     const candidates = await this.#candidates(replica, state);
     if (this.#withoutCandidate(replica)?.partitionEpoch !== state.partitionEpoch) return;
-    const best = this.#best(replica, candidates);
+    const best = this.#best(
+      replica,
+      candidates.filter(({ isDamaged }) => !isDamaged),
+    );
     // Another withheld replica is released by its own broker.
     if (best === undefined || (best.isWithheld && best.brokerId !== nodeId)) return;
-    // The partition waits for a repair of the damaged log, which has records that no other one has.
-    if (replica.damagedEnd !== undefined && compareEnds(best, replica.damagedEnd) < 0) return;
+    // The partition waits for the repair of a damaged log that has records which no other one has.
+    if (candidates.some((other) => other.isDamaged && compareEnds(best, other) < 0)) return;
     if (best.brokerId === nodeId) release(replica);
     else {
       const isFirst = best === candidates.find(({ isWithheld }) => !isWithheld);
@@ -104,29 +110,29 @@ export class LeaderRecovery {
     });
   }
 
-  /** The open replicas on registered brokers, in their order; none if one of them cannot be compared. */
-  async #candidates(
-    { topic, partition, damagedEnd }: WithheldReplica,
-    state: Partition,
-  ): Promise<readonly Candidate[]> {
-    const { nodeId, image, peers } = this.#options;
-    const brokers = state.replicas
-      .filter((id) => id !== nodeId || damagedEnd === undefined)
-      .flatMap((id) => image().brokers.get(id) ?? []);
+  /** The replicas on registered brokers, in their order; none if one of them cannot be compared. */
+  async #candidates({ topic, partition }: WithheldReplica, state: Partition): Promise<readonly Candidate[]> {
+    const { image, peers } = this.#options;
+    const brokers = state.replicas.flatMap((id) => image().brokers.get(id) ?? []);
     if (brokers.some(({ fenced, inControlledShutdown }) => fenced || inControlledShutdown)) return [];
     const clients = brokers.flatMap(({ id }) => peers.to(id) ?? []);
     if (clients.length < brokers.length) return [];
     const ends = await logEndsAt(clients, { topic, partition, leaderEpoch: state.leaderEpoch });
     return brokers.flatMap(({ id }, at) => {
       const end = ends?.[at];
-      return end === undefined ? [] : { ...end, brokerId: id, isWithheld: directoryOf(state, id) === LOST };
+      const isWithheld = directoryOf(state, id) === LOST;
+      const hasKnownGap = isWithheld && !electableIn(state).includes(id);
+      return end === undefined ? [] : { ...end, brokerId: id, isWithheld, hasKnownGap };
     });
   }
 
   #best({ topic, partition }: WithheldReplica, candidates: readonly Candidate[]): Candidate | undefined {
     const { nodeId, directories } = this.#options;
     const [first, second] = [...candidates].sort(
-      (one, other) => compareEnds(other, one) || Number(one.isWithheld) - Number(other.isWithheld),
+      (one, other) =>
+        compareEnds(other, one) ||
+        Number(one.isWithheld) - Number(other.isWithheld) ||
+        Number(one.hasKnownGap) - Number(other.hasKnownGap),
     );
     const log = directories.log(topic, partition);
     if (first?.brokerId !== nodeId || second?.isWithheld !== false || log === undefined) return first;

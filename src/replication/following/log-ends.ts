@@ -13,6 +13,8 @@ export interface LogEnd {
   readonly offset: number;
   /** The leader epoch of the last record, or an estimate of it. */
   readonly epoch: number;
+  /** Whether the log needs a repair before it can lead. */
+  readonly isDamaged: boolean;
 }
 
 export interface LeaderlessPartition {
@@ -35,9 +37,10 @@ export async function logEndsAt(
   partition: LeaderlessPartition,
 ): Promise<readonly LogEnd[] | undefined> {
   const ends = await listOffsets(clients, partition, LATEST);
-  if (ends === undefined || ends.every(({ epoch }) => epoch < partition.leaderEpoch)) return ends;
+  if (ends === undefined || ends.every(({ epoch, isDamaged }) => isDamaged || epoch < partition.leaderEpoch))
+    return ends;
   const newest = await listOffsets(clients, partition, MAX_TIMESTAMP);
-  return newest && ends.map(({ offset }, at) => ({ offset, epoch: newest[at]?.epoch ?? -1 }));
+  return newest && ends.map((end, at) => ({ ...end, epoch: newest[at]?.epoch ?? -1 }));
 }
 
 async function listOffsets(
@@ -53,7 +56,10 @@ async function listOffsets(
     );
     const ends = responses.flatMap(({ topics }) => {
       const answer = topics[0]?.partitions[0];
-      return answer?.errorCode === ErrorCode.NONE ? { offset: answer.offset, epoch: answer.leaderEpoch } : [];
+      const isDamaged = answer?.errorCode === ErrorCode.KAFKA_STORAGE_ERROR && answer.offset >= 0;
+      return isDamaged || answer?.errorCode === ErrorCode.NONE
+        ? { offset: answer.offset, epoch: answer.leaderEpoch, isDamaged }
+        : [];
     });
     return ends.length === clients.length ? ends : undefined;
   } catch (error) {

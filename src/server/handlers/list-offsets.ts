@@ -126,7 +126,11 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
   if (timestamp < 0 && version < (SINCE.get(timestamp) ?? Infinity)) return failed(ErrorCode.UNSUPPORTED_VERSION);
   if (isolation === undefined) return failed(ErrorCode.UNKNOWN_SERVER_ERROR);
   const replica = replicas.replica(wanted.name, wanted.partitionIndex);
-  if (typeof replica === 'number') return failed(replica);
+  if (typeof replica === 'number') {
+    // Other brokers compare the end of a damaged log before they elect a replica.
+    const end = wanted.needsLeader ? undefined : replicas.damagedEndOf(wanted.name, wanted.partitionIndex);
+    return end === undefined ? failed(replica) : { ...found(end.offset, end.epoch), errorCode: replica };
+  }
   const fenced = replica.checkEpoch(wanted.currentLeaderEpoch);
   if (fenced !== ErrorCode.NONE) return failed(fenced);
   const leader = replica instanceof PartitionLeader ? replica : undefined;

@@ -97,8 +97,8 @@ test.each(['a restart', 'a move away and back'])(
 );
 
 describe('after a crash, a replica with a damaged synced batch', () => {
-  async function create(stage: Stage): Promise<void> {
-    await stage.client.createTopic([[1, 2]], { 'flush.messages': '1' });
+  async function create(stage: Stage, replicas = [1, 2]): Promise<void> {
+    await stage.client.createTopic([replicas], { 'flush.messages': '1' });
     await stage.produce();
   }
 
@@ -180,6 +180,21 @@ describe('after a crash, a replica with a damaged synced batch', () => {
       await cluster.untilInSync();
       expect(await stage.valuesOn(stage.partition?.leader ?? -1)).toEqual(stage.sent.slice(1));
     }));
+
+  test.each(['damaged', 'repaired'])('lets an intact replica lead if it is a %s follower of a wiped leader', (state) =>
+    staged(async (stage, first, second, third) => {
+      const { cluster } = stage;
+      await create(stage, [1, 2, 3]);
+      await stage.stopAll();
+      await stage.start(second);
+      await crashWithDamage(stage, second);
+      await cluster.down(second);
+      if (state === 'repaired') repairDisk(cluster, second.fs, '/a');
+      inflict('wiped disks', cluster, first.fs);
+      await stage.start(first, second, third);
+      await stage.expectAllRecords();
+    }),
+  );
 
   test('needs no repair if another replica leads', () =>
     staged(async (stage, first) => {
