@@ -224,12 +224,10 @@ export class ReplicaLogs {
   }
 
   /** Truncates a follower at its first lost record, if there is a leader to copy from: fetches do not fill a gap. */
-  truncateAtLoss(
-    follower: Pick<PartitionFollower, 'log' | 'leader' | 'hasLostRecords' | 'truncateTo' | 'restartAt'>,
-  ): void {
+  truncateAtLoss(follower: Pick<PartitionFollower, 'log' | 'leader' | 'lostFrom' | 'truncateTo' | 'restartAt'>): void {
     const { log, leader } = follower;
     const offset = this.#lostFrom(log);
-    follower.hasLostRecords = offset !== undefined && leader === NO_LEADER;
+    follower.lostFrom = leader === NO_LEADER ? offset : undefined;
     if (offset === undefined || leader === NO_LEADER) return;
     follower.truncateTo(offset, ({ topic, partition, logStartOffset }, error) => {
       this.#options.logger.warn('copying a whole log again, because an earlier segment is damaged too', {

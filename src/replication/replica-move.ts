@@ -15,7 +15,7 @@ export interface MovableReplica {
   readonly log: PartitionLog;
   readonly leaderEpoch: number;
   /** Set while a follower waits for a leader from which it can copy lost records. */
-  readonly hasLostRecords?: boolean;
+  readonly lostFrom?: number | undefined;
   moveTo(log: PartitionLog): void;
 }
 
@@ -96,7 +96,7 @@ export class ReplicaMove {
   /** Resolves when the log is replaced, or the move is cancelled. Rejects with ReplicaMoveError, FileError or CorruptSegmentError. */
   async run(): Promise<void> {
     // The loss is recorded only in the replica's current log directory.
-    while (!this.#isStopped && this.#replica.hasLostRecords === true) await this.#sleep(RETRY_MS);
+    while (!this.#isStopped && this.#replica.lostFrom !== undefined) await this.#sleep(RETRY_MS);
     await discardIfUnusable(this.future, this.#replica.log, { ...this.#options, isStopped: () => this.#isStopped });
     // An earlier move may have left its folder, or its recovery point, in the target directory.
     await this.#replica.log.settled;

@@ -244,7 +244,7 @@ export class Replicas {
   *#preparingRole(topic: Topic, partition: Partition): Generator<Promise<void>, void, undefined> {
     if (yield* this.#logs.cuttingOffDamage(topic, partition)) this.#hosted.delete(topic.name, partition.index);
     const known = this.#hosted.get(topic.name, partition.index);
-    if (typeof known === 'object' && !(known instanceof PartitionLeader) && known.hasLostRecords)
+    if (typeof known === 'object' && !(known instanceof PartitionLeader) && known.lostFrom !== undefined)
       yield* this.#logs.preparingTruncationAtLoss(known);
     yield* this.#hosted.untilReleased(topic.name, partition.index, partition);
   }

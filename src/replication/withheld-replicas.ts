@@ -50,7 +50,8 @@ export class WithheldReplicas {
   /** Withholds a replica if that is necessary. Must be called at the start, while the broker is fenced. */
   check(log: PartitionLog, state: Partition, image: MetadataImage): void {
     const { topic, topicId, partition } = log;
-    if (!this.mustWait(topic, state, image)) return;
+    // Other replicas must stay available for an unclean election.
+    if (!this.mustWait(topic, state, image) || !electableIn(state).includes(this.#options.nodeId)) return;
     const reason = this.#signOfLoss(log, state);
     if (reason === undefined) return;
     this.#replicas.set(keyOf(log), { topic, topicId, partition });
@@ -104,11 +105,6 @@ export class WithheldReplicas {
 
   #signOfLoss(log: PartitionLog, partition: Partition): string | undefined {
     const { nodeId, directories } = this.#options;
-    if (!electableIn(partition).includes(nodeId)) {
-      // Only a comparison of log ends elects this replica, and that would not show a gap.
-      const lostFrom = directories.directoryOf(log)?.incomplete.offsetOf(log.topic, log.partition) ?? Infinity;
-      return lostFrom < log.logEndOffset ? 'it has a gap' : undefined;
-    }
     const known = this.knownLoss(log, partition);
     if (known !== undefined) return known;
     // After a clean shutdown a last leader stays eligible, unless files were lost or restored, or a directory is offline.

@@ -54,8 +54,8 @@ export class PartitionFollower implements Replica {
    */
   #lag: number | undefined;
   #hasEnded = false;
-  /** Whether the log has a known gap, which stays until there is a leader to copy from. */
-  hasLostRecords = false;
+  /** The first offset of a known loss, which stays until there is a leader to copy from. */
+  lostFrom: number | undefined;
   /** Called when `position` may have changed. */
   onMoved: () => void = () => undefined;
 
@@ -165,7 +165,7 @@ export class PartitionFollower implements Replica {
 
   plan({ from, maxBytes, isolation, minOneBatch }: PlanRequest): ReadPlan | ReadRefused {
     // A consumer would skip the lost records, or read an aborted transaction whose marker is lost.
-    if (this.hasLostRecords) return { kind: 'refused', errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER };
+    if (this.lostFrom !== undefined) return { kind: 'refused', errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER };
     return this.log.plan({ from, maxBytes, upTo: this.endFor(isolation), minOneBatch });
   }
 

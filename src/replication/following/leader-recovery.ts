@@ -34,8 +34,6 @@ export interface LeaderRecoveryOptions {
 interface Candidate extends LogEnd {
   readonly brokerId: number;
   readonly isWithheld: boolean;
-  /** A replica that no controller would elect is withheld only for that reason. */
-  readonly hasKnownGap: boolean;
 }
 
 /**
@@ -93,8 +91,9 @@ export class LeaderRecovery {
     );
     // Another withheld replica is released by its own broker.
     if (best === undefined || (best.isWithheld && best.brokerId !== nodeId)) return;
-    // The partition waits for the repair of a damaged log that has records which no other one has.
-    if (candidates.some((other) => other.isDamaged && compareEnds(best, other) < 0)) return;
+    // A damaged log may have records that the best one lacks.
+    const awaited = candidates.find((other) => other.isDamaged && (best.hasGap || compareEnds(best, other) < 0));
+    if (awaited !== undefined) return this.#failed(replica, `broker ${awaited.brokerId} needs \`ottla log repair\``);
     if (best.brokerId === nodeId) release(replica);
     else {
       const isFirst = best === candidates.find(({ isWithheld }) => !isWithheld);
@@ -120,27 +119,28 @@ export class LeaderRecovery {
     const ends = await logEndsAt(clients, { topic, partition, leaderEpoch: state.leaderEpoch });
     return brokers.flatMap(({ id }, at) => {
       const end = ends?.[at];
-      const isWithheld = directoryOf(state, id) === LOST;
-      const hasKnownGap = isWithheld && !electableIn(state).includes(id);
-      return end === undefined ? [] : { ...end, brokerId: id, isWithheld, hasKnownGap };
+      return end === undefined ? [] : { ...end, brokerId: id, isWithheld: directoryOf(state, id) === LOST };
     });
   }
 
   #best({ topic, partition }: WithheldReplica, candidates: readonly Candidate[]): Candidate | undefined {
     const { nodeId, directories } = this.#options;
-    const [first, second] = [...candidates].sort(
+    const sorted = candidates.toSorted(
       (one, other) =>
         compareEnds(other, one) ||
-        Number(one.isWithheld) - Number(other.isWithheld) ||
-        Number(one.hasKnownGap) - Number(other.hasKnownGap),
+        Number(one.hasGap) - Number(other.hasGap) ||
+        Number(one.isWithheld) - Number(other.isWithheld),
     );
+    const [first] = sorted;
+    const own = sorted.find(({ brokerId }) => brokerId === nodeId);
+    const intact = sorted.find(({ isWithheld, hasGap }) => !isWithheld && !hasGap);
     const log = directories.log(topic, partition);
-    if (first?.brokerId !== nodeId || second?.isWithheld !== false || log === undefined) return first;
+    if (first?.hasGap !== true || !own || compareEnds(own, first) < 0 || !intact || !log) return first;
     // A log with a gap is worse than a shorter one that has all committed records.
     const hasGap =
       (directories.directoryOf(log)?.incomplete.offsetOf(topic, partition) ?? Infinity) < log.highWatermark;
-    return hasGap && second.offset >= log.highWatermark && second.epoch >= log.epochOf(log.highWatermark - 1)
-      ? second
+    return hasGap && intact.offset >= log.highWatermark && intact.epoch >= log.epochOf(log.highWatermark - 1)
+      ? intact
       : first;
   }
 

@@ -15,6 +15,8 @@ export interface LogEnd {
   readonly epoch: number;
   /** Whether the log needs a repair before it can lead. */
   readonly isDamaged: boolean;
+  /** Whether the log is known to lack records before its end. */
+  readonly hasGap: boolean;
 }
 
 export interface LeaderlessPartition {
@@ -28,6 +30,8 @@ export const compareEnds = (one: LogEnd, other: LogEnd): number => one.epoch - o
 
 /**
  * The ends of a partition's logs on these brokers, Apache Kafka's included. Undefined if a broker does not return its end.
+ *
+ * Ottla returns the first lost offset in the unused timestamp, and the end of a damaged log beside its error code.
  *
  * Ottla returns the epoch of the last record. Apache Kafka returns the current epoch, which has no records. Then all logs get the
  * epoch of their record with the latest timestamp instead, because an estimate must not be compared with an exact value.
@@ -57,9 +61,9 @@ async function listOffsets(
     const ends = responses.flatMap(({ topics }) => {
       const answer = topics[0]?.partitions[0];
       const isDamaged = answer?.errorCode === ErrorCode.KAFKA_STORAGE_ERROR && answer.offset >= 0;
-      return isDamaged || answer?.errorCode === ErrorCode.NONE
-        ? { offset: answer.offset, epoch: answer.leaderEpoch, isDamaged }
-        : [];
+      if (!isDamaged && answer?.errorCode !== ErrorCode.NONE) return [];
+      const hasGap = timestamp === LATEST && answer.timestamp >= 0 && answer.timestamp < answer.offset;
+      return { offset: answer.offset, epoch: answer.leaderEpoch, isDamaged, hasGap };
     });
     return ends.length === clients.length ? ends : undefined;
   } catch (error) {

@@ -153,9 +153,10 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
   }
   if (timestamp === LATEST) {
     const end = replica.endFor(isolation);
-    const epoch =
-      !(replica instanceof PartitionLeader) && replica.isLeaderless ? log.epochOf(end - 1) : replica.leaderEpoch;
-    return notVisible === nothing ? found(end, epoch) : notVisible;
+    // See `logEndsAt`.
+    if (!(replica instanceof PartitionLeader) && replica.isLeaderless)
+      return found(end, log.epochOf(end - 1), replica.lostFrom);
+    return notVisible === nothing ? found(end, replica.leaderEpoch) : notVisible;
   }
   if (timestamp < 0 && timestamp !== MAX_TIMESTAMP) return nothing;
   try {

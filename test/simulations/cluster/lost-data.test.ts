@@ -3,6 +3,7 @@ import { FileError } from '../../../src/base/index.ts';
 import {
   AlterReplicaLogDirs,
   DeleteRecords,
+  ElectLeaders,
   Produce,
   UnregisterBroker,
   UpdateFeatures,
@@ -195,6 +196,34 @@ describe('after a crash, a replica with a damaged synced batch', () => {
       await stage.expectAllRecords();
     }),
   );
+
+  test('can win an unclean election after its repair, if the last leader does not return', () =>
+    staged(async (stage, _, second) => {
+      await create(stage);
+      await stage.stopAll();
+      await stage.start(second);
+      await crashWithDamage(stage, second);
+      await stage.cluster.down(second);
+      repairDisk(stage.cluster, second.fs, '/a');
+      await stage.start(second);
+      await stage.client.send(2, ElectLeaders, { electionType: 1, topicPartitions: null, ...TIMEOUT });
+      expect(stage.partition?.leader).toBe(2);
+    }));
+
+  test('is not replaced by a log of the same length with a gap', () =>
+    staged(async (stage, first, second) => {
+      await create(stage);
+      await stage.stopAll();
+      await stage.start(second);
+      await crashWithDamage(stage, second);
+      const path = '/a/orders-0/00000000000000000000.log';
+      const bytes = first.fs.readFile(path);
+      first.fs.replaceFile(path, bytes.fill(0xff, 0, bytes.length / 2));
+      repairDisk(stage.cluster, first.fs, '/a');
+      await stage.start(first);
+      expect(stage.partition?.leader).toBe(-1);
+      expect(stage.cluster.log.join()).toContain('broker 2 needs `ottla log repair`');
+    }));
 
   test('needs no repair if another replica leads', () =>
     staged(async (stage, first) => {
