@@ -1,8 +1,7 @@
-import { isFileError, type Clock, type FileSystem } from '../base/index.ts';
+import type { Clock } from '../base/index.ts';
 import type { HttpEndpoint } from '../http/index.ts';
-import { readBrokerCopy, type MetadataImage } from '../metadata/index.ts';
+import type { MetadataImage } from '../metadata/index.ts';
 import type { Connect } from '../network/index.ts';
-import type { LogDirectories } from '../storage/index.ts';
 import type { BrokerExtras, Environment } from './broker.ts';
 import { clusterIdToJoin, hasRemoteController, openCluster, type OpenedCluster } from './cluster.ts';
 import type { BrokerContext } from './context.ts';
@@ -14,6 +13,7 @@ import { openDirectories, type OpenedDirectories } from './open-directories.ts';
 import { openListeners, type OpenedListeners } from './open-listeners.ts';
 import { openSecurity, type Security } from './security.ts';
 import type { ListenerPlan } from './settings.ts';
+import { restoreTopicIds } from './torn-topic-ids.ts';
 
 /** A broker that is registered and has the metadata. It is still fenced, and has opened no partition. */
 export interface JoinedBroker extends OpenedCluster, OpenedListeners {
@@ -79,22 +79,4 @@ export async function joinCluster(
     image,
   });
   return { ...opened, ...listeners, security, storage, dynamicListeners, clusterClock, connect: connect ?? toBrokers };
-}
-
-/**
- * A power loss can tear the topic id of a log that was never synced. The id must come from the metadata before this start,
- * because a topic of the same name may have replaced that topic since.
- */
-function restoreTopicIds(fs: FileSystem, directories: LogDirectories, nodeId: number): void {
-  const affected = directories.online.filter(({ found }) => found.some(({ topicId }) => topicId === undefined));
-  if (affected.length === 0) return;
-  const former = readBrokerCopy({ fs, path: directories.metadataPath }, nodeId, directories.clusterId)?.image;
-  for (const directory of affected) {
-    try {
-      directory.unopened.restoreTopicIds((topic) => former?.topics.byName(topic)?.id);
-    } catch (error) {
-      if (!isFileError(error)) throw error;
-      directory.fail(error);
-    }
-  }
 }

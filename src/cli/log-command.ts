@@ -15,12 +15,14 @@ import {
   bytesToVerify,
   lacksInventory,
   dumpFile,
+  finishCompactions,
   partitionsOf,
   repair,
   verifyDirectory,
   type Finding,
   type Gap,
   type Item,
+  type Repair,
 } from '../storage/inspection/index.ts';
 import {
   consumerOffsetsLog,
@@ -236,6 +238,8 @@ function inspect(folder: string): { readonly findings: Finding[]; readonly gaps:
   return { findings, gaps: step.value };
 }
 
+const printRepair = ({ path, done }: Repair): void => void process.stdout.write(`${path}: ${done}\n`);
+
 async function repairFolders(folders: string[]): Promise<void> {
   await prepareAll();
   const logger = consoleLogger();
@@ -243,11 +247,11 @@ async function repairFolders(folders: string[]): Promise<void> {
   for (const folder of folders.flatMap((each) => dataFoldersIn(fs, each))) {
     const lock = claim(folder);
     try {
+      finishCompactions(fs, folder).forEach(printRepair);
       const { findings } = inspect(folder);
       const damagedDirectory = `${resolve(folder)}.damaged`;
       const environment = { fs, clock: systemClock, random: systemRandom, logger };
-      for (const { path, done } of repair(findings, { ...environment, directory: folder, damagedDirectory }))
-        process.stdout.write(`${path}: ${done}\n`);
+      repair(findings, { ...environment, directory: folder, damagedDirectory }).forEach(printRepair);
       if (findings.length > 0) left += inspect(folder).findings.length;
     } finally {
       lock.release();

@@ -13,6 +13,7 @@ import {
   isSameTopicId,
   type CorruptSegmentError,
   type LogConfig,
+  type LogDirectories,
   type LogDirectory,
   type PartitionLog,
 } from '../storage/index.ts';
@@ -53,7 +54,7 @@ export class ReplicaLogs {
   #reportedAtStart: Promise<void> | undefined;
   /** The syncs of `truncateAtLoss` in this update. */
   readonly #truncations: Promise<void>[] = [];
-  /** The paths of the damaged segments in logs that stay closed because their partitions had no leader, by topic id and partition. */
+  /** The paths of the damaged segments in logs that stay closed until they can be copied from a leader, by topic id and partition. */
   readonly #awaitingLeader = new Map<string, string>();
   #isStarting = true;
   #isClosed = false;
@@ -104,7 +105,7 @@ export class ReplicaLogs {
     const config = this.#configOf(topic.name, image);
     const onlyCopy = this.#onlyCopy(topic, partition, image);
     try {
-      const log = directories.openLog({
+      const log = this.#openOrCutOff(partition, {
         topic: topic.name,
         partition: partition.index,
         topicId: topic.id,
@@ -129,8 +130,7 @@ export class ReplicaLogs {
       const advice = isDamaged ? ': stop the broker and run `ottla log repair`' : '';
       logger.error(`cannot open a partition${advice}`, { ...where, error });
       const damagedEnd = isDamaged ? error.logEnd : undefined;
-      if (isDamaged && damagedEnd !== undefined && onlyCopy === 'possible')
-        this.#awaitingLeader.set(`${topic.id}-${partition.index}`, error.path);
+      if (isDamaged && onlyCopy !== 'certain') this.#awaitingLeader.set(`${topic.id}-${partition.index}`, error.path);
       if (damagedEnd !== undefined && this.withheld.mustWait(topic.name, partition, image))
         this.withheld.addDamaged({ ...where, topicId: topic.id, damagedEnd });
       if (partition.replicas.length > 1 && directoryId !== LOST) this.#reportOffline(topic, partition, image);
@@ -138,20 +138,42 @@ export class ReplicaLogs {
     }
   }
 
+  /** A start removes the damaged end of a log that it can copy from a leader. */
+  #openOrCutOff(partition: Partition, options: Parameters<LogDirectories['openLog']>[0]): PartitionLog | undefined {
+    const { directories, logger } = this.#options;
+    const { topic } = options;
+    if (!this.#isStarting || !this.#canCopy(topic, partition)) return directories.openLog(options);
+    try {
+      // Recovery would delete the batches after the damage, which the leader may lack.
+      return directories.openLog({ ...options, onlyCopy: 'possible' });
+    } catch (error) {
+      if (!isError<CorruptSegmentError>(error, 'CorruptSegmentError')) throw error;
+      logger.warn('a replica is damaged, and is copied from its leader', { topic, partition: partition.index, error });
+      this.#directoryOfClosed(topic, partition)?.cutOff(options, error.path);
+      return directories.openLog(options);
+    }
+  }
+
   /** Removes the damaged end of a closed log as soon as there is a leader to copy from. Returns whether the log can be opened now. */
-  *cuttingOffDamage(
-    { id, name }: Topic,
-    { index, leader, replicas, isr }: Partition,
-  ): Generator<Promise<void>, boolean, undefined> {
-    const { directories, nodeId } = this.#options;
-    const path = this.#awaitingLeader.get(`${id}-${index}`);
-    if (path === undefined || leader === NO_LEADER || !replicas.includes(nodeId) || isr.includes(nodeId)) return false;
-    this.#awaitingLeader.delete(`${id}-${index}`);
-    const directory = directories.online.find(({ unopened }) => unopened.get(name, index) !== undefined);
-    // The copy of an interrupted move needs a recovery, which only a start may do.
-    if (directory === undefined || directories.futureDirectoryOf(name, index) !== undefined) return false;
-    yield directory.cutOff({ topic: name, partition: index }, path);
+  *cuttingOffDamage({ id, name }: Topic, partition: Partition): Generator<Promise<void>, boolean, undefined> {
+    const path = this.#awaitingLeader.get(`${id}-${partition.index}`);
+    if (path === undefined || !this.#canCopy(name, partition)) return false;
+    this.#awaitingLeader.delete(`${id}-${partition.index}`);
+    const directory = this.#directoryOfClosed(name, partition);
+    if (directory === undefined) return false;
+    yield directory.cutOffLater({ topic: name, partition: partition.index }, path);
     return !directory.isOffline;
+  }
+
+  #canCopy(topic: string, { index, leader, replicas, isr }: Partition): boolean {
+    const { directories, nodeId } = this.#options;
+    if (leader === NO_LEADER || !replicas.includes(nodeId) || isr.includes(nodeId)) return false;
+    // The copy of an interrupted move needs a recovery, which only a start may do.
+    return this.#isStarting || directories.futureDirectoryOf(topic, index) === undefined;
+  }
+
+  #directoryOfClosed(topic: string, { index }: Partition): LogDirectory | undefined {
+    return this.#options.directories.online.find(({ unopened }) => unopened.get(topic, index) !== undefined);
   }
 
   /** `certain` for the only replica; `possible` while there is no leader to copy from, unless the topic accepts a loss. */
@@ -215,7 +237,10 @@ export class ReplicaLogs {
   }
 
   #lostFrom(log: PartitionLog): number | undefined {
-    return this.#options.directories.directoryOf(log)?.incomplete.offsetOf(log.topic, log.partition);
+    const offset = this.#options.directories.directoryOf(log)?.incomplete.offsetOf(log.topic, log.partition);
+    if (offset === undefined || offset >= log.logEndOffset || !log.config.cleanupPolicy.compact) return offset;
+    // Compaction may have merged the segments around the loss, and a truncation keeps only whole ones.
+    return log.segmentSizes.findLast(([baseOffset]) => baseOffset <= offset)?.[0] ?? offset;
   }
 
   /** Must precede `truncateAtLoss` while clients are served. */
@@ -229,17 +254,26 @@ export class ReplicaLogs {
     const offset = this.#lostFrom(log);
     follower.lostFrom = leader === NO_LEADER ? offset : undefined;
     if (offset === undefined || leader === NO_LEADER) return;
+    log.keepSegmentsFrom(offset);
     follower.truncateTo(offset, ({ topic, partition, logStartOffset }, error) => {
       this.#options.logger.warn('copying a whole log again, because an earlier segment is damaged too', {
         topic,
         partition,
         error,
       });
+      log.keepSegmentsFrom(0);
       follower.restartAt(logStartOffset);
     });
     const synced = log.syncTruncation();
     if (this.#isStarting) log.flush();
     else this.#truncations.push(synced);
+  }
+
+  /** See `FormerSegments`. */
+  removeFormerSegments(log: PartitionLog, { topics }: MetadataImage): void {
+    const partition = log.formerSegments && topics.byId(log.topicId)?.partitions[log.partition];
+    if (partition === undefined || partition.leader === NO_LEADER) return;
+    void log.formerSegments?.removeCopied(partition.isr.includes(this.#options.nodeId));
   }
 
   /** Must be called after each metadata update. Reports misplaced replicas to the controller. */

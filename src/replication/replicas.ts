@@ -450,6 +450,12 @@ export class Replicas {
     if (this.#following !== undefined) void this.#directories.checkpointHighWatermarksLater();
   }
 
+  /** Must be called periodically: frees the files that damaged replicas keep while they copy. */
+  removeFormerSegments(): void {
+    if (this.#image === undefined) return;
+    for (const { log } of this.#hosted.replicas()) this.#logs.removeFormerSegments(log, this.#image);
+  }
+
   /** Writes the log start offsets, so that deleted records stay deleted after a crash. */
   checkpointLogStartsLater(): Promise<void> {
     return this.#directories.checkpointLogStartsLater();

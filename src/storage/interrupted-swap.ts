@@ -47,6 +47,10 @@ export function finishInterruptedSwap(
   return true;
 }
 
+/** Whether the segments among these file names may be partly replaced. */
+export const hasInterruptedSwap = (names: readonly string[]): boolean =>
+  names.some((name) => name.endsWith(SUFFIX.swap));
+
 function offsetOf(name: string): number {
   const digits = /^\d{20}/.exec(name);
   return digits === null ? Infinity : Number(digits[0]);

@@ -6,7 +6,7 @@ import { NOTHING_LISTED, readSegmentList, removeSegmentList, SEGMENT_LIST } from
 import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 import { restoreDeletedIndexes } from './deleted-indexes.ts';
 import { EPOCH_CHECKPOINT } from './epoch-checkpoint.ts';
-import { fileIn, offsetOfFileName, offsetsAmong, SUFFIX } from './segments/file-names.ts';
+import { fileIn, offsetOfFileName, offsetOfFormerName, offsetsAmong, SUFFIX } from './segments/file-names.ts';
 import { finishInterruptedSwap } from './interrupted-swap.ts';
 import { LeaderEpochs } from './leader-epochs.ts';
 import type { PartitionLogOptions } from './segments/log-types.ts';
@@ -35,6 +35,8 @@ export interface LoadedLog {
   readonly segments: Segment[];
   /** See `readSegmentList`. */
   readonly listed: ListedSegments | undefined;
+  /** See `FormerSegments`. */
+  readonly formerNames: readonly string[];
   readonly epochs: LeaderEpochs;
   readonly producers: ProducerStates;
   readonly snapshots: ProducerSnapshots;
@@ -56,6 +58,7 @@ export function loadLog(options: PartitionLogOptions, context: SegmentContext): 
   const topicId = entries.folderExists ? checkTopicId(options) : (options.topicId ?? ZERO_UUID);
   const segments = segmentsAmong(names, context, jitterMs);
   const listed = names.includes(SEGMENT_LIST) ? readSegmentList(fs, directory, logger) : NOTHING_LISTED;
+  const formerNames = names.filter((name) => offsetOfFormerName(name) !== undefined);
   const found = segments.length;
   const snapshots = new ProducerSnapshots(fs, logger, directory, names);
   const areRestored = restoreDeletedIndexes(segments, snapshots, new Set(names), listed, options);
@@ -91,6 +94,7 @@ export function loadLog(options: PartitionLogOptions, context: SegmentContext): 
       topicId,
       segments,
       listed: NOTHING_LISTED,
+      formerNames,
       epochs,
       producers: new ProducerStates(startOffset),
       snapshots,
@@ -111,6 +115,7 @@ export function loadLog(options: PartitionLogOptions, context: SegmentContext): 
     topicId,
     segments,
     listed,
+    formerNames,
     epochs,
     producers,
     snapshots,

@@ -1,5 +1,6 @@
 import type { DiskSteps, Random, Syncable, Timer } from '../base/index.ts';
 import { SUFFIX } from './segments/file-names.ts';
+import { keepAsFormer } from './segments/keep-as-former.ts';
 import type { LogConfig } from './segments/log-config.ts';
 import { rollJitterMs } from './rolling.ts';
 import type { SegmentContext } from './segments/segment-context.ts';
@@ -11,6 +12,8 @@ export interface LogSegmentsOptions {
   readonly config: () => LogConfig;
   /** Steps that must end before the files of deleted segments are renamed. */
   readonly unlisting: (segments: readonly Segment[]) => Iterable<Syncable>;
+  /** Called with the new name of a file that `keepFrom` has chosen. */
+  readonly onKept: (name: string) => void;
   /** Called when files cannot be removed. */
   readonly onFailed: (error: unknown) => void;
 }
@@ -26,6 +29,7 @@ export class LogSegments {
   readonly #deleted = new Map<Segment, Timer | undefined>();
   /** The oldest segments, while their deletion is not durable. */
   #expired: readonly Segment[] = [];
+  #kept: Set<Segment> | undefined;
 
   constructor(all: Segment[], options: LogSegmentsOptions) {
     this.all = all;
@@ -55,6 +59,12 @@ export class LogSegments {
     const segment = Segment.withoutFile(context, baseOffset, rollJitterMs(config(), random));
     this.all.push(segment);
     return segment;
+  }
+
+  /** Makes the segments from this base offset on `FormerSegments` when they are deleted. */
+  keepFrom(offset: number): void {
+    for (const segment of this.all)
+      if (segment.baseOffset >= offset && segment.size > 0) (this.#kept ??= new Set()).add(segment);
   }
 
   /** For segments that were removed from `all`. Returns the steps that rename their files, which are removed later. */
@@ -88,15 +98,20 @@ export class LogSegments {
   }
 
   *#renaming(segments: readonly Segment[]): DiskSteps {
-    const { context, config, unlisting, onFailed } = this.#options;
+    const { context, config, unlisting, onKept, onFailed } = this.#options;
     yield* unlisting(segments);
     for (const segment of segments) {
+      const isKept = this.#kept?.delete(segment) === true;
+      const keptAs = isKept ? keepAsFormer(context.fs, context.directory, segment.baseOffset) : undefined;
+      if (keptAs !== undefined) onKept(keptAs);
       segment.rename(SUFFIX.deleted);
       const remove = (): void => {
         this.#deleted.delete(segment);
         segment.removeFilesLater().catch(onFailed);
       };
-      this.#deleted.set(segment, context.clock.after(config().fileDeleteDelayMs, remove));
+      // A late read would not find the kept file.
+      if (isKept) remove();
+      else this.#deleted.set(segment, context.clock.after(config().fileDeleteDelayMs, remove));
     }
     if (segments.length > 0) yield context.entries;
   }

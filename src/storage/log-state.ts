@@ -1,3 +1,4 @@
+import { FormerSegments } from './former-segments.ts';
 import { SegmentList } from './segment-list.ts';
 import { CLUSTER_METADATA_TOPIC } from './segments/file-names.ts';
 import { LongScans } from './segments/long-scans.ts';
@@ -60,6 +61,8 @@ export class LogState {
   /** See `LogTiers.copiedEndOffset`. */
   copiedEndOffset = 0;
   isClosed = false;
+  /** Undefined in nearly all logs. */
+  formerSegments: FormerSegments | undefined;
   /** The producer state that `truncationPreparation` has replayed, at its `endOffset`. A truncation removes it. */
   producersAtTruncation: ProducerStates | undefined;
   #failedRebuild: { readonly segment: Segment; readonly error: Error } | undefined;
@@ -92,11 +95,14 @@ export class LogState {
     this.topicId = loaded.topicId;
     this.segmentList = this.topic === CLUSTER_METADATA_TOPIC ? undefined : new SegmentList(this, loaded.listed);
     const updateList = (): void => this.segmentList?.update();
+    const onKept = (name: string): void => (this.formerSegments ??= new FormerSegments(this, random)).add(name);
+    loaded.formerNames.forEach(onKept);
     this.segments = new LogSegments(loaded.segments, {
       context: this.context,
       random,
       config: () => this.config,
       unlisting: (segments) => this.segmentList?.updating(segments) ?? [],
+      onKept,
       onFailed,
     });
     this.epochs = loaded.epochs;

@@ -85,6 +85,12 @@ export class OnlyCopyGuard {
     });
   }
 
+  /** Adds the end of the log to an error from outside of this class. */
+  withLogEnd(error: CorruptSegmentError): CorruptSegmentError {
+    const { path, position, problem, logEnd } = error;
+    return logEnd === undefined ? new CorruptSegmentError(path, position, problem, this.#logEnd()) : error;
+  }
+
   #offsetsOf(suffix: string): number[] {
     return offsetsAmong(this.#log.fs.list(this.#log.directory), suffix);
   }

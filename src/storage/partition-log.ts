@@ -1,3 +1,4 @@
+import type { FormerSegments } from './former-segments.ts';
 import { prepareToRead, prepareToScan } from './read-preparation.ts';
 import type { DiskSteps, Syncable } from '../base/index.ts';
 import type { StreamedBytes } from '../wire/index.ts';
@@ -462,6 +463,16 @@ export class PartitionLog {
    */
   truncateToEpochEnd(end: EpochEnd): void {
     this.truncateTo(divergenceFrom(this.#state, end));
+  }
+
+  /** Keeps the segments from this base offset on as `formerSegments` in the next truncation. */
+  keepSegmentsFrom(offset: number): void {
+    this.#state.segments.keepFrom(offset);
+  }
+
+  /** Undefined if there are none. */
+  get formerSegments(): FormerSegments | undefined {
+    return this.#state.formerSegments?.isEmpty === false ? this.#state.formerSegments : undefined;
   }
 
   /** Makes a truncation durable, also one by recovery, so that the deleted records do not return after a power loss. */

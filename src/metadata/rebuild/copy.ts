@@ -28,6 +28,8 @@ export interface MetadataCopy {
   readonly snapshotOffset: number;
   /** The crc of each batch after the snapshot, by its end offset. */
   readonly checksums: ReadonlyMap<number, number>;
+  /** The names of the topics that were deleted after the snapshot. */
+  readonly deletedTopics: ReadonlySet<string>;
   /** Whether invalid bytes follow, as after a power loss or damage. */
   readonly isCut: boolean;
 }
@@ -53,19 +55,26 @@ function readLog({ fs, path }: DataFolder, name: string, nodeId: number, cluster
   let { voters } = snapshot;
   let end = { endOffset: snapshotOffset, epoch: snapshot.id?.epoch ?? 0, lastTimestampMs: snapshot.lastTimestampMs };
   const checksums = new Map<number, number>();
+  const [createdNames, deletedTopics] = [new Map<string, string>(), new Set<string>()];
   let isCut = false;
   function* decoded(): Generator<MetadataBatch> {
     for (const batch of validBatches(fs, directory, snapshotOffset, () => (isCut = true))) {
       end = { endOffset: batch.nextOffset, epoch: batch.partitionLeaderEpoch, lastTimestampMs: batch.maxTimestamp };
       checksums.set(batch.nextOffset, batch.crc);
-      yield decodeBatch(directory, batch, (type, value) => (voters = withControlRecord(voters, type, value)));
+      const content = decodeBatch(directory, batch, (type, value) => (voters = withControlRecord(voters, type, value)));
+      for (const { type, value } of content.records) {
+        if (type === 'TopicRecord') createdNames.set(value.topicId, value.name);
+        if (type === 'RemoveTopicRecord')
+          deletedTopics.add(createdNames.get(value.topicId) ?? snapshot.image.topics.byId(value.topicId)?.name ?? '');
+      }
+      yield content;
     }
   }
   const publisher = new ImagePublisher({ image: snapshot.image, logger: silentLogger });
   publisher.load(decoded());
   const { image } = publisher;
   if (image.features.size === 0) return undefined;
-  return { path, nodeId, image, voters, ...end, snapshotOffset, checksums, isCut };
+  return { path, nodeId, image, voters, ...end, snapshotOffset, checksums, deletedTopics, isCut };
 }
 
 function* validBatches(fs: FileSystem, directory: string, from: number, onCut: () => void): Generator<RecordBatch> {

@@ -11,7 +11,7 @@ import type { Peers } from '../../network/index.ts';
 import type { LogDirectories } from '../../storage/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
 import { electableIn, type WithheldReplica } from '../withheld-replicas.ts';
-import { compareEnds, logEndsAt, type LogEnd } from './log-ends.ts';
+import { compareEnds, logEndsAt, logStartsAt, type LogEnd } from './log-ends.ts';
 
 const INTERVAL_MS = 500;
 const TIMEOUT_MS = 30_000;
@@ -34,7 +34,12 @@ export interface LeaderRecoveryOptions {
 interface Candidate extends LogEnd {
   readonly brokerId: number;
   readonly isWithheld: boolean;
+  readonly startOffset: number;
 }
+
+/** Whether `other` has records that `leader` has lost at its start. A follower deletes all before the start of its leader. */
+const hasLostStartOf = (other: Candidate, leader: Candidate): boolean =>
+  leader.hasGap && Math.max(other.startOffset, leader.intactEndOffset) < Math.min(other.offset, leader.startOffset);
 
 /**
  * Finds leaders for partitions with a withheld replica on this broker, if their last candidate is withheld. When the brokers of all replicas run, the
@@ -94,6 +99,12 @@ export class LeaderRecovery {
     // A damaged log may have records that the best one lacks.
     const awaited = candidates.find((other) => other.isDamaged && (best.hasGap || compareEnds(best, other) < 0));
     if (awaited !== undefined) return this.#failed(replica, `broker ${awaited.brokerId} needs \`ottla log repair\``);
+    const earlier = candidates.find((other) => hasLostStartOf(other, best));
+    if (earlier !== undefined)
+      return this.#failed(
+        replica,
+        `broker ${best.brokerId} has lost its first records, and broker ${earlier.brokerId} would delete them too: stop one of the two, and move the partition's folder away`,
+      );
     if (best.brokerId === nodeId) release(replica);
     else {
       const isFirst = best === candidates.find(({ isWithheld }) => !isWithheld);
@@ -105,6 +116,7 @@ export class LeaderRecovery {
       topic: replica.topic,
       partition: replica.partition,
       leader: best.brokerId,
+      ...(best.hasGap && { lostFrom: best.intactEndOffset }),
       logEndOffsets: candidates.map(({ brokerId, offset }) => `${brokerId}:${offset}`).join(),
     });
   }
@@ -116,10 +128,14 @@ export class LeaderRecovery {
     if (brokers.some(({ fenced, inControlledShutdown }) => fenced || inControlledShutdown)) return [];
     const clients = brokers.flatMap(({ id }) => peers.to(id) ?? []);
     if (clients.length < brokers.length) return [];
-    const ends = await logEndsAt(clients, { topic, partition, leaderEpoch: state.leaderEpoch });
+    const leaderless = { topic, partition, leaderEpoch: state.leaderEpoch };
+    const ends = await logEndsAt(clients, leaderless);
+    const starts = ends && (await logStartsAt(clients, leaderless));
     return brokers.flatMap(({ id }, at) => {
-      const end = ends?.[at];
-      return end === undefined ? [] : { ...end, brokerId: id, isWithheld: directoryOf(state, id) === LOST };
+      const [end, startOffset] = [ends?.[at], starts?.[at]];
+      return end === undefined || startOffset === undefined
+        ? []
+        : { ...end, startOffset, brokerId: id, isWithheld: directoryOf(state, id) === LOST };
     });
   }
 
@@ -128,7 +144,8 @@ export class LeaderRecovery {
     const sorted = candidates.toSorted(
       (one, other) =>
         compareEnds(other, one) ||
-        Number(one.hasGap) - Number(other.hasGap) ||
+        other.intactEndOffset - one.intactEndOffset ||
+        (one.hasGap ? one.startOffset - other.startOffset : 0) ||
         Number(one.isWithheld) - Number(other.isWithheld),
     );
     const [first] = sorted;

@@ -6,6 +6,7 @@ import { ListOffsets } from '../../wire/messages/index.ts';
 /** With this replica id, followers answer ListOffsets too. */
 const DEBUGGING_CONSUMER = -2;
 const LATEST = -1;
+const EARLIEST = -2;
 const MAX_TIMESTAMP = -3;
 const TIMEOUT_MS = 5_000;
 
@@ -17,6 +18,8 @@ export interface LogEnd {
   readonly isDamaged: boolean;
   /** Whether the log is known to lack records before its end. */
   readonly hasGap: boolean;
+  /** The log has lost no record before this offset. */
+  readonly intactEndOffset: number;
 }
 
 export interface LeaderlessPartition {
@@ -47,6 +50,14 @@ export async function logEndsAt(
   return newest && ends.map((end, at) => ({ ...end, epoch: newest[at]?.epoch ?? -1 }));
 }
 
+/** Like `logEndsAt`, for the log start offsets. A damaged log tells its end instead. */
+export async function logStartsAt(
+  clients: readonly NodeClient[],
+  partition: LeaderlessPartition,
+): Promise<readonly number[] | undefined> {
+  return (await listOffsets(clients, partition, EARLIEST))?.map(({ offset }) => offset);
+}
+
 async function listOffsets(
   clients: readonly NodeClient[],
   { topic, partition, leaderEpoch }: LeaderlessPartition,
@@ -63,7 +74,13 @@ async function listOffsets(
       const isDamaged = answer?.errorCode === ErrorCode.KAFKA_STORAGE_ERROR && answer.offset >= 0;
       if (!isDamaged && answer?.errorCode !== ErrorCode.NONE) return [];
       const hasGap = timestamp === LATEST && answer.timestamp >= 0 && answer.timestamp < answer.offset;
-      return { offset: answer.offset, epoch: answer.leaderEpoch, isDamaged, hasGap };
+      return {
+        offset: answer.offset,
+        epoch: answer.leaderEpoch,
+        isDamaged,
+        hasGap,
+        intactEndOffset: hasGap ? answer.timestamp : answer.offset,
+      };
     });
     return ends.length === clients.length ? ends : undefined;
   } catch (error) {

@@ -1,9 +1,10 @@
 import { basename, join, sep } from 'node:path';
-import { runStepsLater } from '../../base/index.ts';
+import { isError, runSteps, type DiskSteps } from '../../base/index.ts';
 import { cutOffsetIn, cuttingOff } from '../cutting-off.ts';
 import { OnlyCopyGuard } from '../only-copy.ts';
 import { PartitionLog } from '../partition-log.ts';
 import { listedIn, NOTHING_LISTED } from '../segment-list.ts';
+import type { CorruptSegmentError } from '../segments/corrupt-segment-error.ts';
 import { offsetOfFileName, partitionDirectoryName, SUFFIX, type PartitionName } from '../segments/file-names.ts';
 import type { LogConfig } from '../segments/log-config.ts';
 import type { PartitionLogOptions } from '../segments/log-types.ts';
@@ -70,16 +71,21 @@ export class LogOpener {
     const gaplessOffset = cleanShutdown || !checkpoints.areRecoveryPointsLost ? offsets.gaplessOffset : undefined;
     const directory = `${this.#prefix}${name}`;
     const listed = cleanShutdown || found === undefined ? NOTHING_LISTED : listedIn(fs, directory);
+    const guard = (): OnlyCopyGuard => new OnlyCopyGuard({ fs, logger, directory, recoveryPoint }, listed);
     if (hasLoss && onlyCopy !== undefined)
-      new OnlyCopyGuard({ fs, logger, directory, recoveryPoint }, listed).beforeOpening(
-        config.cleanupPolicy.compact ? undefined : gaplessOffset,
-      );
+      guard().beforeOpening(config.cleanupPolicy.compact ? undefined : gaplessOffset);
     // A gap may come from `ottla log repair` instead of a power loss, so a truncation could delete synced segments.
     const keepsGaps = checkpoints.areRecoveryPointsLost || hasLoss;
     const gaps: number[] = [];
     // Compaction by Apache Kafka or release 0.1.0 may leave gaps beyond the recovery point.
     const onGap = keepsGaps || config.cleanupPolicy.compact ? (offset: number) => void gaps.push(offset) : undefined;
-    const log = this.open(name, options, { cleanShutdown, found, onGap, gaplessOffset });
+    let log: PartitionLog;
+    try {
+      log = this.open(name, options, { cleanShutdown, found, onGap, gaplessOffset });
+    } catch (error) {
+      const isCompared = onlyCopy === 'possible' && isError<CorruptSegmentError>(error, 'CorruptSegmentError');
+      throw isCompared ? guard().withLogEnd(error) : error;
+    }
     if (gaps[0] !== undefined) {
       incomplete.add(name, gaps[0], 'offsets are missing between two segments');
       // Moves the recovery point past the gaps, for the next crash.
@@ -93,7 +99,7 @@ export class LogOpener {
   }
 
   /** Removes the end of a closed log from a damaged segment on, and its unsynced part, so that opening it needs no scan or sync. */
-  async cutOff({ topic, partition }: PartitionName, damagedPath: string, isWanted: () => boolean): Promise<void> {
+  *cuttingOff({ topic, partition }: PartitionName, damagedPath: string): DiskSteps {
     const { fs, checkpoints, incomplete } = this.#options;
     const name = partitionDirectoryName(topic, partition);
     const directory = `${this.#prefix}${name}`;
@@ -106,8 +112,8 @@ export class LogOpener {
     const offset = cutOffsetIn(fs, directory, limit);
     incomplete.add(name, offset, 'its damaged end is removed, and copied again from the leader');
     // Stores the loss first, for a start after a crash.
-    await checkpoints.writeLater([]);
-    if (isWanted()) await runStepsLater(cuttingOff(fs, directory, offset, logStartOffset), isWanted);
+    yield { sync: () => runSteps(incomplete.writing()), syncLater: () => checkpoints.writeLater([]) };
+    yield* cuttingOff(fs, directory, offset, logStartOffset);
   }
 
   /** @param folder a name in the log directory */

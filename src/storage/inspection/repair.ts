@@ -12,7 +12,9 @@ import { partitionOffsets, writingOffsetCheckpoint } from '../checkpoint-file.ts
 import { readCleanShutdown } from '../directories/clean-shutdown.ts';
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { INCOMPLETE_CHECKPOINT, IncompleteLogs } from '../directories/incomplete-logs.ts';
+import { partitionsOf } from '../directories/segment-inventory.ts';
 import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
+import { finishInterruptedSwap } from '../interrupted-swap.ts';
 import { listedIn } from '../segment-list.ts';
 import {
   fileName,
@@ -43,6 +45,14 @@ export interface RepairOptions {
 export interface Repair {
   readonly path: string;
   readonly done: string;
+}
+
+/** Must precede the verification whose findings `repair` gets. @throws FileError */
+export function finishCompactions(fs: FileSystem, directory: string): Repair[] {
+  return partitionsOf(fs, directory)
+    .map((name) => join(directory, name))
+    .filter((path) => finishInterruptedSwap(fs, path, fs.list(path), silentLogger))
+    .map((path) => ({ path, done: 'ended an interrupted compaction' }));
 }
 
 /**

@@ -12,6 +12,7 @@ import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { INCOMPLETE_CHECKPOINT } from '../directories/incomplete-logs.ts';
 import { containsMetadataLog, lostSegments, partitionsOf, type LostSegment } from '../directories/segment-inventory.ts';
 import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
+import { hasInterruptedSwap } from '../interrupted-swap.ts';
 import { SEGMENT_LIST, segmentWithLostAborts } from '../segment-list.ts';
 import { kindOfGap } from '../segments/gaps.ts';
 import { CLUSTER_METADATA_TOPIC, SUFFIX } from '../segments/file-names.ts';
@@ -56,6 +57,15 @@ export function* verifyDirectory(
   for (const partition of partitionsOf(fs, directory)) {
     const path = join(directory, partition);
     try {
+      // The replaced segments would look like a loss.
+      if (hasInterruptedSwap(fs.list(path))) {
+        report({
+          path,
+          problem: 'cannot be verified before a start or a repair has completed its compaction',
+          remedy: 'none',
+        });
+        continue;
+      }
       const extent = yield* verifyPartition(fs, path, recoveryPoints(partition), report);
       extents.set(partition, extent);
       verifySegmentList(fs, join(path, SEGMENT_LIST), { partition, offset: extent.endOffset }, report);

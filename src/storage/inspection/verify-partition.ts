@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { isError, type FileSystem } from '../../base/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import { readEpochCheckpoint, type CheckpointError } from '../checkpoint-file.ts';
-import { fileName, offsetsAmong, SUFFIX } from '../segments/file-names.ts';
+import { fileName, offsetOfFileName, offsetsAmong, SUFFIX } from '../segments/file-names.ts';
 import { LeaderEpochs } from '../leader-epochs.ts';
 import { decodeProducerSnapshot } from '../producers/producer-snapshot.ts';
 import type { ProducerEntry } from '../producers/producer-entry.ts';
@@ -35,7 +35,11 @@ export function* verifyPartition(
   const bases = offsetsAmong(names, SUFFIX.log);
   const startOffset = bases[0] ?? 0;
   const epochs = new EpochCheck(fs, join(directory, EPOCH_CHECKPOINT), recoveryPoint, report);
-  const producers = new ProducerCheck(fs, directory, names, startOffset, report);
+  // A crash between the creation of a snapshot and its write leaves it empty, and recovery removes it.
+  const isUnwritten = (name: string): boolean =>
+    (offsetOfFileName(name, SUFFIX.snapshot) ?? -1) >= recoveryPoint && fs.info(join(directory, name))?.size === 0;
+  const written = names.filter((name) => !isUnwritten(name));
+  const producers = new ProducerCheck(fs, directory, written, startOffset, report);
   let endOffset = startOffset;
   const gaps: Gap[] = [];
   for (const [index, baseOffset] of bases.entries()) {

@@ -9,13 +9,15 @@ export class CorruptSegmentError extends Error {
   override name = 'CorruptSegmentError';
   readonly path: string;
   readonly position: number;
-  /** Set if the recovery of the log has stopped to keep its records. */
+  readonly problem: string;
+  /** Set if the log stays closed, and may be the only copy. */
   readonly logEnd: DamagedLogEnd | undefined;
 
-  constructor(path: string, position: number, message: string, logEnd?: DamagedLogEnd) {
-    super(`${path} is damaged at position ${position}: ${message}`);
+  constructor(path: string, position: number, problem: string, logEnd?: DamagedLogEnd) {
+    super(`${path} is damaged at position ${position}: ${problem}`);
     this.path = path;
     this.position = position;
+    this.problem = problem;
     this.logEnd = logEnd;
   }
 }

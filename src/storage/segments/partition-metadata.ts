@@ -1,4 +1,4 @@
-import { readFileIfThere, type FileSystem } from '../../base/index.ts';
+import { readFileIfThere, ZERO_UUID, type FileSystem } from '../../base/index.ts';
 import { fileIn } from './file-names.ts';
 
 const FILE = 'partition.metadata';
@@ -25,6 +25,12 @@ export function isSameTopicId(found: string, expected: string): boolean {
 }
 
 export const topicIdText = (topicId: string): string => `version: 0\ntopic_id: ${topicId}`;
+
+/** Whether a part of the file was never written, as opposed to changed afterwards. @throws FileError */
+export function isTopicIdTorn(fs: FileSystem, directory: string): boolean {
+  const bytes = readFileIfThere(fs, topicIdPath(directory));
+  return (bytes?.[topicIdText(ZERO_UUID).length - 1] ?? 0) === 0;
+}
 
 /** The first sync of the folder includes this file. If a power failure damages it before that, it is written again. */
 export function writeTopicId(fs: FileSystem, directory: string, topicId: string): void {

@@ -4,7 +4,7 @@ import { RecordBatch } from '../../wire/records/index.ts';
 import { SegmentScan } from './segment-scan.ts';
 import { isZeroFrom } from './zeros.ts';
 
-const CHUNK_BYTES = 1024 * 1024;
+const CHUNK_BYTES = 256 * 1024;
 const LENGTH_AT = 8;
 const MAGIC_AT = 16;
 
@@ -35,6 +35,15 @@ export function* survivingBatches(
   baseOffset: number,
   endOffset = Infinity,
 ): Generator<SegmentSection, void, undefined> {
+  for (const section of survivingBatchesInSteps(file, baseOffset, endOffset)) if (section !== undefined) yield section;
+}
+
+/** Like `survivingBatches`. Yields undefined for each chunk of damaged bytes, so that the caller can pause. */
+export function* survivingBatchesInSteps(
+  file: File,
+  baseOffset: number,
+  endOffset: number,
+): Generator<SegmentSection | undefined, void, undefined> {
   const size = file.size();
   let nextOffset = baseOffset;
   // The CRC does not cover the base offset, so each batch waits here until the next one shows whether its base offset is
@@ -70,7 +79,7 @@ export function* survivingBatches(
     const position = scan.problem?.position ?? scan.position;
     const isLast = endOffset === Infinity && size - position >= RecordBatch.HEADER_BYTES;
     if (isLast && isZeroFrom(file, position)) return yield { kind: 'zeros', position, bytes: size - position };
-    const resumed = nextBatch(file, position + 1, size, { nextOffset, endOffset });
+    const resumed = yield* nextBatch(file, position + 1, size, { nextOffset, endOffset });
     yield { kind: 'damage', position, bytes: resumed - position, problem: problem ?? scan.problem?.message ?? '' };
     from = resumed;
   }
@@ -84,7 +93,7 @@ function problemOf(batch: RecordBatch, { nextOffset, endOffset }: Place): string
 }
 
 /** Position of the next valid batch from `from` on; the end of the file if there is none. */
-function nextBatch(file: File, from: number, size: number, place: Place): number {
+function* nextBatch(file: File, from: number, size: number, place: Place): Generator<undefined, number, undefined> {
   const chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
   for (let chunkAt = from; chunkAt < size;) {
     const bytes = chunk.subarray(0, file.read(chunk, chunkAt));
@@ -98,6 +107,7 @@ function nextBatch(file: File, from: number, size: number, place: Place): number
     }
     if (isLast) break;
     chunkAt += end;
+    yield;
   }
   return size;
 }

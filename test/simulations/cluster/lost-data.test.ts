@@ -52,6 +52,31 @@ describe('a folder whose topic id was torn', () => {
       await stage.expectAllRecords();
     }));
 
+  test.each(['before', 'after'])('is set aside if its deletion is undone by a power loss %s the recreation', (when) =>
+    staged(async (stage, first) => {
+      const { cluster } = stage;
+      const client = new SimulatedClient(cluster);
+      await stage.client.createTopic([[1, 2]]);
+      await stage.produce();
+      const path = '/a/orders-0/00000000000000000000.log';
+      const records = first.fs.readFile(path);
+      await deleteTopic(cluster);
+      if (when === 'after') await client.createTopic([[2, 1]]);
+      await cluster.time.sleep(2_000);
+      cluster.kill(first);
+      for (const disk of DISKS) first.fs.removeTree(`${disk}/orders-0`);
+      first.fs.makeDirectory('/a/orders-0');
+      first.fs.replaceFile(path, records);
+      if (when === 'before') await client.createTopic([[2, 1]]);
+      const later = ['a', 'b', 'c', 'd'];
+      for (const value of later) await client.produce(0, value);
+      await stage.start(first);
+      await cluster.untilInSync();
+      expect(await stage.valuesOn(1)).toEqual(later);
+      expect(first.fs.list('/a')).toContainEqual(expect.stringMatching(/-stray$/));
+    }),
+  );
+
   test('does not become that of a later topic of the same name', () =>
     staged(async (stage, _first, _second, third) => {
       await tear(stage, third, [1, 2, 3]);
