@@ -17,6 +17,7 @@ import {
   dumpFile,
   finishCompactions,
   partitionsOf,
+  partlyCopiedLogs,
   repair,
   verifyDirectory,
   type Finding,
@@ -152,7 +153,7 @@ type Decode = (key: Buffer | null, value: Buffer | null, isControl: boolean) => 
 
 /** Decodes the records of internal topics; the format of other records is unknown. */
 function decoderOf(partition: string): Decode | undefined {
-  const topic = partition.replace(/-\d+$/, '');
+  const topic = partition.replace(/-\d+(\.\w+-stray)?$/, '');
   const keyed = (log: { decode(key: Buffer, value: Buffer | null): unknown }): Decode => {
     return (key, value, isControl) => (key === null || isControl ? { key, value } : log.decode(key, value));
   };
@@ -201,6 +202,10 @@ async function verify(folders: string[]): Promise<void> {
       if (lacksInventory(fs, folder))
         process.stderr.write(
           `warning: ${folder} is not from a clean stop. Missing partitions, last records, and first or compacted segments may go unnoticed.\n`,
+        );
+      for (const path of partlyCopiedLogs(fs, folder))
+        process.stderr.write(
+          `warning: ${path} was being copied from its leader after a loss. Its files former-* may have records that its log lacks.\n`,
         );
       for (const { path, from, to } of gaps)
         process.stderr.write(

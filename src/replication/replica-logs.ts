@@ -13,7 +13,6 @@ import {
   isSameTopicId,
   type CorruptSegmentError,
   type LogConfig,
-  type LogDirectories,
   type LogDirectory,
   type PartitionLog,
 } from '../storage/index.ts';
@@ -54,7 +53,7 @@ export class ReplicaLogs {
   #reportedAtStart: Promise<void> | undefined;
   /** The syncs of `truncateAtLoss` in this update. */
   readonly #truncations: Promise<void>[] = [];
-  /** The paths of the damaged segments in logs that stay closed until they can be copied from a leader, by topic id and partition. */
+  /** The paths of the damaged segments in logs that stay closed because their partitions had no leader, by topic id and partition. */
   readonly #awaitingLeader = new Map<string, string>();
   #isStarting = true;
   #isClosed = false;
@@ -105,12 +104,13 @@ export class ReplicaLogs {
     const config = this.#configOf(topic.name, image);
     const onlyCopy = this.#onlyCopy(topic, partition, image);
     try {
-      const log = this.#openOrCutOff(partition, {
+      const log = directories.openLog({
         topic: topic.name,
         partition: partition.index,
         topicId: topic.id,
         config,
         onlyCopy,
+        keepsRemoved: partition.replicas.length > 1,
         directoryId: directoryId === UNASSIGNED ? this.#takePreferred(topic.name, partition.index) : directoryId,
       });
       if (log?.isOffline === true) return ErrorCode.KAFKA_STORAGE_ERROR;
@@ -130,7 +130,7 @@ export class ReplicaLogs {
       const advice = isDamaged ? ': stop the broker and run `ottla log repair`' : '';
       logger.error(`cannot open a partition${advice}`, { ...where, error });
       const damagedEnd = isDamaged ? error.logEnd : undefined;
-      if (isDamaged && onlyCopy !== 'certain') this.#awaitingLeader.set(`${topic.id}-${partition.index}`, error.path);
+      if (isDamaged && onlyCopy === 'possible') this.#awaitingLeader.set(`${topic.id}-${partition.index}`, error.path);
       if (damagedEnd !== undefined && this.withheld.mustWait(topic.name, partition, image))
         this.withheld.addDamaged({ ...where, topicId: topic.id, damagedEnd });
       if (partition.replicas.length > 1 && directoryId !== LOST) this.#reportOffline(topic, partition, image);
@@ -138,42 +138,20 @@ export class ReplicaLogs {
     }
   }
 
-  /** A start removes the damaged end of a log that it can copy from a leader. */
-  #openOrCutOff(partition: Partition, options: Parameters<LogDirectories['openLog']>[0]): PartitionLog | undefined {
-    const { directories, logger } = this.#options;
-    const { topic } = options;
-    if (!this.#isStarting || !this.#canCopy(topic, partition)) return directories.openLog(options);
-    try {
-      // Recovery would delete the batches after the damage, which the leader may lack.
-      return directories.openLog({ ...options, onlyCopy: 'possible' });
-    } catch (error) {
-      if (!isError<CorruptSegmentError>(error, 'CorruptSegmentError')) throw error;
-      logger.warn('a replica is damaged, and is copied from its leader', { topic, partition: partition.index, error });
-      this.#directoryOfClosed(topic, partition)?.cutOff(options, error.path);
-      return directories.openLog(options);
-    }
-  }
-
   /** Removes the damaged end of a closed log as soon as there is a leader to copy from. Returns whether the log can be opened now. */
-  *cuttingOffDamage({ id, name }: Topic, partition: Partition): Generator<Promise<void>, boolean, undefined> {
-    const path = this.#awaitingLeader.get(`${id}-${partition.index}`);
-    if (path === undefined || !this.#canCopy(name, partition)) return false;
-    this.#awaitingLeader.delete(`${id}-${partition.index}`);
-    const directory = this.#directoryOfClosed(name, partition);
-    if (directory === undefined) return false;
-    yield directory.cutOffLater({ topic: name, partition: partition.index }, path);
-    return !directory.isOffline;
-  }
-
-  #canCopy(topic: string, { index, leader, replicas, isr }: Partition): boolean {
+  *cuttingOffDamage(
+    { id, name }: Topic,
+    { index, leader, replicas, isr }: Partition,
+  ): Generator<Promise<void>, boolean, undefined> {
     const { directories, nodeId } = this.#options;
-    if (leader === NO_LEADER || !replicas.includes(nodeId) || isr.includes(nodeId)) return false;
+    const path = this.#awaitingLeader.get(`${id}-${index}`);
+    if (path === undefined || leader === NO_LEADER || !replicas.includes(nodeId) || isr.includes(nodeId)) return false;
+    this.#awaitingLeader.delete(`${id}-${index}`);
+    const directory = directories.online.find(({ unopened }) => unopened.get(name, index) !== undefined);
     // The copy of an interrupted move needs a recovery, which only a start may do.
-    return this.#isStarting || directories.futureDirectoryOf(topic, index) === undefined;
-  }
-
-  #directoryOfClosed(topic: string, { index }: Partition): LogDirectory | undefined {
-    return this.#options.directories.online.find(({ unopened }) => unopened.get(topic, index) !== undefined);
+    if (directory === undefined || directories.futureDirectoryOf(name, index) !== undefined) return false;
+    yield directory.cutOff({ topic: name, partition: index }, path);
+    return !directory.isOffline;
   }
 
   /** `certain` for the only replica; `possible` while there is no leader to copy from, unless the topic accepts a loss. */
@@ -252,7 +230,9 @@ export class ReplicaLogs {
   truncateAtLoss(follower: Pick<PartitionFollower, 'log' | 'leader' | 'lostFrom' | 'truncateTo' | 'restartAt'>): void {
     const { log, leader } = follower;
     const offset = this.#lostFrom(log);
-    follower.lostFrom = leader === NO_LEADER ? offset : undefined;
+    // A log that starts within a segment has deleted the earlier records on purpose.
+    const deletedEnd = log.logStartOffset > log.storedBaseOffset ? log.logStartOffset : 0;
+    follower.lostFrom = leader === NO_LEADER && offset !== undefined ? Math.max(offset, deletedEnd) : undefined;
     if (offset === undefined || leader === NO_LEADER) return;
     log.keepSegmentsFrom(offset);
     follower.truncateTo(offset, ({ topic, partition, logStartOffset }, error) => {

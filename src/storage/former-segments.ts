@@ -30,6 +30,7 @@ export class FormerSegments {
   readonly #random: Random;
   /** File names in the log's folder. */
   readonly #names = new Set<string>();
+  #strayFolder: string | undefined;
   #isRunning = false;
 
   constructor(log: CopiedLog, random: Random) {
@@ -114,8 +115,13 @@ export class FormerSegments {
 
   async #save(source: File, { ranges, firstOffset, lastOffset }: MissingBatches): Promise<void> {
     const { fs, directory, logger } = this.#log.context;
-    const folder = fileIn(dirname(directory), strayDirectoryName(this.#log, this.#random.bytes(16).toString('hex')));
-    const path = fileIn(folder, fileName(firstOffset, SUFFIX.log));
+    const name = fileName(firstOffset, SUFFIX.log);
+    if (this.#strayFolder === undefined || fs.info(fileIn(this.#strayFolder, name)) !== undefined)
+      this.#strayFolder = fileIn(
+        dirname(directory),
+        strayDirectoryName(this.#log, this.#random.bytes(16).toString('hex')),
+      );
+    const [folder, path] = [this.#strayFolder, fileIn(this.#strayFolder, name)];
     await fs.makeDirectoryLater(folder);
     const target = await fs.openLater(path, { create: true });
     try {

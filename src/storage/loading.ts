@@ -51,12 +51,28 @@ export interface LoadedLog {
  * epochs and producer state are rebuilt.
  */
 export function loadLog(options: PartitionLogOptions, context: SegmentContext): LoadedLog {
+  const { fs, directory, logger } = options;
+  const { entries } = context;
+  const names = entries.folderExists ? namesAfterCleanup(fs, directory, logger) : [];
+  const topicId = entries.folderExists ? checkTopicId(options) : (options.topicId ?? ZERO_UUID);
+  const segments = segmentsAmong(names, context, () => rollJitterMs(options.config, options.random));
+  try {
+    return loadSegments(options, context, { names, topicId, segments });
+  } catch (error) {
+    // An open file would keep its space on the disk after its removal.
+    if (isError(error, 'CorruptSegmentError')) for (const segment of segments) segment.close();
+    throw error;
+  }
+}
+
+function loadSegments(
+  options: PartitionLogOptions,
+  context: SegmentContext,
+  { names, topicId, segments }: Pick<LoadedLog, 'topicId' | 'segments'> & { readonly names: readonly string[] },
+): LoadedLog {
   const { fs, clock, directory, logger } = options;
   const { entries } = context;
   const jitterMs = (): number => rollJitterMs(options.config, options.random);
-  const names = entries.folderExists ? namesAfterCleanup(fs, directory, logger) : [];
-  const topicId = entries.folderExists ? checkTopicId(options) : (options.topicId ?? ZERO_UUID);
-  const segments = segmentsAmong(names, context, jitterMs);
   const listed = names.includes(SEGMENT_LIST) ? readSegmentList(fs, directory, logger) : NOTHING_LISTED;
   const formerNames = names.filter((name) => offsetOfFormerName(name) !== undefined);
   const found = segments.length;
@@ -75,7 +91,7 @@ export function loadLog(options: PartitionLogOptions, context: SegmentContext): 
   const recoveryPoint = options.recoveryPoint ?? 0;
   const { producers, logEndOffset } = entries.folderExists
     ? ((options.cleanShutdown ? openCleanly(segments, snapshots, epochs, options, context) : undefined) ??
-      recover(segments, snapshots, epochs, extended(options, { logStartOffset: startOffset, listed })))
+      recover(segments, snapshots, epochs, extended(options, { logStartOffset: startOffset, listed, formerNames })))
     : { producers: new ProducerStates(startOffset), logEndOffset: startOffset };
   const first = segments[0] as Segment;
   if (logEndOffset < startOffset) {

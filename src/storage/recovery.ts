@@ -6,6 +6,7 @@ import type { ProducerStates } from './producers/producer-state.ts';
 import { addLeaderEpoch, producerStateAt, replay } from './replay.ts';
 import { SUFFIX } from './segments/file-names.ts';
 import { kindOfGap } from './segments/gaps.ts';
+import { keepAsFormer, keepEndAsFormer } from './segments/keep-as-former.ts';
 import type { PartitionLogOptions } from './segments/log-types.ts';
 import { MAX_RELATIVE_OFFSET } from './segments/segment-context.ts';
 import type { Segment } from './segments/segment.ts';
@@ -18,13 +19,14 @@ export interface Recovered {
 /**
  * Recovers a log after an unclean shutdown (Kafka's LogLoader.recoverLog): reads and verifies all batches from the recovery point
  * on, truncates the log before the first invalid one, and rebuilds indexes, leader epochs and producer state.
+ * Adds the files that it keeps to `formerNames`.
  * @throws FileError, CorruptSegmentError
  */
 export function recover(
   segments: Segment[],
   snapshots: ProducerSnapshots,
   epochs: LeaderEpochs,
-  options: PartitionLogOptions & { readonly listed: ListedSegments | undefined },
+  options: PartitionLogOptions & { readonly listed: ListedSegments | undefined; readonly formerNames: string[] },
 ): Recovered {
   const { recoveryPoint = 0, firstDirtyOffset = 0, logStartOffset = 0, onGap, config, logger, listed } = options;
   let index = segments.length - 1;
@@ -38,9 +40,14 @@ export function recover(
   const producers = producerStateAt(segments, snapshots, from);
 
   const guard = options.onlyCopy === undefined ? undefined : new OnlyCopyGuard(options, listed);
+  const { fs, directory, keepsRemoved = false, formerNames } = options;
+  const noteKept = (name: string | undefined): void => {
+    if (name !== undefined) formerNames.push(name);
+  };
   const removeFrom = (first: number): void => {
     for (const later of segments.splice(first)) {
       logger.warn('removing a segment after a truncated one', { path: later.path(SUFFIX.log) });
+      if (keepsRemoved) noteKept(keepAsFormer(fs, directory, later.baseOffset));
       later.removeFiles();
     }
   };
@@ -70,9 +77,10 @@ export function recover(
     }
     // Only after the checks above, because a repair needs the former indexes of a shortened segment.
     if (segment.baseOffset > from) segments[index - 1]?.deactivate();
-    const recovered = recoverSegment(segment, Math.max(nextOffset, segment.baseOffset), epochs, producers, () =>
-      guard?.beforeTruncation(segment, segments[index + 1]),
-    );
+    const recovered = recoverSegment(segment, Math.max(nextOffset, segment.baseOffset), epochs, producers, (damage) => {
+      guard?.beforeTruncation(segment, segments[index + 1]);
+      if (keepsRemoved) noteKept(keepEndAsFormer(fs, directory, segment.file(), damage));
+    });
     nextOffset = recovered.nextOffset;
     const { truncatedAt, reason } = recovered;
     if (truncatedAt === undefined) continue;
@@ -96,19 +104,22 @@ function recoverSegment(
   from: number,
   epochs: LeaderEpochs,
   producers: ProducerStates,
-  beforeRemoval: () => void,
+  beforeRemoval: (damage: { readonly position: number; readonly offset: number }) => void,
 ): ReturnType<Segment['recover']> & { readonly nextOffset: number } {
   let nextOffset = from;
-  const outcome = segment.recover((batch) => {
-    const { baseOffset, lastOffset } = batch;
-    if (baseOffset < nextOffset) return `offset ${baseOffset} follows ${nextOffset - 1}`;
-    if (lastOffset - segment.baseOffset > MAX_RELATIVE_OFFSET)
-      return `offset ${lastOffset} is too far from the segment's base offset`;
-    nextOffset = lastOffset + 1;
-    addLeaderEpoch(epochs, batch);
-    const completed = producers.update(batch);
-    if (completed?.isAborted === true) segment.indexes.transactions().append(completed);
-    return undefined;
-  }, beforeRemoval);
+  const outcome = segment.recover(
+    (batch) => {
+      const { baseOffset, lastOffset } = batch;
+      if (baseOffset < nextOffset) return `offset ${baseOffset} follows ${nextOffset - 1}`;
+      if (lastOffset - segment.baseOffset > MAX_RELATIVE_OFFSET)
+        return `offset ${lastOffset} is too far from the segment's base offset`;
+      nextOffset = lastOffset + 1;
+      addLeaderEpoch(epochs, batch);
+      const completed = producers.update(batch);
+      if (completed?.isAborted === true) segment.indexes.transactions().append(completed);
+      return undefined;
+    },
+    (position) => beforeRemoval({ position, offset: nextOffset }),
+  );
   return { ...outcome, nextOffset };
 }

@@ -103,7 +103,7 @@ export class LeaderRecovery {
     if (earlier !== undefined)
       return this.#failed(
         replica,
-        `broker ${best.brokerId} has lost its first records, and broker ${earlier.brokerId} would delete them too: stop one of the two, and move the partition's folder away`,
+        `broker ${best.brokerId} may have lost its first records, and broker ${earlier.brokerId} would delete its copy of them: stop broker ${earlier.brokerId}, move its folder of the partition away, and start it`,
       );
     if (best.brokerId === nodeId) release(replica);
     else {
@@ -153,6 +153,8 @@ export class LeaderRecovery {
     const intact = sorted.find(({ isWithheld, hasGap }) => !isWithheld && !hasGap);
     const log = directories.log(topic, partition);
     if (first?.hasGap !== true || !own || compareEnds(own, first) < 0 || !intact || !log) return first;
+    // Without its checkpoint, the high watermark is the log start offset.
+    if (log.highWatermark === log.logStartOffset) return first;
     // A log with a gap is worse than a shorter one that has all committed records.
     const hasGap =
       (directories.directoryOf(log)?.incomplete.offsetOf(topic, partition) ?? Infinity) < log.highWatermark;

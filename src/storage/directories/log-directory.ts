@@ -3,7 +3,6 @@ import {
   FileError,
   isFileError,
   runSteps,
-  runStepsLater,
   syncingFile,
   type Clock,
   type DiskSteps,
@@ -29,7 +28,7 @@ import { futureDirectoryName, partitionDirectoryName, type PartitionName } from 
 import type { LogConfig } from '../segments/log-config.ts';
 import type { PartitionLogOptions } from '../segments/log-types.ts';
 import { ParentFolder } from '../segments/parent-folder.ts';
-import { isTopicIdTorn, topicIdPath } from '../segments/partition-metadata.ts';
+import { topicIdPath } from '../segments/partition-metadata.ts';
 import type { PartitionLog } from '../partition-log.ts';
 
 export interface LogDirectoryOptions extends Pick<
@@ -255,25 +254,18 @@ export class LogDirectory {
 
   /** Renames the folders of these topics that were never synced and have a torn topic id. @throws FileError */
   setTornAside(topics: ReadonlySet<string>): void {
-    if (this.wasCleanShutdown) return;
     this.unopened.setStraysAside(({ topic, partition, topicId }) => {
       const name = partitionDirectoryName(topic, partition);
-      const wasSynced = (this.#checkpoints.offsetsOf(name).recoveryPoint ?? 0) > 0;
-      if (topicId !== undefined || !topics.has(topic) || wasSynced || !isTopicIdTorn(this.#fs, join(this.path, name)))
+      if (this.wasCleanShutdown || topicId !== undefined || !topics.has(topic) || !this.#opener.isTorn(name))
         return false;
       this.incomplete.add(name, 0, 'its unsynced folder may be that of a deleted topic, and ends in -stray now');
       return true;
     });
   }
 
-  /** See `LogOpener.cuttingOff`. A disk failure takes the directory offline. @throws FileError */
-  cutOff(partition: PartitionName, damagedPath: string): void {
-    this.#trying(() => runSteps(this.#opener.cuttingOff(partition, damagedPath)));
-  }
-
-  cutOffLater(partition: PartitionName, damagedPath: string): Promise<void> {
-    const isWanted = (): boolean => !this.#isClosed && !this.#isOffline;
-    return this.#attemptLater(runStepsLater(this.#opener.cuttingOff(partition, damagedPath), isWanted));
+  /** See `LogOpener.cutOff`. A disk failure takes the directory offline. */
+  cutOff(partition: PartitionName, damagedPath: string): Promise<void> {
+    return this.#attemptLater(this.#opener.cutOff(partition, damagedPath, () => !this.#isClosed && !this.#isOffline));
   }
 
   /**

@@ -1,5 +1,5 @@
 import { basename, join, sep } from 'node:path';
-import { isError, runSteps, type DiskSteps } from '../../base/index.ts';
+import { isError, runStepsLater } from '../../base/index.ts';
 import { cutOffsetIn, cuttingOff } from '../cutting-off.ts';
 import { OnlyCopyGuard } from '../only-copy.ts';
 import { PartitionLog } from '../partition-log.ts';
@@ -11,6 +11,7 @@ import type { PartitionLogOptions } from '../segments/log-types.ts';
 import { OpenSegments } from '../segments/open-segments.ts';
 import { PageCache } from '../segments/page-cache.ts';
 import type { ParentFolder } from '../segments/parent-folder.ts';
+import { isTopicIdTorn } from '../segments/partition-metadata.ts';
 import { WriteScheduler } from '../segments/write-scheduler.ts';
 import type { DirectoryCheckpoints } from './directory-checkpoints.ts';
 import type { IncompleteLogs } from './incomplete-logs.ts';
@@ -28,7 +29,7 @@ export interface LogOpenerOptions extends Pick<
   readonly onFailed: (error: Error) => void;
 }
 
-export interface OpenLogOptions extends Pick<PartitionLogOptions, 'onlyCopy'> {
+export interface OpenLogOptions extends Pick<PartitionLogOptions, 'onlyCopy' | 'keepsRemoved'> {
   readonly topic: string;
   readonly partition: number;
   readonly topicId?: string | undefined;
@@ -98,8 +99,16 @@ export class LogOpener {
     return log;
   }
 
+  /** Whether a power loss can explain the missing topic id of a folder. The first sync of a log includes the id. */
+  isTorn(name: string): boolean {
+    const { fs, checkpoints } = this.#options;
+    const directory = `${this.#prefix}${name}`;
+    const { recoveryPoint = 0 } = checkpoints.offsetsOf(name);
+    return recoveryPoint === 0 && listedIn(fs, directory).syncedOffset === 0 && isTopicIdTorn(fs, directory);
+  }
+
   /** Removes the end of a closed log from a damaged segment on, and its unsynced part, so that opening it needs no scan or sync. */
-  *cuttingOff({ topic, partition }: PartitionName, damagedPath: string): DiskSteps {
+  async cutOff({ topic, partition }: PartitionName, damagedPath: string, isWanted: () => boolean): Promise<void> {
     const { fs, checkpoints, incomplete } = this.#options;
     const name = partitionDirectoryName(topic, partition);
     const directory = `${this.#prefix}${name}`;
@@ -112,14 +121,14 @@ export class LogOpener {
     const offset = cutOffsetIn(fs, directory, limit);
     incomplete.add(name, offset, 'its damaged end is removed, and copied again from the leader');
     // Stores the loss first, for a start after a crash.
-    yield { sync: () => runSteps(incomplete.writing()), syncLater: () => checkpoints.writeLater([]) };
-    yield* cuttingOff(fs, directory, offset, logStartOffset);
+    await checkpoints.writeLater([]);
+    if (isWanted()) await runStepsLater(cuttingOff(fs, directory, offset, logStartOffset), isWanted);
   }
 
   /** @param folder a name in the log directory */
   open(
     folder: string,
-    { topic, partition, topicId, config, makeFolder, onlyCopy }: OpenLogOptions,
+    { topic, partition, topicId, config, makeFolder, onlyCopy, keepsRemoved }: OpenLogOptions,
     { cleanShutdown, found, onGap, gaplessOffset }: FolderState,
   ): PartitionLog {
     const { fs, clock, random, logger, producerIdExpirationMs, parent, checkpoints, onFailed } = this.#options;
@@ -138,6 +147,7 @@ export class LogOpener {
       config,
       makeFolder,
       onlyCopy,
+      keepsRemoved,
       producerIdExpirationMs,
       cleanShutdown,
       found,

@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import type { FileSystem } from '../../base/index.ts';
 import { MAX_DECOMPRESSED_BYTES, recordsOf, scanBatches, type RecordBatch } from '../../wire/records/index.ts';
-import { fileName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
+import { fileName, offsetOfFileName, offsetOfFormerName, SUFFIX } from '../segments/file-names.ts';
 import { OffsetIndex } from '../segments/offset-index.ts';
 import { decodeProducerSnapshot } from '../producers/producer-snapshot.ts';
 import { TimeIndex } from '../segments/time-index.ts';
@@ -30,8 +30,9 @@ export interface DumpOptions {
 export function* dumpFile(path: string, options: DumpOptions): Generator<Item, void, undefined> {
   const { fs } = options;
   const name = basename(path);
-  const offset = offsetOfFileName(name.slice(0, 20), '') ?? 0;
-  if (name === fileName(offset, SUFFIX.log)) yield* dumpSegment(path, offset, options);
+  const formerOffset = offsetOfFormerName(name);
+  const offset = formerOffset ?? offsetOfFileName(name.slice(0, 20), '') ?? 0;
+  if (formerOffset !== undefined || name === fileName(offset, SUFFIX.log)) yield* dumpSegment(path, offset, options);
   else if (name.endsWith('.checkpoint')) yield* dumpSnapshot(fs.readFile(path), options);
   else if (name.endsWith(SUFFIX.timeIndex)) yield* dumpTimes(TimeIndex.from(offset, fs.readFile(path)));
   else if (name.endsWith(SUFFIX.transactionIndex)) yield* dumpAborted(TransactionIndex.from(fs.readFile(path), offset));

@@ -2,5 +2,5 @@ export { dumpFile, type DumpOptions, type Item } from './dump-file.ts';
 export type { Finding, Gap } from './finding.ts';
 export { finishCompactions, repair, type Repair } from './repair.ts';
 export { partitionsOf } from '../directories/segment-inventory.ts';
-export { bytesToVerify, lacksInventory, verifyDirectory } from './verify-directory.ts';
+export { bytesToVerify, lacksInventory, partlyCopiedLogs, verifyDirectory } from './verify-directory.ts';
 export { storedBatches, storedSegments } from './stored-batches.ts';

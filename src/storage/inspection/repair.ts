@@ -68,9 +68,8 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
   const damaged = new Set(repairable.filter(({ remedy }) => remedy === 'cut out').map(({ path }) => path));
   recordLosses(repairable, options);
   const recoveryPath = join(options.directory, CHECKPOINT.recoveryPoint);
-  const recoveryPoints = offsetsIn(fs, recoveryPath);
-  for (const { path, lost } of repairable)
-    if (path === recoveryPath && lost !== undefined) recoveryPoints.set(lost.partition, lost.offset);
+  const checkpoints = loweredCheckpoints(repairable, options);
+  const recoveryPoints = checkpoints.get(recoveryPath) ?? offsetsIn(fs, recoveryPath);
   const repairs: Repair[] = [];
   acceptGaps(damaged, options);
   for (const path of damaged) {
@@ -83,7 +82,9 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
       partitions.add(join(options.directory, lost.partition));
   repairs.push(...replaceMarkers(partitions, repairable, options));
   for (const path of new Set(repairable.filter(({ remedy }) => remedy === 'rebuild').map((each) => each.path))) {
-    fs.remove(path);
+    const offsets = checkpoints.get(path);
+    if (offsets === undefined) fs.remove(path);
+    else runSteps(writingOffsetCheckpoint(fs, path, partitionOffsets(offsets)));
     repairs.push({ path, done: 'rebuilt' });
   }
   for (const partition of partitions) {
@@ -93,6 +94,19 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
   // A recovery from an earlier point would take a gap that a repair has left for the end of the log.
   if (repairable.length > 0) runSteps(writingOffsetCheckpoint(fs, recoveryPath, partitionOffsets(recoveryPoints)));
   return repairs;
+}
+
+/** The new content of the checkpoints with offsets beyond the end of a log, by path. The offsets of other logs still hold. */
+function loweredCheckpoints(
+  findings: readonly Finding[],
+  { fs, directory }: RepairOptions,
+): Map<string, Map<string, number>> {
+  const paths = Object.values(CHECKPOINT).map((name) => join(directory, name));
+  const checkpoints = new Map<string, Map<string, number>>();
+  for (const { path, lost } of findings)
+    if (lost !== undefined && paths.includes(path))
+      checkpoints.set(path, (checkpoints.get(path) ?? offsetsIn(fs, path)).set(lost.partition, lost.offset));
+  return checkpoints;
 }
 
 /** Tells the broker which logs it must copy from other replicas, because a repaired log looks complete. */

@@ -15,7 +15,7 @@ import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
 import { hasInterruptedSwap } from '../interrupted-swap.ts';
 import { SEGMENT_LIST, segmentWithLostAborts } from '../segment-list.ts';
 import { kindOfGap } from '../segments/gaps.ts';
-import { CLUSTER_METADATA_TOPIC, SUFFIX } from '../segments/file-names.ts';
+import { CLUSTER_METADATA_TOPIC, offsetOfFormerName, SUFFIX } from '../segments/file-names.ts';
 import { missingOffsets } from '../segments/lost-end.ts';
 import { lossOf, type Gap, type Loss, type Report } from './finding.ts';
 import { verifyPartition, type PartitionExtent } from './verify-partition.ts';
@@ -62,7 +62,7 @@ export function* verifyDirectory(
         report({
           path,
           problem: 'cannot be verified before a start or a repair has completed its compaction',
-          remedy: 'none',
+          remedy: 'rebuild',
         });
         continue;
       }
@@ -93,6 +93,12 @@ export const lacksInventory = (fs: FileSystem, directory: string): boolean =>
   readCleanShutdown(fs, directory, silentLogger) === undefined &&
   (fs.info(join(directory, CHECKPOINT.recoveryPoint)) !== undefined ||
     partitionsOf(fs, directory).some((name) => !name.startsWith(`${CLUSTER_METADATA_TOPIC}-`)));
+
+/** The folders of the logs that have `FormerSegments`. */
+export const partlyCopiedLogs = (fs: FileSystem, directory: string): string[] =>
+  partitionsOf(fs, directory)
+    .map((name) => join(directory, name))
+    .filter((path) => fs.list(path).some((name) => offsetOfFormerName(name) !== undefined));
 
 /** After a crash, a missing folder may have been deleted on purpose. */
 function lostSinceShutdown(fs: FileSystem, directory: string, shutdown: CleanShutdown | undefined): LostSegment[] {

@@ -388,7 +388,7 @@ export class Segment implements Releasable {
    */
   recover(
     accept: (batch: RecordBatch) => string | undefined,
-    beforeRemoval: () => void,
+    beforeRemoval: (position: number) => void,
   ): { truncatedAt: number | undefined; reason: string } {
     this.#largestTimestamp = undefined;
     this.#indexEntries.restart();
@@ -408,7 +408,7 @@ export class Segment implements Releasable {
     reason ??= scan.problem?.message;
     // Fewer zero bytes than a batch header may be the start of a batch.
     if (this.#fileSize - end >= RecordBatch.HEADER_BYTES && this.#log.endsInZeros(end)) reason = undefined;
-    if (reason !== undefined) beforeRemoval();
+    if (reason !== undefined) beforeRemoval(end);
     this.#truncateFile(end);
     return { truncatedAt: reason === undefined ? undefined : end, reason: reason ?? '' };
   }

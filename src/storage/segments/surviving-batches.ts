@@ -43,13 +43,14 @@ export function* survivingBatchesInSteps(
   file: File,
   baseOffset: number,
   endOffset: number,
+  fromPosition = 0,
 ): Generator<SegmentSection | undefined, void, undefined> {
   const size = file.size();
   let nextOffset = baseOffset;
   // The CRC does not cover the base offset, so each batch waits here until the next one shows whether its base offset is
   // plausible.
   let pending: { readonly kind: 'batch'; readonly position: number; readonly batch: RecordBatch } | undefined;
-  for (let from = 0; from < size;) {
+  for (let from = fromPosition; from < size;) {
     const scan = new SegmentScan(file, from, size);
     let problem: string | undefined;
     for (let batch = scan.next(); batch !== undefined; batch = scan.next()) {

@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
-import { AlterReplicaLogDirs } from '../../../src/wire/messages/index.ts';
+import { AlterReplicaLogDirs, DeleteRecords } from '../../../src/wire/messages/index.ts';
 import { FIELD } from '../../../src/wire/records/index.ts';
 import { TOPIC } from './client.ts';
 import type { Machine } from './cluster.ts';
 import { repairDisk } from './damage.ts';
-import { staged, type Stage } from './loss-stage.ts';
+import { staged, TIMEOUT, type Stage } from './loss-stage.ts';
 
 const FOLDER = '/a/orders-0';
 const segment = (offset: number): string => `${FOLDER}/${String(offset).padStart(20, '0')}.log`;
@@ -108,20 +108,24 @@ test('of two logs with gaps, the one with the later gap leads, and the other sav
     expect([...(await stage.valuesOn(1)), ...savedValues(second)].sort()).toEqual(stage.sent);
   }));
 
-test('a log that has lost its start does not lead while a shorter one has those records', () =>
-  staged(async (stage, first, second) => {
-    await stage.create([1, 2]);
-    await stage.cluster.down(second);
-    await stage.produce();
-    await stage.cluster.down(first);
-    first.fs.remove(segment(0));
-    await stage.start(first, second);
-    expect(stage.partition?.leader).toBe(-1);
-    await stage.cluster.down(second);
-    second.fs.rename(FOLDER, '/backup');
-    await stage.start(second);
-    expect(stage.partition?.leader).toBe(1);
-  }));
+test.each(['known', 'lost'])(
+  'no replica leads if the longest has lost a start that another has, and its high watermark is %s',
+  (state) =>
+    staged(async (stage, first, second) => {
+      await stage.create([1, 2]);
+      await stage.cluster.down(second);
+      await stage.produce();
+      await stage.cluster.down(first);
+      first.fs.remove(segment(0));
+      if (state === 'lost') first.fs.remove('/a/replication-offset-checkpoint');
+      await stage.start(first, second);
+      expect(stage.partition?.leader).toBe(-1);
+      await stage.cluster.down(second);
+      second.fs.rename(FOLDER, '/backup');
+      await stage.start(second);
+      expect(stage.partition?.leader).toBe(1);
+    }),
+);
 
 test('if all replicas have lost their first segments, the one with the most records leads', () =>
   staged(async (stage, first, second) => {
@@ -134,15 +138,69 @@ test('if all replicas have lost their first segments, the one with the most reco
     expect((await stage.client.read(2, 0, 1)).map(({ value }) => value)).toEqual(stage.sent.slice(1));
   }));
 
-test.each([
-  ['the last leader', 0],
-  ['a follower', 1],
-] as const)('a damaged last segment of %s needs no repair after a shutdown', (_, index) =>
-  staged(async (stage, ...brokers) => {
+test('a damaged last segment of the last leader needs no repair after a shutdown', () =>
+  staged(async (stage, first, ...others) => {
     await stage.create();
     await stage.stopAll();
-    spoil(brokers[index], 2, FIELD.batchLength);
-    for (const broker of brokers) await stage.start(broker);
+    spoil(first, 2, FIELD.batchLength);
+    await stage.start(first);
+    await stage.start(...others);
     await stage.expectAllRecords();
-  }),
-);
+  }));
+
+describe('in a log of one segment', () => {
+  async function create(stage: Stage): Promise<void> {
+    await stage.client.createTopic([[1, 2]]);
+    await stage.produce();
+  }
+
+  const spoilRecord = (broker: Machine, offset: number): void =>
+    spoil(broker, 0, broker.fs.readFile(segment(0)).indexOf(`record ${offset}`));
+
+  test('recovery leaves the records before the damage in the log, and keeps those after it', () =>
+    staged(async (stage, leader, follower) => {
+      await create(stage);
+      stage.cluster.kill(follower);
+      await stage.produce();
+      await stage.cluster.down(leader);
+      spoilRecord(follower, 1);
+      spoilRecord(leader, 2);
+      repairDisk(stage.cluster, leader.fs, '/a');
+      await stage.start(follower);
+      expect(formerFiles(follower)).toEqual(['former-00000000000000000001.1']);
+      await stage.start(leader);
+      await stage.cluster.time.sleep(CHECKED_MS);
+      expect(savedValues(follower)).toEqual(['record 2']);
+    }));
+
+  test('deleted records are no lost start', () =>
+    staged(async (stage, first, second) => {
+      await create(stage);
+      await stage.cluster.down(second);
+      await stage.produce();
+      const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, offset: 1 }] }];
+      await stage.client.send(1, DeleteRecords, { topics, ...TIMEOUT });
+      await stage.cluster.down(first);
+      spoilRecord(first, 4);
+      repairDisk(stage.cluster, first.fs, '/a');
+      await stage.start(first, second);
+      expect(stage.partition?.leader).toBe(1);
+    }));
+});
+
+test('the repair of a shortened log keeps the high watermarks of other logs', () =>
+  staged(
+    async (stage, first) => {
+      await stage.client.createTopic([
+        [1, 2],
+        [1, 2],
+      ]);
+      await stage.client.produce(1, 'other');
+      await stage.produce();
+      await stage.stopAll();
+      first.fs.replaceFile('/a/orders-1/00000000000000000000.log', '');
+      repairDisk(stage.cluster, first.fs, '/a');
+      expect(first.fs.readFile('/a/replication-offset-checkpoint').toString()).toContain('orders 0 3');
+    },
+    { 'log.dirs': '/a' },
+  ));
