@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { decodeTextFile, isError, type FileSystem } from '../../base/index.ts';
 import { isJks, readJks } from './jks.ts';
 import { readPemCertificates, readPemKey } from './pem.ts';
@@ -82,23 +81,11 @@ function refusePem(path: string, bytes: Buffer, config: string): void {
   if (bytes.includes('-----BEGIN ')) throw new StoreError(`${path} is a PEM file: set ${config}=PEM`);
 }
 
-/** By a hash of passwords and content. Each change of a broker's configs reads its stores again, and decrypting one takes about 25 ms. */
-const decrypted = new Map<string, SecurityStore>();
-const MAX_DECRYPTED = 32;
-
 /** The types `JKS` and `PKCS12` accept files of both formats, as in Java. */
 function readStore(type: string | undefined, bytes: Buffer, password?: string, keyPassword?: string): SecurityStore {
   if (!['JKS', 'PKCS12'].includes(type ?? ''))
     throw new StoreError(`the store type ${type} is not supported: use JKS, PKCS12 or PEM`);
-  if (isJks(bytes)) return readJks(bytes, password, keyPassword);
-  const key = createHash('sha256')
-    .update(JSON.stringify([password, keyPassword]))
-    .update(bytes)
-    .digest('hex');
-  const store = decrypted.get(key) ?? readPkcs12(bytes, password, keyPassword);
-  if (decrypted.size >= MAX_DECRYPTED) decrypted.clear();
-  decrypted.set(key, store);
-  return store;
+  return isJks(bytes) ? readJks(bytes, password, keyPassword) : readPkcs12(bytes, password, keyPassword);
 }
 
 function read(files: FileSystem, path: string): Buffer {

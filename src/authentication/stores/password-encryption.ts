@@ -1,11 +1,14 @@
 /** Password-based encryption as in key stores and encrypted private keys (RFC 8018 and RFC 7292). */
-import { createDecipheriv, createHash, getCipherInfo, pbkdf2Sync } from 'node:crypto';
+import { createDecipheriv, createHash, getCipherInfo, pbkdf2, pbkdf2Sync } from 'node:crypto';
+import { promisify } from 'node:util';
+import type { Work } from '../../base/index.ts';
 import type { DerValue } from './der.ts';
+import { derivedKey, slicedDerivation } from './derived-keys.ts';
 import { decryptRc2 } from './rc2.ts';
 import { decryptRc4 } from './rc4.ts';
 import { StoreError } from './security-store.ts';
 
-/** Limit of the iterations of a key derivation. Common programs use fewer, and more would block the broker. */
+/** Limit of the iterations of a key derivation. Common programs use fewer, and more would take minutes. */
 const MAX_ITERATIONS = 10_000_000;
 
 const PBES2 = '1.2.840.113549.1.5.13';
@@ -50,12 +53,34 @@ const PBES1: Readonly<Record<string, readonly [hash: string, cipher: string]>> =
 /**
  * Derives key material from a password (PKCS #12, RFC 7292, appendix B). `purpose` is 1 for a key, 2 for an IV, 3 for a MAC key.
  */
-export function deriveKey(
+export function deriveKey(password: string, salt: Buffer, iterations: number, kind: KeyKind): Buffer {
+  const parameters = ['pkcs12', password, salt, iterations, kind.purpose, kind.hash, kind.bytes];
+  return derivedKey(parameters, slicedDerivation(derivingKey(password, salt, iterations, kind)));
+}
+
+interface KeyKind {
+  readonly purpose: 1 | 2 | 3;
+  readonly hash: string;
+  readonly bytes: number;
+}
+
+const HASHES_PER_STEP = 100;
+
+function* hashing(hash: string, input: Buffer, iterations: number): Work<Buffer> {
+  let digest = input;
+  for (let i = 1; i <= iterations; i++) {
+    digest = createHash(hash).update(digest).digest();
+    if (i % HASHES_PER_STEP === 0) yield;
+  }
+  return digest;
+}
+
+function* derivingKey(
   password: string,
   salt: Buffer,
   iterations: number,
-  { purpose, hash, bytes }: { readonly purpose: 1 | 2 | 3; readonly hash: string; readonly bytes: number },
-): Buffer {
+  { purpose, hash, bytes }: KeyKind,
+): Work<Buffer> {
   const blockBytes = hash === 'sha384' || hash === 'sha512' ? 128 : 64;
   const filled = (source: Buffer): Buffer =>
     Buffer.alloc(Math.ceil(source.length / blockBytes) * blockBytes, source.length === 0 ? 0 : source);
@@ -63,8 +88,7 @@ export function deriveKey(
   const input = Buffer.concat([filled(salt), filled(text)]);
   const parts: Buffer[] = [];
   for (let made = 0; made < bytes;) {
-    let digest = createHash(hash).update(Buffer.alloc(blockBytes, purpose)).update(input).digest();
-    for (let i = 1; i < iterations; i++) digest = createHash(hash).update(digest).digest();
+    const digest = yield* hashing(hash, Buffer.concat([Buffer.alloc(blockBytes, purpose), input]), iterations);
     parts.push(digest);
     made += digest.length;
     // Each block of the input becomes itself + the repeated digest + 1.
@@ -122,9 +146,9 @@ function decryptPbes1(
   data: Buffer,
   password: string,
 ): Buffer {
-  let derived: Buffer = Buffer.concat([Buffer.from(password), parameters.child(0).octets()]);
-  for (let left = checkIterations(parameters.child(1).integer()); left > 0; left--)
-    derived = createHash(hash).update(derived).digest();
+  const input = Buffer.concat([Buffer.from(password), parameters.child(0).octets()]);
+  const iterations = checkIterations(parameters.child(1).integer());
+  const derived = derivedKey(['pbes1', hash, input, iterations], slicedDerivation(hashing(hash, input, iterations)));
   return decipher(cipher, derived.subarray(0, 8), derived.subarray(8, 16), data);
 }
 
@@ -139,7 +163,11 @@ function decryptPbes2(parameters: DerValue, data: Buffer, password: string): Buf
   const hash = hmac === undefined ? 'sha1' : HMACS[hmac.child(0).objectId()];
   if (hash === undefined) throw new StoreError('the key derivation is not supported');
   const [name, keyBytes] = cipher;
-  const key = pbkdf2Sync(password, salt.octets(), checkIterations(iterations.integer()), keyBytes, hash);
+  const inputs = [password, salt.octets(), checkIterations(iterations.integer()), keyBytes, hash] as const;
+  const key = derivedKey(['pbkdf2', ...inputs], {
+    now: () => pbkdf2Sync(...inputs),
+    later: () => promisify(pbkdf2)(...inputs),
+  });
   return decipher(name, key, encryption.child(1).octets(), data);
 }
 

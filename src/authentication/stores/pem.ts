@@ -1,4 +1,5 @@
 import { createPrivateKey } from 'node:crypto';
+import { isError } from '../../base/index.ts';
 import { orderedChain } from './chain.ts';
 import { DerValue } from './der.ts';
 import { decrypt, decryptTraditional } from './password-encryption.ts';
@@ -89,8 +90,14 @@ function privateKeyDer(block: Block, password: string | undefined): Buffer {
       return undefined;
     }
   };
-  // OpenSSL 3 decrypts the current algorithms of PKCS #8, but not the older ones.
-  const der = read(block.der) ?? (isEncrypted ? read(decrypted(block, password ?? '')) : undefined);
+  let der: Buffer | undefined;
+  try {
+    der = read(isEncrypted ? decrypted(block, password ?? '') : block.der) ?? read(block.der);
+  } catch (error) {
+    // OpenSSL 3 has further algorithms, such as scrypt, but lacks the older ones, and blocks the event loop.
+    der = isError(error, 'StoreError', 'DerError') ? read(block.der) : undefined;
+    if (der === undefined) throw error;
+  }
   if (der === undefined) throw new StoreError(isEncrypted ? 'the password is wrong' : 'the private key is damaged');
   return der;
 }
