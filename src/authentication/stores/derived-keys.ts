@@ -57,6 +57,11 @@ export async function deriveKeysLater(clock: Clock, read: () => unknown): Promis
       missing = undefined;
     }
     if (wanted.size === 0) return;
-    for (const [id, derivation] of wanted) keep(id, await derivation.later(clock));
+    for (const [id, derivation] of wanted) {
+      // The next call reports invalid parameters.
+      const key = await derivation.later(clock).catch(() => undefined);
+      if (key === undefined) return;
+      keep(id, key);
+    }
   }
 }

@@ -1,5 +1,5 @@
 /** Password-based encryption as in key stores and encrypted private keys (RFC 8018 and RFC 7292). */
-import { createDecipheriv, createHash, getCipherInfo, pbkdf2, pbkdf2Sync } from 'node:crypto';
+import { createDecipheriv, createHash, getCipherInfo, pbkdf2, pbkdf2Sync, scrypt, scryptSync } from 'node:crypto';
 import { promisify } from 'node:util';
 import type { Work } from '../../base/index.ts';
 import type { DerValue } from './der.ts';
@@ -13,6 +13,9 @@ const MAX_ITERATIONS = 10_000_000;
 
 const PBES2 = '1.2.840.113549.1.5.13';
 const PBKDF2 = '1.2.840.113549.1.5.12';
+const SCRYPT = '1.3.6.1.4.1.11591.4.11';
+
+export const WRONG_PASSWORD = 'the password is wrong';
 
 /** The ciphers of PBES2 by object identifier, with their key sizes. */
 const CIPHERS: Readonly<Record<string, readonly [name: string, keyBytes: number]>> = {
@@ -155,20 +158,37 @@ function decryptPbes1(
 function decryptPbes2(parameters: DerValue, data: Buffer, password: string): Buffer {
   const [kdf, encryption] = [parameters.child(0), parameters.child(1)];
   const cipher = CIPHERS[encryption.child(0).objectId()];
-  if (kdf.child(0).objectId() !== PBKDF2 || cipher === undefined)
+  const derive = { [PBKDF2]: pbkdf2Key, [SCRYPT]: scryptKey }[kdf.child(0).objectId()];
+  if (derive === undefined || cipher === undefined)
     throw new StoreError('the encryption is not supported: convert the store with AES');
-  const [salt, iterations, ...options] = kdf.child(1).children();
+  const [name, keyBytes] = cipher;
+  return decipher(name, derive(kdf.child(1), password, keyBytes), encryption.child(1).octets(), data);
+}
+
+/** RFC 7914. Node refuses more than 32 MiB of memory, as OpenSSL does. */
+function scryptKey(parameters: DerValue, password: string, keyBytes: number): Buffer {
+  const salt = parameters.child(0).octets();
+  const [N = 0, r = 0, p = 0] = [1, 2, 3].map((at) => parameters.child(at).integer());
+  return derivedKey(['scrypt', password, salt, keyBytes, N, r, p], {
+    now: () => scryptSync(password, salt, keyBytes, { N, r, p }),
+    later: () =>
+      new Promise((done, fail) =>
+        scrypt(password, salt, keyBytes, { N, r, p }, (error, key) => (error ? fail(error) : done(key))),
+      ),
+  });
+}
+
+function pbkdf2Key(parameters: DerValue, password: string, keyBytes: number): Buffer {
+  const [salt, iterations, ...options] = parameters.children();
   if (salt === undefined || iterations === undefined) throw new StoreError('the encryption has no salt');
   const hmac = options.find(({ tag }) => tag === 0x30);
   const hash = hmac === undefined ? 'sha1' : HMACS[hmac.child(0).objectId()];
   if (hash === undefined) throw new StoreError('the key derivation is not supported');
-  const [name, keyBytes] = cipher;
   const inputs = [password, salt.octets(), checkIterations(iterations.integer()), keyBytes, hash] as const;
-  const key = derivedKey(['pbkdf2', ...inputs], {
+  return derivedKey(['pbkdf2', ...inputs], {
     now: () => pbkdf2Sync(...inputs),
     later: () => promisify(pbkdf2)(...inputs),
   });
-  return decipher(name, key, encryption.child(1).octets(), data);
 }
 
 function decipher(name: string, key: Buffer, iv: Buffer, data: Buffer): Buffer {
@@ -181,12 +201,12 @@ function decipher(name: string, key: Buffer, iv: Buffer, data: Buffer): Buffer {
   try {
     return Buffer.concat([cipher.update(data), cipher.final()]);
   } catch {
-    throw new StoreError('the password is wrong');
+    throw new StoreError(WRONG_PASSWORD);
   }
 }
 
 function withoutPadding(data: Buffer): Buffer {
   const count = data.at(-1) ?? 0;
-  if (count < 1 || count > 8 || count > data.length) throw new StoreError('the password is wrong');
+  if (count < 1 || count > 8 || count > data.length) throw new StoreError(WRONG_PASSWORD);
   return data.subarray(0, -count);
 }

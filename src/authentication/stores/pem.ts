@@ -2,7 +2,7 @@ import { createPrivateKey } from 'node:crypto';
 import { isError } from '../../base/index.ts';
 import { orderedChain } from './chain.ts';
 import { DerValue } from './der.ts';
-import { decrypt, decryptTraditional } from './password-encryption.ts';
+import { decrypt, decryptTraditional, WRONG_PASSWORD } from './password-encryption.ts';
 import { StoreError, type KeyEntry } from './security-store.ts';
 
 interface Block {
@@ -92,13 +92,13 @@ function privateKeyDer(block: Block, password: string | undefined): Buffer {
   };
   let der: Buffer | undefined;
   try {
-    der = read(isEncrypted ? decrypted(block, password ?? '') : block.der) ?? read(block.der);
+    der = read(isEncrypted ? decrypted(block, password ?? '') : block.der);
   } catch (error) {
-    // OpenSSL 3 has further algorithms, such as scrypt, but lacks the older ones, and blocks the event loop.
-    der = isError(error, 'StoreError', 'DerError') ? read(block.der) : undefined;
+    // OpenSSL 3 has further algorithms, such as Camellia, but lacks the older ones, and blocks the event loop.
+    der = isError(error, 'StoreError', 'DerError') && error.message !== WRONG_PASSWORD ? read(block.der) : undefined;
     if (der === undefined) throw error;
   }
-  if (der === undefined) throw new StoreError(isEncrypted ? 'the password is wrong' : 'the private key is damaged');
+  if (der === undefined) throw new StoreError(isEncrypted ? WRONG_PASSWORD : 'the private key is damaged');
   return der;
 }
 

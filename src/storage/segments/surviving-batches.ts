@@ -1,12 +1,11 @@
 import type { File } from '../../base/index.ts';
 import { readInt64 } from '../../wire/index.ts';
-import { RecordBatch } from '../../wire/records/index.ts';
+import { FIELD, RecordBatch } from '../../wire/records/index.ts';
+import { MAX_RELATIVE_OFFSET } from './segment-context.ts';
 import { SegmentScan } from './segment-scan.ts';
 import { isZeroFrom } from './zeros.ts';
 
 const CHUNK_BYTES = 256 * 1024;
-const LENGTH_AT = 8;
-const MAGIC_AT = 16;
 
 /**
  * A section of a segment file: a valid batch, invalid bytes, or the trailing zeros that release 0.1.0 leaves while a log is
@@ -38,7 +37,7 @@ export function* survivingBatches(
   for (const section of survivingBatchesInSteps(file, baseOffset, endOffset)) if (section !== undefined) yield section;
 }
 
-/** Like `survivingBatches`. Yields undefined for each chunk of damaged bytes, so that the caller can pause. */
+/** Like `survivingBatches`. Yields undefined while it searches damaged bytes, so that the caller can pause. */
 export function* survivingBatchesInSteps(
   file: File,
   baseOffset: number,
@@ -103,6 +102,8 @@ function* nextBatch(file: File, from: number, size: number, place: Place): Gener
     const end = isLast ? bytes.length : bytes.length - RecordBatch.HEADER_BYTES;
     for (let at = 0; at < end; at++) {
       if (!canBegin(bytes, at, size - chunkAt, place)) continue;
+      yield;
+      if (bytes[at + FIELD.magic] !== 2 && !isFilled(file, bytes, chunkAt, at)) continue;
       const batch = new SegmentScan(file, chunkAt + at, size).next();
       if (batch !== undefined && problemOf(batch, place) === undefined) return chunkAt + at;
     }
@@ -113,11 +114,33 @@ function* nextBatch(file: File, from: number, size: number, place: Place): Gener
   return size;
 }
 
-/** Quickly checks magic, length and offset at `at`, before the expensive CRC check. */
+/**
+ * Quickly checks the header at `at`, before the expensive CRC check. Values of small integers have a plausible magic, length and
+ * offset at many positions.
+ */
 function canBegin(bytes: Buffer, at: number, left: number, { nextOffset, endOffset }: Place): boolean {
-  if (!(bytes[at + MAGIC_AT]! <= 2)) return false;
-  const length = bytes.readInt32BE(at + LENGTH_AT);
-  if (length <= 0 || length > left - at) return false;
+  const magic = bytes[at + FIELD.magic]!;
+  if (!(magic <= 2)) return false;
+  const size = FIELD.partitionLeaderEpoch + bytes.readInt32BE(at + FIELD.batchLength);
+  if (size < (magic === 2 ? RecordBatch.HEADER_BYTES : keyLengthAt(magic) + 8) || size > left - at) return false;
   const offset = readInt64(bytes, at);
-  return offset >= nextOffset && offset < endOffset;
+  if (offset < nextOffset || offset >= endOffset || offset - nextOffset > MAX_RELATIVE_OFFSET) return false;
+  if (magic < 2) return true;
+  const count = bytes.readUInt32BE(at + FIELD.records - 4);
+  return count <= bytes.readInt32BE(at + FIELD.lastOffsetDelta) + 1;
+}
+
+/** In a message of format 0 or 1; the latter has a timestamp. */
+const keyLengthAt = (magic: number): number => 18 + 8 * magic;
+
+/** Whether the key and the value of a message of format 0 or 1 end with it. `bytes` are those of the file from `chunkAt` on. */
+function isFilled(file: File, bytes: Buffer, chunkAt: number, at: number): boolean {
+  const end = at + FIELD.partitionLeaderEpoch + bytes.readInt32BE(at + FIELD.batchLength);
+  const keyAt = at + keyLengthAt(bytes[at + FIELD.magic]!);
+  const keyBytes = bytes.readInt32BE(keyAt);
+  const valueAt = keyAt + 4 + Math.max(keyBytes, 0);
+  if (keyBytes < -1 || valueAt + 4 > end) return false;
+  const length = valueAt + 4 <= bytes.length ? bytes.subarray(valueAt) : Buffer.alloc(4);
+  if (valueAt + 4 > bytes.length) file.read(length, chunkAt + valueAt);
+  return valueAt + 4 + Math.max(length.readInt32BE(0), 0) === end;
 }

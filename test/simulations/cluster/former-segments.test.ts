@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { FileError } from '../../../src/base/index.ts';
 import { AlterReplicaLogDirs, DeleteRecords } from '../../../src/wire/messages/index.ts';
 import { FIELD } from '../../../src/wire/records/index.ts';
 import { TOPIC } from './client.ts';
@@ -171,6 +172,23 @@ describe('in a log of one segment', () => {
       await stage.start(leader);
       await stage.cluster.time.sleep(CHECKED_MS);
       expect(savedValues(follower)).toEqual(['record 2']);
+    }));
+
+  test('recovery without space for those records leaves only that log closed', () =>
+    staged(async (stage, _, follower) => {
+      await create(stage);
+      stage.cluster.kill(follower);
+      spoilRecord(follower, 1);
+      follower.fs.fault = (operation, path) => {
+        if (operation === 'write' && path.includes('former-')) throw new FileError('ENOSPC', operation, path);
+      };
+      await stage.start(follower);
+      expect(stage.cluster.log.join()).toContain('free bytes to keep the later batches');
+      expect(formerFiles(follower)).toEqual([]);
+      await stage.cluster.down(follower);
+      follower.fs.fault = () => undefined;
+      await stage.start(follower);
+      await stage.expectAllRecords();
     }));
 
   test('deleted records are no lost start', () =>

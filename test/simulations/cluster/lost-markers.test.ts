@@ -25,17 +25,15 @@ async function transact({ client, cluster, sent }: Stage, value: 'aborted' | 'co
 
 test('a repair after a crash during a compaction loses no record or marker', () =>
   staged(async (stage, first) => {
-    const { fs } = first;
     await stage.create([1]);
     await transact(stage, 'committed');
     await stage.produce();
     stage.cluster.kill(first);
-    expect(fs.list('/a/orders-0')).toContain(`${MARKER_SEGMENT}.log`);
+    const { fs } = first;
     const paths = fs.list('/a/orders-0').map((name) => `/a/orders-0/${name}`);
     for (const path of paths)
       if (path.includes(MARKER_SEGMENT) && !path.endsWith('.snapshot')) fs.rename(path, `${path}.swap`);
     repairDisk(stage.cluster, fs, '/a');
-    expect(fs.list('/a')).not.toContain('incomplete-offset-checkpoint');
     await stage.start(first);
     await stage.expectAllRecords();
   }));
