@@ -27,7 +27,7 @@ export interface TopicResults<Result = PartitionResult> {
 }
 
 /** A result is a promise while the log is searched for the original of an old retry. */
-type SearchingTopic = TopicResults<PartitionResult | Promise<PartitionResult>>;
+export type SearchingTopic = TopicResults<PartitionResult | Promise<PartitionResult>>;
 
 export function resultOf(index: number, leader: PartitionLeader, outcome: Appended | AppendRefused): PartitionResult {
   return outcome.kind === 'refused' ? refusedPartition(index, outcome) : { kind: 'pending', index, leader, outcome };

@@ -183,7 +183,7 @@ export function routes(services: Services): Route[] {
       selectsByRack: config().get('replica.selector.class') === RACK_AWARE_SELECTOR,
       throttle: leaderThrottle,
     }),
-    listOffsets({ replicas }),
+    listOffsets({ replicas, clock }),
     offsetForLeaderEpoch({ replicas }),
     deleteRecords({ replicas, clock }),
     describeProducers({ replicas, image }),

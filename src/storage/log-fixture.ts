@@ -67,7 +67,7 @@ export class LogFixture {
       producerIdExpirationMs: () => 86_400_000,
       cleanShutdown: true,
       writeScheduler: new WriteScheduler(
-        this.clock,
+        options.clock ?? this.clock,
         this.fs,
         () => this.fs instanceof MemoryFileSystem && this.fs.busy !== undefined,
       ),

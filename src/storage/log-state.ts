@@ -118,7 +118,6 @@ export class LogState {
     this.epochCheckpoint = new EpochCheckpoint({ context: this.context, epochs: this.epochs, logEndOffset });
     this.writer = new LogWriter({
       onFailed,
-      clock,
       steps,
       logEndOffset: loaded.logEndOffset,
       active: this.segments.active,

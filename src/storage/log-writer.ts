@@ -1,4 +1,4 @@
-import { isLostWrite, type Clock, type DiskSteps, type OrderedSteps } from '../base/index.ts';
+import { isLostWrite, type DiskSteps, type OrderedSteps } from '../base/index.ts';
 import type { LogConfig } from './segments/log-config.ts';
 import type { Segment } from './segments/segment.ts';
 import type { WriteScheduler } from './segments/write-scheduler.ts';
@@ -16,7 +16,6 @@ interface Flusher {
 }
 
 export interface LogWriterOptions {
-  readonly clock: Clock;
   readonly active: Segment;
   readonly config: () => Pick<LogConfig, 'flushMessages'>;
   readonly logEndOffset: number;
@@ -122,7 +121,7 @@ export class LogWriter {
   #schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    this.#options.clock.endOfTurn(() => {
+    this.#options.scheduler.turns.add(() => {
       this.#isScheduled = false;
       if (this.#isStopped) return;
       this.write();

@@ -222,7 +222,7 @@ export class ReplicatedBroker {
         maxBytes: () => 50 << 20,
         selectsByRack: false,
       }),
-      listOffsets({ replicas: this.replicas }),
+      listOffsets({ replicas: this.replicas, clock }),
       apiVersions({ routes: () => list, image, features: [] }),
     ];
     const limits = { metrics: undefined, maxReplyBytes: 1 << 26, maxUnsentBytes: 1 << 28 };

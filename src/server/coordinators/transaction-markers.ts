@@ -1,6 +1,6 @@
 import type { PartitionLeader, Replicas } from '../../replication/index.ts';
 import type { MarkerChannel, MarkerOutcome, TransactionMarker } from '../../transactions/index.ts';
-import type { Clock } from '../../base/index.ts';
+import { mapInSlices, type Clock } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { markerBatch } from '../../wire/records/index.ts';
 import type { GroupCoordinator } from './group-coordinator.ts';
@@ -17,13 +17,13 @@ interface Services {
 export function localMarkers(services: Services): MarkerChannel {
   return {
     write(marker) {
-      const outcomes: Promise<MarkerOutcome>[] = [];
-      for (const [topic, partitions] of marker.partitions)
-        for (const partition of partitions)
-          outcomes.push(
-            writeOne(services, marker, topic, partition).then((errorCode) => ({ topic, partition, errorCode })),
-          );
-      return Promise.all(outcomes);
+      const all = [...marker.partitions].flatMap(([topic, partitions]) =>
+        [...partitions].map((partition) => ({ topic, partition })),
+      );
+      const outcomes = mapInSlices(services.clock, all, ({ topic, partition }): Promise<MarkerOutcome> =>
+        writeOne(services, marker, topic, partition).then((errorCode) => ({ topic, partition, errorCode })),
+      );
+      return outcomes instanceof Promise ? outcomes.then((begun) => Promise.all(begun)) : Promise.all(outcomes);
     },
   };
 }

@@ -1,9 +1,9 @@
-import { extended, isError, isFileError } from '../../base/index.ts';
+import { extended, isError, isFileError, mapInSlices } from '../../base/index.ts';
 import { isInPageCache, type AbortedTransaction } from '../../storage/index.ts';
 import { entryErrors, ErrorCode, type Chunk, type Input } from '../../wire/index.ts';
 import { Fetch, type FetchRequest, type FetchResponse } from '../../wire/messages/index.ts';
 import { CurrentLeaders, isOfStaleLeader } from '../current-leader.ts';
-import { FIRST_BY_TOPIC_ID, isExcluded, type Outcome, type Query } from './fetch-planning.ts';
+import { FIRST_BY_TOPIC_ID, isExcluded, Planner, READS_AT_ONCE, type Outcome, type Query } from './fetch-planning.ts';
 
 const FIRST_WITH_STORAGE_ERROR = 6;
 const FIRST_WITH_LEADER = 16;
@@ -17,14 +17,27 @@ type TopicAnswer = NonNullable<Input<typeof FetchResponse>['responses']>[number]
 export type FetchAnswer = Input<typeof FetchResponse>;
 type PartitionAnswer = NonNullable<TopicAnswer['partitions']>[number];
 
-/** Reads the planned records and builds the response. Returns a promise only if records must come from disk. */
-export function answer(query: Query, outcomes: readonly Outcome[]): FetchAnswer | Promise<FetchAnswer> {
+/**
+ * Reads the planned records and builds the response. Returns a promise only if records must come from disk, or from many partitions.
+ * @param isFirst as it was for `planAll`
+ */
+export function answer(
+  query: Query,
+  outcomes: readonly Outcome[],
+  isFirst = false,
+): FetchAnswer | Promise<FetchAnswer> {
   // Apache Kafka reports excluded partitions last.
   const ordered = outcomes.some(isExcluded)
     ? [...outcomes.filter((outcome) => !isExcluded(outcome)), ...outcomes.filter(isExcluded)]
     : outcomes;
   let bytes = 0;
-  for (const each of ordered) if (each.kind === 'records') bytes += each.plan.sizeInBytes;
+  let reads = 0;
+  for (const each of ordered) {
+    if (each.kind !== 'records' || each.plan.sizeInBytes === 0) continue;
+    bytes += each.plan.sizeInBytes;
+    reads++;
+  }
+  if (reads > READS_AT_ONCE) return answerInSlices(query, isFirst);
   let isSettled = true;
   const begun: (PartitionAnswer | Promise<PartitionAnswer>)[] = [];
   for (const outcome of ordered) {
@@ -35,6 +48,28 @@ export function answer(query: Query, outcomes: readonly Outcome[]): FetchAnswer 
   if (isSettled) return response(query, ordered, begun as PartitionAnswer[]);
   return Promise.all(begun.map((each) => Promise.resolve(each))).then((partitions) =>
     response(query, ordered, partitions),
+  );
+}
+
+/** Plans each partition in the turn of its read, because logs and leaders can change between two slices. */
+async function answerInSlices(query: Query, isFirst: boolean): Promise<FetchAnswer> {
+  const planner = new Planner(query, isFirst);
+  const begun = await mapInSlices(query.services.clock, query.session.targets(), (target) => {
+    const outcome = planner.plan(target);
+    if (outcome === undefined) return undefined;
+    const partition = Promise.resolve(partitionAnswer(query, outcome, true));
+    // A rejection is handled only after the last slice.
+    partition.catch(() => undefined);
+    return { outcome, partition };
+  });
+  const ordered = begun
+    .filter((each) => each !== undefined)
+    .sort((one, other) => Number(isExcluded(one.outcome)) - Number(isExcluded(other.outcome)));
+  const partitions = await Promise.all(ordered.map(({ partition }) => partition));
+  return response(
+    query,
+    ordered.map(({ outcome }) => outcome),
+    partitions,
   );
 }
 

@@ -137,27 +137,51 @@ function replicaFor(replicas: FetchServices['replicas'], target: FetchTarget, ve
   return target.topic === '' ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 }
 
-/**
- * Plans each partition in order within the limits of the whole response. Skips idle partitions. Only the first planning of a
- * follower's request updates the follower's position at the leader.
- */
-export function planAll(query: Query, isFirst = false): Outcome[] {
-  const outcomes: Outcome[] = [];
-  let left = query.maxBytes;
-  let minOneBatch = true;
-  for (const target of query.session.targets()) {
-    const outcome = planOne(query, target, left, minOneBatch, isFirst);
+/** Plans the partitions of a request in order, within the limits of the whole response. */
+export class Planner {
+  readonly #query: Query;
+  readonly #isFirst: boolean;
+  #left: number;
+  #minOneBatch = true;
+
+  /** @param isFirst only the first planning of a follower's request updates the follower's position at the leader */
+  constructor(query: Query, isFirst: boolean) {
+    this.#query = query;
+    this.#isFirst = isFirst;
+    this.#left = query.maxBytes;
+  }
+
+  /** Undefined for an idle partition. */
+  plan(target: FetchTarget): Outcome | undefined {
+    const outcome = planOne(this.#query, target, this.#left, this.#minOneBatch, this.#isFirst);
     if (outcome.kind === 'records') {
       const { sizeInBytes } = outcome.plan;
-      if (sizeInBytes > 0) {
-        left = Math.max(0, left - sizeInBytes);
-        minOneBatch = false;
-      } else if (markIdle(target, outcome.replica, query)) continue;
+      if (sizeInBytes === 0) return markIdle(target, outcome.replica, this.#query) ? undefined : outcome;
+      this.#left = Math.max(0, this.#left - sizeInBytes);
+      this.#minOneBatch = false;
     } else if (outcome.kind === 'remote') {
-      left -= outcome.read.maxBytes;
-      minOneBatch = false;
+      this.#left -= outcome.read.maxBytes;
+      this.#minOneBatch = false;
     }
-    outcomes.push(outcome);
+    return outcome;
+  }
+}
+
+/** With records of more partitions, `answer` plans again, and reads in slices. */
+export const READS_AT_ONCE = 256;
+
+/** Skips idle partitions. Ends early if the request has its `minBytes` and more than READS_AT_ONCE partitions with records. */
+export function planAll(query: Query, isFirst = false): Outcome[] {
+  const planner = new Planner(query, isFirst);
+  const outcomes: Outcome[] = [];
+  let reads = 0;
+  let bytes = 0;
+  for (const target of query.session.targets()) {
+    const outcome = planner.plan(target);
+    if (outcome !== undefined) outcomes.push(outcome);
+    if (outcome?.kind !== 'records' || outcome.plan.sizeInBytes === 0) continue;
+    bytes += outcome.plan.sizeInBytes;
+    if (++reads > READS_AT_ONCE && bytes >= query.minBytes) break;
   }
   return outcomes;
 }

@@ -7,7 +7,7 @@
  * - POLICY_VIOLATION if `cleanup.policy` lacks `delete`; INVALID_TOPIC_EXCEPTION for internal topics.
  * - If a partition is named twice, the last offset applies.
  */
-import type { Clock } from '../../base/index.ts';
+import { mapInSlices, type Clock } from '../../base/index.ts';
 import type { PartitionLeader, Replicas } from '../../replication/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { DeleteRecords } from '../../wire/messages/index.ts';
@@ -32,24 +32,21 @@ export function deleteRecords({ replicas, clock }: { readonly replicas: Replicas
       for (const { partitionIndex, offset } of partitions) offsets.set(partitionIndex, offset);
       if (offsets.size > 0) wanted.set(name, offsets);
     }
-    const started = [...wanted].map(([name, offsets]) => ({
-      name,
-      partitions: [...offsets].map(([partitionIndex, offset]) => ({
-        partitionIndex,
-        outcome: deleteBefore(replicas, name, partitionIndex, offset),
-      })),
-    }));
+    const all = [...wanted].flatMap(([name, offsets]) => [...offsets].map((entry) => [name, ...entry] as const));
+    const started = await mapInSlices(clock, all, (each) => deleteBefore(replicas, ...each));
     await replicas.checkpointLogStartsLater();
-    const answers = started.map(async ({ name, partitions }) => ({
-      name,
-      partitions: await Promise.all(
-        partitions.map(async ({ partitionIndex, outcome }) => ({
-          partitionIndex,
-          ...('leader' in outcome ? await deletedByAll(outcome, timeoutMs, clock) : outcome),
-        })),
+    const answers = await Promise.all(
+      await mapInSlices(clock, started, (outcome) =>
+        'leader' in outcome ? deletedByAll(outcome, timeoutMs, clock) : Promise.resolve(outcome),
       ),
-    }));
-    return { topics: await Promise.all(answers) };
+    );
+    let next = 0;
+    return {
+      topics: [...wanted].map(([name, offsets]) => ({
+        name,
+        partitions: [...offsets.keys()].map((partitionIndex) => ({ partitionIndex, ...(answers[next++] as Answer) })),
+      })),
+    };
   });
 }
 

@@ -69,7 +69,7 @@ export function fetch(services: FetchServices): Route {
 /** Returns a promise only when it has to wait: promises dominate the cost of small requests. */
 function run(query: Query): FetchAnswer | Promise<FetchAnswer> {
   const outcomes = planAll(query, true);
-  if (query.maxWaitMs <= 0 || isComplete(outcomes, query)) return answer(query, outcomes);
+  if (query.maxWaitMs <= 0 || isComplete(outcomes, query)) return answer(query, outcomes, true);
   return waitForData(query, outcomes).then((later) => answer(query, later));
 }
 

@@ -18,7 +18,7 @@ import {
   type RemoteTier,
   type Replicas,
 } from '../../replication/index.ts';
-import { isError, isFileError } from '../../base/index.ts';
+import { isError, isFileError, nextTurn, type Clock } from '../../base/index.ts';
 import type { PartitionLog } from '../../storage/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { ListOffsets } from '../../wire/messages/index.ts';
@@ -31,6 +31,9 @@ const MAX_TIMESTAMP = -3;
 const EARLIEST_LOCAL = -4;
 const LATEST_TIERED = -5;
 const EARLIEST_PENDING_UPLOAD = -6;
+
+/** A search by time takes about 40 µs in a small log. */
+const PARTITIONS_PER_TURN = 128;
 
 /** The first version that has each special timestamp. */
 const SINCE: ReadonlyMap<number, number> = new Map([
@@ -65,7 +68,7 @@ const found = (offset: number, leaderEpoch: number, timestamp = -1): Answer => (
 });
 const nothing = failed(ErrorCode.NONE);
 
-export function listOffsets(services: { readonly replicas: Replicas }): Route {
+export function listOffsets(services: { readonly replicas: Replicas; readonly clock: Clock }): Route {
   return route(ListOffsets, {}, async ({ isolationLevel, topics, replicaId, timeoutMs }, { version }) => {
     const given = isolationOf(isolationLevel);
     const isolation = replicaId === CONSUMER ? given : given && 'log end';
@@ -78,12 +81,14 @@ export function listOffsets(services: { readonly replicas: Replicas }): Route {
         seen.add(key);
       }
     }
+    let count = 0;
     // Each partition is returned only once, even if the request names it several times.
     const answers = new Map<string, Map<number, Answer>>();
     for (const { name, partitions } of topics) {
       const of = answers.get(name) ?? new Map<number, Answer>();
       if (partitions.length > 0) answers.set(name, of);
       for (const { partitionIndex, timestamp, currentLeaderEpoch } of partitions) {
+        if (++count % PARTITIONS_PER_TURN === 0) await nextTurn(services.clock);
         const answer = twice.has(`${name}-${partitionIndex}`)
           ? failed(ErrorCode.INVALID_REQUEST)
           : await look(services.replicas, {

@@ -1,7 +1,7 @@
 /**
  * Produce v3-13: appends batches to partitions.
  *
- * - Requests are handled in one turn of the event loop up to the first wait, so offsets follow the order of arrival.
+ * - A request is appended before the next one of its connection begins, so offsets follow the order of arrival.
  * - acks 0 has no response. If such an append fails, the connection closes, as in Apache Kafka. For acks 1, the response follows
  *   when the batches are written; for -1, when all in-sync replicas have them, or after the request's timeout.
  * - Each partition gets exactly one batch of magic 2; zstd needs v7. If a partition appears twice, only its last batch counts.
@@ -15,7 +15,7 @@
  * - v8 returns the invalid records (KIP-467); v10 the current leader (KIP-951); v13 uses topic ids.
  * - ApiVersions lists v0-2, although they are not supported: librdkafka disables compression without them (KAFKA-18659).
  */
-import type { Clock } from '../../base/index.ts';
+import { inSlices, mapping, type Clock, type Work } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import type { PartitionLeader, Replicas } from '../../replication/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
@@ -29,6 +29,7 @@ import {
   whenAcknowledged,
   withoutAnswer,
   type PartitionResult,
+  type SearchingTopic,
   type TopicResults,
 } from '../produce-waits.ts';
 import { route, type RequestContext, type Route } from '../route.ts';
@@ -45,6 +46,8 @@ const FIRST_WITH_ZSTD = 7;
 const FIRST_ABORTABLE = 11;
 const FIRST_ADDING = 12;
 const FIRST_BY_TOPIC_ID = 13;
+/** A request with more partitions is appended in slices. */
+const PARTITIONS_AT_ONCE = 256;
 /** The only client id that may write to internal topics, as in Apache Kafka. */
 const ADMIN_CLIENT_ID = '__admin_client';
 
@@ -71,6 +74,8 @@ interface Prepared {
   readonly topics: readonly TopicWrites[];
   /** Undefined for non-transactional batches. */
   readonly permit: WritePermit | undefined;
+  /** Set by `appendInSlices`. */
+  readonly appended?: readonly SearchingTopic[];
 }
 
 export interface ProduceServices {
@@ -88,21 +93,11 @@ export function produce(services: ProduceServices): Route {
     {
       advertised: [0, 13],
       pipelined: true,
-      preparation: (request, { version }) => prepare(services, request, version),
+      preparation: (request, context) =>
+        isWide(request) ? appendInSlices(services, request, context) : prepare(services, request, context.version),
     },
-    (request, context, { topics, permit }) => {
-      const refusal = requestError(request);
-      const pending = topics.map(({ name, topicId, topic, writes }) => ({
-        name,
-        topicId,
-        partitions: writes.map((write) =>
-          refusal !== undefined
-            ? { ...failedPartition(write.index, refusal.errorCode), errorMessage: refusal.errorMessage }
-            : topic === undefined
-              ? failedPartition(write.index, ErrorCode.UNKNOWN_TOPIC_ID)
-              : append(topic, write, permit, request.acks, context, services),
-        ),
-      }));
+    (request, context, prepared) => {
+      const pending = prepared.appended ?? appendAll(services, request, context, prepared);
       const respond = (results: readonly TopicResults[]) => {
         if (request.acks === 0) return withoutAnswer(results, context);
         const responses = whenAcknowledged(results, request, services.clock);
@@ -114,14 +109,66 @@ export function produce(services: ProduceServices): Route {
   );
 }
 
+function appendAll(
+  services: ProduceServices,
+  request: ProduceRequest,
+  context: RequestContext,
+  { topics, permit }: Prepared,
+): SearchingTopic[] {
+  const refusal = requestError(request);
+  return topics.map(({ name, topicId, topic, writes }) => ({
+    name,
+    topicId,
+    partitions: writes.map((write) =>
+      refusal === undefined
+        ? append(topic, write, permit, request.acks, context, services)
+        : { ...failedPartition(write.index, refusal.errorCode), errorMessage: refusal.errorMessage },
+    ),
+  }));
+}
+
+function isWide({ topicData }: ProduceRequest): boolean {
+  let count = 0;
+  for (const { partitionData } of topicData) count += partitionData.length;
+  return count > PARTITIONS_AT_ONCE;
+}
+
+/** Runs as the preparation of the request, because later requests of the connection wait for that. */
+async function appendInSlices(
+  services: ProduceServices,
+  request: ProduceRequest,
+  context: RequestContext,
+): Promise<Prepared> {
+  const { replicas, clock } = services;
+  const prepared = await prepare(services, request, context.version);
+  if (requestError(request) !== undefined) return prepared;
+  const appended: SearchingTopic[] = [];
+  function* appending(): Work {
+    for (const { name, topicId, topic, writes } of prepared.topics) {
+      const partitions = yield* mapping(writes, (write) => {
+        // The leadership may have ended since the preparation.
+        const isCurrent =
+          typeof write.leader === 'number' || write.leader === replicas.leader(topic ?? '', write.index);
+        return isCurrent
+          ? append(topic, write, prepared.permit, request.acks, context, services)
+          : failedPartition(write.index, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+      });
+      appended.push({ name, topicId, partitions });
+    }
+  }
+  await inSlices(clock, appending());
+  return { ...prepared, appended };
+}
+
 function append(
-  topic: string,
+  topic: string | undefined,
   { index, records, leader }: Write,
   permit: WritePermit | undefined,
   acks: number,
   { version, clientId }: RequestContext,
   { isStrict, replicas }: ProduceServices,
 ): PartitionResult | Promise<PartitionResult> {
+  if (topic === undefined) return failedPartition(index, ErrorCode.UNKNOWN_TOPIC_ID);
   if (leader === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return failedPartition(index, leader);
   if (acks < -1 || acks > 1) return failedPartition(index, ErrorCode.INVALID_REQUIRED_ACKS);
   if (typeof leader === 'number') return failedPartition(index, leader);

@@ -1,5 +1,6 @@
 import type { Clock, FileSystem } from '../../base/index.ts';
 import { LARGEST_WRITE_BYTES, WriteSlots, type CopyParts } from './write-slots.ts';
+import { WriteTurns } from './write-turns.ts';
 
 /** A write that takes longer than this, plus a millisecond per BYTES_PER_MS, was slowed down by the disk. */
 const SLOW_MS = 5;
@@ -20,7 +21,8 @@ const CHECK_BYTES = 256 * 1024;
  * system writes dirty pages back. A write then waits until ext4 has allocated the blocks of the file's earlier data.
  */
 export class WriteScheduler {
-  readonly #clock: Pick<Clock, 'elapsed'>;
+  readonly turns: WriteTurns;
+  readonly #clock: Clock;
   readonly #fs: Pick<FileSystem, 'isWritingBack'>;
   readonly #isKnownSlow: () => boolean;
   readonly #slots = new WriteSlots();
@@ -29,12 +31,9 @@ export class WriteScheduler {
   #uncheckedBytes = 0;
 
   /** @param isKnownSlow for simulated disks */
-  constructor(
-    clock: Pick<Clock, 'elapsed'>,
-    fs: Pick<FileSystem, 'isWritingBack'>,
-    isKnownSlow: () => boolean = () => false,
-  ) {
+  constructor(clock: Clock, fs: Pick<FileSystem, 'isWritingBack'>, isKnownSlow: () => boolean = () => false) {
     this.#clock = clock;
+    this.turns = new WriteTurns(clock);
     this.#fs = fs;
     this.#isKnownSlow = isKnownSlow;
   }

@@ -1,0 +1,91 @@
+/** Requests with many partitions leave turns of the event loop to other clients. */
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
+import { ErrorCode } from '../../src/wire/index.ts';
+import { Fetch, ListOffsets, Produce } from '../../src/wire/messages/index.ts';
+import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
+import { batchOf, client, createTopic, produceTo } from '../kit/broker.ts';
+import type { WireClient } from '../kit/wire-client.ts';
+
+const name = 'wide';
+const PARTITIONS = 600;
+const ALL = Array.from({ length: PARTITIONS }, (_, index) => index);
+const BATCH_BYTES = batchOf(['value']).length;
+
+let running: RunningBroker;
+let wire: WireClient;
+/** The highest number of log files that one turn has used. */
+let mostInTurn: number;
+
+beforeEach(async () => {
+  const fs = new MemoryFileSystem();
+  const used = new Set<string>();
+  let diskMs = 0;
+  mostInTurn = 0;
+  fs.fault = (_, path) => {
+    if (!path.endsWith('.log')) return;
+    diskMs += 0.1;
+    if (used.size === 0) systemClock.endOfTurn(() => used.clear());
+    mostInTurn = Math.max(mostInTurn, used.add(path).size);
+  };
+  running = await startBrokerIn({ fs, clock: { ...systemClock, elapsed: () => systemClock.elapsed() + diskMs } });
+  wire = await client(running);
+  await createTopic(wire, name, PARTITIONS);
+});
+
+afterEach(() => running.broker.close());
+
+async function produceToAll(): Promise<number[] | undefined> {
+  const topicData = [{ name, partitionData: ALL.map((index) => ({ index, records: batchOf(['value']) })) }];
+  const { responses } = await wire.request(Produce, 9, {
+    transactionalId: null,
+    acks: -1,
+    timeoutMs: 30_000,
+    topicData,
+  });
+  return responses[0]?.partitionResponses.map(({ baseOffset }) => baseOffset);
+}
+
+async function fetchFrom(indexes: readonly number[], maxBytes: number): Promise<(number | undefined)[][] | undefined> {
+  const partitions = indexes.map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 1_000 }));
+  const { responses } = await wire.request(Fetch, 12, {
+    maxWaitMs: 0,
+    minBytes: 1,
+    maxBytes,
+    topics: [{ topic: name, partitions }],
+  });
+  return responses[0]?.partitions.map(({ partitionIndex, errorCode, records }) => [
+    partitionIndex,
+    errorCode,
+    records?.length,
+  ]);
+}
+
+test('a Produce request writes in several turns, before the next one of its connection', async () => {
+  const [offsets, next] = await Promise.all([
+    produceToAll(),
+    produceTo(wire, name, batchOf(['next']), { partition: PARTITIONS - 1 }),
+  ]);
+  expect(offsets).toEqual(ALL.map(() => 0));
+  expect(next.baseOffset).toBe(1);
+  expect(mostInTurn).toBeLessThan(PARTITIONS / 2);
+});
+
+test('a Fetch request reads in several turns, within its limit, and names unknown partitions last', async () => {
+  await produceToAll();
+  mostInTurn = 0;
+  expect(await fetchFrom([PARTITIONS, ...ALL], 500 * BATCH_BYTES)).toEqual([
+    ...ALL.map((index) => [index, 0, index < 500 ? BATCH_BYTES : 0]),
+    [PARTITIONS, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 0],
+  ]);
+  expect(mostInTurn).toBeLessThan(PARTITIONS / 2);
+});
+
+test('a search by time reads in several turns', async () => {
+  await produceToAll();
+  mostInTurn = 0;
+  const partitions = ALL.map((partitionIndex) => ({ partitionIndex, timestamp: 1 }));
+  const { topics } = await wire.request(ListOffsets, 7, { replicaId: -1, topics: [{ name, partitions }] });
+  expect(topics[0]?.partitions.map(({ offset }) => offset)).toEqual(ALL.map(() => 0));
+  expect(mostInTurn).toBeLessThan(PARTITIONS / 2);
+});
