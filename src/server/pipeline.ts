@@ -175,6 +175,8 @@ export class Pipeline {
     const startMs = quotas === undefined ? 0 : this.#clock.elapsed();
     let busyMs = 0;
     const encode = (given: unknown): readonly Chunk[] => {
+      busyMs += context.connection.slicedMs;
+      context.connection.slicedMs = 0;
       try {
         if (given === noReply) return quotas === undefined ? nothing : this.#withinQuota(ready, busyMs, undefined);
         const reply = change === undefined ? given : change(given);

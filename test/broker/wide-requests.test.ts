@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
-import { Fetch, ListOffsets, Produce } from '../../src/wire/messages/index.ts';
+import { AlterClientQuotas, Fetch, ListOffsets, Produce } from '../../src/wire/messages/index.ts';
 import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
 import { batchOf, client, createTopic, produceTo } from '../kit/broker.ts';
 import type { WireClient } from '../kit/wire-client.ts';
@@ -16,15 +16,18 @@ let running: RunningBroker;
 let wire: WireClient;
 /** The highest number of log files that one turn has used. */
 let mostInTurn: number;
+/** The time of one call for a log file. */
+let accessMs: number;
 
 beforeEach(async () => {
   const fs = new MemoryFileSystem();
   const used = new Set<string>();
   let diskMs = 0;
+  accessMs = 0.1;
   mostInTurn = 0;
   fs.fault = (_, path) => {
     if (!path.endsWith('.log')) return;
-    diskMs += 0.1;
+    diskMs += accessMs;
     if (used.size === 0) systemClock.endOfTurn(() => used.clear());
     mostInTurn = Math.max(mostInTurn, used.add(path).size);
   };
@@ -79,6 +82,23 @@ test('a Fetch request reads in several turns, within its limit, and names unknow
     [PARTITIONS, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 0],
   ]);
   expect(mostInTurn).toBeLessThan(PARTITIONS / 2);
+});
+
+test('the slices of a request count towards request_percentage', async () => {
+  await produceToAll();
+  const ops = [{ key: 'request_percentage', value: 100, remove: false }];
+  await wire.request(AlterClientQuotas, 1, {
+    entries: [{ entity: [{ entityType: 'client-id', entityName: 'test' }], ops }],
+    validateOnly: false,
+  });
+  accessMs = 25;
+  const partitions = ALL.map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 1_000 }));
+  const { throttleTimeMs } = await wire.request(Fetch, 12, {
+    maxWaitMs: 0,
+    minBytes: 1,
+    topics: [{ topic: name, partitions }],
+  });
+  expect(throttleTimeMs).toBeGreaterThan(0);
 });
 
 test('a search by time reads in several turns', async () => {

@@ -19,6 +19,7 @@ import {
   isExcluded,
   planAll,
   prepare,
+  READS_AT_ONCE,
   type AnswerServices,
   type FetchServices,
   type Outcome,
@@ -32,6 +33,8 @@ import { SharedReads } from '../fetch/shared-reads.ts';
 
 const CONSUMER = -1;
 const FIRST_WITH_RACK = 11;
+/** Between two plans of a waiting request with many partitions, which would otherwise run after each slice of writes. */
+const PAUSE_MS_PER_PARTITION = 0.04;
 const SESSION_ID_LIMIT = 2 ** 31 - 8;
 
 export function fetch(services: FetchServices): Route {
@@ -130,7 +133,7 @@ function waitForData(query: Query, first: Outcome[]): Promise<Outcome[]> {
       for (const stop of stops) stop();
       resolve(outcomes);
     };
-    /** Whether the partitions were examined in this turn, and whether one has changed since. */
+    /** Whether the partitions were examined in this turn or pause, and whether one has changed since. */
     let isExamined = false;
     let isChanged = false;
     const again = (): void => {
@@ -140,11 +143,13 @@ function waitForData(query: Query, first: Outcome[]): Promise<Outcome[]> {
       if (isComplete(outcomes, query)) return complete(outcomes);
       watch(outcomes);
       isExamined = true;
-      services.clock.endOfTurn(() => {
+      const resume = (): void => {
         const isDue = isChanged && !isCompleted;
         isExamined = isChanged = false;
         if (isDue) again();
-      });
+      };
+      if (outcomes.length <= READS_AT_ONCE) services.clock.endOfTurn(resume);
+      else services.clock.after(outcomes.length * PAUSE_MS_PER_PARTITION, resume);
     };
     const watched = new Set<Replica>();
     const watch = (outcomes: readonly Outcome[]): void => {

@@ -15,7 +15,7 @@
  * - v8 returns the invalid records (KIP-467); v10 the current leader (KIP-951); v13 uses topic ids.
  * - ApiVersions lists v0-2, although they are not supported: librdkafka disables compression without them (KAFKA-18659).
  */
-import { inSlices, mapping, type Clock, type Work } from '../../base/index.ts';
+import type { Clock } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import type { PartitionLeader, Replicas } from '../../replication/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
@@ -32,6 +32,7 @@ import {
   type SearchingTopic,
   type TopicResults,
 } from '../produce-waits.ts';
+import { mapForRequest } from '../request-slices.ts';
 import { route, type RequestContext, type Route } from '../route.ts';
 import { isInternalTopic } from '../internal-topics.ts';
 import {
@@ -142,21 +143,19 @@ async function appendInSlices(
   const { replicas, clock } = services;
   const prepared = await prepare(services, request, context.version);
   if (requestError(request) !== undefined) return prepared;
-  const appended: SearchingTopic[] = [];
-  function* appending(): Work {
-    for (const { name, topicId, topic, writes } of prepared.topics) {
-      const partitions = yield* mapping(writes, (write) => {
-        // The leadership may have ended since the preparation.
-        const isCurrent =
-          typeof write.leader === 'number' || write.leader === replicas.leader(topic ?? '', write.index);
-        return isCurrent
-          ? append(topic, write, prepared.permit, request.acks, context, services)
-          : failedPartition(write.index, ErrorCode.NOT_LEADER_OR_FOLLOWER);
-      });
-      appended.push({ name, topicId, partitions });
-    }
-  }
-  await inSlices(clock, appending());
+  const all = prepared.topics.flatMap(({ topic, writes }) => writes.map((write) => ({ topic, write })));
+  const results = await mapForRequest(clock, context, all, ({ topic, write }) => {
+    // The leadership may have ended since the preparation.
+    const current = typeof write.leader === 'number' ? write.leader : replicas.leader(topic ?? '', write.index);
+    const leader = current === write.leader || typeof current === 'number' ? current : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    return append(topic, { ...write, leader }, prepared.permit, request.acks, context, services);
+  });
+  let end = 0;
+  const appended = prepared.topics.map(({ name, topicId, writes }) => ({
+    name,
+    topicId,
+    partitions: results.slice(end, (end += writes.length)),
+  }));
   return { ...prepared, appended };
 }
 

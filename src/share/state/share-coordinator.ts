@@ -18,6 +18,7 @@ import {
   type StateRequest,
 } from './state-machine.ts';
 import { failedResult, type StateApi, type StateArguments, type StateResult } from './state-requests.ts';
+import { TurnLimit } from './turn-limit.ts';
 
 export interface CoordinatorSettings extends Pick<StateMachineOptions, 'updatesPerSnapshot'> {
   readonly compressionType: CompressionType;
@@ -59,11 +60,14 @@ export interface StateApiResponse {
 export class ShareCoordinator {
   readonly #stateTopic: StateTopic;
   readonly #shards;
+  /** One heartbeat or fetch can cause a request for each of thousands of partitions. */
+  readonly #turns: TurnLimit;
   readonly #leaders = new Map<number, PartitionLeader>();
   readonly #stops: readonly (() => void)[];
 
   constructor({ stateTopic, settings, partitionCount, clock, logger }: ShareCoordinatorOptions) {
     this.#stateTopic = stateTopic;
+    this.#turns = new TurnLimit(clock);
     this.#shards = new ShardSet({
       topic: stateTopic.topic,
       machine: () => stateMachine({ updatesPerSnapshot: settings.updatesPerSnapshot, partitionCount }),
@@ -119,7 +123,7 @@ export class ShareCoordinator {
 
   request<A extends StateApi>(api: A, key: ShareKey, given: StateArguments[A]): Promise<StateResult> {
     const partition = this.#stateTopic.partitionOf(keyText(key));
-    return this.#request(partition, { api, key, arguments: given } as PartitionRequest);
+    return this.#turns.run(() => this.#request(partition, { api, key, arguments: given } as PartitionRequest));
   }
 
   forgetTopics(topicIds: ReadonlySet<string>): void {

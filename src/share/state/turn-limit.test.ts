@@ -1,0 +1,14 @@
+import { expect, test } from '@jest/globals';
+import { nextTurn, systemClock } from '../../base/index.ts';
+import { TurnLimit } from './turn-limit.ts';
+
+test('many jobs start in several turns, and a later one does not overtake them', async () => {
+  const limit = new TurnLimit(systemClock);
+  let started = 0;
+  const run = (): Promise<number> => limit.run(() => Promise.resolve(started++));
+  const jobs = Array.from({ length: 1_000 }, run);
+  await nextTurn(systemClock);
+  expect(started).toBeLessThan(500);
+  jobs.push(run());
+  expect(await Promise.all(jobs)).toEqual([...jobs.keys()]);
+});
