@@ -98,7 +98,7 @@ export class ReplicaMove {
     // The loss is recorded only in the replica's current log directory.
     while (!this.#isStopped && this.#replica.lostFrom !== undefined) await this.#sleep(RETRY_MS);
     await this.#replica.log.settled;
-    // The end of the move would delete them.
+    // The end of the move would delete the former segments with their folder.
     while (!this.#isStopped && this.#replica.log.formerSegments !== undefined) await this.#sleep(RETRY_MS);
     await discardIfUnusable(this.future, this.#replica.log, { ...this.#options, isStopped: () => this.#isStopped });
     // An earlier move may have left its folder, or its recovery point, in the target directory.

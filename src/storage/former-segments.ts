@@ -94,6 +94,7 @@ export class FormerSegments {
   *#comparing(file: File, baseOffset: number, endOffset: number, missing: MissingBatches): Work {
     const copies = this.#batches(baseOffset, endOffset);
     let copy = copies.next().value;
+    // With Infinity, the scan would check trailing zeros in a single step.
     for (const section of survivingBatchesInSteps(file, baseOffset, Number.MAX_SAFE_INTEGER)) {
       yield;
       if (section?.kind !== 'batch') continue;

@@ -61,7 +61,7 @@ export class LogSegments {
     return segment;
   }
 
-  /** Makes the segments from this base offset on `FormerSegments` when they are deleted. */
+  /** Marks the segments that start at `offset` or later. Their deletion keeps the log files as `FormerSegments`. */
   keepFrom(offset: number): void {
     for (const segment of this.all)
       if (segment.baseOffset >= offset && segment.size > 0) (this.#kept ??= new Set()).add(segment);
@@ -109,7 +109,7 @@ export class LogSegments {
         this.#deleted.delete(segment);
         segment.removeFilesLater().catch(onFailed);
       };
-      // A late read would not find the kept file.
+      // Reads cannot open the renamed file, so the segment counts as removed at once.
       if (isKept) remove();
       else this.#deleted.set(segment, context.clock.after(config().fileDeleteDelayMs, remove));
     }

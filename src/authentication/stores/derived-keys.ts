@@ -14,7 +14,7 @@ const MAX_KEYS = 256;
 /** By a hash of their parameters, oldest first. */
 const keys = new Map<string, Buffer>();
 
-/** Set during the trial of `deriveKeysLater`. */
+/** Set while `deriveKeysLater` calls `read`. `derivedKey` then lists an unknown key here and throws, instead of deriving it. */
 let missing: Map<string, Derivation> | undefined;
 
 function keep(id: string, key: Buffer): Buffer {

@@ -34,7 +34,7 @@ export class ConnectionContext {
   mute: (forMs: number) => void = () => {};
   /** Set while a console watches the connection. Gets the responses that do not come from the pipeline. */
   onOtherReply: ((api: AnsweredApi, reply: unknown, connection: ConnectionContext) => void) | undefined;
-  /** Time that requests have used in later turns than their handlers. The next response takes it. */
+  /** Time spent in `mapForRequest`, ms. The next response counts it towards the client's quota, and resets it. */
   slicedMs = 0;
   isClosed = false;
   #onClosed = new Set<() => void>();

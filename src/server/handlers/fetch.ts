@@ -33,7 +33,7 @@ import { SharedReads } from '../fetch/shared-reads.ts';
 
 const CONSUMER = -1;
 const FIRST_WITH_RACK = 11;
-/** Between two plans of a waiting request with many partitions, which would otherwise run after each slice of writes. */
+/** A waiting request with many partitions pauses between two plans. Otherwise it would plan after each slice of writes. */
 const PAUSE_MS_PER_PARTITION = 0.04;
 const SESSION_ID_LIMIT = 2 ** 31 - 8;
 

@@ -103,7 +103,7 @@ function* nextBatch(file: File, from: number, size: number, place: Place): Gener
     for (let at = 0; at < end; at++) {
       if (!canBegin(bytes, at, size - chunkAt, place)) continue;
       yield;
-      if (bytes[at + FIELD.magic] !== 2 && !isFilled(file, bytes, chunkAt, at)) continue;
+      if (bytes[at + FIELD.magic] !== 2 && !hasConsistentLengths(file, bytes, chunkAt, at)) continue;
       const batch = new SegmentScan(file, chunkAt + at, size).next();
       if (batch !== undefined && problemOf(batch, place) === undefined) return chunkAt + at;
     }
@@ -133,8 +133,8 @@ function canBegin(bytes: Buffer, at: number, left: number, { nextOffset, endOffs
 /** In a message of format 0 or 1; the latter has a timestamp. */
 const keyLengthAt = (magic: number): number => 18 + 8 * magic;
 
-/** Whether the key and the value of a message of format 0 or 1 end with it. `bytes` are those of the file from `chunkAt` on. */
-function isFilled(file: File, bytes: Buffer, chunkAt: number, at: number): boolean {
+/** Whether the lengths of key and value add up to that of a message of format 0 or 1. `bytes` are those of the file from `chunkAt` on. */
+function hasConsistentLengths(file: File, bytes: Buffer, chunkAt: number, at: number): boolean {
   const end = at + FIELD.partitionLeaderEpoch + bytes.readInt32BE(at + FIELD.batchLength);
   const keyAt = at + keyLengthAt(bytes[at + FIELD.magic]!);
   const keyBytes = bytes.readInt32BE(keyAt);
