@@ -17,34 +17,49 @@ import { Script, type Context } from 'node:vm';
 /** The file name of V8's code cache for a script. A cache is valid for one version of Node and one kind of processor. */
 export const codeCacheName = (script: string): string => `${script}-${process.version}-${process.arch}.cache`;
 
-/** V8 does not verify the content of a cache, so a crash must not leave a part of it. */
-const SYNCED = { flush: true } as const;
-
 /** Large buffers start 16 bytes into a page, and some AMD processors copy whole pages to such an address five times slower. */
 const SKIPPED_BYTES = 2048;
 
+const COMPARED_BYTES = 64 * 1024;
+
+const allocate = (bytes: number): Buffer => Buffer.allocUnsafeSlow(SKIPPED_BYTES + bytes).subarray(SKIPPED_BYTES);
+
+function withFile<T>(path: string, use: (file: number, size: number) => T): T {
+  const file = openSync(path, 'r');
+  try {
+    return use(file, fstatSync(file).size);
+  } finally {
+    closeSync(file);
+  }
+}
+
+function readExactly(file: number, position: number, size: number, memory: Buffer): Buffer {
+  for (let at = 0; at < size;) {
+    const bytes = readSync(file, memory, at, size - at, position + at);
+    if (!(bytes > 0)) throw new Error(`the file ends after ${position + at} bytes`);
+    at += bytes;
+  }
+  return memory.subarray(0, size);
+}
+
 /**
- * Returns a function that reads files into one buffer, which saves page faults. Each call overwrites the previous result.
- * It throws the system's error.
+ * V8 does not verify a cache, and crashes if it is damaged. A checksum would need `zlib` or `crypto`, which take milliseconds to
+ * load, so the file has two copies.
  */
-function fileReader(): (path: string) => Buffer {
-  let memory: Buffer | undefined;
-  return (path) => {
-    const file = openSync(path, 'r');
-    try {
-      const { size } = fstatSync(file);
-      if (memory === undefined || memory.length < size)
-        memory = Buffer.allocUnsafeSlow(SKIPPED_BYTES + 2 * size).subarray(SKIPPED_BYTES);
-      for (let at = 0; at < size;) {
-        const bytes = readSync(file, memory, at, size - at, at);
-        if (!(bytes > 0)) throw new Error(`${path} ends after ${at} of ${size} bytes`);
-        at += bytes;
-      }
-      return memory.subarray(0, size);
-    } finally {
-      closeSync(file);
+const toCacheFile = (cache: Buffer): Buffer => Buffer.concat([cache, cache]);
+
+/** Undefined if the copies differ. Reuses `memory` if it is large enough, which saves page faults. */
+function readCacheFile(path: string, memory: Buffer): Buffer | undefined {
+  return withFile(path, (file, size) => {
+    const half = Math.floor(size / 2);
+    const cache = readExactly(file, 0, half, half <= memory.length ? memory : allocate(half));
+    const copy = allocate(COMPARED_BYTES);
+    for (let at = 0; at < half; at += COMPARED_BYTES) {
+      const part = cache.subarray(at, at + COMPARED_BYTES);
+      if (!part.equals(readExactly(file, half + at, part.length, copy))) return undefined;
     }
-  };
+    return cache;
+  });
 }
 
 /** Turns a CommonJS module into a script for `runAsModule`. */
@@ -65,10 +80,12 @@ export class CachedScript {
 
   /** @param toScript gets the text of the bundle */
   constructor(path: string, cachePath: string, toScript = (text: string): string => text) {
-    const read = fileReader();
-    // The bundles have only ASCII characters, and Latin-1 is the fastest decoding.
-    const source = toScript(read(path).toString('latin1'));
-    const cachedData = ignoringFileError(() => read(cachePath));
+    const { source, memory } = withFile(path, (file, size) => {
+      const memory = allocate(2 * size);
+      // The bundles have only ASCII characters, and Latin-1 is the fastest decoding.
+      return { source: toScript(readExactly(file, 0, size, memory).toString('latin1')), memory };
+    });
+    const cachedData = ignoringFileError(() => readCacheFile(cachePath, memory));
     this.#script = new Script(source, { filename: path, ...(cachedData && { cachedData }) });
     this.#path = path;
     this.#cachePath = cachePath;
@@ -97,16 +114,16 @@ export class CachedScript {
   keepCache(): void {
     const fresh = this.#beginCache();
     if (fresh === undefined) return;
-    const isWritten = succeeds(() => writeFileSync(fresh, this.#script.createCachedData(), SYNCED));
+    const isWritten = succeeds(() => writeFileSync(fresh, toCacheFile(this.#script.createCachedData())));
     this.#endCache(fresh, isWritten);
   }
 
-  /** Like `keepCache`, with the write and its sync in the thread pool. */
+  /** Like `keepCache`, with the write in the thread pool. */
   keepCacheLater(): void {
     const fresh = this.#beginCache();
     if (fresh === undefined) return;
     ignoringFileError(() =>
-      writeFile(fresh, this.#script.createCachedData(), SYNCED, (error) => this.#endCache(fresh, !error)),
+      writeFile(fresh, toCacheFile(this.#script.createCachedData()), (error) => this.#endCache(fresh, !error)),
     );
   }
 

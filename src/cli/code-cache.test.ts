@@ -66,6 +66,14 @@ test('a damaged cache is ignored, and replaced', () => {
   expect(readFileSync(join(folder, CACHE))).not.toEqual(Buffer.alloc(1000, 7));
 });
 
+test('a cache with an intact header and damaged code is replaced', () => {
+  run(script, 1_500);
+  const damaged = readFileSync(join(folder, CACHE)).fill(7, 64, 256);
+  writeFileSync(join(folder, CACHE), damaged);
+  expect(run(script, 1_500)).toBe(expected);
+  expect(readFileSync(join(folder, CACHE))).not.toEqual(damaged);
+});
+
 test('the test broker has a cache of its own, and runs once', () => {
   writeFileSync(
     join(folder, TEST_BROKER),
