@@ -8,6 +8,7 @@ import { median } from '../slope.ts';
 import { registryRequests } from './registry.ts';
 import { largeRecords, stalls, steady } from './stalls.ts';
 import { commandStart, crashRecovery, firstBrokerInJest, firstBrokerInNode, manyPartitions } from './starts.ts';
+import { wideRequests } from './wide-requests.ts';
 import { APACHE, type Figures, type Workload } from './workload.ts';
 
 const WORKLOADS: Readonly<Record<string, Workload>> = {
@@ -20,6 +21,7 @@ const WORKLOADS: Readonly<Record<string, Workload>> = {
   stalls,
   steady,
   large: largeRecords,
+  wide: wideRequests,
 };
 
 const { values: options } = parseArgs({

@@ -1,19 +1,15 @@
-import { spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { Broker } from '../../compat-tests/brokers.ts';
-import { killAtExit } from '../../compat-tests/children.ts';
 import { pluginOnFolder, prepareFolder } from '../../compat-tests/tiered/aiven-plugin.ts';
 import { createTopic } from '../../test/kit/requests.ts';
 import { QUICK, TieredTopic, TOPIC } from '../../test/kit/tiered-topic.ts';
-import { until } from '../../test/kit/until.ts';
 import { runLoad } from '../load/run.ts';
+import { startProbe, takeLongest, watchedNode, type Longest } from './turns.ts';
 import { APACHE, startWords, type Figures, type Workload } from './workload.ts';
 
-const WATCHER = fileURLToPath(new URL('watch-turns.cjs', import.meta.url));
 const MIB = 2 ** 20;
 const PARTITIONS = 4;
 /** Enough for the operating system to start writing back. */
@@ -31,39 +27,16 @@ const CONFIGS = {
 
 type Flags = readonly (string | number)[];
 
-interface Longest {
-  readonly turnMs: number;
-  readonly ownTurnMs: number;
-  readonly callMs: number;
-  readonly call: string;
-}
-
-/** What watch-turns.cjs has seen in a process since the last call. */
-async function takeLongest(pid: number, file: string): Promise<Longest> {
-  await until(() => existsSync(file), 'the start of the watcher');
-  writeFileSync(file, '');
-  process.kill(pid, 'SIGUSR2');
-  await until(() => readFileSync(file, 'utf8') !== '', 'the figures of the watcher');
-  return JSON.parse(readFileSync(file, 'utf8')) as Longest;
-}
-
-function startProbe(file: string, ...args: readonly string[]): { take(): Promise<Longest>; stop(): void } {
-  const probe = spawn(process.execPath, [WATCHER, ...args], { env: { TURNS_FILE: file } });
-  killAtExit(probe);
-  return { take: () => takeLongest(probe.pid ?? NaN, file), stop: () => void probe.kill() };
-}
-
 async function start(checkout: string, turnsFile: string): Promise<Broker> {
   const configs = { ...CONFIGS, ...(await pluginOnFolder()) };
   if (checkout === APACHE) return Broker.start('apache', configs, false, prepareFolder);
-  const node = ['env', `TURNS_FILE=${turnsFile}`, process.execPath, '--require', WATCHER];
   const flags = [
     '--no-metrics',
     '--no-schema-registry',
     '--config',
     ...Object.entries(configs).map((each) => each.join('=')),
   ];
-  return Broker.startOther([...node, ...startWords(checkout), ...flags]);
+  return Broker.startOther([...watchedNode(turnsFile), ...startWords(checkout), ...flags]);
 }
 
 async function measure(checkout: string, loads: readonly Flags[]): Promise<Figures> {

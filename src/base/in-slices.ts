@@ -15,26 +15,53 @@ export function atOnce<Result>(work: Work<Result>): Result {
   }
 }
 
+/** Like `Work`. It can also yield a promise, and then continues as soon as that has resolved. */
+export type WaitingWork<Result = void> = Generator<void | Promise<void>, Result, undefined>;
+
 /**
- * Runs `steps` in slices, with other work of the event loop in between. Returns undefined if it completes in the first
- * slice, else a promise. A step that yields a promise ends its slice, and the next one starts after it.
+ * Runs `steps` in slices, with other work of the event loop in between. Returns a promise unless they complete in the first slice.
+ * @param onResumed gets the duration of each slice after the first, ms
  */
-export function inSlices(clock: Clock, steps: Iterator<void | Promise<void>>): Promise<void> | undefined {
-  /** Returns what the next slice waits for; undefined if `steps` is complete. */
-  const slice = (): Promise<void> | undefined => {
-    const end = clock.elapsed() + SLICE_MS;
+export function resultInSlices<Result>(
+  clock: Clock,
+  steps: Iterator<void | Promise<void>, Result>,
+  onResumed?: (ms: number) => void,
+): Result | Promise<Result> {
+  // A promise can resolve within the turn, so only a pause renews this limit.
+  let endMs: number | undefined;
+  const slice = (): IteratorResult<Promise<void>, Result> => {
+    endMs ??= clock.elapsed() + SLICE_MS;
     do {
       const step = steps.next();
-      if (step.done === true) return undefined;
-      if (step.value !== undefined) return step.value;
-    } while (clock.elapsed() < end);
-    return nextTurn(clock);
+      if (step.done === true) return step;
+      if (step.value !== undefined) return { value: step.value };
+    } while (clock.elapsed() < endMs);
+    endMs = undefined;
+    return { value: nextTurn(clock) };
   };
-  const rest = async (first: Promise<void>): Promise<void> => {
-    for (let wait: Promise<void> | undefined = first; wait !== undefined; wait = slice()) await wait;
+  let last = slice();
+  const rest = async (): Promise<Result> => {
+    while (last.done !== true) {
+      await last.value;
+      const startMs = clock.elapsed();
+      last = slice();
+      onResumed?.(clock.elapsed() - startMs);
+    }
+    return last.value;
   };
-  const first = slice();
-  return first && rest(first);
+  return last.done === true ? last.value : rest();
+}
+
+/** Like `resultInSlices`, for steps without a result. */
+export function inSlices(clock: Clock, steps: Iterator<void | Promise<void>, void>): Promise<void> | undefined {
+  return resultInSlices(clock, steps) ?? undefined;
+}
+
+/** Like `await`, within a `WaitingWork`. A rejection ends the work without running its `catch` or `finally`. */
+export function* awaiting<T>(promise: Promise<T>): WaitingWork<T> {
+  let result: T | undefined;
+  yield promise.then((value) => void (result = value));
+  return result as T;
 }
 
 /** Like `Array.map`, with a step for each item. */
@@ -49,11 +76,7 @@ export function* mapping<T, R>(items: Iterable<T>, map: (item: T) => R): Work<R[
 
 /** Maps the items in order: synchronously if that is quick, otherwise in slices. */
 export function mapInSlices<T, R>(clock: Clock, items: Iterable<T>, map: (item: T) => R): R[] | Promise<R[]> {
-  let mapped: R[] = [];
-  function* steps(): Work {
-    mapped = yield* mapping(items, map);
-  }
-  return inSlices(clock, steps())?.then(() => mapped) ?? mapped;
+  return resultInSlices(clock, mapping(items, map));
 }
 
 /** Number of asynchronous calls that `awaitInSlices` starts together. */

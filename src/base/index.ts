@@ -34,7 +34,17 @@ export {
   type FileInfo,
   type FileSystem,
 } from './file-system.ts';
-export { atOnce, awaitInSlices, inSlices, mapInSlices, mapping, type Work } from './in-slices.ts';
+export {
+  atOnce,
+  awaiting,
+  awaitInSlices,
+  inSlices,
+  mapInSlices,
+  mapping,
+  resultInSlices,
+  type WaitingWork,
+  type Work,
+} from './in-slices.ts';
 export { bootId } from './boot-id.ts';
 export { holdProcess } from './hold-process.ts';
 export { onHeavyReading } from './heavy-reading.ts';

@@ -150,7 +150,9 @@ export class Pipeline {
     const requestBytes = frame.length;
     const answer = (prepared: unknown): Reply =>
       this.#answer({ route, request, prepared, context, header, timing, change, quotas, requestBytes });
+    const startMs = quotas === undefined ? 0 : this.#clock.elapsed();
     const preparation = route.preparation(request, context);
+    if (quotas !== undefined) connection.slicedMs += this.#clock.elapsed() - startMs;
     if (!(preparation instanceof Promise)) return { ready: undefined, reply: answer(preparation), timing };
     const reply = preparation.then(answer, (error: unknown) => {
       timing?.ended(this.#clock.elapsed());

@@ -1,18 +1,11 @@
-import { mapInSlices, nextTurn, type Clock } from '../base/index.ts';
+import { resultInSlices, type Clock, type WaitingWork } from '../base/index.ts';
 import type { RequestContext } from './route.ts';
 
-/** Like `mapInSlices`, from the end of this turn on. The time counts towards the client's `request_percentage`. */
-export async function mapForRequest<T, R>(
+/** Like `resultInSlices`. The later slices count towards the client's `request_percentage` too. */
+export function inRequestSlices<Result>(
   clock: Clock,
   { connection }: RequestContext,
-  items: Iterable<T>,
-  map: (item: T) => R,
-): Promise<R[]> {
-  await nextTurn(clock);
-  return mapInSlices(clock, items, (item) => {
-    const startMs = clock.elapsed();
-    const result = map(item);
-    connection.slicedMs += clock.elapsed() - startMs;
-    return result;
-  });
+  work: WaitingWork<Result>,
+): Result | Promise<Result> {
+  return resultInSlices(clock, work, (ms) => (connection.slicedMs += ms));
 }

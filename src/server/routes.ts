@@ -184,9 +184,9 @@ export function routes(services: Services): Route[] {
       throttle: leaderThrottle,
     }),
     listOffsets({ replicas, clock }),
-    offsetForLeaderEpoch({ replicas }),
+    offsetForLeaderEpoch({ replicas, clock }),
     deleteRecords({ replicas, clock }),
-    describeProducers({ replicas, image }),
+    describeProducers({ replicas, image, clock }),
     describeLogDirs({ directories, replicas, image }),
     alterReplicaLogDirs({ replicas }),
     metadata({

@@ -1,5 +1,5 @@
 /** The requests that need both the group coordinator and the share coordinator (Kafka's GroupCoordinatorService). */
-import { ZERO_UUID, type Logger } from '../base/index.ts';
+import { mapInSlices, ZERO_UUID, type Clock, type Logger } from '../base/index.ts';
 import type { GroupApi, GroupApis } from '../groups/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
 import { ErrorCode, errorName, type Input } from '../wire/index.ts';
@@ -29,6 +29,7 @@ export interface GroupStateOptions {
   readonly image: () => MetadataImage;
   /** Called when the stored state of an empty group was replaced or deleted. */
   readonly onReplaced: (groupId: string) => void;
+  readonly clock: Clock;
   readonly logger: Logger;
 }
 
@@ -177,16 +178,24 @@ export class GroupState {
     startOffsetOf: (topicId: string, partition: number) => number,
   ): Promise<Map<string, Failure>> {
     const failures = new Map<string, Failure>();
-    const requests = topics.flatMap(({ topicId, partitions }) =>
-      partitions.map(async (partition) => {
-        const id = partitionText(topicId, partition);
-        const given = { stateEpoch, startOffset: startOffsetOf(topicId, partition) };
-        const result = await this.#options.persister.request('initialize', { groupId, topicId, partition }, given);
-        if (isFailed(result)) failures.set(id, failure(result.errorCode, result.errorMessage));
-      }),
-    );
-    await Promise.all(requests);
+    await this.#forEachPartition(topics, async (topicId, partition) => {
+      const id = partitionText(topicId, partition);
+      const given = { stateEpoch, startOffset: startOffsetOf(topicId, partition) };
+      const result = await this.#options.persister.request('initialize', { groupId, topicId, partition }, given);
+      if (isFailed(result)) failures.set(id, failure(result.errorCode, result.errorMessage));
+    });
     return failures;
+  }
+
+  /** Starts the calls in slices, and waits for all. */
+  async #forEachPartition(
+    topics: StateWork['topics'],
+    call: (topicId: string, partition: number) => Promise<void>,
+  ): Promise<void> {
+    const all = topics.flatMap(({ topicId, partitions }) =>
+      partitions.map((partition) => [topicId, partition] as const),
+    );
+    await Promise.all(await mapInSlices(this.#options.clock, all, (each) => call(...each)));
   }
 
   /** Tells the group the results. Adds the partitions for which that fails to `failures`. */
@@ -218,13 +227,10 @@ export class GroupState {
     const work = workOf(await ask('beginShareDeletion', request));
     if ('errorCode' in work) return work;
     const results = new Map(work.topics.map(({ topicId }) => [topicId, SUCCESS]));
-    const requests = work.topics.flatMap(({ topicId, partitions }) =>
-      partitions.map(async (partition) => {
-        const result = await this.#options.persister.request('delete', { groupId, topicId, partition }, {});
-        if (isFailed(result)) results.set(topicId, failure(result.errorCode));
-      }),
-    );
-    await Promise.all(requests);
+    await this.#forEachPartition(work.topics, async (topicId, partition) => {
+      const result = await this.#options.persister.request('delete', { groupId, topicId, partition }, {});
+      if (isFailed(result)) results.set(topicId, failure(result.errorCode));
+    });
     this.#options.onReplaced(groupId);
     const topicIds = [...results].filter(([, result]) => !isFailed(result)).map(([topicId]) => topicId);
     const answer = await ask('endShareDeletion', { groupId, topicIds });

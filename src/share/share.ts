@@ -122,7 +122,7 @@ export class Share {
       onGroupGone: forget,
     });
     this.#delivery = { sessions, partitions, image, settingsOf, maxBytes: settings.maxBytes, clock: networkClock };
-    this.groupState = new GroupState({ persister: states, leaders, image, onReplaced: forget, logger });
+    this.groupState = new GroupState({ persister: states, leaders, image, onReplaced: forget, clock, logger });
   }
 
   /** Resolves to an error code if the request fails as a whole. */

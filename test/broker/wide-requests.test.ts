@@ -2,7 +2,14 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
-import { AlterClientQuotas, Fetch, ListOffsets, Produce } from '../../src/wire/messages/index.ts';
+import {
+  AlterClientQuotas,
+  DescribeProducers,
+  Fetch,
+  ListOffsets,
+  OffsetForLeaderEpoch,
+  Produce,
+} from '../../src/wire/messages/index.ts';
 import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
 import { batchOf, client, createTopic, produceTo } from '../kit/broker.ts';
 import type { WireClient } from '../kit/wire-client.ts';
@@ -18,6 +25,8 @@ let wire: WireClient;
 let mostInTurn: number;
 /** The time of one call for a log file. */
 let accessMs: number;
+/** Starts a broker on the same disk. */
+let start: () => Promise<void>;
 
 beforeEach(async () => {
   const fs = new MemoryFileSystem();
@@ -31,8 +40,11 @@ beforeEach(async () => {
     if (used.size === 0) systemClock.endOfTurn(() => used.clear());
     mostInTurn = Math.max(mostInTurn, used.add(path).size);
   };
-  running = await startBrokerIn({ fs, clock: { ...systemClock, elapsed: () => systemClock.elapsed() + diskMs } });
-  wire = await client(running);
+  start = async () => {
+    running = await startBrokerIn({ fs, clock: { ...systemClock, elapsed: () => systemClock.elapsed() + diskMs } });
+    wire = await client(running);
+  };
+  await start();
   await createTopic(wire, name, PARTITIONS);
 });
 
@@ -109,3 +121,30 @@ test('a search by time reads in several turns', async () => {
   expect(topics[0]?.partitions.map(({ offset }) => offset)).toEqual(ALL.map(() => 0));
   expect(mostInTurn).toBeLessThan(PARTITIONS / 2);
 });
+
+const FIRST_REQUESTS: Readonly<Record<string, () => Promise<void>>> = {
+  Produce: async () => expect(await produceToAll()).toEqual(ALL.map(() => 1)),
+  Fetch: async () => expect(await fetchFrom(ALL, 1_000_000)).toEqual(ALL.map((index) => [index, 0, BATCH_BYTES])),
+  async OffsetForLeaderEpoch() {
+    const partitions = ALL.map((partition) => ({ partition, leaderEpoch: 0 }));
+    const { topics } = await wire.request(OffsetForLeaderEpoch, 4, { topics: [{ topic: name, partitions }] });
+    expect(topics[0]?.partitions.map(({ endOffset }) => endOffset)).toEqual(ALL.map(() => 1));
+  },
+  async DescribeProducers() {
+    const { topics } = await wire.request(DescribeProducers, 0, { topics: [{ name, partitionIndexes: ALL }] });
+    expect(topics[0]?.partitions.map(({ errorCode }) => errorCode)).toEqual(ALL.map(() => 0));
+  },
+};
+
+test.each(Object.entries(FIRST_REQUESTS))(
+  'after a restart, %s opens deferred logs in several turns',
+  async (_, send) => {
+    await produceToAll();
+    await running.broker.close();
+    accessMs = 1;
+    await start();
+    mostInTurn = 0;
+    await send();
+    expect(mostInTurn).toBeLessThan(PARTITIONS / 2);
+  },
+);

@@ -1,4 +1,4 @@
-import { inSlices, isError, type Clock, type Logger } from '../../base/index.ts';
+import { inSlices, isError, type Clock, type Logger, type WaitingWork } from '../../base/index.ts';
 import type { NodeClient, NodeUnavailableError } from '../../network/index.ts';
 import { ErrorCode, errorName, type Input } from '../../wire/index.ts';
 import { Fetch, type FetchRequest, type FetchResponse } from '../../wire/messages/index.ts';
@@ -269,10 +269,7 @@ export class ReplicaFetcher {
     this.#wake();
   }
 
-  *#handlePartitions(
-    responses: FetchResponse['responses'],
-    handled: Handled,
-  ): Generator<void | Promise<void>, void, undefined> {
+  *#handlePartitions(responses: FetchResponse['responses'], handled: Handled): WaitingWork {
     for (const { topicId, partitions } of responses) {
       for (const answer of partitions) {
         const key = sessionKey(topicId, answer.partitionIndex);

@@ -34,7 +34,7 @@ export class ConnectionContext {
   mute: (forMs: number) => void = () => {};
   /** Set while a console watches the connection. Gets the responses that do not come from the pipeline. */
   onOtherReply: ((api: AnsweredApi, reply: unknown, connection: ConnectionContext) => void) | undefined;
-  /** Time spent in `mapForRequest`, ms. The next response counts it towards the client's quota, and resets it. */
+  /** Time spent in preparations and `inRequestSlices`, ms. The next response counts it towards the client's quota, and resets it. */
   slicedMs = 0;
   isClosed = false;
   #onClosed = new Set<() => void>();

@@ -1,9 +1,9 @@
-import { extended, isError, isFileError } from '../../base/index.ts';
+import { extended, isError, isFileError, mapping } from '../../base/index.ts';
 import { isInPageCache, type AbortedTransaction } from '../../storage/index.ts';
 import { entryErrors, ErrorCode, type Chunk, type Input } from '../../wire/index.ts';
 import { Fetch, type FetchRequest, type FetchResponse } from '../../wire/messages/index.ts';
 import { CurrentLeaders, isOfStaleLeader } from '../current-leader.ts';
-import { mapForRequest } from '../request-slices.ts';
+import { inRequestSlices } from '../request-slices.ts';
 import { FIRST_BY_TOPIC_ID, isExcluded, Planner, READS_AT_ONCE, type Outcome, type Query } from './fetch-planning.ts';
 
 const FIRST_WITH_STORAGE_ERROR = 6;
@@ -55,7 +55,7 @@ export function answer(
 /** Plans each partition in the turn of its read, because logs and leaders can change between two slices. */
 async function answerInSlices(query: Query, isFirst: boolean): Promise<FetchAnswer> {
   const planner = new Planner(query, isFirst);
-  const begun = await mapForRequest(query.services.clock, query.context, query.session.targets(), (target) => {
+  const reading = mapping(query.session.targets(), (target) => {
     const outcome = planner.plan(target);
     if (outcome === undefined) return undefined;
     const partition = Promise.resolve(partitionAnswer(query, outcome, true));
@@ -63,7 +63,7 @@ async function answerInSlices(query: Query, isFirst: boolean): Promise<FetchAnsw
     partition.catch(() => undefined);
     return { outcome, partition };
   });
-  const ordered = begun
+  const ordered = (await inRequestSlices(query.services.clock, query.context, reading))
     .filter((each) => each !== undefined)
     .sort((one, other) => Number(isExcluded(one.outcome)) - Number(isExcluded(other.outcome)));
   const partitions = await Promise.all(ordered.map(({ partition }) => partition));

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/index.ts';
+import { mapping, type Clock } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import {
   PartitionLeader,
@@ -12,6 +12,7 @@ import {
 import type { ReadPlan } from '../../storage/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { BufferPool } from '../connections/buffer-pool.ts';
+import { inRequestSlices } from '../request-slices.ts';
 import { closestReplica } from './closest-replica.ts';
 import type { FetchContext, FetchTarget } from './fetch-session.ts';
 import type { FetchSessions } from './fetch-sessions.ts';
@@ -83,7 +84,7 @@ export interface Query {
 }
 
 export interface FetchServices {
-  readonly replicas: Pick<Replicas, 'replica' | 'topicName'> & Partial<Pick<Replicas, 'remoteTier'>>;
+  readonly replicas: Pick<Replicas, 'replica' | 'topicName'> & Partial<Pick<Replicas, 'remoteTier' | 'opening'>>;
   readonly sessions: FetchSessions;
   readonly clock: Clock;
   readonly nodeId: number;
@@ -117,16 +118,23 @@ const EXCLUDING: ReadonlySet<number> = new Set([
 export function prepare({ services, session, context, maxBytes, isolation }: Query): Promise<unknown> | undefined {
   let left = maxBytes;
   let preparations: Promise<void>[] | undefined;
-  for (const target of session.targets()) {
+  const prepareOne = (target: FetchTarget): void => {
     const replica = replicaFor(services.replicas, target, context.version);
-    if (typeof replica === 'number') continue;
+    if (typeof replica === 'number') return;
     const most = Math.min(target.maxBytes, left);
     const prepared = replica.log.planPreparation(target.fetchOffset, most, isolation === 'read committed');
-    if (prepared === undefined) continue;
+    if (prepared === undefined) return;
     (preparations ??= []).push(prepared);
     left -= most;
-  }
-  return preparations && Promise.all(preparations);
+  };
+  const loaded = (): Promise<unknown> | undefined => preparations && Promise.all(preparations);
+  const targets = session.targets();
+  // The look-up of a replica opens a log that the start has deferred.
+  if (targets.length > READS_AT_ONCE || services.replicas.opening !== undefined) {
+    const begun = inRequestSlices(services.clock, context, mapping(targets, prepareOne));
+    if (begun instanceof Promise) return begun.then(loaded);
+  } else targets.forEach(prepareOne);
+  return loaded();
 }
 
 /** This broker's replica of a partition, or an error code if it has none. */

@@ -7,10 +7,11 @@
  * - POLICY_VIOLATION if `cleanup.policy` lacks `delete`; INVALID_TOPIC_EXCEPTION for internal topics.
  * - If a partition is named twice, the last offset applies.
  */
-import { mapInSlices, type Clock } from '../../base/index.ts';
+import { mapping, type Clock } from '../../base/index.ts';
 import type { PartitionLeader, Replicas } from '../../replication/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { DeleteRecords } from '../../wire/messages/index.ts';
+import { inRequestSlices } from '../request-slices.ts';
 import { route, type Route } from '../route.ts';
 import { isInternalTopic } from '../internal-topics.ts';
 
@@ -25,7 +26,7 @@ interface Answer {
 const failed = (errorCode: number): Answer => ({ lowWatermark: NO_LOW_WATERMARK, errorCode });
 
 export function deleteRecords({ replicas, clock }: { readonly replicas: Replicas; readonly clock: Clock }): Route {
-  return route(DeleteRecords, {}, async ({ topics, timeoutMs }) => {
+  return route(DeleteRecords, {}, async ({ topics, timeoutMs }, context) => {
     const wanted = new Map<string, Map<number, number>>();
     for (const { name, partitions } of topics) {
       const offsets = wanted.get(name) ?? new Map<number, number>();
@@ -33,13 +34,16 @@ export function deleteRecords({ replicas, clock }: { readonly replicas: Replicas
       if (offsets.size > 0) wanted.set(name, offsets);
     }
     const all = [...wanted].flatMap(([name, offsets]) => [...offsets].map((entry) => [name, ...entry] as const));
-    const started = await mapInSlices(clock, all, (each) => deleteBefore(replicas, ...each));
-    await replicas.checkpointLogStartsLater();
-    const answers = await Promise.all(
-      await mapInSlices(clock, started, (outcome) =>
-        'leader' in outcome ? deletedByAll(outcome, timeoutMs, clock) : Promise.resolve(outcome),
-      ),
+    const started = await inRequestSlices(
+      clock,
+      context,
+      mapping(all, (each) => deleteBefore(replicas, ...each)),
     );
+    await replicas.checkpointLogStartsLater();
+    const waiting = mapping(started, (outcome) =>
+      'leader' in outcome ? deletedByAll(outcome, timeoutMs, clock) : Promise.resolve(outcome),
+    );
+    const answers = await Promise.all(await inRequestSlices(clock, context, waiting));
     let next = 0;
     return {
       topics: [...wanted].map(([name, offsets]) => ({

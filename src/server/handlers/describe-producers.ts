@@ -2,10 +2,16 @@
  * DescribeProducers v0: the producer states of partitions, with last sequences and open transactions (KIP-664). Followers answer
  * too. As in Apache Kafka, errors of a topic have a message, and those of a partition have none.
  */
+import { mapping, type Clock, type Work } from '../../base/index.ts';
 import { topicNameProblem, type MetadataImage } from '../../metadata/index.ts';
 import type { Replicas } from '../../replication/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
-import { DescribeProducers, DescribeProducersResponse } from '../../wire/messages/index.ts';
+import {
+  DescribeProducers,
+  DescribeProducersResponse,
+  type DescribeProducersRequest,
+} from '../../wire/messages/index.ts';
+import { inRequestSlices } from '../request-slices.ts';
 import { route, type Route } from '../route.ts';
 
 type TopicAnswer = NonNullable<Input<typeof DescribeProducersResponse>['topics']>[number];
@@ -14,21 +20,23 @@ type PartitionAnswer = NonNullable<TopicAnswer['partitions']>[number];
 interface Services {
   readonly replicas: Replicas;
   readonly image: () => MetadataImage;
+  readonly clock: Clock;
 }
 
-export function describeProducers({ replicas, image }: Services): Route {
-  return route(DescribeProducers, {}, ({ topics }) => ({
-    topics: topics.map(({ name, partitionIndexes }) => {
+export function describeProducers({ replicas, image, clock }: Services): Route {
+  function* answering(request: DescribeProducersRequest): Work<{ topics: TopicAnswer[] }> {
+    const topics: TopicAnswer[] = [];
+    for (const { name, partitionIndexes } of request.topics) {
       const problem = problemOf(name, image());
-      return {
-        name,
-        partitions: partitionIndexes.map((partitionIndex) => ({
-          partitionIndex,
-          ...(problem === undefined ? describe(replicas, name, partitionIndex) : { ...problem, activeProducers: [] }),
-        })),
-      };
-    }),
-  }));
+      const partitions = yield* mapping(partitionIndexes, (partitionIndex) => ({
+        partitionIndex,
+        ...(problem === undefined ? describe(replicas, name, partitionIndex) : { ...problem, activeProducers: [] }),
+      }));
+      topics.push({ name, partitions });
+    }
+    return { topics };
+  }
+  return route(DescribeProducers, {}, (request, context) => inRequestSlices(clock, context, answering(request)));
 }
 
 function problemOf(name: string, { topics }: MetadataImage): { errorCode: number; errorMessage: string } | undefined {

@@ -18,11 +18,12 @@ import {
   type RemoteTier,
   type Replicas,
 } from '../../replication/index.ts';
-import { isError, isFileError, nextTurn, type Clock } from '../../base/index.ts';
+import { awaiting, isError, isFileError, type Clock, type WaitingWork } from '../../base/index.ts';
 import type { PartitionLog } from '../../storage/index.ts';
-import { ErrorCode } from '../../wire/index.ts';
-import { ListOffsets } from '../../wire/messages/index.ts';
+import { ErrorCode, type Input } from '../../wire/index.ts';
+import { ListOffsets, type ListOffsetsRequest, type ListOffsetsResponse } from '../../wire/messages/index.ts';
 import { isolationOf } from '../isolation.ts';
+import { inRequestSlices } from '../request-slices.ts';
 import { route, type Route } from '../route.ts';
 
 const LATEST = -1;
@@ -31,9 +32,6 @@ const MAX_TIMESTAMP = -3;
 const EARLIEST_LOCAL = -4;
 const LATEST_TIERED = -5;
 const EARLIEST_PENDING_UPLOAD = -6;
-
-/** A search by time takes about 40 µs in a small log. */
-const PARTITIONS_PER_TURN = 128;
 
 /** The first version that has each special timestamp. */
 const SINCE: ReadonlyMap<number, number> = new Map([
@@ -69,29 +67,38 @@ const found = (offset: number, leaderEpoch: number, timestamp = -1): Answer => (
 const nothing = failed(ErrorCode.NONE);
 
 export function listOffsets(services: { readonly replicas: Replicas; readonly clock: Clock }): Route {
-  return route(ListOffsets, {}, async ({ isolationLevel, topics, replicaId, timeoutMs }, { version }) => {
-    const given = isolationOf(isolationLevel);
-    const isolation = replicaId === CONSUMER ? given : given && 'log end';
-    const seen = new Set<string>();
-    const twice = new Set<string>();
-    for (const { name, partitions } of topics) {
-      for (const { partitionIndex } of partitions) {
-        const key = `${name}-${partitionIndex}`;
-        if (seen.has(key)) twice.add(key);
-        seen.add(key);
-      }
+  return route(ListOffsets, {}, (request, context) =>
+    inRequestSlices(services.clock, context, listing(services.replicas, request, context.version)),
+  );
+}
+
+function* listing(
+  replicas: Replicas,
+  { isolationLevel, topics, replicaId, timeoutMs }: ListOffsetsRequest,
+  version: number,
+): WaitingWork<Input<typeof ListOffsetsResponse>> {
+  const given = isolationOf(isolationLevel);
+  const isolation = replicaId === CONSUMER ? given : given && 'log end';
+  const seen = new Set<string>();
+  const twice = new Set<string>();
+  for (const { name, partitions } of topics) {
+    for (const { partitionIndex } of partitions) {
+      const key = `${name}-${partitionIndex}`;
+      if (seen.has(key)) twice.add(key);
+      seen.add(key);
     }
-    let count = 0;
-    // Each partition is returned only once, even if the request names it several times.
-    const answers = new Map<string, Map<number, Answer>>();
-    for (const { name, partitions } of topics) {
-      const of = answers.get(name) ?? new Map<number, Answer>();
-      if (partitions.length > 0) answers.set(name, of);
-      for (const { partitionIndex, timestamp, currentLeaderEpoch } of partitions) {
-        if (++count % PARTITIONS_PER_TURN === 0) await nextTurn(services.clock);
-        const answer = twice.has(`${name}-${partitionIndex}`)
-          ? failed(ErrorCode.INVALID_REQUEST)
-          : await look(services.replicas, {
+  }
+  // Each partition is returned only once, even if the request names it several times.
+  const answers = new Map<string, Map<number, Answer>>();
+  for (const { name, partitions } of topics) {
+    const of = answers.get(name) ?? new Map<number, Answer>();
+    if (partitions.length > 0) answers.set(name, of);
+    for (const { partitionIndex, timestamp, currentLeaderEpoch } of partitions) {
+      yield;
+      const answer = twice.has(`${name}-${partitionIndex}`)
+        ? failed(ErrorCode.INVALID_REQUEST)
+        : yield* awaiting(
+            look(replicas, {
               name,
               partitionIndex,
               timestamp,
@@ -100,17 +107,17 @@ export function listOffsets(services: { readonly replicas: Replicas; readonly cl
               version,
               needsLeader: replicaId !== DEBUGGING_CONSUMER,
               timeoutMs: timeoutMs > 0 ? timeoutMs : undefined,
-            });
-        of.set(partitionIndex, version < FIRST_WITH_LEADER_EPOCH ? { ...answer, leaderEpoch: NO_EPOCH } : answer);
-      }
+            }),
+          );
+      of.set(partitionIndex, version < FIRST_WITH_LEADER_EPOCH ? { ...answer, leaderEpoch: NO_EPOCH } : answer);
     }
-    return {
-      topics: [...answers].map(([name, partitions]) => ({
-        name,
-        partitions: [...partitions].map(([partitionIndex, answer]) => ({ partitionIndex, ...answer })),
-      })),
-    };
-  });
+  }
+  return {
+    topics: [...answers].map(([name, partitions]) => ({
+      name,
+      partitions: [...partitions].map(([partitionIndex, answer]) => ({ partitionIndex, ...answer })),
+    })),
+  };
 }
 
 interface Wanted {

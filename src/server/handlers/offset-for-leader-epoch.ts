@@ -2,12 +2,24 @@
  * OffsetForLeaderEpoch v2-4: returns the end offset of a leader epoch in this log (KIP-101, KIP-320). With it,
  * followers and consumers detect where their log or position diverges. An unknown epoch returns (-1, -1).
  */
+import { mapping, type Clock, type Work } from '../../base/index.ts';
 import { PartitionLeader, type Replicas } from '../../replication/index.ts';
-import { ErrorCode } from '../../wire/index.ts';
-import { OffsetForLeaderEpoch } from '../../wire/messages/index.ts';
+import { ErrorCode, type Input } from '../../wire/index.ts';
+import {
+  OffsetForLeaderEpoch,
+  type OffsetForLeaderEpochRequest,
+  type OffsetForLeaderEpochResponse,
+} from '../../wire/messages/index.ts';
+import { inRequestSlices } from '../request-slices.ts';
 import { route, type Route } from '../route.ts';
 
-export function offsetForLeaderEpoch({ replicas }: { readonly replicas: Replicas }): Route {
+export function offsetForLeaderEpoch({
+  replicas,
+  clock,
+}: {
+  readonly replicas: Replicas;
+  readonly clock: Clock;
+}): Route {
   const look = (topic: string, partition: number, currentLeaderEpoch: number, wantedEpoch: number) => {
     const replica = replicas.replica(topic, partition);
     if (typeof replica === 'number') return { errorCode: replica, partition };
@@ -17,12 +29,15 @@ export function offsetForLeaderEpoch({ replicas }: { readonly replicas: Replicas
     const { leaderEpoch, endOffset } = replica.log.endOffsetForEpoch(wantedEpoch);
     return { errorCode: ErrorCode.NONE, partition, leaderEpoch, endOffset };
   };
-  return route(OffsetForLeaderEpoch, {}, ({ topics }) => ({
-    topics: topics.map(({ topic, partitions }) => ({
-      topic,
-      partitions: partitions.map(({ partition, currentLeaderEpoch, leaderEpoch }) =>
+  function* answering(request: OffsetForLeaderEpochRequest): Work<Input<typeof OffsetForLeaderEpochResponse>> {
+    const topics = [];
+    for (const { topic, partitions: wanted } of request.topics) {
+      const partitions = yield* mapping(wanted, ({ partition, currentLeaderEpoch, leaderEpoch }) =>
         look(topic, partition, currentLeaderEpoch, leaderEpoch),
-      ),
-    })),
-  }));
+      );
+      topics.push({ topic, partitions });
+    }
+    return { topics };
+  }
+  return route(OffsetForLeaderEpoch, {}, (request, context) => inRequestSlices(clock, context, answering(request)));
 }

@@ -15,13 +15,20 @@
  * - v8 returns the invalid records (KIP-467); v10 the current leader (KIP-951); v13 uses topic ids.
  * - ApiVersions lists v0-2, although they are not supported: librdkafka disables compression without them (KAFKA-18659).
  */
-import type { Clock } from '../../base/index.ts';
+import { mapping, type Clock, type WaitingWork } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
-import type { PartitionLeader, Replicas } from '../../replication/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { frameAt, RecordBatch, type CompressionType } from '../../wire/records/index.ts';
 import { Produce, type ProduceRequest } from '../../wire/messages/index.ts';
+import { isTransactional, type WritePermit } from '../coordinators/transactional-writes.ts';
 import { withCurrentLeaders, failedPartition, unverifiedPartition, type TopicAnswer } from '../produce-answer.ts';
+import {
+  prepare,
+  preparing,
+  type PreparationServices,
+  type PreparedWrites,
+  type Write,
+} from '../produce-preparation.ts';
 import {
   afterSearches,
   hasNoSearch,
@@ -32,56 +39,22 @@ import {
   type SearchingTopic,
   type TopicResults,
 } from '../produce-waits.ts';
-import { mapForRequest } from '../request-slices.ts';
+import { inRequestSlices } from '../request-slices.ts';
 import { route, type RequestContext, type Route } from '../route.ts';
 import { isInternalTopic } from '../internal-topics.ts';
-import {
-  isTransactional,
-  permitToWrite,
-  type BatchToWrite,
-  type WritePermit,
-} from '../coordinators/transactional-writes.ts';
-import type { Membership, TransactionMembership } from '../coordinators/transaction-membership.ts';
 
 const FIRST_WITH_ZSTD = 7;
-const FIRST_ABORTABLE = 11;
-const FIRST_ADDING = 12;
-const FIRST_BY_TOPIC_ID = 13;
-/** A request with more partitions is appended in slices. */
+/** A request with more partitions is appended in slices, as are all requests while the start opens deferred logs. */
 const PARTITIONS_AT_ONCE = 256;
 /** The only client id that may write to internal topics, as in Apache Kafka. */
 const ADMIN_CLIENT_ID = '__admin_client';
 
-type TopicData = ProduceRequest['topicData'][number];
-type PartitionData = TopicData['partitionData'][number];
-
-/** The batch for one partition, and the partition's leader or an error code. */
-interface Write {
-  readonly index: number;
-  readonly records: Buffer | null;
-  readonly leader: PartitionLeader | number;
-}
-
-interface TopicWrites {
-  /** Topic name in the request. */
-  readonly name: string;
-  readonly topicId: string;
-  /** Undefined if the topic id is unknown. */
-  readonly topic: string | undefined;
-  readonly writes: readonly Write[];
-}
-
-interface Prepared {
-  readonly topics: readonly TopicWrites[];
-  /** Undefined for non-transactional batches. */
-  readonly permit: WritePermit | undefined;
-  /** Set by `appendInSlices`. */
+interface Prepared extends PreparedWrites {
+  /** Set by `appending`. */
   readonly appended?: readonly SearchingTopic[];
 }
 
-export interface ProduceServices {
-  readonly replicas: Replicas;
-  readonly membership: TransactionMembership;
+export interface ProduceServices extends PreparationServices {
   readonly image: () => MetadataImage;
   readonly clock: Clock;
   /** Whether only the last five batches of a producer are recognized as retries, as in Apache Kafka. */
@@ -94,8 +67,10 @@ export function produce(services: ProduceServices): Route {
     {
       advertised: [0, 13],
       pipelined: true,
-      preparation: (request, context) =>
-        isWide(request) ? appendInSlices(services, request, context) : prepare(services, request, context.version),
+      preparation: (request, context): Prepared | Promise<Prepared> =>
+        isWide(request) || services.replicas.opening !== undefined
+          ? inRequestSlices(services.clock, context, appending(services, request, context))
+          : prepare(services, request, context.version),
     },
     (request, context, prepared) => {
       const pending = prepared.appended ?? appendAll(services, request, context, prepared);
@@ -135,28 +110,26 @@ function isWide({ topicData }: ProduceRequest): boolean {
 }
 
 /** Runs as the preparation of the request, because later requests of the connection wait for that. */
-async function appendInSlices(
+function* appending(
   services: ProduceServices,
   request: ProduceRequest,
   context: RequestContext,
-): Promise<Prepared> {
-  const { replicas, clock } = services;
-  const prepared = await prepare(services, request, context.version);
-  if (requestError(request) !== undefined) return prepared;
-  const all = prepared.topics.flatMap(({ topic, writes }) => writes.map((write) => ({ topic, write })));
-  const results = await mapForRequest(clock, context, all, ({ topic, write }) => {
-    // The leadership may have ended since the preparation.
-    const current = typeof write.leader === 'number' ? write.leader : replicas.leader(topic ?? '', write.index);
-    const leader = current === write.leader || typeof current === 'number' ? current : ErrorCode.NOT_LEADER_OR_FOLLOWER;
-    return append(topic, { ...write, leader }, prepared.permit, request.acks, context, services);
-  });
-  let end = 0;
-  const appended = prepared.topics.map(({ name, topicId, writes }) => ({
-    name,
-    topicId,
-    partitions: results.slice(end, (end += writes.length)),
-  }));
-  return { ...prepared, appended };
+): WaitingWork<Prepared> {
+  const { replicas } = services;
+  const { topics, permit } = yield* preparing(services, request, context.version);
+  if (requestError(request) !== undefined) return { topics, permit };
+  const appended: SearchingTopic[] = [];
+  for (const { name, topicId, topic, writes } of topics) {
+    const partitions = yield* mapping(writes, (write) => {
+      // The leadership may have ended since the preparation.
+      const current = typeof write.leader === 'number' ? write.leader : replicas.leader(topic ?? '', write.index);
+      const leader =
+        current === write.leader || typeof current === 'number' ? current : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+      return append(topic, { ...write, leader }, permit, request.acks, context, services);
+    });
+    appended.push({ name, topicId, partitions });
+  }
+  return { topics, permit, appended };
 }
 
 function append(
@@ -218,74 +191,4 @@ function compressionOf(records: Buffer): CompressionType | undefined {
   const frame = frameAt(records, 0);
   const hasHeader = frame.kind === 'batch' && frame.magic === 2 && frame.sizeInBytes >= RecordBatch.HEADER_BYTES;
   return hasHeader ? new RecordBatch(records).knownCompressionType : 'none';
-}
-
-/** Keeps the last entry of a partition that appears twice. */
-function withoutRepeats(topicData: readonly TopicData[]): readonly TopicData[] {
-  if (topicData.length === 1 && topicData[0]?.partitionData.length === 1) return topicData;
-  const topics = new Map<string, { readonly first: TopicData; readonly partitions: Map<number, PartitionData> }>();
-  let partitionCount = 0;
-  for (const topic of topicData) {
-    const { name, topicId, partitionData } = topic;
-    const key = name === '' ? topicId : name;
-    const { first, partitions } = topics.get(key) ?? { first: topic, partitions: new Map<number, PartitionData>() };
-    for (const data of partitionData) partitions.set(data.index, data);
-    if (partitions.size > 0) topics.set(key, { first, partitions });
-    partitionCount += Math.max(1, partitionData.length);
-  }
-  let distinct = 0;
-  for (const { partitions } of topics.values()) distinct += partitions.size;
-  if (distinct === partitionCount && topics.size === topicData.length) return topicData;
-  return [...topics.values()].map(({ first, partitions }) => ({ ...first, partitionData: [...partitions.values()] }));
-}
-
-/** Finds the leaders, prepares the logs for the batches, and verifies the partitions with the transaction coordinator. */
-function prepare(
-  { replicas, membership }: ProduceServices,
-  request: ProduceRequest,
-  version: number,
-): Prepared | Promise<Prepared> {
-  const { transactionalId } = request;
-  const topics = writesOf(replicas, request, version);
-  const loading: Promise<unknown>[] = [];
-  const transactional: BatchToWrite[] = [];
-  for (const { topic, writes } of topics) {
-    if (topic === undefined) continue;
-    for (const { index: partition, records, leader } of writes) {
-      if (typeof leader === 'number' || records === null) continue;
-      const preparation = leader.preparationFor(records);
-      if (preparation !== undefined) loading.push(preparation);
-      if (transactionalId !== null && isTransactional(records))
-        transactional.push({ topic, partition, records, leader });
-    }
-  }
-  const permit =
-    transactionalId === null || transactional.length === 0
-      ? undefined
-      : permitToWrite(membership, transactionalId, transactional, membershipOf(version));
-  if (loading.length === 0 && !(permit instanceof Promise)) return { topics, permit };
-  // Leaders may have changed during the wait.
-  return Promise.all([permit, ...loading]).then(([known]) => ({
-    topics: writesOf(replicas, request, version),
-    permit: known,
-  }));
-}
-
-function writesOf(replicas: Replicas, { topicData }: ProduceRequest, version: number): TopicWrites[] {
-  return withoutRepeats(topicData).map(({ name, topicId, partitionData }) => {
-    const topic = version >= FIRST_BY_TOPIC_ID ? replicas.topicName(topicId) : name;
-    const leaderOf = (index: number): PartitionLeader | number =>
-      topic === undefined ? ErrorCode.UNKNOWN_TOPIC_ID : replicas.leader(topic, index);
-    return {
-      name,
-      topicId,
-      topic,
-      writes: partitionData.map(({ index, records }) => ({ index, records, leader: leaderOf(index) })),
-    };
-  });
-}
-
-function membershipOf(version: number): Membership {
-  if (version >= FIRST_ADDING) return 'add';
-  return version >= FIRST_ABORTABLE ? 'verify, abortable' : 'verify';
 }

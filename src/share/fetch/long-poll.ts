@@ -22,8 +22,8 @@ export type Polled = readonly (Delivery | number | undefined)[];
 /** Smaller reads from disk would cost more than they save. */
 const MIN_READ_AHEAD_BYTES = 64 * 1024;
 
-/** Limits the time of one turn. The next request of the session begins with other partitions. */
-const MAX_DELIVERIES = 500;
+/** Limits the time of one turn. A read that has only begun counts too: its end causes another attempt. */
+const MAX_READS = 256;
 
 export function longPoll(poll: Poll): Polled | Promise<Polled> {
   return attempt(poll, poll.maxWaitMs <= 0) ?? wait(poll);
@@ -61,16 +61,16 @@ function attempt(poll: Poll, isLast: boolean): Polled | undefined {
   // All partitions can begin a read from disk at once, so they divide the limit of the request.
   const maxReadAheadBytes = Math.max(MIN_READ_AHEAD_BYTES, Math.floor(maxBytes / partitions.length));
   let hasResult = false;
-  let deliveries = 0;
+  let reads = 0;
   const polled = partitions.map((partition) => {
     if (partition.ended !== undefined) return partition.ended.errorCode;
     if (partition.state?.canAcquire !== true) return undefined;
-    if (maxRecords <= 0 || maxBytes <= 0 || deliveries === MAX_DELIVERIES) return NO_DELIVERY;
+    if (maxRecords <= 0 || maxBytes <= 0 || reads === MAX_READS || partition.isReading) return NO_DELIVERY;
     const minOneBatch = maxBytes === poll.maxBytes;
     const delivery = partition.deliver({ ...demand, maxRecords }, { maxBytes, minOneBatch, maxReadAheadBytes });
     if (delivery !== NO_DELIVERY) hasResult = true;
     if (typeof delivery === 'number') return delivery;
-    if (delivery !== NO_DELIVERY) deliveries++;
+    if (delivery !== NO_DELIVERY || partition.isReading) reads++;
     maxRecords -= delivery.count;
     maxBytes -= delivery.records.length;
     return delivery;

@@ -1,4 +1,5 @@
 /** ShareFetch: the session, the acknowledgements and the acquisition (KafkaApis.handleShareFetchRequest). */
+import { mapInSlices } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { ShareFetchRequest } from '../../wire/messages/index.ts';
 import { SUCCESS, type Failure } from '../failure.ts';
@@ -107,19 +108,21 @@ async function acquire(
 ): Promise<Outcomes> {
   const { groupId, memberId } = session;
   const { maxRecords, batchSize, maxWaitMs, shareSessionEpoch } = request;
-  const image = services.image();
   const outcomes: Outcomes = new Map();
   const led: (readonly [SessionPartition, LedPartition])[] = [];
-  for (const entry of session.partitions.values()) {
+  const opening = mapInSlices(services.clock, [...session.partitions.values()], (entry) => {
+    // Nothing would free a partition that is opened after the last session of its group.
+    if (!session.isOpen) return;
     const { topicId, partition } = entry;
-    const name = topicNameOf(image, context, topicId, partition);
+    const name = topicNameOf(services.image(), context, topicId, partition);
     if (typeof name === 'number') outcomes.set(entry, name);
     else if (maxRecords !== 0 && request.maxBytes !== 0) {
       const opened = services.partitions.open({ groupId, topicId, partition }, name);
       if (typeof opened === 'number') outcomes.set(entry, opened);
       else led.push([entry, opened]);
     }
-  }
+  });
+  if (opening instanceof Promise) await opening;
   if (led.length === 0) return outcomes;
   // Each request begins with another partition, so that a busy one does not starve the others.
   const first = shareSessionEpoch % led.length;

@@ -114,6 +114,11 @@ export class LedPartition {
     return this.#ended;
   }
 
+  /** Whether a read from disk or remote storage is in progress. */
+  get isReading(): boolean {
+    return this.#isReading;
+  }
+
   /** Whether `deliver` may find records. */
   get hasRecords(): boolean {
     const state = this.#state;

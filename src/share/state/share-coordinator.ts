@@ -1,4 +1,4 @@
-import { every, isError, type Clock, type Logger } from '../../base/index.ts';
+import { every, isError, mapInSlices, type Clock, type Logger } from '../../base/index.ts';
 import {
   ShardSet,
   type CommitTimeoutError,
@@ -59,6 +59,7 @@ export interface StateApiResponse {
 /** The shards of the share coordinator on this broker, and the pruning of their logs (Kafka's ShareCoordinatorService). */
 export class ShareCoordinator {
   readonly #stateTopic: StateTopic;
+  readonly #clock: Clock;
   readonly #shards;
   /** One heartbeat or fetch can cause a request for each of thousands of partitions. */
   readonly #turns: TurnLimit;
@@ -67,6 +68,7 @@ export class ShareCoordinator {
 
   constructor({ stateTopic, settings, partitionCount, clock, logger }: ShareCoordinatorOptions) {
     this.#stateTopic = stateTopic;
+    this.#clock = clock;
     this.#turns = new TurnLimit(clock);
     this.#shards = new ShardSet({
       topic: stateTopic.topic,
@@ -155,7 +157,7 @@ export class ShareCoordinator {
   }
 
   #requestFromAll(request: StateRequest): void {
-    for (const partition of this.#shards.partitions) void this.#request(partition, request);
+    void mapInSlices(this.#clock, [...this.#shards.partitions], (partition) => this.#request(partition, request));
   }
 
   /** The topic is not compacted, because updates with the same key add to each other. */

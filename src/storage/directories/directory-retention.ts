@@ -1,7 +1,8 @@
-import { Slots } from '../../base/index.ts';
+import { awaiting, inSlices, Slots, type Clock, type WaitingWork } from '../../base/index.ts';
 import type { PartitionLog } from '../partition-log.ts';
 
 export interface DirectoryRetentionOptions {
+  readonly clock: Clock;
   readonly logs: () => Iterable<PartitionLog>;
   /** The log start offsets that `checkpointLogStarts` writes in advance. */
   readonly plannedStarts: Map<PartitionLog, number>;
@@ -21,28 +22,32 @@ export class DirectoryRetention {
 
   /** Resolves when the deletions are durable. */
   enforce(now: number): Promise<void> {
-    return this.#checks.run(async () => {
-      await this.#deleteExpired(now);
-      for (const log of this.#options.logs()) log.expireProducers(now);
-      for (const log of this.#uncompactedLogs()) {
-        if (log.config.tiering !== undefined) this.retiredSegments += await log.tiers.deleteCopied(now);
-        if (log.settled !== undefined) await log.settled;
-      }
-    });
+    return this.#checks.run(async () => inSlices(this.#options.clock, this.#enforcing(now)));
+  }
+
+  *#enforcing(now: number): WaitingWork {
+    yield* this.#deletingExpired(now);
+    for (const log of this.#options.logs()) yield log.expireProducers(now);
+    for (const log of this.#uncompactedLogs()) {
+      if (log.config.tiering !== undefined) this.retiredSegments += yield* awaiting(log.tiers.deleteCopied(now));
+      if (log.settled !== undefined) yield log.settled;
+      yield;
+    }
   }
 
   /**
    * After a power failure, any of several deleted files may exist again, also an earlier one without a later one. So their end is
    * first written as the log start offset, at which recovery starts. Segments that expire during that write stay until the next check.
    */
-  async #deleteExpired(now: number): Promise<void> {
+  *#deletingExpired(now: number): WaitingWork {
     const { plannedStarts, checkpointLogStarts } = this.#options;
     for (const log of this.#uncompactedLogs()) {
+      yield;
       const rebuilding = log.retentionPreparation(now);
-      if (rebuilding !== undefined) await rebuilding;
+      if (rebuilding !== undefined) yield rebuilding;
       const preparation = log.deletionPreparation(now);
       if (preparation === undefined) continue;
-      await preparation;
+      yield preparation;
       if (log.config.cleanupPolicy.compact) continue;
       const start = log.startAfterRetention(now);
       // A single segment needs no checkpoint.
@@ -50,14 +55,15 @@ export class DirectoryRetention {
       else plannedStarts.set(log, start);
     }
     if (plannedStarts.size === 0) return;
-    await checkpointLogStarts();
+    yield checkpointLogStarts();
     for (const [log, start] of plannedStarts) {
-      await log.deletionPreparation(now);
+      yield;
+      yield log.deletionPreparation(now);
       if (!log.config.cleanupPolicy.compact) this.retiredSegments += log.deleteOldSegments(now, start);
     }
     plannedStarts.clear();
     // The retention may have been raised in the meantime.
-    await checkpointLogStarts();
+    yield checkpointLogStarts();
   }
 
   #uncompactedLogs(): PartitionLog[] {

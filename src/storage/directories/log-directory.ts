@@ -164,6 +164,7 @@ export class LogDirectory {
       onFailed: (error) => this.fail(error),
     });
     this.#retention = new DirectoryRetention({
+      clock: options.clock,
       logs: () => this.#logs.values(),
       plannedStarts: this.#checkpoints.plannedStarts,
       checkpointLogStarts: () => this.checkpointLogStartsLater(),
