@@ -1,4 +1,4 @@
-import { isError, isFileError, nextTurn, type Clock } from '../base/index.ts';
+import { isError, isFileError, nextTurn, type Clock, type WaitingWork } from '../base/index.ts';
 import {
   directoryOf,
   LOST,
@@ -313,10 +313,21 @@ export class ReplicaLogs {
     for (const { log } of replicas) log.config = config;
   }
 
-  /** Deletes logs, one per step. */
-  *delete(logs: readonly PartitionLog[]): Generator<void | Promise<void>, void, undefined> {
+  /** Deletes the logs of replicas that are now on other brokers, except those with records that their leader may lack. */
+  deleteReassigned(logs: readonly PartitionLog[]): WaitingWork {
+    const kept = logs.filter(({ formerSegments }) => formerSegments !== undefined);
+    for (const { topic, partition } of kept)
+      this.#options.logger.warn(
+        'keeping the folder of a reassigned replica that had not copied its lost records: it ends in -stray now',
+        { topic, partition },
+      );
+    return this.delete(logs, new Set(kept));
+  }
+
+  /** Deletes logs, one per step. The folders of `setAside` become stray ones. */
+  *delete(logs: readonly PartitionLog[], setAside?: ReadonlySet<PartitionLog>): WaitingWork {
     if (logs.length === 0) return;
-    for (const step of this.#options.directories.deleteLogs(logs)) {
+    for (const step of this.#options.directories.deleteLogs(logs, setAside)) {
       yield step;
       if (this.#isClosed) return;
     }

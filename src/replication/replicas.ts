@@ -1,4 +1,4 @@
-import { inSlices, type Clock, type Logger } from '../base/index.ts';
+import { inSlices, type Clock, type Logger, type WaitingWork } from '../base/index.ts';
 import {
   ConfigResourceType,
   NO_LEADER,
@@ -215,7 +215,7 @@ export class Replicas {
     return this.#logs.reportedAtStart;
   }
 
-  *#steps(delta: MetadataDelta, image: MetadataImage): Generator<void | Promise<void>, void, undefined> {
+  *#steps(delta: MetadataDelta, image: MetadataImage): WaitingWork {
     const isOfPartitions = delta.topics.changed.length + delta.topics.deleted.length + delta.configs.changed.length > 0;
     if (isOfPartitions && this.#opening !== undefined) yield this.#opening;
     const deferFromMs = this.#mayDefer ? this.#clock.elapsed() + OPENING_MS : Infinity;
@@ -233,7 +233,7 @@ export class Replicas {
         yield;
       }
     }
-    yield* this.#logs.delete(removed);
+    yield* this.#logs.deleteReassigned(removed);
     this.#reconfigure(delta, image);
     if (this.#logs.isClosed) return;
     yield* this.#logs.finishUpdate(image);
@@ -383,7 +383,7 @@ export class Replicas {
     return { topic: traffic, broker: this.traffic };
   }
 
-  *#deleteTopic({ name, id: topicId }: Topic): Generator<void | Promise<void>, void, undefined> {
+  *#deleteTopic({ name, id: topicId }: Topic): WaitingWork {
     for (const index of this.#hosted.partitionsOf(name)) yield* this.#hosted.untilReleased(name, index);
     if (this.#logs.isClosed) return;
     const replicas = [...this.#hosted.replicasOf(name)];

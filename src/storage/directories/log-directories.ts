@@ -1,5 +1,13 @@
 import { resolve } from 'node:path';
-import { extended, FileError, isError, isFileError, ZERO_UUID, type Logger } from '../../base/index.ts';
+import {
+  extended,
+  FileError,
+  isError,
+  isFileError,
+  ZERO_UUID,
+  type Logger,
+  type WaitingWork,
+} from '../../base/index.ts';
 import { claimDirectory, type DirectoryClaim } from './directory-claim.ts';
 import { LogDirectoryError } from './log-directory-error.ts';
 import { LogDirectory, type CloseOptions, type LogDirectoryOptions } from './log-directory.ts';
@@ -321,8 +329,8 @@ export class LogDirectories {
   }
 
   /** Deletes logs of any of the directories in steps. The deletions are durable after the last step. */
-  *deleteLogs(logs: readonly PartitionLog[]): Generator<void | Promise<void>, void, undefined> {
-    for (const directory of this.online) yield* directory.deleteLogs(logs);
+  *deleteLogs(logs: readonly PartitionLog[], setAside?: ReadonlySet<PartitionLog>): WaitingWork {
+    for (const directory of this.online) yield* directory.deleteLogs(logs, setAside);
   }
 
   /** See `UnopenedPartitions.setStraysAside`. */

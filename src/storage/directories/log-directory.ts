@@ -8,6 +8,7 @@ import {
   type DiskSteps,
   type FileSystem,
   type Random,
+  type WaitingWork,
 } from '../../base/index.ts';
 import {
   areGaplessOffsetsOutdated,
@@ -352,31 +353,32 @@ export class LogDirectory {
   }
 
   /** Deletes the logs that are in this directory, one per step. The last step yields the syncs that make all deletions durable. */
-  *deleteLogs(logs: Iterable<PartitionLog>): Generator<void | Promise<void>, void, undefined> {
+  *deleteLogs(logs: Iterable<PartitionLog>, setAside?: ReadonlySet<PartitionLog>): WaitingWork {
     for (const log of logs) {
       this.#deleteReplacedFolder(log);
       // A replica that neither leads nor follows can still have the future log of an interrupted move.
       const future = this.#futures.get(partitionDirectoryName(log.topic, log.partition));
       if (future !== undefined) this.#delete(future);
-      if (this.#delete(log)) yield;
+      if (this.#delete(log, setAside?.has(log))) yield;
     }
     yield this.#finishDeletionLater();
   }
 
   /** Like `deleteLogs`, for the logs of a topic that could not be opened. */
-  *deleteUnopened(topicId: string): Generator<void | Promise<void>, void, undefined> {
+  *deleteUnopened(topicId: string): WaitingWork {
     const partitions = this.unopened.deleteTopic(topicId);
     for (const each of partitions) this.#checkpoints.forget(each);
     if (partitions.length > 0) yield this.#finishDeletionLater();
   }
 
-  #delete(log: PartitionLog): boolean {
+  #delete(log: PartitionLog, isSetAside = false): boolean {
     const name = partitionDirectoryName(log.topic, log.partition);
     const isFuture = this.#futures.get(name) === log;
     if (!isFuture && this.#logs.get(name) !== log) return false;
     (isFuture ? this.#futures : this.#logs).delete(name);
     log.abandon();
-    this.#deleteFolder(log);
+    if (isSetAside) this.#deleted.setAside(log.directory, log);
+    else this.#deleteFolder(log);
     return true;
   }
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { FileError } from '../../../src/base/index.ts';
-import { AlterReplicaLogDirs, DeleteRecords } from '../../../src/wire/messages/index.ts';
+import { AlterPartitionReassignments, AlterReplicaLogDirs, DeleteRecords } from '../../../src/wire/messages/index.ts';
 import { FIELD } from '../../../src/wire/records/index.ts';
 import { TOPIC } from './client.ts';
 import type { Machine } from './cluster.ts';
@@ -82,6 +82,17 @@ describe.each(['a shutdown', 'a crash'])('a follower that is damaged after %s', 
       await repair(stage, leader);
       expect(savedValues(follower)).toEqual(['record 4']);
       expect(formerFiles(follower)).toEqual([]);
+    }));
+
+  test('keeps that record if a reassignment removes the replica', () =>
+    staged(async (stage, leader, follower) => {
+      await damageBoth(stage, leader, follower);
+      await stage.client.send(1, AlterPartitionReassignments, {
+        topics: [{ name: TOPIC, partitions: [{ partitionIndex: 0, replicas: [1] }] }],
+      });
+      await stage.cluster.time.sleep(CHECKED_MS);
+      expect(follower.fs.list('/a')).not.toContain('orders-0');
+      expect(savedValues(follower)).toContain('record 4');
     }));
 
   test('saves that record before it moves to another disk', () =>
