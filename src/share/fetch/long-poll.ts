@@ -22,8 +22,12 @@ export type Polled = readonly (Delivery | number | undefined)[];
 /** Smaller reads from disk would cost more than they save. */
 const MIN_READ_AHEAD_BYTES = 64 * 1024;
 
-/** Limits the time of one turn. A read that has only begun counts too: its end causes another attempt. */
-const MAX_READS = 256;
+/**
+ * After this many reads and this time, an attempt leaves the other partitions to the next one. A read that has only begun counts
+ * too: its end causes another attempt.
+ */
+const MIN_READS = 64;
+const ATTEMPT_MS = 10;
 
 export function longPoll(poll: Poll): Polled | Promise<Polled> {
   return attempt(poll, poll.maxWaitMs <= 0) ?? wait(poll);
@@ -62,15 +66,17 @@ function attempt(poll: Poll, isLast: boolean): Polled | undefined {
   const maxReadAheadBytes = Math.max(MIN_READ_AHEAD_BYTES, Math.floor(maxBytes / partitions.length));
   let hasResult = false;
   let reads = 0;
+  let isLate = false;
+  const endMs = poll.clock.elapsed() + ATTEMPT_MS;
   const polled = partitions.map((partition) => {
     if (partition.ended !== undefined) return partition.ended.errorCode;
     if (partition.state?.canAcquire !== true) return undefined;
-    if (maxRecords <= 0 || maxBytes <= 0 || reads === MAX_READS || partition.isReading) return NO_DELIVERY;
+    if (maxRecords <= 0 || maxBytes <= 0 || isLate || partition.isReading) return NO_DELIVERY;
     const minOneBatch = maxBytes === poll.maxBytes;
     const delivery = partition.deliver({ ...demand, maxRecords }, { maxBytes, minOneBatch, maxReadAheadBytes });
     if (delivery !== NO_DELIVERY) hasResult = true;
     if (typeof delivery === 'number') return delivery;
-    if (delivery !== NO_DELIVERY || partition.isReading) reads++;
+    if (delivery !== NO_DELIVERY || partition.isReading) isLate = ++reads >= MIN_READS && poll.clock.elapsed() >= endMs;
     maxRecords -= delivery.count;
     maxBytes -= delivery.records.length;
     return delivery;

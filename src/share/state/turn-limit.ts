@@ -1,7 +1,7 @@
 import { Queue, type Clock } from '../../base/index.ts';
 
-/** A request to a shard takes about 50 µs. */
-const JOBS_PER_TURN = 128;
+/** A request to a shard takes 50 to 150 µs. */
+const JOBS_PER_TURN = 64;
 
 /** Starts jobs in the order of their arrival, and only some in each turn of the event loop. */
 export class TurnLimit {
