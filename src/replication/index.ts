@@ -19,3 +19,4 @@ export {
   type RemoteStart,
   type RemoteTier,
 } from './remote-tier.ts';
+export { mergedChecks } from './merged-checks.ts';

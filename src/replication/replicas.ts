@@ -373,7 +373,7 @@ export class Replicas {
       this.#moves.cancel(replica);
       this.#end(replica, ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
-    this.#logger.info('deleting a replica that is now on other brokers', { topic, partition });
+    this.#logger.info('removing a replica that is now on other brokers', { topic, partition });
     return [log];
   }
 

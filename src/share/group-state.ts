@@ -1,5 +1,5 @@
 /** The requests that need both the group coordinator and the share coordinator (Kafka's GroupCoordinatorService). */
-import { mapInSlices, ZERO_UUID, type Clock, type Logger } from '../base/index.ts';
+import { mapInSlices, mapping, resultInSlices, ZERO_UUID, type Clock, type Logger, type Work } from '../base/index.ts';
 import type { GroupApi, GroupApis } from '../groups/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
 import { ErrorCode, errorName, type Input } from '../wire/index.ts';
@@ -89,13 +89,23 @@ export class GroupState {
         const topicName = topics.byId(topicId)?.name;
         return topicName === undefined ? [] : [{ topicName, partitions }];
       });
-    const described = joinTopics(named, ({ topicName }) => topicName).map(async ({ topicName, partitions }) => {
-      const topicId = topics.byName(topicName)?.id ?? ZERO_UUID;
-      const describe = (partition: number): Promise<DescribedPartition> =>
-        this.#describePartition({ groupId, topicId, partition }, topicName);
-      return { topicName, topicId, partitions: await Promise.all([...new Set(partitions)].map(describe)) };
-    });
+    const described = await resultInSlices(this.#options.clock, this.#describing(groupId, named));
     return { groupId, topics: await Promise.all(described), ...SUCCESS };
+  }
+
+  *#describing(
+    groupId: string,
+    named: readonly { readonly topicName: string; readonly partitions: readonly number[] }[],
+  ): Work<Promise<NonNullable<DescribedGroup['topics']>[number]>[]> {
+    const described = [];
+    for (const { topicName, partitions: indexes } of joinTopics(named, ({ topicName }) => topicName)) {
+      const topicId = this.#options.image().topics.byName(topicName)?.id ?? ZERO_UUID;
+      const begun = yield* mapping(new Set(indexes), (partition) =>
+        this.#describePartition({ groupId, topicId, partition }, topicName),
+      );
+      described.push(Promise.all(begun).then((partitions) => ({ topicName, topicId, partitions })));
+    }
+    return described;
   }
 
   async alterOffsets(

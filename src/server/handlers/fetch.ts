@@ -11,7 +11,7 @@
  * - Records below the local start offset come from remote storage; a follower gets OFFSET_MOVED_TO_TIERED_STORAGE (KIP-405).
  * - The first partition with data returns at least one batch, even above the size limits (KIP-74).
  */
-import { PartitionLeader, type Replica } from '../../replication/index.ts';
+import { mergedChecks, PartitionLeader, type Replica } from '../../replication/index.ts';
 import { Fetch, type FetchRequest } from '../../wire/messages/index.ts';
 import { answer, failed, type FetchAnswer } from '../fetch/fetch-answer.ts';
 import {
@@ -19,7 +19,6 @@ import {
   isExcluded,
   planAll,
   prepare,
-  READS_AT_ONCE,
   type AnswerServices,
   type FetchServices,
   type Outcome,
@@ -33,8 +32,6 @@ import { SharedReads } from '../fetch/shared-reads.ts';
 
 const CONSUMER = -1;
 const FIRST_WITH_RACK = 11;
-/** A waiting request with many partitions pauses between two plans. Otherwise it would plan after each slice of writes. */
-const PAUSE_MS_PER_PARTITION = 0.04;
 const SESSION_ID_LIMIT = 2 ** 31 - 8;
 
 export function fetch(services: FetchServices): Route {
@@ -73,6 +70,8 @@ export function fetch(services: FetchServices): Route {
 function run(query: Query): FetchAnswer | Promise<FetchAnswer> {
   const outcomes = planAll(query, true);
   if (query.maxWaitMs <= 0 || isComplete(outcomes, query)) return answer(query, outcomes, true);
+  // The connection can close during the preparation.
+  if (query.context.connection.isClosed) return answer(query, []);
   return waitForData(query, outcomes).then((later) => answer(query, later));
 }
 
@@ -133,24 +132,13 @@ function waitForData(query: Query, first: Outcome[]): Promise<Outcome[]> {
       for (const stop of stops) stop();
       resolve(outcomes);
     };
-    /** Whether the partitions were examined in this turn or pause, and whether one has changed since. */
-    let isExamined = false;
-    let isChanged = false;
-    const again = (): void => {
-      // Thousands of partitions can change in one turn, as when the controller confirms their in-sync replicas.
-      if (isExamined) return void (isChanged = true);
+    const again = mergedChecks(services.clock, () => {
+      if (isCompleted) return undefined;
       const outcomes = planLater();
-      if (isComplete(outcomes, query)) return complete(outcomes);
+      if (isComplete(outcomes, query)) return void complete(outcomes);
       watch(outcomes);
-      isExamined = true;
-      const resume = (): void => {
-        const isDue = isChanged && !isCompleted;
-        isExamined = isChanged = false;
-        if (isDue) again();
-      };
-      if (outcomes.length <= READS_AT_ONCE) services.clock.endOfTurn(resume);
-      else services.clock.after(outcomes.length * PAUSE_MS_PER_PARTITION, resume);
-    };
+      return outcomes.length;
+    });
     const watched = new Set<Replica>();
     const watch = (outcomes: readonly Outcome[]): void => {
       for (const outcome of outcomes) {

@@ -1,5 +1,6 @@
 /** Waits for records in share partitions, and acquires them (Kafka's DelayedShareFetch). */
 import type { Clock } from '../../base/index.ts';
+import { mergedChecks } from '../../replication/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { Demand } from '../partition/acquiring.ts';
 import { NO_DELIVERY, type Delivery, type LedPartition } from '../partition/led-partition.ts';
@@ -22,44 +23,59 @@ export type Polled = readonly (Delivery | number | undefined)[];
 /** Smaller reads from disk would cost more than they save. */
 const MIN_READ_AHEAD_BYTES = 64 * 1024;
 
-/**
- * After this many reads and this time, an attempt leaves the other partitions to the next one. A read that has only begun counts
- * too: its end causes another attempt.
- */
+/** After this many reads, even those that have only begun, and this time, an attempt leaves the other partitions to the next one. */
 const MIN_READS = 64;
 const ATTEMPT_MS = 10;
 
+/** Why a request has acquired nothing and waits. */
+type Wait = 'no records' | 'too few bytes' | 'out of time';
+
 export function longPoll(poll: Poll): Polled | Promise<Polled> {
-  return attempt(poll, poll.maxWaitMs <= 0) ?? wait(poll);
+  const first = attempt(poll, poll.maxWaitMs <= 0);
+  return typeof first === 'string' ? wait(poll, first) : first;
 }
 
-function wait(poll: Poll): Promise<Polled> {
+function wait(poll: Poll, first: Wait): Promise<Polled> {
+  const { clock, partitions } = poll;
   return new Promise((resolve) => {
-    const complete = (polled: Polled | undefined): void => {
-      if (polled === undefined) return;
+    let isCompleted = false;
+    const handle = (result: Polled | Wait): void => {
+      if (result === 'out of time') clock.endOfTurn(again);
+      if (typeof result === 'string') return;
+      isCompleted = true;
       timer.cancel();
       for (const stop of stops) stop();
-      resolve(polled);
+      resolve(result);
     };
-    const again = (): void => complete(attempt(poll, false));
-    const timer = poll.clock.after(poll.maxWaitMs, () => complete(attempt(poll, true)));
-    const stops = poll.partitions.map((partition) => partition.wait(again));
-    stops.push(poll.connection.onClosed(() => complete([])));
+    const again = mergedChecks(clock, () => {
+      if (isCompleted) return undefined;
+      const result = attempt(poll, false);
+      handle(result);
+      if (isCompleted) return undefined;
+      return result === 'too few bytes' ? partitions.length : 0;
+    });
+    const timer = clock.after(poll.maxWaitMs, () => handle(attempt(poll, true)));
+    const stops = partitions.map((partition) => partition.wait(again));
+    stops.push(poll.connection.onClosed(() => handle([])));
+    handle(first);
   });
 }
 
-/** Returns undefined if the request has acquired nothing and can wait longer. */
-function attempt(poll: Poll, isLast: boolean): Polled | undefined {
+function hasMinBytes({ partitions, minBytes }: Poll): boolean {
+  let bytes = 0;
+  return partitions.some((partition) => (bytes += partition.availableBytes(minBytes)) >= minBytes);
+}
+
+function attempt(poll: Poll, isLast: boolean): Polled | Wait {
   const { partitions, demand, minBytes, session } = poll;
   // Nobody would release records that are acquired after the end of the session.
-  if (!session.isOpen) return [];
+  if (!session.isOpen || poll.connection.isClosed) return [];
   const isDue =
     isLast ||
     partitions.every(({ ended }) => ended !== undefined) ||
     partitions.some(({ ended }) => ended?.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) ||
     (minBytes <= 0 && partitions.some(({ state }) => state?.canAcquire));
-  if (!isDue && minBytes > 1 && partitions.reduce((sum, each) => sum + each.availableBytes(minBytes), 0) < minBytes)
-    return undefined;
+  if (!isDue && minBytes > 1 && !hasMinBytes(poll)) return 'too few bytes';
   let { maxRecords } = demand;
   let { maxBytes } = poll;
   // All partitions can begin a read from disk at once, so they divide the limit of the request.
@@ -81,5 +97,6 @@ function attempt(poll: Poll, isLast: boolean): Polled | undefined {
     maxBytes -= delivery.records.length;
     return delivery;
   });
-  return isDue || hasResult ? polled : undefined;
+  if (isDue || hasResult) return polled;
+  return isLate ? 'out of time' : 'no records';
 }

@@ -1,5 +1,5 @@
 /** ShareFetch: the session, the acknowledgements and the acquisition (KafkaApis.handleShareFetchRequest). */
-import { mapInSlices } from '../../base/index.ts';
+import { mapping, resultInSlices } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { ShareFetchRequest } from '../../wire/messages/index.ts';
 import { SUCCESS, type Failure } from '../failure.ts';
@@ -110,7 +110,7 @@ async function acquire(
   const { maxRecords, batchSize, maxWaitMs, shareSessionEpoch } = request;
   const outcomes: Outcomes = new Map();
   const led: (readonly [SessionPartition, LedPartition])[] = [];
-  const opening = mapInSlices(services.clock, [...session.partitions.values()], (entry) => {
+  const opening = mapping([...session.partitions.values()], (entry) => {
     // Nothing would free a partition that is opened after the last session of its group.
     if (!session.isOpen) return;
     const { topicId, partition } = entry;
@@ -122,7 +122,8 @@ async function acquire(
       else led.push([entry, opened]);
     }
   });
-  if (opening instanceof Promise) await opening;
+  const rest = resultInSlices(services.clock, opening, (ms) => (context.connection.slicedMs += ms));
+  if (rest instanceof Promise) await rest;
   if (led.length === 0) return outcomes;
   // Each request begins with another partition, so that a busy one does not starve the others.
   const first = shareSessionEpoch % led.length;

@@ -17,6 +17,8 @@ export interface SessionPartition {
 
 /** The connection of a request. */
 export interface Connection {
+  /** Time that counts towards `request_percentage`, ms. */
+  slicedMs: number;
   /** A request can be handled after the end of its connection, for example while this module is loaded. */
   readonly isClosed: boolean;
   /** Returns a function that removes the listener. */
