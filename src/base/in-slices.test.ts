@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
+import { systemClock } from './clock.ts';
 import { SimulatedClock } from './simulated-clock.ts';
-import { awaitInSlices, inSlices } from './in-slices.ts';
+import { awaitInSlices, inSlices, mapInSlices } from './in-slices.ts';
 
 describe('inSlices', () => {
   const seen: string[] = [];
@@ -45,9 +46,9 @@ describe('inSlices', () => {
   });
 });
 
-describe('awaitInSlices', () => {
-  const numbers = (length: number): number[] => Array.from({ length }, (_, i) => i);
+const numbers = (length: number): number[] => Array.from({ length }, (_, i) => i);
 
+describe('awaitInSlices', () => {
   test('starts all calls of a short list at once', async () => {
     const started: number[] = [];
     const result = awaitInSlices(new SimulatedClock(), numbers(3), async (i) => started.push(i));
@@ -65,4 +66,12 @@ describe('awaitInSlices', () => {
     expect(await awaitInSlices(clock, numbers(1200), async () => started++)).toEqual(numbers(1200));
     expect(startedAtTurns).toEqual([500, 1000]);
   });
+});
+
+test('concurrent computations divide the time of a turn', async () => {
+  let nowMs = 0;
+  const clock = { ...systemClock, elapsed: () => nowMs };
+  const all = numbers(50).map(async () => mapInSlices(clock, numbers(1_000), () => (nowMs += 0.01)));
+  expect(nowMs).toBeLessThan(50);
+  expect((await Promise.all(all)).flat()).toHaveLength(50_000);
 });

@@ -3,6 +3,13 @@ import { nextTurn } from './next-turn.ts';
 
 /** Maximum time that a slice blocks the event loop, ms. */
 const SLICE_MS = 4;
+/** Many concurrent computations divide this time of a turn, ms. Each makes at least one step. */
+const SHARED_MS = 8;
+/** The number of computations that wait for their next slice. */
+const paused = new WeakMap<Clock, number>();
+
+const sliceMs = (clock: Clock): number => Math.min(SLICE_MS, SHARED_MS / (1 + (paused.get(clock) ?? 0)));
+const addPaused = (clock: Clock, count: number): void => void paused.set(clock, (paused.get(clock) ?? 0) + count);
 
 /** A computation that may be long. It yields wherever `inSlices` may end a slice. */
 export type Work<Result = void> = Generator<void, Result, undefined>;
@@ -30,19 +37,21 @@ export function resultInSlices<Result>(
   // A promise can resolve within the turn, so only a pause renews this limit.
   let endMs: number | undefined;
   const slice = (): IteratorResult<Promise<void>, Result> => {
-    endMs ??= clock.elapsed() + SLICE_MS;
+    endMs ??= clock.elapsed() + sliceMs(clock);
     do {
       const step = steps.next();
       if (step.done === true) return step;
       if (step.value !== undefined) return { value: step.value };
     } while (clock.elapsed() < endMs);
     endMs = undefined;
+    addPaused(clock, 1);
     return { value: nextTurn(clock) };
   };
   let last = slice();
   const rest = async (): Promise<Result> => {
     while (last.done !== true) {
       await last.value;
+      if (endMs === undefined) addPaused(clock, -1);
       const startMs = clock.elapsed();
       last = slice();
       onResumed?.(clock.elapsed() - startMs);

@@ -76,3 +76,4 @@ export { decodeTextFile, decodeUtf16, decodeWindows1252, detectEncoding, without
 export { TokenBucket } from './token-bucket.ts';
 export { isoTime, localDate, parseTime, timeOfDay } from './time-text.ts';
 export { isSubnet, parseSubnet } from './subnet.ts';
+export { TurnLimit } from './turn-limit.ts';

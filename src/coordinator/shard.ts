@@ -7,6 +7,7 @@ import {
   type Clock,
   type Logger,
   type Timer,
+  type TurnLimit,
   type Work,
 } from '../base/index.ts';
 import type { Log } from './log.ts';
@@ -137,10 +138,13 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
    * Reads the log, one slice per turn of the event loop, and activates the shard. A new leader's log may end after the
    * high watermark: uncommitted records are replayed too, and replies wait until they are committed. Rejects if reading
    * or replaying fails, or with NotCoordinatorError if the shard is closed meanwhile.
+   * @param turns shared by shards that load at the same time
    */
-  async load(): Promise<void> {
+  async load(turns?: TurnLimit): Promise<void> {
     assert(this.#state === 'loading' && this.#soft === undefined, 'a shard is loaded once');
     try {
+      if (turns !== undefined && this.#log.endOffset() > 0) await turns.pass();
+      this.#checkNotClosed();
       this.#committed = this.#log.committedOffset();
       let next = 0;
       for await (const slice of this.#log.read()) {
@@ -151,6 +155,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
           this.#replay(record, at.offset);
         }
         await nextTurn(this.#clock);
+        await turns?.pass();
       }
       this.#checkNotClosed();
     } catch (cause) {

@@ -1,5 +1,5 @@
 /** Removes groups and offsets on request, and the offsets of deleted topics. */
-import { ZERO_UUID } from '../base/index.ts';
+import { ZERO_UUID, type Work } from '../base/index.ts';
 import type { DeepReadonly, RequestId } from '../coordinator/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { OffsetDeleteRequest } from '../wire/messages/index.ts';
@@ -78,9 +78,10 @@ function removeOffsets(step: Step, { groupId, topics }: OffsetDeleteRequest): Re
  * Deletes the committed offsets of deleted topics, and tells the kinds. Offsets without a topic id come from transactions, or from early releases of
  * Apache Kafka.
  */
-export function topicsDeleted(step: Step, requestId: RequestId, { request }: GroupRequest<'topicsDeleted'>): void {
+export function* topicsDeleted(step: Step, requestId: RequestId, { request }: GroupRequest<'topicsDeleted'>): Work {
   const { topics, isLate } = request;
   for (const [groupId, state] of step.hard.groups) {
+    yield;
     for (const { name, id } of topics) {
       const stored = offsetsOf(state).flatMap((offsets) => offsets.get(name) ?? []);
       const isDeleted = (partition: number): boolean =>
@@ -88,8 +89,10 @@ export function topicsDeleted(step: Step, requestId: RequestId, { request }: Gro
           const topicId = partitions.get(partition)?.topicId ?? id;
           return topicId === id || (topicId === ZERO_UUID && !isLate);
         });
-      for (const partition of partitionsWithOffset(state, name))
+      for (const partition of partitionsWithOffset(state, name)) {
         if (isDeleted(partition)) step.records.push(offsetTombstone(groupId, name, partition));
+        yield;
+      }
     }
   }
   for (const kind of loadedKinds()) kind.topicsDeleted?.(step, request);

@@ -58,7 +58,7 @@ export function groupsMachine(config: GroupsConfig, environment: GroupsEnvironme
         if (isExpiryDue) soft.deadlines.set(soft.expiry, moment.elapsed);
         yield* handleRequest(step, input.requestId, input.request) ?? [];
       } else if (isExpiryDue) {
-        expireOffsets(step);
+        yield* expireOffsets(step);
       }
       return outcome(step);
     },

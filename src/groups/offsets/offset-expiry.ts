@@ -1,4 +1,5 @@
 /** Expiry of committed offsets (KIP-211; OffsetMetadataManager.cleanupExpiredOffsets). */
+import { type Work } from '../../base/index.ts';
 import type { DeepReadonly } from '../../coordinator/index.ts';
 import type { OffsetCommitValue } from '../../wire/messages/logs/index.ts';
 import { offsetTombstone } from '../group-records.ts';
@@ -6,7 +7,7 @@ import { isUnstable } from './pending-offsets.ts';
 import type { Step } from '../step.ts';
 
 /** Removes expired offsets, and empty groups without offsets. */
-export function expireOffsets(step: Step): void {
+export function* expireOffsets(step: Step): Work {
   for (const [groupId, { offsets, pending }] of step.hard.groups) {
     const group = step.find(groupId);
     if (group === undefined) continue;
@@ -23,6 +24,7 @@ export function expireOffsets(step: Step): void {
           isUnstable(pending, topic, partition);
         if (isKept) kept++;
         else step.records.push(offsetTombstone(groupId, topic, partition));
+        yield;
       }
     }
     if (kept === 0 && group.isEmpty && group.expires) group.remove();

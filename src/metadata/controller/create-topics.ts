@@ -18,6 +18,8 @@ type RequestedTopic = CreateTopicsRequest['topics'][number];
 
 /** Maximum number of partitions, of one or more topics, that are created in one turn of the event loop. */
 const PARTITIONS_PER_TURN = 500;
+/** The result of each topic describes all its configs. */
+const TOPICS_PER_TURN = 32;
 
 /** A CreateTopics request in progress. */
 export interface TopicsBeingCreated {
@@ -76,7 +78,11 @@ export function createNextTopics(context: ControllerContext, begun: TopicsBeingC
   const created = [...begun.created];
   const failed = [...begun.failed];
   let done = 0;
-  for (let partitions = 0; done < begun.left.length && partitions < PARTITIONS_PER_TURN; done++) {
+  for (
+    let partitions = 0;
+    done < Math.min(begun.left.length, TOPICS_PER_TURN) && partitions < PARTITIONS_PER_TURN;
+    done++
+  ) {
     const topic = begun.left[done] as RequestedTopic;
     const outcome = createTopic(context, topic, quota);
     if ('errorCode' in outcome) failed.push(failure(topic.name, outcome));

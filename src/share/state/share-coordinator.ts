@@ -1,4 +1,4 @@
-import { every, isError, mapInSlices, type Clock, type Logger } from '../../base/index.ts';
+import { every, isError, mapInSlices, TurnLimit, type Clock, type Logger } from '../../base/index.ts';
 import {
   ShardSet,
   type CommitTimeoutError,
@@ -18,7 +18,9 @@ import {
   type StateRequest,
 } from './state-machine.ts';
 import { failedResult, type StateApi, type StateArguments, type StateResult } from './state-requests.ts';
-import { TurnLimit } from './turn-limit.ts';
+
+/** A request to a shard takes 50 to 150 µs. */
+const REQUESTS_PER_TURN = 64;
 
 export interface CoordinatorSettings extends Pick<StateMachineOptions, 'updatesPerSnapshot'> {
   readonly compressionType: CompressionType;
@@ -69,7 +71,7 @@ export class ShareCoordinator {
   constructor({ stateTopic, settings, partitionCount, clock, logger }: ShareCoordinatorOptions) {
     this.#stateTopic = stateTopic;
     this.#clock = clock;
-    this.#turns = new TurnLimit(clock);
+    this.#turns = new TurnLimit(clock, REQUESTS_PER_TURN);
     this.#shards = new ShardSet({
       topic: stateTopic.topic,
       machine: () => stateMachine({ updatesPerSnapshot: settings.updatesPerSnapshot, partitionCount }),

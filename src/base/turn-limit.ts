@@ -1,15 +1,18 @@
-import { Queue, type Clock } from '../../base/index.ts';
+import type { Clock } from './clock.ts';
+import { Queue } from './queue.ts';
 
-/** A request to a shard takes 50 to 150 µs. */
-const JOBS_PER_TURN = 64;
-
-/** Starts jobs in the order of their arrival, and only some in each turn of the event loop. */
+/**
+ * Starts jobs in the order of their arrival, and only some in each turn of the event loop. For work that
+ * continues in microtasks, which `inSlices` cannot measure.
+ */
 export class TurnLimit {
   readonly #clock: Pick<Clock, 'endOfTurn'>;
+  readonly #jobsPerTurn: number;
   readonly #waiting = new Queue<() => void>();
   #started = 0;
 
-  constructor(clock: Pick<Clock, 'endOfTurn'>) {
+  constructor(clock: Pick<Clock, 'endOfTurn'>, jobsPerTurn: number) {
+    this.#jobsPerTurn = jobsPerTurn;
     this.#clock = clock;
   }
 
@@ -18,12 +21,17 @@ export class TurnLimit {
     return new Promise((resolve) => this.#waiting.push(() => resolve(job())));
   }
 
+  /** Resolves when the caller may continue as such a job. */
+  pass(): Promise<void> {
+    return this.run(() => Promise.resolve());
+  }
+
   #admits(): boolean {
     if (this.#started === 0)
       this.#clock.endOfTurn(() => {
         this.#started = 0;
         while (this.#waiting.length > 0 && this.#admits()) this.#waiting.shift()?.();
       });
-    return this.#started++ < JOBS_PER_TURN;
+    return this.#started++ < this.#jobsPerTurn;
   }
 }

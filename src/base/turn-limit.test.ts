@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { nextTurn, systemClock } from '../../base/index.ts';
+import { nextTurn, systemClock } from './index.ts';
 import { TurnLimit } from './turn-limit.ts';
 
 test('many jobs start in several turns, and a later one does not overtake them', async () => {
-  const limit = new TurnLimit(systemClock);
+  const limit = new TurnLimit(systemClock, 100);
   let started = 0;
   const run = (): Promise<number> => limit.run(() => Promise.resolve(started++));
   const jobs = Array.from({ length: 1_000 }, run);
