@@ -1,4 +1,4 @@
-import { every } from '../base/index.ts';
+import { every, mapInSlices } from '../base/index.ts';
 import { LogCleaner, type LogDirectories } from '../storage/index.ts';
 import type { BrokerContext } from './context.ts';
 import { cleanerConfig } from './effective-configs.ts';
@@ -23,7 +23,7 @@ export function scheduleLogWork(directories: LogDirectories, { current, clock, c
     () => void directories.checkpointLogStartsLater(),
   );
   repeat(started.get('producer.id.expiration.check.interval.ms'), () => {
-    for (const log of directories.logs()) log.expireProducers(clock.now());
+    void mapInSlices(clock, directories.logs(), (log) => log.expireProducers(clock.now()));
   });
 }
 

@@ -160,8 +160,8 @@ export class LogFlusher {
   }
 
   /** Flushes if `flushMs` have passed since the last flush and there are unsynced batches. */
-  flushIfDue(flushMs: number): void {
+  flushIfDue(flushMs: number): Promise<void> | undefined {
     const elapsedMs = this.#options.clock.elapsed() - this.#lastFlushMs;
-    if (elapsedMs >= flushMs && this.#recoveryPoint < this.#options.logEndOffset()) void this.flushLater();
+    return elapsedMs >= flushMs && this.#recoveryPoint < this.#options.logEndOffset() ? this.flushLater() : undefined;
   }
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { FileError, silentLogger } from '../base/index.ts';
+import { FileError, inSlices, silentLogger } from '../base/index.ts';
 import { append, LogFixture, read } from './log-fixture.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { WatchedFileSystem } from './segments/watched-file-system.ts';
@@ -134,7 +134,7 @@ describe('a damaged index is rebuilt in short turns', () => {
     slow.damage('.timeindex', -12 + 2);
     const now = slow.kit.clock.now() + slow.log.config.retentionMs;
     const deleted = await slow.inShortTurns(async (log) => {
-      await log.retentionPreparation(now);
+      await inSlices(slow.kit.clock, log.preparingRetention(now));
       return [log.deleteOldSegments(now), log.deleteOldSegments(now + 1)];
     });
     expect(deleted).toEqual([0, 1]);
@@ -154,7 +154,7 @@ describe('a damaged index is rebuilt in short turns', () => {
   test('unless the log is closed meanwhile', async () => {
     const slow = new SlowLog();
     slow.damage('.timeindex', -12 + 2);
-    const preparation = slow.log.retentionPreparation(0);
+    const preparation = inSlices(slow.kit.clock, slow.log.preparingRetention(0));
     expect(preparation).toBeDefined();
     slow.log.close();
     slow.fs.forget();

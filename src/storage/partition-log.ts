@@ -1,6 +1,6 @@
 import type { FormerSegments } from './former-segments.ts';
 import { prepareToRead, prepareToScan } from './read-preparation.ts';
-import type { DiskSteps, Syncable } from '../base/index.ts';
+import { type DiskSteps, type Syncable, type WaitingWork } from '../base/index.ts';
 import type { StreamedBytes } from '../wire/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
@@ -30,6 +30,7 @@ import { findMaxTimestamp, findTimestamp } from './timestamp-search.ts';
 import {
   deleteOldSegments,
   divergenceFrom,
+  preparingRetention,
   raiseLogStart,
   restartAsCopyOf,
   truncateFullyAndStartAt,
@@ -278,8 +279,8 @@ export class PartitionLog {
   }
 
   /** Flushes if `flush.ms` have passed since the last flush and there are unsynced batches. */
-  flushIfDue(): void {
-    if (!this.#state.isUnavailable) this.#state.flusher.flushIfDue(this.config.flushMs);
+  flushIfDue(): Promise<void> | undefined {
+    return this.#state.isUnavailable ? undefined : this.#state.flusher.flushIfDue(this.config.flushMs);
   }
 
   // Reading
@@ -386,10 +387,9 @@ export class PartitionLog {
 
   // Deleting and truncating
 
-  /** A promise to await before retention is checked; undefined unless a damaged time index is being rebuilt. */
-  retentionPreparation(now: number): Promise<void> | undefined {
-    const { context, segments } = this.#state;
-    return context.scans.preparation(() => segmentsPastRetention(this, segments.all, now, Infinity));
+  /** Loads or rebuilds the time indexes that a check of the retention needs. */
+  preparingRetention(now: number): WaitingWork {
+    return preparingRetention(this.#state, now);
   }
 
   /** A promise to await so that `deleteOldSegments` does not wait for the disk; undefined if no segment has expired. */
@@ -406,9 +406,9 @@ export class PartitionLog {
   }
 
   /** Deletes segments beyond the retention limits or below the log start offset, at most up to `upTo`. Returns their number. */
-  deleteOldSegments(now: number, upTo = Infinity): number {
+  deleteOldSegments(now: number, upTo = Infinity, maxCount = Infinity): number {
     if (this.#state.isUnavailable) return 0;
-    return this.#state.disk.attempt(() => deleteOldSegments(this.#state, now, upTo)) ?? 0;
+    return this.#state.disk.attempt(() => deleteOldSegments(this.#state, now, upTo, maxCount)) ?? 0;
   }
 
   /** Moves the log start offset up to a committed offset (DeleteRecords). `deleteOldSegments` removes the segments below it. */

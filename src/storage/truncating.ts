@@ -1,4 +1,4 @@
-import { assert, isError, type DiskSteps, type Work } from '../base/index.ts';
+import { assert, isError, type DiskSteps, type WaitingWork, type Work } from '../base/index.ts';
 import { roll } from './appending.ts';
 import type { EpochStart } from './leader-epochs.ts';
 import type { LogState } from './log-state.ts';
@@ -6,7 +6,7 @@ import { encodeProducerSnapshot } from './producers/producer-snapshot.ts';
 import { ProducerStates } from './producers/producer-state.ts';
 import { floorSegment } from './read-plan.ts';
 import { producerStateAt, replayingProducers } from './replay.ts';
-import { segmentsPastLocalRetention, segmentsPastRetention } from './retention.ts';
+import { retentionTimestamp, segmentsPastLocalRetention, segmentsPastRetention } from './retention.ts';
 import type { EpochEnd } from './segments/log-types.ts';
 import type { Segment } from './segments/segment.ts';
 
@@ -20,10 +20,27 @@ export function raiseLogStart(log: LogState, offset: number): void {
   log.readableListeners.forEach((listener) => listener(log.writer.writtenEndOffset));
 }
 
+/** Implements `PartitionLog.preparingRetention`, with a step for each expired segment. */
+export function* preparingRetention(log: LogState, now: number): WaitingWork {
+  const { cleanupPolicy, tiering, retentionMs } = log.config;
+  const limitMs = tiering?.isCopying === true ? tiering.localRetentionMs : retentionMs;
+  let isExpired = cleanupPolicy.delete && limitMs >= 0;
+  for (let index = 0; isExpired; index++) {
+    isExpired = false;
+    yield log.context.scans.preparation(() => {
+      const segment = log.segments.all[index];
+      isExpired = segment !== undefined && segment.size > 0 && now - retentionTimestamp(segment) > limitMs;
+    });
+  }
+  // The config may have changed in the meantime.
+  const rebuilding = log.context.scans.preparation(() => segmentsPastRetention(log, log.segments.all, now, Infinity));
+  if (rebuilding !== undefined) yield rebuilding;
+}
+
 /** Implements `PartitionLog.deleteOldSegments`. @throws FileError */
-export function deleteOldSegments(log: LogState, now: number, upTo: number): number {
+export function deleteOldSegments(log: LogState, now: number, upTo: number, maxCount: number): number {
   const { segments } = log;
-  const count = segmentsPastRetention(log, segments.all, now, upTo);
+  const count = Math.min(maxCount, segmentsPastRetention(log, segments.all, now, upTo));
   if (count === segments.all.length) roll(log);
   if (count === 0 || log.disk.hasFailed) return 0;
   void log.deleteOldestSegments(count);

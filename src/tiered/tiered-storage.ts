@@ -1,4 +1,4 @@
-import { every, Slots, within } from '../base/index.ts';
+import { every, mapInSlices, Slots, TurnLimit, within } from '../base/index.ts';
 import type { Cluster, MetadataDelta, MetadataImage } from '../metadata/index.ts';
 import { unlessUnavailable, type Peers } from '../network/index.ts';
 import type { StoreFailure } from '../object-store/index.ts';
@@ -45,6 +45,8 @@ export interface TieredFigures {
 }
 
 const CREATE_TIMEOUT_MS = 30_000;
+/** The first copy of a log creates and opens files, in about 0.3 ms. */
+const TASKS_PER_TURN = 32;
 /** The start waits this long for empty logs, so that their first clients need no retry, ms. */
 const RESUME_WAIT_MS = 1_000;
 /** No partition has this epoch, so the controller refuses an AlterPartition request with it. */
@@ -60,6 +62,7 @@ export class TieredStorage {
   readonly #remover: SegmentRemover;
   readonly #finder: SegmentFinder;
   readonly #expirySlots: Slots;
+  readonly #turns: TurnLimit;
   /** Tasks in progress, by kind and partition. */
   readonly #tasks = new Map<string, Promise<void>>();
   /** The leaders that know all segments of their predecessors. */
@@ -71,6 +74,7 @@ export class TieredStorage {
 
   constructor(options: TieredStorageOptions) {
     this.#options = options;
+    this.#turns = new TurnLimit(options.clock, TASKS_PER_TURN);
     this.#image = options.cluster.image();
     const metadata = new MetadataLog({
       ...options,
@@ -224,25 +228,29 @@ export class TieredStorage {
   async #round(): Promise<void> {
     await this.#task('create', () => this.#createTopic());
     if (this.#isClosed) return;
-    const tasks = this.#leaders().flatMap((leader) => [
+    const tasks = await mapInSlices(this.#options.clock, this.#leaders(), (leader) => [
       this.#task(`copy ${keyOf(leader.log)}`, async () => {
         if (await this.#isInformed(leader)) await this.#copier.copy(leader, () => this.#isLeading(leader));
       }),
       this.#expireTask(leader),
     ]);
-    await Promise.all([...tasks, this.#task('mark', () => this.#markAllCopied()), this.#sweepDeletedTopics()]);
+    if (this.#isClosed) return;
+    await Promise.all([...tasks.flat(), this.#task('mark', () => this.#markAllCopied()), this.#sweepDeletedTopics()]);
   }
 
   async #markAllCopied(): Promise<void> {
     const { metadata, ownership } = this.#context;
     if (!ownership.isConfirmed && metadata.catalog.partitions().length > 0) await ownership.check();
-    for (const log of this.#options.replicas.logs()) this.#markCopied(log);
+    await mapInSlices(this.#options.clock, [...this.#options.replicas.logs()], (log) => this.#markCopied(log));
   }
 
   async #isInformed(leader: PartitionLeader): Promise<boolean> {
     const { metadata } = this.#context;
-    if (this.#informed.has(leader) && metadata.isLoaded(leader.log)) return true;
-    if (!(await metadata.catchUp(leader.log))) return false;
+    const isKnown = this.#informed.has(leader) && metadata.isLoaded(leader.log);
+    if (!isKnown && !(await metadata.catchUp(leader.log))) return false;
+    // The tasks of thousands of partitions wait for the same metadata.
+    await this.#turns.pass();
+    if (!metadata.isLoaded(leader.log)) return false;
     if (!this.#informed.has(leader) && this.#isLeading(leader)) this.#reportDiverged(leader.log);
     this.#informed.add(leader);
     return true;

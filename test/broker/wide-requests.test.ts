@@ -1,17 +1,19 @@
-/** Requests with many partitions leave turns of the event loop to other clients. */
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+/** Requests and periodic work for many partitions leave turns of the event loop to other clients. */
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import {
   AlterClientQuotas,
   DescribeProducers,
   Fetch,
+  IncrementalAlterConfigs,
   ListOffsets,
   OffsetForLeaderEpoch,
   Produce,
 } from '../../src/wire/messages/index.ts';
 import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
 import { batchOf, client, createTopic, produceTo } from '../kit/broker.ts';
+import { until } from '../kit/until.ts';
 import type { WireClient } from '../kit/wire-client.ts';
 
 const name = 'wide';
@@ -26,7 +28,7 @@ let mostInTurn: number;
 /** The time of one call for a log file. */
 let accessMs: number;
 /** Starts a broker on the same disk. */
-let start: () => Promise<void>;
+let start: (configs?: Record<string, string>) => Promise<void>;
 
 beforeEach(async () => {
   const fs = new MemoryFileSystem();
@@ -40,8 +42,11 @@ beforeEach(async () => {
     if (used.size === 0) systemClock.endOfTurn(() => used.clear());
     mostInTurn = Math.max(mostInTurn, used.add(path).size);
   };
-  start = async () => {
-    running = await startBrokerIn({ fs, clock: { ...systemClock, elapsed: () => systemClock.elapsed() + diskMs } });
+  start = async (configs) => {
+    running = await startBrokerIn(
+      { fs, clock: { ...systemClock, elapsed: () => systemClock.elapsed() + diskMs } },
+      configs,
+    );
     wire = await client(running);
   };
   await start();
@@ -148,3 +153,43 @@ test.each(Object.entries(FIRST_REQUESTS))(
     expect(mostInTurn).toBeLessThan(PARTITIONS / 2);
   },
 );
+
+async function configure(configs: Readonly<Record<string, string>>): Promise<void> {
+  const changes = Object.entries(configs).map(([key, value]) => ({ name: key, configOperation: 0, value }));
+  const resources = [{ resourceType: 2, resourceName: name, configs: changes }];
+  const { responses } = await wire.request(IncrementalAlterConfigs, 1, { resources, validateOnly: false });
+  expect(responses[0]?.errorCode).toBe(ErrorCode.NONE);
+}
+
+async function startOffsets(): Promise<number[]> {
+  const partitions = ALL.map((partitionIndex) => ({ partitionIndex, timestamp: -2 }));
+  const { topics } = await wire.request(ListOffsets, 7, { replicaId: -1, topics: [{ name, partitions }] });
+  return topics.flatMap((topic) => topic.partitions.map(({ offset }) => offset));
+}
+
+describe.each(['delete', 'compact,delete'])('retention with cleanup.policy=%s', (policy) => {
+  beforeEach(async () => {
+    await running.broker.close();
+    await start({ 'log.retention.check.interval.ms': '20', 'log.cleaner.backoff.ms': '20', 'log.retention.ms': '-1' });
+  });
+
+  async function expireAll(isDone: (starts: number[]) => boolean): Promise<void> {
+    mostInTurn = 0;
+    await configure({ 'cleanup.policy': policy, 'retention.ms': '1', 'min.cleanable.dirty.ratio': '1' });
+    await until(async () => isDone(await startOffsets()), 'the deletion of all records');
+  }
+
+  test('handles many logs in several turns', async () => {
+    await produceToAll();
+    await expireAll((starts) => starts.every((offset) => offset === 1));
+    expect(mostInTurn).toBeLessThan(PARTITIONS / 2);
+  });
+
+  test('deletes many segments of one log in several turns', async () => {
+    const segments = 400;
+    await configure({ 'internal.segment.bytes': String(BATCH_BYTES) });
+    for (let i = 0; i < segments; i++) await produceTo(wire, name, batchOf(['value']));
+    await expireAll(([first]) => first === segments);
+    expect(mostInTurn).toBeLessThan(segments / 2);
+  });
+});

@@ -1,4 +1,13 @@
-import { inSlices, isError, isFileError, type Clock, type Logger, type Timer } from '../../base/index.ts';
+import {
+  inSlices,
+  isError,
+  isFileError,
+  type Clock,
+  type Logger,
+  type Timer,
+  type WaitingWork,
+} from '../../base/index.ts';
+import { deletingOldSegments } from '../directories/directory-retention.ts';
 import { cleanablePart, isDue, type CleanablePart } from './cleanable.ts';
 import { CleaningPace } from '../segments/cleaning-pace.ts';
 import { clean } from './cleaning.ts';
@@ -59,6 +68,10 @@ export class LogCleaner {
   readonly #inProgress = new Map<PartitionLog, Promise<void>>();
   readonly #uncleanable = new WeakSet<PartitionLog>();
   readonly #done = { compactions: 0, bytesRead: 0, bytesWritten: 0, tookMs: 0, longestMs: 0, retiredSegments: 0 };
+  /** The logs that the last check has found, the dirtiest last. */
+  #due: Candidate[] = [];
+  #check: Promise<void> | undefined;
+  #mustCheckAgain = false;
   #timer: Timer | undefined;
   #isClosed = false;
 
@@ -71,15 +84,45 @@ export class LogCleaner {
   start(): void {
     if (this.#isClosed) return;
     this.#timer?.cancel();
+    this.#mustCheckAgain = this.#check !== undefined;
+    if (this.#mustCheckAgain) return;
     const { clock, config } = this.#options;
-    const { threads, backoffMs } = config();
-    while (this.#inProgress.size < threads) {
-      const dirtiest = this.#dirtiest(clock.now());
-      if (dirtiest === undefined) break;
-      this.#begin(dirtiest);
+    const checked = (): void => {
+      this.#check = undefined;
+      if (this.#mustCheckAgain) this.start();
+      else if (!this.#isClosed) this.#timer = clock.after(Math.max(config().backoffMs, 1), () => this.start());
+    };
+    this.#check = inSlices(clock, this.#checking())?.then(checked);
+    if (this.#check === undefined) checked();
+  }
+
+  *#checking(): WaitingWork {
+    const { clock } = this.#options;
+    const due: Candidate[] = [];
+    for (const [directory, log] of this.#compacted()) {
+      const part = this.#duePart(directory, log);
+      if (part !== undefined) due.push({ directory, log, part });
+      yield;
     }
-    this.#deleteOldSegments(clock.now());
-    this.#timer = clock.after(Math.max(backoffMs, 1), () => this.start());
+    this.#due = due.sort((one, other) => other.part.dirtyRatio - one.part.dirtyRatio).reverse();
+    this.#beginDue();
+    for (const [, log] of this.#compacted()) {
+      const now = clock.now();
+      yield* log.preparingRetention(now);
+      this.#done.retiredSegments += yield* deletingOldSegments(log, now, Infinity, () => this.#isCleanable(log));
+      yield;
+    }
+  }
+
+  /** Returns whether a compaction has begun. */
+  #beginDue(): boolean {
+    const before = this.#inProgress.size;
+    while (this.#inProgress.size < this.#options.config().threads && this.#due.length > 0) {
+      const { directory, log } = this.#due.pop() as Candidate;
+      const part = this.#duePart(directory, log);
+      if (part !== undefined) this.#begin({ directory, log, part });
+    }
+    return this.#inProgress.size > before;
   }
 
   get figures(): LogCleanerFigures {
@@ -89,9 +132,10 @@ export class LogCleaner {
     return { ...this.#done, uncleanableLogs, inProgress: this.#inProgress.size };
   }
 
-  /** Resolves when no compaction is in progress. */
+  /** Resolves when no check or compaction is in progress. */
   async idle(): Promise<void> {
-    while (this.#inProgress.size > 0) await Promise.all(this.#inProgress.values());
+    while (this.#check !== undefined || this.#inProgress.size > 0)
+      await Promise.all([this.#check, ...this.#inProgress.values()]);
   }
 
   /** Aborts compactions in progress, and resolves when their files are removed. */
@@ -104,23 +148,19 @@ export class LogCleaner {
 
   *#compacted(): Generator<readonly [LogDirectory, PartitionLog], void, undefined> {
     for (const directory of this.#options.directories()) {
-      for (const log of directory.logs()) {
-        const isCleanable =
-          log.config.cleanupPolicy.compact && !this.#inProgress.has(log) && !this.#uncleanable.has(log);
-        if (isCleanable && !log.isOffline) yield [directory, log];
-      }
+      for (const log of directory.logs()) if (this.#isCleanable(log)) yield [directory, log];
     }
   }
 
-  #dirtiest(now: number): Candidate | undefined {
-    let dirtiest: Candidate | undefined;
-    for (const [directory, log] of this.#compacted()) {
-      if (this.#isMoving(log)) continue;
-      const part = this.#partOf(directory, log, now);
-      if (part === undefined || !isDue(part, log.config)) continue;
-      if (dirtiest === undefined || part.dirtyRatio > dirtiest.part.dirtyRatio) dirtiest = { directory, log, part };
-    }
-    return dirtiest;
+  #isCleanable(log: PartitionLog): boolean {
+    if (this.#isClosed || !log.config.cleanupPolicy.compact || log.compaction.isUnavailable) return false;
+    return !this.#inProgress.has(log) && !this.#uncleanable.has(log);
+  }
+
+  #duePart(directory: LogDirectory, log: PartitionLog): CleanablePart | undefined {
+    if (!this.#isCleanable(log) || this.#isMoving(log)) return undefined;
+    const part = this.#partOf(directory, log, this.#options.clock.now());
+    return part !== undefined && isDue(part, log.config) ? part : undefined;
   }
 
   /** The copy of a log that is compacted during its move would keep a record, and miss its tombstone or abort marker. */
@@ -146,7 +186,7 @@ export class LogCleaner {
   #begin({ directory, log, part }: Candidate): void {
     const cleaning = this.#clean(directory, log, part).finally(() => {
       this.#inProgress.delete(log);
-      this.start();
+      if (!this.#beginDue()) this.start();
     });
     this.#inProgress.set(log, cleaning);
   }
@@ -209,10 +249,5 @@ export class LogCleaner {
       this.#uncleanable.add(log);
       logger.error('cannot compact a log: skipping it from now on', { topic, partition, error });
     }
-  }
-
-  #deleteOldSegments(now: number): void {
-    for (const [, log] of this.#compacted())
-      if (log.retentionPreparation(now) === undefined) this.#done.retiredSegments += log.deleteOldSegments(now);
   }
 }

@@ -9,6 +9,27 @@ export interface DirectoryRetentionOptions {
   readonly checkpointLogStarts: () => Promise<void>;
 }
 
+/** The deletion of a segment renames or removes four files, in up to 0.7 ms. */
+const SEGMENTS_PER_STEP = 16;
+
+/** Like `log.deleteOldSegments`, in steps while `isAllowed` returns true. */
+export function* deletingOldSegments(
+  log: PartitionLog,
+  now: number,
+  upTo: number,
+  isAllowed: () => boolean,
+): WaitingWork<number> {
+  let total = 0;
+  while (isAllowed()) {
+    const count = log.deleteOldSegments(now, upTo, SEGMENTS_PER_STEP);
+    total += count;
+    if (count < SEGMENTS_PER_STEP) break;
+    yield log.settled;
+    yield;
+  }
+  return total;
+}
+
 /** Applies the retention of the logs in one directory, one check at a time. */
 export class DirectoryRetention {
   /** Number of deleted segments. */
@@ -43,8 +64,7 @@ export class DirectoryRetention {
     const { plannedStarts, checkpointLogStarts } = this.#options;
     for (const log of this.#uncompactedLogs()) {
       yield;
-      const rebuilding = log.retentionPreparation(now);
-      if (rebuilding !== undefined) yield rebuilding;
+      yield* log.preparingRetention(now);
       const preparation = log.deletionPreparation(now);
       if (preparation === undefined) continue;
       yield preparation;
@@ -59,7 +79,7 @@ export class DirectoryRetention {
     for (const [log, start] of plannedStarts) {
       yield;
       yield log.deletionPreparation(now);
-      if (!log.config.cleanupPolicy.compact) this.retiredSegments += log.deleteOldSegments(now, start);
+      this.retiredSegments += yield* deletingOldSegments(log, now, start, () => !log.config.cleanupPolicy.compact);
     }
     plannedStarts.clear();
     // The retention may have been raised in the meantime.
