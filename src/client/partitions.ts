@@ -37,8 +37,10 @@ export function byTopic<T extends TopicPartition, R>(
 
 /** Returns a function that finds the item of a partition. */
 export function byPartition<T extends TopicPartition>(items: readonly T[]): (wanted: TopicPartition) => T | undefined {
-  const index = new Map(items.map((item) => [partitionName(item), item]));
-  return (wanted) => index.get(partitionName(wanted));
+  const index = new Map<string, Map<number, T>>();
+  for (const item of items)
+    index.set(item.topic, (index.get(item.topic) ?? new Map<number, T>()).set(item.partition, item));
+  return ({ topic, partition }) => index.get(topic)?.get(partition);
 }
 
 /** Flattens the topics of a response. */
@@ -46,6 +48,6 @@ export function partitionsIn<P extends { readonly partitionIndex: number }>(
   topics: readonly { readonly name: string; readonly partitions: readonly P[] }[],
 ): (P & TopicPartition)[] {
   return topics.flatMap(({ name, partitions }) =>
-    partitions.map((part) => ({ ...part, topic: name, partition: part.partitionIndex })),
+    partitions.map((part) => Object.assign({}, part, { topic: name, partition: part.partitionIndex })),
   );
 }

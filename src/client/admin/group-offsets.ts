@@ -1,3 +1,4 @@
+import { nextTurn, type Clock } from '../../base/index.ts';
 import { ErrorCode, isRetriable } from '../../wire/index.ts';
 import { OffsetCommit, OffsetDelete, OffsetFetch } from '../../wire/messages/index.ts';
 import type { CallOptions, Client } from '../client.ts';
@@ -19,6 +20,11 @@ const WITH_NAMES = { maxVersion: 9 };
 /** The first version of OffsetFetch with several groups (KIP-709), and the first with `requireStable` (KIP-447). */
 const BATCHED_VERSION = 8;
 const STABLE_VERSION = 7;
+/** A broker encodes a response in one turn of its event loop, and its console decodes it in one. */
+const OFFSETS_PER_REQUEST = 4_000;
+const MAX_GROWTH = 4;
+
+type Fetched = CommittedOffset[] | KafkaError;
 
 export interface CommittedOffset extends PartitionOffset {
   /** -1 if it is unknown. */
@@ -42,7 +48,7 @@ export async function committedOffsets(
   { requireStable = false }: { readonly requireStable?: boolean } = {},
 ): Promise<GroupOffsets[]> {
   const results = await client.toCoordinators('group', groupIds, (send, share) =>
-    fetchOffsets(send, share, requireStable),
+    fetchInParts(client.clock, share, (part) => fetchOffsets(send, part, requireStable)),
   );
   return results.map((each, index) => {
     const groupId = groupIds[index] ?? '';
@@ -50,11 +56,24 @@ export async function committedOffsets(
   });
 }
 
-async function fetchOffsets(
-  send: Send,
+/** Chooses the number of groups in each request by the size of the previous response. */
+async function fetchInParts(
+  clock: Clock,
   groupIds: readonly string[],
-  requireStable: boolean,
-): Promise<(CommittedOffset[] | KafkaError)[]> {
+  fetch: (part: readonly string[]) => Promise<Fetched[]>,
+): Promise<Fetched[]> {
+  const results: Fetched[] = [];
+  for (let size = 2; results.length < groupIds.length;) {
+    if (results.length > 0) await nextTurn(clock);
+    const part = await fetch(groupIds.slice(results.length, results.length + size));
+    results.push(...part);
+    const offsets = part.reduce((sum, each) => sum + 1 + (isKafkaError(each) ? 0 : each.length), 0);
+    size = Math.ceil(size * Math.min(MAX_GROWTH, OFFSETS_PER_REQUEST / offsets));
+  }
+  return results;
+}
+
+async function fetchOffsets(send: Send, groupIds: readonly string[], requireStable: boolean): Promise<Fetched[]> {
   const parts = [];
   for (const groupId of groupIds) {
     const response = await send(

@@ -1,3 +1,4 @@
+import { extended, mapInSlices } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { CallOptions, Client } from '../client.ts';
 import { asValue, isKafkaError, type Outcome } from '../kafka-error.ts';
@@ -66,21 +67,26 @@ export async function groupLags(client: Client, groupIds: readonly string[]): Pr
     groups.map(async ({ groupId, type }) => (type === 'share' ? shareOffsets(client, groupId).catch(asValue) : [])),
   );
   const starts = shares.map((each) => (isKafkaError(each) ? [] : each));
-  const progress = groups.map(({ members }, index) => {
+  const distinct = new Map<string, TopicPartition>();
+  const progress = await mapInSlices(client.clock, groups.entries(), ([index, { members }]) => {
     const asCommitted = (starts[index] ?? []).map((each) => ({ ...each, leaderEpoch: -1, metadata: '' }));
-    return progressOf(members, [
+    const ofGroup = progressOf(members, [
       ...(offsets[index]?.offsets ?? []),
       ...asCommitted.filter(({ offset }) => offset >= 0),
     ]);
+    for (const [name, each] of ofGroup) distinct.set(name, each);
+    return [...ofGroup.values()].sort(comparePartitions);
   });
-  const lagOf = await measureLag(client, progress.flat(), { timeoutMs: Math.min(client.timeoutMs, END_OFFSETS_MS) });
-  return groups.map((group, index) => {
+  const lagOf = await measureLag(client, [...distinct.values()], {
+    timeoutMs: Math.min(client.timeoutMs, END_OFFSETS_MS),
+  });
+  return mapInSlices(client.clock, groups.entries(), ([index, group]) => {
     const [share, startOf] = [shares[index], byPartition(starts[index] ?? [])];
     const partitions = (progress[index] ?? []).map((each) => {
       const measured = lagOf(each, each.committed?.offset);
       // A share group has finished some records after its start offset.
       const { lag = measured.lag, error = measured.error } = startOf(each) ?? {};
-      return { ...each, ...measured, lag, error };
+      return extended(each, { end: measured.end, lag, error });
     });
     const error = group.error ?? (isKafkaError(share) ? share : offsets[index]?.error);
     return { ...group, partitions, total: totalLag([{ lag: undefined, error }, ...partitions]), error };
@@ -101,12 +107,17 @@ export async function measureLag(
   };
 }
 
-function progressOf(members: readonly MemberDescription[], offsets: readonly CommittedOffset[]): Progress[] {
-  const committedOf = byPartition(offsets);
-  const all = [
-    ...offsets.map(({ topic, partition }) => ({ topic, partition, member: undefined })),
-    ...members.flatMap((member) => member.assignment.map((each) => ({ ...each, member }))),
-  ];
-  const distinct = new Map(all.map((each) => [partitionName(each), { ...each, committed: committedOf(each) }]));
-  return [...distinct.values()].sort(comparePartitions);
+/** By the name of the partition. */
+function progressOf(members: readonly MemberDescription[], offsets: readonly CommittedOffset[]): Map<string, Progress> {
+  const all = new Map<string, Progress>();
+  for (const committed of offsets) {
+    const { topic, partition } = committed;
+    all.set(partitionName(committed), { topic, partition, member: undefined, committed });
+  }
+  for (const member of members)
+    for (const each of member.assignment) {
+      const name = partitionName(each);
+      all.set(name, extended(each, { member, committed: all.get(name)?.committed }));
+    }
+  return all;
 }

@@ -1,4 +1,4 @@
-import { isError, type Timer } from '../../base/index.ts';
+import { inSlices, isError, mapping, Slots, type Timer, type Work } from '../../base/index.ts';
 import {
   byPartition,
   examineHealth,
@@ -45,6 +45,7 @@ export class Sampler {
   readonly #client: Client;
   readonly #controllerLane: Lane;
   readonly #resets: () => number;
+  readonly #additions = new Slots(1);
   readonly #watches = new Map<string, LagWatch>();
   /** The sample of the last point. */
   #plotted: { readonly sample: Sample; readonly resets: number } | undefined;
@@ -116,9 +117,10 @@ export class Sampler {
     const { clock } = this.#client;
     const [beganMs, changes] = [clock.elapsed(), this.#changes];
     return (this.#taking ??= takeSample(this.#client)
-      .then((sample) => {
+      .then(async (sample) => {
         if (changes !== this.#changes) return sample;
-        this.#add(sample);
+        await this.#additions.run(async () => inSlices(clock, this.#adding(sample)));
+        if (changes !== this.#changes) return sample;
         this.#freshUntilMs =
           clock.elapsed() + Math.max(FRESH_MS, Math.min(PAUSE_FACTOR * (clock.elapsed() - beganMs), INTERVAL_MS));
         return sample;
@@ -133,12 +135,12 @@ export class Sampler {
       }));
   }
 
-  #add(sample: Sample): void {
+  *#adding(sample: Sample): Work {
     this.#last = sample;
     const existing = new Set(groupsIn(sample).map(({ groupId }) => groupId));
     for (const groupId of this.#watches.keys()) if (!existing.has(groupId)) this.#watches.delete(groupId);
-    for (const group of groupsIn(sample)) this.watch(group, sample.beganMs);
     const resets = this.#resets();
+    yield* mapping(groupsIn(sample), (group) => this.watch(group, sample.beganMs));
     const before =
       this.#plotted?.resets === resets && sample.atMs >= this.#plotted.sample.atMs ? this.#plotted.sample : undefined;
     if (before !== undefined && sample.atMs - before.atMs < MIN_RATE_MS) return;
@@ -150,10 +152,11 @@ export class Sampler {
     const lags = listed && (hasAllGroups ? withoutZeros(allLags) : new Map(allLags));
     const rates = before && producedBetween(before, sample);
     const internal = new Set(sample.topics.filter(isInternal).map(({ name }) => name));
+    const consumed = before && hasAllGroups ? yield* consumedBetween(before, sample) : null;
     this.#points.push({
       atMs: sample.atMs,
       produced: rates ? sumOf([...rates].map(([name, rate]) => (internal.has(name) ? 0 : rate))) : null,
-      consumed: before && hasAllGroups ? consumedBetween(before, sample) : null,
+      consumed,
       lag: listed ? (totalLag([{ lag: 0, error: listed.error }, ...totals]).lag ?? null) : null,
       rates,
       lags,
@@ -188,17 +191,19 @@ function producedBetween(before: Sample, now: Sample): Map<string, number | null
   );
 }
 
-function consumedBetween(before: Sample, now: Sample): number | null {
+function* consumedBetween(before: Sample, now: Sample): Work<number | null> {
   const earlier = new Map(groupsIn(before).map((group) => [group.groupId, group]));
-  const gains = groupsIn(now).flatMap(({ groupId, members, partitions, error }) => {
+  const gains = yield* mapping(groupsIn(now), ({ groupId, members, partitions, error }) => {
     const old = earlier.get(groupId);
-    if ((error ?? old?.error) !== undefined) return [null];
+    if ((error ?? old?.error) !== undefined) return null;
     const hasMembers = members.length > 0 && (old?.members.length ?? 0) > 0;
     const oldOf = byPartition(old?.partitions ?? []);
-    return partitions.map(({ committed, ...each }) =>
-      committed === undefined || isReset(hasMembers, committed.leaderEpoch)
-        ? 0
-        : gain(oldOf(each)?.committed?.offset, committed.offset),
+    return sumOf(
+      partitions.map((each) =>
+        each.committed === undefined || isReset(hasMembers, each.committed.leaderEpoch)
+          ? 0
+          : gain(oldOf(each)?.committed?.offset, each.committed.offset),
+      ),
     );
   });
   return perSecond(sumOf(gains), before, now);
