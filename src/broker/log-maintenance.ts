@@ -1,8 +1,18 @@
-import { every, mapInSlices } from '../base/index.ts';
+import { every, mapInSlices, nextTurn, type Clock } from '../base/index.ts';
 import { LogCleaner, type LogDirectories } from '../storage/index.ts';
 import type { BrokerContext } from './context.ts';
 import { cleanerConfig } from './effective-configs.ts';
 import { LOGGERS } from './loggers.ts';
+
+/** The first flush of a log creates and opens files on the event loop. */
+const FLUSHES_PER_TURN = 16;
+
+/** Waits for none of the flushes, so that a slow one delays no other. */
+async function startDueFlushes(directories: LogDirectories, clock: Clock): Promise<void> {
+  let started = 0;
+  for (const log of directories.logs())
+    if (log.flushIfDue() && ++started % FLUSHES_PER_TURN === 0) await nextTurn(clock);
+}
 
 /** Starts the periodic work on logs: flushing, retention, checkpoints, expiry of producers. */
 export function scheduleLogWork(directories: LogDirectories, { current, clock, cleanups }: BrokerContext): void {
@@ -12,7 +22,10 @@ export function scheduleLogWork(directories: LogDirectories, { current, clock, c
     if (periodMs > 0) repeat(periodMs, job);
   };
   const started = current.value;
-  repeatUnlessZero(started.get('log.flush.scheduler.interval.ms'), () => directories.flushDue());
+  let flushes: Promise<void> | undefined;
+  repeatUnlessZero(started.get('log.flush.scheduler.interval.ms'), () => {
+    flushes ??= startDueFlushes(directories, clock).finally(() => (flushes = undefined));
+  });
   let retention: Promise<void> | undefined;
   repeat(started.get('log.retention.check.interval.ms'), () => {
     retention ??= directories.enforceRetention(clock.now()).finally(() => (retention = undefined));

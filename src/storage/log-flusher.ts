@@ -159,9 +159,11 @@ export class LogFlusher {
     }
   }
 
-  /** Flushes if `flushMs` have passed since the last flush and there are unsynced batches. */
-  flushIfDue(flushMs: number): Promise<void> | undefined {
+  /** Flushes if `flushMs` have passed since the last flush and there are unsynced batches. Returns whether it does. */
+  flushIfDue(flushMs: number): boolean {
     const elapsedMs = this.#options.clock.elapsed() - this.#lastFlushMs;
-    return elapsedMs >= flushMs && this.#recoveryPoint < this.#options.logEndOffset() ? this.flushLater() : undefined;
+    const isDue = elapsedMs >= flushMs && this.#recoveryPoint < this.#options.logEndOffset();
+    if (isDue) void this.flushLater();
+    return isDue;
   }
 }

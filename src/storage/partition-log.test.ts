@@ -319,11 +319,11 @@ describe('flushing', () => {
     kit.endTurn();
     kit.clock.advance(500);
     kit.clock.setWallClock(-60_000);
-    void log.flushIfDue();
+    log.flushIfDue();
     await new Promise((done) => setImmediate(done));
     expect(log.recoveryPoint).toBe(0);
     kit.clock.advance(500);
-    void log.flushIfDue();
+    log.flushIfDue();
     await new Promise((done) => setImmediate(done));
     expect(log.recoveryPoint).toBe(1);
   });

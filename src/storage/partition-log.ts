@@ -278,9 +278,9 @@ export class PartitionLog {
     if (!this.#state.isUnavailable) await this.#state.flusher.flushLater();
   }
 
-  /** Flushes if `flush.ms` have passed since the last flush and there are unsynced batches. */
-  flushIfDue(): Promise<void> | undefined {
-    return this.#state.isUnavailable ? undefined : this.#state.flusher.flushIfDue(this.config.flushMs);
+  /** Flushes if `flush.ms` have passed since the last flush and there are unsynced batches. Returns whether it does. */
+  flushIfDue(): boolean {
+    return !this.#state.isUnavailable && this.#state.flusher.flushIfDue(this.config.flushMs);
   }
 
   // Reading

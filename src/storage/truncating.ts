@@ -45,6 +45,7 @@ export function deleteOldSegments(log: LogState, now: number, upTo: number, maxC
   if (count === 0 || log.disk.hasFailed) return 0;
   void log.deleteOldestSegments(count);
   if (segments.first.baseOffset > log.logStartOffset) raiseLogStart(log, segments.first.baseOffset);
+  else log.snapshots.deleteBefore(segments.first.baseOffset);
   return count;
 }
 

@@ -100,18 +100,16 @@ export class LogCleaner {
     const { clock } = this.#options;
     const due: Candidate[] = [];
     for (const [directory, log] of this.#compacted()) {
+      // First, because compaction merges expired segments with younger ones.
+      const now = clock.now();
+      yield* log.preparingRetention(now);
+      this.#done.retiredSegments += yield* deletingOldSegments(log, now, Infinity, () => this.#isCleanable(log));
       const part = this.#duePart(directory, log);
       if (part !== undefined) due.push({ directory, log, part });
       yield;
     }
     this.#due = due.sort((one, other) => other.part.dirtyRatio - one.part.dirtyRatio).reverse();
     this.#beginDue();
-    for (const [, log] of this.#compacted()) {
-      const now = clock.now();
-      yield* log.preparingRetention(now);
-      this.#done.retiredSegments += yield* deletingOldSegments(log, now, Infinity, () => this.#isCleanable(log));
-      yield;
-    }
   }
 
   /** Returns whether a compaction has begun. */

@@ -163,6 +163,17 @@ describe('retention on a busy disk', () => {
     expect(disk.rangesAfterPowerLoss()).toEqual(['0-6']);
   });
 
+  test('serves no record that a restart would lose, if retention.ms is raised during a long deletion', async () => {
+    const disk = new BusyDisk();
+    for (let timestampMs = SEGMENTS; timestampMs < 50; timestampMs++) append(disk.log, batchAt(timestampMs));
+    disk.log.flush();
+    disk.log.setHighWatermark(50);
+    void disk.expire(49);
+    while (disk.log.segmentCount === 50) await disk.completeSyncs();
+    disk.log.config = { ...config, retentionMs: -1 };
+    expect(disk.rangesAfterPowerLoss()).toEqual([`${disk.log.logStartOffset}-50`]);
+  });
+
   test('does not apply the log start offset to a new topic that gets the name during the wait', async () => {
     const disk = new BusyDisk();
     const deleted = disk.expire(3);

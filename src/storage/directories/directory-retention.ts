@@ -62,6 +62,7 @@ export class DirectoryRetention {
    */
   *#deletingExpired(now: number): WaitingWork {
     const { plannedStarts, checkpointLogStarts } = this.#options;
+    const starts = new Map<PartitionLog, number>();
     for (const log of this.#uncompactedLogs()) {
       yield;
       yield* log.preparingRetention(now);
@@ -72,18 +73,29 @@ export class DirectoryRetention {
       const start = log.startAfterRetention(now);
       // A single segment needs no checkpoint.
       if (start === undefined) this.retiredSegments += log.deleteOldSegments(now);
-      else plannedStarts.set(log, start);
+      else starts.set(log, start);
     }
-    if (plannedStarts.size === 0) return;
+    if (starts.size === 0) return;
+    for (const [log, start] of starts) plannedStarts.set(log, start);
     yield checkpointLogStarts();
-    for (const [log, start] of plannedStarts) {
+    // The retention may have been raised in the meantime. Memory and checkpoint agree again before the slow deletion of the files.
+    for (const [log, start] of starts) {
+      if (!log.config.cleanupPolicy.compact)
+        log.deleteRecordsBefore(Math.min(start, log.startAfterRetention(now) ?? 0));
+      plannedStarts.delete(log);
+      yield;
+    }
+    yield checkpointLogStarts();
+    for (const log of starts.keys()) {
       yield;
       yield log.deletionPreparation(now);
-      this.retiredSegments += yield* deletingOldSegments(log, now, start, () => !log.config.cleanupPolicy.compact);
+      this.retiredSegments += yield* deletingOldSegments(
+        log,
+        now,
+        log.logStartOffset,
+        () => !log.config.cleanupPolicy.compact,
+      );
     }
-    plannedStarts.clear();
-    // The retention may have been raised in the meantime.
-    yield checkpointLogStarts();
   }
 
   #uncompactedLogs(): PartitionLog[] {

@@ -376,10 +376,6 @@ export class LogDirectories {
     await Promise.all(this.online.map((directory) => directory.checkpointHighWatermarksLater()));
   }
 
-  flushDue(): void {
-    for (const directory of this.online) directory.flushDue();
-  }
-
   async enforceRetention(now: number): Promise<void> {
     await Promise.all(this.online.map((directory) => directory.enforceRetention(now)));
   }

@@ -51,12 +51,9 @@ export interface CloseOptions {
   readonly listsAllLogs?: boolean;
 }
 
-/** A flush opens files on the event loop, and occupies a thread of the pool. */
-const CONCURRENT_FLUSHES = 8;
-
 /**
  * One of a broker's `log.dirs`: its lock, meta.properties, checkpoints and logs. A disk failure takes all its logs offline. It
- * has no timers: the broker calls `checkpoint`, `flushDue` and `enforceRetention` periodically.
+ * has no timers: the broker calls `checkpoint` and `enforceRetention` periodically.
  */
 export class LogDirectory {
   readonly path: string;
@@ -92,7 +89,6 @@ export class LogDirectory {
   readonly #failedListeners: ((error: Error) => void)[] = [];
   readonly #retention: DirectoryRetention;
   #isOffline = false;
-  #flushing: Promise<unknown> | undefined;
   #isClosed = false;
 
   /**
@@ -459,20 +455,6 @@ export class LogDirectory {
       if (!isFileError(error)) throw error;
       if (!this.#isClosed) this.fail(error);
     }
-  }
-
-  /** Flushes the logs whose `flush.ms` have passed, unless the previous call is still doing that. */
-  flushDue(): void {
-    const logs = this.#logs.values();
-    const flush = async (): Promise<void> => {
-      for (const log of logs) {
-        const flushing = log.flushIfDue();
-        if (flushing !== undefined) await flushing;
-      }
-    };
-    this.#flushing ??= Promise.all(Array.from({ length: CONCURRENT_FLUSHES }, flush)).finally(
-      () => (this.#flushing = undefined),
-    );
   }
 
   /** Deletes expired segments and expired producer state. Segments of compacted logs are deleted by the log cleaner. */
