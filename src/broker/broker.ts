@@ -53,6 +53,8 @@ export interface Broker {
   readonly tiered: Pick<TieredStorage, 'figures' | 'runOnce'> | undefined;
   /** Gives these group members more time to send heartbeats and to rejoin. */
   postponeTimeouts(memberIds: ReadonlySet<string>, byMs: number): void;
+  /** Resolves when the group coordinator has appended the records of all work that it has begun. */
+  groupsIdle(): Promise<void>;
   /** Runs retention, compaction and the tasks of tiered storage now. Resolves when they are done. */
   cleanLogs(): Promise<void>;
   /** Returns the response that a client with this connection context would get. Both frames are without their size. */

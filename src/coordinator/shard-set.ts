@@ -70,6 +70,11 @@ export class ShardSet<Hard, Soft, Request, Reply, Rec, Event = never> {
     return this.#shards.get(partition)?.loading;
   }
 
+  /** See `Shard.idle`. */
+  async idle(): Promise<void> {
+    await Promise.all([...this.#shards.values()].map(({ shard }) => shard.idle()));
+  }
+
   /** Whether the shard's records can be committed at the moment. */
   canCommit(partition: number): boolean {
     return this.#shards.get(partition)?.leader.hasEnoughReplicas !== false;

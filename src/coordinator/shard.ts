@@ -101,6 +101,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
   #nextRequestId: RequestId = 1;
   readonly #inputs: QueuedInput<Request>[] = [];
   #isWorking = false;
+  #slices: Promise<void> | undefined;
   /** Whether other inputs wait until the rest of a long input is handled. */
   #mustFinishInput = false;
   readonly #waiting = new Map<RequestId, Waiting<Reply>>();
@@ -180,6 +181,11 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
     return this.#committed >= this.#end;
   }
 
+  /** Resolves when the records of all inputs so far are appended. */
+  async idle(): Promise<void> {
+    await this.#slices;
+  }
+
   /** The state that results from the log, including uncommitted records. */
   get hard(): DeepReadonly<Hard> {
     return this.#reading();
@@ -224,7 +230,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
   #work(): void {
     if (this.#isWorking) return;
     this.#isWorking = true;
-    if ('handling' in this.#machine) void inSlices(this.#clock, this.#working());
+    if ('handling' in this.#machine) this.#slices = inSlices(this.#clock, this.#working());
     else atOnce(this.#working());
   }
 

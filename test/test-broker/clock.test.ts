@@ -12,6 +12,7 @@ import {
 } from '../../src/wire/messages/index.ts';
 import { batchOf, broker, client, fetchFrom, findCoordinator, produceTo } from '../kit/broker.ts';
 import { TransactionalClient } from '../kit/transactional-client.ts';
+import { until } from '../kit/until.ts';
 import type { WireClient } from '../kit/wire-client.ts';
 
 const REBALANCE_IN_PROGRESS = 27;
@@ -158,6 +159,18 @@ describe('an advance', () => {
     expect(isAnswered).toBe(false);
     await started.produce('orders', 'coffee');
     await polling;
+  });
+
+  test('has removed many expired offsets when it resolves, so that a snapshot lacks them', async () => {
+    const offsets = { orders: new Array<number>(300).fill(0) };
+    const groups = Object.fromEntries(Array.from({ length: 100 }, (_, i) => [`group-${i}`, offsets]));
+    const started = await broker({ topics: [{ name: 'orders', partitions: 300 }], groups });
+    await started.clock.advance('30 days');
+    await started.restore(await started.snapshot());
+    const wire = await client(started);
+    const fetched = () => wire.request(OffsetFetch, 7, { groupId: 'group-99', topics: null });
+    await until(async () => (await fetched()).errorCode === 0, 'the coordinator');
+    expect((await fetched()).topics).toHaveLength(0);
   });
 
   test('is undone by reset, and part of snapshots', async () => {
