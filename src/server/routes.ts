@@ -188,7 +188,7 @@ export function routes(services: Services): Route[] {
     deleteRecords({ replicas, clock }),
     describeProducers({ replicas, image, clock }),
     describeLogDirs({ directories, replicas, image }),
-    alterReplicaLogDirs({ replicas }),
+    alterReplicaLogDirs({ replicas, clock }),
     metadata({
       nodeId,
       image,

@@ -100,7 +100,7 @@ export class LogSegments {
   *#renaming(segments: readonly Segment[]): DiskSteps {
     const { context, config, unlisting, onKept, onFailed } = this.#options;
     yield* unlisting(segments);
-    for (const segment of segments) {
+    yield* context.entries.changingEach(segments, (segment) => {
       const isKept = this.#kept?.delete(segment) === true;
       const keptAs = isKept ? keepAsFormer(context.fs, context.directory, segment.baseOffset) : undefined;
       if (keptAs !== undefined) onKept(keptAs);
@@ -112,7 +112,7 @@ export class LogSegments {
       // Reads cannot open the renamed file, so the segment counts as removed at once.
       if (isKept) remove();
       else this.#deleted.set(segment, context.clock.after(config().fileDeleteDelayMs, remove));
-    }
+    });
     if (segments.length > 0) yield context.entries;
   }
 

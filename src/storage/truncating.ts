@@ -193,12 +193,12 @@ export function truncateTo(log: LogState, offset: number): void {
 /** Implements `PartitionLog.truncateFullyAndStartAt`. @throws FileError */
 export function truncateFullyAndStartAt(log: LogState, offset: number): void {
   completeWrites(log);
+  deleteSnapshotsAfter(log, -1);
   const deleting = log.deleteSegments(log.segments.all.splice(0));
   log.logStartOffset = offset;
   truncated(log, offset, deleting, creating(log.segments.add(offset)));
   log.highWatermark = offset;
   log.epochs.clear();
-  log.snapshots.deleteAfter(-1);
   log.producers = new ProducerStates(offset);
 }
 
@@ -220,13 +220,13 @@ export function startAfter(
 ): void {
   const offset = producers.endOffset;
   completeWrites(log);
+  deleteSnapshotsAfter(log, -1);
   void log.context.steps.add(log.deleteSegments(log.segments.all.splice(0)));
   const active = log.segments.add(offset);
   log.logStartOffset = Math.min(logStartOffset, offset);
   log.epochs.clear();
   for (const { epoch, startOffset } of epochs) if (startOffset < offset) log.epochs.assign(epoch, startOffset);
   log.epochs.truncateFromStart(log.logStartOffset);
-  log.snapshots.deleteAfter(-1);
   // The segment is created last: after a crash before that, the log is empty and starts again.
   void log.epochCheckpoint.sync();
   truncated(log, offset, storingSnapshot(log, producers), creating(active));
@@ -238,6 +238,11 @@ export function startAfter(
 function completeWrites({ writer, context }: LogState): void {
   writer.writeAll();
   context.steps.release();
+}
+
+/** Must precede the steps that remove batches, so that no snapshot outlives them. */
+function deleteSnapshotsAfter({ snapshots, context }: LogState, offset: number): void {
+  void context.steps.add(snapshots.deletingAfter(offset, context.entries));
 }
 
 function* creating(segment: Segment): DiskSteps {
@@ -261,7 +266,7 @@ function truncated(log: LogState, offset: number, ...steps: readonly DiskSteps[]
   log.flusher.truncated(offset);
   log.highWatermark = Math.min(log.highWatermark, offset);
   log.epochs.truncateFromEnd(offset);
-  log.snapshots.deleteAfter(offset);
+  deleteSnapshotsAfter(log, offset);
   log.writer.moveTo(log.segments.active, offset, log.segments.first.baseOffset);
   log.writer.hold(inOrder());
   log.context.logger.info('truncated a log', { directory: log.directory, offset });

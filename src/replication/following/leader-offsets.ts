@@ -1,4 +1,4 @@
-import type { Logger } from '../../base/index.ts';
+import { awaiting, inSlices, type Clock, type Logger, type WaitingWork } from '../../base/index.ts';
 import type { NodeClient } from '../../network/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
 import { ListOffsets, type ListOffsetsRequest } from '../../wire/messages/index.ts';
@@ -14,6 +14,7 @@ export interface LeaderOffsetsOptions {
   readonly client: NodeClient;
   readonly nodeId: number;
   readonly timeoutMs: number;
+  readonly clock: Clock;
   readonly logger: Logger;
 }
 
@@ -58,7 +59,7 @@ export async function followFromLeaderOffsets(
 export async function forEachOffset(
   followers: readonly PartitionFollower[],
   timestamp: number,
-  { client, nodeId, timeoutMs }: LeaderOffsetsOptions,
+  { client, nodeId, timeoutMs, clock }: LeaderOffsetsOptions,
   failed: Map<PartitionFollower, number>,
   use: (follower: PartitionFollower, offset: number) => unknown,
 ): Promise<void> {
@@ -78,10 +79,14 @@ export async function forEachOffset(
       partitions.map((answer) => [`${name}-${answer.partitionIndex}`, answer] as const),
     ),
   );
-  for (const { follower, position } of sent) {
-    const answer = answers.get(`${follower.log.topic}-${follower.log.partition}`);
-    if (answer === undefined || !follower.isAt(position)) continue;
-    if (answer.errorCode === ErrorCode.NONE) await use(follower, answer.offset);
-    else failed.set(follower, answer.errorCode);
+  function* using(): WaitingWork {
+    for (const { follower, position } of sent) {
+      yield;
+      const answer = answers.get(`${follower.log.topic}-${follower.log.partition}`);
+      if (answer === undefined || !follower.isAt(position)) continue;
+      if (answer.errorCode === ErrorCode.NONE) yield* awaiting(Promise.resolve(use(follower, answer.offset)));
+      else failed.set(follower, answer.errorCode);
+    }
   }
+  await inSlices(clock, using());
 }

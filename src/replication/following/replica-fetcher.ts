@@ -212,7 +212,7 @@ export class ReplicaFetcher {
     try {
       if (handled.outOfRange.length > 0) {
         handled.truncated.push(...handled.outOfRange);
-        const options = { client, nodeId, logger, ...this.#options.config };
+        const options = { client, nodeId, clock, logger, ...this.#options.config };
         const failed = await followFromLeaderOffsets(handled.outOfRange, options);
         for (const [follower, errorCode] of failed) this.#failed(follower, errorCode, handled);
         this.#delayFailed(handled);
@@ -239,6 +239,7 @@ export class ReplicaFetcher {
     const options = {
       client,
       nodeId,
+      clock: this.#options.clock,
       logger,
       timeoutMs: config.timeoutMs,
       skipsCopied: config.skipsCopied?.() === true,

@@ -62,6 +62,8 @@ export class DirectoryCheckpoints {
   #blockingWrites = 0;
   /** Asynchronous writes run sequentially. */
   #lastWrite: Promise<void> = Promise.resolve();
+  /** Writes that have not begun, by their files. Callers share them, because each reads the offsets of all logs. */
+  readonly #queued = new Map<string, Promise<void>>();
 
   constructor(options: DirectoryCheckpointsOptions) {
     this.#options = options;
@@ -148,12 +150,17 @@ export class DirectoryCheckpoints {
    * Like `write`, without blocking the event loop: syncing small files takes long on a busy disk. Rejects with FileError.
    */
   writeLater(names: readonly CheckpointName[] = NAMES): Promise<void> {
+    const key = names.join();
+    const queued = this.#queued.get(key);
+    if (queued !== undefined) return queued;
     const write = this.#lastWrite.then(async () => {
+      this.#queued.delete(key);
       const { incomplete, isUnavailable } = this.#options;
       if (incomplete.hasChanged && !isUnavailable())
         await runStepsLater(incomplete.writing(), this.#untilBlockingWrite());
       for (const name of names) await this.#writeLater(name);
     });
+    this.#queued.set(key, write);
     this.#lastWrite = write.catch(() => undefined);
     return write;
   }

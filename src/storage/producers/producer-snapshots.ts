@@ -1,5 +1,6 @@
 import { isFileError, syncingFile, type DiskSteps, type FileSystem, type Logger } from '../../base/index.ts';
 import { fileIn, fileName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
+import type { FolderEntries } from '../segments/folder-entries.ts';
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts';
 import { ProducerStates } from './producer-state.ts';
 
@@ -105,6 +106,17 @@ export class ProducerSnapshots {
     const later = this.#offsets.filter((candidate) => candidate > offset);
     for (const at of later) this.#remove(at);
     return later.length > 0;
+  }
+
+  /** Like `deleteAfter`. The snapshots are unused at once, and the returned steps remove their files. */
+  deletingAfter(offset: number, entries: FolderEntries): DiskSteps {
+    const later = this.#offsets.filter((candidate) => candidate > offset);
+    this.#offsets = this.#offsets.filter((candidate) => candidate <= offset);
+    return entries.changingEach(later.reverse(), (at) => {
+      // A new snapshot may have replaced the file.
+      if (!this.#offsets.includes(at)) this.#fs.remove(this.#path(at));
+      entries.changed();
+    });
   }
 
   #remove(offset: number): void {

@@ -5,6 +5,9 @@ import type { PartitionLogOptions } from './log-types.ts';
 import { ParentFolder } from './parent-folder.ts';
 import { topicIdPath, writeTopicId } from './partition-metadata.ts';
 
+/** Renaming or removing a file takes up to 0.5 ms, and several logs can do it in one turn. */
+const CHANGES_PER_TURN = 8;
+
 /**
  * The folder of a log, which is created with its first file. Tracks whether the folder and the names of its files are durable.
  * They are synced only together with other data, so logs that are never synced have no extra cost.
@@ -103,5 +106,14 @@ export class FolderEntries {
     if (this.#isFolderSynced) return;
     await this.#parent.syncLater();
     this.#isFolderSynced = true;
+  }
+
+  /** Calls `change` for each item. Pauses in between, unless the steps must end on the event loop. */
+  *changingEach<T>(items: readonly T[], change: (item: T) => void): DiskSteps {
+    const pause = { sync: () => undefined, syncLater: () => this.untilUnlocked() };
+    for (const [index, item] of items.entries()) {
+      if (index > 0 && index % CHANGES_PER_TURN === 0) yield pause;
+      change(item);
+    }
   }
 }
