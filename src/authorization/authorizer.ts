@@ -35,6 +35,21 @@ const SUPER_USER: AuthorizationResult = { isAllowed: true, rule: 'SuperUser' };
 const DEFAULT_ALLOW: AuthorizationResult = { isAllowed: true, rule: 'DefaultAllow' };
 const DEFAULT_DENY: AuthorizationResult = { isAllowed: false, rule: 'DefaultDeny' };
 
+/** Builds its text only for the log, because that takes longer than the decision. */
+class MatchingAcl implements AuthorizationResult {
+  readonly isAllowed: boolean;
+  readonly #acl: Acl;
+
+  constructor(isAllowed: boolean, acl: Acl) {
+    this.isAllowed = isAllowed;
+    this.#acl = acl;
+  }
+
+  get rule(): string {
+    return describe(this.#acl);
+  }
+}
+
 const EVERY_USER = 'User:*';
 
 /** By operation, the other operations whose Allow ACLs allow it too. Deny ACLs imply nothing. */
@@ -106,12 +121,12 @@ export class Authorizer {
           if (!coversHost(acl, action.host)) continue;
           const isNamed = acl.operation === AclOperation.All || acl.operation === AclOperation[action.operation];
           if (acl.permissionType === AclPermission.deny) {
-            if (isNamed) return { isAllowed: false, rule: describe(acl) };
+            if (isNamed) return new MatchingAcl(false, acl);
           } else if (isNamed || implied.includes(acl.operation)) allowing = acl;
         }
       }
     }
-    return allowing === undefined ? DEFAULT_DENY : { isAllowed: true, rule: describe(allowing) };
+    return allowing === undefined ? DEFAULT_DENY : new MatchingAcl(true, allowing);
   }
 
   /**

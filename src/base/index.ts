@@ -34,6 +34,7 @@ export {
   type FileInfo,
   type FileSystem,
 } from './file-system.ts';
+export { groupBy } from './group-by.ts';
 export {
   atOnce,
   awaiting,

@@ -1,11 +1,11 @@
-import { ZERO_UUID, type Clock } from '../base/index.ts';
+import { groupBy, ZERO_UUID, type Clock } from '../base/index.ts';
 import { ErrorCode, isRetriable, type Infer, type Message, type MessagePair } from '../wire/index.ts';
 import type { MetadataResponse } from '../wire/messages/index.ts';
 import { ClusterView, type CoordinatorType, type LogIdentity, type Route } from './cluster-view.ts';
 import { Deadline } from './deadline.ts';
 import { asValue, isKafkaError, type KafkaError } from './kafka-error.ts';
 import { Lane, type Body, type LaneOptions, type Send, type SendOptions } from './lane.ts';
-import { groupBy, type TopicPartition } from './partitions.ts';
+import { type TopicPartition } from './partitions.ts';
 import type { BrokerAddress, Transport } from './transport.ts';
 import { Wakeup } from './wakeup.ts';
 

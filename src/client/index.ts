@@ -162,7 +162,6 @@ export {
   byTopic,
   compareNames,
   comparePartitions,
-  groupBy,
   partitionName,
   partitionsIn,
   type PartitionOffset,

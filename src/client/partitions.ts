@@ -1,3 +1,5 @@
+import { groupBy } from '../base/index.ts';
+
 export interface TopicPartition {
   readonly topic: string;
   readonly partition: number;
@@ -15,17 +17,6 @@ export const compareNames = (one: string, other: string): number => (one < other
 
 export const comparePartitions = (one: TopicPartition, other: TopicPartition): number =>
   compareNames(one.topic, other.topic) || one.partition - other.partition;
-
-export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
-}
 
 /** Nests partitions in their topics, as requests list them. */
 export function byTopic<T extends TopicPartition, R>(

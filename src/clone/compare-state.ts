@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { groupBy, partitionName, type CommittedOffset } from '../client/index.ts';
+import { groupBy } from '../base/index.ts';
+import { partitionName, type CommittedOffset } from '../client/index.ts';
 import type { FolderServices } from '../new-cluster/index.ts';
 import { SCHEMAS_TOPIC } from '../registry/index.ts';
 import { GROUPS_TOPIC } from '../server/index.ts';

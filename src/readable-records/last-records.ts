@@ -1,8 +1,8 @@
 /** Finds the newest records of several partitions. It keeps only their places, and reads them again to print them. */
+import { groupBy } from '../base/index.ts';
 import {
   byPartition,
   comparePartitions,
-  groupBy,
   partitionName,
   type ConsumedRecord,
   type OffsetRange,

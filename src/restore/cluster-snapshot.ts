@@ -1,7 +1,9 @@
 import { promisify } from 'node:util';
 import { gunzip, gunzipSync, gzip, gzipSync } from 'node:zlib';
+import { mapInSlices, type Clock } from '../base/index.ts';
 import type { CommittedOffset } from '../client/index.ts';
 import type { MetadataRecord } from '../metadata/index.ts';
+import { jsonPieces } from './json-pieces.ts';
 
 const VERSION = 1;
 /** Below the longest string of V8. */
@@ -79,10 +81,11 @@ export interface ClusterSnapshot extends ClusterState {
 }
 
 /** JSON in gzip, whose checksum shows damage. Release 0.1.0 reads `staticRetention`. */
-export function encodeClusterSnapshot(snapshot: ClusterSnapshot): Promise<Buffer> {
+export async function encodeClusterSnapshot(snapshot: ClusterSnapshot, clock: Clock): Promise<Buffer> {
   const staticRetention = longestRetention(Object.values(snapshot.brokerRetention ?? {}));
-  const text = JSON.stringify({ version: VERSION, ...snapshot, staticRetention });
-  return text.length < SMALL_BYTES ? Promise.resolve(gzipSync(text)) : promisify(gzip)(text);
+  const pieces = jsonPieces({ version: VERSION, ...snapshot, staticRetention });
+  const text = Buffer.concat(await mapInSlices(clock, pieces, (piece) => Buffer.from(piece)));
+  return text.length < SMALL_BYTES ? gzipSync(text) : promisify(gzip)(text);
 }
 
 const unzip = async (bytes: Buffer, options = { maxOutputLength: MAX_BYTES }): Promise<Buffer> =>

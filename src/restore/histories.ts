@@ -1,4 +1,4 @@
-import { groupBy } from '../client/index.ts';
+import { groupBy } from '../base/index.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 
 const isSameContent = (a: RemoteSegment, b: RemoteSegment): boolean =>

@@ -1,6 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from '@jest/globals';
 import { fc } from '../../test/kit/fast-check.ts';
+import { systemClock } from '../base/index.ts';
 import {
   decodeClusterSnapshot,
   encodeClusterSnapshot,
@@ -98,7 +99,7 @@ describe('changes around the last snapshot', () => {
 describe('the snapshot in the store', () => {
   test('is read unchanged or recognised as damaged, whichever byte changes', async () => {
     const snapshot = snapshotOf([saved('id', TIERED)]);
-    const bytes = await encodeClusterSnapshot(snapshot);
+    const bytes = await encodeClusterSnapshot(snapshot, systemClock);
     await fc.assert(
       fc.asyncProperty(fc.nat(bytes.length - 1), fc.nat(255), async (at, value) => {
         const decoded = await decodeClusterSnapshot(Buffer.from(bytes).fill(value, at, at + 1));

@@ -1,4 +1,5 @@
-import { compareNames, groupBy } from '../client/index.ts';
+import { groupBy } from '../base/index.ts';
+import { compareNames } from '../client/index.ts';
 import { Coverage, type Gap, type Span } from '../tiered/index.ts';
 import {
   longestRetention,

@@ -1,5 +1,4 @@
-import { isoTime } from '../base/index.ts';
-import { groupBy } from '../client/index.ts';
+import { groupBy, isoTime } from '../base/index.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 import { divergesFrom, expiredSpans } from '../tiered/index.ts';
 import type { SavedRecord } from './cluster-snapshot.ts';

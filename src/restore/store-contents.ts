@@ -1,5 +1,4 @@
-import { isoTime } from '../base/index.ts';
-import { groupBy } from '../client/index.ts';
+import { groupBy, isoTime } from '../base/index.ts';
 import { isValidTopicName } from '../metadata/index.ts';
 import { failure, success, type ObjectStore, type Outcome } from '../object-store/index.ts';
 import { keyOf, type ListedSegment, type RemoteSegment, type RemoteSegments } from '../remote-segments/index.ts';

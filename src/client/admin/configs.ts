@@ -1,3 +1,4 @@
+import { groupBy } from '../../base/index.ts';
 import type { Infer, Input, Message, MessagePair } from '../../wire/index.ts';
 import {
   DescribeConfigs,
@@ -7,7 +8,7 @@ import {
 } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
 import { checked, errorIn, type Outcome } from '../kafka-error.ts';
-import { compareNames, groupBy } from '../partitions.ts';
+import { compareNames } from '../partitions.ts';
 import type { ChangeOptions } from './topics.ts';
 
 /** Codes of org.apache.kafka.common.config.ConfigResource.Type. */

@@ -1,3 +1,4 @@
+import { groupBy } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import {
   AlterPartitionReassignments,
@@ -12,7 +13,6 @@ import {
   byPartition,
   byTopic,
   comparePartitions,
-  groupBy,
   partitionName,
   partitionsIn,
   type TopicPartition,

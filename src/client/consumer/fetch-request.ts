@@ -1,9 +1,9 @@
-import { ZERO_UUID } from '../../base/index.ts';
+import { groupBy, ZERO_UUID } from '../../base/index.ts';
 import { Fetch } from '../../wire/messages/index.ts';
 import { isolationLevel, type Isolation } from '../admin/log-offsets.ts';
 import { checked } from '../kafka-error.ts';
 import type { Lane, Send } from '../lane.ts';
-import { groupBy, partitionsIn, type TopicPartition } from '../partitions.ts';
+import { partitionsIn, type TopicPartition } from '../partitions.ts';
 import type { FetchedPartition, OffsetRange } from './fetched-records.ts';
 
 export interface FetchOptions {

@@ -1,9 +1,9 @@
-import { Queue } from '../../base/index.ts';
+import { groupBy, Queue } from '../../base/index.ts';
 import { isRetriable } from '../../wire/index.ts';
 import type { CallOptions, Client } from '../client.ts';
 import { isKafkaError, type KafkaError } from '../kafka-error.ts';
 import type { Send } from '../lane.ts';
-import { groupBy, partitionName, type TopicPartition } from '../partitions.ts';
+import { partitionName, type TopicPartition } from '../partitions.ts';
 import { Wakeup } from '../wakeup.ts';
 import { Cursor, type CursorOptions } from './cursor.ts';
 import type { FetchOptions } from './fetch-request.ts';

@@ -1,4 +1,4 @@
-import { assert, type Timer } from '../../base/index.ts';
+import { assert, groupBy, type Timer } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { RecordHeader, RecordInput } from '../../wire/records/index.ts';
 import type { Client } from '../client.ts';
@@ -6,7 +6,7 @@ import { missingPartition } from '../cluster-view.ts';
 import type { Incident } from '../incident.ts';
 import { asValue, isKafkaError, KafkaError } from '../kafka-error.ts';
 import type { Lane } from '../lane.ts';
-import { groupBy, type PartitionOffset } from '../partitions.ts';
+import { type PartitionOffset } from '../partitions.ts';
 import { Wakeup } from '../wakeup.ts';
 import { BatchSender, type SenderOptions } from './batch-sender.ts';
 import { confirmAll } from './confirmation.ts';

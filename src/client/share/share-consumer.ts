@@ -1,4 +1,4 @@
-import { randomUuid, type Random } from '../../base/index.ts';
+import { groupBy, randomUuid, type Random } from '../../base/index.ts';
 import { ErrorCode, isRetriable } from '../../wire/index.ts';
 import { ShareGroupHeartbeat } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
@@ -6,7 +6,7 @@ import { decodeFetched, type ConsumedRecord } from '../consumer/fetched-records.
 import { Subscription, type SubscriptionOptions } from '../consumer/subscription.ts';
 import { LEAVE_MS } from '../group/classic-member.ts';
 import { asValue, checked, errorIn, isKafkaError, type KafkaError } from '../kafka-error.ts';
-import { groupBy, partitionName, type TopicPartition } from '../partitions.ts';
+import { partitionName, type TopicPartition } from '../partitions.ts';
 import { Wakeup } from '../wakeup.ts';
 import { ShareSession, type SharedPartition, type SharePartition, type ShareSessionOptions } from './share-session.ts';
 

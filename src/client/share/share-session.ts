@@ -1,9 +1,9 @@
+import { groupBy } from '../../base/index.ts';
 import { ShareAcknowledge, ShareFetch, type ShareFetchResponse } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
 import type { IncidentOptions } from '../incident.ts';
 import { asValue, checked, errorIn, isKafkaError, type KafkaError } from '../kafka-error.ts';
 import type { Lane } from '../lane.ts';
-import { groupBy } from '../partitions.ts';
 
 /** A `gap` is an acquired offset without a record, such as a transaction marker. */
 const ACKNOWLEDGE_TYPES = { gap: 0, accept: 1, release: 2, reject: 3 } as const;

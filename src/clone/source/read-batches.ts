@@ -1,9 +1,8 @@
 /** Reads record batches as the source stores them, without decoding their records. */
-import { Slots } from '../../base/index.ts';
+import { groupBy, Slots } from '../../base/index.ts';
 import {
   Cursor,
   Fetcher,
-  groupBy,
   isKafkaError,
   partitionName,
   type Client,

@@ -1,9 +1,9 @@
 /** One view of the four kinds of group. */
+import { groupBy } from '../../base/index.ts';
 import {
   allGroupLags,
   allSucceeded,
   byTopic,
-  groupBy,
   groupLags,
   partitionName,
   totalLag,

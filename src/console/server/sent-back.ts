@@ -3,11 +3,11 @@
  * state `begun` is written before the records, and one with `done` after they are acknowledged.
  */
 import * as v from 'valibot';
+import { groupBy } from '../../base/index.ts';
 import {
   allSucceeded,
   createTopics,
   describeTopics,
-  groupBy,
   offsetsAt,
   Producer,
   readRanges,

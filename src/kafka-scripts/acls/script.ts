@@ -1,5 +1,6 @@
 /** kafka-acls (Kafka's AclCommand). */
-import { allSucceeded, createAcls, deleteAcls, describeAcls, groupBy, type Client } from '../../client/index.ts';
+import { groupBy } from '../../base/index.ts';
+import { allSucceeded, createAcls, deleteAcls, describeAcls, type Client } from '../../client/index.ts';
 import { AclOperation, AclPattern, AclPermission, AclResource, type Acl } from '../../metadata/index.ts';
 import { connectToNodes, NO_ZOOKEEPER } from '../connecting.ts';
 import { fail, failureIn } from '../failures.ts';

@@ -1,8 +1,8 @@
+import { groupBy } from '../../base/index.ts';
 import {
   allSucceeded,
   byTopic,
   describeGroups,
-  groupBy,
   groupLags,
   type Client,
   type GroupDescription,

@@ -1,7 +1,7 @@
+import { groupBy } from '../../base/index.ts';
 import {
   allSucceeded,
   describeGroups,
-  groupBy,
   partitionsOf,
   planOffsetReset,
   resetObstacle,

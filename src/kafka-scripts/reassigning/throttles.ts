@@ -1,8 +1,8 @@
 /** The configs that limit copies between brokers (KIP-73) and between log directories (KIP-113). */
+import { groupBy } from '../../base/index.ts';
 import {
   allSucceeded,
   alterConfigs,
-  groupBy,
   THROTTLE_CONFIGS,
   type Client,
   type ConfigResource,

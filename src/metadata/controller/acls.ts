@@ -1,4 +1,4 @@
-import { isSubnet, parseSubnet, randomUuid } from '../../base/index.ts';
+import { groupBy, isSubnet, parseSubnet, randomUuid } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { CreateAclsRequest, DeleteAclsRequest } from '../../wire/messages/index.ts';
 import { matchesAclFilter, type AclFilter } from '../acl-filter.ts';
@@ -79,9 +79,13 @@ function problemOf(acl: Acl): string | undefined {
 /** DeleteAcls: removes the ACLs that match any of the filters, and returns them by filter. */
 export function deleteAcls({ image }: ControllerContext, { filters }: DeleteAclsRequest): Decision<Deleted> {
   const removed = new Set<string>();
+  const all = [...image.acls.entries()];
+  const byName = groupBy(all, ([, acl]) => acl.resourceName);
+  const candidatesOf = ({ resourceNameFilter: name, patternTypeFilter }: AclFilter): typeof all =>
+    name === null || patternTypeFilter === AclPattern.match ? all : (byName.get(name) ?? []);
   const filterResults = filters.map((filter: AclFilter) => {
     const matching: Acl[] = [];
-    for (const [id, acl] of image.acls.entries()) {
+    for (const [id, acl] of candidatesOf(filter)) {
       if (!matchesAclFilter(acl, filter)) continue;
       removed.add(id);
       matching.push(acl);

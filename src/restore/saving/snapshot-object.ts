@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
-import type { Clock } from '../../base/index.ts';
+import { mapInSlices, type Clock } from '../../base/index.ts';
 import { DONE, success, type Outcome } from '../../object-store/index.ts';
 import { SNAPSHOT_KEY } from '../cluster-objects.ts';
 import { decodeClusterSnapshot, encodeClusterSnapshot, type ClusterState } from '../cluster-snapshot.ts';
+import { jsonPieces } from '../json-pieces.ts';
 import { keepEarlier } from '../stored-snapshots.ts';
 import type { ClaimedStore } from './claimed-store.ts';
 
@@ -63,9 +64,11 @@ export class SnapshotObject {
   /** @param mayWrite is asked last before the write */
   async save(clusterId: string, takenAt: number, state: ClusterState, mayWrite: () => boolean): Promise<Outcome> {
     const [store, clock, stored] = [this.#store, this.#clock, this.#stored];
-    const hash = createHash('sha256').update(JSON.stringify(state)).digest('base64');
+    const sha = createHash('sha256');
+    await mapInSlices(clock, jsonPieces(state), (piece) => sha.update(piece));
+    const hash = sha.digest('base64');
     if (hash === stored?.hash && clock.elapsed() - stored.writtenAt < MAX_AGE_MS) return DONE;
-    const bytes = await encodeClusterSnapshot({ clusterId, takenAt, ...state });
+    const bytes = await encodeClusterSnapshot({ clusterId, takenAt, ...state }, clock);
     if (stored !== undefined && (stored.hash === '' || clock.elapsed() - this.#keptAt >= KEEP_EVERY_MS)) {
       // A snapshot from before the claim may be that of another history, which has ended with the claim.
       const { claimedAt = 0 } = store.ownership;

@@ -30,7 +30,7 @@ export class AuthorizerLog {
     this.logsAllowed = options.logsAllowed;
   }
 
-  log({ isAllowed, rule }: AuthorizationResult, { client, operation, resource, api }: Action): void {
+  log(result: AuthorizationResult, { client, operation, resource, api }: Action): void {
     const now = this.#clock.elapsed();
     if (now - this.#secondStartMs >= 1_000) {
       this.#secondStartMs = now;
@@ -42,6 +42,7 @@ export class AuthorizerLog {
       this.#leftOut++;
       return;
     }
+    const { isAllowed, rule } = result;
     this.#logger[isAllowed ? 'debug' : 'info'](
       `Principal = ${principalText(client.principal)} is ${isAllowed ? 'Allowed' : 'Denied'} operation = ${operation} ` +
         `from host = ${hostInAcls(client.clientAddress)} on resource = ${resource} for request = ${api} ` +

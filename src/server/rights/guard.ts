@@ -9,7 +9,7 @@ import type { Rights } from './rights.ts';
  */
 export type GuardResult<Q extends Message, P extends Message> =
   | { readonly reply: Input<P> }
-  | { readonly request: Infer<Q>; readonly complete?: ((reply: Input<P>) => Input<P>) | undefined };
+  | { readonly request: Infer<Q>; readonly complete?: ((reply: Input<P>) => Input<P> | Promise<Input<P>>) | undefined };
 
 /** The authorization rules of one API. */
 export interface Guard {

@@ -1,4 +1,4 @@
-import { occurrences, ZERO_UUID } from '../../base/index.ts';
+import { mapInSlices, occurrences, ZERO_UUID, type Clock } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import { entryErrors, ErrorCode } from '../../wire/index.ts';
 import {
@@ -24,6 +24,7 @@ interface Services {
   readonly createsMissing: () => boolean;
   /** `delete.topic.enable` */
   readonly deletesTopics: () => boolean;
+  readonly clock: Clock;
 }
 
 /** The guards of APIs for topics and their partitions, except Produce and Fetch. */
@@ -111,7 +112,7 @@ const LAST_WITH_CLUSTER_OPERATIONS = 10;
  * Requires Describe on each topic, and Create on a missing topic that the request would create. A topic name without Describe
  * gets the same error whether or not the topic exists.
  */
-const metadataGuard = ({ image, createsMissing }: Services): Guard =>
+const metadataGuard = ({ image, createsMissing, clock }: Services): Guard =>
   guard(Metadata, (request, rights) => {
     const isForAll =
       request.topics === null || (request.topics.length === 0 && rights.version < FIRST_WITH_NULL_FOR_ALL);
@@ -140,17 +141,17 @@ const metadataGuard = ({ image, createsMissing }: Services): Guard =>
     const wantsCluster = request.includeClusterAuthorizedOperations && rights.version <= LAST_WITH_CLUSTER_OPERATIONS;
     return {
       request: { ...request, topics: isForAll ? request.topics : topics },
-      complete: (reply) => {
+      complete: async (reply) => {
         // If all topics of the request were denied, the list is empty. In v0, the handler then returns all topics, which are
         // ignored.
         const known = !isForAll && topics.length === 0 ? [] : (reply.topics ?? []);
-        const shown = isForAll ? known.filter(({ name }) => rights.includes('Describe', 'Topic', name ?? '')) : known;
+        const shown = await mapInSlices(clock, known, (topic) => {
+          if (isForAll && !rights.includes('Describe', 'Topic', topic.name ?? '')) return undefined;
+          return request.includeTopicAuthorizedOperations ? withOperations(topic, rights) : topic;
+        });
         return {
           ...reply,
-          topics: [
-            ...(request.includeTopicAuthorizedOperations ? shown.map((topic) => withOperations(topic, rights)) : shown),
-            ...refused,
-          ],
+          topics: [...shown.filter((topic) => topic !== undefined), ...refused],
           ...(wantsCluster && {
             clusterAuthorizedOperations: rights.allowsOnCluster('Describe') ? rights.operationsOn('Cluster') : 0,
           }),

@@ -1,6 +1,6 @@
 /** The rules that name the cause of a lag. */
-import { counted } from '../../../base/index.ts';
-import { groupBy, partitionName, type PartitionOffset } from '../../partitions.ts';
+import { counted, groupBy } from '../../../base/index.ts';
+import { partitionName, type PartitionOffset } from '../../partitions.ts';
 import type { GroupLag, PartitionLag } from '../lag.ts';
 import { MIN_WATCH_MS, type LagWatch } from './lag-watch.ts';
 import type { NextRecord } from './next-records.ts';

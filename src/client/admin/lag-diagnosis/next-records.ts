@@ -1,8 +1,9 @@
+import { groupBy } from '../../../base/index.ts';
 import type { Client } from '../../client.ts';
 import type { OffsetRange } from '../../consumer/fetched-records.ts';
 import { Reader } from '../../consumer/reader.ts';
 import { asValue, isKafkaError } from '../../kafka-error.ts';
-import { groupBy, partitionName } from '../../partitions.ts';
+import { partitionName } from '../../partitions.ts';
 
 const READ_MS = 3_000;
 /** A broker returns a larger first batch too. */

@@ -1,9 +1,8 @@
-import { messageOf } from '../../../base/index.ts';
+import { groupBy, messageOf } from '../../../base/index.ts';
 import { configSource } from '../../../config/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
 import type { Client } from '../../client.ts';
 import { allSucceeded } from '../../kafka-error.ts';
-import { groupBy } from '../../partitions.ts';
 import { alterConfigs, describeConfigs, type ConfigChange, type ConfigResource } from '../configs.ts';
 import { listReassignments } from '../reassignments.ts';
 import { describeTopics } from '../topics.ts';

@@ -1,6 +1,7 @@
 /** What only Ottla's own brokers tell. They do not check rights for it, so a request of Kafka does that first. */
+import { groupBy } from '../../../base/index.ts';
 import type { BrokerActivity } from '../../../broker/index.ts';
-import { clusterRights, describeCluster, groupBy } from '../../../client/index.ts';
+import { clusterRights, describeCluster } from '../../../client/index.ts';
 import type { Handlers } from '../call.ts';
 import { readGroup } from '../group-kinds.ts';
 import { Refusal } from '../refusal.ts';

@@ -1,4 +1,4 @@
-import { isError, within } from '../../../base/index.ts';
+import { groupBy, isError, within } from '../../../base/index.ts';
 import {
   allSucceeded,
   createPartitions,
@@ -7,7 +7,6 @@ import {
   describeLogDirs,
   describeTopics,
   emptyTopic,
-  groupBy,
   isUnderReplicated,
   totalLag,
   type Outcome,
