@@ -181,7 +181,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
     return this.#committed >= this.#end;
   }
 
-  /** Resolves when the records of all inputs so far are appended. */
+  /** Resolves when the inputs that are running in slices have appended their records. */
   async idle(): Promise<void> {
     await this.#slices;
   }

@@ -37,6 +37,7 @@ export class LogFlusher {
   #truncations = 0;
   /** Time on the monotonic clock. */
   #lastFlushMs: number;
+  #isFlushingByTime = false;
 
   constructor(options: LogFlusherOptions) {
     this.#options = options;
@@ -162,8 +163,10 @@ export class LogFlusher {
   /** Flushes if `flushMs` have passed since the last flush and there are unsynced batches. Returns whether it does. */
   flushIfDue(flushMs: number): boolean {
     const elapsedMs = this.#options.clock.elapsed() - this.#lastFlushMs;
-    const isDue = elapsedMs >= flushMs && this.#recoveryPoint < this.#options.logEndOffset();
-    if (isDue) void this.flushLater();
-    return isDue;
+    if (this.#isFlushingByTime || elapsedMs < flushMs || this.#recoveryPoint >= this.#options.logEndOffset())
+      return false;
+    this.#isFlushingByTime = true;
+    void this.flushLater().finally(() => (this.#isFlushingByTime = false));
+    return true;
   }
 }

@@ -27,8 +27,8 @@ export class LogSegments {
   readonly all: Segment[];
   readonly #options: LogSegmentsOptions;
   readonly #deleted = new Map<Segment, Timer | undefined>();
-  /** The oldest segments, while their deletion is not durable. */
-  #expired: readonly Segment[] = [];
+  /** The segments of each deletion that is not durable yet, in offset order. */
+  #deleting: readonly (readonly Segment[])[] = [];
   #kept: Set<Segment> | undefined;
 
   constructor(all: Segment[], options: LogSegmentsOptions) {
@@ -50,7 +50,7 @@ export class LogSegments {
 
   /** The base offset of the first segment that a crash may leave. */
   get storedBaseOffset(): number {
-    return Math.min(this.#expired[0]?.baseOffset ?? Infinity, this.first.baseOffset);
+    return Math.min(...this.#deleting.map(([first]) => first?.baseOffset ?? Infinity), this.first.baseOffset);
   }
 
   /** Adds an empty segment, which becomes the active one. The caller creates its file. */
@@ -69,12 +69,25 @@ export class LogSegments {
 
   /** For segments that were removed from `all`. Returns the steps that rename their files, which are removed later. */
   delete(segments: readonly Segment[]): DiskSteps {
+    return this.#delete(
+      segments,
+      this.#options.context.entries.changingEach(segments, (each) => this.#rename(each)),
+    );
+  }
+
+  /** Like `delete`, for the last segments. A crash leaves no gap, which would look like the work of compaction. */
+  deleteNewest(segments: readonly Segment[]): DiskSteps {
+    return this.#delete(segments, this.#renamingFromEnd(segments));
+  }
+
+  #delete(segments: readonly Segment[], renaming: DiskSteps): DiskSteps {
     for (const segment of segments) {
       this.#options.context.logger.info('deleting a segment', { path: segment.path(SUFFIX.log), bytes: segment.size });
       segment.markDeleted();
       this.#deleted.set(segment, undefined);
     }
-    return this.#renaming(segments);
+    this.#deleting = [...this.#deleting, segments];
+    return this.#deletingFiles(segments, renaming);
   }
 
   /**
@@ -82,38 +95,42 @@ export class LogSegments {
    * of a log.
    */
   deleteOldest(segments: readonly Segment[], recoveryPoint: number): DiskSteps {
-    this.#expired = [...this.#expired, ...segments];
-    return this.#expiring(
-      segments.length,
-      this.delete(segments),
-      this.first.size > 0 && recoveryPoint > this.first.baseOffset,
-    );
+    return this.#expiring(this.delete(segments), this.first.size > 0 && recoveryPoint > this.first.baseOffset);
   }
 
-  *#expiring(count: number, renaming: DiskSteps, isNextSynced: boolean): DiskSteps {
+  *#expiring(renaming: DiskSteps, isNextSynced: boolean): DiskSteps {
     // The name of the next segment preserves the log start offset, and the log end offset if it is empty.
     if (!isNextSynced) yield this.#options.context.entries;
     yield* renaming;
-    this.#expired = this.#expired.slice(count);
   }
 
-  *#renaming(segments: readonly Segment[]): DiskSteps {
-    const { context, config, unlisting, onKept, onFailed } = this.#options;
-    yield* unlisting(segments);
-    yield* context.entries.changingEach(segments, (segment) => {
-      const isKept = this.#kept?.delete(segment) === true;
-      const keptAs = isKept ? keepAsFormer(context.fs, context.directory, segment.baseOffset) : undefined;
-      if (keptAs !== undefined) onKept(keptAs);
-      segment.rename(SUFFIX.deleted);
-      const remove = (): void => {
-        this.#deleted.delete(segment);
-        segment.removeFilesLater().catch(onFailed);
-      };
-      // Reads cannot open the renamed file, so the segment counts as removed at once.
-      if (isKept) remove();
-      else this.#deleted.set(segment, context.clock.after(config().fileDeleteDelayMs, remove));
-    });
-    if (segments.length > 0) yield context.entries;
+  *#deletingFiles(segments: readonly Segment[], renaming: DiskSteps): DiskSteps {
+    yield* this.#options.unlisting(segments);
+    yield* renaming;
+    if (segments.length > 0) yield this.#options.context.entries;
+    this.#deleting = this.#deleting.filter((other) => other !== segments);
+  }
+
+  *#renamingFromEnd(segments: readonly Segment[]): DiskSteps {
+    for (const [index, segment] of segments.toReversed().entries()) {
+      if (index > 0) yield this.#options.context.entries;
+      this.#rename(segment);
+    }
+  }
+
+  #rename(segment: Segment): void {
+    const { context, config, onKept, onFailed } = this.#options;
+    const isKept = this.#kept?.delete(segment) === true;
+    const keptAs = isKept ? keepAsFormer(context.fs, context.directory, segment.baseOffset) : undefined;
+    if (keptAs !== undefined) onKept(keptAs);
+    segment.rename(SUFFIX.deleted);
+    const remove = (): void => {
+      this.#deleted.delete(segment);
+      segment.removeFilesLater().catch(onFailed);
+    };
+    // Reads cannot open the renamed file, so the segment counts as removed at once.
+    if (isKept) remove();
+    else this.#deleted.set(segment, context.clock.after(config().fileDeleteDelayMs, remove));
   }
 
   /** Closes all files. The next start removes the files of deleted segments. */

@@ -284,6 +284,12 @@ export class LogState {
     return this.segments.delete(segments);
   }
 
+  /** Like `deleteSegments`, for a truncation. */
+  deleteNewestSegments(segments: readonly Segment[]): DiskSteps {
+    this.flusher.deleted(segments);
+    return this.segments.deleteNewest(segments);
+  }
+
   /** Removes the first `count` segments and deletes their files. Resolves when that is durable, or the log has failed. */
   deleteOldestSegments(count: number): Promise<void> {
     const oldest = this.segments.all.splice(0, count);

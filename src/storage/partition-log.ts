@@ -415,8 +415,8 @@ export class PartitionLog {
   deleteRecordsBefore(offset: number): number {
     if (this.#state.isUnavailable) return ErrorCode.KAFKA_STORAGE_ERROR;
     if (offset > this.#state.highWatermark) return ErrorCode.OFFSET_OUT_OF_RANGE;
-    if (offset > this.#state.logStartOffset) raiseLogStart(this.#state, offset);
-    return ErrorCode.NONE;
+    if (offset > this.#state.logStartOffset) this.#state.disk.attempt(() => raiseLogStart(this.#state, offset));
+    return this.isOffline ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NONE;
   }
 
   /**

@@ -55,7 +55,7 @@ class SlowLog {
   }
 
   /** Completes one sync after another. Returns the contents that a power failure at any time may leave. */
-  async outcomes(): Promise<string[]> {
+  async outcomes(recoveryPoint = 0): Promise<string[]> {
     const outcomes = new Set<string>();
     for (;;) {
       await turn();
@@ -63,7 +63,7 @@ class SlowLog {
       await turn();
       for (let seed = 0; seed < POWER_FAILURES; seed++) {
         const kit = new LogFixture(this.#fs.afterPowerLoss(new SeededRandom(seed)));
-        outcomes.add(values(read(kit.open(this.#config, { cleanShutdown: false }))).join(''));
+        outcomes.add(values(read(kit.open(this.#config, { cleanShutdown: false, recoveryPoint }))).join(''));
       }
       const next = this.#waiting.shift();
       if (next === undefined) return [...outcomes].sort();
@@ -88,6 +88,12 @@ describe('a truncation on a disk with slow syncs', () => {
       expect(slow.readable).toBe(`${'abcdef'.slice(0, offset)}X`);
     },
   );
+
+  test('of several segments leaves no gap in a compacted log after a power failure', async () => {
+    const slow = new SlowLog({ cleanupPolicy: { compact: true, delete: false } });
+    slow.log.truncateTo(2);
+    expect(await slow.outcomes(6)).toEqual(['ab', 'abcd', 'abcdef']);
+  });
 
   test('keeps new batches out of the file until the truncation is durable', async () => {
     const slow = new SlowLog({ segmentBytes: 10_000 });

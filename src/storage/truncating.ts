@@ -176,14 +176,14 @@ export function truncateTo(log: LogState, offset: number): void {
   const last = floorSegment(segments.all, offset);
   // If nothing of this segment remains, it is not read: it may be damaged.
   if (segments.all[last]?.baseOffset === offset) {
-    const deleting = log.deleteSegments(segments.all.splice(last));
+    const deleting = log.deleteNewestSegments(segments.all.splice(last));
     truncated(log, offset, deleting, creating(segments.add(offset)));
   } else {
     log.checkTransactions(last);
     const later = segments.all.slice(last + 1);
     const truncating = (segments.all[last] as Segment).truncateTo(offset);
     segments.all.length = last + 1;
-    truncated(log, offset, log.deleteSegments(later), truncating);
+    truncated(log, offset, log.deleteNewestSegments(later), truncating);
   }
   log.logStartOffset = Math.min(log.logStartOffset, offset);
   log.producers = prepared?.endOffset === offset ? prepared : producerStateAt(segments.all, snapshots, offset);
@@ -194,7 +194,7 @@ export function truncateTo(log: LogState, offset: number): void {
 export function truncateFullyAndStartAt(log: LogState, offset: number): void {
   completeWrites(log);
   deleteSnapshotsAfter(log, -1);
-  const deleting = log.deleteSegments(log.segments.all.splice(0));
+  const deleting = log.deleteNewestSegments(log.segments.all.splice(0));
   log.logStartOffset = offset;
   truncated(log, offset, deleting, creating(log.segments.add(offset)));
   log.highWatermark = offset;
@@ -221,7 +221,7 @@ export function startAfter(
   const offset = producers.endOffset;
   completeWrites(log);
   deleteSnapshotsAfter(log, -1);
-  void log.context.steps.add(log.deleteSegments(log.segments.all.splice(0)));
+  void log.context.steps.add(log.deleteNewestSegments(log.segments.all.splice(0)));
   const active = log.segments.add(offset);
   log.logStartOffset = Math.min(logStartOffset, offset);
   log.epochs.clear();

@@ -98,6 +98,8 @@ export class LogCleaner {
 
   *#checking(): WaitingWork {
     const { clock } = this.#options;
+    // No compaction begins between two steps of a deletion.
+    this.#due = [];
     const due: Candidate[] = [];
     for (const [directory, log] of this.#compacted()) {
       // First, because compaction merges expired segments with younger ones.
@@ -196,6 +198,8 @@ export class LogCleaner {
     const from = clock.elapsed();
     const { truncations } = log.compaction;
     try {
+      // A crash must not restore an expired record after its tombstone is removed.
+      await log.settled;
       // With older checkpoints, a start after a change of cleanup.policy would take the new gaps for losses.
       await log.tiers.syncClosed();
       await directory.checkpointRecoveryPointsLater();

@@ -19,11 +19,14 @@ export function* deletingOldSegments(
   upTo: number,
   isAllowed: () => boolean,
 ): WaitingWork<number> {
+  // The cleaner writes no log start offset first. Single deletions become durable in order, so no value outlives its tombstone.
+  const together = log.config.cleanupPolicy.compact ? 1 : SEGMENTS_PER_STEP;
   let total = 0;
   while (isAllowed()) {
-    const count = log.deleteOldSegments(now, upTo, SEGMENTS_PER_STEP);
+    const count = log.deleteOldSegments(now, upTo, together);
     total += count;
-    if (count < SEGMENTS_PER_STEP) break;
+    if (count < together) break;
+    if (total % SEGMENTS_PER_STEP !== 0) continue;
     yield log.settled;
     yield;
   }
@@ -80,8 +83,11 @@ export class DirectoryRetention {
     yield checkpointLogStarts();
     // The retention may have been raised in the meantime. Memory and checkpoint agree again before the slow deletion of the files.
     for (const [log, start] of starts) {
-      if (!log.config.cleanupPolicy.compact)
-        log.deleteRecordsBefore(Math.min(start, log.startAfterRetention(now) ?? 0));
+      if (!log.config.cleanupPolicy.compact) {
+        const current = log.startAfterRetention(now);
+        if (current === undefined) this.retiredSegments += log.deleteOldSegments(now, start);
+        else log.deleteRecordsBefore(Math.min(start, current));
+      }
       plannedStarts.delete(log);
       yield;
     }
