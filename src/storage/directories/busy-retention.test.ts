@@ -174,6 +174,17 @@ describe('retention on a busy disk', () => {
     expect(disk.rangesAfterPowerLoss()).toEqual([`${disk.log.logStartOffset}-50`]);
   });
 
+  test('keeps the segments below a log start offset that DeleteRecords has not stored yet', async () => {
+    const disk = new BusyDisk();
+    const deleted = disk.expire(2);
+    await turn();
+    // The next look-up in the folder precedes the deletion.
+    disk.fs.infoLater = () => Promise.resolve(void disk.log.deleteRecordsBefore(5));
+    await disk.becomeIdle();
+    await deleted;
+    expect([disk.log.logStartOffset, disk.directory.retiredSegments]).toEqual([5, 2]);
+  });
+
   test('does not apply the log start offset to a new topic that gets the name during the wait', async () => {
     const disk = new BusyDisk();
     const deleted = disk.expire(3);

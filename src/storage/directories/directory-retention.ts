@@ -88,19 +88,16 @@ export class DirectoryRetention {
         if (current === undefined) this.retiredSegments += log.deleteOldSegments(now, start);
         else log.deleteRecordsBefore(Math.min(start, current));
       }
+      // A later DeleteRecords request can raise the log start offset beyond the one that the next write stores.
+      starts.set(log, Math.min(start, log.logStartOffset));
       plannedStarts.delete(log);
       yield;
     }
     yield checkpointLogStarts();
-    for (const log of starts.keys()) {
+    for (const [log, start] of starts) {
       yield;
       yield log.deletionPreparation(now);
-      this.retiredSegments += yield* deletingOldSegments(
-        log,
-        now,
-        log.logStartOffset,
-        () => !log.config.cleanupPolicy.compact,
-      );
+      this.retiredSegments += yield* deletingOldSegments(log, now, start, () => !log.config.cleanupPolicy.compact);
     }
   }
 
