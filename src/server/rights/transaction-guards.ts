@@ -45,11 +45,12 @@ export const transactionGuards = ({ image }: Services): readonly Guard[] => [
       return { reply: errorResponse(Produce, rights.version, request, TRANSACTIONAL_ID_AUTHORIZATION_FAILED) };
     }
     const { topics } = image();
-    const [allowed, denied] = divide(topicData, ({ name, topicId }) => {
-      const known = rights.version >= FIRST_PRODUCING_BY_ID ? topics.byId(topicId)?.name : name;
-      return known === undefined || rights.allows('Write', 'Topic', known);
-    });
-    if (denied.length === 0) return { request };
+    const nameOf = ({ name, topicId }: (typeof topicData)[number]): string | undefined =>
+      rights.version >= FIRST_PRODUCING_BY_ID ? topics.byId(topicId)?.name : name;
+    // An unknown id could become known while the handler waits, and its batches would be appended without authorization.
+    const [known, unknown] = divide(topicData, (topic) => nameOf(topic) !== undefined);
+    const [allowed, denied] = divide(known, (topic) => rights.allows('Write', 'Topic', nameOf(topic) ?? ''));
+    if (allowed.length === topicData.length) return { request };
     return {
       request: { ...request, topicData: allowed },
       complete: (reply) => ({
@@ -57,6 +58,7 @@ export const transactionGuards = ({ image }: Services): readonly Guard[] => [
         responses: [
           ...reply.responses,
           ...entryErrors(Produce, rights.version, { topicData: denied }, TOPIC_AUTHORIZATION_FAILED).responses,
+          ...entryErrors(Produce, rights.version, { topicData: unknown }, ErrorCode.UNKNOWN_TOPIC_ID).responses,
         ],
       }),
     };
