@@ -21,7 +21,7 @@ export class TurnLimit {
     return new Promise((resolve) => this.#waiting.push(() => resolve(job())));
   }
 
-  /** Resolves when the caller may continue as such a job. */
+  /** Waits until a job can start. The code after the `await` counts as that job. */
   pass(): Promise<void> {
     return this.run(() => Promise.resolve());
   }

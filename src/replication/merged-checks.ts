@@ -6,7 +6,7 @@ const MAX_WITHOUT_TIMER = 256;
 const PAUSE_MS_PER_PARTITION = 0.04;
 
 /**
- * Returns the listener of a waiting request, for changes of which one turn can have thousands. It calls `check` at once and then
+ * Returns the listener of a waiting request, whose partitions can all change in one turn. It calls `check` at once and then
  * pauses. All changes during the pause cause one call at its end.
  * @param check returns the number of partitions that it has planned; undefined if the request is complete
  */

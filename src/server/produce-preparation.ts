@@ -103,7 +103,7 @@ class Prerequisites {
       this.#transactional.push({ topic, partition, records, leader });
   }
 
-  /** A promise resolves when the logs are prepared too. */
+  /** Returns a promise if the coordinator must answer first, or if a log is still being prepared. */
   permit(
     membership: TransactionMembership,
     version: number,

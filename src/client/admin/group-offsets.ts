@@ -22,6 +22,7 @@ const BATCHED_VERSION = 8;
 const STABLE_VERSION = 7;
 /** A broker encodes a response in one turn of its event loop, and its console decodes it in one. */
 const OFFSETS_PER_REQUEST = 4_000;
+/** A request has at most this many times the groups of the previous one. */
 const MAX_GROWTH = 4;
 
 type Fetched = CommittedOffset[] | KafkaError;

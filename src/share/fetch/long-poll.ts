@@ -23,7 +23,7 @@ export type Polled = readonly (Delivery | number | undefined)[];
 /** Smaller reads from disk would cost more than they save. */
 const MIN_READ_AHEAD_BYTES = 64 * 1024;
 
-/** After this many reads, even those that have only begun, and this time, an attempt leaves the other partitions to the next one. */
+/** An attempt skips its remaining partitions once it has started MIN_READS reads and has run for ATTEMPT_MS. */
 const MIN_READS = 64;
 const ATTEMPT_MS = 10;
 

@@ -159,7 +159,7 @@ export class ShareCoordinator {
   }
 
   #requestFromAll(request: StateRequest): void {
-    void mapInSlices(this.#clock, [...this.#shards.partitions], (partition) => this.#request(partition, request));
+    void mapInSlices(this.#clock, this.#shards.partitions, (partition) => this.#request(partition, request));
   }
 
   /** The topic is not compacted, because updates with the same key add to each other. */

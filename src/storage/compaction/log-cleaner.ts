@@ -102,7 +102,7 @@ export class LogCleaner {
     this.#due = [];
     const due: Candidate[] = [];
     for (const [directory, log] of this.#compacted()) {
-      // First, because compaction merges expired segments with younger ones.
+      // Retention runs first, because compaction merges expired segments with younger ones.
       const now = clock.now();
       yield* log.preparingRetention(now);
       this.#done.retiredSegments += yield* deletingOldSegments(log, now, Infinity, () => this.#isCleanable(log));
