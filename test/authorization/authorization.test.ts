@@ -15,6 +15,7 @@ import {
   CreateDelegationToken,
   type CreateDelegationTokenResponse,
   DeleteAcls,
+  DeleteTopics,
   InitProducerId,
   OffsetCommit,
   SaslAuthenticate,
@@ -214,4 +215,16 @@ describe('each API returns the errors of Apache Kafka with', () => {
     }
     expect(wrong).toEqual({});
   });
+});
+
+test('a user with only Describe cannot delete a topic while its creation is being committed', async () => {
+  await grant([['Topic', 'Describe']]);
+  const errors = new Set<number | undefined>();
+  for (let round = 0; round < 20; round++) {
+    const name = `raced-${round}`;
+    const deletion = wire.request(DeleteTopics, 5, { topicNames: [name], timeoutMs: 10_000 });
+    await createOwn(name);
+    errors.add((await deletion).responses[0]?.errorCode);
+  }
+  expect(errors).not.toContain(ErrorCode.NONE);
 });

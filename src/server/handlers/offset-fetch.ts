@@ -19,6 +19,11 @@ type Group = OffsetFetchRequest['groups'][number];
 type GroupAnswer = NonNullable<Input<typeof OffsetFetchResponse>['groups']>[number];
 type TopicAnswer = GroupAnswer['topics'][number];
 
+interface Source {
+  readonly groups: GroupCoordinator;
+  readonly existing: MetadataImage['topics'];
+}
+
 const nothing = (partitionIndex: number, errorCode: number) => ({
   partitionIndex,
   committedOffset: -1,
@@ -33,32 +38,29 @@ export function offsetFetch(services: {
   readonly clock: Clock;
 }): Route {
   return route(OffsetFetch, {}, async (request, context) => {
+    // The guard has used this image. A later one could resolve a topic id that it has not authorized.
+    const source = { groups: services.groups, existing: services.image().topics };
     if (context.version >= FIRST_WITH_GROUPS) {
       return {
         groups: await awaitInSlices(services.clock, request.groups, (group) =>
-          fetchGroup(services, group, request.requireStable, context),
+          fetchGroup(source, group, request.requireStable, context),
         ),
       };
     }
-    return fetchAlone(services, request, context);
+    return fetchAlone(source, request, context);
   });
 }
 
 /** Up to v7, the request has one group. */
 async function fetchAlone(
-  services: { readonly groups: GroupCoordinator; readonly image: () => MetadataImage },
+  source: Source,
   request: OffsetFetchRequest,
   context: RequestContext,
 ): Promise<Input<typeof OffsetFetchResponse>> {
   const topics =
     request.topics?.map(({ name, partitionIndexes }) => ({ name, topicId: ZERO_UUID, partitionIndexes })) ?? null;
   const { groupId, requireStable } = request;
-  const group = await fetchGroup(
-    services,
-    { groupId, memberId: null, memberEpoch: -1, topics },
-    requireStable,
-    context,
-  );
+  const group = await fetchGroup(source, { groupId, memberId: null, memberEpoch: -1, topics }, requireStable, context);
   const errorCode = group.errorCode ?? ErrorCode.NONE;
   if (errorCode !== ErrorCode.NONE && context.version < FIRST_WITH_GROUP_ERROR) {
     return {
@@ -76,12 +78,11 @@ const errorForConsumer = (errorCode: number): number =>
   errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE ? ErrorCode.NOT_COORDINATOR : errorCode;
 
 async function fetchGroup(
-  services: { readonly groups: GroupCoordinator; readonly image: () => MetadataImage },
+  { groups, existing }: Source,
   { groupId, memberId, memberEpoch, topics }: Group,
   requireStable: boolean,
   context: RequestContext,
 ): Promise<GroupAnswer> {
-  const { topics: existing } = services.image();
   const byId = context.version >= FIRST_BY_TOPIC_ID;
   const unknown: TopicAnswer[] = [];
   const wanted = topics?.flatMap((topic) => {
@@ -94,7 +95,7 @@ async function fetchGroup(
     });
     return [];
   });
-  const answer = await services.groups.request(
+  const answer = await groups.request(
     'offsetFetch',
     groupId,
     { groupId, memberId, memberEpoch, topics: wanted ?? null, requireStable },

@@ -17,6 +17,10 @@ import type { Rights } from './rights.ts';
 
 const errorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
 const errorMessage = 'Authorization failed.';
+const MISSING_TOPIC = {
+  errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  errorMessage: 'This server does not host this topic-partition.',
+};
 
 interface Services {
   readonly image: () => MetadataImage;
@@ -186,7 +190,11 @@ const deleteTopicsGuard = ({ image, deletesTopics }: Services): Guard =>
       if (known === undefined || (!byId && topicId !== ZERO_UUID)) return true;
       if ((byId ? timesOfIds.get(topicId) : timesOfNames.get(known)) !== 1) return true;
       const isVisible = rights.allows('Describe', 'Topic', known);
-      if (isVisible && !byId && existing.byName(known) === undefined) return true;
+      if (isVisible && existing.byName(known) === undefined && !rights.includes('Delete', 'Topic', known)) {
+        // The controller may have created the topic already, and would delete it.
+        refused.push({ name, topicId, ...MISSING_TOPIC });
+        return false;
+      }
       if (isVisible && rights.allows('Delete', 'Topic', known)) return true;
       refused.push({ name: byId && !isVisible ? null : known, topicId, errorCode });
       return false;
