@@ -1,4 +1,5 @@
 import type { Clock, Timer } from './clock.ts';
+import { atOnce, inSlices, type Work } from './in-slices.ts';
 import type { Logger } from './logger.ts';
 import { TokenBucket } from './token-bucket.ts';
 
@@ -68,13 +69,36 @@ export class AuditLog {
   readonly #clock: Clock;
   readonly #shares = new Map<Kind, Share>();
   #timer: Timer | undefined;
+  #unfinished: Work | undefined;
 
   constructor(sink: Logger, clock: Clock) {
     this.#sink = sink;
     this.#clock = clock;
   }
 
-  write({ kind, action, resource, principal, address, client, result, details }: AuditEvent): void {
+  write(event: AuditEvent): void {
+    this.#finish();
+    this.#write(event);
+  }
+
+  /** Writes the events in slices. Returns a promise unless the first slice is enough. */
+  writeAll(events: Iterable<AuditEvent>): Promise<void> | undefined {
+    this.#finish();
+    this.#unfinished = this.#writing(events);
+    return inSlices(this.#clock, this.#unfinished);
+  }
+
+  *#writing(events: Iterable<AuditEvent>): Work {
+    for (const event of events) yield this.#write(event);
+  }
+
+  /** The lines must keep the order of the changes, and a stop must lose none. */
+  #finish(): void {
+    if (this.#unfinished !== undefined) atOnce(this.#unfinished);
+    this.#unfinished = undefined;
+  }
+
+  #write({ kind, action, resource, principal, address, client, result, details }: AuditEvent): void {
     const { bytesPerSecond } = BUDGETS[kind];
     const share = this.#shareOf(kind);
     const now = this.#clock.elapsed();
@@ -107,6 +131,7 @@ export class AuditLog {
 
   /** Logs the numbers of the events that were left out so far. */
   flush(): void {
+    this.#finish();
     this.#timer?.cancel();
     this.#timer = undefined;
     for (const { leftOut } of this.#shares.values()) {

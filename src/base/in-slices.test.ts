@@ -26,7 +26,7 @@ describe('inSlices', () => {
     const result = inSlices(clock, steps(5, 3));
     while (turns.length > 0) {
       seen.push('others');
-      turns.shift()?.();
+      for (const then of turns.splice(0)) then();
       await Promise.resolve();
     }
     await result;
@@ -41,7 +41,7 @@ describe('inSlices', () => {
     }
     expect(() => inSlices(clock, failing(0))).toThrow('no');
     const later = inSlices(clock, failing(10));
-    turns.shift()?.();
+    for (const then of turns.splice(0)) then();
     await expect(later).rejects.toThrow('no');
   });
 });
@@ -68,10 +68,10 @@ describe('awaitInSlices', () => {
   });
 });
 
-test('concurrent computations divide the time of a turn', async () => {
+test.each([1_000, 300])('concurrent computations of %i steps divide the time of a turn', async (steps) => {
   let nowMs = 0;
   const clock = { ...systemClock, elapsed: () => nowMs };
-  const all = numbers(50).map(async () => mapInSlices(clock, numbers(1_000), () => (nowMs += 0.01)));
-  expect(nowMs).toBeLessThan(50);
-  expect((await Promise.all(all)).flat()).toHaveLength(50_000);
+  const all = numbers(50).map(async () => mapInSlices(clock, numbers(steps), () => (nowMs += 0.01)));
+  expect(nowMs).toBeLessThan(25);
+  expect((await Promise.all(all)).flat()).toHaveLength(50 * steps);
 });

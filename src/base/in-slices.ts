@@ -5,11 +5,43 @@ import { nextTurn } from './next-turn.ts';
 const SLICE_MS = 4;
 /** Many concurrent computations divide this time of a turn, ms. Each makes at least one step. */
 const SHARED_MS = 8;
-/** The number of computations that wait for their next slice. */
-const paused = new WeakMap<Clock, number>();
+/** First slices below this duration are not counted, because nearly every request has one, ms. */
+const NEGLIGIBLE_MS = 0.2;
 
-const sliceMs = (clock: Clock): number => Math.min(SLICE_MS, SHARED_MS / (1 + (paused.get(clock) ?? 0)));
-const addPaused = (clock: Clock, count: number): void => void paused.set(clock, (paused.get(clock) ?? 0) + count);
+/** Divides the time of a turn among the computations of one clock. */
+class TurnTime {
+  /** The number of computations that wait for their next slice. */
+  paused = 0;
+  readonly #clock: Clock;
+  /** The time of the first slices in this turn. They can add up although none of their computations has to pause. */
+  #firstMs = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  get sliceMs(): number {
+    return Math.min(SLICE_MS, SHARED_MS / (1 + this.paused));
+  }
+
+  get firstSliceMs(): number {
+    return this.#firstMs < SHARED_MS ? this.sliceMs : Math.min(this.sliceMs, NEGLIGIBLE_MS);
+  }
+
+  countFirstSlice(ms: number): void {
+    if (ms < NEGLIGIBLE_MS) return;
+    if (this.#firstMs === 0) this.#clock.endOfTurn(() => (this.#firstMs = 0));
+    this.#firstMs += ms;
+  }
+}
+
+const turnTimes = new WeakMap<Clock, TurnTime>();
+
+function turnTimeOf(clock: Clock): TurnTime {
+  let time = turnTimes.get(clock);
+  if (time === undefined) turnTimes.set(clock, (time = new TurnTime(clock)));
+  return time;
+}
 
 /** A computation that may be long. It yields wherever `inSlices` may end a slice. */
 export type Work<Result = void> = Generator<void, Result, undefined>;
@@ -34,24 +66,27 @@ export function resultInSlices<Result>(
   steps: Iterator<void | Promise<void>, Result>,
   onResumed?: (ms: number) => void,
 ): Result | Promise<Result> {
+  const time = turnTimeOf(clock);
+  const beginMs = clock.elapsed();
   // A promise can resolve within the turn, so only a pause renews this limit.
-  let endMs: number | undefined;
+  let endMs: number | undefined = beginMs + time.firstSliceMs;
   const slice = (): IteratorResult<Promise<void>, Result> => {
-    endMs ??= clock.elapsed() + sliceMs(clock);
+    endMs ??= clock.elapsed() + time.sliceMs;
     do {
       const step = steps.next();
       if (step.done === true) return step;
       if (step.value !== undefined) return { value: step.value };
     } while (clock.elapsed() < endMs);
     endMs = undefined;
-    addPaused(clock, 1);
+    time.paused++;
     return { value: nextTurn(clock) };
   };
   let last = slice();
+  time.countFirstSlice(clock.elapsed() - beginMs);
   const rest = async (): Promise<Result> => {
     while (last.done !== true) {
       await last.value;
-      if (endMs === undefined) addPaused(clock, -1);
+      if (endMs === undefined) time.paused--;
       const startMs = clock.elapsed();
       last = slice();
       onResumed?.(clock.elapsed() - startMs);

@@ -11,7 +11,9 @@ export interface Random {
 
 /** Enough for the ids of a start, which then does not load node:crypto. */
 const FIRST_BYTES = 256;
-let firstBytes: Buffer | undefined;
+/** A call of node:crypto takes some microseconds, whatever its size. */
+const LATER_BYTES = 4096;
+let unused: Buffer | undefined;
 
 /** Returns no bytes if the system has no such device. */
 function readFirstBytes(): Buffer {
@@ -28,10 +30,11 @@ function readFirstBytes(): Buffer {
 }
 
 function randomBytes(size: number): Buffer {
-  firstBytes ??= readFirstBytes();
-  if (size > firstBytes.length) return nodeCrypto().randomBytes(size);
-  const bytes = Buffer.from(firstBytes.subarray(0, size));
-  firstBytes = firstBytes.subarray(size);
+  if (size > FIRST_BYTES) return nodeCrypto().randomBytes(size);
+  unused ??= readFirstBytes();
+  if (size > unused.length) unused = nodeCrypto().randomBytes(LATER_BYTES);
+  const bytes = Buffer.from(unused.subarray(0, size));
+  unused = unused.subarray(size);
   return bytes;
 }
 

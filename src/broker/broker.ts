@@ -53,8 +53,8 @@ export interface Broker {
   readonly tiered: Pick<TieredStorage, 'figures' | 'runOnce'> | undefined;
   /** Gives these group members more time to send heartbeats and to rejoin. */
   postponeTimeouts(memberIds: ReadonlySet<string>, byMs: number): void;
-  /** Resolves when the group coordinator has appended the records of all work that it has begun. */
-  groupsIdle(): Promise<void>;
+  /** Resolves when the coordinators of groups and transactions have appended the records of all work that they have begun. */
+  coordinatorsIdle(): Promise<void>;
   /** Runs retention, compaction and the tasks of tiered storage now. Resolves when they are done. */
   cleanLogs(): Promise<void>;
   /** Returns the response that a client with this connection context would get. Both frames are without their size. */

@@ -1,4 +1,4 @@
-import type { Clock, Logger, Random } from '../base/index.ts';
+import { TurnLimit, type Clock, type Logger, type Random } from '../base/index.ts';
 import { topicConfig, validateTopicConfigs, type BrokerConfig, type ConfigProblem } from '../config/index.ts';
 import { ShardSet } from '../coordinator/index.ts';
 import {
@@ -46,6 +46,8 @@ import type { CreatePeers } from './peers.ts';
 import { LazyShare } from './share.ts';
 
 const TOPICS = [GROUPS_TOPIC, TRANSACTIONS_TOPIC];
+/** Number of transactions whose markers start in one turn of the event loop. */
+const ENDINGS_PER_TURN = 64;
 
 export interface CoordinatorsOptions {
   readonly cluster: Cluster;
@@ -150,6 +152,12 @@ export class Coordinators {
     for (const follower of this.#followers) follower.follow(delta, image);
   }
 
+  /** See `Shard.idle`. */
+  async idle(): Promise<void> {
+    await this.transactionShards.idle();
+    await this.groupShards.idle();
+  }
+
   close(): void {
     this.share.close();
     this.transactionShards.close();
@@ -186,6 +194,7 @@ export class Coordinators {
   #newTransactionShards() {
     const { cluster, config, producerIds, clock, loggers } = this.#options;
     const transactionVersion = (): number => cluster.image().features.get(TRANSACTION_VERSION) ?? 0;
+    const turns = new TurnLimit(clock, ENDINGS_PER_TURN);
     const shards = new ShardSet({
       topic: TRANSACTIONS_TOPIC,
       machine: () =>
@@ -205,6 +214,7 @@ export class Coordinators {
           channel: this.#markersByLeader,
           coordinatorEpoch: () => leader.leaderEpoch,
           newProducerId: () => producerIds.next(),
+          turns,
           clock,
           logger: loggers.transactions,
         });

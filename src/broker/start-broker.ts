@@ -108,7 +108,7 @@ async function start(
     replicas,
     tiered,
     postponeTimeouts: (memberIds, byMs) => serving.coordinators.groups.postponeTimeouts(memberIds, byMs),
-    groupsIdle: () => serving.coordinators.groups.idle(),
+    coordinatorsIdle: () => serving.coordinators.idle(),
     async cleanLogs() {
       if (replicas.opening !== undefined) await replicas.opening;
       if (tiered !== undefined) {

@@ -1,6 +1,7 @@
 /**
  * DescribeTransactions 0 and ListTransactions 0-2 (KIP-664, KIP-994, KIP-1152): descriptions of a shard's transactions.
  */
+import type { Work } from '../base/index.ts';
 import type { RequestId } from '../coordinator/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { Step } from './step.ts';
@@ -40,16 +41,17 @@ export const undescribedTransaction = (transactionalId: string, errorCode: numbe
   topics: [],
 });
 
-export function listTransactions(
+export function* listingTransactions(
   step: Step,
   requestId: RequestId,
   { request }: TransactionRequest<'listTransactions'>,
-): void {
+): Work {
   const { durationFilter, matches } = request;
   const states = new Set(request.stateFilters);
   const producerIds = new Set(request.producerIdFilters);
   const transactionStates = [];
   for (const [transactionalId, { status, producerId, startMs }] of step.hard.byId) {
+    yield;
     const isWanted =
       status !== 'Dead' &&
       (producerIds.size === 0 || producerIds.has(producerId)) &&

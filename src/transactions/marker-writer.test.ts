@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { RecordingLogger, SimulatedClock } from '../base/index.ts';
+import { RecordingLogger, SimulatedClock, TurnLimit } from '../base/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { writeMarkers, type MarkerOutcome, type TransactionMarker } from './marker-writer.ts';
 import { partitionsOf } from './simulated-transactions.check.ts';
@@ -35,6 +35,7 @@ class Fixture {
       },
       coordinatorEpoch: () => 4,
       newProducerId: () => Promise.resolve(this.producerIds.shift()),
+      turns: new TurnLimit(this.clock, 100),
       clock: this.clock,
       logger: this.logger,
     });

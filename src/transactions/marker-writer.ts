@@ -1,4 +1,4 @@
-import { sleep, type Clock, type Logger } from '../base/index.ts';
+import { sleep, type Clock, type Logger, type TurnLimit } from '../base/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { Partitions } from './transaction.ts';
 import type {
@@ -60,6 +60,8 @@ export async function writeMarkers(options: {
   readonly coordinatorEpoch: () => number;
   /** Resolves to a new producer id, or undefined if the controller does not provide one. */
   readonly newProducerId: () => Promise<number | undefined>;
+  /** Shared by all shards, in which thousands of transactions can time out together. */
+  readonly turns: TurnLimit;
   readonly clock: Clock;
   readonly logger: Logger;
 }): Promise<void> {
@@ -125,7 +127,7 @@ export async function writeMarkers(options: {
   try {
     for (;;) {
       const { transactions } = await requestFromCoordinator('getDecidedTransactions', {});
-      for (const transaction of transactions) void complete(transaction);
+      for (const transaction of transactions) void options.turns.run(() => complete(transaction));
     }
   } catch {
     // The shard is closed or will be loaded again; the next writer gets all incomplete transactions.

@@ -1,4 +1,5 @@
 /** A transaction coordinator with simulated time and an encoded log, for tests. */
+import { atOnce } from '../base/index.ts';
 import type { DeepReadonly, RequestId } from '../coordinator/index.ts';
 import type { TransactionsSoftState } from './step.ts';
 import type { Partitions, Transaction, TransactionRecord, Transactions } from './transaction.ts';
@@ -184,8 +185,12 @@ export class SimulatedTransactions {
     this.#step({ kind: 'request', requestId: 0, request: { api: 'getDecidedTransactions', request: {} } });
   }
 
-  #step(input: Parameters<TransactionsMachine['handle']>[2]): void {
-    const { records = [], replies = [], wakeAt } = this.#machine.handle(this.#reading(), this.soft, input, this);
+  #step(input: Parameters<TransactionsMachine['handling']>[2]): void {
+    const {
+      records = [],
+      replies = [],
+      wakeAt,
+    } = atOnce(this.#machine.handling(this.#reading(), this.soft, input, this));
     for (const record of records) {
       this.#machine.replay(this.hard, record, { offset: this.log.length });
       this.log.push(record);

@@ -1,4 +1,5 @@
 /** Aborts timed-out transactions, and removes expired transactional ids. */
+import type { Work } from '../base/index.ts';
 import type { Step } from './step.ts';
 import { fence } from './ending.ts';
 import type { TransactionStatus } from './transaction.ts';
@@ -7,14 +8,14 @@ import type { TransactionStatus } from './transaction.ts';
 const NEVER_MS = 2 ** 31 - 1;
 
 /** Runs the checks that are due. */
-export function runChecks(step: Step): void {
+export function* runningChecks(step: Step): Work {
   const { soft, config, elapsed } = step;
   if (elapsed >= soft.nextTimeoutCheckMs) {
-    abortTimedOut(step);
+    yield* abortingTimedOut(step);
     soft.nextTimeoutCheckMs = elapsed + config.abortTimedOutIntervalMs;
   }
   if (elapsed >= soft.nextExpiryCheckMs) {
-    removeExpired(step);
+    yield* removingExpired(step);
     soft.nextExpiryCheckMs = elapsed + config.removeExpiredIntervalMs;
   }
 }
@@ -29,8 +30,9 @@ export function nextCheckMs({ hard, soft, records }: Step): number {
   );
 }
 
-function abortTimedOut(step: Step): void {
+function* abortingTimedOut(step: Step): Work {
   for (const transactionalId of step.hard.ongoing) {
+    yield;
     const transaction = step.find(transactionalId);
     if (transaction === undefined || transaction.timeoutMs === NEVER_MS) continue;
     if (transaction.startMs + transaction.timeoutMs < step.now) fence(step, transactionalId, transaction);
@@ -43,9 +45,10 @@ const MAY_EXPIRE: ReadonlySet<TransactionStatus> = new Set<TransactionStatus>([
   'CompleteAbort',
 ]);
 
-function removeExpired(step: Step): void {
+function* removingExpired(step: Step): Work {
   const since = step.now - step.config.idExpirationMs;
   for (const [transactionalId, { status, lastUpdateMs }] of step.hard.byId) {
+    yield;
     if (!MAY_EXPIRE.has(status) || lastUpdateMs > since) continue;
     step.records.push({ transactionalId, transaction: null });
     step.soft.lastEpochs.delete(transactionalId);

@@ -1,8 +1,8 @@
 import { never } from '../base/index.ts';
-import type { Machine, Outcome, RequestId } from '../coordinator/index.ts';
+import type { Outcome, RequestId, SlicedMachine } from '../coordinator/index.ts';
 import { addPartitions, verifyPartitions } from './adding.ts';
-import { runChecks, nextCheckMs } from './timeouts.ts';
-import { describeTransaction, listTransactions } from './describing.ts';
+import { runningChecks, nextCheckMs } from './timeouts.ts';
+import { describeTransaction, listingTransactions } from './describing.ts';
 import { getDecidedTransactions, endTxn, completeTransaction } from './ending.ts';
 import { initProducerId } from './initializing.ts';
 import { Step, type TransactionsSoftState } from './step.ts';
@@ -21,7 +21,7 @@ import type {
 } from './transaction-requests.ts';
 
 /** The coordinator of all transactional ids in one partition of `__transaction_state`. */
-export type TransactionsMachine = Machine<
+export type TransactionsMachine = SlicedMachine<
   Transactions,
   TransactionsSoftState,
   TransactionRequest,
@@ -50,10 +50,12 @@ export function transactionsMachine(config: () => TransactionsConfig): Transacti
       };
     },
 
-    handle(hard, soft, input, moment) {
+    *handling(hard, soft, input, moment) {
       const step = new Step({ config: config(), hard, soft, moment });
       // Timeouts are handled only in ticks: a request in the same step would still see the state before them.
-      if (input.kind === 'tick') runChecks(step);
+      if (input.kind === 'tick') yield* runningChecks(step);
+      else if (input.request.api === 'listTransactions')
+        yield* listingTransactions(step, input.requestId, input.request);
       else handleRequest(step, input.requestId, input.request);
       return outcome(step);
     },
@@ -68,7 +70,11 @@ export function transactionsMachine(config: () => TransactionsConfig): Transacti
   };
 }
 
-function handleRequest(step: Step, requestId: RequestId, request: TransactionRequest): void {
+function handleRequest(
+  step: Step,
+  requestId: RequestId,
+  request: Exclude<TransactionRequest, { api: 'listTransactions' }>,
+): void {
   switch (request.api) {
     case 'initProducerId':
       return initProducerId(step, requestId, request);
@@ -80,8 +86,6 @@ function handleRequest(step: Step, requestId: RequestId, request: TransactionReq
       return endTxn(step, requestId, request);
     case 'describeTransaction':
       return describeTransaction(step, requestId, request);
-    case 'listTransactions':
-      return listTransactions(step, requestId, request);
     case 'getDecidedTransactions':
       return getDecidedTransactions(step, requestId);
     case 'completeTransaction':

@@ -20,7 +20,7 @@ export function createAcls({ image, random }: ControllerContext, { creations }: 
   const records: MetadataRecord[] = [];
   const added = new Set<string>();
   const results = creations.map(({ resourcePatternType: patternType, ...rest }) => {
-    const acl: Acl = { ...rest, patternType };
+    const acl: Acl = { patternType, ...rest };
     const problem = problemOf(acl);
     if (problem !== undefined) return refused(ErrorCode.INVALID_REQUEST, problem);
     const refusal = hostRefusal(acl.host, image.features);

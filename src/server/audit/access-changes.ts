@@ -45,21 +45,20 @@ const aclChange = (acl: Acl, errorCode: number | undefined): Change => ({
 });
 
 export const accessChanges: readonly ChangeReader[] = [
-  changesOf(CreateAcls, ({ creations }, { results }) =>
-    creations.map((acl, index) => {
+  changesOf(CreateAcls, function* ({ creations }, { results }) {
+    for (const [index, acl] of creations.entries()) {
       const result = results?.[index];
-      return aclChange(
-        { ...acl, patternType: acl.resourcePatternType },
-        result && (result.errorCode ?? ErrorCode.NONE),
-      );
-    }),
-  ),
+      yield aclChange({ patternType: acl.resourcePatternType, ...acl }, result && (result.errorCode ?? ErrorCode.NONE));
+    }
+  }),
 
-  changesOf(DeleteAcls, ({ filters }, { filterResults }) =>
-    filters.flatMap((filter, index) => {
+  changesOf(DeleteAcls, function* ({ filters }, { filterResults }) {
+    for (const [index, filter] of filters.entries()) {
       const result = filterResults?.[index];
-      if (result !== undefined && failure(result.errorCode) === undefined)
-        return (result.matchingAcls ?? []).map((acl) => aclChange(acl, acl.errorCode ?? ErrorCode.NONE));
+      if (result !== undefined && failure(result.errorCode) === undefined) {
+        for (const acl of result.matchingAcls ?? []) yield aclChange(acl, acl.errorCode ?? ErrorCode.NONE);
+        continue;
+      }
       const asAcl = {
         ...filter,
         resourceType: filter.resourceTypeFilter,
@@ -68,9 +67,9 @@ export const accessChanges: readonly ChangeReader[] = [
         principal: filter.principalFilter,
         host: filter.hostFilter,
       };
-      return [aclChange(asAcl, result?.errorCode)];
-    }),
-  ),
+      yield aclChange(asAcl, result?.errorCode);
+    }
+  }),
 
   changesOf(AlterUserScramCredentials, ({ deletions, upsertions }, { results }) => {
     const codeOf = codesBy(results, ({ user }) => user);

@@ -22,7 +22,6 @@ function coordinatorOf(shard: {
     partitions: [0, 1],
     loading: () => shard.loading,
     canCommit: () => shard.canCommit,
-    idle: () => Promise.resolve(),
     request(partition: number, { api, request }: GroupRequest) {
       apis.push('isLate' in request && request.isLate ? `${api}, late` : api);
       return shard.reply(partition);

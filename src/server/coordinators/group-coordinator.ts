@@ -35,13 +35,11 @@ export interface GroupCoordinator extends CoordinatorTopic, MetadataFollower {
   endTransaction(partition: number, end: TransactionEnd): Promise<number>;
   /** Gives these members more time to send heartbeats and to rejoin. */
   postponeTimeouts(memberIds: ReadonlySet<string>, byMs: number): void;
-  /** See `Shard.idle`. */
-  idle(): Promise<void>;
 }
 
 type GroupShards = Pick<
   ShardSet<unknown, unknown, GroupRequest, GroupReply, unknown>,
-  'topic' | 'request' | 'partitions' | 'loading' | 'canCommit' | 'idle'
+  'topic' | 'request' | 'partitions' | 'loading' | 'canCommit'
 >;
 
 /** Requests that do nothing but write to the log. */
@@ -84,7 +82,6 @@ export function groupCoordinator(shards: GroupShards, options: CoordinatorTopicO
         requestFromPartition(partition, 'topicsDeleted', { topics, isLate }, BROKER_ITSELF),
       );
     },
-    idle: () => shards.idle(),
     postponeTimeouts(memberIds, byMs) {
       for (const partition of shards.partitions)
         void requestFromPartition(partition, 'postponeTimeouts', { memberIds, byMs }, BROKER_ITSELF);

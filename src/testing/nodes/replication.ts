@@ -73,7 +73,7 @@ export function uncommitted(
 
 /** Gives queued writes and followers a moment. Does not fail, because the test may have cut a follower off. */
 export async function letReplicasCatchUp(nodes: Nodes, ofFollowers?: FollowerOffset): Promise<void> {
-  for (const { broker } of nodes.brokerNodes) await broker?.groupsIdle();
+  for (const { broker } of nodes.brokerNodes) await broker?.coordinatorsIdle();
   await nextTurn(systemClock);
   if (!nodes.isCluster) return;
   const ends = logEnds(nodes);
