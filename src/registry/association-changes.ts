@@ -1,4 +1,5 @@
 /** Carries out changes of associations, with the schemas that are registered and deleted together with them. */
+import { authorizeRemoval, type Demand } from './association-rights.ts';
 import {
   associationRecord,
   associationTombstone,
@@ -30,6 +31,7 @@ export interface RemovalOptions {
   /** Whether frozen associations, and the subjects of STRONG ones, are deleted too. */
   readonly cascades: boolean;
   readonly dryRun: boolean;
+  readonly demand: Demand;
 }
 
 export class AssociationChanges {
@@ -63,7 +65,7 @@ export class AssociationChanges {
   carryOut(
     resource: Resource,
     operations: readonly AssociationOperation[],
-    { dryRun, context }: Pick<AssociationOptions, 'dryRun' | 'context'>,
+    options: Omit<AssociationOptions, 'isCreate'>,
   ): Promise<AssociationResult> {
     const { resourceId, resourceType } = resource;
     return this.#store.steps(async (step) => {
@@ -71,11 +73,11 @@ export class AssociationChanges {
       for (const operation of operations) {
         if (operation.kind === 'associate') {
           const { isCreate, request } = operation;
-          const done = await this.#associate(step, request, { isCreate, dryRun, context });
+          const done = await this.#associate(step, request, { isCreate, ...options });
           for (const [type, schema] of done.schemas) schemas.set(type, schema);
         } else {
           const filter = { resourceType, associationTypes: [operation.associationType] };
-          await this.#dissociate(step, resourceId, filter, { cascades: operation.cascades, dryRun });
+          await this.#dissociate(step, resourceId, filter, { cascades: operation.cascades, ...options });
         }
       }
       const found = await step((state) => ({
@@ -84,7 +86,7 @@ export class AssociationChanges {
           (each) => each.resourceId === resourceId && each.resourceType === resourceType,
         ),
       }));
-      const associations = dryRun ? [] : found;
+      const associations = options.dryRun ? [] : found;
       checkResource(resource, associations);
       return { resource, associations, schemas };
     });
@@ -124,9 +126,12 @@ export class AssociationChanges {
     step: Step,
     resourceId: string,
     filter: AssociationFilter,
-    { cascades, dryRun }: RemovalOptions,
+    { cascades, dryRun, demand }: RemovalOptions,
   ): Promise<number> {
-    const found = await step((state) => ({ records: [], result: removable(state, resourceId, filter, cascades) }));
+    const found = await step((state) => {
+      authorizeRemoval(state, resourceId, { cascades, demand });
+      return { records: [], result: removable(state, resourceId, filter, cascades) };
+    });
     if (dryRun) return found.length;
     for (const association of found) {
       await step(() => ({ records: [associationTombstone(association)], result: undefined }));

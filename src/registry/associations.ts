@@ -10,12 +10,13 @@ import {
   type Resource,
   type WantedAssociation,
 } from './association-request.ts';
+import { authorizeAssociation, type Demand } from './association-rights.ts';
 import { modeInScope } from './changes.ts';
 import { incompatibilities } from './compatibility.ts';
 import type { Association, RegistryRecord } from './records.ts';
 import { isStrict, lookUp, parse, type RegistrationContext } from './registration.ts';
 import { errors, RegistryError } from './registry-error.ts';
-import type { RegistryState, StoredAssociation } from './state.ts';
+import { aliased, type RegistryState, type StoredAssociation } from './state.ts';
 import { canonicalSubject, parseSubject, subjectInContextOf } from './subject.ts';
 
 export interface AssociationFilter {
@@ -33,6 +34,7 @@ export interface AssociationOptions {
   readonly dryRun: boolean;
   /** The context of subjects that name none, in the form `:.ctx:`; empty for the default context. */
   readonly context: string;
+  readonly demand: Demand;
 }
 
 /** A validated association, with the record that it requires. */
@@ -64,15 +66,14 @@ export const isOfResource = (association: Association, namespace: string, name: 
 export async function planAssociations(
   state: RegistryState,
   request: AssociationRequest,
-  { isCreate, dryRun, context }: AssociationOptions,
+  { isCreate, dryRun, context, demand }: AssociationOptions,
   scopeOf: (subject: string) => RegistrationContext,
   newGuid: () => string,
 ): Promise<readonly Planned[]> {
+  authorizeAssociation(state, request, { context, demand });
   const named = request.associations.map((wanted) => {
     if (wanted.subject === undefined) return wanted;
-    const subject = subjectInContextOf(context, wanted.subject);
-    const alias = state.config(subject)?.alias;
-    const target = alias ? subjectInContextOf(subject, alias) : subject;
+    const target = aliased(state, subjectInContextOf(context, wanted.subject));
     checkChangeable(state, target);
     return { ...wanted, subject: target };
   });

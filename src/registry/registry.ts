@@ -24,7 +24,7 @@ import {
 import { errors, RegistryError } from './registry-error.ts';
 import { storedSource, type SchemaParser } from './schema-parser.ts';
 import type { SchemaTag } from './schemas/schema-type.ts';
-import { inScope, type RegistryState, type Version } from './state.ts';
+import { aliased, inScope, type RegistryState, type Version } from './state.ts';
 import type { RegistryStore } from './store.ts';
 import { changeTags, type TagRequest } from './tagging.ts';
 import {
@@ -34,7 +34,6 @@ import {
   DEFAULT_CONTEXT,
   GLOBAL_CONTEXT,
   parseSubject,
-  subjectInContextOf,
 } from './subject.ts';
 
 /** The newest version. */
@@ -151,15 +150,15 @@ export class SchemaRegistry {
     return versions.filter(({ isDeleted }) => !isDeleted || withDeleted);
   }
 
-  async byGuid(guid: string): Promise<Version> {
+  /** The versions with this guid in all contexts. */
+  async byGuid(guid: string): Promise<readonly Version[]> {
     const state = await this.#store.read();
-    for (const context of state.contexts) {
+    const found = state.contexts.flatMap((context) => {
       const id = state.idOf(context, guid.toLowerCase());
-      const found =
-        id === undefined ? undefined : state.withId(context, id).find((version) => version.guid === guid.toLowerCase());
-      if (found !== undefined) return found;
-    }
-    throw errors.schemaNotFound(guid);
+      return id === undefined ? [] : state.withId(context, id).filter((version) => version.guid === guid.toLowerCase());
+    });
+    if (found.length === 0) throw errors.schemaNotFound(guid);
+    return found;
   }
 
   /** The text of a version in the requested format. */
@@ -304,11 +303,6 @@ function findVersion(state: RegistryState, subject: string, version: number, wit
   }
   if (!hasVersions(state, subject, withDeleted)) throw errors.subjectNotFound(subject);
   throw errors.versionNotFound(version);
-}
-
-function aliased(state: RegistryState, subject: string): string {
-  const alias = subject === '' ? undefined : state.config(subject)?.alias;
-  return alias ? subjectInContextOf(subject, alias) : subject;
 }
 
 /** The subjects in which a read searches. A subject without a context also stands for its name in all other contexts. */

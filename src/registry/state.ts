@@ -220,3 +220,9 @@ export function inScope<T>(subject: string | null, own: (subject: string | null)
   const ofContext = context === DEFAULT_CONTEXT ? null : contextPrefix(context);
   return own(subject) ?? own(ofContext) ?? own(contextPrefix(GLOBAL_CONTEXT));
 }
+
+/** The subject that an alias refers to; any other subject is returned unchanged. */
+export function aliased(state: RegistryState, subject: string): string {
+  const alias = subject === '' ? undefined : state.config(subject)?.alias;
+  return alias ? subjectInContextOf(subject, alias) : subject;
+}

@@ -204,7 +204,7 @@ describe('with an authorizer, a subject has the rights of its topic', () => {
     secured = await broker({
       security: true,
       schemaRegistry: true,
-      users: { producer: 'producer', consumer: 'consumer', keeper: 'keeper', stranger: 'stranger' },
+      users: { producer: 'producer', consumer: 'consumer', keeper: 'keeper', stranger: 'stranger', broad: 'broad' },
       config: {
         'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
         'super.users': 'User:test',
@@ -227,6 +227,9 @@ describe('with an authorizer, a subject has the rights of its topic', () => {
       acl: [
         allow('producer', AclOperationTypes.WRITE, 'orders'),
         allow('consumer', AclOperationTypes.READ, 'orders'),
+        allow('broad', AclOperationTypes.WRITE, '*'),
+        { ...allow('broad', AclOperationTypes.WRITE, 'secrets'), permissionType: AclPermissionTypes.DENY },
+        { ...allow('broad', AclOperationTypes.ALL, '_schemas'), permissionType: AclPermissionTypes.DENY },
         allow('keeper', AclOperationTypes.WRITE, '_schemas'),
       ],
     });
@@ -271,6 +274,38 @@ describe('with an authorizer, a subject has the rights of its topic', () => {
     }
     expect(await as('stranger', '/subjects')).toMatchObject({ status: 200, body: '[]' });
     expect(await as('stranger', '/subjects/orders-value/versions')).toMatchObject(denied);
+  });
+
+  test('the refusal of an id names no hidden subject', async () => {
+    expect(await as('stranger', '/schemas/ids/2')).toMatchObject({
+      status: 403,
+      body: expect.not.stringContaining('secrets'),
+    });
+  });
+
+  test('a schema can be read by its guid if a subject of any context allows it', async () => {
+    const schema = '{"type":"fixed","name":"a","size":13}';
+    const { body } = await as('producer', '/subjects/:.eu:orders-value/versions', 'POST', { schema });
+    const { guid } = JSON.parse(body) as { readonly guid: string };
+    expect(await as('consumer', `/schemas/guids/${guid}`)).toMatchObject({ status: 200 });
+  });
+
+  test.each(['', ':.:', ':.::.:', ':.::.::.:'])('a Deny applies to a subject with the prefix "%s"', async (prefix) => {
+    expect(await as('broad', `/config/${prefix}:.eu:secrets-value`, 'PUT', { compatibility: 'NONE' })).toMatchObject(
+      denied,
+    );
+    expect(await as('broad', `/mode/${prefix}:.__GLOBAL:`, 'PUT', { mode: 'READONLY' })).toMatchObject(denied);
+  });
+
+  test.each([
+    { opType: 'DELETE', cascadeLifecycle: true },
+    { opType: 'UPSERT', schema: { schema: '{"type":"fixed","name":"a","size":13,"doc":"changed"}' } },
+  ])('$opType in a batch needs Write on the subject that the same batch has associated', async (operation) => {
+    const associations = [{ opType: 'CREATE', subject: 'secrets-value', lifecycle: 'STRONG' }, operation];
+    const requests = [{ resourceName: 'orders', resourceNamespace: 'a', resourceId: 'b', associations }];
+    const answer = await as('broad', '/associations:batchMutate', 'POST', { requests });
+    expect(await as('broad', '/subjects/secrets-value/versions')).toMatchObject({ body: '[1]' });
+    expect(answer).toMatchObject({ ...denied, status: 207 });
   });
 
   test('references and aliases require the right to read the other subject', async () => {

@@ -3,12 +3,13 @@ import type { Context, Hono } from 'hono';
 import { isError } from '../../base/index.ts';
 import { checkResource, type AssociationResult } from '../association-changes.ts';
 import { ownSubject, TOPIC, type AssociationRequest, type Resource } from '../association-request.ts';
-import { isOfResource, matchesFilter, type AssociationFilter } from '../associations.ts';
+import { authorizeAssociation, authorizeRemoval } from '../association-rights.ts';
+import { isOfResource, matchesFilter, type AssociationFilter, type AssociationOptions } from '../associations.ts';
 import type { Association } from '../records.ts';
 import type { SchemaRegistry } from '../registry.ts';
 import { RegistryError } from '../registry-error.ts';
 import type { RegistryState, StoredAssociation } from '../state.ts';
-import { contextPrefix, DEFAULT_CONTEXT, subjectInContextOf } from '../subject.ts';
+import { contextPrefix, DEFAULT_CONTEXT } from '../subject.ts';
 import {
   associationRequest,
   batchedChanges,
@@ -24,39 +25,18 @@ import { foundBody, versionBody } from './schema-body.ts';
 const MULTI_STATUS = 207;
 
 /** Error codes that the result of a batch contains unchanged. Most other errors get the code 500. */
-const CODES_IN_BATCH: readonly number[] = [40901, 40903, 40904, 40905, 40907, 40908, 42209, 42212];
+const CODES_IN_BATCH: readonly number[] = [40301, 40901, 40903, 40904, 40905, 40907, 40908, 42209, 42212];
 
 /**
- * Checks the rights of the client. Changing an association requires Write on the topic and Describe on the subject; with a
- * schema, it requires Write on both.
+ * Refuses a request as a whole, before it is forwarded. Each operation is authorized again when it runs, because an earlier one or
+ * another request can change the subject that it affects.
  */
 export function guardAssociations(api: Hono, registry: SchemaRegistry, rights: Rights): void {
   if (rights.areUnlimited) return;
-  const demand = async (context: Context, { associations, ...resource }: AssociationRequest): Promise<void> => {
-    const { associations: known } = await registry.state();
-    for (const { subject, associationType, schema } of associations) {
-      const own = ownSubject(resource, associationType);
-      rights.demand(context, 'Write', own);
-      const before = known.find(
-        (each) => each.resourceId === resource.resourceId && each.associationType === associationType,
-      );
-      if (before !== undefined) rights.demand(context, 'Write', ownSubject(before, associationType));
-      const target =
-        subject === undefined
-          ? (before?.subject ?? own)
-          : await registry.target(subjectInContextOf(optionsOf(context).context, subject));
-      rights.demand(context, schema === undefined ? 'Describe' : 'Write', target);
-      for (const reference of schema?.references ?? [])
-        rights.demand(context, 'Describe', subjectInContextOf(target, reference.subject));
-    }
-  };
-  const demandRemoval = async (context: Context, id: string, cascades: boolean): Promise<void> => {
-    const { associations } = await registry.state();
-    for (const each of associations.filter(({ resourceId }) => resourceId === id)) {
-      rights.demand(context, 'Write', ownSubject(each, each.associationType));
-      if (cascades && each.lifecycle === 'STRONG') rights.demand(context, 'Write', each.subject);
-    }
-  };
+  const demand = async (context: Context, request: AssociationRequest): Promise<void> =>
+    authorizeAssociation(await registry.state(), request, optionsOf(context, rights));
+  const demandRemoval = async (context: Context, id: string, cascades: boolean): Promise<void> =>
+    authorizeRemoval(await registry.state(), id, { cascades, ...optionsOf(context, rights) });
   api.post('/associations', async (context, next) => {
     await demand(context, await requestOf(context, undefined));
     return next();
@@ -112,14 +92,14 @@ export function associationRoutes(api: Hono, registry: SchemaRegistry, rights: R
   });
   const associate = async (context: Context, id: string | undefined): Promise<Response> => {
     const request = await requestOf(context, id);
-    const options = { isCreate: id === undefined, ...optionsOf(context) };
+    const options = { isCreate: id === undefined, ...optionsOf(context, rights) };
     return reply(context, resultBody(await registry.associations.associate(request, options)));
   };
   api.post('/associations', (context) => associate(context, undefined));
   api.put('/associations/resources/:id', (context) => associate(context, context.req.param('id')));
   api.delete('/associations/resources/:id', async (context) => {
     const { resourceType, associationTypes } = filterOf(context);
-    const options = { cascades: flag(context, 'cascadeLifecycle'), dryRun: flag(context, 'dryRun') };
+    const options = { cascades: flag(context, 'cascadeLifecycle'), ...optionsOf(context, rights) };
     await registry.associations.dissociate(context.req.param('id'), { resourceType, associationTypes }, options);
     return context.body(null, 204);
   });
@@ -144,7 +124,7 @@ function batchRoutes(api: Hono, registry: SchemaRegistry, rights: Rights): void 
     return reply(context, { results: await Promise.all(results) }, MULTI_STATUS);
   });
   api.post('/associations:batchMutate', async (context) => {
-    const options = optionsOf(context);
+    const options = optionsOf(context, rights);
     const results: object[] = [];
     // Carried out in sequence, because a request may depend on the changes of an earlier one.
     for (const change of batchedChanges(await bodyOf(context)))
@@ -202,9 +182,13 @@ const named = <K extends keyof Resource>(name: K, value: string | undefined): Pa
 const requestOf = async (context: Context, id: string | undefined): Promise<AssociationRequest> =>
   associationRequest(await bodyOf(context), id, { isCreate: id === undefined, dryRun: flag(context, 'dryRun') });
 
-function optionsOf(context: Context): { readonly dryRun: boolean; readonly context: string } {
+function optionsOf(context: Context, rights: Rights): Omit<AssociationOptions, 'isCreate'> {
   const within = context.req.query('context') ?? context.req.param('in') ?? DEFAULT_CONTEXT;
-  return { dryRun: flag(context, 'dryRun'), context: contextPrefix(contextOf(within)) };
+  return {
+    dryRun: flag(context, 'dryRun'),
+    context: contextPrefix(contextOf(within)),
+    demand: (right, subject) => rights.demand(context, right, subject),
+  };
 }
 
 const filterOf = (context: Context): AssociationFilter => ({

@@ -19,7 +19,9 @@ export type IsAuthorized = (client: HttpClient, right: Right, topic: string, req
 
 /** The topic of a subject: `orders` for `orders-value`. Contexts and global settings belong to the topic of the registry. */
 function topicOf(subject: string | null): string {
-  const { name } = parseSubject(subject ?? '');
+  let name = subject ?? '';
+  // The registry can resolve `:.::.ctx:name` as `:.ctx:name`.
+  while (name.startsWith(':.')) name = parseSubject(name).name;
   return name === '' ? SCHEMAS_TOPIC : name.replace(/-(key|value)$/, '');
 }
 
@@ -47,10 +49,10 @@ export class Rights {
     return this.#isAuthorized?.(context.env as HttpClient, 'Describe', topicOf(subject), undefined) !== false;
   }
 
-  /** The version, or another one with the same schema. Throws RegistryError if the client may read none of them. */
-  readable(context: Context, version: Version, others: readonly Version[]): Version {
-    const found = [version, ...others].find(({ subject }) => this.shows(context, subject));
-    if (found === undefined) throw denied('Describe', version.subject);
+  /** The first of the versions that the client may read. Otherwise throws a RegistryError that names no hidden subject. */
+  readable(context: Context, versions: readonly Version[]): Version {
+    const found = versions.find(({ subject }) => this.shows(context, subject));
+    if (found === undefined) throw denied('Describe', null);
     return found;
   }
 }

@@ -5,7 +5,7 @@ import { matchesFilter } from '../associations.ts';
 import type { SchemaRegistry } from '../registry.ts';
 import { SCHEMA_TYPE_NAMES } from '../schemas/schema-type.ts';
 import type { RegistryState, StoredAssociation, Version } from '../state.ts';
-import { contextPrefix, parseSubject, subjectInContextOf } from '../subject.ts';
+import { parseSubject, subjectInContextOf } from '../subject.ts';
 import { associationBody } from './associations.ts';
 import { reply, replyList, text } from './exchange.ts';
 import { filterOf, flag, formatOf, idOf, namesQuery, page, prefixOf, subjectQuery } from './parameters.ts';
@@ -49,7 +49,7 @@ export function schemaRoutes(api: Hono, registry: SchemaRegistry, rights: Rights
     const [id, subject] = [idOf(context), subjectQuery(context)];
     const version = await registry.byId(id, subject);
     if (rights.shows(context, version.subject)) return version;
-    return rights.readable(context, version, await registry.versionsWithId(id, subject, true));
+    return rights.readable(context, await registry.versionsWithId(id, subject, true));
   };
   const versionsWithId = async (context: Context): Promise<readonly Version[]> => {
     const versions = await registry.versionsWithId(idOf(context), subjectQuery(context), flag(context, 'deleted'));
@@ -78,9 +78,7 @@ export function schemaRoutes(api: Hono, registry: SchemaRegistry, rights: Rights
     return reply(context, page(context, versions));
   });
   api.get('/schemas/guids/:guid', async (context) => {
-    const found = await registry.byGuid(context.req.param('guid'));
-    const within = contextPrefix(parseSubject(found.subject).context);
-    const version = rights.readable(context, found, await registry.versionsWithId(found.id, within, true));
+    const version = rights.readable(context, await registry.byGuid(context.req.param('guid')));
     return reply(context, schemaBody(await inFormat(context, registry, version)));
   });
   api.get('/schemas/guids/:guid/ids', async (context) => {

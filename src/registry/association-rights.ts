@@ -1,0 +1,41 @@
+/**
+ * The rights for changes of associations. A change requires Write on the topic and Describe on the subject. If it registers a schema
+ * or deletes the subject, it requires Write on both.
+ */
+import { ownSubject, type AssociationRequest } from './association-request.ts';
+import { aliased, type RegistryState } from './state.ts';
+import { subjectInContextOf } from './subject.ts';
+
+/** Throws RegistryError if the client does not have the right on the subject. */
+export type Demand = (right: 'Describe' | 'Write', subject: string) => void;
+
+export function authorizeAssociation(
+  state: RegistryState,
+  { associations, ...resource }: AssociationRequest,
+  { context, demand }: { readonly context: string; readonly demand: Demand },
+): void {
+  for (const { subject, associationType, schema } of associations) {
+    const own = ownSubject(resource, associationType);
+    demand('Write', own);
+    const before = state.associations.find(
+      (each) => each.resourceId === resource.resourceId && each.associationType === associationType,
+    );
+    if (before !== undefined) demand('Write', ownSubject(before, associationType));
+    const target =
+      subject === undefined ? (before?.subject ?? own) : aliased(state, subjectInContextOf(context, subject));
+    demand(schema === undefined ? 'Describe' : 'Write', target);
+    for (const reference of schema?.references ?? []) demand('Describe', subjectInContextOf(target, reference.subject));
+  }
+}
+
+export function authorizeRemoval(
+  state: RegistryState,
+  resourceId: string,
+  { cascades, demand }: { readonly cascades: boolean; readonly demand: Demand },
+): void {
+  for (const each of state.associations) {
+    if (each.resourceId !== resourceId) continue;
+    demand('Write', ownSubject(each, each.associationType));
+    if (cascades && each.lifecycle === 'STRONG') demand('Write', each.subject);
+  }
+}
