@@ -50,9 +50,10 @@ export async function discardIfUnusable(future: PartitionLog, log: PartitionLog,
   const isUsable = canContinue(future, log) && (await isReadable(future, options));
   if (options.isStopped()) return;
   checked.add(future);
-  if (isUsable) return;
-  warnOfDiscard(options.logger, log);
-  future.restartAsCopyOf(log, log.logStartOffset);
+  if (!isUsable) warnOfDiscard(options.logger, log);
+  // A crash within `restartAsCopyOf` can leave the new start offset without the snapshot of the producers.
+  const mayLackProducers = future.sizeInBytes === 0 && future.logEndOffset > 0;
+  if (!isUsable || mayLackProducers) future.restartAsCopyOf(log, log.logStartOffset);
 }
 
 /** The log may have been compacted while the copy's disk was offline, which removes tombstones and markers of copied records. */
