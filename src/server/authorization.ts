@@ -1,7 +1,7 @@
 import type { Clock, Logger } from '../base/index.ts';
-import type { Acls, MetadataImage } from '../metadata/index.ts';
+import type { Acls } from '../metadata/index.ts';
 import { Authorizer, type AuthorizerSettings } from '../authorization/index.ts';
-import { authorized, topicRights } from './rights/index.ts';
+import { authorized, topicRights, type AuthorizationServices } from './rights/index.ts';
 import type { TopicRights } from './rights/rights.ts';
 import type { Route } from './route.ts';
 
@@ -11,13 +11,7 @@ export const AUTHORIZER_LOGGER = 'kafka.authorizer.logger';
 /** Wraps routes so that they authorize each request. */
 export type Authorization = (
   routes: readonly Route[],
-  services: {
-    readonly image: () => MetadataImage;
-    readonly createsMissing: () => boolean;
-    readonly deletesTopics: () => boolean;
-    /** Whether a controller's listener serves the routes. */
-    readonly isController?: boolean;
-  },
+  services: Pick<AuthorizationServices, 'image' | 'createsMissing' | 'deletesTopics' | 'isController' | 'forwards'>,
 ) => Route[];
 
 /** The authorization rules of all APIs. */

@@ -291,6 +291,7 @@ export function routes(services: Services): Route[] {
   ];
   const list = forward === undefined ? own : own.map((each) => forwarded(each, forward));
   const deletesTopics = (): boolean => config().get('delete.topic.enable');
-  const guarded = authorization?.(list, { image, createsMissing, deletesTopics }) ?? list;
+  const guarded =
+    authorization?.(list, { image, createsMissing, deletesTopics, forwards: forward !== undefined }) ?? list;
   return audited(guarded, { audit: levels.audit, image, clock });
 }

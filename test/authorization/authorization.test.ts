@@ -16,6 +16,7 @@ import {
   type CreateDelegationTokenResponse,
   DeleteAcls,
   DeleteTopics,
+  DescribeDelegationToken,
   InitProducerId,
   OffsetCommit,
   SaslAuthenticate,
@@ -146,6 +147,21 @@ async function createOwn(name: string): Promise<string> {
   return createTopic({ request: (api: never, _: number, body: never) => own.request(api, body) } as never, name);
 }
 
+async function signIn(user: string): Promise<WireClient> {
+  const client = await WireClient.connect(running.port);
+  await client.request(SaslHandshake, 1, { mechanism: 'PLAIN' });
+  await client.request(SaslAuthenticate, 2, { authBytes: Buffer.from(`\0${user}\0walk`) });
+  return client;
+}
+
+const createToken = (client: WireClient): Promise<CreateDelegationTokenResponse> =>
+  client.request(CreateDelegationToken, 3, {
+    ownerPrincipalType: 'User',
+    ownerPrincipalName: 'walk-owner',
+    renewers: [],
+    maxLifetimeMs: -1,
+  });
+
 beforeAll(async () => {
   running = await startBrokerIn(
     { clock: systemClock },
@@ -156,7 +172,7 @@ beforeAll(async () => {
       'sasl.mechanism.inter.broker.protocol': 'PLAIN',
       'sasl.enabled.mechanisms': 'PLAIN',
       'listener.name.sasl_plaintext.plain.sasl.jaas.config':
-        'org.apache.kafka.common.security.plain.PlainLoginModule required user_walk="walk";',
+        'org.apache.kafka.common.security.plain.PlainLoginModule required user_walk="walk" user_walk-owner="walk";',
       'delegation.token.secret.key': 'made up',
       'group.consumer.max.session.timeout.ms': '3600000',
       'group.consumer.session.timeout.ms': '3600000',
@@ -165,16 +181,11 @@ beforeAll(async () => {
       'share.coordinator.state.topic.num.partitions': '1',
     },
   );
-  wire = await WireClient.connect(running.port);
-  await wire.request(SaslHandshake, 1, { mechanism: 'PLAIN' });
-  await wire.request(SaslAuthenticate, 2, { authBytes: Buffer.from('\0walk\0walk') });
+  const owner = await signIn('walk-owner');
+  token = await createToken(owner);
+  owner.close();
+  wire = await signIn('walk');
   await grant(everything);
-  token = await wire.request(CreateDelegationToken, 3, {
-    ownerPrincipalType: 'User',
-    ownerPrincipalName: 'walk-owner',
-    renewers: [],
-    maxLifetimeMs: -1,
-  });
   walkId = await createTopic(wire, 'walk');
   await findCoordinator(wire, 'group', 'walk-group');
   await findCoordinator(wire, 'transaction', 'walk-tx');
@@ -227,4 +238,12 @@ test('a user with only Describe cannot delete a topic while its creation is bein
     errors.add((await deletion).responses[0]?.errorCode);
   }
   expect(errors).not.toContain(ErrorCode.NONE);
+});
+
+test('the requester of a token for another owner can describe it', async () => {
+  await grant([['User', 'CreateTokens']]);
+  const { tokenId } = await createToken(wire);
+  expect((await wire.request(DescribeDelegationToken, 3, { owners: null })).tokens).toContainEqual(
+    expect.objectContaining({ tokenId }),
+  );
 });

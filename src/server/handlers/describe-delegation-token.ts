@@ -49,9 +49,9 @@ export function describeDelegationToken({
   });
 }
 
-/** Whether a principal such as `User:alice` owns the token or may renew it. */
-const isFor = ({ owner, renewers }: DelegationToken, principal: string): boolean =>
-  owner === principal || renewers.includes(principal);
+/** Whether a principal such as `User:alice` owns the token, has requested it or may renew it (TokenInformation.ownerOrRenewer). */
+const isFor = ({ owner, requester, renewers }: DelegationToken, principal: string): boolean =>
+  owner === principal || requester === principal || renewers.includes(principal);
 
 const mayDescribe = (rights: Rights, { tokenId, owner }: DelegationToken): boolean =>
   rights.allows('Describe', 'DelegationToken', tokenId) || rights.allows('DescribeTokens', 'User', owner);

@@ -42,6 +42,8 @@ export interface AuthorizationServices {
   readonly deletesTopics: () => boolean;
   /** Whether a controller's listener serves the routes. */
   readonly isController?: boolean;
+  /** Whether the controller of another node gets the changes. */
+  readonly forwards?: boolean;
   readonly clock: Clock;
   /** Kafka's `kafka.authorizer.logger`. */
   readonly logger: Logger;

@@ -21,6 +21,7 @@ const MISSING_TOPIC = {
   errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   errorMessage: 'This server does not host this topic-partition.',
 };
+const MISSING_ID = { errorCode: ErrorCode.UNKNOWN_TOPIC_ID, errorMessage: 'This server does not host this topic ID.' };
 
 interface Services {
   readonly image: () => MetadataImage;
@@ -28,6 +29,8 @@ interface Services {
   readonly createsMissing: () => boolean;
   /** `delete.topic.enable` */
   readonly deletesTopics: () => boolean;
+  /** Whether the controller of another node gets the changes, and authorizes them again. */
+  readonly forwards?: boolean;
   readonly clock: Clock;
 }
 
@@ -171,9 +174,9 @@ const withOperations = <T extends { readonly name?: string | null }>(topic: T, r
 
 /**
  * Requires Delete on the cluster, or else Describe and Delete on each topic. Without Describe, the response to a topic id has no
- * name.
+ * name. The controller can be ahead of the image, so it must not get a missing topic that the client may not delete.
  */
-const deleteTopicsGuard = ({ image, deletesTopics }: Services): Guard =>
+const deleteTopicsGuard = ({ image, deletesTopics, forwards = false }: Services): Guard =>
   guard(DeleteTopics, (request, rights) => {
     if (!deletesTopics() || rights.includes('Delete', 'Cluster')) return { request };
     const byName = request.topics.flatMap(({ name, topicId }) =>
@@ -185,18 +188,18 @@ const deleteTopicsGuard = ({ image, deletesTopics }: Services): Guard =>
     const refused: { name: string | null; topicId: string; errorCode: number }[] = [];
     const isAllowed = (name: string | null, topicId: string): boolean => {
       const byId = name === null;
+      // The controller refuses an entry with both or neither of name and id, and repeated topics.
+      if (byId === (topicId === ZERO_UUID) || (byId ? timesOfIds.get(topicId) : timesOfNames.get(name)) !== 1)
+        return true;
       const known = byId ? existing.byId(topicId)?.name : name;
-      // The controller refuses an unknown id, a name together with an id, and repeated topics.
-      if (known === undefined || (!byId && topicId !== ZERO_UUID)) return true;
-      if ((byId ? timesOfIds.get(topicId) : timesOfNames.get(known)) !== 1) return true;
-      const isVisible = rights.allows('Describe', 'Topic', known);
-      if (isVisible && existing.byName(known) === undefined && !rights.includes('Delete', 'Topic', known)) {
-        // The controller may have created the topic already, and would delete it.
+      if (known === undefined) {
+        if (forwards) return true;
+        refused.push({ name, topicId, ...MISSING_ID });
+      } else if (!rights.allows('Describe', 'Topic', known)) refused.push({ name, topicId, errorCode });
+      else if (existing.byName(known) === undefined && !rights.includes('Delete', 'Topic', known))
         refused.push({ name, topicId, ...MISSING_TOPIC });
-        return false;
-      }
-      if (isVisible && rights.allows('Delete', 'Topic', known)) return true;
-      refused.push({ name: byId && !isVisible ? null : known, topicId, errorCode });
+      else if (rights.allows('Delete', 'Topic', known)) return true;
+      else refused.push({ name: known, topicId, errorCode });
       return false;
     };
     const topics = request.topics.filter(({ name, topicId }) => isAllowed(name, topicId));
