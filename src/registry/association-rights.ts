@@ -14,13 +14,12 @@ export function authorizeAssociation(
   { associations, ...resource }: AssociationRequest,
   { context, demand }: { readonly context: string; readonly demand: Demand },
 ): void {
+  const existing = state.associations.filter(({ resourceId }) => resourceId === resource.resourceId);
+  for (const each of existing) demand('Write', ownSubject(each, each.associationType));
   for (const { subject, associationType, schema } of associations) {
     const own = ownSubject(resource, associationType);
     demand('Write', own);
-    const before = state.associations.find(
-      (each) => each.resourceId === resource.resourceId && each.associationType === associationType,
-    );
-    if (before !== undefined) demand('Write', ownSubject(before, associationType));
+    const before = existing.find((each) => each.associationType === associationType);
     const target =
       subject === undefined ? (before?.subject ?? own) : aliased(state, subjectInContextOf(context, subject));
     demand(schema === undefined ? 'Describe' : 'Write', target);

@@ -309,7 +309,11 @@ async function isEquivalent(
 const versionProperty = (metadata: Metadata | null | undefined): string | undefined =>
   metadata?.properties?.[VERSION_PROPERTY];
 
+/** A record has the id of its schema as an int32. */
+const MAX_ID = 2 ** 31 - 1;
+
 function checkId(context: string, id: number, guid: string, state: RegistryState): void {
+  if (id > MAX_ID) throw errors.notPermitted(`Context ${context} has no free schema id: the highest is ${MAX_ID}`);
   const other = state.withId(context, id)[0];
   if (other === undefined || other.guid === guid) return;
   throw errors.notPermitted(

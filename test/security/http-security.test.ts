@@ -308,6 +308,37 @@ describe('with an authorizer, a subject has the rights of its topic', () => {
     expect(answer).toMatchObject({ ...denied, status: 207 });
   });
 
+  test('the associations and aliases of a hidden topic can be neither seen nor extended', async () => {
+    const asOwner = (method: string, path: string, body: object) =>
+      send(`${secured.schemaRegistryUrl}${path}`, { ...own(secured), method, body });
+    const resource = { resourceNamespace: 'a', resourceId: 'b' };
+    await asOwner('POST', '/associations', {
+      ...resource,
+      resourceName: 'secrets',
+      associations: [{ subject: 'secrets-value' }],
+    });
+    await asOwner('PUT', '/config/secrets-key', { alias: 'orders-value' });
+    const associations = [{ subject: 'orders-value', associationType: 'key' }];
+    const answers = [
+      await as('producer', '/associations:batchGet', 'POST', { requests: [{ resourceId: 'b' }] }),
+      await as('producer', '/schemas?aliases=true'),
+      await as('producer', '/associations/resources/b', 'DELETE'),
+      await as('producer', '/associations', 'POST', { ...resource, resourceName: 'orders', associations }),
+    ];
+    expect(answers.map(({ status }) => status)).toEqual([207, 200, 403, 403]);
+    expect(JSON.stringify(answers)).not.toContain('secrets');
+  });
+
+  test('the last id cannot be imported with Write on one topic, and no id follows it', async () => {
+    const [path, body] = ['/subjects/orders-key/versions', { ...STRING, id: 2 ** 31 - 1, version: 1 }];
+    await as('producer', '/mode/orders-key', 'PUT', { mode: 'IMPORT' });
+    expect(await as('producer', path, 'POST', body)).toMatchObject(denied);
+    await send(`${secured.schemaRegistryUrl}${path}`, { ...own(secured), method: 'POST', body });
+    expect((await as('broad', '/subjects/other/versions', 'POST', { schema: '"int"' })).body).toContain(
+      'no free schema id',
+    );
+  });
+
   test('references and aliases require the right to read the other subject', async () => {
     const references = [{ name: 'a', subject: 'secrets-value', version: 1 }];
     const schema = '{"type":"record","name":"r","fields":[{"name":"f","type":"a"}]}';

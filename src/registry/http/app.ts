@@ -20,6 +20,8 @@ import { subjectRoutes } from './subjects.ts';
 
 /** The release of Confluent's registry whose API is implemented. */
 const API_VERSION = '8.3.0';
+/** New ids follow the highest one of their context, so an import of a higher id could leave other subjects without any. */
+const MAX_ID_FOR_ALL = 2 ** 30;
 
 export interface RegistryAppOptions {
   readonly clusterId: string;
@@ -113,9 +115,11 @@ function guard(api: Hono, rights: Rights): void {
     api.use(path, async (context: Context, next: Next) => {
       const subject = subjectOf(context);
       rights.demand(context, isWrite(context.req) ? 'Write' : 'Describe', subject);
+      const schema = context.req.method === 'POST' ? schemaRequest(await bodyOf(context)) : undefined;
+      if (isWrite(context.req) && (schema?.id ?? 0) > MAX_ID_FOR_ALL) rights.demand(context, 'Write', null);
       const others =
-        context.req.method === 'POST'
-          ? schemaRequest(await bodyOf(context)).references.map((reference) => reference.subject)
+        schema !== undefined
+          ? schema.references.map((reference) => reference.subject)
           : context.req.method === 'PUT' && path === '/config/:subject'
             ? [configUpdate(await bodyOf(context)).alias ?? '']
             : [];

@@ -8,7 +8,7 @@ import { isOfResource, matchesFilter, type AssociationFilter, type AssociationOp
 import type { Association } from '../records.ts';
 import type { SchemaRegistry } from '../registry.ts';
 import { RegistryError } from '../registry-error.ts';
-import type { RegistryState, StoredAssociation } from '../state.ts';
+import type { StoredAssociation } from '../state.ts';
 import { contextPrefix, DEFAULT_CONTEXT } from '../subject.ts';
 import {
   associationRequest,
@@ -109,13 +109,13 @@ export function associationRoutes(api: Hono, registry: SchemaRegistry, rights: R
 function batchRoutes(api: Hono, registry: SchemaRegistry, rights: Rights): void {
   api.post('/associations:batchGet', async (context) => {
     const state = await registry.state();
+    const shown = state.associations.filter((each) => isShown(context, rights, each));
     const results = batchedQueries(await bodyOf(context)).map((query) =>
       inBatch('getting associations', () => {
-        const { resource, associations } = findAssociations(state, query);
-        const shown = associations.filter((each) => isShown(context, rights, each));
+        const { resource, associations } = findAssociations(shown, query);
         const isWithSchema = ({ subject }: Association): boolean =>
           flag(context, 'includeSchemas') && rights.shows(context, subject);
-        return resourceBody(resource, shown, (each) => {
+        return resourceBody(resource, associations, (each) => {
           const version = isWithSchema(each) ? state.latest(each.subject) : undefined;
           return version && versionBody(version);
         });
@@ -131,7 +131,11 @@ function batchRoutes(api: Hono, registry: SchemaRegistry, rights: Rights): void 
       results.push(
         await inBatch('creating association', async () => {
           const { resource, operations } = change(options.dryRun);
-          return resultBody(await registry.associations.carryOut(resource, operations, options));
+          const result = await registry.associations.carryOut(resource, operations, options);
+          return resultBody({
+            ...result,
+            associations: result.associations.filter((each) => isShown(context, rights, each)),
+          });
         }),
       );
     return reply(context, { results }, MULTI_STATUS);
@@ -152,7 +156,7 @@ async function inBatch(what: string, run: () => object | Promise<object>): Promi
 }
 
 function findAssociations(
-  state: RegistryState,
+  all: readonly StoredAssociation[],
   { filter, resourceName, resourceNamespace, resourceId }: BatchedQuery,
 ): { readonly resource: Partial<Resource>; readonly associations: readonly StoredAssociation[] } {
   const invalid = (property: string, detail: string): RegistryError =>
@@ -160,7 +164,7 @@ function findAssociations(
   if (!resourceId && !resourceName) throw invalid('resourceId', 'either resourceId or resourceName must be specified');
   if (resourceName && !resourceNamespace)
     throw invalid('resourceNamespace', 'resourceNamespace is required when resourceName is specified');
-  const associations = state.associations.filter(
+  const associations = all.filter(
     (each) =>
       matchesFilter(each, filter) &&
       (resourceId ? each.resourceId === resourceId : isOfResource(each, resourceNamespace ?? '', resourceName ?? '')),
@@ -187,7 +191,7 @@ function optionsOf(context: Context, rights: Rights): Omit<AssociationOptions, '
   return {
     dryRun: flag(context, 'dryRun'),
     context: contextPrefix(contextOf(within)),
-    demand: (right, subject) => rights.demand(context, right, subject),
+    demand: (right, subject) => rights.demand(context, right, subject, rights.shows(context, subject) ? subject : null),
   };
 }
 

@@ -8,6 +8,7 @@ import { RegistryError } from '../registry-error.ts';
 import type { Version } from '../state.ts';
 import { parseSubject } from '../subject.ts';
 import { SCHEMAS_TOPIC } from '../topic.ts';
+import { originalClientOf } from './forwarding.ts';
 
 export type Right = 'Describe' | 'Write';
 
@@ -37,16 +38,26 @@ export class Rights {
     return this.#isAuthorized === undefined;
   }
 
-  /** Throws RegistryError if the client does not have the right on a subject; null stands for contexts and global settings. */
-  demand(context: Context, right: Right, subject: string | null): void {
+  /**
+   * Throws RegistryError if the client does not have the right on a subject; null stands for contexts and global settings.
+   * @param named the subject for the message
+   */
+  demand(context: Context, right: Right, subject: string | null, named = subject): void {
     const { method, path } = context.req;
-    if (this.#isAuthorized?.(context.env as HttpClient, right, topicOf(subject), `${method} ${path}`) === false)
-      throw denied(right, subject);
+    if (!this.#has(context, right, subject, `${method} ${path}`)) throw denied(right, named);
   }
 
   /** Whether a list shows a subject to the client. */
   shows(context: Context, subject: string): boolean {
-    return this.#isAuthorized?.(context.env as HttpClient, 'Describe', topicOf(subject), undefined) !== false;
+    return this.#has(context, 'Describe', subject, undefined);
+  }
+
+  #has(context: Context, right: Right, subject: string | null, request: string | undefined): boolean {
+    if (this.#isAuthorized === undefined) return true;
+    const topic = topicOf(subject);
+    if (!this.#isAuthorized(context.env as HttpClient, right, topic, request)) return false;
+    const original = originalClientOf(context);
+    return original === undefined || this.#isAuthorized(original, right, topic, undefined);
   }
 
   /** The first of the versions that the client may read. Otherwise throws a RegistryError that names no hidden subject. */

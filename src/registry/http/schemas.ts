@@ -18,8 +18,11 @@ export function schemaRoutes(api: Hono, registry: SchemaRegistry, rights: Rights
     const prefix = prefixOf(context, '');
     const all = await registry.subjects(prefix, { deleted: true, deletedOnly: false });
     const state = await registry.state();
-    const aliases = flag(context, 'aliases') ? await aliasesOf(registry, state, prefix) : new Map<string, string[]>();
-    const names = [...new Set([...all, ...aliases.keys()])].sort().filter((subject) => rights.shows(context, subject));
+    const isShown = (subject: string): boolean => rights.shows(context, subject);
+    const aliases = flag(context, 'aliases')
+      ? aliasesOf(state, (await registry.configured(prefix)).filter(isShown))
+      : new Map<string, string[]>();
+    const names = [...new Set([...all, ...aliases.keys()])].sort().filter(isShown);
     const filter = filterOf(context);
     const ruleType = context.req.query('ruleType') || undefined;
     const versions = names.flatMap((subject) => {
@@ -91,14 +94,10 @@ export function schemaRoutes(api: Hono, registry: SchemaRegistry, rights: Rights
   });
 }
 
-/** The aliases of each subject, if they begin with the prefix. */
-async function aliasesOf(
-  registry: SchemaRegistry,
-  state: RegistryState,
-  prefix: string,
-): Promise<Map<string, string[]>> {
+/** The aliases among these subjects, by the subject that they stand for. */
+function aliasesOf(state: RegistryState, configured: readonly string[]): Map<string, string[]> {
   const aliases = new Map<string, string[]>();
-  for (const subject of await registry.configured(prefix)) {
+  for (const subject of configured) {
     const alias = state.config(subject)?.alias;
     if (!alias) continue;
     const target = subjectInContextOf(subject, alias);
