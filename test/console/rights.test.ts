@@ -106,3 +106,18 @@ test('without a token, the control page needs localhost as its host, like the co
   expect(await post(url, {}, { headers: { host: 'kafka.example.com' } })).toMatchObject({ kind: 'denied' });
   expect(await post(url, {}, { headers: { host: '[::1]:9021' } })).toMatchObject({ faults: [] });
 });
+
+test('many sign-ins of one user end only sessions of that user', async () => {
+  const secured = await broker({ users: { ann: 'ann', bob: 'bob' }, security: true });
+  const url = `${await secured.openConsole()}/api`;
+  const ca = secured.security?.ca;
+  const signIn = async (user: string) =>
+    (await post(`${url}/signIn`, { user, password: user }, { ca })) as { token: string };
+  const first = [await signIn('ann'), await signIn('bob')];
+  for (let i = 0; i < 100; i++) await signIn('bob');
+  const [ann, bob] = await Promise.all(
+    first.map(({ token }) => post(`${url}/status`, {}, { ca, headers: { 'x-ottla-session': token } })),
+  );
+  expect(ann).toHaveProperty('user', 'ann');
+  expect(bob).not.toHaveProperty('user', 'bob');
+});

@@ -1,4 +1,4 @@
-import { isError, Slots, systemClock, systemRandom } from '../../base/index.ts';
+import { groupBy, isError, Slots, systemClock, systemRandom } from '../../base/index.ts';
 import type { HttpClient } from '../../http/index.ts';
 import type { ConsoleTarget } from '../target.ts';
 import { DeclaredSecrets } from './connect/declared-secrets.ts';
@@ -6,7 +6,7 @@ import { MoveRun } from './move-run.ts';
 import { Refusal } from './refusal.ts';
 import { checkPassword, Session, VIEW_MS, type SharedState } from './session.ts';
 
-/** A further session ends the one that was unused for longest. */
+/** A further session ends the least recently used one of the user with the most sessions. */
 const MAX_SESSIONS = 100;
 const IDLE_MS = 12 * 3_600_000;
 /** A session ends at most this long after the password of its user has changed, ms. */
@@ -81,8 +81,11 @@ export class Sessions {
   #add(key: string, session: Session): Session {
     const now = systemClock.elapsed();
     this.#entries.set(key, { session, usedMs: now, checkedMs: now });
-    const [oldest = ''] = this.#entries.keys();
-    if (this.#entries.size > MAX_SESSIONS) this.#end(oldest);
+    if (this.#entries.size > MAX_SESSIONS) {
+      const byUser = groupBy([...this.#entries], ([, entry]) => entry.session.identity.user);
+      const most = [...byUser.values()].reduce((a, b) => (b.length > a.length ? b : a));
+      this.#end(most[0]?.[0] ?? '');
+    }
     return session;
   }
 
