@@ -53,7 +53,7 @@ export interface Broker {
   readonly tiered: Pick<TieredStorage, 'figures' | 'runOnce'> | undefined;
   /** Gives these group members more time to send heartbeats and to rejoin. */
   postponeTimeouts(memberIds: ReadonlySet<string>, byMs: number): void;
-  /** Resolves when the coordinators of groups and transactions have appended the records of all work that they have begun. */
+  /** Resolves when the coordinators of groups and transactions are loaded, and have appended the records of their current work. */
   coordinatorsIdle(): Promise<void>;
   /** Runs retention, compaction and the tasks of tiered storage now. Resolves when they are done. */
   cleanLogs(): Promise<void>;

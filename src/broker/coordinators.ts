@@ -152,7 +152,7 @@ export class Coordinators {
     for (const follower of this.#followers) follower.follow(delta, image);
   }
 
-  /** See `Shard.idle`. */
+  /** See `ShardSet.idle`. */
   async idle(): Promise<void> {
     await this.transactionShards.idle();
     await this.groupShards.idle();

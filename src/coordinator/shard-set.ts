@@ -70,9 +70,12 @@ export class ShardSet<Hard, Soft, Request, Reply, Rec, Event = never> {
     return this.#shards.get(partition)?.loading;
   }
 
-  /** See `Shard.idle`. */
+  /** Resolves when the shards are loaded and idle (`Shard.idle`). */
   async idle(): Promise<void> {
-    await Promise.all([...this.#shards.values()].map(({ shard }) => shard.idle()));
+    for (const { shard, loading } of [...this.#shards.values()]) {
+      await loading;
+      await shard.idle();
+    }
   }
 
   /** Whether the shard's records can be committed at the moment. */

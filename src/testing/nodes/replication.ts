@@ -71,9 +71,21 @@ export function uncommitted(
   return listed('records are not replicated', behind);
 }
 
+/** Also resolves when the node is paused or killed, which stops the slices of its coordinators. */
+async function coordinatorsIdle(node: Nodes['brokerNodes'][number]): Promise<void> {
+  const { broker } = node;
+  let isBusy = true;
+  const pending = (): string | undefined =>
+    isBusy && node.broker === broker && node.state === 'running'
+      ? `the coordinators of broker ${node.nodeId} are busy`
+      : undefined;
+  await Promise.race([broker?.coordinatorsIdle(), settle(pending)]);
+  isBusy = false;
+}
+
 /** Gives queued writes and followers a moment. Does not fail, because the test may have cut a follower off. */
 export async function letReplicasCatchUp(nodes: Nodes, ofFollowers?: FollowerOffset): Promise<void> {
-  for (const { broker } of nodes.brokerNodes) await broker?.coordinatorsIdle();
+  for (const node of nodes.brokerNodes) await coordinatorsIdle(node);
   await nextTurn(systemClock);
   if (!nodes.isCluster) return;
   const ends = logEnds(nodes);
