@@ -22,6 +22,8 @@ export interface LogIdentity {
 const KEY_TYPES = { group: 0, transaction: 1 } as const;
 /** The first version of FindCoordinator with several keys (KIP-699). */
 const BATCHED_VERSION = 4;
+/** A broker handles a FindCoordinator request in one turn of its event loop. */
+const KEYS_PER_REQUEST = 2_000;
 
 /** What a client knows of brokers, leaders and coordinators. It asks the cluster for what it does not know. */
 export class ClusterView {
@@ -171,7 +173,9 @@ export class ClusterView {
       const [keyType, key = ''] = [KEY_TYPES[type], unknown[0]];
       const response = await this.askAny(deadline, (send) =>
         send(FindCoordinator, (version) =>
-          version < BATCHED_VERSION ? { keyType, key } : { keyType, coordinatorKeys: unknown },
+          version < BATCHED_VERSION
+            ? { keyType, key }
+            : { keyType, coordinatorKeys: unknown.slice(0, KEYS_PER_REQUEST) },
         ),
       );
       const found = response.coordinators.length > 0 ? response.coordinators : [{ ...response, key }];

@@ -1,4 +1,4 @@
-import type { Clock } from '../base/index.ts';
+import { nextTurn, type Clock } from '../base/index.ts';
 import {
   decodeMessage,
   encodeRequestFrame,
@@ -13,6 +13,9 @@ import {
 import { THIS_BROKER, type Principal } from '../metadata/index.ts';
 import { ConnectionContext } from './connections/connection-context.ts';
 import type { Pipeline } from './pipeline.ts';
+
+/** A larger response is decoded in a later turn. Otherwise a series of requests would run in microtasks, and block the event loop. */
+const MAX_BYTES_AT_ONCE = 32 * 1024;
 
 /** Sends a request and resolves to the response. Rejects if the request cannot be answered. */
 export type OwnRequests = <Q extends Message, P extends Message>(
@@ -33,6 +36,8 @@ export function ownRequests(
     const header = { correlationId: 0, clientId: options.clientId ?? 'ottla' };
     const frame = Buffer.concat(encodeRequestFrame(request, version, header, body)).subarray(4);
     const answer = await answerFrame(pipeline, frame, connection, clock);
+    // The first wait only reaches the end of this turn.
+    if (answer.length > MAX_BYTES_AT_ONCE) await nextTurn(clock).then(() => nextTurn(clock));
     return decodeMessage(response, version, answer.subarray(readResponseHeader(answer, response, version).bodyAt));
   };
 }
