@@ -6,8 +6,11 @@ import { ownSubject, type AssociationRequest } from './association-request.ts';
 import { aliased, type RegistryState } from './state.ts';
 import { subjectInContextOf } from './subject.ts';
 
-/** Throws RegistryError if the client does not have the right on the subject. */
-export type Demand = (right: 'Describe' | 'Write', subject: string) => void;
+/**
+ * Throws RegistryError if the client does not have the right on the subject.
+ * @param isInRequest whether the client knows the name, so that the error may repeat it
+ */
+export type Demand = (right: 'Describe' | 'Write', subject: string, isInRequest?: boolean) => void;
 
 export function authorizeAssociation(
   state: RegistryState,
@@ -18,12 +21,13 @@ export function authorizeAssociation(
   for (const each of existing) demand('Write', ownSubject(each, each.associationType));
   for (const { subject, associationType, schema } of associations) {
     const own = ownSubject(resource, associationType);
-    demand('Write', own);
+    demand('Write', own, true);
     const before = existing.find((each) => each.associationType === associationType);
     const target =
       subject === undefined ? (before?.subject ?? own) : aliased(state, subjectInContextOf(context, subject));
-    demand(schema === undefined ? 'Describe' : 'Write', target);
-    for (const reference of schema?.references ?? []) demand('Describe', subjectInContextOf(target, reference.subject));
+    demand(schema === undefined ? 'Describe' : 'Write', target, target === subject);
+    for (const reference of schema?.references ?? [])
+      demand('Describe', subjectInContextOf(target, reference.subject), true);
   }
 }
 

@@ -191,7 +191,8 @@ function optionsOf(context: Context, rights: Rights): Omit<AssociationOptions, '
   return {
     dryRun: flag(context, 'dryRun'),
     context: contextPrefix(contextOf(within)),
-    demand: (right, subject) => rights.demand(context, right, subject, rights.shows(context, subject) ? subject : null),
+    demand: (right, subject, isInRequest = false) =>
+      rights.demand(context, right, subject, isInRequest || rights.shows(context, subject) ? subject : null),
   };
 }
 

@@ -55,9 +55,16 @@ export class Rights {
   #has(context: Context, right: Right, subject: string | null, request: string | undefined): boolean {
     if (this.#isAuthorized === undefined) return true;
     const topic = topicOf(subject);
-    if (!this.#isAuthorized(context.env as HttpClient, right, topic, request)) return false;
+    const sender = context.env as HttpClient;
+    if (!this.#isAuthorized(sender, right, topic, request)) return false;
     const original = originalClientOf(context);
-    return original === undefined || this.#isAuthorized(original, right, topic, undefined);
+    if (original === undefined) return true;
+    return this.#isAuthorized(
+      original,
+      right,
+      topic,
+      request && `${request} forwarded by User:${sender.user ?? 'ANONYMOUS'}`,
+    );
   }
 
   /** The first of the versions that the client may read. Otherwise throws a RegistryError that names no hidden subject. */
