@@ -102,7 +102,12 @@ async function start(
     addresses: endpoints.map(({ listener, host, port }) => ({ listener, host, port })),
     openPorts: serving.openPorts,
     image,
-    request: ownRequests(pipeline, { listener: endpoints[0]?.listener ?? '', clock: networkClock }),
+    // A read of a test must not wait for a turn, in which the test could delete the remaining records.
+    request: ownRequests(pipeline, {
+      listener: endpoints[0]?.listener ?? '',
+      clock: networkClock,
+      maxBytesAtOnce: Infinity,
+    }),
     access,
     forConsole: consoleAccess(context, serving),
     replicas,

@@ -27,7 +27,11 @@ export type OwnRequests = <Q extends Message, P extends Message>(
 /** Requests of this process to its own broker: like those of a client, but without a socket and without an interceptor. */
 export function ownRequests(
   pipeline: Pipeline,
-  { listener, clock }: { readonly listener: string; readonly clock: Clock },
+  {
+    listener,
+    clock,
+    maxBytesAtOnce = MAX_BYTES_AT_ONCE,
+  }: { readonly listener: string; readonly clock: Clock; readonly maxBytesAtOnce?: number },
 ): OwnRequests {
   return async ({ request, response }, body, options = {}) => {
     const { principal = THIS_BROKER } = options;
@@ -37,7 +41,7 @@ export function ownRequests(
     const frame = Buffer.concat(encodeRequestFrame(request, version, header, body)).subarray(4);
     const answer = await answerFrame(pipeline, frame, connection, clock);
     // The first wait only reaches the end of this turn.
-    if (answer.length > MAX_BYTES_AT_ONCE) await nextTurn(clock).then(() => nextTurn(clock));
+    if (answer.length > maxBytesAtOnce) await nextTurn(clock).then(() => nextTurn(clock));
     return decodeMessage(response, version, answer.subarray(readResponseHeader(answer, response, version).bodyAt));
   };
 }

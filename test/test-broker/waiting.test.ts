@@ -107,3 +107,11 @@ describe('matchers', () => {
     expect([pass, message()]).toEqual([false, expect.stringContaining('0 of 1 records')]);
   });
 });
+
+test('a large read that has begun before retention returns all records', async () => {
+  const started = await broker({ topics: ['orders'] });
+  for (let i = 0; i < 16; i++) await started.produce('orders', 'x'.repeat(500_000));
+  const reading = started.records('orders');
+  await started.clock.advance('30d');
+  expect((await reading).length).toBe(16);
+});
