@@ -43,10 +43,14 @@ export class AuthorizerLog {
       return;
     }
     const { isAllowed, rule } = result;
-    this.#logger[isAllowed ? 'debug' : 'info'](
+    const line =
       `Principal = ${principalText(client.principal)} is ${isAllowed ? 'Allowed' : 'Denied'} operation = ${operation} ` +
-        `from host = ${hostInAcls(client.clientAddress)} on resource = ${resource} for request = ${api} ` +
-        `with resourceRefCount = 1 based on rule ${rule}`,
-    );
+      `from host = ${hostInAcls(client.clientAddress)} on resource = ${resource} for request = ${api} ` +
+      `with resourceRefCount = 1 based on rule ${rule}`;
+    this.#logger[isAllowed ? 'debug' : 'info'](escaped(line));
   }
 }
+
+/** Clients choose the names in a line, and the text format of the log escapes only fields. */
+const escaped = (line: string): string =>
+  line.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (mark) => `\\u{${mark.codePointAt(0)?.toString(16)}}`);
