@@ -10,6 +10,10 @@ test('a text line shows the control characters of a client as escapes', () => {
   expect(textLine(false)('info', 'audit', fields, now).slice(0, -1)).toMatch(/^[ -~]+$/);
 });
 
+test('a text line escapes control characters in its message too', () => {
+  expect(textLine(false)('info', 'failed authentication of User:a\nb', {}, now)).toContain('User:a\\u{a}b');
+});
+
 describe('a JSON log line', () => {
   const parsed = (error: Error): unknown => JSON.parse(jsonLine('error', 'failed', { error }, now));
 

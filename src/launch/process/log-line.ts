@@ -1,5 +1,13 @@
 import { inspect } from 'node:util';
-import { isError, isFileError, isoTime, timeOfDay, type LogFields, type LogLevel } from '../../base/index.ts';
+import {
+  escapeControls,
+  isError,
+  isFileError,
+  isoTime,
+  timeOfDay,
+  type LogFields,
+  type LogLevel,
+} from '../../base/index.ts';
 import { adviceOn } from './print-error.ts';
 
 /** Formats a log message as a line with a line break. @param now in ms since the epoch */
@@ -48,7 +56,7 @@ export function textLine(withColours: boolean): LogLine {
     const stacks = shown.flatMap(([, value]) => (isError(value) && isDefect(value) ? [value.stack ?? ''] : []));
     const [label, colour] = LABELS[level];
     const time = paint('gray', timeOfDay(now));
-    const line = `${time} ${paint(colour, label)}${message}${reasons.join('')}${paint('gray', facts.join(''))}`;
+    const line = `${time} ${paint(colour, label)}${escapeControls(message)}${reasons.join('')}${paint('gray', facts.join(''))}`;
     return `${[line, ...stacks].join('\n')}\n`;
   };
 }
@@ -56,10 +64,7 @@ export function textLine(withColours: boolean): LogLine {
 function plain(value: unknown): string {
   if (typeof value === 'string' && /^[^\s"=\p{C}]+$/u.test(value)) return value;
   // Clients choose parts of the values, and `inspect` keeps line separators and marks that reverse the text.
-  return inspect(value, { breakLength: Infinity, compact: true }).replace(
-    /[\p{Cf}\p{Zl}\p{Zp}]/gu,
-    (mark) => `\\u{${mark.codePointAt(0)?.toString(16)}}`,
-  );
+  return escapeControls(inspect(value, { breakLength: Infinity, compact: true }));
 }
 
 function explained(error: Error): string {

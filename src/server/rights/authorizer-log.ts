@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '../../base/index.ts';
+import { escapeControls, type Clock, type Logger } from '../../base/index.ts';
 import { principalText } from '../../metadata/index.ts';
 import { hostInAcls, type AuthorizableClient, type AuthorizationResult } from '../../authorization/index.ts';
 
@@ -47,10 +47,6 @@ export class AuthorizerLog {
       `Principal = ${principalText(client.principal)} is ${isAllowed ? 'Allowed' : 'Denied'} operation = ${operation} ` +
       `from host = ${hostInAcls(client.clientAddress)} on resource = ${resource} for request = ${api} ` +
       `with resourceRefCount = 1 based on rule ${rule}`;
-    this.#logger[isAllowed ? 'debug' : 'info'](escaped(line));
+    this.#logger[isAllowed ? 'debug' : 'info'](escapeControls(line));
   }
 }
-
-/** Clients choose the names in a line, and the text format of the log escapes only fields. */
-const escaped = (line: string): string =>
-  line.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (mark) => `\\u{${mark.codePointAt(0)?.toString(16)}}`);
