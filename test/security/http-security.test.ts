@@ -393,3 +393,12 @@ test('invalid settings are refused', () => {
   expect(start('ottla.metrics.authentication', 'yes')).toThrow(/is yes: it must be required or none/);
   expect(start('ottla.schema.registry.listener', 'ftp://a:1')).toThrow(/is ftp:\/\/a:1: it must be host:port/);
 });
+
+test('the audit log does not show a batch with a failed request as ok', async () => {
+  const { logger, lines } = log();
+  const { schemaRegistryUrl } = await broker({ schemaRegistry: true, logger });
+  const associations = [{ opType: 'CREATE', subject: 'missing' }];
+  const requests = [{ resourceName: 'orders', resourceNamespace: 'a', resourceId: 'b', associations }];
+  await send(`${schemaRegistryUrl}/associations:batchMutate`, { method: 'POST', body: { requests } });
+  expect(lines.find((line) => line.includes('batchMutate'))).toContain('"result":"HTTP_207"');
+});

@@ -17,6 +17,7 @@ import {
   type BatchedChange,
   type BatchedQuery,
 } from './association-body.ts';
+import { PARTLY_FAILED } from './audit.ts';
 import { bodyOf, reply } from './exchange.ts';
 import { contextOf, flag, namesQuery, page, subjectOf } from './parameters.ts';
 import type { Rights } from './rights.ts';
@@ -109,10 +110,11 @@ export function associationRoutes(api: Hono, registry: SchemaRegistry, rights: R
 function batchRoutes(api: Hono, registry: SchemaRegistry, rights: Rights): void {
   api.post('/associations:batchGet', async (context) => {
     const state = await registry.state();
-    const shown = state.associations.filter((each) => isShown(context, rights, each));
     const results = batchedQueries(await bodyOf(context)).map((query) =>
       inBatch('getting associations', () => {
-        const { resource, associations } = findAssociations(shown, query);
+        const { resource, associations } = findAssociations(state.associations, query, (each) =>
+          isShown(context, rights, each),
+        );
         const isWithSchema = ({ subject }: Association): boolean =>
           flag(context, 'includeSchemas') && rights.shows(context, subject);
         return resourceBody(resource, associations, (each) => {
@@ -123,7 +125,7 @@ function batchRoutes(api: Hono, registry: SchemaRegistry, rights: Rights): void 
     );
     return reply(context, { results: await Promise.all(results) }, MULTI_STATUS);
   });
-  api.post('/associations:batchMutate', async (context) => {
+  api.post('/associations:batchMutate', async (context: Context) => {
     const options = optionsOf(context, rights);
     const results: object[] = [];
     // Carried out in sequence, because a request may depend on the changes of an earlier one.
@@ -138,6 +140,10 @@ function batchRoutes(api: Hono, registry: SchemaRegistry, rights: Rights): void 
           });
         }),
       );
+    context.set(
+      PARTLY_FAILED,
+      results.some((each) => 'error' in each),
+    );
     return reply(context, { results }, MULTI_STATUS);
   });
 }
@@ -158,6 +164,7 @@ async function inBatch(what: string, run: () => object | Promise<object>): Promi
 function findAssociations(
   all: readonly StoredAssociation[],
   { filter, resourceName, resourceNamespace, resourceId }: BatchedQuery,
+  isVisible: (association: Association) => boolean,
 ): { readonly resource: Partial<Resource>; readonly associations: readonly StoredAssociation[] } {
   const invalid = (property: string, detail: string): RegistryError =>
     new RegistryError(500, `property: ${property}; detail: ${detail}`);
@@ -167,7 +174,8 @@ function findAssociations(
   const associations = all.filter(
     (each) =>
       matchesFilter(each, filter) &&
-      (resourceId ? each.resourceId === resourceId : isOfResource(each, resourceNamespace ?? '', resourceName ?? '')),
+      (resourceId ? each.resourceId === resourceId : isOfResource(each, resourceNamespace ?? '', resourceName ?? '')) &&
+      isVisible(each),
   );
   const [first] = associations;
   const resource = {

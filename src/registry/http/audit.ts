@@ -5,6 +5,8 @@ import { FORWARDED, isWrite } from './forwarding.ts';
 
 /** Parameters that change the effect of a request. */
 const PARAMETERS = ['permanent', 'force', 'recursive', 'dryRun'];
+/** Variable of Hono's context: whether a request in a batch has failed. The status is 207 in either case. */
+export const PARTLY_FAILED = 'partlyFailed';
 
 /**
  * Logs each writing request with its result. A forwarded one is logged by both registries: only the first knows the client's
@@ -29,7 +31,7 @@ function entryOf(context: Context): AuditEvent {
     resource: `SchemaRegistry:${req.path}`,
     principal: isOwn ? 'Broker:this' : `User:${user ?? 'ANONYMOUS'}`,
     address: isOwn ? '127.0.0.1' : address,
-    result: res.ok ? 'ok' : isUndecided ? 'unknown' : `HTTP_${res.status}`,
+    result: res.ok && context.get(PARTLY_FAILED) !== true ? 'ok' : isUndecided ? 'unknown' : `HTTP_${res.status}`,
     details: req.header(FORWARDED) === undefined ? details : [...details, ['forwarded', true]],
   };
 }
