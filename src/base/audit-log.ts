@@ -92,7 +92,7 @@ export class AuditLog {
     for (const event of events) yield this.#write(event);
   }
 
-  /** The lines must keep the order of the changes, and a stop must lose none. */
+  /** Writes the remaining lines of `writeAll`, so that they precede later events and a shutdown. */
   #finish(): void {
     if (this.#unfinished !== undefined) atOnce(this.#unfinished);
     this.#unfinished = undefined;

@@ -11,7 +11,7 @@ export interface Random {
 
 /** Enough for the ids of a start, which then does not load node:crypto. */
 const FIRST_BYTES = 256;
-/** A call of node:crypto takes some microseconds, whatever its size. */
+/** Size of a refill. Each call of node:crypto has an overhead of some microseconds. */
 const LATER_BYTES = 4096;
 let unused: Buffer | undefined;
 

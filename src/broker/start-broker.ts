@@ -102,7 +102,7 @@ async function start(
     addresses: endpoints.map(({ listener, host, port }) => ({ listener, host, port })),
     openPorts: serving.openPorts,
     image,
-    // A read of a test must not wait for a turn, in which the test could delete the remaining records.
+    // Test helpers decode responses at once. Otherwise a test could delete records between two fetches of one read.
     request: ownRequests(pipeline, {
       listener: endpoints[0]?.listener ?? '',
       clock: networkClock,

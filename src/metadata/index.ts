@@ -72,3 +72,4 @@ export { agreedVoters, hasQuorumState, isOfController, refuseForVoter, storeAgre
 export { CORDONED_DIRECTORIES_LEVEL, type MetadataRecord } from './record.ts';
 export { StripedPlacement } from './controller/striped-placement.ts';
 export { readBrokerCopy } from './rebuild/copy.ts';
+export { MISSING_TOPIC, MISSING_TOPIC_ID } from './controller/index.ts';

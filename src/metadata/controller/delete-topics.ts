@@ -15,6 +15,15 @@ interface RequestedTopic {
   readonly topicId: string;
 }
 
+export const MISSING_TOPIC = {
+  errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  errorMessage: 'This server does not host this topic-partition.',
+};
+export const MISSING_TOPIC_ID = {
+  errorCode: ErrorCode.UNKNOWN_TOPIC_ID,
+  errorMessage: 'This server does not host this topic ID.',
+};
+
 /** DeleteTopics, by name or by id. Also removes the configs of the topics. */
 export function deleteTopics(
   context: ControllerContext,
@@ -59,9 +68,7 @@ export function deleteTopics(
     } else if (name !== null) {
       const topic = topics.byName(name);
       if (topic === undefined) {
-        failed.push(
-          failure(one, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'This server does not host this topic-partition.'),
-        );
+        failed.push({ name, topicId, ...MISSING_TOPIC });
       } else if (times.has(topic.id)) {
         failed.push(
           failure(
@@ -75,8 +82,7 @@ export function deleteTopics(
       }
     } else {
       const topic = topics.byId(topicId);
-      if (topic === undefined)
-        failed.push(failure(one, ErrorCode.UNKNOWN_TOPIC_ID, 'This server does not host this topic ID.'));
+      if (topic === undefined) failed.push({ name, topicId, ...MISSING_TOPIC_ID });
       else if (times.get(keyOf({ name: topic.name, topicId: ZERO_UUID })) !== 1) remove(topic);
     }
   }

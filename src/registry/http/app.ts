@@ -20,8 +20,8 @@ import { subjectRoutes } from './subjects.ts';
 
 /** The release of Confluent's registry whose API is implemented. */
 const API_VERSION = '8.3.0';
-/** New ids follow the highest one of their context, so an import of a higher id could leave other subjects without any. */
-const MAX_ID_FOR_ALL = 2 ** 30;
+/** Importing a higher id needs Write on `_schemas`, because it could exhaust the ids of the whole context. */
+const MAX_UNPRIVILEGED_ID = 2 ** 30;
 
 export interface RegistryAppOptions {
   readonly clusterId: string;
@@ -116,7 +116,7 @@ function guard(api: Hono, rights: Rights): void {
       const subject = subjectOf(context);
       rights.demand(context, isWrite(context.req) ? 'Write' : 'Describe', subject);
       const schema = context.req.method === 'POST' ? schemaRequest(await bodyOf(context)) : undefined;
-      if (isWrite(context.req) && (schema?.id ?? 0) > MAX_ID_FOR_ALL) rights.demand(context, 'Write', null);
+      if (isWrite(context.req) && (schema?.id ?? 0) > MAX_UNPRIVILEGED_ID) rights.demand(context, 'Write', null);
       const others =
         schema !== undefined
           ? schema.references.map((reference) => reference.subject)

@@ -42,7 +42,7 @@ export interface AuthorizationServices {
   readonly deletesTopics: () => boolean;
   /** Whether a controller's listener serves the routes. */
   readonly isController?: boolean;
-  /** Whether the controller of another node gets the changes. */
+  /** Whether this broker forwards admin requests to a controller (KIP-590). */
   readonly forwards?: boolean;
   readonly clock: Clock;
   /** Kafka's `kafka.authorizer.logger`. */

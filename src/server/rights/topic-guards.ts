@@ -1,5 +1,5 @@
 import { mapInSlices, occurrences, ZERO_UUID, type Clock } from '../../base/index.ts';
-import type { MetadataImage } from '../../metadata/index.ts';
+import { MISSING_TOPIC, MISSING_TOPIC_ID, type MetadataImage } from '../../metadata/index.ts';
 import { entryErrors, ErrorCode } from '../../wire/index.ts';
 import {
   CreatePartitions,
@@ -17,11 +17,6 @@ import type { Rights } from './rights.ts';
 
 const errorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
 const errorMessage = 'Authorization failed.';
-const MISSING_TOPIC = {
-  errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-  errorMessage: 'This server does not host this topic-partition.',
-};
-const MISSING_ID = { errorCode: ErrorCode.UNKNOWN_TOPIC_ID, errorMessage: 'This server does not host this topic ID.' };
 
 interface Services {
   readonly image: () => MetadataImage;
@@ -29,7 +24,7 @@ interface Services {
   readonly createsMissing: () => boolean;
   /** `delete.topic.enable` */
   readonly deletesTopics: () => boolean;
-  /** Whether the controller of another node gets the changes, and authorizes them again. */
+  /** Whether this broker forwards admin requests to a controller, which authorizes them again. */
   readonly forwards?: boolean;
   readonly clock: Clock;
 }
@@ -194,7 +189,7 @@ const deleteTopicsGuard = ({ image, deletesTopics, forwards = false }: Services)
       const known = byId ? existing.byId(topicId)?.name : name;
       if (known === undefined) {
         if (forwards) return true;
-        refused.push({ name, topicId, ...MISSING_ID });
+        refused.push({ name, topicId, ...MISSING_TOPIC_ID });
       } else if (!rights.allows('Describe', 'Topic', known)) refused.push({ name, topicId, errorCode });
       else if (existing.byName(known) === undefined && !rights.includes('Delete', 'Topic', known))
         refused.push({ name, topicId, ...MISSING_TOPIC });

@@ -45,12 +45,16 @@ export const transactionGuards = ({ image }: Services): readonly Guard[] => [
       return { reply: errorResponse(Produce, rights.version, request, TRANSACTIONAL_ID_AUTHORIZATION_FAILED) };
     }
     const { topics } = image();
-    const nameOf = ({ name, topicId }: (typeof topicData)[number]): string | undefined =>
-      rights.version >= FIRST_PRODUCING_BY_ID ? topics.byId(topicId)?.name : name;
-    // An unknown id could become known while the handler waits, and its batches would be appended without authorization.
-    const [known, unknown] = divide(topicData, (topic) => nameOf(topic) !== undefined);
-    const [allowed, denied] = divide(known, (topic) => rights.allows('Write', 'Topic', nameOf(topic) ?? ''));
-    if (allowed.length === topicData.length) return { request };
+    const [allowed, refused] = divide(topicData, ({ name, topicId }) => {
+      const known = rights.version >= FIRST_PRODUCING_BY_ID ? topics.byId(topicId)?.name : name;
+      // An unknown id could become known while the handler waits, and its batches would be appended without authorization.
+      return known !== undefined && rights.allows('Write', 'Topic', known);
+    });
+    if (refused.length === 0) return { request };
+    const [denied, unknown] = divide(
+      refused,
+      ({ topicId }) => rights.version < FIRST_PRODUCING_BY_ID || topics.byId(topicId) !== undefined,
+    );
     return {
       request: { ...request, topicData: allowed },
       complete: (reply) => ({

@@ -71,7 +71,7 @@ export function uncommitted(
   return listed('records are not replicated', behind);
 }
 
-/** Also resolves when the node is paused or killed, which stops the slices of its coordinators. */
+/** Resolves when the node's coordinators are idle, or when the node is paused or killed, which stops their work. */
 async function coordinatorsIdle(node: Nodes['brokerNodes'][number]): Promise<void> {
   const { broker } = node;
   let isBusy = true;
