@@ -77,6 +77,8 @@ function loadSegments(
   const formerNames = names.filter((name) => offsetOfFormerName(name) !== undefined);
   const found = segments.length;
   const snapshots = new ProducerSnapshots(fs, logger, directory, names);
+  // A crash can leave the snapshot of a deleted segment, with transactions that have ended in that segment.
+  snapshots.deleteBefore(segments[0]?.baseOffset ?? 0);
   const areRestored = restoreDeletedIndexes(segments, snapshots, new Set(names), listed, options);
   if (!areRestored && !names.some((name) => name.includes(SUFFIX.transactionIndex)))
     segments.at(-1)?.indexes.startWithoutTransactions();

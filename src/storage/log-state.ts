@@ -294,7 +294,10 @@ export class LogState {
   deleteOldestSegments(count: number): Promise<void> {
     const oldest = this.segments.all.splice(0, count);
     this.flusher.deleted(oldest);
-    return this.context.steps.add(this.segments.deleteOldest(oldest, this.flusher.recoveryPoint));
+    const { steps, entries } = this.context;
+    void steps.add(this.segments.deleteOldest(oldest, this.flusher.recoveryPoint));
+    // Recovery needs the snapshot of a segment as long as a crash can restore that segment.
+    return steps.add(this.snapshots.deletingBefore(this.segments.first.baseOffset, entries));
   }
 
   stopWriting(): void {

@@ -16,7 +16,6 @@ export function raiseLogStart(log: LogState, offset: number): void {
   if (log.highWatermark < offset) log.highWatermark = offset;
   log.epochs.truncateFromStart(offset);
   log.producers.startAt(offset);
-  log.snapshots.deleteBefore(Math.min(offset, log.segments.first.baseOffset));
   log.readableListeners.forEach((listener) => listener(log.writer.writtenEndOffset));
 }
 
@@ -43,9 +42,11 @@ export function deleteOldSegments(log: LogState, now: number, upTo: number, maxC
   const count = Math.min(maxCount, segmentsPastRetention(log, segments.all, now, upTo));
   if (count === segments.all.length) roll(log);
   if (count === 0 || log.disk.hasFailed) return 0;
+  // Afterwards, only this snapshot has the producers without a later batch.
+  if (log.producers.size > 0)
+    void log.context.steps.add(log.snapshots.syncing((segments.all[count] as Segment).baseOffset));
   void log.deleteOldestSegments(count);
   if (segments.first.baseOffset > log.logStartOffset) raiseLogStart(log, segments.first.baseOffset);
-  else log.snapshots.deleteBefore(segments.first.baseOffset);
   return count;
 }
 
@@ -67,7 +68,7 @@ export async function deleteLocalBefore(
   localStart: number,
   isCopied = (): boolean => true,
 ): Promise<number> {
-  const { segments, snapshots, compaction, context, disk } = log;
+  const { segments, snapshots, compaction, context } = log;
   const { truncations } = compaction;
   const isDue = (): boolean =>
     !log.isUnavailable &&
@@ -85,7 +86,6 @@ export async function deleteLocalBefore(
     await context.steps.add(storingSnapshot(log, producers, isDue));
     if (!isDue() || segments.first !== first) break;
     await log.deleteOldestSegments(1);
-    if (!log.isUnavailable) disk.attempt(() => snapshots.deleteBefore(Math.min(baseOffset, segments.first.baseOffset)));
   }
   return count;
 }

@@ -49,6 +49,11 @@ export class ProducerSnapshots {
     yield* syncingFile(this.#fs, this.#path(offset));
   }
 
+  /** Syncs the snapshot at this offset if there is one. */
+  *syncing(offset: number): DiskSteps {
+    if (this.#fs.info(this.#path(offset)) !== undefined) yield* syncingFile(this.#fs, this.#path(offset));
+  }
+
   #write(offset: number, content: Buffer): void {
     const file = this.#fs.open(this.#path(offset), { create: true });
     try {
@@ -110,9 +115,18 @@ export class ProducerSnapshots {
 
   /** Like `deleteAfter`. The snapshots are unused at once, and the returned steps remove their files. */
   deletingAfter(offset: number, entries: FolderEntries): DiskSteps {
-    const later = this.#offsets.filter((candidate) => candidate > offset);
-    this.#offsets = this.#offsets.filter((candidate) => candidate <= offset);
-    return entries.changingEach(later.reverse(), (at) => {
+    return this.#deleting((at) => at > offset, entries);
+  }
+
+  /** The same for the snapshots before `offset`. */
+  deletingBefore(offset: number, entries: FolderEntries): DiskSteps {
+    return this.#deleting((at) => at < offset, entries);
+  }
+
+  #deleting(isDeleted: (offset: number) => boolean, entries: FolderEntries): DiskSteps {
+    const deleted = this.#offsets.filter(isDeleted);
+    this.#offsets = this.#offsets.filter((at) => !isDeleted(at));
+    return entries.changingEach(deleted.reverse(), (at) => {
       // A new snapshot may have replaced the file.
       if (!this.#offsets.includes(at)) this.#fs.remove(this.#path(at));
       entries.changed();
