@@ -14,6 +14,12 @@ test('a text line escapes control characters in its message too', () => {
   expect(textLine(false)('info', 'failed authentication of User:a\nb', {}, now)).toContain('User:a\\u{a}b');
 });
 
+test('the text of an error cannot start a text line', () => {
+  const text = textLine(false)('warn', 'failed', { error: new TypeError('a\n12:00:00 forged\x1b[2J') }, now);
+  expect(text.match(/^\S/gm)).toHaveLength(1);
+  expect(text).toMatch(/^[ -~\n]+$/);
+});
+
 describe('a JSON log line', () => {
   const parsed = (error: Error): unknown => JSON.parse(jsonLine('error', 'failed', { error }, now));
 

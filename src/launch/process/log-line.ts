@@ -53,10 +53,10 @@ export function textLine(withColours: boolean): LogLine {
     const shown = Object.entries(fields).filter(([, value]) => value !== undefined && value !== null);
     const reasons = shown.flatMap(([, value]) => (isError(value) ? [`: ${explained(value)}`] : []));
     const facts = shown.flatMap(([name, value]) => (isError(value) ? [] : [` ${name}=${plain(value)}`]));
-    const stacks = shown.flatMap(([, value]) => (isError(value) && isDefect(value) ? [value.stack ?? ''] : []));
+    const stacks = shown.flatMap(([, value]) => (isError(value) && isDefect(value) ? [stackOf(value)] : []));
     const [label, colour] = LABELS[level];
     const time = paint('gray', timeOfDay(now));
-    const line = `${time} ${paint(colour, label)}${escapeControls(message)}${reasons.join('')}${paint('gray', facts.join(''))}`;
+    const line = `${time} ${paint(colour, label)}${escapeControls(message + reasons.join(''))}${paint('gray', facts.join(''))}`;
     return `${[line, ...stacks].join('\n')}\n`;
   };
 }
@@ -66,6 +66,13 @@ function plain(value: unknown): string {
   // Clients choose parts of the values, and `inspect` keeps line separators and marks that reverse the text.
   return escapeControls(inspect(value, { breakLength: Infinity, compact: true }));
 }
+
+/** All lines are indented, so that a line break in the error's message cannot start a log line. */
+const stackOf = ({ stack = '' }: Error): string =>
+  stack
+    .split('\n')
+    .map((line) => `  ${escapeControls(line)}`)
+    .join('\n');
 
 function explained(error: Error): string {
   const advice = adviceOn(error);
