@@ -266,7 +266,7 @@ function checkAfterCrash(
   // Compaction assumes that batches are durable: without syncs, a batch may be lost together with the ones that replaced it.
   const isKnown = shape.isDurable || !shape.isCompacted;
   if (isKnown && start < end) assert.equal(log.latestEpoch, sent.at(-1)?.leaderEpoch, 'the leader epoch');
-  if (isKnown && start === 0) {
+  if (shape.isDurable || (isKnown && start === 0)) {
     for (const { producerId, batches } of log.producers) {
       if (batches.length === 0 && shape.isCompacted) continue;
       assert.equal(batches.at(-1)?.lastSequence, expected.sequences.get(producerId), `the sequence of ${producerId}`);
@@ -274,7 +274,7 @@ function checkAfterCrash(
     }
     // Compaction removes a producer's batch if there is a later one, which may be lost if it was not acknowledged.
     if (!shape.isCompacted) assert.deepEqual([...expected.sequences.keys()], [], 'producers that are not known');
-    assert.equal(log.lastStableOffset, expected.firstOpen ?? end, 'the last stable offset');
+    assert.equal(log.lastStableOffset, Math.max(start, expected.firstOpen ?? end), 'the last stable offset');
   }
   assert.equal(fixture.send(log, ['after=it'], {}, log.latestEpoch), end);
   fixture.directory.close();

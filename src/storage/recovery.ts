@@ -1,6 +1,7 @@
 import type { ListedSegments } from './checkpoint-file.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
 import { OnlyCopyGuard } from './only-copy.ts';
+import { encodeProducerSnapshot } from './producers/producer-snapshot.ts';
 import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
 import type { ProducerStates } from './producers/producer-state.ts';
 import { addLeaderEpoch, producerStateAt, replay } from './replay.ts';
@@ -37,7 +38,7 @@ export function recover(
   epochs.truncateFromEnd(from);
   if (epochs.entries.length === 0 && from > start)
     replay(segments, start, from, (batch) => addLeaderEpoch(epochs, batch));
-  const producers = producerStateAt(segments, snapshots, from);
+  let producers = producerStateAt(segments, snapshots, from);
 
   const guard = options.onlyCopy === undefined ? undefined : new OnlyCopyGuard(options, listed);
   const { fs, directory, keepsRemoved = false, formerNames } = options;
@@ -53,7 +54,8 @@ export function recover(
   };
   const gapsEndOffset =
     config.cleanupPolicy.compact && onGap === undefined ? Infinity : Math.max(firstDirtyOffset, logStartOffset);
-  let nextOffset = from;
+  const missingSnapshots = new Map<number, Buffer>();
+  let [nextOffset, hasGap] = [from, false];
   for (; index < segments.length; index++) {
     const segment = segments[index] as Segment;
     // Recovering an emptied segment would erase the indexes from which a repair restores its markers.
@@ -77,6 +79,12 @@ export function recover(
     }
     // Only after the checks above, because a repair needs the former indexes of a shortened segment.
     if (segment.baseOffset > from) segments[index - 1]?.deactivate();
+    hasGap ||= segment.baseOffset > nextOffset;
+    const stored = index === 0 ? producers : snapshots.at(segment.baseOffset);
+    // An interrupted deletion can leave any of the segments before the log start offset, so their batches may give a wrong state.
+    if (stored !== undefined && segment.baseOffset <= logStartOffset) [producers, hasGap] = [stored, false];
+    if (stored === undefined && !hasGap)
+      missingSnapshots.set(segment.baseOffset, encodeProducerSnapshot(producers.entries()));
     const recovered = recoverSegment(segment, Math.max(nextOffset, segment.baseOffset), epochs, producers, (damage) => {
       guard?.beforeTruncation(segment, segments[index + 1]);
       if (keepsRemoved) noteKept(keepEndAsFormer(fs, directory, segment.file(), damage));
@@ -90,6 +98,8 @@ export function recover(
   }
   const last = segments.at(-1) as Segment;
   guard?.atEnd(last, nextOffset, producers);
+  // Retention leaves only the snapshot of the first segment. Written last, because a repair would take it for evidence.
+  for (const [offset, content] of missingSnapshots) snapshots.write(offset, content);
   last.activate();
   producers.endOffset = nextOffset;
   return { producers, logEndOffset: nextOffset };

@@ -66,3 +66,13 @@ test('a power failure after retention forgets no producer', async () => {
     expect(recovered.producers).toMatchObject([{ producerId: 7 }]);
   }
 });
+
+test('recovery replaces a torn snapshot, so that retention and another crash forget no producer', async () => {
+  const kit = new LogFixture();
+  kit.kill(logOf(kit, [kit.batch(['a'], PRODUCER), kit.batch(['b'])]));
+  kit.fs.replaceFile(fileIn(kit.directory, fileName(1, SUFFIX.snapshot)), '');
+  const recovered = kit.open({}, { cleanShutdown: false, highWatermark: 2 });
+  await deleteBefore(recovered, 1);
+  kit.kill(recovered);
+  expect(kit.open({}, { cleanShutdown: false }).producers).toMatchObject([{ producerId: 7 }]);
+});

@@ -37,7 +37,7 @@ export class ProducerSnapshots {
   take(producers: ProducerStates): void {
     const offset = producers.endOffset;
     if ((this.#offsets.at(-1) ?? 0) >= offset) return;
-    this.#write(offset, encodeProducerSnapshot(producers.entries()));
+    this.write(offset, encodeProducerSnapshot(producers.entries()));
   }
 
   /**
@@ -45,7 +45,7 @@ export class ProducerSnapshots {
    * none. The caller syncs the folder.
    */
   *storing(offset: number, content: Buffer): DiskSteps {
-    if (!this.#offsets.includes(offset)) this.#write(offset, content);
+    if (!this.#offsets.includes(offset)) this.write(offset, content);
     yield* syncingFile(this.#fs, this.#path(offset));
   }
 
@@ -54,7 +54,8 @@ export class ProducerSnapshots {
     if (this.#fs.info(this.#path(offset)) !== undefined) yield* syncingFile(this.#fs, this.#path(offset));
   }
 
-  #write(offset: number, content: Buffer): void {
+  /** Adds a snapshot at an offset that has none. */
+  write(offset: number, content: Buffer): void {
     const file = this.#fs.open(this.#path(offset), { create: true });
     try {
       file.truncate(0);
@@ -79,20 +80,22 @@ export class ProducerSnapshots {
     }
   }
 
-  /** Undefined if there is no valid snapshot at this offset. */
+  /** Undefined if there is no valid snapshot at this offset; an invalid file is removed. */
   at(offset: number): ProducerStates | undefined {
-    const producers = this.#offsets.includes(offset) ? this.latestAtMost(offset) : undefined;
-    return producers?.endOffset === offset ? producers : undefined;
+    if (!this.#offsets.includes(offset)) return undefined;
+    const path = this.#path(offset);
+    const entries = decodeProducerSnapshot(this.#fs.readFile(path));
+    if (typeof entries !== 'string') return new ProducerStates(offset, entries);
+    this.#logger.warn('removing a damaged producer snapshot', { path, reason: entries });
+    this.#remove(offset);
+    return undefined;
   }
 
-  /** The latest valid snapshot at or below `offset`; invalid files are removed. */
+  /** The latest valid snapshot at or below `offset`. */
   latestAtMost(offset: number): ProducerStates | undefined {
     for (const at of this.#offsets.filter((candidate) => candidate <= offset).reverse()) {
-      const path = this.#path(at);
-      const entries = decodeProducerSnapshot(this.#fs.readFile(path));
-      if (typeof entries !== 'string') return new ProducerStates(at, entries);
-      this.#logger.warn('removing a damaged producer snapshot', { path, reason: entries });
-      this.#remove(at);
+      const producers = this.at(at);
+      if (producers !== undefined) return producers;
     }
     return undefined;
   }
