@@ -75,8 +75,7 @@ function removeOffsets(step: Step, { groupId, topics }: OffsetDeleteRequest): Re
 }
 
 /**
- * Deletes the committed offsets of deleted topics, and tells the kinds. Offsets without a topic id come from transactions, or from early releases of
- * Apache Kafka.
+ * Deletes the committed offsets of deleted topics, and tells the kinds. Offsets without a topic id come from earlier releases of Apache Kafka.
  */
 export function* topicsDeleted(step: Step, requestId: RequestId, { request }: GroupRequest<'topicsDeleted'>): Work {
   const { topics, isLate } = request;

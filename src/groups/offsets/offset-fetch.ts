@@ -26,7 +26,10 @@ export function offsetFetch(step: Step, requestId: RequestId, { request }: Group
   }
   step.answer(requestId, 'offsetFetch', {
     groupId,
-    topics: topics === null ? allTopics(group, pending) : topics.map((topic) => requestedTopic(group, topic, pending)),
+    topics:
+      topics === null
+        ? allTopics(step, group, pending)
+        : topics.map((topic) => requestedTopic(step, group, topic, pending)),
     errorCode: ErrorCode.NONE,
   });
 }
@@ -35,14 +38,17 @@ export function offsetFetch(step: Step, requestId: RequestId, { request }: Group
 type Pending = ReadonlyMap<number, PendingOffsets>;
 const NONE_PENDING: Pending = new Map();
 
-function allTopics(group: DeepReadonly<GroupState> | undefined, pending: Pending): Topic[] {
+function allTopics(step: Step, group: DeepReadonly<GroupState> | undefined, pending: Pending): Topic[] {
   if (group === undefined) return [];
-  return [...group.offsets].map(([name, partitions]) => {
-    const [first] = partitions.values();
+  return [...group.offsets].flatMap(([name, stored]) => {
+    const currentId = currentIdOf(step, name);
+    const partitions = [...stored].filter(([, { topicId }]) => !isOfDeletedTopic(topicId, currentId));
+    const [first] = partitions;
+    if (first === undefined) return [];
     return {
       name,
-      topicId: first?.topicId ?? ZERO_UUID,
-      partitions: [...partitions].map(([partitionIndex, committed]) =>
+      topicId: first[1].topicId,
+      partitions: partitions.map(([partitionIndex, committed]) =>
         isUnstable(pending, name, partitionIndex)
           ? withoutOffset(partitionIndex, ErrorCode.UNSTABLE_OFFSET_COMMIT)
           : found(partitionIndex, committed),
@@ -51,9 +57,15 @@ function allTopics(group: DeepReadonly<GroupState> | undefined, pending: Pending
   });
 }
 
-function requestedTopic(group: DeepReadonly<GroupState> | undefined, topic: OffsetFetchTopic, pending: Pending): Topic {
+function requestedTopic(
+  step: Step,
+  group: DeepReadonly<GroupState> | undefined,
+  topic: OffsetFetchTopic,
+  pending: Pending,
+): Topic {
   const { name, topicId, partitionIndexes } = topic;
   const partitions = group?.offsets.get(name);
+  const requestedId = topicId === ZERO_UUID ? currentIdOf(step, name) : topicId;
   return {
     name,
     topicId,
@@ -61,12 +73,16 @@ function requestedTopic(group: DeepReadonly<GroupState> | undefined, topic: Offs
       if (isUnstable(pending, name, partitionIndex))
         return withoutOffset(partitionIndex, ErrorCode.UNSTABLE_OFFSET_COMMIT);
       const committed = partitions?.get(partitionIndex);
-      if (committed === undefined || isOfDeletedTopic(committed.topicId, topicId))
+      if (committed === undefined || isOfDeletedTopic(committed.topicId, requestedId))
         return withoutOffset(partitionIndex, ErrorCode.NONE);
       return found(partitionIndex, committed);
     }),
   };
 }
+
+/** Offsets outlive their topic if the coordinator fails during the deletion. Consumers would skip the records of a new topic. */
+const currentIdOf = ({ environment }: Step, name: string): string =>
+  environment.image().topics.byName(name)?.id ?? ZERO_UUID;
 
 /** Whether the offset was committed for a deleted topic of the same name. */
 function isOfDeletedTopic(committedFor: string, requestedId: string): boolean {
