@@ -1,6 +1,7 @@
 import { TurnLimit, type Clock, type Logger, type Random } from '../base/index.ts';
 import { topicConfig, validateTopicConfigs, type BrokerConfig, type ConfigProblem } from '../config/index.ts';
 import { ShardSet } from '../coordinator/index.ts';
+import { ErrorCode } from '../wire/index.ts';
 import {
   groupsConfig,
   logConfig,
@@ -31,6 +32,7 @@ import {
   TRANSACTIONS_TOPIC,
   type BufferPool,
   type CoordinatorTopicOptions,
+  type ListingOptions,
   type MetadataFollower,
   type ProducerIdSource,
 } from '../server/index.ts';
@@ -89,9 +91,13 @@ export class Coordinators {
     this.groupShards = this.#newGroupShards();
     this.transactionShards = this.#newTransactionShards();
 
-    const topic = (name: string): CoordinatorTopicOptions => ({
+    const topic = (name: string): CoordinatorTopicOptions & ListingOptions => ({
       current: () => cluster.image().topics.byName(name),
       partitionsWhenCreated: () => topicToCreate(name, config()).numPartitions,
+      hasOfflineLog: () =>
+        (cluster.image().topics.byName(name)?.partitions ?? []).some(
+          ({ index, leader }) => leader === nodeId && replicas.leader(name, index) === ErrorCode.KAFKA_STORAGE_ERROR,
+        ),
     });
     this.groups = groupCoordinator(this.groupShards, topic(GROUPS_TOPIC));
     this.transactions = transactionCoordinator(this.transactionShards, topic(TRANSACTIONS_TOPIC), producerIds);

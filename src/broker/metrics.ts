@@ -69,7 +69,11 @@ export class BrokerMetrics {
         this.#eventLoopDelay.start();
         return openMetricsPage(sources, this.#settings);
       },
-      health: sources.health,
+      health: async () => {
+        // A deferred log may be damaged.
+        await sources.replicas.opening;
+        return sources.health();
+      },
       reasonsNotReady: readiness(nodeId, sources.health, sources.image),
       clock,
       logger: levels.logger(LOGGERS.metrics),

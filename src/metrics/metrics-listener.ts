@@ -25,7 +25,7 @@ export interface MetricsListenerOptions {
   readonly security?: HttpSecurity | undefined;
   /** Called on the first scrape. */
   readonly page: () => Promise<MetricsPage>;
-  readonly health: () => Health;
+  readonly health: () => Health | Promise<Health>;
   /** Empty if the broker is ready. */
   readonly reasonsNotReady: () => readonly string[];
   readonly clock: Clock;
@@ -93,8 +93,8 @@ export class MetricsListener {
           return { status: 200, headers: { 'content-type': page.contentType }, body: await page.render() };
         };
       case '/health':
-        return () => {
-          const health = this.#options.health();
+        return async () => {
+          const health = await this.#options.health();
           return verdict(health.status === 'serving', health);
         };
       case '/ready':

@@ -46,3 +46,4 @@ export { coordinatorTopic } from './coordinators/coordinator-topic.ts';
 export type { ShareAccess } from './coordinators/share-access.ts';
 export { SHARE_STATE_TOPIC } from './internal-topics.ts';
 export { etcdRoutes } from './etcd-routes.ts';
+export type { ListingOptions } from './coordinators/shard-requests.ts';

@@ -307,9 +307,7 @@ test('a log that cannot be opened degrades /health, and the broker becomes ready
   await first.broker.close();
   const segment = `/a/lines-0/${'0'.repeat(20)}.log`;
   fs.replaceFile(segment, fs.readFile(segment).subarray(0, -1));
-  const { broker: second, port } = await startBrokerIn({ fs, clock: systemClock }, configs);
-  // The request opens a deferred log.
-  await produceTo(await client({ port }), 'lines', batchOf(['two']));
+  const { broker: second } = await startBrokerIn({ fs, clock: systemClock }, configs);
   const [health, ready] = [await getPage(second.metricsPort, '/health'), await getPage(second.metricsPort, '/ready')];
   await second.close();
   expect([health.status, ready.status]).toEqual([503, 200]);

@@ -1,18 +1,22 @@
 import { counted } from '../../base/index.ts';
 import { ErrorCode, isRetriable } from '../../wire/index.ts';
-import { DescribeLogDirs } from '../../wire/messages/index.ts';
+import { DescribeLogDirs, ListGroups, ListTransactions } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
 import { asValue, errorIn, isKafkaError } from '../kafka-error.ts';
 import type { Lane } from '../lane.ts';
+import { partitionName } from '../partitions.ts';
 import { describeQuorum, type QuorumDescription } from './cluster.ts';
 import { describeConfigs } from './configs.ts';
 import { readLayout, type BrokerLoad } from './layout.ts';
+import { listOffsetsFrom } from './log-offsets.ts';
 import type { PartitionDescription } from './topics.ts';
 
 /** A node that needs longer for a small request counts as not answering, ms. */
 const ANSWER_MS = 5_000;
 /** A voter whose metadata is older than this could not take over, ms. */
 const MAX_VOTER_LAG_MS = 10_000;
+/** The version of ListGroups with KIP-518. */
+const FIRST_WITH_STATES = 4;
 export const NO_CONTROLLER = 'no controller answers';
 /** The worst first. */
 const PARTITION_PROBLEMS = ['without a leader', 'below min.insync.replicas', 'under-replicated'] as const;
@@ -50,9 +54,12 @@ export async function examineHealth(client: Client, lane: Lane): Promise<Health>
   const [partitions, { controller, ...ofController }, ofBrokers] = await Promise.all([
     troubled(client, all),
     examineController(client, lane),
-    Promise.all(brokers.map((broker) => examineBroker(client, broker))),
+    Promise.all(brokers.map((broker) => examineBroker(client, broker, all))),
   ]);
-  const ofNodes = [ofController, ...ofBrokers];
+  const ofNodes: Findings[] = [ofController, ...ofBrokers];
+  // Other problems would explain a coordinator that does not answer.
+  if (partitions.length === 0 && ofNodes.every((node) => node.problems.length + node.unchecked.length === 0))
+    ofNodes.push(...(await Promise.all(brokers.map((broker) => examineCoordinators(client, broker)))));
   const problems = [
     ...ofNodes.flatMap((node) => node.problems),
     ...PARTITION_PROBLEMS.flatMap((problem) => {
@@ -103,6 +110,7 @@ function laggingVoters({ leaderId, currentVoters }: QuorumDescription): string[]
 async function examineBroker(
   client: Client,
   { id, isUp }: BrokerLoad,
+  partitions: readonly Replicas[],
 ): Promise<Findings & { readonly isSilent?: true }> {
   if (!isUp) return found(`broker ${id} is down`);
   const answer = await client.toBroker(id, DescribeLogDirs, { topics: [] }, { timeoutMs: ANSWER_MS }).catch(asValue);
@@ -113,7 +121,46 @@ async function examineBroker(
   const refusal = errorIn(answer);
   if (refusal !== undefined) return refused(`the log directories of broker ${id}`, refusal);
   const failed = answer.results.filter(({ errorCode }) => errorCode !== ErrorCode.NONE);
-  return found(...failed.map(({ logDir }) => `the log directory ${logDir} of broker ${id} has failed`));
+  if (failed.length > 0)
+    return found(...failed.map(({ logDir }) => `the log directory ${logDir} of broker ${id} has failed`));
+  return examineLogs(
+    client,
+    id,
+    partitions.filter(({ leader }) => leader === id),
+  );
+}
+
+/** The metadata still name the leader of a partition whose log cannot be opened. */
+async function examineLogs(client: Client, id: number, led: readonly Replicas[]): Promise<Findings> {
+  const options = { timeoutMs: ANSWER_MS };
+  const results = await listOffsetsFrom(
+    (api, body) => client.toBroker(id, api, body, options),
+    led,
+    'earliest',
+    options,
+  ).catch(asValue);
+  if (isKafkaError(results)) return found(`broker ${id} does not answer: ${results.message}`);
+  const offline = led.filter((_, at) => {
+    const result = results[at];
+    return isKafkaError(result) && result.code === ErrorCode.KAFKA_STORAGE_ERROR;
+  });
+  if (offline[0] === undefined) return found();
+  const others = offline.length > 1 ? ` and ${counted(offline.length - 1, 'other partition')}` : '';
+  return found(`broker ${id} cannot read ${partitionName(offline[0])}${others}`);
+}
+
+/** A list fails if a coordinator cannot load its log. The filter keeps the response empty. */
+async function examineCoordinators(client: Client, { id }: BrokerLoad): Promise<Findings> {
+  const options = { timeoutMs: ANSWER_MS };
+  const groups = (version: number) => ({ statesFilter: version >= FIRST_WITH_STATES ? ['Dead'] : [] });
+  const answers = await Promise.all([
+    client.toBroker(id, ListGroups, groups, options).then(errorIn, asValue),
+    client
+      .toBroker(id, ListTransactions, { stateFilters: ['Dead'], producerIdFilters: [] }, options)
+      .then(errorIn, asValue),
+  ]);
+  const error = answers.find((each) => each !== undefined && isRetriable(each.code));
+  return error === undefined ? found() : found(`a coordinator of broker ${id} does not answer: ${error.message}`);
 }
 
 async function troubled(client: Client, all: readonly PartitionDescription[]): Promise<TroubledPartition[]> {

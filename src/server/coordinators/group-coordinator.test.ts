@@ -27,8 +27,12 @@ function coordinatorOf(shard: {
       return shard.reply(partition);
     },
   };
-  const groups = groupCoordinator(shards, { current: () => undefined, partitionsWhenCreated: () => 1 });
-  return { groups, apis };
+  const groups = groupCoordinator(shards, {
+    current: () => undefined,
+    hasOfflineLog: () => false,
+    partitionsWhenCreated: () => 1,
+  });
+  return { groups, apis, shards };
 }
 
 test('without enough in-sync replicas, offset commits are refused at once, and heartbeats are answered', async () => {
@@ -52,14 +56,16 @@ test('a request whose records are not committed in time returns COORDINATOR_NOT_
 test('a list of all groups leaves out a shard that moved to another broker during the request', async () => {
   const request = { statesFilter: [], typesFilter: [] };
   const response = { errorCode: 0, groups: [{ groupId: 'g', protocolType: 'consumer' }] };
-  const { groups } = coordinatorOf({
+  const { groups, shards } = coordinatorOf({
     canCommit: true,
     reply: (partition) =>
       partition === 0
         ? Promise.reject(new NotCoordinatorError('moved'))
         : Promise.resolve({ api: 'listGroups', response }),
   });
-  expect(await groups.requestFromAll('listGroups', request, context)).toEqual([response]);
+  const listing = groups.requestFromAll('listGroups', request, context);
+  shards.partitions = [1];
+  expect(await listing).toEqual([response]);
 });
 
 test('a heartbeat to a group that is loading has no error', async () => {

@@ -8,7 +8,7 @@ import type {
   TransactionEnd,
 } from '../../groups/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
-import { requestFromAllShards, requestFromShard } from './shard-requests.ts';
+import { requestFromAllShards, requestFromShard, type ListingOptions } from './shard-requests.ts';
 import { coordinatorTopic, type CoordinatorTopic, type CoordinatorTopicOptions } from './coordinator-topic.ts';
 import { tellShards, type MetadataFollower } from './metadata-follower.ts';
 import type { RequestContext } from '../route.ts';
@@ -51,7 +51,10 @@ const WRITING: ReadonlySet<GroupApi> = new Set([
   'endTransaction',
 ]);
 
-export function groupCoordinator(shards: GroupShards, options: CoordinatorTopicOptions): GroupCoordinator {
+export function groupCoordinator(
+  shards: GroupShards,
+  options: CoordinatorTopicOptions & ListingOptions,
+): GroupCoordinator {
   const topic = coordinatorTopic(shards, options);
   const requestFromPartition = async <A extends GroupApi>(
     partition: number,
@@ -69,7 +72,7 @@ export function groupCoordinator(shards: GroupShards, options: CoordinatorTopicO
     request: (api, groupId, request, context) =>
       requestFromPartition(topic.partitionOf(groupId), api, request, groupContext(context)),
     requestFromAll: (api, request, context) =>
-      requestFromAllShards(shards.partitions, (partition) =>
+      requestFromAllShards(shards, options, (partition) =>
         requestFromPartition(partition, api, request, groupContext(context)),
       ),
     async endTransaction(partition, end) {

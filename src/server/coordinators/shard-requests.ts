@@ -1,16 +1,27 @@
 import { isError } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 
+export interface ListingOptions {
+  /** Whether this broker is the elected leader of a partition of the coordinator's topic whose log is offline. */
+  readonly hasOfflineLog: () => boolean;
+}
+
 /**
  * The replies of all coordinator shards on this broker. Leaves out shards that moved to another broker during the request,
- * because that broker lists their groups or transactions.
+ * because that broker lists their groups or transactions. A failed shard gives an error, so that no list looks complete without it.
  */
 export async function requestFromAllShards<Reply>(
-  partitions: readonly number[],
+  shards: { readonly partitions: readonly number[] },
+  { hasOfflineLog }: ListingOptions,
   request: (partition: number) => Promise<Reply | number>,
 ): Promise<(Reply | number)[]> {
-  const answers = await Promise.all(partitions.map(request));
-  return answers.filter((answer) => answer !== ErrorCode.NOT_COORDINATOR);
+  if (hasOfflineLog()) return [ErrorCode.COORDINATOR_NOT_AVAILABLE];
+  const answers = shards.partitions.map(async (partition) => {
+    const answer = await request(partition);
+    const hasFailed = answer === ErrorCode.NOT_COORDINATOR && shards.partitions.includes(partition);
+    return hasFailed ? ErrorCode.COORDINATOR_NOT_AVAILABLE : answer;
+  });
+  return (await Promise.all(answers)).filter((answer) => answer !== ErrorCode.NOT_COORDINATOR);
 }
 
 /** Returns a shard's reply, or an error code after which clients look for the coordinator or retry. */

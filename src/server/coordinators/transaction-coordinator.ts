@@ -8,7 +8,7 @@ import type {
   TransactionRequest,
 } from '../../transactions/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
-import { requestFromAllShards, requestFromShard } from './shard-requests.ts';
+import { requestFromAllShards, requestFromShard, type ListingOptions } from './shard-requests.ts';
 import { coordinatorTopic, type CoordinatorTopic, type CoordinatorTopicOptions } from './coordinator-topic.ts';
 import type { ProducerIdSource } from './producer-ids.ts';
 
@@ -43,7 +43,7 @@ const DESCRIBING: ReadonlySet<TransactionApi> = new Set(['listTransactions', 'de
 
 export function transactionCoordinator(
   shards: TransactionShards,
-  options: CoordinatorTopicOptions,
+  options: CoordinatorTopicOptions & ListingOptions,
   producerIds: ProducerIdSource,
 ): TransactionCoordinator {
   const topic = coordinatorTopic(shards, options);
@@ -75,7 +75,7 @@ export function transactionCoordinator(
       return fresh === undefined ? failed(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) : requestWith(fresh);
     },
     requestFromAll: (api, request) =>
-      requestFromAllShards(shards.partitions, (partition) => requestFromPartition(partition, api, request)),
+      requestFromAllShards(shards, options, (partition) => requestFromPartition(partition, api, request)),
   };
   return coordinator;
 }
