@@ -95,15 +95,18 @@ export function preparationFor(records: Buffer, rules: ValidationRules, clock: C
       ? MAX_SYNC_BYTES
       : maxBytesToCompressInATurn(target, rules.config.compressionLevel);
   if (estimatedBytes(from, batch.recordBytes) <= most) return undefined;
-  const checked = largeBatches.then(async () => {
+  const checked = (largeBatches.get(clock) ?? Promise.resolve()).then(async () => {
     checkedBefore.set(records, await validateLarge(batch, rules, clock));
   });
-  largeBatches = checked.catch(() => {});
+  largeBatches.set(
+    clock,
+    checked.catch(() => {}),
+  );
   return checked;
 }
 
-/** Large batches are validated one at a time to limit memory. */
-let largeBatches: Promise<void> = Promise.resolve();
+/** A broker validates large batches one at a time, to limit memory. Each has its own queue, because a test can pause it. */
+const largeBatches = new WeakMap<Clock, Promise<void>>();
 /** Results of `preparationFor`, by the received bytes. */
 const checkedBefore = new WeakMap<Buffer, ValidBatch | InvalidRecords>();
 
