@@ -135,6 +135,7 @@ export class Kit {
       await this.#repair();
       await this.#noteEndedTransactions();
       // The requests that faults and pauses have held are appended first, so that their records go too.
+      for (const node of nodes.brokerNodes) await node.whileRunning((_, process) => process.appended());
       await letReplicasCatchUp(nodes);
       const ends = logEnds(nodes).filter(isApplicationTopic);
       await settle(() => uncommitted(nodes, ends));

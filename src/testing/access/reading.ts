@@ -25,19 +25,25 @@ export const partitionsOfTopic = (target: TestTarget, topic: string): TopicParti
 /** Reads the records of a topic like a consumer with `read_committed`. Each call returns the records after the previous call. */
 export class TopicReader {
   readonly #topic: string;
+  #beforeFirstRead: (() => Promise<void>) | undefined;
+  #topicId: string | undefined;
   /** The next offset by partition. */
   #positions: readonly number[] = [];
 
-  constructor(topic: string) {
+  constructor(topic: string, beforeFirstRead: () => Promise<void>) {
     checkType('topic', topic, ['string']);
     this.#topic = topic;
+    this.#beforeFirstRead = beforeFirstRead;
   }
 
   /** Sorted by partition and offset. Empty if the topic does not exist yet. */
   async next(target: TestTarget): Promise<StoredRecord[]> {
     await target.ready();
+    await this.#beforeFirstRead?.();
+    this.#beforeFirstRead = undefined;
     const topicId = target.image().topics.byName(this.#topic)?.id;
     if (topicId !== undefined) target.readTopicIds?.add(topicId);
+    if (topicId !== this.#topicId) [this.#topicId, this.#positions] = [topicId, []];
     const positions = partitionsOfTopic(target, this.#topic).map((each) => ({
       ...each,
       offset: this.#positions[each.partition] ?? 0,

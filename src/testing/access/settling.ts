@@ -19,8 +19,11 @@ export async function settle(pending: () => string | undefined): Promise<void> {
 /** Resolves when the available brokers know what the controller knows now. */
 export function spreadMetadata(target: TestTarget): Promise<void> {
   const { offset } = target.image().position;
-  return settle(() => {
-    const late = target.brokers().find((broker) => broker.image().position.offset < offset);
-    return late && `broker ${late.nodeId} has old metadata`;
-  });
+  return settle(() => brokerBehind(target, offset));
+}
+
+/** Names an available broker whose metadata end before this offset. */
+export function brokerBehind(target: TestTarget, offset: number): string | undefined {
+  const late = target.brokers().find((broker) => broker.image().position.offset < offset);
+  return late && `broker ${late.nodeId} has old metadata`;
 }

@@ -14,7 +14,8 @@ export interface Transaction {
 export const ENDING = ['PrepareAbort', 'PrepareCommit'];
 
 /** A search for the coordinator would create its topic. */
-const hasCoordinator = (target: TestTarget): boolean => target.image().topics.byName(TRANSACTIONS_TOPIC) !== undefined;
+export const hasCoordinator = (target: TestTarget): boolean =>
+  target.image().topics.byName(TRANSACTIONS_TOPIC) !== undefined;
 
 /** The transactional ids in one of these states, on the available brokers. */
 export async function transactionalIdsIn(target: TestTarget, stateFilters: readonly string[]): Promise<string[]> {

@@ -50,10 +50,13 @@ async function endTransactions(nodes: Nodes, activity: Activity): Promise<void> 
 
 async function cleanLogs(nodes: Nodes): Promise<void> {
   await letReplicasCatchUp(nodes, 'highWatermark');
-  for (const broker of nodes.brokers()) {
+  const available = new Set(nodes.brokers().map(({ nodeId }) => nodeId));
+  for (const node of nodes.brokerNodes.filter(({ nodeId }) => available.has(nodeId))) {
     // A compaction that the advance has started must end first, because it would overwrite the schedule.
-    await broker.cleanLogs();
-    scheduleCompaction(broker, nodes.clock.now());
-    await broker.cleanLogs();
+    await node.whileRunning((broker) => broker.cleanLogs());
+    await node.whileRunning((broker) => {
+      scheduleCompaction(broker, nodes.clock.now());
+      return broker.cleanLogs();
+    });
   }
 }

@@ -41,6 +41,8 @@ export class BrokerNode {
   readonly #options: BrokerNodeOptions;
   readonly #steps = new Sequence();
   readonly #ports = new KeptPorts();
+  /** Called when the process is paused or has ended. */
+  readonly #onHalted = new Set<() => void>();
   #settings: NodeSettings;
   #process: NodeProcess | undefined;
   #broker: Broker | undefined;
@@ -80,12 +82,22 @@ export class BrokerNode {
 
   pause(): void {
     if (this.#broker !== undefined) this.#process?.pause();
+    for (const halted of this.#onHalted) halted();
     this.#options.onChanged();
   }
 
   resume(): void {
     this.#process?.resume();
     this.#options.onChanged();
+  }
+
+  /** Starts work if the broker runs. Also resolves when the broker is paused or ends, which stops that work. */
+  async whileRunning(work: (broker: Broker, process: NodeProcess) => Promise<void>): Promise<void> {
+    const [broker, process] = [this.#broker, this.#process];
+    if (broker === undefined || process === undefined || process.isPaused) return;
+    let halted!: () => void;
+    const halting = new Promise<void>((done) => this.#onHalted.add((halted = done)));
+    await Promise.race([work(broker, process), halting]).finally(() => this.#onHalted.delete(halted));
   }
 
   /** Does nothing if the broker runs. */
@@ -138,6 +150,7 @@ export class BrokerNode {
   #end(): void {
     if (this.#process !== undefined) this.#process.hasEnded = true;
     this.#process = this.#broker = undefined;
+    for (const halted of this.#onHalted) halted();
     this.#options.onChanged();
   }
 

@@ -1,7 +1,11 @@
-import { AdvancingClock, PausableClock } from '../../base/index.ts';
+import { AdvancingClock, nextTurn, PausableClock } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
 import type { Interceptor } from '../../server/index.ts';
+import { Produce } from '../../wire/messages/index.ts';
 import { postponed, unanswered } from '../traffic/postponing.ts';
+
+/** Each waits for one request per connection. The limit keeps a busy producer from delaying a test forever. */
+const APPEND_ROUNDS = 16;
 
 /** One run of a node, which can be paused and killed as if it had a process of its own. */
 export class NodeProcess {
@@ -16,6 +20,8 @@ export class NodeProcess {
   hasEnded = false;
   readonly #timers: AdvancingClock;
   readonly #networkTimers = new AdvancingClock();
+  /** Produce requests whose batches are not appended yet. */
+  readonly #appending = new Set<Promise<unknown>>();
 
   constructor(nodeId: number, aheadMs: number) {
     this.nodeId = nodeId;
@@ -56,6 +62,23 @@ export class NodeProcess {
       const resumed = new Promise<void>((done) => this.networkClock.whenRunning(done));
       return postponed(resumed, frame, run, (kept, runKept) => gated(kept, connection, runKept));
     };
-    return gated;
+    return (frame, connection, run) => {
+      const isProduce = frame.length >= 2 && frame.readInt16BE(0) === Produce.request.apiKey;
+      const begun = gated(frame, connection, run);
+      const { ready } = begun;
+      if (isProduce && ready !== undefined) {
+        this.#appending.add(ready);
+        void ready.then(() => this.#appending.delete(ready));
+      }
+      return begun;
+    };
+  }
+
+  /** Waits until the Produce requests that have begun, and those behind them, have appended their batches. */
+  async appended(): Promise<void> {
+    for (let round = 0; round < APPEND_ROUNDS && this.#appending.size > 0; round++) {
+      await Promise.all(this.#appending);
+      await nextTurn(this.networkClock);
+    }
   }
 }

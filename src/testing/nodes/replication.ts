@@ -3,7 +3,7 @@ import { nextTurn, systemClock } from '../../base/index.ts';
 import { partitionName, type TopicPartition } from '../../client/index.ts';
 import type { PartitionLeader } from '../../replication/index.ts';
 import { ElectLeaders } from '../../wire/messages/index.ts';
-import { settle, spreadMetadata } from '../access/settling.ts';
+import { brokerBehind, settle, spreadMetadata } from '../access/settling.ts';
 import { allPartitions, logOf, type LogEnd } from './logs.ts';
 import type { Nodes } from './nodes.ts';
 
@@ -71,31 +71,36 @@ export function uncommitted(
   return listed('records are not replicated', behind);
 }
 
-/** Resolves when the node's coordinators are idle, or when the node is paused or killed, which stops their work. */
-async function coordinatorsIdle(node: Nodes['brokerNodes'][number]): Promise<void> {
-  const { broker } = node;
-  let isBusy = true;
-  const pending = (): string | undefined =>
-    isBusy && node.broker === broker && node.state === 'running'
-      ? `the coordinators of broker ${node.nodeId} are busy`
-      : undefined;
-  await Promise.race([broker?.coordinatorsIdle(), settle(pending)]);
-  isBusy = false;
+async function coordinatorsIdle(nodes: Nodes): Promise<void> {
+  for (const node of nodes.brokerNodes) await node.whileRunning((broker) => broker.coordinatorsIdle());
 }
 
 /** Gives queued writes and followers a moment. Does not fail, because the test may have cut a follower off. */
 export async function letReplicasCatchUp(nodes: Nodes, ofFollowers?: FollowerOffset): Promise<void> {
-  for (const node of nodes.brokerNodes) await coordinatorsIdle(node);
+  if (nodes.isCluster) {
+    const { offset } = nodes.image().position;
+    // After a kill, these metadata start the new coordinators.
+    await briefly(() => brokerBehind(nodes, offset));
+  }
+  await coordinatorsIdle(nodes);
   await nextTurn(systemClock);
   if (!nodes.isCluster) return;
   const ends = logEnds(nodes);
-  const endMs = systemClock.elapsed() + CATCH_UP_MS;
-  await settle(() => (systemClock.elapsed() < endMs ? uncommitted(nodes, ends, ofFollowers) : undefined));
+  await briefly(() => uncommitted(nodes, ends, ofFollowers));
 }
 
-/** Resolves when all replicas of a cluster are in sync, and each partition has its preferred leader. */
+function briefly(pending: () => string | undefined): Promise<void> {
+  const endMs = systemClock.elapsed() + CATCH_UP_MS;
+  return settle(() => (systemClock.elapsed() < endMs ? pending() : undefined));
+}
+
+/** Resolves when all replicas are in sync, each partition has its preferred leader, and the coordinators are loaded. */
 export async function balance(nodes: Nodes): Promise<void> {
-  if (!nodes.isCluster) return;
+  if (nodes.isCluster) await electPreferredLeaders(nodes);
+  await coordinatorsIdle(nodes);
+}
+
+async function electPreferredLeaders(nodes: Nodes): Promise<void> {
   await settle(() => missingReplicas(nodes));
   if (allPartitions(nodes.image()).some(({ state }) => state.leader !== state.replicas[0]))
     await nodes.client.toAny(ElectLeaders, { electionType: PREFERRED_ELECTION, topicPartitions: null });

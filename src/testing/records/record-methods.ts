@@ -7,6 +7,7 @@ import type { RecordMethods, RecordWaitOptions } from '../api/index.ts';
 import { checkType, type PropertyTypes } from '../input/checks.ts';
 import { warn, warnOfUnknown } from '../input/warnings.ts';
 import type { EmptyReads } from '../traffic/empty-reads.ts';
+import { untilMarkersAreWritten } from '../waits/ending-transactions.ts';
 import { checkWaitOptions, type Activity } from '../waits/waiting.ts';
 import { describeMatch } from './describing.ts';
 import { expectation, expectsNone } from './expectations.ts';
@@ -41,6 +42,8 @@ export function recordMethods(
   emptyReads: EmptyReads,
   logger: Logger,
 ): RecordMethods {
+  const readerOf = (topic: string): TopicReader =>
+    new TopicReader(topic, () => untilMarkersAreWritten(target, activity));
   return {
     async produce(topic, ...records) {
       checkType('topic', topic, ['string']);
@@ -51,7 +54,7 @@ export function recordMethods(
       return appendRecords(target, topic, encoded);
     },
     async records(topic) {
-      const records = await decodeRecords(target, await new TopicReader(topic).next(target));
+      const records = await decodeRecords(target, await readerOf(topic).next(target));
       emptyReads.noteRead(topic);
       return records.map(received);
     },
@@ -61,7 +64,7 @@ export function recordMethods(
       const { timeout, during = expectsNone(match, options) ? timeout : 0 } = options;
       const watchMs = milliseconds(during ?? 0);
       if (watchMs > 0 && options.exact === false) throw new Error('during watches for more records, so it needs exact');
-      const reader = new TopicReader(topic);
+      const reader = readerOf(topic);
       const expected = expectation(topic, match, watchMs > 0 ? { ...options, exact: true } : options, (text) =>
         warn(logger, text),
       );

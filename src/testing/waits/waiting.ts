@@ -13,6 +13,9 @@ const RECHECK_MS = 20;
 /** The time that a check gets during an outage even if the timeout is shorter, ms. It covers the election after a kill. */
 const MIN_CHECK_MS = 500;
 
+/** The limit of `briefly`, ms. */
+const BRIEF_MS = 2_000;
+
 /** The condition of a wait was checked, and was still false at the timeout. */
 export class WaitTimeoutError extends Error {
   override name = 'WaitTimeoutError';
@@ -100,6 +103,16 @@ export class Activity {
       if (!isError(error, 'WaitTimeoutError')) throw error;
     });
     await this.until(() => check().then(() => true), { timeout: 0, missing });
+  }
+
+  /** Waits for work of the brokers that a fault of the test may block: not during an outage, and only for a short time. */
+  async briefly(isDone: () => Promise<boolean>): Promise<void> {
+    const end = systemClock.elapsed() + BRIEF_MS;
+    while (this.#watched.outage() === undefined && systemClock.elapsed() < end) {
+      // The caller's next request reports a failure that concerns it.
+      if (await this.#unlessStuck(isDone(), 0, '').catch(() => true)) return;
+      await this.#next();
+    }
   }
 
   /** Gives up on `work` after `end` if there is an outage. Work that is only slow, such as reading many records, completes. */
