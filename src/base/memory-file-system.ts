@@ -301,6 +301,13 @@ export class MemoryFileSystem implements FileSystem {
     this.#root = this.#root.survivor(random);
   }
 
+  /** Returns the file system as it would be after the death of the process: without locks, and not synced. */
+  afterKill(clock: Pick<Clock, 'now'> = this.#clock): MemoryFileSystem {
+    const left = new MemoryFileSystem({ clock, simulateCrashes: this.#simulateCrashes });
+    left.#root = this.#root.clone();
+    return left;
+  }
+
   /** Returns the file system as it would be after a power failure. This one does not change. */
   afterPowerLoss(random: SeededRandom, clock: Pick<Clock, 'now'> = this.#clock): MemoryFileSystem {
     const left = new MemoryFileSystem({ clock, simulateCrashes: true });

@@ -45,6 +45,15 @@ export class FileNode {
     return new FileNode(this.modifiedMs, this.#synced !== undefined, this.live.share());
   }
 
+  /** Returns a copy in which the same changes are unsynced. */
+  clone(): FileNode {
+    if (this.#synced === undefined) return this.share();
+    const copy = new FileNode(this.modifiedMs, true, this.#synced.copy());
+    for (const change of this.#unsynced) apply(change, copy.live);
+    copy.#unsynced = [...this.#unsynced];
+    return copy;
+  }
+
   /** The file after a power failure: each unsynced change is kept, torn or lost. */
   survivor(random: SeededRandom): FileNode {
     if (this.#synced === undefined) throw new Error('a power failure requires { simulateCrashes: true }');
@@ -104,6 +113,21 @@ export class DirectoryNode {
     const copy = new DirectoryNode(this.#synced !== undefined);
     for (const [name, node] of this.entries) copy.change([[name, node.share()]]);
     copy.startSync()();
+    return copy;
+  }
+
+  /** Returns a copy in which the same changes are unsynced. */
+  clone(copies = new Map<MemoryNode, MemoryNode>()): DirectoryNode {
+    if (this.#synced === undefined) return this.share();
+    const copyOf = (node: MemoryNode): MemoryNode => {
+      const copy = copies.get(node) ?? node.clone(copies);
+      copies.set(node, copy);
+      return copy;
+    };
+    const copy = new DirectoryNode(true);
+    for (const [name, node] of this.#synced) copy.change([[name, copyOf(node)]]);
+    copy.startSync()();
+    for (const change of this.#unsynced) copy.change(change.map(([name, node]) => [name, node && copyOf(node)]));
     return copy;
   }
 

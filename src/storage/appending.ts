@@ -132,8 +132,9 @@ export function roll(log: LogState, next?: { readonly firstOffset: number; reado
   if (old.size === 0) old.file();
   old.deactivate();
   log.snapshots.take(producers);
-  // Recovery starts at the segment of the recovery point, and would not rebuild this index of aborted transactions.
-  const areIndexesDue = old.indexes.usesTransactionFile && flusher.recoveryPoint > old.baseOffset;
+  // Recovery starts at the segment of the recovery point, and would not rebuild the indexes of this one.
+  const areIndexesDue =
+    flusher.recoveryPoint > old.baseOffset && (old.indexes.usesTransactionFile || flusher.recoveryPoint >= endOffset);
   const unsynced: Syncable[] = writer.isAwaitingSync ? [...flusher.unsynced, old] : [];
   if (unsynced.length === 0 && areIndexesDue) unsynced.push(old.indexes, context.entries);
   // If a power loss kept only later files, the log would look as if retention had deleted its first segment.

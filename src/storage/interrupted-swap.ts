@@ -28,12 +28,16 @@ export function finishInterruptedSwap(
   for (const name of [...early, ...unfinished]) {
     logger.info('removing a file of an interrupted compaction', { path: join(directory, name) });
     fs.remove(join(directory, name));
+    // Without the `.cleaned` files, a restored `.swap` file would look complete.
+    if (name === early.at(-1)) fs.syncDirectory(directory);
   }
   if (valid.length > 0) removeSegmentList(fs, directory);
   const replaced = replacedRange(fs, directory, valid);
   for (const name of names) {
     const offset = SEGMENT_FILE.test(name) ? offsetOf(name) : -1;
     if (offset < replaced.from || (offset >= replaced.to && offset !== replaced.from)) continue;
+    // The new index may already have its final name. The remaining checksum causes its rebuild.
+    if (offset === replaced.from && name.endsWith(SUFFIX.transactionChecksum)) continue;
     logger.info('removing a segment that was replaced by compaction', { path: join(directory, name) });
     fs.remove(join(directory, name));
   }

@@ -193,6 +193,8 @@ function loadEpochs(fs: FileSystem, directory: string, logger: Logger, names: re
   } catch (error) {
     if (!isError<CheckpointError>(error, 'CheckpointError')) throw error;
     logger.warn('rebuilding the leader epochs of a log from its batches', { path: error.path, reason: error.message });
+    // An empty log would not replace the file.
+    fs.remove(error.path);
     return new LeaderEpochs();
   }
 }

@@ -1,6 +1,7 @@
-import { isLostWrite, type Clock, type OrderedSteps } from '../base/index.ts';
+import { isLostWrite, runSteps, runStepsLater, type Clock, type DiskSteps, type OrderedSteps } from '../base/index.ts';
 import type { EpochCheckpoint } from './epoch-checkpoint.ts';
 import type { LogWriter } from './log-writer.ts';
+import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
 import type { Segment } from './segments/segment.ts';
 
 export interface LogFlusherOptions {
@@ -15,6 +16,7 @@ export interface LogFlusherOptions {
   readonly syncInBackground: (sync: () => Promise<void>) => Promise<void>;
   /** Leader epochs cannot be rebuilt below the recovery point, so they are written before it advances. */
   readonly epochs: EpochCheckpoint;
+  readonly snapshots: ProducerSnapshots;
   /** Whether the log is closed or its disk has failed. */
   readonly isUnavailable: () => boolean;
   /** Called when the thread pool has synced a rolled segment. */
@@ -100,7 +102,7 @@ export class LogFlusher {
   }
 
   async #syncAllRolled(inTurn: LogFlusherOptions['syncInBackground']): Promise<void> {
-    const { segments, isUnavailable, epochs, onFailed } = this.#options;
+    const { isUnavailable, epochs, onFailed } = this.#options;
     for (;;) {
       const segment = this.#rolled[0];
       if (segment === undefined || isUnavailable()) return;
@@ -110,6 +112,7 @@ export class LogFlusher {
           if (this.#rolled[0] !== segment || isUnavailable()) return;
           await epochs.write();
           if (this.#rolled[0] === segment && !isUnavailable()) await segment.syncLater();
+          if (this.#rolled[0] === segment && !isUnavailable()) await runStepsLater(this.#syncingSnapshotAfter(segment));
         });
         if (isUnavailable()) return;
         // After a truncation, the same segment may have been rolled again with other batches.
@@ -121,10 +124,20 @@ export class LogFlusher {
         onFailed(error);
         return;
       }
-      const next = segments.find(({ baseOffset }) => baseOffset > segment.baseOffset);
+      const next = this.#after(segment);
       if (next !== undefined) this.#advance(next.baseOffset);
       this.#options.onSegmentSynced();
     }
+  }
+
+  #after(segment: Segment): Segment | undefined {
+    return this.#options.segments.find(({ baseOffset }) => baseOffset > segment.baseOffset);
+  }
+
+  /** Recovery does not replace a torn snapshot below the recovery point. */
+  *#syncingSnapshotAfter(segment: Segment): DiskSteps {
+    const next = this.#after(segment);
+    if (next !== undefined) yield* this.#options.snapshots.syncing(next.baseOffset);
   }
 
   /** Writes and syncs everything. @throws FileError */
@@ -132,7 +145,10 @@ export class LogFlusher {
     const { clock, segments, writer, steps, logEndOffset, epochs, isUnavailable } = this.#options;
     writer.writeNow();
     if (isUnavailable()) return;
-    for (const segment of this.#rolled.splice(0)) segment.sync();
+    for (const segment of this.#rolled.splice(0)) {
+      segment.sync();
+      runSteps(this.#syncingSnapshotAfter(segment));
+    }
     if (this.#recoveryPoint < logEndOffset()) segments.at(-1)?.syncLog();
     writer.synced();
     void epochs.write();

@@ -95,7 +95,20 @@ export class LogSegments {
    * of a log.
    */
   deleteOldest(segments: readonly Segment[], recoveryPoint: number): DiskSteps {
-    return this.#expiring(this.delete(segments), this.first.size > 0 && recoveryPoint > this.first.baseOffset);
+    return this.#expiring(
+      this.#delete(segments, this.#renamingLogsFirst(segments)),
+      this.first.size > 0 && recoveryPoint > this.first.baseOffset,
+    );
+  }
+
+  /** Aborted records would look committed if a crash restored a log file without its index. */
+  *#renamingLogsFirst(segments: readonly Segment[]): DiskSteps {
+    const { entries } = this.#options.context;
+    if (segments.some(({ hasTransactionFile }) => hasTransactionFile)) {
+      yield* entries.changingEach(segments, (each) => each.renameLog(SUFFIX.deleted));
+      yield entries;
+    }
+    yield* entries.changingEach(segments, (each) => this.#rename(each));
   }
 
   *#expiring(renaming: DiskSteps, isNextSynced: boolean): DiskSteps {

@@ -140,6 +140,7 @@ export class LogState {
       syncInBackground: (sync) => this.context.pageCache.syncInBackground(sync),
       steps,
       epochs: this.epochCheckpoint,
+      snapshots: this.snapshots,
       onSegmentSynced: updateList,
     });
     this.reader = new LogReader({ isUnavailable, onFailed, view: () => this.view(), truncations, logger });

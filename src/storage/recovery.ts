@@ -1,3 +1,4 @@
+import { runSteps } from '../base/index.ts';
 import type { ListedSegments } from './checkpoint-file.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
 import { OnlyCopyGuard } from './only-copy.ts';
@@ -85,13 +86,16 @@ export function recover(
     if (stored !== undefined && segment.baseOffset <= logStartOffset) [producers, hasGap] = [stored, false];
     if (stored === undefined && !hasGap)
       missingSnapshots.set(segment.baseOffset, encodeProducerSnapshot(producers.entries()));
+    // Retention does not sync the segments that it deletes, so one can return torn.
+    const isDeleted = (segments[index + 1]?.baseOffset ?? Infinity) <= logStartOffset;
     const recovered = recoverSegment(segment, Math.max(nextOffset, segment.baseOffset), epochs, producers, (damage) => {
+      if (isDeleted) return;
       guard?.beforeTruncation(segment, segments[index + 1]);
       if (keepsRemoved) noteKept(keepEndAsFormer(fs, directory, segment.file(), damage));
     });
     nextOffset = recovered.nextOffset;
     const { truncatedAt, reason } = recovered;
-    if (truncatedAt === undefined) continue;
+    if (truncatedAt === undefined || isDeleted) continue;
     const path = segment.path(SUFFIX.log);
     logger.warn('truncated a log at an invalid batch', { path, position: truncatedAt, reason, offset: nextOffset });
     removeFrom(index + 1);
@@ -99,7 +103,10 @@ export function recover(
   const last = segments.at(-1) as Segment;
   guard?.atEnd(last, nextOffset, producers);
   // Retention leaves only the snapshot of the first segment. Written last, because a repair would take it for evidence.
-  for (const [offset, content] of missingSnapshots) snapshots.write(offset, content);
+  for (const [offset, content] of missingSnapshots) runSteps(snapshots.storing(offset, content));
+  // Removes torn snapshots that no rolled segment has synced: those after deleted segments, and that of the last stop.
+  for (const { baseOffset } of segments) if (baseOffset <= start) snapshots.at(baseOffset);
+  snapshots.latestAtMost(nextOffset);
   last.activate();
   producers.endOffset = nextOffset;
   return { producers, logEndOffset: nextOffset };

@@ -70,11 +70,14 @@ interface ListedLog {
 export class SegmentList {
   readonly #log: ListedLog;
   #stored: ListedSegments | undefined;
+  /** A killed process may have removed entries without a sync. */
+  #isInherited: boolean;
 
   /** @param stored see `readSegmentList` */
   constructor(log: ListedLog, stored: ListedSegments | undefined) {
     this.#log = log;
     this.#stored = stored;
+    this.#isInherited = stored !== NOTHING_LISTED;
   }
 
   update(): void {
@@ -97,10 +100,11 @@ export class SegmentList {
     for (const { baseOffset } of deleted) segments.delete(baseOffset);
     // The deletion may be a truncation, after which the stored offset no longer holds.
     const current = { segments, syncedOffset: this.#syncedOffset(deleted.length > 0 ? 0 : former?.syncedOffset) };
-    const needsSync = former === undefined || !covers(current, former);
+    const needsSync = former === undefined || !covers(current, former) || (this.#isInherited && deleted.length > 0);
     if (!needsSync && covers(former, current)) return;
     yield* overwriting(this.#log.context, SEGMENT_LIST, Buffer.from(formatSegmentList(current)), needsSync);
     this.#stored = current;
+    if (needsSync) this.#isInherited = false;
   }
 
   /** Always a base offset, so that a truncation below it deletes a segment, which updates the list first. */

@@ -170,9 +170,11 @@ describe('a truncation on a disk with slow syncs', () => {
 describe('a roll with flush.messages=1 on a disk with slow syncs', () => {
   test('acknowledges no batch before its sync, and leaves no gap that recovery would accept in a compacted log', async () => {
     const slow = new SlowLog({ flushMessages: 1, cleanupPolicy: { compact: true, delete: false } });
-    slow.send('ghi');
-    expect([slow.log.writtenEndOffset, slow.readable]).toEqual([6, 'abcdef']);
-    expect([await slow.outcomes(), slow.blockingSyncs]).toEqual([['abcdef', 'abcdefg', 'abcdefgh', 'abcdefghi'], []]);
+    slow.send('g');
+    expect(await slow.outcomes()).toEqual(['abcdef', 'abcdefg']);
+    slow.send('hi');
+    expect([slow.log.writtenEndOffset, slow.readable]).toEqual([7, 'abcdefg']);
+    expect([await slow.outcomes(), slow.blockingSyncs]).toEqual([['abcdefg', 'abcdefgh', 'abcdefghi'], []]);
     expect([slow.log.writtenEndOffset, slow.log.recoveryPoint]).toEqual([9, 9]);
   });
 

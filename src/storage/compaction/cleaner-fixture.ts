@@ -36,6 +36,8 @@ export class CleanerFixture {
     maxBytesPerSecond: Number.MAX_VALUE,
   };
   cleaner: LogCleaner;
+  /** Whether an append moves the high watermark. */
+  commitsAppends = true;
 
   readonly path: string;
 
@@ -126,7 +128,7 @@ export class CleanerFixture {
     const result = log.append(batch, { leaderEpoch: 0, origin: 'client', ...options });
     if (result.kind === 'refused') throw new Error(`refused: ${result.errorCode} ${result.errorMessage}`);
     log.writeQueued();
-    log.setHighWatermark(log.logEndOffset);
+    if (this.commitsAppends) log.setHighWatermark(log.logEndOffset);
     return result.baseOffset;
   }
 

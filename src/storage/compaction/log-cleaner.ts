@@ -173,7 +173,8 @@ export class LogCleaner {
       if (log.compaction.preparation(() => cleanablePart(log.compaction, now)) !== undefined) return undefined;
       const part = cleanablePart(log.compaction, now);
       if (part.isRestarted) {
-        log.compaction.firstDirtyOffset = part.firstDirtyOffset;
+        // Recovery accepts gaps below this offset, so it must not pass unsynced segments.
+        log.compaction.firstDirtyOffset = Math.min(part.firstDirtyOffset, log.recoveryPoint);
         void directory.checkpointCompactionLater();
       }
       return part;
@@ -200,8 +201,10 @@ export class LogCleaner {
     try {
       // A crash must not restore an expired record after its tombstone is removed.
       await log.settled;
+      // Markers in the active segment decide which earlier records are removed.
+      await log.flushLater();
+      await log.compaction.syncSnapshot(part.firstUncleanableOffset);
       // With older checkpoints, a start after a change of cleanup.policy would take the new gaps for losses.
-      await log.tiers.syncClosed();
       await directory.checkpointRecoveryPointsLater();
       await inSlices(clock, log.compaction.preparingIndexes());
       if (log.compaction.isUnavailable || truncations !== log.compaction.truncations) return;

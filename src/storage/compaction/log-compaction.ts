@@ -101,6 +101,12 @@ export class LogCompaction implements CleanableLog {
     return this.#interior.producer(producerId);
   }
 
+  /** With an earlier snapshot, recovery would miss the markers and batches that a compaction up to this offset removes. */
+  syncSnapshot(offset: number): Promise<void> {
+    const { context, snapshots } = this.#interior;
+    return context.steps.add(snapshots.syncing(offset));
+  }
+
   /** See `LongScans.preparation`. */
   preparation(trial: () => unknown): Promise<void> | undefined {
     return this.#interior.context.scans.preparation(trial);
@@ -179,13 +185,18 @@ export class LogCompaction implements CleanableLog {
   /** Deletes a cleaned segment that has not replaced others. */
   discardCleaned(cleaned: Segment): void {
     const { entries, steps } = this.#interior.context;
-    cleaned.removeFiles();
-    if (this.#swap !== cleaned) return;
+    if (cleaned.isMarkedDeleted) return;
+    if (this.#swap !== cleaned) return cleaned.removeFiles();
     this.#swap = undefined;
-    void steps.add(syncing(entries));
+    // If a crash left only `.swap` indexes, they would replace those of the original segment.
+    cleaned.rename(SUFFIX.cleaned);
+    cleaned.markDeleted();
+    cleaned.close();
+    void steps.add(removingAfter(entries, cleaned));
   }
 }
 
-function* syncing(folder: Syncable): DiskSteps {
+function* removingAfter(folder: Syncable, segment: Segment): DiskSteps {
   yield folder;
+  segment.removeFiles();
 }

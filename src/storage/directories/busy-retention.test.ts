@@ -137,12 +137,12 @@ describe('retention on a busy disk', () => {
     disk.log.config = { ...config, retentionMs: -1, retentionBytes: 4 * segmentBytes };
     const deleted = disk.expire(0);
     await turn();
-    for (let more = 0; more < 2; more++) append(disk.log, batchAt(0));
+    append(disk.log, batchAt(0));
     await disk.becomeIdle();
     await deleted;
     expect([disk.log.logStartOffset, disk.blockingSyncs]).toEqual([2, []]);
     await Promise.all([disk.expire(0), disk.becomeIdle()]);
-    expect([disk.log.logStartOffset, disk.blockingSyncs]).toEqual([4, []]);
+    expect([disk.log.logStartOffset, disk.blockingSyncs]).toEqual([3, []]);
   });
 
   test('keeps the log end offset durable when all segments expire', async () => {

@@ -53,6 +53,7 @@ export function* verifyDirectory(
     onFinding(finding);
   };
   const extents = new Map<string, PartitionExtent>();
+  const logStarts = offsetsIn(fs, join(directory, CHECKPOINT.logStart));
   const recoveryPoints = recoveryPointsOf(fs, directory);
   for (const partition of partitionsOf(fs, directory)) {
     const path = join(directory, partition);
@@ -66,7 +67,7 @@ export function* verifyDirectory(
         });
         continue;
       }
-      const extent = yield* verifyPartition(fs, path, recoveryPoints(partition), report);
+      const extent = yield* verifyPartition(fs, path, recoveryPoints(partition), report, logStarts.get(partition));
       extents.set(partition, extent);
       verifySegmentList(fs, join(path, SEGMENT_LIST), { partition, offset: extent.endOffset }, report);
       verifySnapshots(fs, path, report);

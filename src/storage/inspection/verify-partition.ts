@@ -30,6 +30,7 @@ export function* verifyPartition(
   directory: string,
   recoveryPoint: number,
   report: Report,
+  logStartOffset = 0,
 ): Generator<number, PartitionExtent, undefined> {
   const names = fs.list(directory);
   const bases = offsetsAmong(names, SUFFIX.log);
@@ -46,16 +47,23 @@ export function* verifyPartition(
     const path = join(directory, fileName(baseOffset, SUFFIX.log));
     if (baseOffset < endOffset)
       report({ path, problem: `starts before offset ${endOffset}, where the previous segment ends`, remedy: 'none' });
+    if (baseOffset <= logStartOffset) endOffset = Math.max(endOffset, baseOffset);
     producers.reach(baseOffset);
     const nextOffset = bases[index + 1] ?? Infinity;
     const segment = { fs, directory, baseOffset, endOffset: nextOffset, awaitsRecovery: nextOffset > recoveryPoint };
-    const from = yield* verifySegment(segment, report, (batch) => {
+    // An interrupted deletion may leave a segment without its indexes, which nothing needs.
+    const reportNeeded: Report = (finding) => {
+      if (nextOffset > logStartOffset || finding.remedy !== 'rebuild') report(finding);
+    };
+    const from = yield* verifySegment(segment, reportNeeded, (batch) => {
       producers.pass(batch);
-      epochs.pass(batch);
+      if (batch.nextOffset > logStartOffset) epochs.pass(batch);
       endOffset = Math.max(endOffset, batch.nextOffset);
     });
     if (from !== undefined) gaps.push({ path, baseOffset, from, to: segment.endOffset });
     if (!segment.awaitsRecovery) producers.finishSegment(baseOffset);
+    // An interrupted deletion leaves gaps, which may have had markers.
+    if (endOffset < nextOffset && nextOffset <= logStartOffset) producers.restartAt(nextOffset);
   }
   producers.reach(Infinity);
   return { startOffset, endOffset, gaps };
@@ -96,7 +104,7 @@ class ProducerCheck {
   readonly #fs: FileSystem;
   readonly #directory: string;
   readonly #report: Report;
-  readonly #states: ProducerStates;
+  #states: ProducerStates;
   readonly #snapshots: number[];
   /** No offset is missing from here up to the last batch that has passed. */
   #gaplessOffset: number;
@@ -126,6 +134,10 @@ class ProducerCheck {
     if (!batch.isControl) return;
     this.#previousMarkers.set(batch.baseOffset, this.#lastMarkers.get(batch.producerId) ?? -1);
     this.#lastMarkers.set(batch.producerId, batch.baseOffset);
+  }
+
+  restartAt(offset: number): void {
+    this.#states = new ProducerStates(offset);
   }
 
   /** Called when all batches below `offset` are processed: compares the snapshots up to this offset. */

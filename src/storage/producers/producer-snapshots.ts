@@ -32,12 +32,12 @@ export class ProducerSnapshots {
   }
 
   /**
-   * Writes the current producer state, unless a snapshot for this offset exists. Not synced: the CRC detects an incomplete file.
+   * Writes the current producer state, unless a snapshot for this offset exists. It is synced with the segment before it; the CRC detects an incomplete file.
    */
   take(producers: ProducerStates): void {
     const offset = producers.endOffset;
     if ((this.#offsets.at(-1) ?? 0) >= offset) return;
-    this.write(offset, encodeProducerSnapshot(producers.entries()));
+    this.#write(offset, encodeProducerSnapshot(producers.entries()));
   }
 
   /**
@@ -45,7 +45,7 @@ export class ProducerSnapshots {
    * none. The caller syncs the folder.
    */
   *storing(offset: number, content: Buffer): DiskSteps {
-    if (!this.#offsets.includes(offset)) this.write(offset, content);
+    if (!this.#offsets.includes(offset)) this.#write(offset, content);
     yield* syncingFile(this.#fs, this.#path(offset));
   }
 
@@ -54,8 +54,7 @@ export class ProducerSnapshots {
     if (this.#fs.info(this.#path(offset)) !== undefined) yield* syncingFile(this.#fs, this.#path(offset));
   }
 
-  /** Adds a snapshot at an offset that has none. */
-  write(offset: number, content: Buffer): void {
+  #write(offset: number, content: Buffer): void {
     const file = this.#fs.open(this.#path(offset), { create: true });
     try {
       file.truncate(0);

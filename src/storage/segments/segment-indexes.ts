@@ -28,6 +28,8 @@ interface IndexedSegment {
   path(suffix: string): string;
   /** The header of the first written batch whose last offset is at least `offset`. */
   headerAt(offset: number): RecordBatch | undefined;
+  /** Whether a closed segment has a later timestamp from its last indexed batch on. */
+  endsAfter(timestampMs: number): boolean;
   /** Calls `reset` with indexes that are made from the log. */
   rebuildIndexes(path: string, reason: string): void;
   /** Called after an index was loaded. */
@@ -118,7 +120,7 @@ export class SegmentIndexes {
       const bytes = readFileIfThere(this.#context.fs, segment.path(SUFFIX.timeIndex));
       const times = (this.#times = bytes && TimeIndex.from(segment.baseOffset, bytes));
       if (times === undefined) segment.rebuildIndexes(segment.path(SUFFIX.timeIndex), problemOf(bytes));
-      else if (times.count > 0) this.#checkLastEntry(times);
+      else this.#checkLastEntry(times);
       segment.touch();
     }
     return this.#times as TimeIndex;
@@ -128,8 +130,10 @@ export class SegmentIndexes {
   #checkLastEntry(times: TimeIndex): void {
     const segment = this.#segment;
     try {
-      if (!times.matchesLog(times.count - 1, segment))
+      if (times.count > 0 && !times.matchesLog(times.count - 1, segment))
         segment.rebuildIndexes(segment.path(SUFFIX.timeIndex), `entry ${times.count - 1} does not match the log`);
+      else if (segment.endsAfter(times.largest().timestampMs))
+        segment.rebuildIndexes(segment.path(SUFFIX.timeIndex), 'its last entries are missing');
     } catch (error) {
       if (isScanInProgress(error) || isFileError(error)) this.#times = undefined;
       throw error;

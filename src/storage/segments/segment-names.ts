@@ -1,4 +1,4 @@
-import { fileIn, fileName, SEGMENT_SUFFIXES } from './file-names.ts';
+import { fileIn, fileName, SEGMENT_SUFFIXES, SUFFIX } from './file-names.ts';
 import type { SegmentContext } from './segment-context.ts';
 
 /** The paths of a segment's files. Their names may have an additional ending: `.cleaned`, `.swap` or `.deleted`. */
@@ -6,6 +6,7 @@ export class SegmentNames {
   readonly #context: Pick<SegmentContext, 'fs' | 'directory' | 'entries'>;
   readonly #baseOffset: number;
   #ending: string;
+  #logEnding: string | undefined;
   #isRemoved = false;
 
   constructor(context: Pick<SegmentContext, 'fs' | 'directory' | 'entries'>, baseOffset: number, ending: string) {
@@ -15,7 +16,21 @@ export class SegmentNames {
   }
 
   path(suffix: string): string {
-    return fileIn(this.#context.directory, fileName(this.#baseOffset, suffix) + this.#ending);
+    const ending = suffix === SUFFIX.log ? (this.#logEnding ?? this.#ending) : this.#ending;
+    return fileIn(this.#context.directory, fileName(this.#baseOffset, suffix) + ending);
+  }
+
+  /** The first part of `rename`. @throws FileError */
+  renameLog(ending: string): void {
+    this.#renameFile(SUFFIX.log, ending);
+    this.#logEnding = ending;
+  }
+
+  #renameFile(suffix: string, ending: string): void {
+    const { fs, directory, entries } = this.#context;
+    const [from, to] = [this.path(suffix), fileIn(directory, fileName(this.#baseOffset, suffix) + ending)];
+    if (from !== to && fs.info(from) !== undefined) fs.rename(from, to);
+    entries.changed();
   }
 
   /**
@@ -23,12 +38,8 @@ export class SegmentNames {
    * FileError
    */
   rename(ending: string): void {
-    const { fs, directory, entries } = this.#context;
-    for (const suffix of SEGMENT_SUFFIXES) {
-      const to = fileIn(directory, fileName(this.#baseOffset, suffix) + ending);
-      if (fs.info(this.path(suffix)) !== undefined) fs.rename(this.path(suffix), to);
-    }
-    entries.changed();
+    for (const suffix of SEGMENT_SUFFIXES) this.#renameFile(suffix, ending);
+    this.#logEnding = undefined;
     this.#ending = ending;
   }
 

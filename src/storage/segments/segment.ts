@@ -318,6 +318,10 @@ export class Segment implements Releasable {
     this.#names.rename(ending);
   }
 
+  renameLog(ending: string): void {
+    this.#names.renameLog(ending);
+  }
+
   /** Must be called when the segment is removed from its log. Its files are renamed later. */
   markDeleted(): void {
     this.#isDropped = true;
@@ -477,6 +481,14 @@ export class Segment implements Releasable {
       this.#firstTimestampMs = new HeaderScan(this.file(), 0, this.#fileSize).next()?.maxTimestamp;
     }
     return this.#firstTimestampMs;
+  }
+
+  endsAfter(timestampMs: number): boolean {
+    if (this.#isActive || this.size === 0) return false;
+    const scan = this.scanFrom(this.indexes.offsets().count, this.size);
+    for (let header = scan.next(); header !== undefined; header = scan.next())
+      if (header.maxTimestamp > timestampMs) return true;
+    return false;
   }
 
   /** The maximum timestamp of the segment and its offset. @throws CorruptSegmentError if it is unknown */

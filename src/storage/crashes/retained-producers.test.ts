@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { MemoryFileSystem, SeededRandom } from '../base/index.ts';
-import { append, LogFixture } from './log-fixture.ts';
-import type { PartitionLog } from './partition-log.ts';
-import { fileIn, fileName, offsetsAmong, SUFFIX } from './segments/file-names.ts';
+import { MemoryFileSystem, SeededRandom } from '../../base/index.ts';
+import { append, LogFixture } from '../log-fixture.ts';
+import type { PartitionLog } from '../partition-log.ts';
+import { fileIn, fileName, offsetsAmong, SUFFIX } from '../segments/file-names.ts';
 
 const PRODUCER = { producerId: 7, producerEpoch: 0, baseSequence: 0 };
 
