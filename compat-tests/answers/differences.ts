@@ -178,7 +178,7 @@ export function differencesPage(): string {
     'join a new classic group of Ottla. Apache Kafka returns UNKNOWN_SERVER_ERROR.',
     '',
     'Two differences need a failure. If a coordinator cannot load its log, ListGroups and ListTransactions return COORDINATOR_NOT_AVAILABLE',
-    'instead of an incomplete list. If it has missed the deletion of a topic, no version of OffsetFetch returns those offsets for a new topic.',
+    'with an incomplete list. If it has missed the deletion of a topic, no version of OffsetFetch returns that topic’s offsets.',
     '',
     'Some values differ between any two brokers: generated ids (topics, members, producers, fetch sessions,',
     'the cluster), ports, current timestamps, the order of unordered lists, and the text of error messages.',

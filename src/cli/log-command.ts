@@ -10,12 +10,14 @@ import {
   systemClock,
   systemRandom,
 } from '../base/index.ts';
+import { SCHEMAS_TOPIC } from '../registry/index.ts';
 import { wasStoppedCleanly } from '../storage/index.ts';
 import {
   bytesToVerify,
-  lacksInventory,
   dumpFile,
   finishCompactions,
+  lacksInventory,
+  lossOf,
   partitionsOf,
   partlyCopiedLogs,
   repair,
@@ -245,6 +247,10 @@ function inspect(folder: string): { readonly findings: Finding[]; readonly gaps:
 
 const printRepair = ({ path, done }: Repair): void => void process.stdout.write(`${path}: ${done}\n`);
 
+const LOST_SCHEMAS =
+  `warning: ${SCHEMAS_TOPIC} has lost records. Unless another replica has them, import the lost schemas with their ids ` +
+  'before clients register new ones, which could get the same ids.\n';
+
 async function repairFolders(folders: string[]): Promise<void> {
   await prepareAll();
   const logger = consoleLogger();
@@ -257,6 +263,7 @@ async function repairFolders(folders: string[]): Promise<void> {
       const damagedDirectory = `${resolve(folder)}.damaged`;
       const environment = { fs, clock: systemClock, random: systemRandom, logger };
       repair(findings, { ...environment, directory: folder, damagedDirectory }).forEach(printRepair);
+      if (findings.some((each) => lossOf(each)?.partition === `${SCHEMAS_TOPIC}-0`)) process.stdout.write(LOST_SCHEMAS);
       if (findings.length > 0) left += inspect(folder).findings.length;
     } finally {
       lock.release();

@@ -46,6 +46,7 @@ export {
 export {
   deleteGroups,
   describeGroups,
+  listAvailableGroups,
   listGroups,
   removeMembers,
   type GroupDescription,

@@ -30,6 +30,8 @@ export function tieredTopicFamilies(figures: () => RemoteFigures | undefined): F
   const topics = (): (readonly [string, TopicFigures])[] => [...(figures()?.topics ?? [])];
   const byTopic = (value: (figures: TopicFigures) => number) => () =>
     topics().map(([topic, each]) => [{ topic }, value(each)] as const);
+  const size = (name: 'remoteBytes' | 'remoteSegments' | 'lagBytes' | 'lagSegments') => () =>
+    topics().flatMap(([topic, each]) => (each.isLoaded ? [[{ topic }, each[name]] as const] : []));
   const byOperation = (count: 'requests' | 'errors') => () =>
     topics().flatMap(([topic, each]) =>
       OPERATIONS.map((operation) => [{ topic, operation }, each[operation][count]] as const),
@@ -38,23 +40,15 @@ export function tieredTopicFamilies(figures: () => RemoteFigures | undefined): F
     gauge(
       'ottla_remote_log_bytes',
       'Size of the remote segments of the partitions that this broker leads.',
-      byTopic(({ remoteBytes }) => remoteBytes),
+      size('remoteBytes'),
     ),
     gauge(
       'ottla_remote_log_segments',
       'Remote segments of the partitions that this broker leads.',
-      byTopic(({ remoteSegments }) => remoteSegments),
+      size('remoteSegments'),
     ),
-    gauge(
-      'ottla_remote_copy_lag_bytes',
-      'Size of the closed segments that are not copied yet.',
-      byTopic(({ lagBytes }) => lagBytes),
-    ),
-    gauge(
-      'ottla_remote_copy_lag_segments',
-      'Closed segments that are not copied yet.',
-      byTopic(({ lagSegments }) => lagSegments),
-    ),
+    gauge('ottla_remote_copy_lag_bytes', 'Size of the closed segments that are not copied yet.', size('lagBytes')),
+    gauge('ottla_remote_copy_lag_segments', 'Closed segments that are not copied yet.', size('lagSegments')),
     counter(
       'ottla_remote_copied_bytes_total',
       'Bytes copied to remote storage.',

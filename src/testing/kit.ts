@@ -14,6 +14,7 @@ import { forkSettings, hasMemoryStore, staticProperties, type KitSettings } from
 import { Traffic } from './traffic/traffic.ts';
 import { EarlierTurbulence } from './turbulence/earlier-turbulence.ts';
 import { Turbulence } from './turbulence/turbulence.ts';
+import { untilMarkersAreWritten } from './waits/ending-transactions.ts';
 import { Activity } from './waits/waiting.ts';
 
 /** The parts of a test broker or cluster, and the changes of its whole state. */
@@ -136,6 +137,7 @@ export class Kit {
       await this.#noteEndedTransactions();
       // The requests that faults and pauses have held are appended first, so that their records go too.
       for (const node of nodes.brokerNodes) await node.whileRunning((_, process) => process.appended());
+      await untilMarkersAreWritten(nodes, this.activity);
       await letReplicasCatchUp(nodes);
       const ends = logEnds(nodes).filter(isApplicationTopic);
       await settle(() => uncommitted(nodes, ends));

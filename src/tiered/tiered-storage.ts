@@ -31,6 +31,8 @@ export interface TieredStorageOptions extends Omit<TieredContext, 'metadata' | '
 
 /** Sizes are those of the partitions that this broker leads. */
 export interface TopicFigures extends TopicCounts {
+  /** Whether the metadata of all partitions are loaded. The sizes are too low otherwise. */
+  readonly isLoaded: boolean;
   readonly remoteBytes: number;
   readonly remoteSegments: number;
   /** Closed segments that are not copied yet. */
@@ -146,7 +148,7 @@ export class TieredStorage {
     const { coverages, status, metadata } = this.#context;
     const topics = new Map<string, { -readonly [K in keyof TopicFigures]: TopicFigures[K] }>();
     const of = (topic: string) => {
-      const sizes = { remoteBytes: 0, remoteSegments: 0, lagBytes: 0, lagSegments: 0 };
+      const sizes = { isLoaded: true, remoteBytes: 0, remoteSegments: 0, lagBytes: 0, lagSegments: 0 };
       const figures = topics.get(topic) ?? { ...(status.counts.get(topic) ?? noCounts()), ...sizes };
       topics.set(topic, figures);
       return figures;
@@ -154,6 +156,7 @@ export class TieredStorage {
     for (const topic of status.counts.keys()) of(topic);
     for (const { log } of this.#leaders()) {
       const figures = of(log.topic);
+      figures.isLoaded &&= metadata.isLoaded(log);
       for (const { segment, wasCopied } of metadata.catalog.of(log)?.entries.values() ?? []) {
         if (!wasCopied) continue;
         figures.remoteBytes += segment.sizeInBytes;

@@ -1,6 +1,6 @@
 /** The command `ottla log`, run from the sources. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
@@ -69,6 +69,16 @@ describe('ottla log', () => {
     expect(repaired.stdout).toMatch(/cut \d+ bytes out at position/);
     expect(readdirSync(join(folder, 'data.damaged', 'orders-0'))).toHaveLength(1);
     expect(ottlaLog('verify', data).status).toBe(0);
+  });
+
+  test('repair warns that the ids of lost schemas can be used again', () => {
+    const partition = join(folder, 'registry', '_schemas-0');
+    cpSync(join(folder, 'data', 'orders-0'), partition, { recursive: true });
+    cpSync(join(folder, 'data', 'meta.properties'), join(folder, 'registry', 'meta.properties'));
+    const segment = join(partition, '00000000000000000000.log');
+    writeFileSync(segment, readFileSync(segment).fill(0xff, 70, 71));
+    expect(ottlaLog('repair', join(folder, 'registry')).stdout).toContain('warning: _schemas has lost records');
+    rmSync(join(folder, 'registry'), { recursive: true });
   });
 
   test('verify rejects a folder without partitions', () => {

@@ -3,7 +3,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { nextTurn, systemClock } from '../../src/base/index.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { ListGroups } from '../../src/wire/messages/index.ts';
-import { broker, client, deleteTopic } from '../kit/broker.ts';
+import { batchOf, broker, client, deleteTopic, findCoordinator, produceTo } from '../kit/broker.ts';
 import { Clients, disconnectAll, PATIENT, send } from '../kit/kafkajs-clients.ts';
 import { until } from '../kit/until.ts';
 
@@ -93,11 +93,21 @@ test('a new topic does not get the offsets of one whose deletion the coordinator
   await deleteTopic(await client(cluster.brokers.find(({ state }) => state === 'running')!), 'orders');
   await coordinator.kill();
   await coordinator.restart();
+  const admin = await new Clients(cluster).admin();
+  expect(await admin.fetchOffsets({ groupId: 'kitchen' })).toEqual([]);
   await cluster.produce('orders', 'coffee');
   await cluster.waitForReplicas(undefined, PATIENT);
   await expect(cluster.waitForZeroLag('kitchen', { topics: ['orders'], timeout: 0 })).rejects.toThrow(/unread records/);
-  const admin = await new Clients(cluster).admin();
   expect(await admin.fetchOffsets({ groupId: 'kitchen', topics: ['orders'] })).toMatchObject([
     { partitions: [{ offset: '-1' }] },
   ]);
 }, 60_000);
+
+test('an advance ends although the disk of the transaction coordinator has failed', async () => {
+  const started = await broker({ topics: ['orders'] });
+  const wire = await client(started);
+  await findCoordinator(wire, 'transaction', 'till');
+  started.addFault({ disk: 'write' });
+  await produceTo(wire, 'orders', batchOf(['tea']));
+  await expect(started.clock.advance('1 s')).resolves.toBeUndefined();
+});

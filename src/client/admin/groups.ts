@@ -9,6 +9,7 @@ import {
   ListGroups,
   type ConsumerGroupDescribeResponse,
   type DescribeGroupsResponse,
+  type ListGroupsResponse,
 } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
 import {
@@ -36,6 +37,35 @@ export async function listGroups(
   const answers = await askEachBroker(client, async (nodeId, options) =>
     checked(await client.toBroker(nodeId, ListGroups, { statesFilter: states, typesFilter: types }, options)),
   );
+  return distinctGroups(answers);
+}
+
+/** A coordinator with a damaged log stays unavailable. */
+const TRIES_IF_UNAVAILABLE = 3;
+
+/** Like `listGroups`, but goes on without an unavailable coordinator. The error says that the list can lack groups. */
+export async function listAvailableGroups(client: Client): Promise<Outcome & { readonly groups: ListedGroup[] }> {
+  const unavailable = ErrorCode.COORDINATOR_NOT_AVAILABLE;
+  const answers = await askEachBroker(client, async (nodeId, options) => {
+    let tries = 0;
+    const answer = await client.toBroker(
+      nodeId,
+      ListGroups,
+      {},
+      {
+        ...options,
+        errorCodeOf: ({ errorCode }) =>
+          errorCode === unavailable && ++tries === TRIES_IF_UNAVAILABLE ? undefined : errorCode,
+      },
+    );
+    if (answer.errorCode !== unavailable) return { ...checked(answer), error: undefined };
+    const detail = `groups can be missing, because a coordinator of broker ${nodeId} is not available`;
+    return { ...answer, error: new KafkaError(unavailable, undefined, detail) };
+  });
+  return { groups: distinctGroups(answers), error: answers.find(({ error }) => error !== undefined)?.error };
+}
+
+function distinctGroups(answers: readonly ListGroupsResponse[]): ListedGroup[] {
   const groups = new Map(answers.flatMap(({ groups }) => groups).map((group) => [group.groupId, group]));
   return [...groups.values()]
     .map(({ groupId, groupType, groupState, protocolType }) => ({

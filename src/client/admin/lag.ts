@@ -5,7 +5,7 @@ import { asValue, isKafkaError, type Outcome } from '../kafka-error.ts';
 import { byPartition, comparePartitions, partitionName, type TopicPartition } from '../partitions.ts';
 import { missingCoordinators } from './coordinators.ts';
 import { committedOffsets, type CommittedOffset } from './group-offsets.ts';
-import { describeGroups, listGroups, type GroupDescription, type MemberDescription } from './groups.ts';
+import { describeGroups, listAvailableGroups, type GroupDescription, type MemberDescription } from './groups.ts';
 import { listOffsets } from './log-offsets.ts';
 import { shareOffsets } from './share-groups.ts';
 
@@ -46,7 +46,10 @@ export interface AllGroupLags extends Outcome {
 
 /** All groups, sorted by id. One that cannot be described has its error, and the type and state of the list. */
 export async function allGroupLags(client: Client): Promise<AllGroupLags> {
-  const [listed, error] = await Promise.all([listGroups(client), missingCoordinators(client, 'group')]);
+  const [{ groups: listed, error }, gap] = await Promise.all([
+    listAvailableGroups(client),
+    missingCoordinators(client, 'group'),
+  ]);
   const lags = await groupLags(
     client,
     listed.map(({ groupId }) => groupId),
@@ -55,7 +58,7 @@ export async function allGroupLags(client: Client): Promise<AllGroupLags> {
     .map((group, index) => (group.error === undefined ? group : { ...group, ...listed[index] }))
     // Deleted since the list was made.
     .filter((group) => group.error?.code !== ErrorCode.GROUP_ID_NOT_FOUND);
-  return { groups, error };
+  return { groups, error: gap ?? error };
 }
 
 /** A partition without a leader delays the lag of the others by at most this time, ms. */

@@ -81,11 +81,11 @@ function requestedTopic(
 }
 
 /** Offsets outlive their topic if the coordinator fails during the deletion. Consumers would skip the records of a new topic. */
-const currentIdOf = ({ environment }: Step, name: string): string =>
-  environment.image().topics.byName(name)?.id ?? ZERO_UUID;
+const currentIdOf = ({ environment }: Step, name: string): string | undefined =>
+  environment.image().topics.byName(name)?.id;
 
 /** Whether the offset was committed for a deleted topic of the same name. */
-function isOfDeletedTopic(committedFor: string, requestedId: string): boolean {
+function isOfDeletedTopic(committedFor: string, requestedId: string | undefined): boolean {
   return committedFor !== ZERO_UUID && requestedId !== ZERO_UUID && committedFor !== requestedId;
 }
 

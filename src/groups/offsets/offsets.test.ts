@@ -157,9 +157,10 @@ describe('fetching offsets', () => {
 
   test('ignores offsets that were committed for a deleted topic of the same name', () => {
     const groups = new SimulatedGroups();
-    groups.commit(7, { topicId: FIRST });
+    const topicId = groups.topics.set('orders', 1);
+    groups.commit(7, { topicId });
     expect(fetch(groups, GROUP, SECOND)).toMatchObject({ topics: [{ topicId: SECOND, partitions: [nothing] }] });
-    expect(fetch(groups, GROUP, FIRST)).toMatchObject({ topics: [{ partitions: [{ committedOffset: 7 }] }] });
+    expect(fetch(groups, GROUP, topicId)).toMatchObject({ topics: [{ partitions: [{ committedOffset: 7 }] }] });
     expect(fetch(groups, GROUP)).toMatchObject({ topics: [{ partitions: [{ committedOffset: 7 }] }] });
   });
 
@@ -244,7 +245,7 @@ describe('deleting', () => {
   test('a topic keeps the offsets of a new topic with the same name', () => {
     const groups = new SimulatedGroups();
     groups.commit(1, { topicId: FIRST });
-    groups.commit(2, { partition: 1, topicId: SECOND });
+    groups.commit(2, { partition: 1, topicId: groups.topics.set('orders', 3) });
     groups.commit(3, { partition: 2 });
     groups.deleteTopic('orders', { id: FIRST, isLate: true });
     expect(groups.offsets()).toEqual({ 'orders-1': 2, 'orders-2': 3 });

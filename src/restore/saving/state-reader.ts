@@ -4,7 +4,7 @@ import {
   committedOffsets,
   compareNames,
   isKafkaError,
-  listGroups,
+  listAvailableGroups,
   listOffsets,
   readRanges,
   type Client,
@@ -120,13 +120,19 @@ async function readGroups(
   before: ClusterState | undefined,
 ): Promise<Pick<ClusterState, 'groups' | 'shareGroups'>> {
   if (image.topics.byName(GROUPS_TOPIC) === undefined) return { groups: [], shareGroups: [] };
-  const listed = await listGroups(client).catch(asValue);
-  const known = new Map(before?.groups.map(({ id, offsets }) => [id, offsets]));
+  const answer = await listAvailableGroups(client).catch(asValue);
+  const listed = isKafkaError(answer) ? { groups: [], error: answer } : answer;
+  // A restore would apply the offsets of a deleted topic to a new one of the same name.
+  const sameTopics = new Set(
+    before?.topics.flatMap(({ name, id }) => (image.topics.byName(name)?.id === id ? name : [])),
+  );
+  const known = new Map(
+    before?.groups.map(({ id, offsets }) => [id, offsets.filter(({ topic }) => sameTopics.has(topic))]),
+  );
   // The list lacks groups whose coordinator is moving. A deleted group is recognised by having no offsets.
   const ids = new Set(known.keys());
-  const shareGroups = new Set(isKafkaError(listed) ? before?.shareGroups : []);
-  for (const { groupId, type } of isKafkaError(listed) ? [] : listed)
-    (type === 'share' ? shareGroups : ids).add(groupId);
+  const shareGroups = new Set(listed.error === undefined ? [] : before?.shareGroups);
+  for (const { groupId, type } of listed.groups) (type === 'share' ? shareGroups : ids).add(groupId);
   const groups = (await committedOffsets(client, [...ids].sort()))
     .map(({ groupId: id, offsets, error }) => ({ id, offsets: error === undefined ? offsets : (known.get(id) ?? []) }))
     .filter(({ offsets }) => offsets.length > 0);

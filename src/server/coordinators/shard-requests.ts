@@ -15,13 +15,13 @@ export async function requestFromAllShards<Reply>(
   { hasOfflineLog }: ListingOptions,
   request: (partition: number) => Promise<Reply | number>,
 ): Promise<(Reply | number)[]> {
-  if (hasOfflineLog()) return [ErrorCode.COORDINATOR_NOT_AVAILABLE];
   const answers = shards.partitions.map(async (partition) => {
     const answer = await request(partition);
     const hasFailed = answer === ErrorCode.NOT_COORDINATOR && shards.partitions.includes(partition);
     return hasFailed ? ErrorCode.COORDINATOR_NOT_AVAILABLE : answer;
   });
-  return (await Promise.all(answers)).filter((answer) => answer !== ErrorCode.NOT_COORDINATOR);
+  const replies = (await Promise.all(answers)).filter((answer) => answer !== ErrorCode.NOT_COORDINATOR);
+  return hasOfflineLog() ? [...replies, ErrorCode.COORDINATOR_NOT_AVAILABLE] : replies;
 }
 
 /** Returns a shard's reply, or an error code after which clients look for the coordinator or retry. */

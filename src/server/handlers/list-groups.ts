@@ -7,10 +7,13 @@ import { route, type Route } from '../route.ts';
 export function listGroups({ groups }: { readonly groups: GroupCoordinator }): Route {
   return route(ListGroups, {}, async (request, context) => {
     const listed = [];
+    let errorCode: number = ErrorCode.NONE;
     for (const answer of await groups.requestFromAll('listGroups', request, context)) {
-      if (typeof answer === 'number') return errorResponse(ListGroups, context.version, request, answer);
-      listed.push(...answer.groups);
+      // Ottla's own clients use the groups of the other shards.
+      if (answer === ErrorCode.COORDINATOR_NOT_AVAILABLE) errorCode = answer;
+      else if (typeof answer === 'number') return errorResponse(ListGroups, context.version, request, answer);
+      else listed.push(...answer.groups);
     }
-    return { errorCode: ErrorCode.NONE, groups: listed };
+    return { errorCode, groups: listed };
   });
 }

@@ -1,5 +1,5 @@
 export { dumpFile, type DumpOptions, type Item } from './dump-file.ts';
-export type { Finding, Gap } from './finding.ts';
+export { lossOf, type Finding, type Gap } from './finding.ts';
 export { finishCompactions, repair, type Repair } from './repair.ts';
 export { partitionsOf } from '../directories/segment-inventory.ts';
 export { bytesToVerify, lacksInventory, partlyCopiedLogs, verifyDirectory } from './verify-directory.ts';

@@ -82,7 +82,7 @@ export async function* unreadRecords(
 }
 
 /** From each position, or the log start offset if that is higher, to the last stable offset. */
-async function stableRanges(target: TestTarget, positions: readonly PartitionOffset[]): Promise<OffsetRange[]> {
+export async function stableRanges(target: TestTarget, positions: readonly PartitionOffset[]): Promise<OffsetRange[]> {
   await spreadMetadata(target);
   const starts = allSucceeded(await listOffsets(target.client, positions, 'earliest'));
   const ends = allSucceeded(await listOffsets(target.client, positions, 'latest', COMMITTED));

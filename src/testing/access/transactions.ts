@@ -22,7 +22,12 @@ export async function transactionalIdsIn(target: TestTarget, stateFilters: reado
   if (!hasCoordinator(target)) return [];
   const request = { stateFilters, producerIdFilters: [] };
   const answers = await Promise.all(
-    target.brokers().map(({ nodeId }) => target.client.toBroker(nodeId, ListTransactions, request)),
+    target.brokers().map(({ nodeId }) =>
+      target.client.toBroker(nodeId, ListTransactions, request, {
+        // A coordinator on a failed disk ends no transactions.
+        errorCodeOf: ({ errorCode }) => (errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE ? undefined : errorCode),
+      }),
+    ),
   );
   return answers.flatMap(({ transactionStates }) => transactionStates.map(({ transactionalId }) => transactionalId));
 }

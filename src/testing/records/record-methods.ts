@@ -43,7 +43,7 @@ export function recordMethods(
   logger: Logger,
 ): RecordMethods {
   const readerOf = (topic: string): TopicReader =>
-    new TopicReader(topic, () => untilMarkersAreWritten(target, activity));
+    new TopicReader(topic, () => untilMarkersAreWritten(target, activity, topic));
   return {
     async produce(topic, ...records) {
       checkType('topic', topic, ['string']);

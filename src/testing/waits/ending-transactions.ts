@@ -1,3 +1,4 @@
+import { partitionsOfTopic, stableRanges } from '../access/reading.ts';
 import { ENDING, hasCoordinator, transactionalIdsIn } from '../access/transactions.ts';
 import type { TestTarget } from '../access/target.ts';
 import type { Activity } from './waiting.ts';
@@ -6,8 +7,14 @@ import type { Activity } from './waiting.ts';
  * Waits for the markers of the transactions that are ending now. A coordinator confirms a commit before it writes them, so a test
  * would miss the records that it has just committed.
  */
-export async function untilMarkersAreWritten(target: TestTarget, activity: Activity): Promise<void> {
+export async function untilMarkersAreWritten(target: TestTarget, activity: Activity, topic?: string): Promise<void> {
   if (!hasCoordinator(target)) return;
+  // A failover that delays the read of this topic may delay the markers too.
+  if (topic !== undefined)
+    await stableRanges(
+      target,
+      partitionsOfTopic(target, topic).map((each) => ({ ...each, offset: 0 })),
+    );
   let ending: readonly string[] | undefined;
   await activity.briefly(async () => {
     const current = new Set(await transactionalIdsIn(target, ENDING));

@@ -13,8 +13,8 @@ const RECHECK_MS = 20;
 /** The time that a check gets during an outage even if the timeout is shorter, ms. It covers the election after a kill. */
 const MIN_CHECK_MS = 500;
 
-/** The limit of `briefly`, ms. */
-const BRIEF_MS = 2_000;
+/** The limits of `briefly`, ms. A check needs the rest of `MIN_CHECK_MS`. */
+const BRIEF_MS = { usually: 2_000, inOutage: 200 } as const;
 
 /** The condition of a wait was checked, and was still false at the timeout. */
 export class WaitTimeoutError extends Error {
@@ -105,13 +105,14 @@ export class Activity {
     await this.until(() => check().then(() => true), { timeout: 0, missing });
   }
 
-  /** Waits for work of the brokers that a fault of the test may block: not during an outage, and only for a short time. */
+  /** Waits a short time for work of the brokers that a fault of the test may block. */
   async briefly(isDone: () => Promise<boolean>): Promise<void> {
-    const end = systemClock.elapsed() + BRIEF_MS;
-    while (this.#watched.outage() === undefined && systemClock.elapsed() < end) {
+    const start = systemClock.elapsed();
+    for (; ; await this.#next()) {
+      const hasOutage = this.#watched.outage() !== undefined;
+      if (systemClock.elapsed() - start > (hasOutage ? BRIEF_MS.inOutage : BRIEF_MS.usually)) return;
       // The caller's next request reports a failure that concerns it.
-      if (await this.#unlessStuck(isDone(), 0, '').catch(() => true)) return;
-      await this.#next();
+      if (!hasOutage && (await this.#unlessStuck(isDone(), 0, '').catch(() => true))) return;
     }
   }
 

@@ -4,6 +4,7 @@ import { partitionsOfTopic, unreadRecords } from '../access/reading.ts';
 import type { WaitOptions } from '../api/index.ts';
 import { checkType, checkValues } from '../input/checks.ts';
 import type { Kit } from '../kit.ts';
+import { untilMarkersAreWritten } from './ending-transactions.ts';
 import { withCheckedNames } from './misspelt-names.ts';
 import { shareLag } from './share-lag.ts';
 import { checkWaitOptions } from './waiting.ts';
@@ -30,8 +31,10 @@ export async function waitForZeroLag(
   checkValues('topics', topics ?? [], ['string']);
   if (topics?.length === 0) throw new Error('topics is an empty list');
   let progress: Progress;
+  let markers: Promise<void> | undefined;
   const wait = kit.activity.until(
     async () => {
+      await (markers ??= untilMarkersAreWritten(kit.nodes, kit.activity));
       progress = await progressOf(kit, groupId, topics);
       if (progress.problem !== undefined) return undefined;
       if (progress.positions.length === 0) return true;
