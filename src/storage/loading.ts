@@ -78,7 +78,7 @@ function loadSegments(
   const found = segments.length;
   const snapshots = new ProducerSnapshots(fs, logger, directory, names);
   // A crash can leave the snapshot of a deleted segment, with transactions that have ended in that segment.
-  snapshots.deleteBefore(segments[0]?.baseOffset ?? 0);
+  snapshots.deleteBefore(segments[0]?.baseOffset ?? options.logStartOffset ?? 0);
   const areRestored = restoreDeletedIndexes(segments, snapshots, new Set(names), listed, options);
   if (!areRestored && !names.some((name) => name.includes(SUFFIX.transactionIndex)))
     segments.at(-1)?.indexes.startWithoutTransactions();

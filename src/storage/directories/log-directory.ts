@@ -174,6 +174,8 @@ export class LogDirectory {
       this.incomplete.add(partition, offset, 'a segment is missing, or shorter than before');
     runSteps(this.incomplete.writing());
     removeCleanShutdown(fs, path);
+    // A killed process may have removed the marker without a sync.
+    if (!this.wasCleanShutdown) fs.syncDirectory(path);
   }
 
   get clusterId(): string {
