@@ -1,5 +1,5 @@
 import { crc32c } from '../../wire/records/index.ts';
-import { readInt64, writeInt64 } from '../../wire/index.ts';
+import { readInt64, setInt64 } from '../../wire/index.ts';
 import type { ProducerEntry } from './producer-entry.ts';
 
 const VERSION = 1;
@@ -15,17 +15,19 @@ export function encodeProducerSnapshot(entries: Iterable<ProducerEntry>): Buffer
   const out = Buffer.alloc(HEADER_BYTES + all.length * ENTRY_BYTES);
   out.writeInt16BE(VERSION, 0);
   out.writeInt32BE(all.length, BODY_AT);
+  // A roll encodes all producers in one turn, and the methods of Buffer are slower.
+  const view = new DataView(out.buffer, out.byteOffset, out.length);
   let at = HEADER_BYTES;
   for (const entry of all) {
     const last = entry.batches.at(-1);
-    writeInt64(out, entry.producerId, at);
-    out.writeInt16BE(entry.producerEpoch, at + 8);
-    out.writeInt32BE(last?.lastSequence ?? -1, at + 10);
-    writeInt64(out, last?.lastOffset ?? -1, at + 14);
-    out.writeInt32BE(last?.offsetDelta ?? 0, at + 22);
-    writeInt64(out, entry.lastTimestampMs, at + 26);
-    out.writeInt32BE(entry.coordinatorEpoch, at + 34);
-    writeInt64(out, entry.currentTransactionFirstOffset, at + 38);
+    setInt64(view, at, entry.producerId);
+    view.setInt16(at + 8, entry.producerEpoch);
+    view.setInt32(at + 10, last?.lastSequence ?? -1);
+    setInt64(view, at + 14, last?.lastOffset ?? -1);
+    view.setInt32(at + 22, last?.offsetDelta ?? 0);
+    setInt64(view, at + 26, entry.lastTimestampMs);
+    view.setInt32(at + 34, entry.coordinatorEpoch);
+    setInt64(view, at + 38, entry.currentTransactionFirstOffset);
     at += ENTRY_BYTES;
   }
   out.writeUInt32BE(crc32c(out, BODY_AT), CRC_AT);
