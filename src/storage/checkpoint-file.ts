@@ -141,7 +141,11 @@ export function readSegmentCheckpoint(fs: FileSystem, path: string): ListedSegme
   let syncedOffset = 0;
   // The file is overwritten in place, so a crash can leave the end of a longer list behind the last line.
   const content = (readFileIfThere(fs, path)?.toString('utf8') ?? '').replace(/( synced[ \t]+\n).*/s, '$1');
-  for (const [index, line] of parseLines(path, content).entries()) {
+  const lines = parseLines(path, content);
+  // A torn write can end before the checksum, at a newline of the former list.
+  if (lines.at(-1)?.endsWith(' synced') === false)
+    throw new CheckpointError(path, lines.length + 2, 'the last line is incomplete');
+  for (const [index, line] of lines.entries()) {
     const match = /^(\d{1,16})(?: (txnindex|synced))?$/.exec(line);
     if (match === null) throw new CheckpointError(path, index + 3, 'not the base offset of a segment');
     if (match[2] === 'synced') syncedOffset = Number(match[1]);

@@ -112,7 +112,7 @@ export class LogFlusher {
           if (this.#rolled[0] !== segment || isUnavailable()) return;
           await epochs.write();
           if (this.#rolled[0] === segment && !isUnavailable()) await segment.syncLater();
-          if (this.#rolled[0] === segment && !isUnavailable()) await runStepsLater(this.#syncingSnapshotAfter(segment));
+          if (this.#rolled[0] === segment && !isUnavailable()) await runStepsLater(this.#syncingSnapshotsOf(segment));
         });
         if (isUnavailable()) return;
         // After a truncation, the same segment may have been rolled again with other batches.
@@ -135,9 +135,13 @@ export class LogFlusher {
   }
 
   /** Recovery does not replace a torn snapshot below the recovery point. */
-  *#syncingSnapshotAfter(segment: Segment): DiskSteps {
+  *#syncingSnapshotsOf(segment: Segment): DiskSteps {
+    const { segments, snapshots } = this.#options;
+    // The previous segment may be deleted without a sync, and a crash can restore it torn.
+    if (segment === segments[0] && segment.baseOffset > this.#recoveryPoint)
+      yield* snapshots.syncing(segment.baseOffset);
     const next = this.#after(segment);
-    if (next !== undefined) yield* this.#options.snapshots.syncing(next.baseOffset);
+    if (next !== undefined) yield* snapshots.syncing(next.baseOffset);
   }
 
   /** Writes and syncs everything. @throws FileError */
@@ -147,7 +151,7 @@ export class LogFlusher {
     if (isUnavailable()) return;
     for (const segment of this.#rolled.splice(0)) {
       segment.sync();
-      runSteps(this.#syncingSnapshotAfter(segment));
+      runSteps(this.#syncingSnapshotsOf(segment));
     }
     if (this.#recoveryPoint < logEndOffset()) segments.at(-1)?.syncLog();
     writer.synced();

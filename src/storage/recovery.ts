@@ -4,7 +4,7 @@ import type { LeaderEpochs } from './leader-epochs.ts';
 import { OnlyCopyGuard } from './only-copy.ts';
 import { encodeProducerSnapshot } from './producers/producer-snapshot.ts';
 import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
-import type { ProducerStates } from './producers/producer-state.ts';
+import { ProducerStates } from './producers/producer-state.ts';
 import { addLeaderEpoch, producerStateAt, replay } from './replay.ts';
 import { SUFFIX } from './segments/file-names.ts';
 import { kindOfGap } from './segments/gaps.ts';
@@ -84,6 +84,9 @@ export function recover(
     const stored = index === 0 ? producers : snapshots.at(segment.baseOffset);
     // An interrupted deletion can leave any of the segments before the log start offset, so their batches may give a wrong state.
     if (stored !== undefined && segment.baseOffset <= logStartOffset) [producers, hasGap] = [stored, false];
+    // The gap may have had the marker of an open transaction, which no follower copies again.
+    if (hasGap && segment.baseOffset <= logStartOffset && producers.firstOpenOffset() !== undefined)
+      [producers, hasGap] = [new ProducerStates(segment.baseOffset), false];
     if (stored === undefined && !hasGap)
       missingSnapshots.set(segment.baseOffset, encodeProducerSnapshot(producers.entries()));
     // Retention does not sync the segments that it deletes, so one can return torn.

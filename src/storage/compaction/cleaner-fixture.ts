@@ -95,14 +95,7 @@ export class CleanerFixture {
       log,
       buildBatch({
         baseOffset: 0,
-        records: records.map((text) => {
-          const [key, value] = text.split('=');
-          return {
-            timestampMs: this.clock.now(),
-            key: key === '' ? null : Buffer.from(key as string),
-            value: value === undefined ? null : Buffer.from(value),
-          };
-        }),
+        records: keyedRecords(records, this.clock.now()),
         ...input,
       }),
       { leaderEpoch },
@@ -145,6 +138,17 @@ export class CleanerFixture {
     return this.fs.list(log.directory);
   }
 }
+
+/** Parses `key=value`; `key` alone is a tombstone. */
+export const keyedRecords = (records: readonly string[], timestampMs: number): BatchInput['records'] =>
+  records.map((text) => {
+    const [key, value] = text.split('=');
+    return {
+      timestampMs,
+      key: key === '' ? null : Buffer.from(key as string),
+      value: value === undefined ? null : Buffer.from(value),
+    };
+  });
 
 /** The records of a log, one per line: `offset key=value`, tombstones without the equals sign, markers by type. */
 export function recordLines(batches: Iterable<RecordBatch>): string[] {

@@ -203,6 +203,8 @@ export class LogCleaner {
       await log.settled;
       // Markers in the active segment decide which earlier records are removed.
       await log.flushLater();
+      // The flush skips that segment if it is rolled meanwhile.
+      await log.tiers.syncClosed();
       await log.compaction.syncSnapshot(part.firstUncleanableOffset);
       // With older checkpoints, a start after a change of cleanup.policy would take the new gaps for losses.
       await directory.checkpointRecoveryPointsLater();

@@ -1,28 +1,41 @@
 import assert from 'node:assert/strict';
 import { recordLines } from '../compaction/cleaner-fixture.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { producersOf, sentRecords, type SentBatch, type SentRecord } from './history-fixture.ts';
+import {
+  newestOf,
+  producersOf,
+  sentRecords,
+  type History,
+  type SentBatch,
+  type SentRecord,
+} from './history-fixture.ts';
 
 /** Compares a log with the batches that were sent up to its end. */
-export async function checkLog(log: PartitionLog, sent: readonly SentBatch[], maxStart: number): Promise<void> {
+export async function checkLog(log: PartitionLog, { sent, maxStart, compactedEnd }: History): Promise<void> {
   const records = sentRecords(sent).filter(({ offset }) => offset >= log.logStartOffset);
   const found = foundAmong(log, records);
-  checkCompleteness(log, records, found);
+  checkCompleteness(
+    records.filter(({ offset }) => offset >= log.localStartOffset),
+    found,
+    compactedEnd,
+  );
   checkTransactions(log, found);
   checkProducers(log, sent);
   // An interrupted deletion may have removed the first epochs.
   checkEpochs(
     log,
-    found.filter(({ offset }) => offset >= maxStart || log.epochOf(offset) !== -1),
+    (log.config.tiering === undefined ? found : records).filter(
+      ({ offset }) => offset >= maxStart || log.epochOf(offset) !== -1,
+    ),
   );
-  await checkTimes(log, found);
+  await checkTimes(log, found, compactedEnd > 0);
 }
 
 /** The records that the log has; it must have no others. */
 export function foundAmong(log: PartitionLog, records: readonly SentRecord[]): SentRecord[] {
   const byLine = new Map(records.map((record) => [`${record.offset} ${record.text}`, record]));
   const found: SentRecord[] = [];
-  for (const batch of log.batches(log.logStartOffset)) {
+  for (const batch of log.batches(log.localStartOffset)) {
     assert.ok(batch.isValid(), `the batch at ${batch.baseOffset} is invalid`);
     for (const line of batch.isControl ? [] : recordLines([batch])) {
       const offset = parseInt(line);
@@ -34,12 +47,9 @@ export function foundAmong(log: PartitionLog, records: readonly SentRecord[]): S
   return found;
 }
 
-const newestOf = (records: readonly SentRecord[]): Map<string | undefined, SentRecord> =>
-  new Map(records.filter(({ result }) => result === 'COMMIT').map((record) => [record.text.split('=')[0], record]));
-
-function checkCompleteness(log: PartitionLog, records: readonly SentRecord[], found: readonly SentRecord[]): void {
+function checkCompleteness(records: readonly SentRecord[], found: readonly SentRecord[], compactedEnd: number): void {
   for (const record of records)
-    if (!log.config.cleanupPolicy.compact || record.result === 'open')
+    if (record.offset >= compactedEnd || record.result === 'open')
       assert.ok(found.includes(record), `the record at ${record.offset} is gone`);
   const newest = newestOf(found);
   for (const [key, record] of newestOf(records)) {
@@ -51,7 +61,7 @@ function checkCompleteness(log: PartitionLog, records: readonly SentRecord[], fo
 
 /** Like a consumer, relies on the list of aborted transactions and on the markers. */
 function checkTransactions(log: PartitionLog, found: readonly SentRecord[]): void {
-  const { logStartOffset: start, logEndOffset: end } = log;
+  const { localStartOffset: start, logEndOffset: end } = log;
   const markers = new Set(recordLines(log.batches(start)));
   const all = log.abortedTransactions(start, end);
   for (const { lastOffset } of all)
@@ -88,6 +98,14 @@ function checkProducers(log: PartitionLog, sent: readonly SentBatch[]): void {
   }
 }
 
+/** Nothing would end a transaction whose marker lies before the end of the log. */
+export function checkEndedTransactions(log: PartitionLog, sent: readonly SentBatch[]): void {
+  for (const [id, { openFrom }] of producersOf(sent)) {
+    const actual = log.producerChecks.entry(id)?.currentTransactionFirstOffset ?? -1;
+    assert.ok(openFrom >= 0 || actual < 0, `the ended transaction of ${id} is open from ${actual}`);
+  }
+}
+
 function checkEpochs(log: PartitionLog, found: readonly SentRecord[]): void {
   for (const { offset, batch } of found) {
     const { leaderEpoch } = batch;
@@ -99,16 +117,20 @@ function checkEpochs(log: PartitionLog, found: readonly SentRecord[]): void {
   }
 }
 
-async function checkTimes(log: PartitionLog, found: readonly SentRecord[]): Promise<void> {
+async function checkTimes(log: PartitionLog, found: readonly SentRecord[], isCompacted: boolean): Promise<void> {
   for (const { offset, batch } of found.filter((_, i) => i % 7 === found.length % 7)) {
     const first = await log.offsetForTimestamp(batch.timestampMs);
+    const wanted = found.find((each) => each.batch.timestampMs >= batch.timestampMs)?.offset ?? offset;
     assert.ok(
-      first !== undefined && first.offset <= offset && first.timestampMs === batch.timestampMs,
-      `a search by time misses ${offset}`,
+      first !== undefined && first.offset <= wanted && first.timestampMs >= batch.timestampMs,
+      `a search by time misses ${wanted}`,
     );
   }
   const newest = await log.maxTimestampOffset();
   // The maximum may be that of a batch which compaction has emptied.
-  if (newest === undefined && log.config.cleanupPolicy.compact) return;
-  assert.ok((newest?.timestampMs ?? 0) >= (found.at(-1)?.batch.timestampMs ?? 0), 'the maximum timestamp is too low');
+  if (newest === undefined && isCompacted) return;
+  assert.ok(
+    (newest?.timestampMs ?? 0) >= Math.max(...found.map(({ batch }) => batch.timestampMs)),
+    'the maximum timestamp is too low',
+  );
 }

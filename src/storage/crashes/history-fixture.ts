@@ -14,6 +14,13 @@ export interface SentBatch {
   readonly records: readonly string[];
 }
 
+/** The topic configs that can change. No crash loses a change, because the metadata is synced first. */
+export interface Cleanup {
+  readonly policy: 'delete' | 'compact' | 'compact,delete';
+  readonly retentionMs: number;
+  readonly retentionBytes: number;
+}
+
 /** The state of a log as its clients know it. */
 export interface History {
   readonly sent: readonly SentBatch[];
@@ -22,6 +29,11 @@ export interface History {
   /** No power failure may lose a batch below this offset. */
   readonly syncedEnd: number;
   readonly committedEnd: number;
+  readonly cleanup: Cleanup;
+  /** Compaction may have removed records below this offset. */
+  readonly compactedEnd: number;
+  /** Remote storage has the records below this offset. */
+  readonly copiedEnd: number;
   /** The limits of the log start offset after a crash. */
   readonly minStart: number;
   readonly maxStart: number;
@@ -36,6 +48,9 @@ export const NO_HISTORY: History = {
   writtenEnd: 0,
   syncedEnd: 0,
   committedEnd: 0,
+  cleanup: { policy: 'delete', retentionMs: -1, retentionBytes: -1 },
+  compactedEnd: 0,
+  copiedEnd: 0,
   minStart: 0,
   maxStart: 0,
   truncation: 'none',
@@ -82,4 +97,21 @@ export function sentRecords(sent: readonly SentBatch[]): SentRecord[] {
     records.unshift(...batch.records.map((text, i) => ({ offset: batch.baseOffset + i, text, batch, result })));
   }
   return records;
+}
+
+/** The last committed record of each key. */
+export const newestOf = (records: readonly SentRecord[]): Map<string | undefined, SentRecord> =>
+  new Map(records.filter(({ result }) => result === 'COMMIT').map((record) => [record.text.split('=')[0], record]));
+
+/** Retention must keep the records from this offset on. */
+export function expiredEnd({ sent, cleanup, committedEnd, compactedEnd, maxStart, nowMs }: History): number {
+  const { policy, retentionMs, retentionBytes } = cleanup;
+  if (policy === 'compact' || Math.max(retentionMs, retentionBytes) < 0) return 0;
+  if (retentionBytes >= 0) return committedEnd;
+  const records = sentRecords(sent);
+  const values = [...newestOf(records).values()].filter(({ text }) => text.includes('='));
+  const young = records
+    .filter((record) => record.offset >= compactedEnd || values.includes(record))
+    .find(({ offset, batch }) => offset >= maxStart && nowMs - batch.timestampMs <= retentionMs);
+  return Math.min(committedEnd, young?.batch.baseOffset ?? Infinity);
 }

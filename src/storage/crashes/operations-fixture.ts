@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
-import { setImmediate as turn } from 'node:timers/promises';
-import type { SeededRandom } from '../../base/index.ts';
-import type { CleanerFixture } from '../compaction/cleaner-fixture.ts';
+import { nextTurn, systemClock, type SeededRandom } from '../../base/index.ts';
+import { buildBatch } from '../../wire/records/index.ts';
+import { keyedRecords, type CleanerFixture } from '../compaction/cleaner-fixture.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import {
+  expiredEnd,
   IDEMPOTENT,
   NEW_PRODUCER,
   PLAIN,
@@ -12,7 +13,7 @@ import {
   type History,
   type SentBatch,
 } from './history-fixture.ts';
-import { openLog, type Shape } from './shape-fixture.ts';
+import { cleanupOf, configOf, openLog, type Shape } from './shape-fixture.ts';
 
 /** Random operations on an open log, in the order in which a broker calls them. */
 export class RandomOperations {
@@ -31,23 +32,23 @@ export class RandomOperations {
     this.#shape = shape;
     this.#history = history;
     this.#random = random;
-    this.#log = openLog(fixture, shape);
+    this.#log = openLog(fixture, shape, history.cleanup);
     this.#epoch = history.leaderEpoch + 1;
     this.#recoveredEnd = this.#log.logEndOffset;
   }
 
   history(): History {
     const { writtenEndOffset: writtenEnd, recoveryPoint, config } = this.#log;
-    const { truncation, syncedEnd, committedEnd, maxStart } = this.#history;
-    const hasRetention = config.cleanupPolicy.delete && Math.max(config.retentionMs, config.retentionBytes) >= 0;
+    const { truncation, syncedEnd, committedEnd, compactedEnd, maxStart } = this.#history;
     const acknowledged = this.#shape.isDurable && writtenEnd > this.#recoveredEnd ? writtenEnd : 0;
-    return {
+    const history = {
       ...this.#history,
       ...(truncation === 'none' && { writtenEnd, syncedEnd: Math.max(syncedEnd, recoveryPoint, acknowledged) }),
-      maxStart: Math.max(maxStart, hasRetention ? committedEnd : 0),
+      compactedEnd: Math.max(compactedEnd, config.cleanupPolicy.compact ? committedEnd : 0),
       leaderEpoch: this.#epoch,
       nowMs: this.#fixture.clock.now(),
     };
+    return { ...history, maxStart: Math.max(maxStart, expiredEnd(history)) };
   }
 
   async run(steps: number): Promise<void> {
@@ -66,7 +67,10 @@ export class RandomOperations {
 
   async #step(): Promise<void> {
     const [log, random, fixture] = [this.#log, this.#random, this.#fixture];
-    const { isFollower, policy } = this.#shape;
+    const { isFollower, changesCleanup, config } = this.#shape;
+    if (changesCleanup && random.chance(10)) this.#changeCleanup();
+    if (config.tiering !== undefined && random.chance(20)) await this.#copy();
+    const { policy } = this.#history.cleanup;
     fixture.clock.advance(random.below(3));
     if (!isFollower || random.chance(20)) this.#note({ committedEnd: log.writtenEndOffset });
     log.setHighWatermark(this.#history.committedEnd);
@@ -79,10 +83,25 @@ export class RandomOperations {
     else if (action < 75) this.#epoch++;
     else if (action < 85) await this.#cleanUp();
     else if (action < 88 && policy !== 'compact') await this.#deleteRecords();
-    else if (action < 94 && isFollower) await (random.chance(85) ? this.#truncate() : this.#truncateFully());
+    else if (action < 94 && isFollower)
+      await (config.tiering !== undefined || random.chance(85) ? this.#truncate() : this.#truncateFully());
     else if (action < 98) fixture.clock.advance(1000);
     else await this.#restart();
-    if (random.chance(70)) await turn();
+    if (random.chance(70)) await nextTurn(systemClock);
+  }
+
+  #changeCleanup(): void {
+    this.#note({ cleanup: cleanupOf(this.#random, this.#shape) });
+    this.#log.config = configOf(this.#shape, this.#history.cleanup);
+  }
+
+  /** A follower learns of its leader's copies, and syncs nothing for them. */
+  async #copy(): Promise<void> {
+    const { tiers, lastStableOffset } = this.#log;
+    const end = tiers.closedSegments(0).findLast(({ nextOffset }) => nextOffset <= lastStableOffset)?.nextOffset ?? 0;
+    if (!this.#shape.isFollower) await tiers.syncClosed();
+    this.#note({ copiedEnd: Math.max(this.#history.copiedEnd, end) });
+    tiers.copiedEndOffset = Math.max(tiers.copiedEndOffset, end);
   }
 
   #send(): void {
@@ -93,8 +112,20 @@ export class RandomOperations {
     const value = (): string => (random.chance(25) ? '' : `=${random.below(1e6)}${'x'.repeat(random.below(55))}`);
     const records = Array.from({ length: 1 + random.below(3) }, () => `k${random.below(10)}${value()}`);
     const producer = { producerId, producerEpoch, baseSequence, isTransactional: TRANSACTIONAL.includes(producerId) };
-    this.#append({ producerId, producerEpoch, kind: 'data', records }, () =>
-      this.#fixture.send(this.#log, records, producerId === PLAIN ? {} : producer, this.#epoch),
+    const { isFollower, hasGaps, maxAgeMs } = this.#shape;
+    const baseOffset = this.#log.logEndOffset + (hasGaps && random.chance(30) ? 1 + random.below(9) : 0);
+    const timestampMs = this.#fixture.clock.now() - random.below(maxAgeMs + 1);
+    const batch = buildBatch({
+      baseOffset: isFollower ? baseOffset : 0,
+      partitionLeaderEpoch: this.#epoch,
+      records: keyedRecords(records, timestampMs),
+      ...(producerId !== PLAIN && producer),
+    });
+    this.#append({ baseOffset, timestampMs, producerId, producerEpoch, kind: 'data', records }, () =>
+      this.#fixture.append(this.#log, batch, {
+        leaderEpoch: this.#epoch,
+        origin: isFollower ? 'replication' : 'client',
+      }),
     );
   }
 
@@ -104,25 +135,26 @@ export class RandomOperations {
     const [producerId, { epoch }] = this.#random.pick(open);
     const producerEpoch = epoch + Number(this.#random.chance(30));
     const kind = this.#random.pick(['COMMIT', 'ABORT'] as const);
-    this.#append({ producerId, producerEpoch, kind, records: [] }, () =>
+    const [baseOffset, timestampMs] = [this.#log.logEndOffset, this.#fixture.clock.now()];
+    this.#append({ baseOffset, timestampMs, producerId, producerEpoch, kind, records: [] }, () =>
       this.#fixture.marker(this.#log, producerId, producerEpoch, kind, this.#epoch),
     );
   }
 
   /** Records the batch before it is sent, because the crash may come during the write. */
-  #append(batch: Pick<SentBatch, 'producerId' | 'producerEpoch' | 'kind' | 'records'>, send: () => number): void {
-    const baseOffset = this.#log.logEndOffset;
+  #append(batch: Omit<SentBatch, 'nextOffset' | 'leaderEpoch'>, send: () => number): void {
+    const { baseOffset } = batch;
     const nextOffset = baseOffset + Math.max(batch.records.length, 1);
-    const timestampMs = this.#fixture.clock.now();
     this.#note({
-      sent: [...this.#history.sent, { ...batch, baseOffset, nextOffset, timestampMs, leaderEpoch: this.#epoch }],
+      sent: [...this.#history.sent, { ...batch, nextOffset, leaderEpoch: this.#epoch }],
     });
     assert.equal(send(), baseOffset);
   }
 
   async #cleanUp(): Promise<void> {
     const fixture = this.#fixture;
-    if (this.#shape.policy === 'delete') this.#retention = fixture.directory.enforceRetention(fixture.clock.now());
+    if (this.#history.cleanup.policy === 'delete')
+      this.#retention = fixture.directory.enforceRetention(fixture.clock.now());
     else fixture.cleaner.start();
     if (this.#random.chance(60)) await Promise.all([this.#retention, fixture.cleaner.idle()]);
   }
@@ -137,10 +169,15 @@ export class RandomOperations {
   }
 
   async #truncate(): Promise<void> {
-    const { sent, committedEnd, writtenEnd, syncedEnd } = this.history();
+    const { sent, committedEnd, compactedEnd, writtenEnd, syncedEnd } = this.history();
     // Compaction can use an uncommitted marker. A coordinator would repeat its result, unlike this simulation.
-    const marker = this.#shape.policy === 'delete' ? undefined : sent.findLast(({ kind }) => kind !== 'data');
-    const uncommitted = sent.filter(({ baseOffset }) => baseOffset >= Math.max(committedEnd, marker?.nextOffset ?? 0));
+    const marker = compactedEnd === 0 ? undefined : sent.findLast(({ kind }) => kind !== 'data');
+    // The leader has compacted only committed records.
+    const afterGap = this.#shape.hasGaps
+      ? sent.findLast(({ baseOffset }, i) => baseOffset > (sent[i - 1]?.nextOffset ?? 0))
+      : undefined;
+    const keptEnd = Math.max(committedEnd, marker?.nextOffset ?? 0, afterGap?.nextOffset ?? 0);
+    const uncommitted = sent.filter(({ baseOffset }) => baseOffset >= keptEnd);
     if (uncommitted.length === 0) return;
     const offset = this.#random.pick(uncommitted).baseOffset;
     await this.#log.truncationPreparation(offset);
@@ -178,6 +215,6 @@ export class RandomOperations {
 
   async #restart(): Promise<void> {
     await this.#fixture.restart();
-    this.#log = openLog(this.#fixture, this.#shape);
+    this.#log = openLog(this.#fixture, this.#shape, this.#history.cleanup);
   }
 }

@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
-import { setImmediate as turn } from 'node:timers/promises';
-import { makeDurableDirectory, MemoryFileSystem, SeededRandom } from '../../base/index.ts';
+import { makeDurableDirectory, MemoryFileSystem, nextTurn, SeededRandom, systemClock } from '../../base/index.ts';
 import { CleanerFixture } from '../compaction/cleaner-fixture.ts';
 import { lostSegments } from '../directories/segment-inventory.ts';
 import { verifyDirectory } from '../inspection/verify-directory.ts';
-import { checkLog, foundAmong } from './checks-fixture.ts';
+import { checkEndedTransactions, checkLog, foundAmong } from './checks-fixture.ts';
 import { NO_HISTORY, sentRecords, type History } from './history-fixture.ts';
 import { RandomOperations } from './operations-fixture.ts';
-import { openLog, shapeOf, type Shape } from './shape-fixture.ts';
+import { cleanupOf, openLog, shapeOf, type Shape } from './shape-fixture.ts';
 
 const STARTS = 4;
 const STEPS = 35;
@@ -30,7 +29,7 @@ export async function simulate(
   const shape = shapeOf(random);
   const fs = new MemoryFileSystem({ simulateCrashes: true, clock: { now: () => NO_HISTORY.nowMs } });
   makeDurableDirectory(fs, '/data');
-  let survived: Crash[] = [{ name: `seed ${seed}`, fs, history: NO_HISTORY }];
+  let survived: Crash[] = [{ name: `seed ${seed}`, fs, history: { ...NO_HISTORY, cleanup: cleanupOf(random, shape) } }];
   let count = 0;
   for (let start = 0; start < STARTS && survived.length > 0; start++) {
     const from = random.pick(survived);
@@ -53,7 +52,7 @@ function recover(fs: MemoryFileSystem, history: History, shape: Shape) {
   const fixture = new CleanerFixture(fs);
   fixture.commitsAppends = false;
   fixture.clock.setWallClock(history.nowMs - fixture.clock.now());
-  const log = openLog(fixture, shape);
+  const log = openLog(fixture, shape, history.cleanup);
   const { logStartOffset: start, logEndOffset: end } = log;
   // If unsynced batches up to the log start offset are lost, the log continues there without producers.
   const isReset = start === end && end > history.syncedEnd && log.producers.length === 0;
@@ -80,7 +79,7 @@ async function crashesAfter(from: Crash, shape: Shape, random: SeededRandom): Pr
   };
   if (shape.isSlow)
     fs.slowSync = async () => {
-      for (let turns = random.below(4); turns > 0; turns--) await turn();
+      for (let turns = random.below(4); turns > 0; turns--) await nextTurn(systemClock);
     };
   const { fixture, log, sent } = recover(fs, from.history, shape);
   // Like a broker whose replica leads or follows again.
@@ -115,13 +114,18 @@ async function check({ fs: crashed, history }: Crash, shape: Shape): Promise<boo
   assert.ok(end >= history.writtenEnd, `the log ends at ${end}, not ${history.writtenEnd}`);
   assert.ok(start <= history.maxStart, `the log starts at ${start}, after ${history.maxStart}`);
   assert.ok(start >= history.minStart, `the log starts at ${start}, before ${history.minStart}`);
+  assert.ok(
+    log.localStartOffset <= Math.max(history.maxStart, history.copiedEnd),
+    'records without a remote copy are gone',
+  );
   const lostFrom = fixture.directory.incomplete.offsetOf('orders', 0) ?? Infinity;
   // A compacted log may lose unsynced batches in its middle. A follower repeats an interrupted full truncation.
-  const hasGap = shape.policy !== 'delete' && lostFrom < end && lostFrom >= history.writtenEnd;
+  const hasGap = history.cleanup.policy !== 'delete' && lostFrom < end && lostFrom >= history.writtenEnd;
   // Unsynced batches below the log start offset may be lost, with their changes of the producer state.
   const isKnown = !hasGap && start <= history.writtenEnd && history.truncation !== 'full';
-  if (isKnown) await checkLog(log, sent, history.maxStart);
+  if (isKnown) await checkLog(log, { ...history, sent });
   else foundAmong(log, sentRecords(sent));
+  if (!hasGap && history.truncation !== 'full') checkEndedTransactions(log, sent);
   if (!isKnown) return false;
   const mayHaveLoss = end < history.committedEnd || history.truncation !== 'none';
   assert.ok(lostFrom === Infinity || mayHaveLoss, `the log counts as incomplete from ${lostFrom}, and ends at ${end}`);

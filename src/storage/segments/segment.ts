@@ -16,6 +16,9 @@ import { SegmentNames } from './segment-names.ts';
 import { HeaderScan, SegmentScan } from './segment-scan.ts';
 import type { LargestTimestamp } from './time-index.ts';
 
+/** Limits the check of a time index if `index.interval.bytes` is large. */
+const MAX_END_HEADERS = 512;
+
 /**
  * One segment of a log: its log file and indexes. Only the last, active segment grows and keeps its files open. The others open
  * files on demand, and `OpenSegments` closes them again.
@@ -486,8 +489,13 @@ export class Segment implements Releasable {
   endsAfter(timestampMs: number): boolean {
     if (this.#isActive || this.size === 0) return false;
     const scan = this.scanFrom(this.indexes.offsets().count, this.size);
-    for (let header = scan.next(); header !== undefined; header = scan.next())
-      if (header.maxTimestamp > timestampMs) return true;
+    for (let left = MAX_END_HEADERS; left > 0; left--) {
+      const header = scan.next();
+      if (header === undefined) break;
+      // An index entry with the timestamp 0 can look like padding. A damaged timestamp must not enter the index.
+      if (header.maxTimestamp > Math.max(timestampMs, 0))
+        return this.scan(scan.position, scan.end).next()?.isValid() === true;
+    }
     return false;
   }
 
