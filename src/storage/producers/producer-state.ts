@@ -6,6 +6,9 @@ import { hasOpenTransaction, REMEMBERED_BATCHES, type ProducerEntry } from './pr
 import { sequenceDistance } from './sequences.ts';
 import { markerOf } from './transaction-marker.ts';
 
+/** Longer than any verification. */
+const GUARD_LIFETIME_MS = 300_000;
+
 export interface CompletedTransaction {
   readonly producerId: number;
   readonly firstOffset: number;
@@ -81,7 +84,7 @@ export class ProducerStates {
     if (hasOpenTransaction(entry, producerEpoch)) return undefined;
     let guard = this.#guards.get(producerId);
     if (guard === undefined) {
-      guard = { producerId, producerEpoch, lowestSequence: baseSequence, raisesEpochs, isOld: false };
+      guard = { producerId, producerEpoch, lowestSequence: baseSequence, raisesEpochs, expiresAtMs: undefined };
       this.#guards.set(producerId, guard);
     } else if (producerEpoch > guard.producerEpoch) {
       guard.producerEpoch = producerEpoch;
@@ -89,6 +92,7 @@ export class ProducerStates {
     } else if (producerEpoch === guard.producerEpoch && baseSequence < guard.lowestSequence) {
       guard.lowestSequence = baseSequence;
     }
+    guard.expiresAtMs = undefined;
     return guard;
   }
 
@@ -202,10 +206,10 @@ export class ProducerStates {
       const inactiveMs = now - entry.lastTimestampMs;
       if (entry.currentTransactionFirstOffset < 0 && inactiveMs >= expirationMs) this.#entries.delete(producerId);
     }
-    // A verification never takes as long as the interval between two expirations.
-    for (const [producerId, guard] of this.#guards)
-      if (guard.isOld) this.#guards.delete(producerId);
-      else guard.isOld = true;
+    for (const [producerId, guard] of this.#guards) {
+      guard.expiresAtMs ??= now + GUARD_LIFETIME_MS;
+      if (now >= guard.expiresAtMs) this.#guards.delete(producerId);
+    }
   }
 
   /** Removes state that refers to deleted records, after the log start offset has moved. */

@@ -84,8 +84,8 @@ export interface VerificationGuard {
   producerEpoch: number;
   lowestSequence: number;
   readonly raisesEpochs: boolean;
-  /** Whether the guard existed at the previous expiration of producers. */
-  isOld: boolean;
+  /** Set by the first expiration of producers after the guard's last use. */
+  expiresAtMs: number | undefined;
 }
 
 /** The fields of a future marker that are checked before it is written. */
