@@ -46,7 +46,7 @@ export async function joinCluster(
   const forCluster = { fs, config, connect: connect ?? toControllers, clock: clusterClock, logger };
   const storage = openDirectories(context, fs, newClusterId ?? (await clusterIdToJoin(forCluster)));
   const { directories } = storage;
-  if (hasRemoteController(config)) restoreTopicIds(fs, directories, nodeId);
+  restoreTopicIds(fs, directories, nodeId);
   void candidate?.failed.then(storage.metadataFailed);
   const listeners = await openListeners(context, plans, security.listeners, controls?.keptPorts);
   const { listening, openPorts, endpoints } = listeners;

@@ -241,7 +241,7 @@ export class MetadataLog {
     this.#voters = [{ from: 0, voters }];
   }
 
-  /** Deletes segments that contain only offsets below `offset`, which a snapshot covers. */
+  /** Moves the log start to `offset`, the end of a snapshot. The segments stay, because `metadata.max.retention.*` have no effect yet. */
   deleteBefore(offset: number): void {
     this.#log.setHighWatermark(this.#committed);
     this.#log.deleteRecordsBefore(offset);

@@ -50,6 +50,8 @@ export class LogSegments {
 
   /** The base offset of the first segment that a crash may leave. */
   get storedBaseOffset(): number {
+    // A killed process may have deleted segments without a sync.
+    if (!this.#options.context.entries.wasSynced) return 0;
     return Math.min(...this.#deleting.map(([first]) => first?.baseOffset ?? Infinity), this.first.baseOffset);
   }
 

@@ -278,6 +278,12 @@ export class PartitionLog {
     if (!this.#state.isUnavailable) await this.#state.flusher.flushLater();
   }
 
+  /** Resolves when the folder and its topic id are durable, or the log has failed. */
+  async syncFolderLater(): Promise<void> {
+    const { entries, steps } = this.#state.context;
+    if (!entries.wasSynced && !this.#state.isUnavailable) await steps.add(entries.syncing());
+  }
+
   /** Flushes if `flush.ms` have passed since the last flush and there are unsynced batches. Returns whether it does. */
   flushIfDue(): boolean {
     return !this.#state.isUnavailable && this.#state.flusher.flushIfDue(this.config.flushMs);

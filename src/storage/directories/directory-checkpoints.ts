@@ -58,6 +58,8 @@ export class DirectoryCheckpoints {
   readonly #areLogStartsLost: boolean;
   /** The last written content of each file. */
   readonly #written = new Map<CheckpointName, string>();
+  /** The files that had offsets of partitions without a folder at startup. */
+  readonly #stale = new Set<CheckpointName>();
   /** Number of synchronous writes. An asynchronous write that started before the last of them is outdated. */
   #blockingWrites = 0;
   /** Asynchronous writes run sequentially. */
@@ -93,6 +95,7 @@ export class DirectoryCheckpoints {
       for (const [partition, offset] of offsets) {
         if (isFound(partition)) continue;
         offsets.delete(partition);
+        if (offset > 0) this.#stale.add(name);
         if (offset > 0 && name !== CHECKPOINT.gapless) onMissing(partition);
       }
       return offsets;
@@ -132,13 +135,18 @@ export class DirectoryCheckpoints {
     for (const name of NAMES) this.#unopened[name].delete(partition);
   }
 
-  /** Writes all files that have changed. @throws FileError */
-  write(): void {
+  /** Must precede the first new folder, which would get the offsets of a deleted one after another crash. @throws FileError */
+  removeStaleOffsets(): void {
+    this.write([...this.#stale]);
+  }
+
+  /** Writes the files that have changed. @throws FileError */
+  write(names: readonly CheckpointName[] = NAMES): void {
     const { fs, path, incomplete, isUnavailable } = this.#options;
     if (isUnavailable()) return;
     this.#blockingWrites++;
     runSteps(incomplete.writing());
-    for (const name of NAMES) {
+    for (const name of names) {
       const changed = this.#changed(name);
       if (changed === undefined) continue;
       runSteps(writingOffsetCheckpoint(fs, join(path, name), changed.offsets));

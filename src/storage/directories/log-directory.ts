@@ -176,6 +176,7 @@ export class LogDirectory {
     removeCleanShutdown(fs, path);
     // A killed process may have removed the marker without a sync.
     if (!this.wasCleanShutdown) fs.syncDirectory(path);
+    this.#checkpoints.removeStaleOffsets();
   }
 
   get clusterId(): string {
