@@ -69,9 +69,9 @@ test.each([
     };
     let current: ReturnType<Replicas['leader']> = leader;
     const check: TransactionMembership['check'] = () => {
-      // The second check for expiry drops an unused verification.
+      // A check for expiry ten minutes after the first drops an unused verification.
       leader.log.expireProducers(0);
-      leader.log.expireProducers(0);
+      leader.log.expireProducers(600_000);
       current = later[after];
       return Promise.resolve(NO_ERRORS);
     };
