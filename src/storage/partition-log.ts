@@ -177,6 +177,11 @@ export class PartitionLog {
     return [...this.#state.producers.entries()];
   }
 
+  /** Whether a known producer has ended a transaction in this log. */
+  get hasMarkers(): boolean {
+    return this.producers.some(({ coordinatorEpoch }) => coordinatorEpoch >= 0);
+  }
+
   /** The high watermark set by replication. It limits the last stable offset and what retention may delete. */
   get highWatermark(): number {
     return this.#state.highWatermark;

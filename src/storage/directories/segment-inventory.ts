@@ -55,10 +55,8 @@ export function containsMetadataLog(fs: FileSystem, directory: string): boolean 
  * @param listsAll includes logs of one segment, whose loss otherwise shows only when they are opened
  */
 export function listSegments(logs: ReadonlyMap<string, PartitionLog>, listsAll: boolean): [string, SegmentSizes][] {
+  // To replace a lost commit marker, a repair must know that no later segment is lost, which could have had an abort marker.
   return [...logs]
-    .filter(([, log]) => log.hasFolder && (listsAll || log.segmentCount > 1 || hasMarkers(log)))
+    .filter(([, log]) => log.hasFolder && (listsAll || log.segmentCount > 1 || log.hasMarkers))
     .map(([name, log]) => [name, log.segmentSizes]);
 }
-
-/** To replace a lost commit marker, a repair must know that no later segment is lost, which could have had an abort marker. */
-const hasMarkers = (log: PartitionLog): boolean => log.producers.some(({ coordinatorEpoch }) => coordinatorEpoch >= 0);
