@@ -302,8 +302,8 @@ export class MemoryFileSystem implements FileSystem {
   }
 
   /** Returns the file system as it would be after the death of the process: without locks, and not synced. */
-  afterKill(clock: Pick<Clock, 'now'> = this.#clock): MemoryFileSystem {
-    const left = new MemoryFileSystem({ clock, simulateCrashes: this.#simulateCrashes });
+  afterKill(): MemoryFileSystem {
+    const left = new MemoryFileSystem({ clock: this.#clock, simulateCrashes: this.#simulateCrashes });
     left.#root = this.#root.clone();
     return left;
   }

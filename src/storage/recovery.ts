@@ -105,7 +105,7 @@ export function recover(
   }
   const last = segments.at(-1) as Segment;
   guard?.atEnd(last, nextOffset, producers);
-  // Retention leaves only the snapshot of the first segment. Written last, because a repair would take it for evidence.
+  // After retention, these states cannot be rebuilt. They are written after the checks, because a repair trusts each snapshot.
   for (const [offset, content] of missingSnapshots) runSteps(snapshots.storing(offset, content));
   // Removes torn snapshots that no rolled segment has synced: those after deleted segments, and that of the last stop.
   for (const { baseOffset } of segments) if (baseOffset <= start) snapshots.at(baseOffset);

@@ -84,9 +84,9 @@ function requestedTopic(
 const currentIdOf = ({ environment }: Step, name: string): string | undefined =>
   environment.image().topics.byName(name)?.id;
 
-/** Whether the offset was committed for a deleted topic of the same name. */
+/** Whether the offset was committed for a deleted topic. `requestedId` is undefined if no topic has that name now. */
 function isOfDeletedTopic(committedFor: string, requestedId: string | undefined): boolean {
-  return committedFor !== ZERO_UUID && requestedId !== ZERO_UUID && committedFor !== requestedId;
+  return committedFor !== ZERO_UUID && committedFor !== requestedId;
 }
 
 function found(partitionIndex: number, committed: DeepReadonly<OffsetCommitValue>): Partition {

@@ -92,7 +92,7 @@ export class LogOpener {
       // Moves the recovery point past the gaps, for the next crash.
       log.flush();
     }
-    // A killed process may have left batches that waited for the sync of `flush.messages`. Nothing may act on them before it.
+    // A killed process may have left unsynced batches, which `flush.messages` requires to be synced before they are read.
     if (log.logEndOffset - log.recoveryPoint >= config.flushMessages) log.flush();
     if (log.logEndOffset < Math.max(recoveryPoint, highWatermark, listed.syncedOffset))
       incomplete.add(name, log.logEndOffset, 'it ends before its last checkpoint');

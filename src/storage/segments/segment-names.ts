@@ -6,6 +6,7 @@ export class SegmentNames {
   readonly #context: Pick<SegmentContext, 'fs' | 'directory' | 'entries'>;
   readonly #baseOffset: number;
   #ending: string;
+  /** The ending of the log file between `renameLog` and `rename`. */
   #logEnding: string | undefined;
   #isRemoved = false;
 

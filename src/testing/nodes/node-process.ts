@@ -4,7 +4,7 @@ import type { Interceptor } from '../../server/index.ts';
 import { Produce } from '../../wire/messages/index.ts';
 import { postponed, unanswered } from '../traffic/postponing.ts';
 
-/** Each waits for one request per connection. The limit keeps a busy producer from delaying a test forever. */
+/** Each round of `appended` waits for one request per connection. The limit keeps a busy producer from delaying a test forever. */
 const APPEND_ROUNDS = 16;
 
 /** One run of a node, which can be paused and killed as if it had a process of its own. */

@@ -13,7 +13,7 @@ const RECHECK_MS = 20;
 /** The time that a check gets during an outage even if the timeout is shorter, ms. It covers the election after a kill. */
 const MIN_CHECK_MS = 500;
 
-/** The limits of `briefly`, ms. A check needs the rest of `MIN_CHECK_MS`. */
+/** The limits of `briefly`, ms. `inOutage` is below `MIN_CHECK_MS`, so that the caller's check can still finish. */
 const BRIEF_MS = { usually: 2_000, inOutage: 200 } as const;
 
 /** The condition of a wait was checked, and was still false at the timeout. */
