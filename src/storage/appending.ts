@@ -1,4 +1,4 @@
-import { isFileError, type DiskSteps, type Syncable } from '../base/index.ts';
+import { type DiskSteps, isFileError, type Syncable } from '../base/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import type { LogState } from './log-state.ts';
@@ -8,6 +8,9 @@ import type { Appended, AppendOptions, AppendRefused, RefusalStage } from './seg
 import type { Segment } from './segments/segment.ts';
 import { MAX_RELATIVE_OFFSET } from './segments/segment-context.ts';
 import { validate, type ValidationRules } from './validation/validate.ts';
+
+/** The offset index has positions of 31 bits. */
+const MAX_SEGMENT_BYTES = 2 ** 31 - 1;
 
 export function rulesFor(log: LogState, isClient: boolean): ValidationRules {
   return { config: log.config, isClient, now: log.context.clock.now(), name: `${log.topic}-${log.partition}` };
@@ -32,7 +35,8 @@ export function append(log: LogState, records: Buffer, options: AppendOptions): 
       // For a duplicate, the log append time is the original batch's timestamp, for either timestamp type, as in Apache Kafka.
       return appended(log, lastOffset - offsetDelta, lastOffset, timestampMs, true);
     }
-    rollIfDue(log, batch, log.logEndOffset + batch.lastOffsetDelta);
+    if (origin === 'client' || !postponesRoll(log, batch))
+      rollIfDue(log, batch, log.logEndOffset + batch.lastOffsetDelta);
     const baseOffset = log.logEndOffset;
     batch.setBaseOffset(baseOffset);
     batch.setPartitionLeaderEpoch(leaderEpoch);
@@ -69,12 +73,20 @@ function appendAsReplica(
 function addBatch(log: LogState, batch: RecordBatch, leaderEpoch: number): void {
   const { baseOffset, lastOffset, sizeInBytes } = batch;
   const { epochs, segments, producers } = log;
+  if (log.mayHaveUnsyncedTruncation) {
+    log.mayHaveUnsyncedTruncation = false;
+    log.writer.hold(syncing(segments.active));
+  }
   if (leaderEpoch > epochs.latest) epochs.assign(leaderEpoch, baseOffset);
   segments.active.append(lastOffset, batch.maxTimestamp, sizeInBytes);
   log.logEndOffset = lastOffset + 1;
   const completed = producers.update(batch);
   if (completed?.isAborted === true) segments.active.indexes.transactions().append(completed);
   log.writer.add(batch.bytes, log.logEndOffset, batch.recordCount);
+}
+
+function* syncing(segment: Segment): DiskSteps {
+  yield segment;
 }
 
 function appended(
@@ -106,6 +118,12 @@ const mustRoll = (log: LogState, batch: RecordBatch, lastOffset: number): boolea
     log.context.steps.released === undefined ? log.context.clock.now() : undefined,
   );
 
+/** A coordinator cannot await `rollPreparation`, so its segment exceeds `segment.bytes` while the writes are held. */
+const postponesRoll = ({ context, segments, logEndOffset }: LogState, batch: RecordBatch): boolean =>
+  context.steps.released !== undefined &&
+  segments.active.size + batch.sizeInBytes <= MAX_SEGMENT_BYTES &&
+  logEndOffset + batch.lastOffsetDelta - segments.active.baseOffset <= MAX_RELATIVE_OFFSET;
+
 function rollIfDue(log: LogState, batch: RecordBatch, lastOffset: number): void {
   if (mustRoll(log, batch, lastOffset)) roll(log, { firstOffset: lastOffset - batch.lastOffsetDelta, lastOffset });
 }
@@ -135,7 +153,7 @@ export function roll(log: LogState, next?: { readonly firstOffset: number; reado
   // Recovery starts at the segment of the recovery point, and would not rebuild the indexes of this one.
   const areIndexesDue =
     flusher.recoveryPoint > old.baseOffset && (old.indexes.usesTransactionFile || flusher.recoveryPoint >= endOffset);
-  const unsynced: Syncable[] = writer.isAwaitingSync ? [...flusher.unsynced, old] : [];
+  const unsynced: Syncable[] = writer.isAwaitingSync || log.mayHaveUnsyncedTruncation ? [...flusher.unsynced, old] : [];
   if (unsynced.length === 0 && areIndexesDue) unsynced.push(old.indexes, context.entries);
   // If a power loss kept only later files, the log would look as if retention had deleted its first segment.
   if (unsynced.length === 0 && old === segments.first && !context.entries.wasSynced) unsynced.push(context.entries);

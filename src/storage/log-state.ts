@@ -61,6 +61,8 @@ export class LogState {
   /** See `LogTiers.copiedEndOffset`. */
   copiedEndOffset = 0;
   isClosed = false;
+  /** A killed follower may have left one. After a power failure, the removed batches would reappear behind new ones. */
+  mayHaveUnsyncedTruncation: boolean;
   /** Undefined in nearly all logs. */
   formerSegments: FormerSegments | undefined;
   /** The producer state that `truncationPreparation` has replayed, at its `endOffset`. A truncation removes it. */
@@ -91,6 +93,8 @@ export class LogState {
       pageCache: options.pageCache ?? new PageCache(),
       indexIntervalBytes: () => this.config.indexIntervalBytes,
     };
+    this.mayHaveUnsyncedTruncation =
+      options.isReplicated === true && !options.cleanShutdown && this.context.entries.folderExists;
     const loaded: LoadedLog = loadLog(options, this.context);
     this.topicId = loaded.topicId;
     this.segmentList = this.topic === CLUSTER_METADATA_TOPIC ? undefined : new SegmentList(this, loaded.listed);

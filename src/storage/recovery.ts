@@ -42,14 +42,14 @@ export function recover(
   let producers = producerStateAt(segments, snapshots, from);
 
   const guard = options.onlyCopy === undefined ? undefined : new OnlyCopyGuard(options, listed);
-  const { fs, directory, keepsRemoved = false, formerNames } = options;
+  const { fs, directory, isReplicated = false, formerNames } = options;
   const noteKept = (name: string | undefined): void => {
     if (name !== undefined) formerNames.push(name);
   };
   const removeFrom = (first: number): void => {
     for (const later of segments.splice(first)) {
       logger.warn('removing a segment after a truncated one', { path: later.path(SUFFIX.log) });
-      if (keepsRemoved) noteKept(keepAsFormer(fs, directory, later.baseOffset));
+      if (isReplicated) noteKept(keepAsFormer(fs, directory, later.baseOffset));
       later.removeFiles();
     }
   };
@@ -94,7 +94,7 @@ export function recover(
     const recovered = recoverSegment(segment, Math.max(nextOffset, segment.baseOffset), epochs, producers, (damage) => {
       if (isDeleted) return;
       guard?.beforeTruncation(segment, segments[index + 1]);
-      if (keepsRemoved) noteKept(keepEndAsFormer(fs, directory, segment.file(), damage));
+      if (isReplicated) noteKept(keepEndAsFormer(fs, directory, segment.file(), damage));
     });
     nextOffset = recovered.nextOffset;
     const { truncatedAt, reason } = recovered;

@@ -4,6 +4,7 @@ import { FileError, MemoryFileSystem, SeededRandom } from '../base/index.ts';
 import { append, LogFixture, read, values } from './log-fixture.ts';
 import type { PartitionLog } from './partition-log.ts';
 import type { LogConfig } from './segments/log-config.ts';
+import type { AppendOrigin } from './segments/log-types.ts';
 
 const POWER_FAILURES = 40;
 
@@ -28,8 +29,8 @@ class SlowLog {
   }
 
   /** Appends a batch for each letter. */
-  send(letters: string): void {
-    for (const letter of letters) append(this.log, this.#kit.batch([letter]));
+  send(letters: string, origin: AppendOrigin = 'client'): void {
+    for (const letter of letters) append(this.log, this.#kit.batch([letter]), 0, origin);
   }
 
   get readable(): string {
@@ -165,6 +166,16 @@ describe('a truncation on a disk with slow syncs', () => {
     slow.log.close();
     expect(await slow.outcomes()).toEqual(['abcX']);
   });
+});
+
+test('a coordinator fills its segment further while the previous roll waits for a sync', async () => {
+  const slow = new SlowLog();
+  slow.send('ghij', 'coordinator');
+  await slow.outcomes();
+  slow.send('k', 'coordinator');
+  await slow.outcomes();
+  expect(slow.log.segmentSizes.map(([baseOffset]) => baseOffset)).toEqual([0, 2, 4, 6, 10]);
+  expect([slow.readable, slow.blockingSyncs]).toEqual(['abcdefghijk', []]);
 });
 
 describe('a roll with flush.messages=1 on a disk with slow syncs', () => {

@@ -62,5 +62,6 @@ export const openLog = ({ directory }: CleanerFixture, shape: Shape, cleanup: Cl
     topic: 'orders',
     partition: 0,
     onlyCopy: shape.isFollower ? 'possible' : 'certain',
+    isReplicated: shape.isFollower,
     config: configOf(shape, cleanup),
   });

@@ -38,8 +38,7 @@ export async function simulate(
     for (const crash of crashes ?? []) {
       count++;
       try {
-        // A start does not sync an interrupted truncation, so a power failure could restore its uncommitted batches.
-        if ((await check(crash, shape)) && crash.history.truncation === 'none') survived.push(crash);
+        if (await check(crash, shape)) survived.push(crash);
       } catch (error) {
         onFailed(error, crash, shape);
       }

@@ -29,7 +29,7 @@ export interface LogOpenerOptions extends Pick<
   readonly onFailed: (error: Error) => void;
 }
 
-export interface OpenLogOptions extends Pick<PartitionLogOptions, 'onlyCopy' | 'keepsRemoved'> {
+export interface OpenLogOptions extends Pick<PartitionLogOptions, 'onlyCopy' | 'isReplicated'> {
   readonly topic: string;
   readonly partition: number;
   readonly topicId?: string | undefined;
@@ -130,7 +130,7 @@ export class LogOpener {
   /** @param folder a name in the log directory */
   open(
     folder: string,
-    { topic, partition, topicId, config, makeFolder, onlyCopy, keepsRemoved }: OpenLogOptions,
+    { topic, partition, topicId, config, makeFolder, onlyCopy, isReplicated }: OpenLogOptions,
     { cleanShutdown, found, onGap, gaplessOffset }: FolderState,
   ): PartitionLog {
     const { fs, clock, random, logger, producerIdExpirationMs, parent, checkpoints, onFailed } = this.#options;
@@ -149,7 +149,7 @@ export class LogOpener {
       config,
       makeFolder,
       onlyCopy,
-      keepsRemoved,
+      isReplicated,
       producerIdExpirationMs,
       cleanShutdown,
       found,

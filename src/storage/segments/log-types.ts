@@ -38,8 +38,8 @@ export interface PartitionLogOptions {
   readonly gaplessOffset?: number | undefined;
   /** Set if the partition has no other replica, or none that is known to be complete. See `OnlyCopyGuard`. */
   readonly onlyCopy?: 'certain' | 'possible' | undefined;
-  /** Whether recovery keeps the valid batches that it removes, as `FormerSegments`. */
-  readonly keepsRemoved?: boolean | undefined;
+  /** Whether the partition has other replicas. Recovery then keeps the valid batches that it removes, as `FormerSegments`. */
+  readonly isReplicated?: boolean | undefined;
   /** If set, recovery reports a gap between segments instead of truncating the log there. */
   readonly onGap?: ((offset: number) => void) | undefined;
   /** Shared by all logs of a log directory. */
