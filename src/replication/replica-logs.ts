@@ -110,7 +110,7 @@ export class ReplicaLogs {
         topicId: topic.id,
         config,
         onlyCopy,
-        keepsRemoved: partition.replicas.length > 1,
+        isReplicated: partition.replicas.length > 1,
         directoryId: directoryId === UNASSIGNED ? this.#takePreferred(topic.name, partition.index) : directoryId,
       });
       if (log?.isOffline === true) return ErrorCode.KAFKA_STORAGE_ERROR;

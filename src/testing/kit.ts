@@ -9,7 +9,7 @@ import { fill, warnOfIgnored } from './contents/fill.ts';
 import { Events } from './faults/events.ts';
 import { clearCommitted, isApplicationTopic, type LogEnd } from './nodes/logs.ts';
 import { Nodes, type SavedNodes } from './nodes/nodes.ts';
-import { balance, letReplicasCatchUp, logEnds, outageOf, uncommitted } from './nodes/replication.ts';
+import { balance, letReplicasCatchUp, logEnds, missingReplicas, outageOf, uncommitted } from './nodes/replication.ts';
 import { forkSettings, hasMemoryStore, staticProperties, type KitSettings } from './nodes/settings.ts';
 import { Traffic } from './traffic/traffic.ts';
 import { EarlierTurbulence } from './turbulence/earlier-turbulence.ts';
@@ -40,6 +40,7 @@ export class Kit {
     this.activity = new Activity({
       ready: () => this.nodes.ready(),
       outage: () => this.#outage(),
+      isImpaired: () => this.nodes.hasCutLinks || missingReplicas(this.nodes) !== undefined,
       turbulenceSeed: () => this.traffic.faults.turbulence?.seed,
     });
     this.traffic = new Traffic({

@@ -1,4 +1,4 @@
-import { sleep, systemClock } from '../../base/index.ts';
+import { sleep, systemClock, within } from '../../base/index.ts';
 import type { TestTarget } from './target.ts';
 
 /** Far above the milliseconds that nodes in one process need, ms. */
@@ -14,6 +14,12 @@ export async function settle(pending: () => string | undefined): Promise<void> {
     if (systemClock.elapsed() > end) throw new Error(`after ${TIMEOUT_MS} ms: ${problem}`);
     await sleep(systemClock, 1);
   }
+}
+
+/** Like `settle`, for work that reports its end. */
+export async function inTime(work: Promise<void>, problem: string): Promise<void> {
+  if ((await within(systemClock, TIMEOUT_MS, work, 'late')) === 'late')
+    throw new Error(`after ${TIMEOUT_MS} ms: ${problem}`);
 }
 
 /** Resolves when the available brokers know what the controller knows now. */

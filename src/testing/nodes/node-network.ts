@@ -41,6 +41,10 @@ export class NodeNetwork {
     };
   }
 
+  get hasCuts(): boolean {
+    return this.#cuts.size > 0;
+  }
+
   isCut(one: number, other: number): boolean {
     return this.#cuts.has(pairOf(one, other));
   }

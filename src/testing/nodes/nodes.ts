@@ -236,6 +236,10 @@ export class Nodes implements TestTarget {
     this.#changed();
   }
 
+  get hasCutLinks(): boolean {
+    return this.#network.hasCuts;
+  }
+
   heal(): void {
     this.#network.heal();
     this.#controllers?.heal();

@@ -3,7 +3,7 @@ import { nextTurn, systemClock } from '../../base/index.ts';
 import { partitionName, type TopicPartition } from '../../client/index.ts';
 import type { PartitionLeader } from '../../replication/index.ts';
 import { ElectLeaders } from '../../wire/messages/index.ts';
-import { brokerBehind, settle, spreadMetadata } from '../access/settling.ts';
+import { brokerBehind, inTime, settle, spreadMetadata } from '../access/settling.ts';
 import { allPartitions, logOf, type LogEnd } from './logs.ts';
 import type { Nodes } from './nodes.ts';
 
@@ -72,7 +72,11 @@ export function uncommitted(
 }
 
 async function coordinatorsIdle(nodes: Nodes): Promise<void> {
-  for (const node of nodes.brokerNodes) await node.whileRunning((broker) => broker.coordinatorsIdle());
+  for (const node of nodes.brokerNodes)
+    await inTime(
+      node.whileRunning((broker) => broker.coordinatorsIdle()),
+      `the coordinators of broker ${node.nodeId} are still busy`,
+    );
 }
 
 /** Gives queued writes and followers a moment. Does not fail, because the test may have cut a follower off. */

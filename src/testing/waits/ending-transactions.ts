@@ -16,9 +16,9 @@ export async function untilMarkersAreWritten(target: TestTarget, activity: Activ
       partitionsOfTopic(target, topic).map((each) => ({ ...each, offset: 0 })),
     );
   let ending: readonly string[] | undefined;
-  await activity.briefly(async () => {
+  await activity.untilDone(async () => {
     const current = new Set(await transactionalIdsIn(target, ENDING));
     ending = [...(ending ?? current)].filter((id) => current.has(id));
-    return ending.length === 0;
+    return ending.length === 0 ? undefined : `transactions are still being ended: ${ending.join(', ')}`;
   });
 }

@@ -1,4 +1,4 @@
-import { isError, milliseconds, systemClock } from '../../base/index.ts';
+import { isError, messageOf, milliseconds, systemClock } from '../../base/index.ts';
 import { isKafkaError } from '../../client/index.ts';
 import type { Interceptor } from '../../server/index.ts';
 import { isRetriable } from '../../wire/index.ts';
@@ -13,8 +13,8 @@ const RECHECK_MS = 20;
 /** The time that a check gets during an outage even if the timeout is shorter, ms. It covers the election after a kill. */
 const MIN_CHECK_MS = 500;
 
-/** The limits of `briefly`, ms. `inOutage` is below `MIN_CHECK_MS`, so that the caller's check can still finish. */
-const BRIEF_MS = { usually: 2_000, inOutage: 200 } as const;
+/** The limits of `untilDone`, ms. `inOutage` is below `MIN_CHECK_MS`, so that the caller's check can still finish. */
+const WORK_MS = { healthy: 30_000, impaired: 2_000, inOutage: 200 } as const;
 
 /** The condition of a wait was checked, and was still false at the timeout. */
 export class WaitTimeoutError extends Error {
@@ -32,6 +32,8 @@ export interface Watched {
   ready(): Promise<void>;
   /** The reason why a request may get no answer, if there is one. */
   outage(): string | undefined;
+  /** Whether a replica is missing or a link is cut, which can block replication. */
+  isImpaired(): boolean;
   /** Undefined without turbulence. */
   turbulenceSeed(): number | undefined;
 }
@@ -105,14 +107,21 @@ export class Activity {
     await this.until(() => check().then(() => true), { timeout: 0, missing });
   }
 
-  /** Waits a short time for work of the brokers that a fault of the test may block. */
-  async briefly(isDone: () => Promise<boolean>): Promise<void> {
-    const start = systemClock.elapsed();
-    for (; ; await this.#next()) {
-      const hasOutage = this.#watched.outage() !== undefined;
-      if (systemClock.elapsed() - start > (hasOutage ? BRIEF_MS.inOutage : BRIEF_MS.usually)) return;
-      // The caller's next request reports a failure that concerns it.
-      if (!hasOutage && (await this.#unlessStuck(isDone(), 0, '').catch(() => true))) return;
+  /**
+   * Waits for work of the brokers; only a short time if a fault of the test may block it.
+   * @param pending describes what has not happened yet
+   */
+  async untilDone(pending: () => Promise<string | undefined>): Promise<void> {
+    const watched = this.#watched;
+    for (const start = systemClock.elapsed(); ; await this.#next()) {
+      const waitedMs = systemClock.elapsed() - start;
+      if (watched.outage() !== undefined) {
+        if (waitedMs > WORK_MS.inOutage) return;
+        continue;
+      }
+      const problem = await this.#unlessStuck(pending(), 0, '').catch(messageOf);
+      if (problem === undefined || (waitedMs > WORK_MS.impaired && watched.isImpaired())) return;
+      if (waitedMs > WORK_MS.healthy) throw new Error(`after ${WORK_MS.healthy} ms: ${problem}`);
     }
   }
 
