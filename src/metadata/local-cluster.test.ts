@@ -426,6 +426,31 @@ describe('a snapshot', () => {
     expect(second.image().configs.of(ConfigResourceType.topic, 'topic-39').get('retention.ms')).toBe('39');
   });
 
+  test.each([
+    ['deletes the segments beyond', 'metadata.max.retention.ms', '5000', false],
+    ['deletes the segments beyond', 'metadata.max.retention.bytes', '1', false],
+    ['keeps the segments within', 'metadata.max.retention.ms', '-1', true],
+  ])('%s %s=%s, and no power failure loses a topic', async (_, name, value, keepsFirst) => {
+    const [fs, clock, random] = [
+      new MemoryFileSystem({ simulateCrashes: true }),
+      new SimulatedClock(),
+      new SeededRandom(1),
+    ];
+    const config = new Map([...small, ['metadata.log.segment.ms', '1000'], [name, value]]);
+    const first = await open(fs, { config, clock });
+    const crashes: [MemoryFileSystem, number][] = [];
+    for (let created = 0; created < 40; created++) {
+      fs.fault = () => void (random.chance(5) && crashes.push([fs.afterPowerLoss(random), created]));
+      clock.advance(600);
+      await createTopic(first, `topic-${created}`);
+    }
+    await first.close();
+    expect(fs.list(DIRECTORY).includes(`${'0'.repeat(20)}.log`)).toBe(keepsFirst);
+    expect(crashes.length).toBeGreaterThan(10);
+    for (const [crashed, created] of crashes)
+      expect((await open(crashed, { config })).image().topics.partitionCount).toBeGreaterThanOrEqual(created);
+  });
+
   test('that is damaged prevents the start, with an error that names the file', async () => {
     const fs = new MemoryFileSystem();
     const first = await open(fs, { config: small });

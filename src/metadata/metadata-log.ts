@@ -1,5 +1,5 @@
 import { assert, type Clock, type FileSystem, type Logger, type Random } from '../base/index.ts';
-import { defaultLogConfig, PartitionLog } from '../storage/index.ts';
+import { defaultLogConfig, type LogConfig, PartitionLog } from '../storage/index.ts';
 import { encodeRareMessage } from '../wire/index.ts';
 import { LeaderChangeMessage } from '../wire/messages/index.ts';
 import { batchesOf, buildBatch, controlRecordKey, type RecordBatch, type RecordInput } from '../wire/records/index.ts';
@@ -22,8 +22,7 @@ export interface MetadataLogOptions {
   readonly random: Random;
   readonly logger: Logger;
   readonly directory: string;
-  readonly segmentBytes: number;
-  readonly segmentMs: number;
+  readonly limits: Pick<LogConfig, 'segmentBytes' | 'segmentMs' | 'retentionBytes' | 'retentionMs'>;
   /**
    * The latest snapshot. The log may start at any offset up to the end of the snapshot, and is recovered only from that
    * end.
@@ -55,6 +54,7 @@ export class MetadataLog {
   readonly #clock: Clock;
   readonly #directory: string;
   #committed: number;
+  #deletedBytes = 0;
   #isSyncing = false;
   #isClosed = false;
   readonly #committedBy: 'sync' | 'leader';
@@ -67,7 +67,7 @@ export class MetadataLog {
 
   /** Throws FileError, MetadataLogError, or an error of PartitionLog for a damaged log. */
   constructor(options: MetadataLogOptions) {
-    const { fs, clock, random, logger, directory, segmentBytes, segmentMs, snapshot } = options;
+    const { fs, clock, random, logger, directory, limits, snapshot } = options;
     this.#clock = clock;
     this.#directory = directory;
     this.#committedBy = options.committedBy;
@@ -82,7 +82,7 @@ export class MetadataLog {
       topic: METADATA_TOPIC,
       partition: 0,
       topicId: METADATA_TOPIC_ID,
-      config: { ...defaultLogConfig, segmentBytes, segmentMs },
+      config: { ...defaultLogConfig, ...limits },
       producerIdExpirationMs: () => Number.MAX_SAFE_INTEGER,
       cleanShutdown: false,
       recoveryPoint: snapshot?.endOffset,
@@ -117,8 +117,9 @@ export class MetadataLog {
     return this.#committed;
   }
 
-  get sizeInBytes(): number {
-    return this.#log.sizeInBytes;
+  /** The size of the log, with the segments that this process has deleted. */
+  get totalBytes(): number {
+    return this.#log.sizeInBytes + this.#deletedBytes;
   }
 
   /** The voters as of the last batch that was read or written. */
@@ -241,10 +242,14 @@ export class MetadataLog {
     this.#voters = [{ from: 0, voters }];
   }
 
-  /** Moves the log start to `offset`, the end of a snapshot. The segments stay, because `metadata.max.retention.*` have no effect yet. */
+  /** Moves the log start to `offset`, the end of a snapshot. Deletes the segments before it that exceed the retention. */
   deleteBefore(offset: number): void {
     this.#log.setHighWatermark(this.#committed);
     this.#log.deleteRecordsBefore(offset);
+    const [now, { totalBytes }] = [this.#clock.now(), this];
+    // No checkpoint has the log start offset, so the deletions must become durable one by one.
+    while (this.#log.isFirstSegmentExpired(now)) if (this.#log.deleteOldSegments(now, offset, 1) === 0) break;
+    this.#deletedBytes = totalBytes - this.#log.sizeInBytes;
   }
 
   close(): void {

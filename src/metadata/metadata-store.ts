@@ -55,8 +55,12 @@ export class MetadataStore {
       ...options,
       snapshot,
       voters,
-      segmentBytes: config.get('metadata.log.segment.bytes'),
-      segmentMs: config.get('metadata.log.segment.ms'),
+      limits: {
+        segmentBytes: config.get('metadata.log.segment.bytes'),
+        segmentMs: config.get('metadata.log.segment.ms'),
+        retentionBytes: config.get('metadata.max.retention.bytes'),
+        retentionMs: config.get('metadata.max.retention.ms'),
+      },
     });
     try {
       this.publisher = new ImagePublisher({
@@ -76,7 +80,7 @@ export class MetadataStore {
           maxBytesBetween: config.get('metadata.log.max.record.bytes.between.snapshots'),
           maxAgeMs: config.get('metadata.log.max.snapshot.interval.ms'),
         },
-        this.log.sizeInBytes,
+        this.log.totalBytes,
         snapshot,
       );
     } catch (error) {
@@ -202,14 +206,14 @@ export class MetadataStore {
   }
 
   #planSnapshot(image: MetadataImage, lastTimestampMs: number): void {
-    if (this.#snapshotIsPlanned || !this.#snapshots.isDue(image, this.log.sizeInBytes)) return;
+    if (this.#snapshotIsPlanned || !this.#snapshots.isDue(image, this.log.totalBytes)) return;
     this.#snapshotIsPlanned = true;
     this.#options.clock.endOfTurn(() => void this.#writeSnapshot(image, lastTimestampMs));
   }
 
   async #writeSnapshot(image: MetadataImage, lastTimestampMs: number): Promise<void> {
     try {
-      if (!this.#isClosed) await this.#snapshots.write(image, lastTimestampMs, this.log.sizeInBytes);
+      if (!this.#isClosed) await this.#snapshots.write(image, lastTimestampMs, this.log.totalBytes);
       if (!this.#isClosed) this.log.deleteBefore(image.position.offset + 1);
     } catch (error) {
       this.fail(asError(error));

@@ -24,7 +24,7 @@ import type {
 import type { ProducerEntry } from './producers/producer-entry.ts';
 import type { ProducerStates } from './producers/producer-state.ts';
 import { batchesBetween, type ReadPlan } from './read-plan.ts';
-import { logStartAfterRetention, segmentsPastRetention } from './retention.ts';
+import { countExpired, logStartAfterRetention, segmentsPastRetention } from './retention.ts';
 import { maxSegmentMs } from './rolling.ts';
 import { findMaxTimestamp, findTimestamp } from './timestamp-search.ts';
 import {
@@ -408,6 +408,14 @@ export class PartitionLog {
     const { isUnavailable, disk, segments, context } = this.#state;
     const isDue = !isUnavailable && disk.attempt(() => segmentsPastRetention(this, segments.all, now, Infinity) > 0);
     return isDue === true ? context.entries.untilUnlocked() : undefined;
+  }
+
+  /** Whether the first segment is closed and beyond the retention limits, whatever the log start offset is. */
+  isFirstSegmentExpired(now: number): boolean {
+    const { isUnavailable, disk, segments } = this.#state;
+    return (
+      !isUnavailable && this.segmentCount > 1 && disk.attempt(() => countExpired(this, segments.all, now) > 0) === true
+    );
   }
 
   /** The offset after the expired segments if there are several of them. */

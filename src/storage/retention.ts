@@ -35,11 +35,13 @@ function countPastRetention(log: RetainedLog, segments: readonly Segment[], now:
     (_, nextBaseOffset) => nextBaseOffset !== undefined && nextBaseOffset <= logStartOffset,
   );
   if (!config.cleanupPolicy.delete || config.tiering?.isCopying === true) return below;
-  return Math.max(
-    below,
-    countTooOld(log, segments, now, config.retentionMs),
-    countTooMany(log, segments, config.retentionBytes),
-  );
+  return Math.max(below, countExpired(log, segments, now));
+}
+
+/** Number of the oldest segments beyond `retention.ms` or `retention.bytes`. */
+export function countExpired(log: RetainedLog, segments: readonly Segment[], now: number): number {
+  const { retentionMs, retentionBytes } = log.config;
+  return Math.max(countTooOld(log, segments, now, retentionMs), countTooMany(log, segments, retentionBytes));
 }
 
 /** Number of the oldest segments beyond `local.retention.ms` or `local.retention.bytes`, whether they are copied or not. */

@@ -163,11 +163,13 @@ export const clusterConfigs = {
   }),
   'metadata.max.retention.bytes': long({
     default: 104857600,
-    doc: 'Size of the metadata log and its snapshots above which the oldest are deleted.',
+    supported: true,
+    doc: 'Size of the metadata log above which a new snapshot deletes the oldest segments before it; -1 means no limit.',
   }),
   'metadata.max.retention.ms': long({
     default: 604800000,
-    doc: 'Age after which metadata segments and snapshots are deleted.',
+    supported: true,
+    doc: 'Age after which a new snapshot deletes the metadata segments before it; -1 means no limit.',
   }),
   'internal.metadata.log.segment.bytes': int({
     default: null,
