@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
 import { FIELD } from '../../src/wire/records/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
+import { broker as testBroker } from '../kit/broker.ts';
 import { commandsFor } from '../kit/client-command.ts';
 
 const CONFIGS = { 'offsets.topic.num.partitions': '2' };
@@ -10,7 +11,7 @@ const SEGMENT = `/data/__consumer_offsets-0/${'0'.repeat(20)}.log`;
 
 test.each([
   ['cannot be opened', (): number => FIELD.magic, /broker 1 cannot read __consumer_offsets-0/],
-  ['cannot be loaded', (size: number): number => size - 5, /a coordinator of broker 1 does not answer/],
+  ['cannot be loaded', (size: number): number => size - 5, /broker 1 has found damage in __consumer_offsets-0/],
 ])(
   'if the log of a coordinator %s, the list of groups does not count as complete, nor the cluster as healthy',
   async (_, positionIn, problem) => {
@@ -37,3 +38,12 @@ test.each([
   },
   30_000,
 );
+
+test('a cluster with intact logs is not healthy if a coordinator does not answer', async () => {
+  const started = await testBroker();
+  started.addFault({ api: 'ListTransactions', error: 'COORDINATOR_NOT_AVAILABLE' });
+  expect(await commandsFor(`127.0.0.1:${started.port}`).run('cluster health')).toMatchObject({
+    code: 1,
+    out: expect.stringContaining('a coordinator of broker 1 does not answer'),
+  });
+}, 30_000);

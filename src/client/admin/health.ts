@@ -126,27 +126,30 @@ async function examineBroker(
   return examineLogs(
     client,
     id,
-    partitions.filter(({ leader }) => leader === id),
+    partitions.filter(({ replicas }) => replicas.includes(id)),
   );
 }
 
-/** The metadata still name the leader of a partition whose log cannot be opened. */
-async function examineLogs(client: Client, id: number, led: readonly Replicas[]): Promise<Findings> {
+/** The metadata show neither a leader whose log cannot be opened, nor damage that a read has found. */
+async function examineLogs(client: Client, id: number, hosted: readonly Replicas[]): Promise<Findings> {
   const options = { timeoutMs: ANSWER_MS };
-  const results = await listOffsetsFrom(
-    (api, body) => client.toBroker(id, api, body, options),
-    led,
-    'earliest',
-    options,
-  ).catch(asValue);
+  const results = await listOffsetsFrom((api, body) => client.toBroker(id, api, body, options), hosted, 'earliest', {
+    ...options,
+    ofAnyReplica: true,
+  }).catch(asValue);
   if (isKafkaError(results)) return found(`broker ${id} does not answer: ${results.message}`);
-  const offline = led.filter((_, at) => {
-    const result = results[at];
-    return isKafkaError(result) && result.code === ErrorCode.KAFKA_STORAGE_ERROR;
-  });
-  if (offline[0] === undefined) return found();
-  const others = offline.length > 1 ? ` and ${counted(offline.length - 1, 'other partition')}` : '';
-  return found(`broker ${id} cannot read ${partitionName(offline[0])}${others}`);
+  const problemWith = (code: number, problem: string): string[] => {
+    const [first, ...others] = hosted.filter((_, at) => {
+      const result = results[at];
+      return isKafkaError(result) && result.code === code;
+    });
+    const more = others.length > 0 ? ` and ${counted(others.length, 'other partition')}` : '';
+    return first === undefined ? [] : [`broker ${id} ${problem} ${partitionName(first)}${more}`];
+  };
+  return found(
+    ...problemWith(ErrorCode.KAFKA_STORAGE_ERROR, 'cannot read'),
+    ...problemWith(ErrorCode.CORRUPT_MESSAGE, 'has found damage in'),
+  );
 }
 
 /** A list fails if a coordinator cannot load its log. The filter keeps the response empty. */

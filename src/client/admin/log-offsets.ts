@@ -64,20 +64,27 @@ export async function listOffsets(
 
 type ListedPart = ListOffsetsResponse['topics'][number]['partitions'][number];
 
+interface BrokerQuery extends Pick<ListOffsetsOptions, 'isolation' | 'lane'> {
+  readonly timeoutMs: number;
+  /** Sends Kafka's debugging replica id, which followers answer too. */
+  readonly ofAnyReplica?: true;
+}
+
 /** Asks one broker, without retries. Rejects with UNSUPPORTED_VERSION if it is too old for the question. */
 export async function listOffsetsFrom(
   send: Send,
   partitions: readonly TopicPartition[],
   at: OffsetSpec,
-  { isolation, timeoutMs, lane }: Pick<ListOffsetsOptions, 'isolation' | 'lane'> & { readonly timeoutMs: number },
+  { isolation, timeoutMs, lane, ofAnyReplica }: BrokerQuery,
 ): Promise<(ListedPart | KafkaError)[]> {
   const timestamp = typeof at === 'number' ? at : TIMESTAMPS[at];
+  const replicaId = ofAnyReplica ? -2 : -1;
   // A broker refuses a partition that a request names twice.
   const distinct = new Map(partitions.map((each) => [partitionName(each), each])).values();
   const topics = byTopic(distinct, ({ partition }) => ({ partitionIndex: partition, timestamp }));
   const body = (version: number) => {
     const needed = FIRST_VERSIONS.get(timestamp) ?? 0;
-    if (version >= needed) return { replicaId: -1, isolationLevel: isolationLevel(isolation), topics, timeoutMs };
+    if (version >= needed) return { replicaId, isolationLevel: isolationLevel(isolation), topics, timeoutMs };
     const detail = `the timestamp ${timestamp} needs version ${needed} of ListOffsets, but the broker has version ${version}`;
     throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, undefined, detail);
   };
