@@ -129,12 +129,15 @@ export class Acls {
 
   /** Returns a copy with the changes. `undefined` removes an ACL. An ACL that exists under another id is not added again. */
   with(changed: Iterable<readonly [id: string, acl: Acl | undefined]>): Acls {
-    let { byId, ids, byPrincipal, patterns } = this.#parts;
+    const byId = this.#parts.byId.draft();
+    const ids = this.#parts.ids.draft();
+    const byPrincipal = this.#parts.byPrincipal.draft();
+    const patterns = this.#parts.patterns.draft();
     const lengths = new Map([...this.#parts.prefixLengths].map(([type, counts]) => [type, new Map(counts)]));
     const count = ({ resourceType, patternType, resourceName }: Acl, by: 1 | -1): void => {
       const key = patternKey(resourceType, patternType, resourceName);
       const left = (patterns.get(key) ?? 0) + by;
-      patterns = left === 0 ? patterns.delete(key) : patterns.set(key, left);
+      patterns.set(key, left === 0 ? undefined : left);
       if (patternType !== AclPattern.prefixed) return;
       const counts = lengths.get(resourceType) ?? new Map<number, number>();
       const withLength = (counts.get(resourceName.length) ?? 0) + by;
@@ -145,21 +148,29 @@ export class Acls {
     for (const [id, acl] of changed) {
       const before = byId.get(id);
       if (before !== undefined) {
-        byId = byId.delete(id);
-        ids = ids.delete(aclKey(before));
+        byId.set(id, undefined);
+        ids.set(aclKey(before), undefined);
         const key = principalKey(before);
         const left = (byPrincipal.get(key) ?? NOTHING).filter((each) => each !== before);
-        byPrincipal = left.length === 0 ? byPrincipal.delete(key) : byPrincipal.set(key, left);
+        byPrincipal.set(key, left.length === 0 ? undefined : left);
         count(before, -1);
       }
-      if (acl === undefined || ids.has(aclKey(acl))) continue;
-      byId = byId.set(id, acl);
-      ids = ids.set(aclKey(acl), id);
+      if (acl === undefined) continue;
+      const content = aclKey(acl);
+      if (ids.get(content) !== undefined) continue;
+      byId.set(id, acl);
+      ids.set(content, id);
       const key = principalKey(acl);
-      byPrincipal = byPrincipal.set(key, [...(byPrincipal.get(key) ?? NOTHING), acl]);
+      byPrincipal.set(key, [...(byPrincipal.get(key) ?? NOTHING), acl]);
       count(acl, 1);
     }
-    return new Acls({ byId, ids, byPrincipal, patterns, prefixLengths: lengths });
+    return new Acls({
+      byId: byId.toMap(),
+      ids: ids.toMap(),
+      byPrincipal: byPrincipal.toMap(),
+      patterns: patterns.toMap(),
+      prefixLengths: lengths,
+    });
   }
 }
 

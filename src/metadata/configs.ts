@@ -52,10 +52,9 @@ export class Configs {
   }
 
   with(changed: Iterable<readonly [ConfigResource, Values]>): Configs {
-    let values = this.#values;
-    for (const [{ type, name }, after] of changed)
-      values = after.size === 0 ? values.delete(keyOf(type, name)) : values.set(keyOf(type, name), after);
-    return new Configs(values);
+    const values = this.#values.draft();
+    for (const [{ type, name }, after] of changed) values.set(keyOf(type, name), after.size === 0 ? undefined : after);
+    return new Configs(values.toMap());
   }
 }
 

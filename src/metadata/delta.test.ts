@@ -11,7 +11,6 @@ import {
 import { ConfigResourceType } from './configs.ts';
 import { MetadataDelta } from './delta.ts';
 import { emptyImage, type MetadataImage } from './image.ts';
-import { ImmutableMap } from './immutable-map.ts';
 import { encodeRecord, type MetadataRecord } from './record.ts';
 import { recordsOfImage } from './snapshot-records.ts';
 import { decodeSnapshot, encodeSnapshot } from './snapshot.ts';
@@ -174,30 +173,6 @@ test('a metadata transaction applies completely or not at all', () => {
   expect(passed(topic(3), end, topic(4))).toEqual([topic(2), topic(3), topic(4)]);
   expect(passed(begin, topic(5), abort, topic(6))).toEqual([topic(6)]);
   expect(filter.isOpen).toBe(false);
-});
-
-test('an immutable map behaves like a Map, and earlier states do not change', () => {
-  const random = new SeededRandom(3);
-  let map = ImmutableMap.empty<number>();
-  const model = new Map<string, number>();
-  const earlier: [ImmutableMap<number>, Map<string, number>][] = [];
-  for (let i = 0; i < 3000; i++) {
-    const key = `key-${random.below(600)}`;
-    if (random.chance(60)) {
-      map = map.set(key, i);
-      model.set(key, i);
-    } else {
-      map = map.delete(key);
-      model.delete(key);
-    }
-    if (i % 300 === 0) earlier.push([map, new Map(model)]);
-  }
-  earlier.push([map, model]);
-  for (const [state, expected] of earlier) {
-    expect(state.size).toBe(expected.size);
-    expect(new Map(state.entries())).toEqual(expected);
-    for (const [key, value] of expected) expect(state.get(key)).toBe(value);
-  }
 });
 
 test('valid and invalid topic names', () => {

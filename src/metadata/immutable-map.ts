@@ -1,8 +1,8 @@
 const BITS = 6;
 const WIDTH = 1 << BITS;
 
-type Bucket<V> = ReadonlyMap<string, V>;
-type Branch<V> = readonly (Bucket<V> | undefined)[];
+type Branch<V> = (Map<string, V> | undefined)[];
+type Root<V> = (Branch<V> | undefined)[];
 
 function hash(key: string): number {
   let h = 0x811c9dc5;
@@ -10,39 +10,34 @@ function hash(key: string): number {
   return h ^ (h >>> 15);
 }
 
+function bucketOf<V>(root: Root<V>, key: string): ReadonlyMap<string, V> | undefined {
+  const h = hash(key);
+  return root[h & (WIDTH - 1)]?.[(h >>> BITS) & (WIDTH - 1)];
+}
+
 /**
  * An immutable map with string keys. A change copies only the affected bucket and the path to it, so that adding a topic to
  * 100,000 others takes microseconds. Two levels of 64 entries are enough for the size of a cluster.
  */
 export class ImmutableMap<V> {
-  readonly #root: readonly (Branch<V> | undefined)[];
+  readonly #root: Root<V>;
   readonly size: number;
 
-  private constructor(root: readonly (Branch<V> | undefined)[], size: number) {
+  constructor(root: Root<V>, size: number) {
     this.#root = root;
     this.size = size;
   }
 
   static empty<V>(): ImmutableMap<V> {
-    return new ImmutableMap<never>([], 0);
+    return new ImmutableMap<V>([], 0);
   }
 
   get(key: string): V | undefined {
-    const h = hash(key);
-    return this.#root[h & (WIDTH - 1)]?.[(h >>> BITS) & (WIDTH - 1)]?.get(key);
+    return bucketOf(this.#root, key)?.get(key);
   }
 
   has(key: string): boolean {
-    const h = hash(key);
-    return this.#root[h & (WIDTH - 1)]?.[(h >>> BITS) & (WIDTH - 1)]?.has(key) ?? false;
-  }
-
-  set(key: string, value: V): ImmutableMap<V> {
-    return this.#replace(key, (bucket) => bucket.set(key, value));
-  }
-
-  delete(key: string): ImmutableMap<V> {
-    return this.has(key) ? this.#replace(key, (bucket) => bucket.delete(key)) : this;
+    return bucketOf(this.#root, key)?.has(key) ?? false;
   }
 
   *entries(): IterableIterator<[string, V]> {
@@ -53,17 +48,47 @@ export class ImmutableMap<V> {
     for (const [, value] of this.entries()) yield value;
   }
 
-  #replace(key: string, change: (bucket: Map<string, V>) => void): ImmutableMap<V> {
+  draft(): MapDraft<V> {
+    return new MapDraft(this.#root, this.size);
+  }
+}
+
+/** Collects changes of an `ImmutableMap`, and copies each bucket at most once for all of them. */
+class MapDraft<V> {
+  /** Its branches and buckets belong to a map, and must not change. */
+  #shared: Root<V>;
+  #root: Root<V>;
+  #size: number;
+
+  constructor(root: Root<V>, size: number) {
+    this.#shared = this.#root = root;
+    this.#size = size;
+  }
+
+  get(key: string): V | undefined {
+    return bucketOf(this.#root, key)?.get(key);
+  }
+
+  /** Undefined deletes the entry. */
+  set(key: string, value: V | undefined): void {
     const h = hash(key);
-    const [outer, inner] = [h & (WIDTH - 1), (h >>> BITS) & (WIDTH - 1)];
-    const before = this.#root[outer]?.[inner];
-    const bucket = new Map(before);
-    change(bucket);
-    const branch = padded(this.#root[outer] ?? []);
+    const outer = h & (WIDTH - 1);
+    const inner = (h >>> BITS) & (WIDTH - 1);
+    if (this.#root === this.#shared) this.#root = padded(this.#root);
+    let branch = this.#root[outer];
+    if (branch === undefined || branch === this.#shared[outer]) this.#root[outer] = branch = padded(branch ?? []);
+    let bucket = branch[inner];
+    if (bucket === undefined || bucket === this.#shared[outer]?.[inner]) bucket = new Map(bucket);
+    this.#size -= bucket.size;
+    if (value === undefined) bucket.delete(key);
+    else bucket.set(key, value);
+    this.#size += bucket.size;
     branch[inner] = bucket.size > 0 ? bucket : undefined;
-    const root = padded(this.#root);
-    root[outer] = branch;
-    return new ImmutableMap(root, this.size + bucket.size - (before?.size ?? 0));
+  }
+
+  toMap(): ImmutableMap<V> {
+    this.#shared = this.#root;
+    return new ImmutableMap(this.#root, this.#size);
   }
 }
 

@@ -39,10 +39,9 @@ export class ScramCredentials {
   }
 
   with(changed: Iterable<readonly [user: string, credentials: OfUser]>): ScramCredentials {
-    let users = this.#users;
-    for (const [user, credentials] of changed)
-      users = credentials.size === 0 ? users.delete(user) : users.set(user, credentials);
-    return users === this.#users ? this : new ScramCredentials(users);
+    const users = this.#users.draft();
+    for (const [user, credentials] of changed) users.set(user, credentials.size === 0 ? undefined : credentials);
+    return new ScramCredentials(users.toMap());
   }
 }
 
@@ -73,7 +72,7 @@ export class ScramCredentialsDelta {
   }
 
   apply(): ScramCredentials {
-    return this.#before.with(this.#drafts);
+    return this.#drafts.size === 0 ? this.#before : this.#before.with(this.#drafts);
   }
 
   #draft(user: string): Map<number, ScramCredential> {

@@ -87,28 +87,28 @@ export class Topics {
 
   with(changed: Iterable<Topic>, deleted: Iterable<Topic>): Topics {
     let { partitionCount } = this;
-    let byId = this.#byId;
-    let idByName = this.#idByName;
-    let colliding = this.#colliding;
+    const byId = this.#byId.draft();
+    const idByName = this.#idByName.draft();
+    const colliding = this.#colliding.draft();
     for (const topic of deleted) {
-      byId = byId.delete(topic.id);
+      byId.set(topic.id, undefined);
       partitionCount -= topic.partitions.length;
       if (idByName.get(topic.name) !== topic.id) continue;
-      idByName = idByName.delete(topic.name);
+      idByName.set(topic.name, undefined);
       const key = collisionKey(topic.name);
       const others = key === undefined ? [] : (colliding.get(key) ?? []).filter((name) => name !== topic.name);
-      if (key !== undefined) colliding = others.length === 0 ? colliding.delete(key) : colliding.set(key, others);
+      if (key !== undefined) colliding.set(key, others.length === 0 ? undefined : others);
     }
     for (const { id, name, partitions } of changed) {
       partitionCount += partitions.length - (byId.get(id)?.partitions.length ?? 0);
-      byId = byId.set(id, { id, name, partitions });
+      byId.set(id, { id, name, partitions });
       if (idByName.get(name) === id) continue;
       const key = collisionKey(name);
-      if (key !== undefined && !idByName.has(name))
-        colliding = colliding.set(key, [...(colliding.get(key) ?? []), name]);
-      idByName = idByName.set(name, id);
+      if (key !== undefined && idByName.get(name) === undefined)
+        colliding.set(key, [...(colliding.get(key) ?? []), name]);
+      idByName.set(name, id);
     }
-    return new Topics(byId, idByName, colliding, partitionCount);
+    return new Topics(byId.toMap(), idByName.toMap(), colliding.toMap(), partitionCount);
   }
 }
 
