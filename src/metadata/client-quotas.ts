@@ -59,6 +59,7 @@ export class ClientQuotas {
    * Kafka, quotas of client ids do not apply to a client without one.
    */
   limitOf(key: string, { user, clientId }: QuotaClient): QuotaLimit | undefined {
+    if (this.#quotas.size === 0) return undefined;
     for (const [ofUser, ofClient] of [
       [user, clientId],
       [user, null],

@@ -219,7 +219,7 @@ export class Replicas {
     const isOfPartitions = delta.topics.changed.length + delta.topics.deleted.length + delta.configs.changed.length > 0;
     if (isOfPartitions && this.#opening !== undefined) yield this.#opening;
     const deferFromMs = this.#mayDefer ? this.#clock.elapsed() + OPENING_MS : Infinity;
-    for (const topic of delta.topics.deleted) yield* this.#deleteTopic(topic);
+    if (delta.topics.deleted.length > 0) yield* this.#deleteTopics(delta.topics.deleted);
     this.#configureThrottles(delta, image);
     const removed: PartitionLog[] = [];
     for (const { after, partitions } of delta.topics.changed) {
@@ -234,7 +234,7 @@ export class Replicas {
       }
     }
     yield* this.#logs.deleteReassigned(removed);
-    this.#reconfigure(delta, image);
+    yield* this.#reconfigure(delta, image);
     if (this.#logs.isClosed) return;
     yield* this.#logs.finishUpdate(image);
     if (!this.#logs.isClosed) this.#following?.settle();
@@ -383,9 +383,23 @@ export class Replicas {
     return { topic: traffic, broker: this.traffic };
   }
 
-  *#deleteTopic({ name, id: topicId }: Topic): WaitingWork {
+  /** Deletes all logs together, because each deletion ends with a checkpoint of all others. */
+  *#deleteTopics(topics: readonly Topic[]): WaitingWork {
+    const logs: PartitionLog[][] = [];
+    for (const { name } of topics) {
+      logs.push(yield* this.#endTopic(name));
+      if (this.#logs.isClosed) return;
+    }
+    yield* this.#logs.delete(logs.flat());
+    const topicIds = new Set(topics.map(({ id }) => id));
+    for (const directory of this.#directories.online)
+      if (!this.#logs.isClosed) yield* directory.deleteUnopened(topicIds);
+  }
+
+  /** Ends the replicas of a deleted topic. Returns their logs. */
+  *#endTopic(name: string): WaitingWork<PartitionLog[]> {
     for (const index of this.#hosted.partitionsOf(name)) yield* this.#hosted.untilReleased(name, index);
-    if (this.#logs.isClosed) return;
+    if (this.#logs.isClosed) return [];
     const replicas = [...this.#hosted.replicasOf(name)];
     // Includes the logs of partitions without a leader, for which this broker has no replica in `#hosted`.
     const logs = [...this.#hosted.partitionsOf(name)].flatMap((id) => this.#directories.log(name, id) ?? []);
@@ -398,11 +412,9 @@ export class Replicas {
       while (replica.log.released !== undefined) yield replica.log.released;
       this.#end(replica, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
       yield;
-      if (this.#logs.isClosed) return;
+      if (this.#logs.isClosed) return [];
     }
-    yield* this.#logs.delete(logs);
-    for (const directory of this.#directories.online)
-      if (!this.#logs.isClosed) yield* directory.deleteUnopened(topicId);
+    return logs;
   }
 
   /** The log is not emptied and copied again, because its replica may be in the ISR, and be elected meanwhile. */
@@ -477,13 +489,13 @@ export class Replicas {
   }
 
   /** Applies changed topic configs, and changed broker configs, which are the defaults of all topics. */
-  #reconfigure(delta: MetadataDelta, image: MetadataImage): void {
+  *#reconfigure(delta: MetadataDelta, image: MetadataImage): WaitingWork {
     const changed = new Set<string>();
     for (const { type, name } of delta.configs.changed) {
       if (type === ConfigResourceType.topic) changed.add(name);
       else if (type === ConfigResourceType.broker) for (const topic of this.#hosted.topics()) changed.add(topic);
     }
     if (delta.configs.changed.length > 0) this.#moves.configChanged();
-    for (const topic of changed) this.#logs.configure(topic, image, this.#hosted.replicasOf(topic));
+    for (const topic of changed) yield this.#logs.configure(topic, image, this.#hosted.replicasOf(topic));
   }
 }

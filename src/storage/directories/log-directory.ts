@@ -367,9 +367,9 @@ export class LogDirectory {
     yield this.#finishDeletionLater();
   }
 
-  /** Like `deleteLogs`, for the logs of a topic that could not be opened. */
-  *deleteUnopened(topicId: string): WaitingWork {
-    const partitions = this.unopened.deleteTopic(topicId);
+  /** Like `deleteLogs`, for the logs of these topics that could not be opened. */
+  *deleteUnopened(topicIds: ReadonlySet<string>): WaitingWork {
+    const partitions = this.unopened.deleteTopics(topicIds);
     for (const each of partitions) this.#checkpoints.forget(each);
     if (partitions.length > 0) yield this.#finishDeletionLater();
   }

@@ -116,15 +116,15 @@ export class UnopenedPartitions {
     onDeleted(future === undefined ? [] : [name]);
   }
 
-  /** Deletes the folders of a topic, and returns their partitions. The caller makes that durable. */
-  deleteTopic(topicId: string): string[] {
+  /** Deletes the folders of topics, and returns their partitions. The caller makes that durable. */
+  deleteTopics(topicIds: ReadonlySet<string>): string[] {
     const { path, deleted } = this.#options;
-    const ofTopic = [...this.#partitions].filter(([, found]) => found.topicId === topicId);
-    for (const [name, found] of ofTopic) {
+    const ofTopics = [...this.#partitions].filter(([, { topicId }]) => topicId !== undefined && topicIds.has(topicId));
+    for (const [name, found] of ofTopics) {
       this.#partitions.delete(name);
       deleted.add(join(path, name), found, 0);
     }
-    return ofTopic.map(([name]) => name);
+    return ofTopics.map(([name]) => name);
   }
 
   /** Renames the folders for which `isStray` returns true, so that they no longer belong to the partition. */
