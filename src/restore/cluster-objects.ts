@@ -3,6 +3,8 @@ import { failure, success, type ObjectStore, type Outcome } from '../object-stor
 
 export const CLAIM_KEY = '_cluster/claim.json';
 export const HEARTBEAT_KEY = '_cluster/heartbeat.json';
+/** The heartbeat of a cluster that waits for `__remote_log_metadata`. Only a restore reads it. */
+export const WAITING_KEY = '_cluster/waiting.json';
 export const HOLD_KEY = '_cluster/hold.json';
 export const SNAPSHOT_KEY = '_cluster/snapshot.json.gz';
 /** Earlier snapshots, each named by the time of its replacement. */
@@ -62,8 +64,8 @@ export async function readClaim(
 }
 
 /** The value is undefined if the object is absent or damaged. */
-export async function readHeartbeat(store: ObjectStore): Promise<Outcome<Heartbeat | undefined>> {
-  const read = await store.get(HEARTBEAT_KEY);
+export async function readHeartbeat(store: ObjectStore, key = HEARTBEAT_KEY): Promise<Outcome<Heartbeat | undefined>> {
+  const read = await store.get(key);
   if (!read.ok) return read.kind === 'absent' ? success(undefined) : read;
   const { at, nextInMs, sentAt, writer } = fieldsOf(read.value.bytes);
   if (typeof at !== 'number' || typeof nextInMs !== 'number') return success(undefined);

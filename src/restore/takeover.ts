@@ -1,6 +1,14 @@
 import { silentLogger, sleep, type Clock } from '../base/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
-import { CLAIM_KEY, HEARTBEAT_KEY, jsonBytes, readHeartbeat, type Claim } from './cluster-objects.ts';
+import {
+  CLAIM_KEY,
+  HEARTBEAT_KEY,
+  jsonBytes,
+  readHeartbeat,
+  WAITING_KEY,
+  type Claim,
+  type Heartbeat,
+} from './cluster-objects.ts';
 import { HeartbeatWatch, silenceMsOf } from './heartbeat-watch.ts';
 import { Holds } from './holds.ts';
 import { RestoreError, valueOf } from './restore-error.ts';
@@ -28,18 +36,24 @@ export async function prepareTakeover(
     return !read.ok && read.kind === 'absent' ? undefined : valueOf(read).version;
   };
   const version = await versionOfClaim();
-  const watch = new HeartbeatWatch(clock);
-  let heartbeat = valueOf(await readHeartbeat(store));
-  if (heartbeat !== undefined && watch.look(heartbeat) === 'unknown') onWait(silenceMsOf(heartbeat));
-  while (watch.look(heartbeat) === 'unknown') {
-    await sleep(clock, POLL_MS);
-    heartbeat = valueOf(await readHeartbeat(store));
-  }
-  if (watch.look(heartbeat) === 'running') throw running();
+  const lastOf = async (key: string): Promise<Heartbeat | undefined> => {
+    const watch = new HeartbeatWatch(clock);
+    let heartbeat = valueOf(await readHeartbeat(store, key));
+    if (heartbeat !== undefined && watch.look(heartbeat) === 'unknown') onWait(silenceMsOf(heartbeat));
+    while (watch.look(heartbeat) === 'unknown') {
+      await sleep(clock, POLL_MS);
+      heartbeat = valueOf(await readHeartbeat(store, key));
+    }
+    if (watch.look(heartbeat) === 'running') throw running();
+    return heartbeat;
+  };
+  const heartbeat = await lastOf(HEARTBEAT_KEY);
+  const waiting = await lastOf(WAITING_KEY);
   return async (claim) => {
     // Conditions have no effect on some S3 servers, and release 0.1.0 does not write the claim at a start.
     if (valueOf(await readHeartbeat(store))?.sentAt !== heartbeat?.sentAt || (await versionOfClaim()) !== version)
       throw running();
+    if (valueOf(await readHeartbeat(store, WAITING_KEY))?.sentAt !== waiting?.sentAt) throw running();
     // The old cluster may only be stopped.
     valueOf(
       await new Holds(store, clock, silentLogger).place(

@@ -18,6 +18,8 @@ const CALL_MS = 3_000;
 const CLOSE_MS = 3_000;
 /** Until this broker knows whether it may write, it checks at this interval, ms. */
 const FIRST_MS = 200;
+/** A usual start has read its metadata after this time, ms. */
+const LOAD_MS = 1_000;
 
 /** After a snapshot, uploads start no other for this multiple of its duration. */
 const PAUSE_FACTOR = 9;
@@ -45,6 +47,8 @@ export class SnapshotWriter {
   readonly #client: Client;
   readonly #intervalMs: number;
   #timer: Timer;
+  #waitingTimer: Timer;
+  #showingWaiting: Promise<void> = Promise.resolve();
   #running: Promise<void> = Promise.resolve();
   /** Infinity while a snapshot is in progress. */
   #pausedUntil = 0;
@@ -72,6 +76,7 @@ export class SnapshotWriter {
     // So a restore has the schemas of the uploaded records, and the offsets that were committed before.
     options.store.beforeUpload = () => (clock.elapsed() < this.#pausedUntil ? this.#running : this.#refresh());
     this.#timer = this.#schedule(FIRST_MS);
+    this.#waitingTimer = this.#scheduleWaiting(LOAD_MS);
     // A restore must not apply a retention that was raised since.
     this.#unsubscribe = options.subscribe(({ configs }) => {
       if (configs.changed.length > 0 && this.#savedAt !== undefined)
@@ -86,15 +91,16 @@ export class SnapshotWriter {
 
   /** Writes a last snapshot, so that a restore after a shutdown has the last offsets. */
   async close(): Promise<void> {
-    const { clock, image, nodeId } = this.#options;
+    const { clock, image, nodeId, store } = this.#options;
     this.#timer.cancel();
+    this.#waitingTimer.cancel();
     this.#unsubscribe();
     this.#phase = 'closing';
     const isLast = [...image().brokers.values()].every(({ id, fenced }) => id === nodeId || fenced);
-    if (this.#leaderEpoch !== undefined) {
-      const saved = this.#running.then(() => this.#run(isLast ? 0 : this.#intervalMs));
-      await within(clock, CLOSE_MS, saved, undefined);
-    }
+    const nextInMs = isLast ? 0 : this.#intervalMs;
+    const writes = [this.#showingWaiting.then(() => store.ownership.showWaiting(nextInMs))];
+    if (this.#leaderEpoch !== undefined) writes.push(this.#running.then(() => this.#run(nextInMs)));
+    await within(clock, CLOSE_MS, Promise.all(writes), undefined);
     this.#phase = 'closed';
     this.#client.close();
   }
@@ -112,6 +118,16 @@ export class SnapshotWriter {
       const isStarting = !this.#hasLeader && !store.ownership.isConfirmed;
       void this.#refresh().then(() => {
         if (this.#phase === 'open') this.#timer = this.#schedule(isStarting ? FIRST_MS : this.#intervalMs);
+      });
+    });
+  }
+
+  /** Has its own timer, because a check of the claim waits for unreadable metadata for longer than a heartbeat may. */
+  #scheduleWaiting(delayMs: number): Timer {
+    const { clock, store } = this.#options;
+    return clock.after(delayMs, () => {
+      this.#showingWaiting = store.ownership.showWaiting(this.#intervalMs).then(() => {
+        if (this.#phase === 'open') this.#waitingTimer = this.#scheduleWaiting(this.#intervalMs);
       });
     });
   }
@@ -134,12 +150,12 @@ export class SnapshotWriter {
   async #run(nextInMs: number): Promise<void> {
     const { logger, onSnapshot, store } = this.#options;
     const { ownership } = store;
-    let outcome: Outcome | string = DONE;
+    let outcome: Outcome | string;
     if (this.#hasLeader) {
       outcome = await ownership.check();
       const leaderEpoch = this.#leaderEpoch;
       if (outcome.ok && leaderEpoch !== undefined) outcome = await this.#saveAndBeat(leaderEpoch, nextInMs);
-    } else if (ownership.isConfirmed) outcome = await this.#beat(nextInMs);
+    } else outcome = ownership.isConfirmed ? await this.#beat(nextInMs) : ownership.checkWaiting();
     if (this.#phase === 'closed') return;
     if (typeof outcome !== 'string') onSnapshot(outcome.ok ? undefined : outcome);
     else if (!this.#isUnreadable) logger.warn(`the snapshot for \`ottla restore\` is not saved: ${outcome}`);

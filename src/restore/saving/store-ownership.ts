@@ -22,6 +22,7 @@ import {
   readClaim,
   readHeartbeat,
   READ_ONLY_CONFIG,
+  WAITING_KEY,
   type Claim,
 } from '../cluster-objects.ts';
 import { HeartbeatWatch } from '../heartbeat-watch.ts';
@@ -67,6 +68,7 @@ export class StoreOwnership implements Ownership {
   #pendingSince: number | undefined;
   /** The version of the claim for whose replacement this process is recorded as the holder. */
   #recordedFor: string | undefined;
+  #hasShownWaiting = false;
   #isClosed = false;
 
   constructor(options: StoreOwnershipOptions) {
@@ -147,6 +149,38 @@ export class StoreOwnership implements Ownership {
     const snapshot = await readSnapshot(store);
     if (!snapshot.ok) return snapshot;
     return success(new Set(typeof snapshot.value === 'object' ? snapshot.value.foreignSegments : []));
+  }
+
+  /** Whether an unavailable partition of the metadata may keep this broker from confirming the claim. */
+  get #isWaiting(): boolean {
+    const partitions = this.#options.cluster.image().topics.byName(REMOTE_METADATA_TOPIC)?.partitions;
+    if (partitions === undefined || this.isConfirmed) return false;
+    return !this.#options.metadata().isComplete || partitions.some(({ leader }) => leader < 0);
+  }
+
+  /** Fails if this broker waits for the metadata for longer than a start takes. */
+  checkWaiting(): Outcome {
+    return this.#isWaiting && this.#brokers.uptime >= PATIENCE_MS ? this.#withoutMetadata() : DONE;
+  }
+
+  /**
+   * Shows a restore that this cluster runs while it waits for its metadata. The usual heartbeat would make an older copy of the store
+   * look current, and could hide that of a running original.
+   * @param nextInMs 0 if the cluster stops
+   */
+  async showWaiting(nextInMs: number): Promise<void> {
+    const { store, cluster, clock, origin } = this.#options;
+    if (nextInMs === 0 || !this.#isWaiting) {
+      if (this.#hasShownWaiting) this.#hasShownWaiting = !(await store.delete(WAITING_KEY)).ok;
+      return;
+    }
+    if (this.#isReadOnly || origin.isCopy) return;
+    const claim = await readClaim(store);
+    const { clusterId, topics } = cluster.image();
+    if (!claim.ok || claim.value?.clusterId !== clusterId) return;
+    if (claim.value.metadataTopicId !== topics.byName(REMOTE_METADATA_TOPIC)?.id) return;
+    this.#hasShownWaiting = true;
+    await store.put(WAITING_KEY, jsonBytes({ at: 0, nextInMs, sentAt: clock.now(), writer: this.incarnationId }));
   }
 
   close(): void {

@@ -227,6 +227,15 @@ test.each([false, true])(
     }),
 );
 
+test('a broker that starts while the metadata have no leader reports that remote storage fails', () =>
+  staged(async ({ cluster }, one) => {
+    await cluster.time.sleep(6_000);
+    for (const broker of cluster.brokers) await cluster.down(broker);
+    await cluster.up(one);
+    await cluster.time.until('it warns', () => cluster.log.join().includes('is not claimed while'));
+    expect(cluster.image.topics.partition('__remote_log_metadata', 0)?.leader).toBe(-1);
+  }));
+
 test('the snapshot that a mistaken start of a backup has replaced restores the records of the original', () =>
   staged(async (stage) => {
     const { cluster } = stage;

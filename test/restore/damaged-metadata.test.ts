@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, jest, test } from '@jest/globals';
+import { silentLogger } from '../../src/base/index.ts';
+import { batchesOf } from '../../src/wire/records/index.ts';
+import { until } from '../kit/until.ts';
+import { append, filesIn, newFolder, restore, restored, start, TIERED } from './stage.ts';
+
+jest.setTimeout(120_000);
+
+/**
+ * A stopped broker with three remote segments and a damaged batch in `__remote_log_metadata-0`.
+ * @param index of that batch: the first names the holder, and each copy has two
+ */
+async function damagedAt(index: number) {
+  const [store, dataDir] = [newFolder(), newFolder()];
+  const config = { 'rlmm.config.remote.log.metadata.topic.num.partitions': 1, 'log.retention.check.interval.ms': 50 };
+  const options = { dataDir, logger: { ...silentLogger }, config: { ...config, 'log.index.interval.bytes': 1 } };
+  const first = await start(store, { ...options, topics: [{ name: 'orders', config: TIERED }] });
+  await append(first, 'orders', [0, 1, 2, 3]);
+  await until(() => filesIn(join(dataDir, 'orders-0')).filter((name) => name.endsWith('.log')).length === 1);
+  await first.stop();
+  const segment = join(dataDir, '__remote_log_metadata-0', `${'0'.repeat(20)}.log`);
+  const bytes = readFileSync(segment);
+  const batch = [...batchesOf(bytes)][index];
+  assert(batch !== undefined);
+  const end = batch.at + batch.sizeInBytes;
+  writeFileSync(segment, bytes.fill(0xff, end - 1, end));
+  return { store, options };
+}
+
+test.each(['has a leader', 'is offline'])(
+  'a restore refuses the store of a cluster whose damaged metadata partition %s, until it stops',
+  async (state) => {
+    const { store, options } = await damagedAt(3);
+    if (state === 'is offline') rmSync(join(options.dataDir, '.kafka_cleanshutdown'));
+    const before = filesIn(store).length;
+    const broker = await start(store, options);
+    await until(() => filesIn(store).length > before);
+    expect((await restore(store, newFolder(), '--execute')).output).toContain('a cluster still writes');
+    await broker.stop();
+    await restored(store);
+  },
+);
