@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import { silentLogger } from '../../src/base/index.ts';
 import { batchesOf } from '../../src/wire/records/index.ts';
+import { commandsFor } from '../kit/client-command.ts';
 import { until } from '../kit/until.ts';
 import { append, filesIn, newFolder, restore, restored, start, TIERED } from './stage.ts';
 
@@ -43,3 +44,13 @@ test.each(['has a leader', 'is offline'])(
     await restored(store);
   },
 );
+
+test('topics describe says that the remote offsets are unknown', async () => {
+  const { store, options } = await damagedAt(3);
+  const { run } = commandsFor((await start(store, options)).bootstrapServers);
+  expect(await run('topics describe orders')).toEqual({
+    code: 1,
+    out: expect.stringMatching(/unknown\s+3-3/),
+    err: expect.stringContaining('orders-0'),
+  });
+});

@@ -106,15 +106,30 @@ async function describe(session: Session, name: string): Promise<void> {
       localStart: tiers.get(partition)?.localStart ?? null,
     }),
   }));
+  const remoteRange = (partition: number, start: number | null): string | null => {
+    const found = tiers?.get(partition);
+    if (found === undefined || start === null) return UNKNOWN;
+    if (found.remoteEnd !== null || start >= found.localStart) return offsetRange(start, found.remoteEnd);
+    // A leader that cannot read its list of remote segments answers as if there were none.
+    session.output.fail(
+      `the remote offsets of ${partitionName(found)} are unknown: its leader lists no segment before its local ones`,
+    );
+    return UNKNOWN;
+  };
   await session.output.result(
     { name, id: topic.id, configs, partitions },
     { Topic: name, Id: topic.id, ...configs },
-    partitions.map(({ remoteEnd, localStart, ...row }) => ({
+    partitions.map(({ remoteEnd: _, localStart, ...row }) => ({
       ...row,
-      ...(tiers && { remote: offsetRange(row.start, remoteEnd), local: offsetRange(localStart, row.end) }),
+      ...(tiers && {
+        remote: remoteRange(row.partition, row.start),
+        local: localStart === null || row.end === null ? UNKNOWN : offsetRange(localStart, row.end),
+      }),
     })),
   );
 }
+
+const UNKNOWN = 'unknown';
 
 const offsetRange = (from: number | null | undefined, end: number | null | undefined): string | null =>
   typeof from === 'number' && typeof end === 'number' && from < end ? `${from}-${end - 1}` : null;
