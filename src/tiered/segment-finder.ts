@@ -7,6 +7,7 @@ import { Coverage, readableSegments, type Gap } from './coverage.ts';
 import { hasTransactionIndexes } from './lost-markers.ts';
 import { compareSegments } from './metadata/readable-segments.ts';
 import { eventsOfCopy } from './metadata/records.ts';
+import type { CatalogEntry } from './metadata/segment-catalog.ts';
 
 /** Segments whose events share one batch. */
 const BATCH_SEGMENTS = 100;
@@ -16,6 +17,10 @@ interface Remnants {
   readonly segments: readonly RemoteSegment[];
   cached?: { readonly state: string; readonly coverage: Coverage };
 }
+
+/** False for a copy that has only started, because the event of its end may be the lost one. */
+const isDecided = (entry: CatalogEntry | undefined): boolean =>
+  entry !== undefined && (entry.state !== 'copy started' || entry.isCondemned);
 
 /**
  * Searches the store for offsets that neither the disk nor the catalog has. Usually an earlier leader has deleted them. If
@@ -103,14 +108,14 @@ export class SegmentFinder {
     const foreign = await ownership.foreignSegments();
     if (!foreign.ok) return foreign;
     // A segment whose deletion finishes during the listing leaves the catalog.
-    const known = new Set(metadata.catalog.of(log)?.entries.keys());
+    const known = new Map(metadata.catalog.of(log)?.entries);
     const listed = await remote.list(partitionPrefix(log));
     if (!listed.ok) return listed;
     const segments: RemoteSegment[] = [];
     const remnants: RemoteSegment[] = [];
     for (const { name, isComplete, sizeInBytes } of listed.value) {
-      if (known.has(name.id) || foreign.value.has(name.id)) continue;
-      if (metadata.catalog.entryOf(name) !== undefined) continue;
+      if (isDecided(known.get(name.id)) || foreign.value.has(name.id)) continue;
+      if (isDecided(metadata.catalog.entryOf(name))) continue;
       const described = await remote.describe(name);
       if (!described.ok) {
         if (described.kind === 'absent' || described.kind === 'damaged') continue;

@@ -5,8 +5,9 @@ import { expect, jest, test } from '@jest/globals';
 import { silentLogger } from '../../src/base/index.ts';
 import { batchesOf } from '../../src/wire/records/index.ts';
 import { commandsFor } from '../kit/client-command.ts';
+import { ottla } from '../kit/command.ts';
 import { until } from '../kit/until.ts';
-import { append, filesIn, newFolder, restore, restored, start, TIERED } from './stage.ts';
+import { append, filesIn, newFolder, restore, restored, savedAt, start, TIERED, valuesAt, valuesOf } from './stage.ts';
 
 jest.setTimeout(120_000);
 
@@ -53,4 +54,18 @@ test('topics describe says that the remote offsets are unknown', async () => {
     out: expect.stringMatching(/unknown\s+3-3/),
     err: expect.stringContaining('orders-0'),
   });
+});
+
+test.each([
+  ['end of the first copy', 2],
+  ['end of a later copy', 4],
+])('all records are served after a repair has cut out the %s', async (_, index) => {
+  const { store, options } = await damagedAt(index);
+  await ottla(['log', 'repair', options.dataDir]).ended;
+  const repairedAt = Date.now();
+  // As by default, the first snapshot precedes the first search for missing offsets.
+  const config = { ...options.config, 'remote.log.manager.task.interval.ms': 30_000 };
+  const broker = await start(store, { ...options, config });
+  await until(() => savedAt(store) > repairedAt);
+  expect(await valuesOf(broker, 'orders')).toEqual(valuesAt(0, 1, 2, 3));
 });
