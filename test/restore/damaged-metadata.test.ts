@@ -59,6 +59,7 @@ test('topics describe says that the remote offsets are unknown', async () => {
 test.each([
   ['end of the first copy', 2],
   ['end of a later copy', 4],
+  ['start of a later copy', 3],
 ])('all records are served after a repair has cut out the %s', async (_, index) => {
   const { store, options } = await damagedAt(index);
   await ottla(['log', 'repair', options.dataDir]).ended;

@@ -1,7 +1,7 @@
 import { byPartition, listOffsets, type Client } from '../../client/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import { parseKey, type RemoteSegments, type SegmentName } from '../../remote-segments/index.ts';
-import type { MetadataLog } from '../../tiered/index.ts';
+import { Coverage, type MetadataLog } from '../../tiered/index.ts';
 
 export interface SurveyOptions {
   readonly remote: RemoteSegments;
@@ -46,17 +46,14 @@ export async function surveyForeignSegments(
     const [start, localStart] = [startOf(name), localStartOf(name)];
     if (start === undefined || localStart === undefined || (start.error ?? localStart.error) !== undefined)
       return undefined;
-    const ownStart = Math.min(
-      localStart.offset,
-      metadata.catalog.of(name)?.readable.sorted[0]?.startOffset ?? Infinity,
-    );
+    const own = new Coverage(metadata.catalog.of(name)?.readable.sorted ?? [], [], start.offset);
+    const firstLacking = own.endFrom(Math.max(name.startOffset, start.offset));
     const segment = await remote.describe(name);
     if (!segment.ok && segment.kind !== 'absent' && segment.kind !== 'damaged') return undefined;
     // Its records are lost, and its indexes may decide the transactions before it.
     if (segment.ok && segment.value.sizeInBytes !== sizes.get(name.id)) lost.add(name);
     // The cluster has no other copy of these offsets, so its metadata may have lost the segment.
-    if (segment.ok && Math.max(name.startOffset, start.offset) < Math.min(segment.value.endOffset + 1, ownStart))
-      lost.add(name);
+    if (segment.ok && firstLacking < Math.min(segment.value.endOffset + 1, localStart.offset)) lost.add(name);
   }
   return unrecorded.filter((name) => !lost.has(name)).map(({ id }) => id);
 }
