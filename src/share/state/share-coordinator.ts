@@ -21,6 +21,8 @@ import { failedResult, type StateApi, type StateArguments, type StateResult } fr
 
 /** A request to a shard takes 50 to 150 µs. */
 const REQUESTS_PER_TURN = 64;
+/** A sync in progress can lack the last records, and a roll can interrupt the next one. */
+const MAX_SYNCS = 3;
 
 export interface CoordinatorSettings extends Pick<StateMachineOptions, 'updatesPerSnapshot'> {
   readonly compressionType: CompressionType;
@@ -66,6 +68,8 @@ export class ShareCoordinator {
   /** One heartbeat or fetch can cause a request for each of thousands of partitions. */
   readonly #turns: TurnLimit;
   readonly #leaders = new Map<number, PartitionLeader>();
+  /** The syncs in progress, which the requests for thousands of partitions share. */
+  readonly #syncs = new WeakMap<PartitionLeader, Promise<void>>();
   readonly #stops: readonly (() => void)[];
 
   constructor({ stateTopic, settings, partitionCount, clock, logger }: ShareCoordinatorOptions) {
@@ -145,7 +149,10 @@ export class ShareCoordinator {
     if (isWriting && !this.#shards.canCommit(partition))
       return failedResult(failure(ErrorCode.COORDINATOR_NOT_AVAILABLE));
     try {
-      return await this.#shards.request(partition, request);
+      const result = await this.#shards.request(partition, request);
+      // A group initializes a partition only once, so a power loss must not remove the state.
+      if (request.api !== 'initialize' || isFailed(result) || (await this.#sync(partition))) return result;
+      return failedResult(failure(ErrorCode.COORDINATOR_NOT_AVAILABLE));
     } catch (error) {
       const isExpected = isError<NotCoordinatorError | CoordinatorLoadInProgressError | CommitTimeoutError>(
         error,
@@ -158,6 +165,19 @@ export class ShareCoordinator {
     }
   }
 
+  /** Resolves to whether the committed records are on this broker's disk. */
+  async #sync(partition: number): Promise<boolean> {
+    const leader = this.#leaders.get(partition);
+    if (leader === undefined) return false;
+    const { highWatermark } = leader;
+    for (let left = MAX_SYNCS; left > 0 && leader.log.recoveryPoint < highWatermark; left--) {
+      const sync = this.#syncs.get(leader) ?? leader.log.flushLater().finally(() => this.#syncs.delete(leader));
+      this.#syncs.set(leader, sync);
+      await sync;
+    }
+    return leader.log.recoveryPoint >= highWatermark;
+  }
+
   #requestFromAll(request: StateRequest): void {
     void mapInSlices(this.#clock, this.#shards.partitions, (partition) => this.#request(partition, request));
   }
@@ -165,7 +185,9 @@ export class ShareCoordinator {
   /** The topic is not compacted, because updates with the same key add to each other. */
   async #prune(partition: number, leader: PartitionLeader): Promise<void> {
     const result = await this.#request(partition, { api: 'firstNeededOffset' });
-    if (!isFailed(result) && this.#leaders.get(partition) === leader)
+    if (isFailed(result) || result.startOffset <= leader.logStartOffset) return;
+    // Otherwise a power loss could keep the new start of the log, but not the snapshots after it.
+    if ((await this.#sync(partition)) && this.#leaders.get(partition) === leader)
       leader.log.deleteRecordsBefore(result.startOffset);
   }
 }

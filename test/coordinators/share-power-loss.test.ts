@@ -1,0 +1,64 @@
+import { expect, jest, test } from '@jest/globals';
+import { SeededRandom } from '../../src/base/index.ts';
+import { ACCEPT, configureGroup, ShareSession } from '../kit/share-member.ts';
+import { until } from '../kit/until.ts';
+import { TieredStage, TOPIC } from '../tiered/stage.ts';
+
+jest.setTimeout(20_000);
+
+const STATES = '__share_group_state';
+
+async function start(): Promise<TieredStage> {
+  const stage = await TieredStage.start(
+    { 'remote.storage.enable': 'false', 'segment.index.bytes': '1200' },
+    {
+      'group.share.assignment.interval.ms': '0',
+      'offsets.topic.num.partitions': '1',
+      'share.coordinator.state.topic.num.partitions': '1',
+      'share.coordinator.snapshot.update.records.per.snapshot': '0',
+    },
+  );
+  await configureGroup(stage.wire, 'workers', { 'share.auto.offset.reset': 'earliest' });
+  await stage.produce('a', 'b');
+  return stage;
+}
+
+const join = ({ broker }: TieredStage) => ShareSession.join(broker.addresses[0]?.port ?? 0, 'workers', 'first', TOPIC);
+const values = async (member: ShareSession) => (await member.fetch()).map(({ value }) => value);
+
+function logOf({ broker }: TieredStage, topic: string) {
+  const leader = broker.replicas.leader(topic, 0);
+  return typeof leader === 'number' ? undefined : leader.log;
+}
+
+/** Restarts the broker. The operating system has written back all logs but one. */
+async function losePower(stage: TieredStage, unwritten: string): Promise<void> {
+  for (const { name } of stage.broker.image().topics) if (name !== unwritten) logOf(stage, name)?.flush();
+  const file = `/data/${unwritten}-0/${'0'.repeat(20)}.log`;
+  const [worst] = Array.from({ length: 100 }, (_, seed) => stage.fs.afterPowerLoss(new SeededRandom(seed))).sort(
+    (one, other) => (one.info(file)?.size ?? 0) - (other.info(file)?.size ?? 0),
+  );
+  await stage.stop();
+  stage.fs = worst ?? stage.fs;
+  await stage.up();
+}
+
+test('a new share group gets records after a power loss', async () => {
+  const stage = await start();
+  await join(stage);
+  await losePower(stage, STATES);
+  expect(await values(await join(stage))).toEqual(['a', 'b']);
+});
+
+test('a share group keeps its state at a power loss after the pruning of its topic', async () => {
+  const stage = await start();
+  const member = await join(stage);
+  await member.fetch();
+  logOf(stage, STATES)?.flush();
+  await member.acknowledge(ACCEPT, 0);
+  stage.clock.advance(300_000);
+  await until(() => logOf(stage, STATES)?.logStartOffset !== 0);
+  await stage.broker.replicas.checkpointLogStartsLater();
+  await losePower(stage, STATES);
+  expect(await values(await join(stage))).toEqual(['b']);
+});
