@@ -59,6 +59,8 @@ export class GroupState {
   /** Creates the state of newly subscribed partitions. After a failure, the next heartbeat begins again. */
   async initialize(ask: AskGroup, groupId: string, work: SubscribedWork): Promise<void> {
     const failures = await this.#initialize(groupId, work, (topicId) => (work.grownTopicIds.has(topicId) ? 0 : UNSET));
+    // The state exists. A group that has lost its last records in a power loss may never reach that epoch again.
+    for (const [id, { errorCode }] of failures) if (errorCode === ErrorCode.FENCED_STATE_EPOCH) failures.delete(id);
     // A topic fails as a whole: otherwise its other partitions would count as added ones at the next attempt.
     for (const { topicId, partitions } of work.topics) {
       const ids = partitions.map((partition) => partitionText(topicId, partition));

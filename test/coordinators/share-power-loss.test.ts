@@ -1,12 +1,14 @@
 import { expect, jest, test } from '@jest/globals';
 import { SeededRandom } from '../../src/base/index.ts';
+import { ShareGroupHeartbeat } from '../../src/wire/messages/index.ts';
+import { findCoordinator } from '../kit/requests.ts';
 import { ACCEPT, configureGroup, ShareSession } from '../kit/share-member.ts';
 import { until } from '../kit/until.ts';
 import { TieredStage, TOPIC } from '../tiered/stage.ts';
 
 jest.setTimeout(20_000);
 
-const STATES = '__share_group_state';
+const [GROUPS, STATES] = ['__consumer_offsets', '__share_group_state'];
 
 async function start(): Promise<TieredStage> {
   const stage = await TieredStage.start(
@@ -60,5 +62,19 @@ test('a share group keeps its state at a power loss after the pruning of its top
   await until(() => logOf(stage, STATES)?.logStartOffset !== 0);
   await stage.broker.replicas.checkpointLogStartsLater();
   await losePower(stage, STATES);
+  expect(await values(await join(stage))).toEqual(['b']);
+});
+
+test('a share group that has lost its last epochs continues with the state of a later one', async () => {
+  const stage = await start();
+  await findCoordinator(stage.wire, 'group', 'workers');
+  for (const memberId of ['one', 'two', 'three']) {
+    const request = { groupId: 'workers', memberId, memberEpoch: 0, subscribedTopicNames: [memberId] };
+    await stage.wire.request(ShareGroupHeartbeat, 1, request);
+  }
+  const member = await join(stage);
+  await member.fetch();
+  await member.acknowledge(ACCEPT, 0);
+  await losePower(stage, GROUPS);
   expect(await values(await join(stage))).toEqual(['b']);
 });
