@@ -78,3 +78,16 @@ test('a share group that has lost its last epochs continues with the state of a 
   await losePower(stage, GROUPS);
   expect(await values(await join(stage))).toEqual(['b']);
 });
+
+test('a share group gets the records that take the offsets of lost ones', async () => {
+  const stage = await start();
+  logOf(stage, TOPIC)?.flush();
+  await stage.produce('lost', 'lost too');
+  const member = await join(stage);
+  await member.fetch();
+  await member.acknowledge(ACCEPT, 1, 3);
+  await losePower(stage, TOPIC);
+  await stage.produce('c');
+  expect(await stage.values()).toEqual(['a', 'b', 'c']);
+  expect(await values(await join(stage))).toEqual(['a', 'c']);
+});

@@ -7,17 +7,18 @@ import { failure, isFailed, type Failure } from '../failure.ts';
 import type { GroupSettings } from '../settings.ts';
 import type { ShareKey } from '../share-key.ts';
 import type { Persister } from '../state/persister.ts';
-import { UNSET } from '../state/state-requests.ts';
+import { UNSET, type StateResult } from '../state/state-requests.ts';
 import type { AcquiredRange, Demand } from './acquiring.ts';
 import { abortedBatches, batchesIn, bytesOf, planRead, type ReadRange } from './reading.ts';
 import {
   clientFailure,
+  MAX_COUNT,
   SharePartition,
   type DeadRange,
   type RecordCounts,
   type SharePartitionOptions,
 } from './share-partition.ts';
-import { sizeOf } from './spans.ts';
+import { sizeOf, Spans } from './spans.ts';
 
 /** Provides the buffers that hold records until they are sent. */
 export interface Buffers {
@@ -195,7 +196,7 @@ export class LedPartition {
     const { persister, counts, clock, writeDeadLetters } = this.#services;
     const { leaderEpoch } = this.leader;
     await earlierWrites;
-    const stored = await persister.request('read', this.key, { leaderEpoch });
+    const stored = await this.#withoutLost(await persister.request('read', this.key, { leaderEpoch }), leaderEpoch);
     if (isFailed(stored)) return this.end(clientFailure(stored));
     const { stateEpoch, stateBatches } = stored;
     const store: SharePartitionOptions['store'] = async (state) => {
@@ -226,6 +227,33 @@ export class LedPartition {
       clock,
     });
     this.#wakeLater();
+  }
+
+  /** Forgets the states of records that the log has lost, because they would apply to the new records at their offsets. */
+  async #withoutLost(stored: StateResult, leaderEpoch: number): Promise<StateResult> {
+    const { log } = this.leader;
+    if (this.#ended !== undefined || stored.stateBatches.every(({ lastOffset }) => lastOffset < log.logEndOffset))
+      return stored;
+    const { persister } = this.#services;
+    const { stateEpoch } = stored;
+    // The records of this epoch were written after the loss.
+    const end = log.tiers.epochs.find(({ epoch }) => epoch >= leaderEpoch)?.startOffset ?? log.logEndOffset;
+    const startOffset = Math.min(stored.startOffset, end);
+    const stateBatches = stored.stateBatches
+      .filter(({ firstOffset }) => firstOffset < end)
+      .map((batch) => ({ ...batch, lastOffset: Math.min(batch.lastOffset, end - 1) }));
+    // A write can neither lower the start offset nor remove a state.
+    const emptied = await persister.request('initialize', this.key, { stateEpoch, startOffset });
+    if (isFailed(emptied)) return emptied;
+    const spans = new Spans(startOffset, stateBatches);
+    const kept = {
+      stateEpoch,
+      leaderEpoch,
+      stateBatches,
+      startOffset: spans.startOffset,
+      deliveryCompleteCount: Math.min(spans.completeCount, MAX_COUNT),
+    };
+    return { ...(await persister.request('write', this.key, kept)), ...kept };
   }
 
   async #resetOffset(reset: GroupSettings['offsetReset']): Promise<number | Failure> {

@@ -46,7 +46,7 @@ export interface ReadBatches {
 }
 
 /** The stored count is an int32; compaction can remove more offsets. */
-const MAX_COUNT = 2 ** 31 - 1;
+export const MAX_COUNT = 2 ** 31 - 1;
 const TYPE_NAMES = Object.keys(AcknowledgeType) as (keyof typeof AcknowledgeType)[];
 
 /**
