@@ -108,7 +108,7 @@ async function topicProblem({ image, rulesOf, createTopic }: DeadLettersOptions,
 
 /** One record for each offset. It has no key and value if the original is gone or cannot be read. */
 async function* lettersOf(
-  { clock, logger, remoteTier }: DeadLettersOptions,
+  { clock, logger, remoteTier, retries }: DeadLettersOptions,
   { key, leader }: LedPartition,
   ranges: readonly DeadRange[],
   copiesRecords: boolean,
@@ -120,7 +120,7 @@ async function* lettersOf(
       const { log } = leader;
       if (copiesRecords && (offset < readFrom || offset >= readUpTo) && offset >= log.logStartOffset) {
         readFrom = offset;
-        const reading = readCurrentLog(leader, (current) => readRecords(current, offset, remoteTier()));
+        const reading = readCurrentLog(leader, (current) => readRecords(current, offset, remoteTier(), retries));
         [originals, readUpTo] = await reading.catch((error: unknown) => {
           logger.warn('records could not be copied to the dead-letter topic', { topic: log.topic, offset, error });
           return [new Map<number, Record>(), lastOffset + 1] as const;
@@ -140,11 +140,20 @@ async function* lettersOf(
   }
 }
 
-async function readBatches(log: PartitionLog, from: number, tier: RemoteTier | undefined): Promise<Buffer> {
+async function readBatches(
+  log: PartitionLog,
+  from: number,
+  tier: RemoteTier | undefined,
+  retries: Retries,
+): Promise<Buffer> {
   await log.planPreparation(from, READ_BYTES);
   const request = { from, maxBytes: READ_BYTES, upTo: log.highWatermark, minOneBatch: true };
   if (tier !== undefined && from < log.localStartOffset) {
-    const read = await tier.read(log, { ...request, needsAborted: false });
+    // One read waits only as long as a Fetch may, and fails while a restarted broker loads the list of segments.
+    const read = await retries.run(
+      () => tier.read(log, { ...request, needsAborted: false }),
+      (result) => (typeof result === 'number' ? result !== ErrorCode.OFFSET_OUT_OF_RANGE : result.records.length === 0),
+    );
     if (typeof read === 'number') throw new Error(errorName(read));
     if (read.records.length === 0) throw new Error('remote storage did not answer in time');
     return read.records;
@@ -159,11 +168,12 @@ async function readRecords(
   log: PartitionLog,
   from: number,
   tier: RemoteTier | undefined,
+  retries: Retries,
 ): Promise<readonly [Map<number, Record>, number]> {
   const records = new Map<number, Record>();
   let next = from + 1;
   let bytes = 0;
-  for (const batch of scanBatches(await readBatches(log, from, tier)).batches) {
+  for (const batch of scanBatches(await readBatches(log, from, tier, retries)).batches) {
     await prepareCompression(batch.compressionType);
     for (const record of batch.isControl ? [] : recordsOf(batch, { maxBytes: MAX_DECOMPRESSED_BYTES })) {
       records.set(record.offset, record);

@@ -12,8 +12,8 @@ import {
   Produce,
 } from '../../src/wire/messages/index.ts';
 import { batchesOf, recordsOf } from '../../src/wire/records/index.ts';
-import { batchOf, deleteTopic, fetchFrom, findCoordinator, produceTo } from '../kit/requests.ts';
-import { configureGroup, ShareSession } from '../kit/share-member.ts';
+import { batchOf, createTopic, deleteTopic, fetchFrom, findCoordinator, produceTo } from '../kit/requests.ts';
+import { configureGroup, REJECT, ShareSession } from '../kit/share-member.ts';
 import { until } from '../kit/until.ts';
 import { WireClient } from '../kit/wire-client.ts';
 import { TieredStage, TOPIC, valuesOf } from './stage.ts';
@@ -433,6 +433,24 @@ describe('a failing store', () => {
       return valuesOf(answer).length > 0;
     });
     expect(downloads).toBe(1);
+  });
+
+  test('that is slower than a Fetch may wait gives a dead letter its value', async () => {
+    const configs = { 'remote.fetch.max.wait.ms': '1', 'group.share.assignment.interval.ms': '0' };
+    const stage = await TieredStage.start({}, configs);
+    await stage.produce(...VALUES);
+    await createTopic(stage.wire, 'dlq.events', 1, { 'errors.deadletterqueue.group.enable': 'true' });
+    await configureGroup(stage.wire, 'workers', {
+      'share.auto.offset.reset': 'earliest',
+      'errors.deadletterqueue.topic.name': 'dlq.events',
+      'errors.deadletterqueue.copy.record.enable': 'true',
+    });
+    const member = await ShareSession.join(stage.broker.addresses[0]?.port ?? 0, 'workers', 'first', TOPIC);
+    await member.fetch();
+    await stage.broker.cleanLogs();
+    stage.store.fault = () => ({ delayMs: 50 });
+    await member.acknowledge(REJECT, 0);
+    expect(valuesOf(await fetchFrom(stage.wire, 'dlq.events', 0, { maxWaitMs: 30_000 }))).toEqual(['a']);
   });
 
   test('that is slow serves several consumers of the same records from one read', async () => {
