@@ -101,7 +101,7 @@ export {
   mayOnSomeTopic,
   topicRights,
 } from './admin/rights.ts';
-export { describeTiers, hasTiers } from './admin/tiers.ts';
+export { describeTiers, hasTiers, isRemoteUnknown } from './admin/tiers.ts';
 export {
   createPartitions,
   createTopics,

@@ -6,6 +6,7 @@ import { silentLogger } from '../../src/base/index.ts';
 import { batchesOf } from '../../src/wire/records/index.ts';
 import { commandsFor } from '../kit/client-command.ts';
 import { ottla } from '../kit/command.ts';
+import { consoleFor } from '../kit/console.ts';
 import { until } from '../kit/until.ts';
 import { append, filesIn, newFolder, restore, restored, savedAt, start, TIERED, valuesAt, valuesOf } from './stage.ts';
 
@@ -46,9 +47,12 @@ test.each(['has a leader', 'is offline'])(
   },
 );
 
-test('topics describe says that the remote offsets are unknown', async () => {
+test('topics describe and the console say that the remote offsets are unknown', async () => {
   const { store, options } = await damagedAt(3);
-  const { run } = commandsFor((await start(store, options)).bootstrapServers);
+  const { bootstrapServers } = await start(store, options);
+  const { call } = await consoleFor(bootstrapServers);
+  expect(await call('topic', { topic: 'orders' })).toMatchObject({ partitions: [{ tiers: null }] });
+  const { run } = commandsFor(bootstrapServers);
   expect(await run('topics describe orders')).toEqual({
     code: 1,
     out: expect.stringMatching(/unknown\s+3-3/),

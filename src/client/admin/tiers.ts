@@ -16,6 +16,10 @@ export interface PartitionTiers extends TopicPartition, Outcome {
 export const hasTiers = (topic: ResourceConfigs | undefined): boolean =>
   topic?.configs.some(({ name, value }) => name === 'remote.storage.enable' && value === 'true') === true;
 
+/** A leader that cannot read its list of remote segments answers as if there were none, even if its local records start later. */
+export const isRemoteUnknown = ({ localStart, remoteEnd }: Omit<PartitionTiers, 'error'>, logStart: number): boolean =>
+  remoteEnd === null && logStart < localStart;
+
 /** Returns the tiers in the order of `partitions`. */
 export async function describeTiers(
   client: Client,

@@ -9,6 +9,7 @@ import {
   describeTopics,
   emptyTopic,
   hasTiers,
+  isRemoteUnknown,
   listOffsets,
   partitionName,
   type TopicDescription,
@@ -109,8 +110,7 @@ async function describe(session: Session, name: string): Promise<void> {
   const remoteRange = (partition: number, start: number | null): string | null => {
     const found = tiers?.get(partition);
     if (found === undefined || start === null) return UNKNOWN;
-    if (found.remoteEnd !== null || start >= found.localStart) return offsetRange(start, found.remoteEnd);
-    // A leader that cannot read its list of remote segments answers as if there were none.
+    if (!isRemoteUnknown(found, start)) return offsetRange(start, found.remoteEnd);
     session.output.fail(
       `the remote offsets of ${partitionName(found)} are unknown: its leader lists no segment before its local ones`,
     );

@@ -1,4 +1,11 @@
-import { byPartition, describeConfigs, describeTiers, hasTiers, type Client } from '../../client/index.ts';
+import {
+  byPartition,
+  type Client,
+  describeConfigs,
+  describeTiers,
+  hasTiers,
+  isRemoteUnknown,
+} from '../../client/index.ts';
 import type { TieredPartitionRow } from '../api.ts';
 import { leftOut } from './refusal.ts';
 import { FIGURE_MS, type MeasuredTopic } from './sample.ts';
@@ -17,7 +24,7 @@ export async function withTiers(
   const tiersOf = byPartition(described.filter(({ error }) => error === undefined));
   return partitions.map((each) => {
     const found = tiersOf(each);
-    return found === undefined
+    return found === undefined || each.start === null || isRemoteUnknown(found, each.start)
       ? { ...each, tiers: null }
       : { ...each, tiers: { localStart: found.localStart, remoteEnd: found.remoteEnd } };
   });
