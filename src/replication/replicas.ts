@@ -28,7 +28,15 @@ const OPENING_MS = 100;
 /** Settings for fetching from other brokers. */
 export type FollowingSettings = Omit<
   FollowingOptions,
-  'nodeId' | 'clock' | 'logger' | 'throttle' | 'brokerEpoch' | 'addressOf' | 'checkpointRecovery' | 'remoteTier'
+  | 'nodeId'
+  | 'clock'
+  | 'logger'
+  | 'throttle'
+  | 'brokerEpoch'
+  | 'addressOf'
+  | 'checkpointRecovery'
+  | 'storeLogStarts'
+  | 'remoteTier'
 > & {
   /** The address of a broker on the listener between brokers; undefined if it has none. */
   readonly addressOf: (brokerId: number, image: MetadataImage) => Address | undefined;
@@ -179,6 +187,7 @@ export class Replicas {
       addressOf: (id) => (this.#image === undefined ? undefined : this.#followingSettings.addressOf(id, this.#image)),
       throttle: this.#throttles.follower,
       remoteTier: () => this.remoteTier,
+      storeLogStarts: (raised) => this.checkpointLogStartsLater(raised),
       checkpointRecovery: () => this.#directories.checkpointRecoveryPointsLater(),
       clock: this.#clock,
       logger: this.#logger,
@@ -469,8 +478,8 @@ export class Replicas {
   }
 
   /** Writes the log start offsets, so that deleted records stay deleted after a crash. */
-  checkpointLogStartsLater(): Promise<void> {
-    return this.#directories.checkpointLogStartsLater();
+  checkpointLogStartsLater(raised?: readonly PartitionLog[]): Promise<void> {
+    return this.#directories.checkpointLogStartsLater(raised);
   }
 
   /** Moves a replica to another log directory, given by its absolute path (AlterReplicaLogDirs). Returns a Kafka error code. */

@@ -54,6 +54,8 @@ export class PartitionFollower implements Replica {
    */
   #lag: number | undefined;
   #hasEnded = false;
+  /** The raises of the log start offset that are not durable yet. */
+  #unstoredRaises: readonly { readonly from: number }[] = [];
   /** The first offset of a known loss, which stays until there is a leader to copy from. */
   lostFrom: number | undefined;
   /** Called when `position` may have changed. */
@@ -191,8 +193,17 @@ export class PartitionFollower implements Replica {
       fetchOffset: logEndOffset,
       currentLeaderEpoch: this.#leaderEpoch,
       lastFetchedEpoch: latestEpoch,
-      logStartOffset,
+      logStartOffset: Math.min(logStartOffset, this.#unstoredRaises[0]?.from ?? Infinity),
     };
+  }
+
+  /** Reports the former log start offset until the new one is `stored`, because the leader then confirms DeleteRecords. */
+  async reportStartUntil(from: number, stored: Promise<void>): Promise<void> {
+    const raise = { from };
+    this.#unstoredRaises = [...this.#unstoredRaises, raise];
+    await stored;
+    this.#unstoredRaises = this.#unstoredRaises.filter((each) => each !== raise);
+    this.onMoved();
   }
 
   /** Whether a response to a request from `position` is still valid: the log and the leader epoch are the same. */

@@ -2,6 +2,7 @@ import type { Clock, Logger } from '../../base/index.ts';
 import { javaHashCode } from '../../coordinator/index.ts';
 import type { ControllerRequests } from '../../metadata/index.ts';
 import { NodeClient, Peers, type Address, type Connect } from '../../network/index.ts';
+import type { PartitionLog } from '../../storage/index.ts';
 import type { RemoteTier } from '../remote-tier.ts';
 import type { ReplicationThrottle } from '../replication-throttle.ts';
 import { PartitionFollower, type FollowerOptions } from './follower.ts';
@@ -22,6 +23,7 @@ export interface FollowingOptions {
   readonly throttle: ReplicationThrottle;
   readonly remoteTier: () => RemoteTier | undefined;
   readonly checkpointRecovery: () => Promise<void>;
+  readonly storeLogStarts: (logs: readonly PartitionLog[]) => Promise<void>;
   readonly clock: Clock;
   readonly logger: Logger;
 }

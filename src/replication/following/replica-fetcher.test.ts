@@ -57,6 +57,7 @@ class FetcherFixture {
       windowMs: 1_000,
       windows: 11,
     }),
+    storeLogStarts: async () => {},
     checkpointRecovery: () => {
       this.checkpoints++;
       return Promise.resolve();

@@ -1,5 +1,6 @@
 import { inSlices, isError, type Clock, type Logger, type WaitingWork } from '../../base/index.ts';
 import type { NodeClient, NodeUnavailableError } from '../../network/index.ts';
+import type { PartitionLog } from '../../storage/index.ts';
 import { ErrorCode, errorName, type Input } from '../../wire/index.ts';
 import { Fetch, type FetchRequest, type FetchResponse } from '../../wire/messages/index.ts';
 import { preparingTruncation } from '../current-log.ts';
@@ -40,12 +41,16 @@ export interface ReplicaFetcherOptions {
    * a crash.
    */
   readonly checkpointRecovery: () => Promise<void>;
+  readonly storeLogStarts: (logs: readonly PartitionLog[]) => Promise<void>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
 /** The first version of Fetch in which a follower sends its broker epoch (KIP-903, Apache Kafka 3.5). */
 const FIRST_WITH_REPLICA_STATE = 15;
+
+/** The longest wait of a Fetch request while log start offsets are stored, ms. The next request reports them. */
+const STORING_WAIT_MS = 20;
 
 const NO_RECORDS = Buffer.alloc(0);
 
@@ -73,6 +78,8 @@ interface Handled {
   readonly behindLocal: PartitionFollower[];
   /** Followers that must wait for `replica.fetch.backoff.ms`, by error code. */
   readonly failed: Map<number, PartitionFollower[]>;
+  /** The former log start offsets of the followers that have raised theirs. */
+  readonly raised: Map<PartitionFollower, number>;
   /** Followers whose logs may have been truncated. */
   readonly truncated: PartitionFollower[];
   /** Whether the response for a follower was not used, because the follower has changed since the request. */
@@ -92,6 +99,8 @@ export class ReplicaFetcher {
   /** Followers that do not fetch while the throttled rate is exceeded. */
   readonly #throttled = new Set<PartitionFollower>();
   #wake: () => void = () => undefined;
+  /** Number of writes of log start offsets in progress. */
+  #storing = 0;
   #isRunning = false;
   #isClosed = false;
   /** The version of Fetch requests to this leader; undefined before the first request, and after one without a response. */
@@ -151,7 +160,7 @@ export class ReplicaFetcher {
   #request(session: SessionRequest, version: number): Input<typeof FetchRequest> {
     const { nodeId, brokerEpoch, config } = this.#options;
     return {
-      maxWaitMs: config.maxWaitMs,
+      maxWaitMs: this.#storing > 0 ? Math.min(config.maxWaitMs, STORING_WAIT_MS) : config.maxWaitMs,
       minBytes: config.minBytes,
       maxBytes: config.maxBytes,
       ...session,
@@ -203,10 +212,12 @@ export class ReplicaFetcher {
       outOfRange: [],
       behindLocal: [],
       failed: new Map(),
+      raised: new Map(),
       truncated: [],
       isPartlyUnused: false,
     };
     await inSlices(clock, this.#handlePartitions(responses, handled));
+    if (handled.raised.size > 0) void this.#storeLogStarts(handled.raised);
     this.#delayFailed(handled);
     for (const follower of handled.appended) await follower.written();
     try {
@@ -225,6 +236,14 @@ export class ReplicaFetcher {
       if (handled.truncated.length > 0) await this.#untilDurable(handled.truncated);
     }
     this.#options.buffer.release({ isIdle: handled.appended.length === 0 });
+  }
+
+  /** Replication does not wait for this, because the leader's retention also raises the offsets. */
+  async #storeLogStarts(raised: Handled['raised']): Promise<void> {
+    this.#storing++;
+    const stored = this.#options.storeLogStarts([...raised.keys()].map(({ log }) => log));
+    await Promise.all([...raised].map(([follower, from]) => follower.reportStartUntil(from, stored)));
+    this.#storing--;
   }
 
   async #untilDurable(truncated: readonly PartitionFollower[]): Promise<void> {
@@ -292,7 +311,7 @@ export class ReplicaFetcher {
 
   #handlePartition(follower: PartitionFollower, answer: PartitionAnswer, handled: Handled): void {
     const { throttle, logger, leaderId: leader } = this.#options;
-    const { topic, partition } = follower.log;
+    const { topic, partition, logStartOffset: formerStart } = follower.log;
     const { errorCode, divergingEpoch, highWatermark, logStartOffset } = answer;
     if (errorCode !== ErrorCode.NONE) return this.#failed(follower, errorCode, handled);
     if (divergingEpoch.epoch >= 0) {
@@ -312,6 +331,7 @@ export class ReplicaFetcher {
     }
     const records = answer.records ?? NO_RECORDS;
     const appended = follower.append({ records, highWatermark, logStartOffset });
+    if (follower.logStartOffset > formerStart) handled.raised.set(follower, formerStart);
     throttle.record(topic, partition, records.length);
     if (appended.errorCode === ErrorCode.NONE) {
       if (records.length > 0) handled.appended.push(follower);

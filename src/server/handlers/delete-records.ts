@@ -17,7 +17,6 @@ import { isInternalTopic } from '../internal-topics.ts';
 
 const HIGH_WATERMARK = -1;
 const NO_LOW_WATERMARK = -1;
-const SYNCED_AT_ONCE = 64;
 
 interface Answer {
   readonly lowWatermark: number;
@@ -40,11 +39,9 @@ export function deleteRecords({ replicas, clock }: { readonly replicas: Replicas
       context,
       mapping(all, (each) => deleteBefore(replicas, ...each)),
     );
-    // After a power failure, the checkpoint applies only to a folder that is known to belong to the topic.
-    const deletions = started.filter((outcome) => 'leader' in outcome);
-    for (let at = 0; at < deletions.length; at += SYNCED_AT_ONCE)
-      await Promise.all(deletions.slice(at, at + SYNCED_AT_ONCE).map(({ leader }) => leader.log.syncFolderLater()));
-    await replicas.checkpointLogStartsLater();
+    await replicas.checkpointLogStartsLater(
+      started.flatMap((outcome) => ('leader' in outcome ? outcome.leader.log : [])),
+    );
     const waiting = mapping(started, (outcome) =>
       'leader' in outcome ? deletedByAll(outcome, timeoutMs, clock) : Promise.resolve(outcome),
     );

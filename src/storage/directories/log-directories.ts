@@ -361,7 +361,10 @@ export class LogDirectories {
     await Promise.all(this.online.map((directory) => directory.checkpointLater()));
   }
 
-  async checkpointLogStartsLater(): Promise<void> {
+  /** First syncs the folders of `raised`: after a power failure, an offset applies only to a folder with its topic id. */
+  async checkpointLogStartsLater(raised: readonly PartitionLog[] = []): Promise<void> {
+    for (let at = 0; at < raised.length; at += SYNCED_AT_ONCE)
+      await Promise.all(raised.slice(at, at + SYNCED_AT_ONCE).map((log) => log.syncFolderLater()));
     await Promise.all(this.online.map((directory) => directory.checkpointLogStartsLater()));
   }
 
