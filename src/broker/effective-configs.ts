@@ -3,7 +3,13 @@ import { assert, type QuotaWindows } from '../base/index.ts';
 import type { BrokerConfig, GroupConfig, Properties, TopicConfig } from '../config/index.ts';
 import { consumerAssignors, groupConfig, readListeners, topicConfig } from '../config/index.ts';
 import type { GroupsConfig } from '../groups/index.ts';
-import { isInternalTopic, type AcceptLimits, type ConnectionLimits, type MembershipConfig } from '../server/index.ts';
+import {
+  type AcceptLimits,
+  type ConnectionLimits,
+  isInternalTopic,
+  type MembershipConfig,
+  SHARE_STATE_TOPIC,
+} from '../server/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../replication/index.ts';
 import type { LogCleanerConfig, LogConfig, TieringConfig } from '../storage/index.ts';
 import { ConfigResourceType, type MetadataImage } from '../metadata/index.ts';
@@ -29,6 +35,14 @@ export function effectiveConfig(config: BrokerConfig, { configs }: MetadataImage
     clusterDefaults: configs.of(ConfigResourceType.broker, ''),
     brokerOverrides: configs.of(ConfigResourceType.broker, String(nodeId)),
   });
+}
+
+/** The configs of a topic. `log.retention.bytes` does not apply to the two whose oldest records can be current state. */
+export function topicOverrides(name: string, { configs }: MetadataImage): Properties {
+  const own = configs.of(ConfigResourceType.topic, name);
+  return name === SHARE_STATE_TOPIC || name === REMOTE_METADATA_TOPIC
+    ? new Map([['retention.bytes', '-1'], ...own])
+    : own;
 }
 
 /** A topic's log config: the topic's configs override the broker's defaults. */
@@ -67,9 +81,8 @@ export function logConfig(broker: BrokerConfig, overrides: Properties): LogConfi
 export function tieredLogConfig(name: string, broker: BrokerConfig, overrides: Properties): LogConfig {
   const config = logConfig(broker, overrides);
   if (isInternalTopic(name)) return config;
-  // A segment is deleted when its copy is recorded, so that record must survive a power failure and `log.retention.bytes`.
-  if (name === REMOTE_METADATA_TOPIC)
-    return { ...config, flushMessages: 1, ...(!overrides.has('retention.bytes') && { retentionBytes: -1 }) };
+  // A segment is deleted when its copy is recorded, so that record must survive a power failure.
+  if (name === REMOTE_METADATA_TOPIC) return { ...config, flushMessages: 1 };
   const topic = topicConfig(broker, overrides);
   return topic.get('remote.storage.enable') ? { ...config, tiering: tieringConfig(topic, config) } : config;
 }

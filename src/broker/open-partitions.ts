@@ -9,7 +9,7 @@ import type { BrokerControls } from './broker.ts';
 import type { BrokerContext } from './context.ts';
 import { Coordinators } from './coordinators.ts';
 import { DirectoryAssignments } from './directory-assignments.ts';
-import { logConfig, tieredLogConfig } from './effective-configs.ts';
+import { logConfig, tieredLogConfig, topicOverrides } from './effective-configs.ts';
 import { LOGGERS } from './loggers.ts';
 import { peersOf } from './peers.ts';
 import { followingSettings, replicationThrottles } from './replication-settings.ts';
@@ -70,7 +70,7 @@ export function openPartitions(
     moveBytesPerSecond: () => config().get('replica.alter.log.dirs.io.max.bytes.per.second') ?? undefined,
     maxMoves: config().get('num.replica.alter.log.dirs.threads'),
     logConfig: (topic, image) => {
-      const overrides = image.configs.of(ConfigResourceType.topic, topic);
+      const overrides = topicOverrides(topic, image);
       return hasRemoteStorage ? tieredLogConfig(topic, config(), overrides) : logConfig(config(), overrides);
     },
     allowsUncleanElection: (topic, { configs }) =>
