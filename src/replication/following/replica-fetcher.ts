@@ -98,6 +98,8 @@ export class ReplicaFetcher {
   readonly #delayed = new Set<PartitionFollower>();
   /** Followers that do not fetch while the throttled rate is exceeded. */
   readonly #throttled = new Set<PartitionFollower>();
+  /** The writes that followers had in progress when they were added. */
+  readonly #earlierWrites: Promise<unknown>[] = [];
   #wake: () => void = () => undefined;
   /** Number of writes of log start offsets in progress. */
   #storing = 0;
@@ -116,6 +118,8 @@ export class ReplicaFetcher {
   add(follower: PartitionFollower): void {
     this.#delayed.delete(follower);
     this.#throttled.delete(follower);
+    const written = follower.written();
+    if (written !== undefined) this.#earlierWrites.push(written);
     follower.onMoved = () => this.#session.moved(follower);
     this.#session.add(follower);
     this.#wake();
@@ -140,6 +144,11 @@ export class ReplicaFetcher {
   async #run(): Promise<void> {
     const { config, client } = this.#options;
     while (!this.#isClosed) {
+      // A request would confirm those batches, or cause their truncation while another fetcher waits for them.
+      if (this.#earlierWrites.length > 0) {
+        await Promise.all(this.#earlierWrites.splice(0));
+        continue;
+      }
       this.#holdThrottled();
       const session = this.#session.next(config.partitionMaxBytes);
       if (session === undefined) {

@@ -2,7 +2,13 @@
 import assert from 'node:assert/strict';
 import { describe, expect, test } from '@jest/globals';
 import { ErrorCode } from '../../../src/wire/index.ts';
-import { AlterReplicaLogDirs, DeleteRecords, Produce } from '../../../src/wire/messages/index.ts';
+import {
+  AlterPartitionReassignments,
+  AlterReplicaLogDirs,
+  DeleteRecords,
+  ElectLeaders,
+  Produce,
+} from '../../../src/wire/messages/index.ts';
 import { buildBatch } from '../../../src/wire/records/index.ts';
 import { batchOf } from '../../kit/requests.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
@@ -152,6 +158,49 @@ test('a broker that stops while the deletion of a topic waits for a sync leaves 
     await cluster.up(broker);
     expect([...broker.fs.list('/a'), ...broker.fs.list('/b')].join()).not.toContain('-stray');
   }));
+
+describe('a follower that gets another leader during the sync of a batch', () => {
+  /** Broker 3 syncs the second record for two seconds, while broker 2 takes over. */
+  async function electDuringSync({ brokers, time }: SimulatedCluster, client: SimulatedClient): Promise<void> {
+    const synced = time.sleep(2_000);
+    brokers[2].fs.slowSync = (path) => (path.includes(`${TOPIC}-0`) && path.endsWith('.log') ? synced : undefined);
+    void client.produceAttempt(0, 'second', {})(1);
+    await time.sleep(100);
+    const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, replicas: [2, 1, 3] }] }];
+    await client.send(2, AlterPartitionReassignments, { timeoutMs: 1_000, topics });
+    await client.send(2, ElectLeaders, { electionType: 0, topicPartitions: null, timeoutMs: 1_000 });
+    await time.sleep(1_500);
+  }
+
+  test('confirms the batch only after the sync', () =>
+    simulate({ seed: 1 }, async (cluster) => {
+      const client = new SimulatedClient(cluster);
+      await client.createTopic([[1, 2, 3]], { 'flush.messages': '1' });
+      await client.produce(0, 'first');
+      await electDuringSync(cluster, client);
+      expect(await client.read(2, 0)).toHaveLength(1);
+      await cluster.time.sleep(1_000);
+      expect(await client.read(2, 0)).toHaveLength(2);
+    }));
+
+  test('still copies the other partitions of the former leader if that batch is truncated', () =>
+    simulate({ seed: 1 }, async (cluster) => {
+      const [client, [first, second, third]] = [new SimulatedClient(cluster), cluster.brokers];
+      await client.createTopic(
+        [
+          [1, 2, 3],
+          [1, 2, 3],
+        ],
+        { 'flush.messages': '1' },
+      );
+      await client.produce(0, 'first');
+      cluster.network.separate(first.host, [second.host]);
+      await electDuringSync(cluster, client);
+      cluster.network.heal();
+      await client.produce(1, 'other');
+      await cluster.time.until('broker 3 has the record', () => logOf(third, 1)?.logEndOffset === 1);
+    }));
+});
 
 test('a simulation fails if a sync blocks the event loop', async () => {
   const run = simulate({ seed: 1 }, async ({ brokers }) => brokers[0].fs.syncDirectory('/a'));
