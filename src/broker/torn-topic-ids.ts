@@ -13,8 +13,8 @@ export function restoreTopicIds(fs: FileSystem, directories: LogDirectories, nod
   if (former === undefined) return;
   for (const directory of affected) {
     try {
-      // The metadata reach the disk before the deletion of a folder does.
-      directory.setTornAside(former.deletedTopics);
+      // The metadata reach the disk before the deletion of a folder does, and a snapshot shows no deletions.
+      directory.setTornAside((topic) => former.snapshotOffset > 0 || former.deletedTopics.has(topic));
       directory.unopened.restoreTopicIds((topic) => former.image.topics.byName(topic)?.id);
     } catch (error) {
       if (!isFileError(error)) throw error;

@@ -257,11 +257,11 @@ export class LogDirectory {
     return log;
   }
 
-  /** Renames the folders of these topics that were never synced and have a torn topic id. @throws FileError */
-  setTornAside(topics: ReadonlySet<string>): void {
+  /** Renames the folders that were never synced, have a torn topic id, and may be of a deleted topic. @throws FileError */
+  setTornAside(mayBeDeleted: (topic: string) => boolean): void {
     this.unopened.setStraysAside(({ topic, partition, topicId }) => {
       const name = partitionDirectoryName(topic, partition);
-      if (this.wasCleanShutdown || topicId !== undefined || !topics.has(topic) || !this.#opener.isTorn(name))
+      if (this.wasCleanShutdown || topicId !== undefined || !mayBeDeleted(topic) || !this.#opener.isTorn(name))
         return false;
       this.incomplete.add(name, 0, 'its unsynced folder may be that of a deleted topic, and ends in -stray now');
       return true;

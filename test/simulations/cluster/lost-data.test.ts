@@ -77,6 +77,36 @@ describe('a folder whose topic id was torn', () => {
     }),
   );
 
+  test('is set aside if a metadata snapshot hides that its topic was replaced', () =>
+    staged(
+      async (stage, first) => {
+        const { cluster } = stage;
+        const client = new SimulatedClient(cluster);
+        await stage.client.createTopic([[1, 2]]);
+        await stage.produce();
+        cluster.network.separate(first.host, [cluster.controller.host]);
+        await deleteTopic(cluster);
+        await client.createTopic([[2, 1]]);
+        await cluster.time.sleep(10_000);
+        let atDeletion: Machine['fs'] | undefined;
+        first.fs.fault = (operation, path) => {
+          if (operation === 'rename' && path === '/a/orders-0') atDeletion ??= first.fs.copy();
+        };
+        cluster.network.heal();
+        await cluster.time.until('the broker deletes the folder', () => atDeletion !== undefined);
+        cluster.kill(first);
+        first.fs = atDeletion ?? first.fs;
+        first.fs.replaceFile('/a/orders-0/partition.metadata', '');
+        await cluster.time.sleep(5_000);
+        const later = ['a', 'b', 'c', 'd'];
+        for (const value of later) await client.produce(0, value);
+        await stage.start(first);
+        await cluster.untilInSync();
+        expect(await stage.valuesOn(1)).toEqual(later);
+      },
+      { 'metadata.log.max.record.bytes.between.snapshots': '1' },
+    ));
+
   test('does not become that of a later topic of the same name', () =>
     staged(async (stage, _first, _second, third) => {
       await tear(stage, third, [1, 2, 3]);
