@@ -133,6 +133,8 @@ export class ReplicaMove {
     const plan = this.#plan();
     if (plan.sizeInBytes === 0) return 0;
     const records = await this.#replica.log.readLater(plan);
+    // The plan may have restarted the copy. A second restart would run those syncs on the event loop.
+    await this.future.settled;
     if (!this.#isStopped && this.#validEndOffset === undefined) this.#append(records);
     return records.length;
   }

@@ -9,6 +9,7 @@ import {
   Produce,
 } from '../../../src/wire/messages/index.ts';
 import { buildBatch } from '../../../src/wire/records/index.ts';
+import { batchOf } from '../../kit/requests.ts';
 import { SimulatedClient, TOPIC, type ReadRecord } from './client.ts';
 import { DISKS, simulate, type Machine, type SimulatedCluster } from './cluster.ts';
 import { logOf } from './remote-store.ts';
@@ -57,6 +58,20 @@ test.each(SEEDS)('replicas that keep moving, with elections and restarts, have a
     await workload.verify();
   }),
 );
+
+test('a log that starts within a batch moves without a sync on the event loop', () =>
+  simulate({ seed: 1, hasSlowDisks: true }, async (cluster) => {
+    const client = new SimulatedClient(cluster);
+    await client.createTopic([[1]]);
+    await client.produce(0, 'first');
+    const topicData = [{ name: TOPIC, partitionData: [{ index: 0, records: batchOf(['deleted', 'kept']) }] }];
+    await client.send(1, Produce, { acks: -1, timeoutMs: 1_000, topicData }, 12);
+    const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, offset: 2 }] }];
+    await client.send(1, DeleteRecords, { topics, timeoutMs: 1_000 });
+    await client.send(1, AlterReplicaLogDirs, moveTo('/b'));
+    await cluster.time.until('the log has moved', () => countMoves(cluster) === 1);
+    expect(await client.read(1, 0, 2)).toContainEqual({ offset: 2, value: 'kept' });
+  }));
 
 /** The only replica of a partition, in /a, with `flush.messages=1`. A producer writes to it during its move to /b. */
 class MovingReplica {
