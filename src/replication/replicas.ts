@@ -77,6 +77,8 @@ export class Replicas {
   readonly #topicTraffic = new Map<string, TopicTraffic>();
   /** The latest metadata, which may not be applied completely. */
   #image: MetadataImage | undefined;
+  /** The names of the topics that are deleted in those metadata, but may still have replicas in `#hosted`. */
+  #deleting = new Set<string>();
   readonly #listeners: LeadershipListener[] = [];
   readonly #deferred = new DeferredLeaders();
   /** Set while deferred partitions are opened. */
@@ -127,9 +129,10 @@ export class Replicas {
     return this.#logs.withheld.damagedEndOf({ topicId: this.#image?.topics.byName(topic)?.id ?? '', partition });
   }
 
-  /** The name of a topic, or undefined. */
+  /** The name of a topic; undefined if it is unknown, or the name still leads to the replicas of a deleted one. */
   topicName(topicId: string): string | undefined {
-    return this.#image?.topics.byId(topicId)?.name;
+    const name = this.#image?.topics.byId(topicId)?.name;
+    return name === undefined || this.#deleting.has(name) ? undefined : name;
   }
 
   /**
@@ -202,6 +205,7 @@ export class Replicas {
     if (this.#following === undefined && delta.topics.changed.some(({ partitions }) => this.#mustFollow(partitions)))
       this.#following = this.#newFollowing();
     this.#image = image;
+    this.#deleting = new Set(delta.topics.deleted.map(({ name }) => name));
     const steps = this.#steps(delta, image);
     if (this.#loaded) return inSlices(this.#clock, steps);
     while (steps.next().done !== true);
@@ -414,6 +418,7 @@ export class Replicas {
     const logs = [...this.#hosted.partitionsOf(name)].flatMap((id) => this.#directories.log(name, id) ?? []);
     // Waiting requests must not find the partition when they are notified.
     this.#hosted.deleteTopic(name);
+    this.#deleting.delete(name);
     this.#topicTraffic.delete(name);
     for (const replica of replicas) {
       this.#moves.cancel(replica);
