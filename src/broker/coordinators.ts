@@ -99,7 +99,10 @@ export class Coordinators {
           ({ index, leader }) => leader === nodeId && replicas.leader(name, index) === ErrorCode.KAFKA_STORAGE_ERROR,
         ),
     });
-    this.groups = groupCoordinator(this.groupShards, topic(GROUPS_TOPIC));
+    this.groups = groupCoordinator(this.groupShards, {
+      ...topic(GROUPS_TOPIC),
+      isElected: (partition) => cluster.image().topics.partition(GROUPS_TOPIC, partition)?.leader === nodeId,
+    });
     this.transactions = transactionCoordinator(this.transactionShards, topic(TRANSACTIONS_TOPIC), producerIds);
     const requestTimeoutMs = (): number => config().get('request.timeout.ms');
     const local = { replicas, groups: this.groups, clock };

@@ -28,6 +28,7 @@ function coordinatorOf(shard: {
     },
   };
   const groups = groupCoordinator(shards, {
+    isElected: () => true,
     current: () => undefined,
     hasOfflineLog: () => false,
     partitionsWhenCreated: () => 1,

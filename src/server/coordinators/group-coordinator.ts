@@ -51,10 +51,12 @@ const WRITING: ReadonlySet<GroupApi> = new Set([
   'endTransaction',
 ]);
 
-export function groupCoordinator(
-  shards: GroupShards,
-  options: CoordinatorTopicOptions & ListingOptions,
-): GroupCoordinator {
+interface GroupCoordinatorOptions extends CoordinatorTopicOptions, ListingOptions {
+  /** Whether this broker leads the partition in the metadata that the groups see. */
+  readonly isElected: (partition: number) => boolean;
+}
+
+export function groupCoordinator(shards: GroupShards, options: GroupCoordinatorOptions): GroupCoordinator {
   const topic = coordinatorTopic(shards, options);
   const requestFromPartition = async <A extends GroupApi>(
     partition: number,
@@ -69,8 +71,12 @@ export function groupCoordinator(
   };
   return {
     ...topic,
-    request: (api, groupId, request, context) =>
-      requestFromPartition(topic.partitionOf(groupId), api, request, groupContext(context)),
+    request(api, groupId, request, context) {
+      const partition = topic.partitionOf(groupId);
+      // A shard can load before the update with its election ends. Until then, it would take new topics for deleted ones.
+      if (!options.isElected(partition)) return Promise.resolve(ErrorCode.NOT_COORDINATOR);
+      return requestFromPartition(partition, api, request, groupContext(context));
+    },
     requestFromAll: (api, request, context) =>
       requestFromAllShards(shards, options, (partition) =>
         requestFromPartition(partition, api, request, groupContext(context)),

@@ -1,6 +1,13 @@
 /** A broker gets several changes of the metadata in one update, and serves requests while a slow disk prolongs it. */
 import { expect, test } from '@jest/globals';
-import { DeleteTopics } from '../../../src/wire/messages/index.ts';
+import {
+  AlterPartitionReassignments,
+  CreateTopics,
+  DeleteTopics,
+  ElectLeaders,
+  OffsetCommit,
+  OffsetFetch,
+} from '../../../src/wire/messages/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
 import { simulate } from './cluster.ts';
 import { logOf } from './remote-store.ts';
@@ -27,4 +34,36 @@ test('followers of a recreated topic get no records of the deleted one', () =>
     await client.produce(0, 'new');
     await time.sleep(2_000);
     expect(await client.read(2, 0)).toEqual([{ offset: 0, value: 'new' }]);
+  }));
+
+test('a new group coordinator does not hide the offsets of a topic that was created before its election', () =>
+  simulate({ seed: 1, configs }, async (cluster) => {
+    const { brokers, controller, network, time } = cluster;
+    const [client, [lagging], timeoutMs] = [new SimulatedClient(cluster), brokers, 1_000];
+    const create = (name: string) => {
+      const assignments = [{ partitionIndex: 0, brokerIds: [2, 1] }];
+      const topics = [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs: [] }];
+      return client.send(2, CreateTopics, { topics, timeoutMs, validateOnly: false });
+    };
+    const reassign = (name: string, replicas: number[]) =>
+      client.send(2, AlterPartitionReassignments, {
+        timeoutMs,
+        topics: [{ name, partitions: [{ partitionIndex: 0, replicas }] }],
+      });
+    for (const name of ['__consumer_offsets', 'moved']) await create(name);
+    await time.sleep(2_000);
+    network.separate(lagging.host, [controller.host]);
+    await create(TOPIC);
+    const partitions = [{ partitionIndex: 0, committedOffset: 7, committedMetadata: '' }];
+    const commit = { groupId: 'group', memberId: '', topics: [{ name: TOPIC, partitions }] };
+    await client.retry(async () => (await client.send(2, OffsetCommit, commit, 8))?.topics[0]?.partitions[0]);
+    await reassign('__consumer_offsets', [1, 2]);
+    await client.send(2, ElectLeaders, { electionType: 0, topicPartitions: null, timeoutMs });
+    await reassign('moved', [2]);
+    const synced = time.sleep(3_000);
+    lagging.fs.slowSync = (path) => (path.includes('__cluster_metadata') ? undefined : synced);
+    network.heal();
+    const request = { groupId: 'group', topics: [{ name: TOPIC, partitionIndexes: [0] }] };
+    const { topics } = await client.retry(() => client.send(1, OffsetFetch, request, 7));
+    expect(topics[0]?.partitions).toMatchObject([{ committedOffset: 7 }]);
   }));
