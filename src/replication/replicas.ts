@@ -380,7 +380,7 @@ export class Replicas {
     if (replica === undefined) return [];
     this.#hosted.delete(topic, partition);
     // A replica that is offline or has no leader may still have an open log.
-    const log = typeof replica === 'number' ? this.#directories.log(topic, partition) : replica.log;
+    const log = typeof replica === 'number' ? this.#directories.logOrFuture(topic, partition) : replica.log;
     if (log === undefined) return [];
     if (typeof replica !== 'number') {
       this.#moves.cancel(replica);
@@ -415,7 +415,7 @@ export class Replicas {
     if (this.#logs.isClosed) return [];
     const replicas = [...this.#hosted.replicasOf(name)];
     // Includes the logs of partitions without a leader, for which this broker has no replica in `#hosted`.
-    const logs = [...this.#hosted.partitionsOf(name)].flatMap((id) => this.#directories.log(name, id) ?? []);
+    const logs = [...this.#hosted.partitionsOf(name)].flatMap((id) => this.#directories.logOrFuture(name, id) ?? []);
     // Waiting requests must not find the partition when they are notified.
     this.#hosted.deleteTopic(name);
     this.#deleting.delete(name);

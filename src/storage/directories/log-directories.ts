@@ -231,6 +231,12 @@ export class LogDirectories {
     return undefined;
   }
 
+  /** Like `log`, or else the open copy of its move, which outlasts a failure of the log's disk. */
+  logOrFuture(topic: string, partition: number): PartitionLog | undefined {
+    const futures = this.futureDirectoryOf(topic, partition)?.futureLogs() ?? [];
+    return this.log(topic, partition) ?? [...futures].find((log) => log.topic === topic && log.partition === partition);
+  }
+
   *logs(): Generator<PartitionLog, void, undefined> {
     for (const directory of this.online) yield* directory.logs();
   }

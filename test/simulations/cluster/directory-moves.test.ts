@@ -2,6 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { FileError } from '../../../src/base/index.ts';
 import {
+  AlterPartitionReassignments,
   AlterReplicaLogDirs,
   DeleteRecords,
   InitProducerId,
@@ -72,6 +73,26 @@ test('a log that starts within a batch moves without a sync on the event loop', 
     await cluster.time.until('the log has moved', () => countMoves(cluster) === 1);
     expect(await client.read(1, 0, 2)).toContainEqual({ offset: 2, value: 'kept' });
   }));
+
+test.each(['deleted', 'reassigned'])(
+  'a %s replica on a failed disk leaves no copy for a later one of its name',
+  (how) =>
+    simulate({ seed: 1, configs: { 'replica.alter.log.dirs.io.max.bytes.per.second': '1' } }, async (cluster) => {
+      const [client, [broker], { time }] = [new SimulatedClient(cluster), cluster.brokers, cluster];
+      const hasCopy = (): boolean => broker.fs.list('/a').some((name) => name.endsWith('-future'));
+      await client.send(1, AlterReplicaLogDirs, moveTo('/b'));
+      await client.createTopic([[2, 3, 1]]);
+      await client.produce(0, 'copied');
+      await client.send(1, AlterReplicaLogDirs, moveTo('/a'));
+      broker.fs.fault = failing('/b');
+      await client.produce(0, 'meets the failure');
+      expect(hasCopy()).toBe(true);
+      const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, replicas: [2, 3] }] }];
+      if (how === 'deleted') await deleteTopic(cluster);
+      else await client.send(2, AlterPartitionReassignments, { topics, timeoutMs: 1_000 });
+      await time.until('the copy is deleted', () => !hasCopy());
+    }),
+);
 
 /** The only replica of a partition, in /a, with `flush.messages=1`. A producer writes to it during its move to /b. */
 class MovingReplica {
