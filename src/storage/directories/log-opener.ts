@@ -89,6 +89,7 @@ export class LogOpener {
     }
     if (gaps[0] !== undefined) {
       incomplete.add(name, gaps[0], 'offsets are missing between two segments');
+      if (options.isReplicated === true) removeFinalGap(log, gaps, Math.max(recoveryPoint, listed.syncedOffset));
       // Moves the recovery point past the gaps, for the next crash.
       log.flush();
     }
@@ -169,4 +170,11 @@ export class LogOpener {
     checkpoints.forget(name);
     return log;
   }
+}
+
+/** A power loss can keep an empty segment and lose the batches before it. No follower could reach the end of such a log. */
+function removeFinalGap(log: PartitionLog, gaps: readonly number[], syncedOffset: number): void {
+  const [lastWithBatches = -1] = log.segmentSizes.findLast(([, bytes]) => bytes > 0) ?? [];
+  const gap = gaps.find((offset) => offset > lastWithBatches);
+  if (gap !== undefined && gap >= Math.max(syncedOffset, log.logStartOffset)) log.truncateTo(gap);
 }

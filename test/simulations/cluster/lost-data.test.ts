@@ -37,6 +37,22 @@ test('a first segment that is deleted after a crash is copied again, and the oth
     await stage.expectAllRecords();
   }));
 
+test('followers catch up with a compacted log of which a power loss has kept a roll, but not the batches before it', () =>
+  staged(
+    async (stage, first, ...others) => {
+      const { cluster, client } = stage;
+      await stage.create();
+      await stage.configure('topic', TOPIC, 'cleanup.policy', 'compact');
+      for (const broker of others) await cluster.down(broker);
+      cluster.kill(first);
+      first.fs.replaceFile('/a/orders-0/00000000000000000005.log', '');
+      await stage.start(first, ...others);
+      await cluster.untilInSync();
+      for (const { nodeId } of cluster.brokers) expect(await client.read(nodeId, 0)).toHaveLength(3);
+    },
+    { 'log.cleaner.min.compaction.lag.ms': '3600000' },
+  ));
+
 describe('a folder whose topic id was torn', () => {
   async function tear(stage: Stage, broker: Machine, replicas: number[]): Promise<void> {
     await stage.create(replicas);
