@@ -1,5 +1,5 @@
 /** Removes groups and offsets on request, and the offsets of deleted topics. */
-import { ZERO_UUID, type Work } from '../base/index.ts';
+import { groupBy, ZERO_UUID, type Work } from '../base/index.ts';
 import type { DeepReadonly, RequestId } from '../coordinator/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { OffsetDeleteRequest } from '../wire/messages/index.ts';
@@ -15,6 +15,9 @@ type State = DeepReadonly<GroupState> | undefined;
  * The committed offsets, and the pending offsets of each open transaction. A partition's tombstone removes it from all of them.
  */
 const offsetsOf = (state: State) => (state === undefined ? [] : [state.offsets, ...state.pending.values()]);
+
+const topicsWithOffset = (state: State): ReadonlySet<string> =>
+  new Set(offsetsOf(state).flatMap((offsets) => [...offsets.keys()]));
 
 const partitionsWithOffset = (state: State, topic: string): ReadonlySet<number> =>
   new Set(offsetsOf(state).flatMap((offsets) => [...(offsets.get(topic)?.keys() ?? [])]));
@@ -38,8 +41,7 @@ export function deleteGroup(step: Step, requestId: RequestId, { request }: Group
       hasExternalState: true,
     });
   const state = step.hard.groups.get(groupId);
-  const topics = new Set(offsetsOf(state).flatMap((offsets) => [...offsets.keys()]));
-  for (const topic of topics) removeTopic(step, groupId, state, topic);
+  for (const topic of topicsWithOffset(state)) removeTopic(step, groupId, state, topic);
   group.remove();
   answer(ErrorCode.NONE);
 }
@@ -79,9 +81,15 @@ function removeOffsets(step: Step, { groupId, topics }: OffsetDeleteRequest): Re
  */
 export function* topicsDeleted(step: Step, requestId: RequestId, { request }: GroupRequest<'topicsDeleted'>): Work {
   const { topics, isLate } = request;
+  const byName = groupBy(topics, ({ name }) => name);
   for (const [groupId, state] of step.hard.groups) {
     yield;
-    for (const { name, id } of topics) {
+    // Iterates over the shorter list, because either can have thousands of topics.
+    const candidates =
+      topics.length <= state.offsets.size
+        ? topics
+        : [...topicsWithOffset(state)].flatMap((name) => byName.get(name) ?? []);
+    for (const { name, id } of candidates) {
       const stored = offsetsOf(state).flatMap((offsets) => offsets.get(name) ?? []);
       const isDeleted = (partition: number): boolean =>
         stored.every((partitions) => {

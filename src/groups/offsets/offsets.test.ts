@@ -242,6 +242,22 @@ describe('deleting', () => {
     expect(groups.log.filter((record) => 'value' in record && record.value === null)).toHaveLength(3);
   });
 
+  test('many topics does not look each of them up in each group', () => {
+    const groups = new SimulatedGroups();
+    let reads = 0;
+    const topics = Array.from({ length: 50 }, (_, i) => ({
+      id: ZERO_UUID,
+      get name() {
+        reads++;
+        return `orders-${i}`;
+      },
+    }));
+    for (const { name } of topics) for (const topic of [name, 'payments']) groups.commit(1, { group: name, topic });
+    groups.request('topicsDeleted', { topics, isLate: false });
+    expect(reads).toBeLessThan(5 * topics.length);
+    for (const { name } of topics) expect(groups.offsets(name)).toEqual({ 'payments-0': 1 });
+  });
+
   test('a topic keeps the offsets of a new topic with the same name', () => {
     const groups = new SimulatedGroups();
     groups.commit(1, { topicId: FIRST });
