@@ -145,3 +145,21 @@ describe('ACLs of an image', () => {
     expect([...again.acls.entries()]).toEqual([...controller.image.acls.entries()]);
   });
 });
+
+test('DeleteAcls compares the filter for a principal only with the ACLs of that principal', () => {
+  const controller = new Controller();
+  const acls = Array.from({ length: 50 }, (_, i) => ({ ...acl, principal: `User:${i}` }));
+  create(controller, ...acls);
+  let comparisons = 0;
+  const filters = acls.map(({ principal }) => ({
+    ...everything,
+    principalFilter: principal,
+    get operation() {
+      comparisons++;
+      return ANY;
+    },
+  }));
+  const { filterResults } = controller.request('deleteAcls', { filters });
+  expect(filterResults).toMatchObject(acls.map((each) => ({ matchingAcls: [each] })));
+  expect(comparisons).toBeLessThan(3 * acls.length);
+});

@@ -79,23 +79,24 @@ function problemOf(acl: Acl): string | undefined {
 /** DeleteAcls: removes the ACLs that match any of the filters, and returns them by filter. */
 export function deleteAcls({ image }: ControllerContext, { filters }: DeleteAclsRequest): Decision<Deleted> {
   const removed = new Set<string>();
-  const all = [...image.acls.entries()];
-  const byName = groupBy(all, ([, acl]) => acl.resourceName);
-  const candidatesOf = ({ resourceNameFilter: name, patternTypeFilter }: AclFilter): typeof all =>
-    name === null || patternTypeFilter === AclPattern.match ? all : (byName.get(name) ?? []);
-  const filterResults = filters.map((filter: AclFilter) => {
-    const matching: Acl[] = [];
-    for (const [id, acl] of candidatesOf(filter)) {
-      if (!matchesAclFilter(acl, filter)) continue;
-      removed.add(id);
-      matching.push(acl);
-    }
-    return {
-      errorCode: ErrorCode.NONE,
-      errorMessage: null,
-      matchingAcls: matching.map((acl) => ({ errorCode: ErrorCode.NONE, errorMessage: null, ...acl })),
-    };
-  });
+  const searches = filters.map((filter: AclFilter) => ({ filter, matching: [] as Acl[] }));
+  // Indexes the filters instead of the ACLs, because most requests have only one.
+  const byName = groupBy(searches, ({ filter }) =>
+    filter.patternTypeFilter === AclPattern.match ? null : filter.resourceNameFilter,
+  );
+  const byPrincipal = groupBy(byName.get(null) ?? [], ({ filter }) => filter.principalFilter);
+  for (const [id, acl] of image.acls.entries())
+    for (const candidates of [byName.get(acl.resourceName), byPrincipal.get(acl.principal), byPrincipal.get(null)])
+      for (const { filter, matching } of candidates ?? []) {
+        if (!matchesAclFilter(acl, filter)) continue;
+        removed.add(id);
+        matching.push(acl);
+      }
+  const filterResults = searches.map(({ matching }) => ({
+    errorCode: ErrorCode.NONE,
+    errorMessage: null,
+    matchingAcls: matching.map((acl) => ({ errorCode: ErrorCode.NONE, errorMessage: null, ...acl })),
+  }));
   if (removed.size > MAX_RECORDS_PER_REQUEST) {
     const errorMessage = `one request can delete up to ${MAX_RECORDS_PER_REQUEST} ACLs`;
     const failed = { errorCode: ErrorCode.INVALID_REQUEST, errorMessage, matchingAcls: [] };
