@@ -37,7 +37,7 @@ export function effectiveConfig(config: BrokerConfig, { configs }: MetadataImage
   });
 }
 
-/** The configs of a topic. `log.retention.bytes` does not apply to the two whose oldest records can be current state. */
+/** The configs of a topic. `log.retention.bytes` does not apply to internal topics whose oldest records may still be needed. */
 export function topicOverrides(name: string, { configs }: MetadataImage): Properties {
   const own = configs.of(ConfigResourceType.topic, name);
   return name === SHARE_STATE_TOPIC || name === REMOTE_METADATA_TOPIC

@@ -55,7 +55,7 @@ export class ImmutableMap<V> {
 
 /** Collects changes of an `ImmutableMap`, and copies each bucket at most once for all of them. */
 class MapDraft<V> {
-  /** Its branches and buckets belong to a map, and must not change. */
+  /** The root of the last `ImmutableMap`. Its branches and buckets are copied before a change. */
   #shared: Root<V>;
   #root: Root<V>;
   #size: number;

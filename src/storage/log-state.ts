@@ -61,7 +61,7 @@ export class LogState {
   /** See `LogTiers.copiedEndOffset`. */
   copiedEndOffset = 0;
   isClosed = false;
-  /** A killed follower may have left one. After a power failure, the removed batches would reappear behind new ones. */
+  /** True from a recovery until the first append. A power failure would undo such a truncation, and leave old batches behind new ones. */
   mayHaveUnsyncedTruncation: boolean;
   /** Undefined in nearly all logs. */
   formerSegments: FormerSegments | undefined;

@@ -18,7 +18,7 @@ interface Remnants {
   cached?: { readonly state: string; readonly coverage: Coverage };
 }
 
-/** False for a copy that has only started, because the event of its end may be the lost one. */
+/** False for a copy that has only started, because its `copy finished` event may be lost. */
 const isDecided = (entry: CatalogEntry | undefined): boolean =>
   entry !== undefined && (entry.state !== 'copy started' || entry.isCondemned);
 

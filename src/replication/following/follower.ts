@@ -197,7 +197,7 @@ export class PartitionFollower implements Replica {
     };
   }
 
-  /** Reports the former log start offset until the new one is `stored`, because the leader then confirms DeleteRecords. */
+  /** Reports the former log start offset until the new one is `stored`, because the leader confirms DeleteRecords by these reports. */
   async reportStartUntil(from: number, stored: Promise<void>): Promise<void> {
     const raise = { from };
     this.#unstoredRaises = [...this.#unstoredRaises, raise];

@@ -2,15 +2,14 @@ import type { Clock, Logger } from '../../base/index.ts';
 import { javaHashCode } from '../../coordinator/index.ts';
 import type { ControllerRequests } from '../../metadata/index.ts';
 import { NodeClient, Peers, type Address, type Connect } from '../../network/index.ts';
-import type { PartitionLog } from '../../storage/index.ts';
 import type { RemoteTier } from '../remote-tier.ts';
 import type { ReplicationThrottle } from '../replication-throttle.ts';
 import { PartitionFollower, type FollowerOptions } from './follower.ts';
 import { LeaderRecovery, type LeaderRecoveryOptions } from './leader-recovery.ts';
 import { ResponseBuffer } from './response-buffer.ts';
-import { ReplicaFetcher, type FetcherConfig } from './replica-fetcher.ts';
+import { type FetcherConfig, ReplicaFetcher, type ReplicaFetcherOptions } from './replica-fetcher.ts';
 
-export interface FollowingOptions {
+export interface FollowingOptions extends Pick<ReplicaFetcherOptions, 'checkpointRecovery' | 'storeLogStarts'> {
   readonly nodeId: number;
   readonly brokerEpoch: () => number;
   /** The address of a broker on the listener between brokers; undefined if the metadata have none. */
@@ -22,8 +21,6 @@ export interface FollowingOptions {
   readonly fetchersPerLeader: () => number;
   readonly throttle: ReplicationThrottle;
   readonly remoteTier: () => RemoteTier | undefined;
-  readonly checkpointRecovery: () => Promise<void>;
-  readonly storeLogStarts: (logs: readonly PartitionLog[]) => Promise<void>;
   readonly clock: Clock;
   readonly logger: Logger;
 }

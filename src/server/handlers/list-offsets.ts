@@ -10,7 +10,8 @@
  *   LEADER_NOT_AVAILABLE, until a new leader knows the high watermark of its predecessor (KIP-207).
  * - v4 carries leader epochs (KIP-320). Unlike in Apache Kafka, the latest offset of a partition without a leader comes with the
  *   epoch of its last record, by which brokers find the most complete replica. Only replica id -2 gets an answer there.
- * - Also unlike there, that id gets CORRUPT_MESSAGE for the earliest offset once a read has found damage, for `cluster health`.
+ * - Unlike in Apache Kafka, replica id -2 gets CORRUPT_MESSAGE for the earliest offset once a read has found damage in the log.
+ *   `ottla cluster health` uses this.
  */
 import {
   readCurrentLog,

@@ -233,8 +233,10 @@ export class LogDirectories {
 
   /** Like `log`, or else the open copy of its move, which outlasts a failure of the log's disk. */
   logOrFuture(topic: string, partition: number): PartitionLog | undefined {
+    const current = this.log(topic, partition);
+    if (current !== undefined) return current;
     const futures = this.futureDirectoryOf(topic, partition)?.futureLogs() ?? [];
-    return this.log(topic, partition) ?? [...futures].find((log) => log.topic === topic && log.partition === partition);
+    return [...futures].find((log) => log.topic === topic && log.partition === partition);
   }
 
   *logs(): Generator<PartitionLog, void, undefined> {

@@ -16,7 +16,7 @@ export async function settle(pending: () => string | undefined): Promise<void> {
   }
 }
 
-/** Like `settle`, for work that reports its end. */
+/** Awaits `work` with the time limit of `settle`. */
 export async function inTime(work: Promise<void>, problem: string): Promise<void> {
   if ((await within(systemClock, TIMEOUT_MS, work, 'late')) === 'late')
     throw new Error(`after ${TIMEOUT_MS} ms: ${problem}`);
