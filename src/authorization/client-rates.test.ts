@@ -10,12 +10,33 @@ function rates(...quotas: readonly (readonly [Record<string, string | null>, num
     const keys = ['producer_byte_rate', 'request_percentage'];
     return [quotaEntityKey(entity), { entity, values: new Map(keys.map((key) => [key, value])) }] as const;
   });
-  const image = new ClientQuotas(new Map(all));
+  const image = ClientQuotas.EMPTY.with(new Map(all));
   return new ClientRates(() => image, windows);
 }
 
 const pause = (of: ClientRates, user: string, clientId: string, bytes: number, now = 0): number =>
   of.record('producer_byte_rate', { user, clientId }, bytes, now);
+
+test('a change of one quota does not read thousands of others', () => {
+  let reads = 0;
+  const quotaOf = (user: string) => {
+    const entity = new Map([['user', user]]);
+    const quota = {
+      get entity() {
+        reads++;
+        return entity;
+      },
+      values: new Map([['producer_byte_rate', 1_000]]),
+    };
+    return [quotaEntityKey(entity), quota] as const;
+  };
+  const before = ClientQuotas.EMPTY.with(new Map(Array.from({ length: 2_000 }, (_, i) => quotaOf(`user-${i}`))));
+  reads = 0;
+  const after = before.with(new Map([quotaOf('ann')]));
+  expect(pause(new ClientRates(() => after, windows), 'ann', 'app', 20_000)).toBeGreaterThan(0);
+  expect(reads).toBeLessThan(10);
+  expect([[...before].length, [...after].length]).toEqual([2_000, 2_001]);
+});
 
 test('the pause brings the rate over the window back to the quota', () => {
   const all = rates([{ user: 'ann' }, 1_000]);

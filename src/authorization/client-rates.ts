@@ -28,7 +28,7 @@ export class ClientRates {
     const quotas = this.#quotas();
     if (quotas !== this.#checked) {
       this.#checked = quotas;
-      this.#areLimited = [...quotas].some(({ entity }) => !entity.has('ip'));
+      this.#areLimited = limitsClients(quotas);
       if (!this.#areLimited) this.#rates.clear();
     }
     return this.#areLimited;
@@ -61,4 +61,9 @@ export class ClientRates {
     const { samples, sampleMs } = this.#windows;
     return ((this.#quotas().limitOf(key, client)?.value ?? Infinity) * (samples - 1) * sampleMs) / 1_000;
   }
+}
+
+function limitsClients(quotas: ClientQuotas): boolean {
+  for (const { entity } of quotas) if (!entity.has('ip')) return true;
+  return false;
 }

@@ -13,7 +13,7 @@ function rates(
     const entity = new Map([['ip', address === '' ? null : address]]);
     return [quotaEntityKey(entity), { entity, values: new Map([['connection_creation_rate', value]]) }] as const;
   });
-  const image = new ClientQuotas(new Map(quotas));
+  const image = ClientQuotas.EMPTY.with(new Map(quotas));
   return new ConnectionRates(
     () => image,
     () => ({

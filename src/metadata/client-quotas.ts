@@ -1,5 +1,6 @@
 import { inHashMapOrder, javaHashCode } from '../coordinator/index.ts';
 import type { ClientQuotaRecord } from '../wire/messages/logs/index.ts';
+import { ImmutableMap } from './immutable-map.ts';
 
 /** The entity of a quota: names by entity type (`user`, `client-id`, `ip`). Null means the default of the type. */
 export type QuotaEntity = ReadonlyMap<string, string | null>;
@@ -29,6 +30,9 @@ export interface QuotaLimit {
 
 const NOTHING: ReadonlyMap<string, number> = new Map();
 
+/** More entities than this are in no particular order, because Kafka's order needs a sort of all for each change. */
+const MAX_ORDERED = 100;
+
 /** `ClientQuotaEntity.hashCode`. */
 export function quotaEntityHash(entity: Iterable<readonly [type: string, name: string | null]>): number {
   let hash = 31;
@@ -41,12 +45,14 @@ export function quotaEntityHash(entity: Iterable<readonly [type: string, name: s
  * `HashMap`s, because tests of clients depend on it.
  */
 export class ClientQuotas {
-  static readonly EMPTY = new ClientQuotas(new Map());
+  static readonly EMPTY = new ClientQuotas(ImmutableMap.empty());
 
-  readonly #quotas: ReadonlyMap<string, ClientQuota>;
+  readonly #quotas: ImmutableMap<ClientQuota>;
+  readonly #ordered: readonly ClientQuota[] | undefined;
 
-  constructor(quotas: ReadonlyMap<string, ClientQuota>) {
+  private constructor(quotas: ImmutableMap<ClientQuota>, ordered?: readonly ClientQuota[]) {
     this.#quotas = quotas;
+    this.#ordered = ordered;
   }
 
   /** The quotas of exactly this entity; empty if there are none. */
@@ -84,23 +90,26 @@ export class ClientQuotas {
 
   /** All entities with quotas. */
   [Symbol.iterator](): IterableIterator<ClientQuota> {
-    return this.#quotas.values();
+    return (this.#ordered ?? this.#quotas).values();
   }
 
-  /**
-   * Returns a copy with the changes; an entity without values is removed. Copies everything, as Kafka does, because a
-   * cluster has few quotas.
-   */
+  /** Returns a copy with the changes; an entity without values is removed. */
   with(changed: ReadonlyMap<string, ClientQuota>): ClientQuotas {
     if (changed.size === 0) return this;
-    const kept = [...this.#quotas].map(([key, quota]) => changed.get(key) ?? quota);
+    const draft = this.#quotas.draft();
+    for (const [key, quota] of changed) draft.set(key, quota.values.size > 0 ? quota : undefined);
+    const quotas = draft.toMap();
+    return new ClientQuotas(quotas, quotas.size > MAX_ORDERED ? undefined : this.#orderedWith(changed));
+  }
+
+  #orderedWith(changed: ReadonlyMap<string, ClientQuota>): ClientQuota[] {
+    const kept = [...this].map((quota) => changed.get(quotaEntityKey(quota.entity)) ?? quota);
     // Java's `computeIfAbsent` inserts a new key at the head of its bucket.
     const added = inHashMapOrder([...changed].reverse(), ([, { entity }]) => quotaEntityHash(entity))
       .filter(([key]) => !this.#quotas.has(key))
       .map(([, quota]) => quota);
     const all = [...kept, ...added].filter(({ values }) => values.size > 0);
-    const ordered = inHashMapOrder(all, ({ entity }) => quotaEntityHash(entity), this.#quotas.size);
-    return new ClientQuotas(new Map(ordered.map((quota) => [quotaEntityKey(quota.entity), quota])));
+    return inHashMapOrder(all, ({ entity }) => quotaEntityHash(entity), this.#quotas.size);
   }
 }
 
