@@ -56,8 +56,8 @@ export class DirectoryCheckpoints {
   /** Offsets of logs that are not open yet, by partition. */
   readonly #unopened: Readonly<Record<CheckpointName, Map<string, number>>>;
   readonly #areLogStartsLost: boolean;
-  /** The last written content of each file. */
-  readonly #written = new Map<CheckpointName, string>();
+  /** The last written offsets of each file. */
+  readonly #written = new Map<CheckpointName, readonly PartitionOffset[]>();
   /** The files that had offsets of partitions without a folder at startup. */
   readonly #stale = new Set<CheckpointName>();
   /** Number of synchronous writes. An asynchronous write that started before the last of them is outdated. */
@@ -77,7 +77,7 @@ export class DirectoryCheckpoints {
     // The empty file tells a crash before the first checkpoint from a deleted checkpoint.
     if (isEmpty) fs.open(join(path, CHECKPOINT.recoveryPoint), { create: true }).close();
     this.areRecoveryPointsLost = recoveryPoints === undefined || isMissing(CHECKPOINT.recoveryPoint);
-    if (isMissing(CHECKPOINT.gapless)) this.#written.set(CHECKPOINT.gapless, JSON.stringify([]));
+    if (isMissing(CHECKPOINT.gapless)) this.#written.set(CHECKPOINT.gapless, []);
     this.#unopened = {
       [CHECKPOINT.recoveryPoint]: recoveryPoints ?? new Map<string, number>(),
       [CHECKPOINT.logStart]: logStarts ?? new Map<string, number>(),
@@ -149,8 +149,8 @@ export class DirectoryCheckpoints {
     for (const name of names) {
       const changed = this.#changed(name);
       if (changed === undefined) continue;
-      runSteps(writingOffsetCheckpoint(fs, join(path, name), changed.offsets));
-      this.#written.set(name, changed.content);
+      runSteps(writingOffsetCheckpoint(fs, join(path, name), changed));
+      this.#written.set(name, changed);
     }
   }
 
@@ -181,8 +181,8 @@ export class DirectoryCheckpoints {
     const isCurrent = this.#untilBlockingWrite();
     // Until the write is complete, the file may have either content.
     this.#written.delete(name);
-    await runStepsLater(writingOffsetCheckpoint(fs, join(path, name), changed.offsets), isCurrent);
-    if (isCurrent()) this.#written.set(name, changed.content);
+    await runStepsLater(writingOffsetCheckpoint(fs, join(path, name), changed), isCurrent);
+    if (isCurrent()) this.#written.set(name, changed);
   }
 
   /** Returns a function that tells whether an asynchronous write that starts now may go on. */
@@ -192,9 +192,7 @@ export class DirectoryCheckpoints {
   }
 
   /** The offsets to write to a checkpoint file, including those of unopened logs; undefined if the file is up to date. */
-  #changed(
-    name: CheckpointName,
-  ): { readonly offsets: readonly PartitionOffset[]; readonly content: string } | undefined {
+  #changed(name: CheckpointName): readonly PartitionOffset[] | undefined {
     const offsets = partitionOffsets(this.#unopened[name]);
     const add = (log: PartitionLog): void => {
       const offset = offsetFor(name, log, this.plannedStarts.get(log));
@@ -203,10 +201,14 @@ export class DirectoryCheckpoints {
     for (const log of this.#options.logs()) add(log);
     // Future replicas are not compacted before their move is complete.
     if (name !== CHECKPOINT.cleaner) for (const log of this.#options.futureLogs()) add(log);
-    const content = JSON.stringify(offsets);
-    return this.#written.get(name) === content ? undefined : { offsets, content };
+    const written = this.#written.get(name);
+    const isWritten = written?.length === offsets.length && offsets.every((each, i) => isSame(each, written[i]));
+    return isWritten ? undefined : offsets;
   }
 }
+
+const isSame = (one: PartitionOffset, other: PartitionOffset | undefined): boolean =>
+  one.offset === other?.offset && one.partition === other.partition && one.topic === other.topic;
 
 function offsetFor(name: CheckpointName, log: PartitionLog, plannedStart = 0): number | undefined {
   switch (name) {
