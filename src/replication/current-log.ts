@@ -28,3 +28,8 @@ export function* preparingTruncation(
     if (log === currentLog() && log?.settled === undefined) return;
   }
 }
+
+/** Yields what must be awaited right before a log is emptied, which would run its pending syncs on the event loop. */
+export function* preparingRestart(replica: { readonly log: PartitionLog }): Generator<Promise<void>, void, undefined> {
+  while (replica.log.released !== undefined) yield replica.log.released;
+}

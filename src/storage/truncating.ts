@@ -36,10 +36,14 @@ export function* preparingRetention(log: LogState, now: number): WaitingWork {
   if (rebuilding !== undefined) yield rebuilding;
 }
 
+/** While writes wait for syncs, a roll would run these on the event loop. Retention leaves it to its next check. */
+const canRoll = ({ context }: LogState): boolean => context.steps.released === undefined;
+
 /** Implements `PartitionLog.deleteOldSegments`. @throws FileError */
 export function deleteOldSegments(log: LogState, now: number, upTo: number, maxCount: number): number {
   const { segments } = log;
-  const count = Math.min(maxCount, segmentsPastRetention(log, segments.all, now, upTo));
+  const deletable = segments.all.length - (canRoll(log) ? 0 : 1);
+  const count = Math.min(maxCount, deletable, segmentsPastRetention(log, segments.all, now, upTo));
   if (count === segments.all.length) roll(log);
   if (count === 0 || log.disk.hasFailed) return 0;
   // Afterwards, only this snapshot has the producers without a later batch.
@@ -107,7 +111,7 @@ function localStartAfterRetention(log: LogState, now: number): number | undefine
   const past = segmentsPastLocalRetention(log, all, now);
   const copied = (): number => floorSegment(all, log.copiedEndOffset);
   // The active segment can be copied only after a roll.
-  if (past === all.length && copied() === past - 1) roll(log);
+  if (past === all.length && copied() === past - 1 && canRoll(log)) roll(log);
   return all[Math.min(past, copied())]?.baseOffset;
 }
 

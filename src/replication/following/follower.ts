@@ -217,7 +217,8 @@ export class PartitionFollower implements Replica {
    */
   append({ records, highWatermark, logStartOffset }: FetchedRecords): { errorCode: number; message: string } {
     const { log } = this;
-    this.#startWithinBatch(records);
+    const restartOffset = this.restartOffsetFor(records);
+    if (restartOffset !== undefined) log.truncateFullyAndStartAt(restartOffset);
     const outcome = log.append(records, { leaderEpoch: this.#leaderEpoch, origin: 'replication', mayStop: true });
     if (outcome.kind === 'refused') return { errorCode: outcome.errorCode, message: outcome.errorMessage };
     this.#lag = Math.max(0, highWatermark - log.logEndOffset);
@@ -232,13 +233,13 @@ export class PartitionFollower implements Replica {
 
   /**
    * After DeleteRecords, the leader's log start offset may be within a batch. The leader returns the whole batch, so an empty log
-   * must start at its base offset.
+   * must start at its base offset. Undefined in all other cases.
    */
-  #startWithinBatch(records: Buffer): void {
-    const { log } = this;
-    const first = batchAt(records);
-    if (first === undefined || first.baseOffset >= log.logEndOffset || first.lastOffset < log.logEndOffset) return;
-    if (log.logStartOffset === log.logEndOffset) log.truncateFullyAndStartAt(first.baseOffset);
+  restartOffsetFor(records: Buffer): number | undefined {
+    const { logStartOffset, logEndOffset } = this.log;
+    const first = logStartOffset === logEndOffset ? batchAt(records) : undefined;
+    const isWithin = first !== undefined && first.baseOffset < logEndOffset && first.lastOffset >= logEndOffset;
+    return isWithin ? first.baseOffset : undefined;
   }
 
   /** Resolves when all appended batches are in the file, or the disk has failed; undefined if there is nothing to wait for. */

@@ -2,7 +2,7 @@ import { awaiting, inSlices, type Clock, type Logger, type WaitingWork } from '.
 import type { NodeClient } from '../../network/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
 import { ListOffsets, type ListOffsetsRequest } from '../../wire/messages/index.ts';
-import { preparingTruncation } from '../current-log.ts';
+import { preparingRestart, preparingTruncation } from '../current-log.ts';
 import type { PartitionFollower } from './follower.ts';
 
 type ListedPartition = Input<typeof ListOffsetsRequest>['topics'][number]['partitions'][number];
@@ -45,9 +45,12 @@ export async function followFromLeaderOffsets(
     });
     follower.truncateTo(leaderEndOffset);
   });
-  await forEachOffset(shorter, TIMESTAMPS.earliest, options, failed, (follower, leaderStartOffset) => {
+  await forEachOffset(shorter, TIMESTAMPS.earliest, options, failed, async (follower, leaderStartOffset) => {
     const { topic, partition, logEndOffset } = follower.log;
     if (leaderStartOffset <= logEndOffset) return;
+    const { position } = follower;
+    for (const step of preparingRestart(follower)) await step;
+    if (!follower.isAt(position)) return;
     const fields = { topic, partition, logEndOffset, leaderStartOffset };
     logger.warn("emptying a log that ends before its leader's log start offset", fields);
     follower.restartAt(leaderStartOffset);

@@ -1,9 +1,9 @@
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { MemoryFileSystem, SeededRandom, silentLogger, SimulatedClock } from '../../base/index.ts';
 import { NodeUnavailableError, type NodeClient } from '../../network/index.ts';
 import { defaultLogConfig, PartitionLog } from '../../storage/index.ts';
 import { encodeRequestFrame, ErrorCode, type Input } from '../../wire/index.ts';
-import { Fetch, type FetchRequest, type FetchResponse } from '../../wire/messages/index.ts';
+import { Fetch, type FetchRequest, type FetchResponse, ListOffsets } from '../../wire/messages/index.ts';
 import { buildBatch } from '../../wire/records/index.ts';
 import { partitionOf, TOPIC_ID } from '../leader-fixture.ts';
 import { ReplicationThrottle } from '../replication-throttle.ts';
@@ -27,6 +27,8 @@ class FetcherFixture {
   sessionId = 0;
   /** Number of times that the recovery points were written. */
   checkpoints = 0;
+  /** The answer to ListOffsets; undefined if the leader is killed before it. */
+  leaderOffset: number | undefined;
   readonly requests: Input<typeof FetchRequest>[] = [];
   #answer: (response: FetchResponse) => void = () => {};
   readonly fetcher = new ReplicaFetcher({
@@ -36,6 +38,10 @@ class FetcherFixture {
     client: {
       versionOf: () => Promise.resolve(this.version),
       send: (api: unknown, request: Input<typeof FetchRequest>) => {
+        if (api === ListOffsets && this.leaderOffset !== undefined) {
+          const partitions = [{ partitionIndex: 0, errorCode: ErrorCode.NONE, offset: this.leaderOffset }];
+          return Promise.resolve({ topics: [{ name: 'orders', partitions }] });
+        }
         if (api !== Fetch) return Promise.reject(new NodeUnavailableError('closed', 'the leader was killed'));
         this.requests.push(request);
         return new Promise<FetchResponse>((resolve) => (this.#answer = resolve));
@@ -130,6 +136,12 @@ const RECORDS = buildBatch({
   compressionType: 'none',
 });
 
+const TWO_RECORDS = buildBatch({
+  baseOffset: 0,
+  records: [0, 1].map(() => ({ timestampMs: 1_000_000, key: null, value: null, headers: [] })),
+  compressionType: 'none',
+});
+
 describe('a replica fetcher', () => {
   test('fetches from a partition again after an error and replica.fetch.backoff.ms', async () => {
     const fixture = new FetcherFixture();
@@ -168,6 +180,25 @@ describe('a replica fetcher', () => {
     await fixture.answer({ divergingEpoch: { epoch: 4, endOffset: 0 } }, { errorCode: ErrorCode.OFFSET_OUT_OF_RANGE });
     await fixture.settle();
     expect(fixture.checkpoints).toBe(1);
+  });
+  test.each([
+    ['ends before the log of its leader', 0, { errorCode: ErrorCode.OFFSET_OUT_OF_RANGE }, 9],
+    ['starts within a batch', 1, { records: TWO_RECORDS }, 2],
+  ])('waits for the syncs of a move before it restarts a log that %s', async (_, start, answer, end) => {
+    const fixture = new FetcherFixture();
+    fixture.leaderOffset = 9;
+    const follower = fixture.follower(0);
+    follower.restartAt(start);
+    fixture.fetcher.add(follower);
+    await fixture.settle();
+    let completeSync = (): void => {};
+    const sync = jest.fn();
+    follower.log.syncReopened({ sync, syncLater: () => new Promise((done) => (completeSync = done)) });
+    await fixture.answer(answer);
+    await fixture.settle();
+    completeSync();
+    await fixture.settle();
+    expect([sync.mock.calls, follower.log.logEndOffset]).toEqual([[], end]);
   });
   test.each([
     [15, { replicaState: { replicaId: 1, replicaEpoch: 101 } }],

@@ -3,7 +3,7 @@ import type { NodeClient, NodeUnavailableError } from '../../network/index.ts';
 import type { PartitionLog } from '../../storage/index.ts';
 import { ErrorCode, errorName, type Input } from '../../wire/index.ts';
 import { Fetch, type FetchRequest, type FetchResponse } from '../../wire/messages/index.ts';
-import { preparingTruncation } from '../current-log.ts';
+import { preparingRestart, preparingTruncation } from '../current-log.ts';
 import type { ResponseBuffer } from './response-buffer.ts';
 import type { RemoteTier } from '../remote-tier.ts';
 import type { ReplicationThrottle } from '../replication-throttle.ts';
@@ -287,6 +287,7 @@ export class ReplicaFetcher {
   async #startAfter({ follower, position, start, logStartOffset }: FoundStart): Promise<void> {
     const { logger } = this.#options;
     const prefix = await start.load();
+    for (const step of preparingRestart(follower)) await step;
     if (this.#isClosed || !this.#delayed.has(follower)) return;
     if (prefix === undefined || !follower.isAt(position) || follower.log.config.tiering === undefined)
       return this.#delay([follower], ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE);
@@ -305,6 +306,8 @@ export class ReplicaFetcher {
         const { epoch: leaderEpoch, endOffset } = answer.divergingEpoch;
         if (leaderEpoch >= 0)
           yield* preparingTruncation(() => this.#session.follower(key)?.log, { leaderEpoch, endOffset });
+        const current = this.#session.follower(key);
+        if (current?.restartOffsetFor(answer.records ?? NO_RECORDS) !== undefined) yield* preparingRestart(current);
         const [follower, position] = [this.#session.follower(key), this.#session.sentPosition(key)];
         // Since the request, the follower may have been removed or truncated, or may have a new leader epoch.
         if (follower === undefined || position === undefined) continue;

@@ -1,6 +1,6 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { describe, expect, test } from '@jest/globals';
-import { MemoryFileSystem, SeededRandom, silentLogger, SimulatedClock } from '../../base/index.ts';
+import { MemoryFileSystem, SeededRandom, silentLogger, SimulatedClock, syncableDirectory } from '../../base/index.ts';
 import { append, LogFixture } from '../log-fixture.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { defaultLogConfig, defaultTiering } from '../segments/log-config.ts';
@@ -76,6 +76,19 @@ class BusyDisk {
     return [...new Set(ranges)].sort();
   }
 }
+
+test.each([
+  ['retention', undefined],
+  ['local retention', { ...defaultTiering, isCopying: true, localRetentionMs: RETENTION_MS }],
+])('%s leaves the roll of a log whose writes wait for a sync to its next check', async (_, tiering) => {
+  const disk = new BusyDisk();
+  const { log } = disk;
+  await Promise.all([disk.expire(SEGMENTS - 1), disk.becomeIdle()]);
+  log.config = { ...config, tiering };
+  log.syncReopened(syncableDirectory(disk.fs, '/data'));
+  for (let check = 0; check < 2; check++) await Promise.all([disk.expire(SEGMENTS), disk.becomeIdle()]);
+  expect([disk.blockingSyncs, log.segmentSizes.at(-1)]).toEqual([[], [SEGMENTS, 0]]);
+});
 
 test('neither retention nor a roll changes a folder while a look-up in it waits', async () => {
   const disk = new BusyDisk();
