@@ -45,6 +45,7 @@ import {
 } from '../transactions/index.ts';
 import { isCompressionReady, prepareCompression } from '../wire/records/index.ts';
 import type { CreatePeers } from './peers.ts';
+import { recoverTransactions } from './recover-transactions.ts';
 import { LazyShare } from './share.ts';
 
 const TOPICS = [GROUPS_TOPIC, TRANSACTIONS_TOPIC];
@@ -80,6 +81,8 @@ export class Coordinators {
   readonly #markersByLeader: MarkersByLeader;
   readonly #peers: readonly Peers[];
   readonly #followers: readonly MetadataFollower[];
+  /** Clients and marker writers wait while this is defined. */
+  #recovery: Promise<void> | undefined;
   #newestTopicAt: number;
   #maxRecordBytes: ReturnType<typeof maxRecordBytes>;
 
@@ -103,7 +106,11 @@ export class Coordinators {
       ...topic(GROUPS_TOPIC),
       isElected: (partition) => cluster.image().topics.partition(GROUPS_TOPIC, partition)?.leader === nodeId,
     });
-    this.transactions = transactionCoordinator(this.transactionShards, topic(TRANSACTIONS_TOPIC), producerIds);
+    this.transactions = transactionCoordinator(
+      this.transactionShards,
+      { ...topic(TRANSACTIONS_TOPIC), recovery: () => this.#recovery },
+      producerIds,
+    );
     const requestTimeoutMs = (): number => config().get('request.timeout.ms');
     const local = { replicas, groups: this.groups, clock };
     this.markers = localMarkers({ ...local, timeoutMs: requestTimeoutMs });
@@ -161,8 +168,28 @@ export class Coordinators {
     for (const follower of this.#followers) follower.follow(delta, image);
   }
 
+  /** Pauses the transaction coordinators. The returned function runs `recoverTransactions`, and needs the leaders to be started. */
+  prepareRecovery(): () => void {
+    const { cluster, replicas, clock, loggers } = this.#options;
+    const { groupShards, transactionShards, markers } = this;
+    const logger = loggers.transactions;
+    const partitionOf = (transactionalId: string): number => this.transactions.partitionOf(transactionalId);
+    const parts = { replicas, groupShards, transactionShards, partitionOf, markers, clock, logger };
+    let start!: () => void;
+    this.#recovery = new Promise<void>((resolve) => (start = resolve))
+      .then(() => recoverTransactions({ ...parts, image: cluster.image() }))
+      .catch((error: unknown) =>
+        logger.warn('cannot check for transactions that a crash has left open: run `kafka-transactions find-hanging`', {
+          error,
+        }),
+      )
+      .finally(() => (this.#recovery = undefined));
+    return start;
+  }
+
   /** See `ShardSet.idle`. */
   async idle(): Promise<void> {
+    await this.#recovery;
     await this.transactionShards.idle();
     await this.groupShards.idle();
   }
@@ -219,7 +246,8 @@ export class Coordinators {
       logger: loggers.transactions,
       onLoaded: (partition, leader) => {
         void writeMarkers({
-          shard: (request) => shards.request(partition, request),
+          shard: (request) =>
+            this.#recovery?.then(() => shards.request(partition, request)) ?? shards.request(partition, request),
           channel: this.#markersByLeader,
           coordinatorEpoch: () => leader.leaderEpoch,
           newProducerId: () => producerIds.next(),

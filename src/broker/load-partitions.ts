@@ -39,6 +39,9 @@ export async function loadPartitions(
     pool,
     fs: environment.fs,
   });
+  const isOnlyBroker = joined.controller !== undefined && cluster.image().brokers.size === 1;
+  const hasCrashed = directories.online.some(({ wasCleanShutdown }) => !wasCleanShutdown);
+  const startRecovery = isOnlyBroker && hasCrashed ? partitions.coordinators.prepareRecovery() : undefined;
   reportFailures(cluster, directories, environment);
   await followMetadata(context, cluster, partitions, ({ isOfThisBroker }) => {
     joined.listening.limitsChanged();
@@ -50,6 +53,7 @@ export async function loadPartitions(
     await joined.serve();
     await checkClusterAtStart(context, cluster, controllerListeners.length > 0);
   }
+  startRecovery?.();
   // `readNodeSettings` reports the static ones.
   const unsupported = unsupportedDynamicConfigs(cluster.image()).join(', ');
   if (unsupported !== '')

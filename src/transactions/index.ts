@@ -8,6 +8,7 @@ export {
   type PartitionErrors,
   type PartitionsOfTransaction,
 } from './remote-coordinators.ts';
+export { recoveringTransactions, type PartitionProducer } from './recovery.ts';
 export type { TransactionsSoftState } from './step.ts';
 export {
   TRANSACTION_STATUSES,
@@ -18,6 +19,7 @@ export {
 } from './transaction.ts';
 export { transactionRecordSerializer } from './transaction-record-serializer.ts';
 export type {
+  FoundTransaction,
   Producer,
   ProducerAnswer,
   TransactionApi,

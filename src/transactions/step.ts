@@ -44,6 +44,11 @@ export class Step {
     return this.hard.byId.get(transactionalId);
   }
 
+  remove(transactionalId: string): void {
+    this.records.push({ transactionalId, transaction: null });
+    this.soft.lastEpochs.delete(transactionalId);
+  }
+
   /** Writes the new state of a transactional id, with the previous producer id. */
   write(
     transactionalId: string,

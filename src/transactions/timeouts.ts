@@ -49,8 +49,6 @@ function* removingExpired(step: Step): Work {
   const since = step.now - step.config.idExpirationMs;
   for (const [transactionalId, { status, lastUpdateMs }] of step.hard.byId) {
     yield;
-    if (!MAY_EXPIRE.has(status) || lastUpdateMs > since) continue;
-    step.records.push({ transactionalId, transaction: null });
-    step.soft.lastEpochs.delete(transactionalId);
+    if (MAY_EXPIRE.has(status) && lastUpdateMs <= since) step.remove(transactionalId);
   }
 }

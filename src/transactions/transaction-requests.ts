@@ -5,7 +5,7 @@ import type {
   ListTransactionsRequest,
   ListTransactionsResponse,
 } from '../wire/messages/index.ts';
-import type { Partitions } from './transaction.ts';
+import type { Partitions, Transaction } from './transaction.ts';
 
 /** The broker's transaction configs. */
 export interface TransactionsConfig {
@@ -44,6 +44,11 @@ export interface DecidedTransaction extends Producer {
   readonly isCommit: boolean;
   readonly clientTransactionVersion: number;
   readonly partitions: Partitions;
+}
+
+export interface FoundTransaction {
+  readonly transactionalId: string;
+  readonly transaction: Transaction;
 }
 
 type Element<A> = A extends readonly (infer E)[] ? E : never;
@@ -99,6 +104,12 @@ export interface TransactionApis {
     request: Producer & { readonly freshProducerId: number | undefined };
     response: Pick<ProducerAnswer, 'needsProducerId'>;
   };
+  /** Requests of the recovery after a crash. */
+  findTransactions: {
+    request: { readonly producerIds: ReadonlySet<number> };
+    response: { readonly found: readonly FoundTransaction[] };
+  };
+  removeTransactionalId: { request: { readonly transactionalId: string }; response: Record<string, never> };
 }
 
 export type TransactionApi = keyof TransactionApis;

@@ -5,6 +5,7 @@ import { runningChecks, nextCheckMs } from './timeouts.ts';
 import { describeTransaction, listingTransactions } from './describing.ts';
 import { getDecidedTransactions, endTxn, completeTransaction } from './ending.ts';
 import { initProducerId } from './initializing.ts';
+import { findingTransactions, removeTransactionalId } from './recovery.ts';
 import { Step, type TransactionsSoftState } from './step.ts';
 import {
   isDecided,
@@ -56,6 +57,8 @@ export function transactionsMachine(config: () => TransactionsConfig): Transacti
       if (input.kind === 'tick') yield* runningChecks(step);
       else if (input.request.api === 'listTransactions')
         yield* listingTransactions(step, input.requestId, input.request);
+      else if (input.request.api === 'findTransactions')
+        yield* findingTransactions(step, input.requestId, input.request);
       else handleRequest(step, input.requestId, input.request);
       return outcome(step);
     },
@@ -73,7 +76,7 @@ export function transactionsMachine(config: () => TransactionsConfig): Transacti
 function handleRequest(
   step: Step,
   requestId: RequestId,
-  request: Exclude<TransactionRequest, { api: 'listTransactions' }>,
+  request: Exclude<TransactionRequest, { api: 'listTransactions' | 'findTransactions' }>,
 ): void {
   switch (request.api) {
     case 'initProducerId':
@@ -90,6 +93,8 @@ function handleRequest(
       return getDecidedTransactions(step, requestId);
     case 'completeTransaction':
       return completeTransaction(step, requestId, request);
+    case 'removeTransactionalId':
+      return removeTransactionalId(step, requestId, request);
     default:
       never(request);
   }

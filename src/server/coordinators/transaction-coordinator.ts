@@ -41,9 +41,14 @@ const WRITING: ReadonlySet<TransactionApi> = new Set(['initProducerId', 'addPart
 /** Requests whose replies wait for no commit. */
 const DESCRIBING: ReadonlySet<TransactionApi> = new Set(['listTransactions', 'describeTransaction']);
 
+interface TransactionCoordinatorOptions extends CoordinatorTopicOptions, ListingOptions {
+  /** Resolves when the transactions are recovered after a crash; undefined if they are. */
+  readonly recovery: () => Promise<void> | undefined;
+}
+
 export function transactionCoordinator(
   shards: TransactionShards,
-  options: CoordinatorTopicOptions & ListingOptions,
+  options: TransactionCoordinatorOptions,
   producerIds: ProducerIdSource,
 ): TransactionCoordinator {
   const topic = coordinatorTopic(shards, options);
@@ -52,6 +57,7 @@ export function transactionCoordinator(
     api: A,
     request: TransactionApis[A]['request'],
   ): Promise<TransactionApis[A]['response'] | number> => {
+    if (options.recovery() !== undefined) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
     const isPossible = WRITING.has(api) ? shards.canCommit(partition) : shards.canAnswer(partition);
     if (!isPossible && !DESCRIBING.has(api)) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
     const reply = await requestFromShard(shards, partition, { api, request } as TransactionRequest);
@@ -59,6 +65,7 @@ export function transactionCoordinator(
   };
   const coordinator: TransactionCoordinator = {
     ...topic,
+    loading: (id) => options.recovery()?.then(() => topic.loading(id)) ?? topic.loading(id),
     request: (api, transactionalId, request) => requestFromPartition(topic.partitionOf(transactionalId), api, request),
     async requestForProducer(api, request) {
       const requestWith = async (freshProducerId: number | undefined): Promise<ProducerAnswer> => {

@@ -190,7 +190,7 @@ export class SimulatedClient {
 }
 
 /** Adds the records that a consumer with read_committed gets. Returns the next offset; undefined if there was no batch. */
-function addCommitted(
+export function addCommitted(
   { records, abortedTransactions }: FetchResponse['responses'][number]['partitions'][number],
   read: ReadRecord[],
 ): number | undefined {

@@ -1,0 +1,196 @@
+/** A power loss cuts a topic, the committed offsets and the log of the transaction coordinator at different points. */
+import { describe, expect, jest, test } from '@jest/globals';
+import { MemoryFileSystem, readFileIfThere, RecordingLogger, systemClock } from '../../src/base/index.ts';
+import { ErrorCode } from '../../src/wire/index.ts';
+import {
+  AddOffsetsToTxn,
+  AddPartitionsToTxn,
+  EndTxn,
+  InitProducerId,
+  OffsetFetch,
+  Produce,
+  TxnOffsetCommit,
+} from '../../src/wire/messages/index.ts';
+import { batchesOf } from '../../src/wire/records/index.ts';
+import { startBrokerIn } from '../kit/broker-in.ts';
+import { batchOf, client, createTopic, fetchFrom, findCoordinator } from '../kit/broker.ts';
+import { until } from '../kit/until.ts';
+import { addCommitted, type ReadRecord } from './cluster/client.ts';
+
+jest.setTimeout(120_000);
+
+const CONFIGS = { 'transaction.state.log.num.partitions': '1', 'offsets.topic.num.partitions': '1' };
+const [TOPIC, OFFSETS, STATE] = ['orders', '__consumer_offsets', '__transaction_state'];
+const [transactionalId, groupId] = ['billing', 'billers'];
+
+const segmentOf = (topic: string): string => `/data/${topic}-0/${'0'.repeat(20)}.log`;
+
+type Wire = Awaited<ReturnType<typeof client>>;
+
+/** Each transaction writes its number as a record, and commits it as an offset. */
+class Application {
+  readonly #wire: Wire;
+  readonly #isV2: boolean;
+  producer = { producerId: -1, producerEpoch: -1 };
+  #baseSequence = 0;
+
+  constructor(wire: Wire, protocol: number) {
+    this.#wire = wire;
+    this.#isV2 = protocol === 2;
+  }
+
+  async initialize(): Promise<void> {
+    await until(async () => {
+      const request = { transactionalId, transactionTimeoutMs: 60_000 };
+      const { errorCode, producerId, producerEpoch } = await this.#wire.request(InitProducerId, 4, request);
+      [this.producer, this.#baseSequence] = [{ producerId, producerEpoch }, 0];
+      return errorCode === ErrorCode.NONE;
+    });
+  }
+
+  async write(number: number): Promise<void> {
+    const [wire, isV2, own] = [this.#wire, this.#isV2, { transactionalId, ...this.producer }];
+    await until(async () => (await wire.request(AddOffsetsToTxn, 3, { ...own, groupId })).errorCode === ErrorCode.NONE);
+    if (!isV2)
+      await wire.request(AddPartitionsToTxn, 3, {
+        v3AndBelowTransactionalId: transactionalId,
+        v3AndBelowProducerId: own.producerId,
+        v3AndBelowProducerEpoch: own.producerEpoch,
+        v3AndBelowTopics: [{ name: TOPIC, partitions: [0] }],
+      });
+    const records = batchOf([String(number)], {
+      ...this.producer,
+      baseSequence: this.#baseSequence++,
+      isTransactional: true,
+    });
+    const topicData = [{ name: TOPIC, partitionData: [{ index: 0, records }] }];
+    await wire.request(Produce, isV2 ? 12 : 11, { transactionalId, acks: -1, timeoutMs: 5_000, topicData });
+    const topics = [
+      { name: TOPIC, partitions: [{ partitionIndex: 0, committedOffset: number, committedMetadata: '' }] },
+    ];
+    await wire.request(TxnOffsetCommit, isV2 ? 5 : 3, { ...own, groupId, topics });
+  }
+
+  async end(committed: boolean): Promise<number> {
+    const request = { transactionalId, ...this.producer, committed };
+    const { errorCode, producerId, producerEpoch } = await this.#wire.request(EndTxn, this.#isV2 ? 5 : 3, request);
+    if (this.#isV2) [this.producer, this.#baseSequence] = [{ producerId, producerEpoch }, 0];
+    return errorCode;
+  }
+
+  /** What consumers with read_committed get, once no transaction is open. */
+  async committed(): Promise<{ records: number[]; offset: number | undefined }> {
+    const fetch = () => fetchFrom(this.#wire, TOPIC, 0, { isolationLevel: 1 });
+    const request = { groupId, requireStable: true, topics: [{ name: TOPIC, partitionIndexes: [0] }] };
+    const offset = async () => (await this.#wire.request(OffsetFetch, 7, request)).topics[0]?.partitions[0];
+    await until(async () => {
+      const { lastStableOffset, highWatermark } = await fetch();
+      return lastStableOffset === highWatermark && (await offset())?.errorCode === ErrorCode.NONE;
+    });
+    const read: ReadRecord[] = [];
+    addCommitted(await fetch(), read);
+    return { records: read.map(({ value }) => Number(value)), offset: (await offset())?.committedOffset };
+  }
+}
+
+async function withBroker<T>(
+  fs: MemoryFileSystem,
+  protocol: number,
+  use: (application: Application, warnings: string[], wire: Wire) => Promise<T>,
+): Promise<T> {
+  const logger = new RecordingLogger();
+  const { broker, port } = await startBrokerIn({ fs, clock: systemClock, logger }, CONFIGS);
+  try {
+    const wire = await client({ port });
+    await findCoordinator(wire, 'transaction', transactionalId);
+    await findCoordinator(wire, 'group', groupId);
+    const warnings = logger.lines.flatMap(({ level, message }) =>
+      level === 'warn' && message.includes('transaction') ? message : [],
+    );
+    return await use(new Application(wire, protocol), warnings, wire);
+  } finally {
+    await broker.close();
+  }
+}
+
+/** Commits 1, aborts 2, and commits 3 after a restart of the application. Returns the disk before each write, and at the end. */
+function history(protocol: number): Promise<MemoryFileSystem[]> {
+  const fs = new MemoryFileSystem();
+  return withBroker(fs, protocol, async (application, _, wire) => {
+    await createTopic(wire, TOPIC, 1, { 'segment.ms': String(Number.MAX_SAFE_INTEGER), 'retention.ms': '-1' });
+    const disks: MemoryFileSystem[] = [];
+    fs.fault = (operation, path) => void (operation === 'write' && path.endsWith('.log') && disks.push(fs.copy()));
+    for (const number of [1, 2, 3]) {
+      if (number !== 2) await application.initialize();
+      await application.write(number);
+      await application.end(number !== 2);
+    }
+    await application.initialize();
+    return [...disks, fs.copy()];
+  });
+}
+
+const batchSizes = (fs: MemoryFileSystem, topic: string): number[] =>
+  Array.from(batchesOf(readFileIfThere(fs, segmentOf(topic))!), ({ sizeInBytes }) => sizeInBytes);
+
+/** A copy with so many batches in the topic and the offsets, and in the coordinator's log. */
+function cut(whole: MemoryFileSystem, batches: number, states: number): MemoryFileSystem {
+  const fs = whole.copy();
+  for (const topic of [TOPIC, OFFSETS, STATE]) {
+    const kept = batchSizes(fs, topic).slice(0, topic === STATE ? states : batches);
+    const file = fs.open(segmentOf(topic));
+    file.truncate(kept.reduce((sum, size) => sum + size, 0));
+    file.close();
+  }
+  return fs;
+}
+
+/** The coordinator writes Empty, and for each transaction Ongoing twice, its decision, and its completion. */
+const STATES = { initialized: 1, firstDecided: 4, firstComplete: 5, all: 15 };
+
+describe.each([1, 2])('with transactions v%i', (protocol) => {
+  test('every transaction ends, is committed only by a decision for its epoch, and the application continues', async () => {
+    const whole = (await history(protocol)).at(-1)!;
+    expect([TOPIC, OFFSETS, STATE].map((topic) => batchSizes(whole, topic).length)).toEqual([6, 6, STATES.all]);
+    const wrong: string[] = [];
+    for (let batches = 1; batches <= 6; batches++)
+      for (let states = 0; states <= STATES.all; states++)
+        await withBroker(cut(whole, batches, states), protocol, async (application) => {
+          await application.initialize();
+          const { records, offset } = await application.committed();
+          const isComplete = [1, 3].every((number) => batches < 2 * number || records.includes(number));
+          if (records.includes(2) || !isComplete || offset !== (records.at(-1) ?? -1))
+            wrong.push(`${batches}, ${states}`);
+          await application.write(4);
+          await application.end(true);
+          expect(await application.committed()).toEqual({ records: [...records, 4], offset: 4 });
+        });
+    // With v1, transactions 1 and 2 have the same epoch, so the commit of the first looks like that of the second.
+    expect(wrong).toEqual(protocol === 1 ? [`3, ${STATES.firstDecided}`] : []);
+  });
+
+  test('a killed broker changes no transaction', async () => {
+    const disks = await history(protocol);
+    expect(disks.length).toBeGreaterThan(STATES.all);
+    for (const fs of disks) await withBroker(fs, protocol, async (_, warnings) => expect(warnings).toEqual([]));
+  });
+
+  test('a producer that has survived cannot commit what the start has aborted', async () => {
+    const whole = (await history(protocol)).at(-1)!;
+    await withBroker(cut(whole, 1, STATES.initialized + 1), protocol, async (application, warnings) => {
+      application.producer = { producerId: 0, producerEpoch: 0 };
+      expect(await application.end(true)).toBe(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+      expect(warnings).toContain('aborted a transaction that a crash has left open');
+    });
+  });
+});
+
+test.each([STATES.firstDecided, STATES.firstComplete])(
+  'a lost commit marker is replaced (state %i)',
+  async (states) => {
+    const whole = (await history(2)).at(-1)!;
+    await withBroker(cut(whole, 1, states), 2, async (application) => {
+      expect(await application.committed()).toEqual({ records: [1], offset: 1 });
+    });
+  },
+);
