@@ -8,7 +8,9 @@ import { WireClient } from '../../test/kit/wire-client.ts';
 import {
   AlterClientQuotas,
   DeleteGroups,
+  InitProducerId,
   OffsetCommit,
+  Produce,
   SaslAuthenticate,
   SaslHandshake,
 } from '../../src/wire/messages/index.ts';
@@ -32,6 +34,18 @@ function mendFolder(path: string): void {
   renameSync(`${path}.away`, path);
 }
 
+const TRANSACTION = { transactionalId: 'billing', transactionTimeoutMs: 900_000 };
+
+async function beginTransaction(wire: WireClient, name: string): Promise<void> {
+  const { transactionalId } = TRANSACTION;
+  await createTopic(wire, name, 1, { 'retention.ms': '-1' });
+  await findCoordinator(wire, 'transaction', transactionalId);
+  const { producerId, producerEpoch } = await wire.request(InitProducerId, 4, TRANSACTION);
+  const records = batchOf(['one'], { producerId, producerEpoch, baseSequence: 0, isTransactional: true });
+  const topicData = [{ name, partitionData: [{ index: 0, records }] }];
+  await wire.request(Produce, 12, { transactionalId, acks: -1, timeoutMs: 5_000, topicData });
+}
+
 export async function startForDisks(folder: string): Promise<{ metricsPorts: number[]; incidents: Incident[] }> {
   const port = await freePort();
   const metricsPort = await freePort();
@@ -46,6 +60,7 @@ export async function startForDisks(folder: string): Promise<{ metricsPorts: num
     'remote.log.manager.task.interval.ms': 500,
     'remote.log.manager.task.retry.backoff.max.ms': 1_000,
     'rlmm.config.remote.log.metadata.topic.num.partitions': 1,
+    'transaction.state.log.num.partitions': 1,
   });
   await node.start();
   await node.with((wire) => createTopic(wire, 'tiered', 1, { 'remote.storage.enable': 'true', 'segment.ms': '100' }));
@@ -74,6 +89,12 @@ export async function startForDisks(folder: string): Promise<{ metricsPorts: num
         await node.with((wire) => fetchFrom(wire, 'damaged', 0));
       },
       mend: () => node.with((wire) => deleteTopic(wire, 'damaged')),
+    },
+    {
+      what: 'a transaction stays open',
+      alerts: ['OttlaTransactionHanging'],
+      cause: () => node.with((wire) => beginTransaction(wire, 'pending')),
+      mend: () => node.with((wire) => wire.request(InitProducerId, 4, TRANSACTION)),
     },
     {
       what: 'a log directory disappears',

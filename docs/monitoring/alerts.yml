@@ -90,6 +90,16 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has found damage in {{ $value }} logs'
           description: Consumers stop at the damage. Stop the broker, and run `ottla log verify` and `ottla log repair`.
+      # Longer than the default of transaction.max.timeout.ms, 15 minutes.
+      - alert: OttlaTransactionHanging
+        expr: >
+          ottla_partition_last_stable_offset < ottla_partition_high_watermark
+          and changes(ottla_partition_last_stable_offset[10m]) == 0
+        for: 20m
+        labels: { severity: critical }
+        annotations:
+          summary: 'A transaction stays open in {{ $labels.topic }}-{{ $labels.partition }}'
+          description: Consumers with read_committed stop there. Run `kafka-transactions find-hanging`.
       - alert: OttlaDiskAlmostFull
         expr: ottla_log_directory_free_bytes / ottla_log_directory_size_bytes < 0.15
         for: 5m
