@@ -98,6 +98,14 @@ describe('a reassignment', () => {
     });
   });
 
+  test('can still be cancelled after its replicas were put in another order', () => {
+    const controller = clusterWith(1, 2);
+    reassign(controller, [1, 3]);
+    reassign(controller, [3, 1]);
+    reassign(controller, null);
+    expect(controller.partition('orders')).toMatchObject({ replicas: [1, 2] });
+  });
+
   test('can be reverted by requesting the original replicas', () => {
     const controller = clusterWith(1, 2);
     reassign(controller, [1, 3]);

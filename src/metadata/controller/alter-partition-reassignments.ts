@@ -98,5 +98,5 @@ function newAssignment(
     );
   // Replaces a reassignment in progress. Kafka keeps the remaining changes of the earlier one if the new one adds and
   // removes nothing, so that reverting by naming the original replicas would never complete.
-  return reassignmentTo(replicas, partition.replicas);
+  return reassignmentTo(replicas, partition);
 }

@@ -12,9 +12,12 @@ export function isReassigning({ addingReplicas, removingReplicas }: Reassignment
 }
 
 /** Starts a reassignment. The replicas to remove are at the end of `replicas`. */
-export function reassignmentTo(target: readonly number[], current: readonly number[]): Reassignment {
+export function reassignmentTo(target: readonly number[], former: Reassignment): Reassignment {
+  const current = former.replicas;
   const removingReplicas = current.filter((replica) => !target.includes(replica)).sort((a, b) => a - b);
-  const addingReplicas = target.filter((replica) => !current.includes(replica)).sort((a, b) => a - b);
+  const added = target.filter((replica) => !current.includes(replica)).sort((a, b) => a - b);
+  // As in Kafka, a request that adds no replica keeps the additions in progress, so that a cancellation removes them.
+  const addingReplicas = added.length > 0 ? added : former.addingReplicas.filter((replica) => target.includes(replica));
   return { replicas: [...target, ...removingReplicas], addingReplicas, removingReplicas };
 }
 
