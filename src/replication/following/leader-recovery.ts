@@ -164,18 +164,15 @@ export class LeaderRecovery {
   }
 
   /** An unclean election takes the first available replica, so the wanted one is put first for the time of the election. */
-  async #elect(
-    replica: WithheldReplica,
-    { replicas, addingReplicas, removingReplicas }: Partition,
-    brokerId: number,
-  ): Promise<number> {
-    if (addingReplicas.length + removingReplicas.length > 0) return ErrorCode.REASSIGNMENT_IN_PROGRESS;
-    const errorCode = await this.#reorder(replica, [brokerId, ...replicas.filter((id) => id !== brokerId)]);
+  async #elect(replica: WithheldReplica, { replicas, removingReplicas }: Partition, brokerId: number): Promise<number> {
+    // A request with the target of a reassignment in progress continues that reassignment.
+    const target = replicas.filter((id) => !removingReplicas.includes(id));
+    const errorCode = await this.#reorder(replica, [brokerId, ...target.filter((id) => id !== brokerId)]);
     if (errorCode !== ErrorCode.NONE) return errorCode;
     try {
       return await this.#electFirst(replica);
     } finally {
-      await this.#reorder(replica, [...replicas]);
+      await this.#reorder(replica, target);
     }
   }
 
