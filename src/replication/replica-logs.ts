@@ -55,6 +55,8 @@ export class ReplicaLogs {
   readonly #truncations: Promise<void>[] = [];
   /** The paths of the damaged segments in logs that stay closed because their partitions had no leader, by topic id and partition. */
   readonly #awaitingLeader = new Map<string, string>();
+  /** Number of releases that the controller has not confirmed yet. */
+  #releasing = 0;
   #isStarting = true;
   #isClosed = false;
 
@@ -275,8 +277,16 @@ export class ReplicaLogs {
   /** Lets a withheld replica take part in elections again. */
   release(replica: WithheldReplica): void {
     const assignments = this.withheld.release(replica);
+    this.#releasing++;
     // Twice, because Apache Kafka's controller elects by the directories from before a request.
-    void this.#report(assignments).then(() => this.#report(assignments));
+    void this.#report(assignments)
+      .then(() => this.#report(assignments))
+      .then(() => this.#releasing--);
+  }
+
+  /** Also true during any release, whose second report could replace a later assignment. */
+  isWithheld(log: PartitionLog): boolean {
+    return this.#releasing > 0 || this.withheld.has(log);
   }
 
   async #report(assignments: readonly Assignment[]): Promise<void> {

@@ -17,6 +17,8 @@ export interface ReplicaMovesOptions {
   readonly logger: Logger;
   /** Reports assignments to the controller; resolves when it has confirmed them. */
   readonly assign: (assignments: readonly Assignment[]) => Promise<void>;
+  /** Whether the replica must not be assigned to another directory yet: see `WithheldReplicas`. */
+  readonly isWithheld: (log: PartitionLog) => boolean;
   /** `replica.alter.log.dirs.io.max.bytes.per.second`; undefined for no limit. */
   readonly moveBytesPerSecond: () => number | undefined;
   /** Maximum number of concurrent moves (`num.replica.alter.log.dirs.threads`). */
@@ -98,7 +100,7 @@ export class ReplicaMoves {
   }
 
   #begin(replica: MovableReplica, directory: LogDirectory): number {
-    const { directories, clock, logger, assign, moveBytesPerSecond } = this.#options;
+    const { directories, clock, logger, assign, isWithheld, moveBytesPerSecond } = this.#options;
     const { topic, partition, topicId } = replica.log;
     try {
       const future = openFutureLog(replica.log, directory, logger);
@@ -109,6 +111,7 @@ export class ReplicaMoves {
         clock,
         logger,
         bytesPerSecond: moveBytesPerSecond,
+        isWithheld: () => isWithheld(replica.log),
         assign: ({ directoryId }) => assign([{ topicId, partition, directoryId }]),
         onReplaced: (former) => {
           this.#moves.delete(replica);

@@ -48,7 +48,8 @@ export interface LeadershipListener {
   resigned(topic: string, partition: number): void;
 }
 
-export interface ReplicasOptions extends ReplicaLogsOptions, ReplicaMovesOptions, Omit<LeaderContext, 'broker'> {
+export interface ReplicasOptions
+  extends ReplicaLogsOptions, Omit<ReplicaMovesOptions, 'isWithheld'>, Omit<LeaderContext, 'broker'> {
   readonly following: FollowingSettings;
   /** Limit the replication traffic that leaders send and followers receive. */
   readonly throttles: ReplicationThrottles;
@@ -91,10 +92,7 @@ export class Replicas {
     this.#clock = options.clock;
     this.#logger = options.logger;
     this.#logs = new ReplicaLogs(options);
-    this.#moves = new ReplicaMoves({
-      ...options,
-      assign: (assignments) => options.assign(assignments.filter((each) => !this.#logs.withheld.has(each))),
-    });
+    this.#moves = new ReplicaMoves({ ...options, isWithheld: (log) => this.#logs.isWithheld(log) });
     // The metadata that are being applied, because the high watermark depends on whether a follower is fenced in them.
     this.#leaderContext = { ...options, broker: (id) => this.#image?.brokers.get(id) };
     this.#followingSettings = options.following;

@@ -3,6 +3,7 @@ import { FileError } from '../../../src/base/index.ts';
 import {
   AlterPartitionReassignments,
   AlterReplicaLogDirs,
+  AssignReplicasToDirs,
   DeleteRecords,
   ElectLeaders,
   Produce,
@@ -553,6 +554,27 @@ describe('a broker with three disks', () => {
         expect(first.fs.list('/c')).toContain('orders-0');
       }, configs),
   );
+
+  test('moves a withheld replica so that a crash before the deletion of its former folder does no harm', () =>
+    staged(async (stage, first, ...others) => {
+      const { cluster } = stage;
+      await stage.create();
+      await stage.stopAll();
+      inflict('wiped disks', cluster, first.fs);
+      await stage.start(first);
+      first.fs.fault = (operation, path) => {
+        if (operation === 'rename' && path === '/a/orders-0') cluster.kill(first);
+      };
+      await stage.client.send(1, AlterReplicaLogDirs, moveTo('/c'));
+      await cluster.time.sleep(2_000);
+      // The move must also wait for the reports that end the withholding.
+      cluster.network.delayOf = (apiKey) => (apiKey === AssignReplicasToDirs.request.apiKey ? 600 : 0);
+      await stage.start(...others);
+      await cluster.time.until('the broker crashes', () => first.running === undefined);
+      await stage.start(first);
+      await stage.expectAllRecords();
+      expect(first.fs.list('/c')).toContain('orders-0');
+    }, configs));
 
   test('removes the records that a follower truncates from its copy too', () =>
     staged(async (stage, first, second) => {
