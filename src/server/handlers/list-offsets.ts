@@ -10,7 +10,7 @@
  *   LEADER_NOT_AVAILABLE, until a new leader knows the high watermark of its predecessor (KIP-207).
  * - v4 carries leader epochs (KIP-320). Unlike in Apache Kafka, the latest offset of a partition without a leader comes with the
  *   epoch of its last record, by which brokers find the most complete replica. Only replica id -2 gets an answer there.
- * - Unlike in Apache Kafka, replica id -2 gets CORRUPT_MESSAGE for the earliest offset once a read has found damage in the log.
+ * - Unlike in Apache Kafka, replica id -2 gets CORRUPT_MESSAGE beside the earliest offset once a read has found damage in the log.
  *   `ottla cluster health` uses this.
  */
 import {
@@ -157,7 +157,8 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
         );
   const { log } = replica;
   const at = (offset: number): Answer => (offset < 0 ? nothing : found(offset, log.epochOf(offset)));
-  if (timestamp === EARLIEST && !wanted.needsLeader && log.isDamaged) return failed(ErrorCode.CORRUPT_MESSAGE);
+  if (timestamp === EARLIEST && !wanted.needsLeader && log.isDamaged)
+    return { ...at(log.logStartOffset), errorCode: ErrorCode.CORRUPT_MESSAGE };
   if (timestamp === EARLIEST) return at(log.logStartOffset);
   if (timestamp === EARLIEST_LOCAL) return at(log.localStartOffset);
   const tier = log.config.tiering && replicas.remoteTier;

@@ -399,6 +399,22 @@ describe('the last leader of a partition does not lead, and gets all records bac
     }),
   );
 
+  test('also if a read has found damage in a shorter replica', () =>
+    staged(async (stage, first, complete, shorter) => {
+      await stage.create();
+      await stage.cluster.down(shorter);
+      await stage.produce();
+      await stage.stopAll();
+      inflict('wiped disks', stage.cluster, first.fs);
+      const path = '/a/orders-0/00000000000000000000.log';
+      shorter.fs.replaceFile(path, shorter.fs.readFile(path).fill(0xff, FIELD.records));
+      await stage.start(shorter);
+      expect(await stage.valuesOn(shorter.nodeId)).toEqual([]);
+      await stage.start(first, complete);
+      await stage.cluster.untilInSync();
+      expect(await stage.valuesOn(first.nodeId)).toEqual(stage.sent);
+    }));
+
   test("from the replica with the latest leader epoch, also if a producer's clock was ahead and another log is longer", () =>
     staged(async (stage, first, complete, longer) => {
       const { cluster, client } = stage;
