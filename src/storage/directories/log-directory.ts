@@ -259,7 +259,10 @@ export class LogDirectory {
 
   /** Renames the folders that were never synced, have a torn topic id, and may be of a deleted topic. @throws FileError */
   setTornAside(mayBeDeleted: (topic: string) => boolean): void {
-    this.unopened.setStraysAside(({ topic, partition, topicId }) => {
+    this.unopened.setStraysAside((found) => {
+      const { topic, partition, topicId } = found;
+      // The torn copy of a move is no loss, and its move is cancelled.
+      if (found === this.unopened.getFuture(topic, partition)) return false;
       const name = partitionDirectoryName(topic, partition);
       if (this.wasCleanShutdown || topicId !== undefined || !mayBeDeleted(topic) || !this.#opener.isTorn(name))
         return false;

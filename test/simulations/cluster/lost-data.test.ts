@@ -125,6 +125,20 @@ describe('a folder whose topic id was torn', () => {
       { 'metadata.log.max.record.bytes.between.snapshots': '1' },
     ));
 
+  test('is no loss if it is only the copy of a move', () =>
+    staged(
+      async (stage, first, ...others) => {
+        await stage.create();
+        for (const other of others) await stage.cluster.down(other);
+        stage.cluster.kill(first);
+        first.fs.makeDirectory(`/b/orders-0.${'0'.repeat(32)}-future`);
+        await stage.start(first);
+        expect(stage.partition?.leader).toBe(1);
+        expect(first.fs.list('/b').join()).not.toMatch(/-stray|-future/);
+      },
+      { 'metadata.log.max.record.bytes.between.snapshots': '1' },
+    ));
+
   test('does not become that of a later topic of the same name', () =>
     staged(async (stage, _first, _second, third) => {
       await tear(stage, third, [1, 2, 3]);
