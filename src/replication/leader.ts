@@ -123,6 +123,10 @@ export class PartitionLeader implements Replica {
     return this.#leaderEpoch;
   }
 
+  get epochStartOffset(): number {
+    return this.#epochStartOffset;
+  }
+
   get highWatermark(): number {
     return this.log.highWatermark;
   }

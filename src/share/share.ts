@@ -112,6 +112,7 @@ export class Share {
       writeDeadLetters: (source, ranges) => writeDeadLetters(deadLetters, source, ranges),
       buffers: options.buffers,
       remoteTier: () => replicas.remoteTier,
+      loadedGroups: new WeakMap(),
       counts: this.#counts,
       clock,
     });

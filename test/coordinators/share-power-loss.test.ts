@@ -79,7 +79,7 @@ test('a share group that has lost its last epochs continues with the state of a 
   expect(await values(await join(stage))).toEqual(['b']);
 });
 
-test('a share group gets the records that take the offsets of lost ones', async () => {
+test.each([[['c']], [['c', 'd', 'e']]])('a share group gets %j at the offsets of lost records', async (later) => {
   const stage = await start();
   logOf(stage, TOPIC)?.flush();
   await stage.produce('lost', 'lost too');
@@ -87,7 +87,12 @@ test('a share group gets the records that take the offsets of lost ones', async 
   await member.fetch();
   await member.acknowledge(ACCEPT, 1, 3);
   await losePower(stage, TOPIC);
-  await stage.produce('c');
-  expect(await stage.values()).toEqual(['a', 'b', 'c']);
-  expect(await values(await join(stage))).toEqual(['a', 'c']);
+  await stage.produce(...later);
+  expect(await stage.values()).toEqual(['a', 'b', ...later]);
+  const next = await join(stage);
+  expect(await values(next)).toEqual(['a', ...later]);
+  // The next load must keep the states of the new records.
+  await next.acknowledge(ACCEPT, 2, 1 + later.length);
+  await next.fetchResponse({ shareSessionEpoch: -1 });
+  expect(await values(await join(stage))).toEqual(['a']);
 });

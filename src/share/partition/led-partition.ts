@@ -32,6 +32,8 @@ export interface LedPartitionServices {
   readonly writeDeadLetters: (source: LedPartition, ranges: readonly DeadRange[]) => Promise<boolean>;
   readonly buffers: Buffers;
   readonly remoteTier: () => RemoteTier | undefined;
+  /** The groups that each leader has loaded since its election. */
+  readonly loadedGroups: WeakMap<PartitionLeader, Set<string>>;
   readonly counts: RecordCounts;
   readonly clock: Clock;
 }
@@ -49,6 +51,9 @@ export interface SizeLimit extends Pick<ReadRange, 'maxBytes' | 'minOneBatch'> {
 }
 
 export const NO_DELIVERY: Delivery = { records: Buffer.alloc(0), acquiredRecords: [], count: 0 };
+
+/** Limits the memory for short-lived groups. From this number on, all groups of a leader count as loaded. */
+const MAX_LOADED_GROUPS = 1_000;
 
 /** After these errors of the share coordinator, the state in memory is not the stored one. */
 const FENCING: ReadonlySet<number> = new Set([
@@ -193,10 +198,14 @@ export class LedPartition {
   }
 
   async #load(earlierWrites: Promise<void> | undefined): Promise<void> {
-    const { persister, counts, clock, writeDeadLetters } = this.#services;
+    const { persister, counts, clock, writeDeadLetters, loadedGroups } = this.#services;
     const { leaderEpoch } = this.leader;
     await earlierWrites;
-    const stored = await this.#withoutLost(await persister.request('read', this.key, { leaderEpoch }), leaderEpoch);
+    const loaded = loadedGroups.get(this.leader) ?? new Set<string>();
+    loadedGroups.set(this.leader, loaded);
+    const isFirstLoad = loaded.size < MAX_LOADED_GROUPS && !loaded.has(this.key.groupId);
+    const read = await persister.request('read', this.key, { leaderEpoch });
+    const stored = await this.#withoutLost(read, leaderEpoch, isFirstLoad);
     if (isFailed(stored)) return this.end(clientFailure(stored));
     const { stateEpoch, stateBatches } = stored;
     const store: SharePartitionOptions['store'] = async (state) => {
@@ -216,6 +225,7 @@ export class LedPartition {
       if (isFailed(result)) return this.end(result);
     }
     if (this.#ended !== undefined) return;
+    if (isFirstLoad) loaded.add(this.key.groupId);
     this.#state = new SharePartition({
       startOffset,
       stateBatches,
@@ -230,14 +240,14 @@ export class LedPartition {
   }
 
   /** Forgets the states of records that the log has lost, because they would apply to the new records at their offsets. */
-  async #withoutLost(stored: StateResult, leaderEpoch: number): Promise<StateResult> {
-    const { log } = this.leader;
-    if (this.#ended !== undefined || stored.stateBatches.every(({ lastOffset }) => lastOffset < log.logEndOffset))
-      return stored;
+  async #withoutLost(stored: StateResult, leaderEpoch: number, isFirstLoad: boolean): Promise<StateResult> {
+    const { log, epochStartOffset: end } = this.leader;
+    // Before its first load, a group got no record of this epoch. The stored leader epoch cannot tell that: it stays the same
+    // while one broker leads several epochs, and a reset clears it.
+    const limit = isFirstLoad ? end : log.logEndOffset;
+    if (this.#ended !== undefined || stored.stateBatches.every(({ lastOffset }) => lastOffset < limit)) return stored;
     const { persister } = this.#services;
     const { stateEpoch } = stored;
-    // The records of this epoch were written after the loss.
-    const end = log.tiers.epochs.find(({ epoch }) => epoch >= leaderEpoch)?.startOffset ?? log.logEndOffset;
     const startOffset = Math.min(stored.startOffset, end);
     const stateBatches = stored.stateBatches
       .filter(({ firstOffset }) => firstOffset < end)
