@@ -1,6 +1,6 @@
 import { expect, jest, test } from '@jest/globals';
 import { SeededRandom } from '../../src/base/index.ts';
-import { ShareGroupHeartbeat } from '../../src/wire/messages/index.ts';
+import { DeleteGroups, ShareGroupHeartbeat } from '../../src/wire/messages/index.ts';
 import { findCoordinator } from '../kit/requests.ts';
 import { ACCEPT, configureGroup, ShareSession } from '../kit/share-member.ts';
 import { until } from '../kit/until.ts';
@@ -26,7 +26,18 @@ async function start(): Promise<TieredStage> {
 }
 
 const join = ({ broker }: TieredStage) => ShareSession.join(broker.addresses[0]?.port ?? 0, 'workers', 'first', TOPIC);
+const leave = ({ wire }: TieredStage) =>
+  wire.request(ShareGroupHeartbeat, 1, { groupId: 'workers', memberId: 'first', memberEpoch: -1 });
 const values = async (member: ShareSession) => (await member.fetch()).map(({ value }) => value);
+
+async function raiseEpoch(stage: TieredStage): Promise<void> {
+  await findCoordinator(stage.wire, 'group', 'workers');
+  for (const memberId of ['one', 'two', 'three']) {
+    const request = { groupId: 'workers', memberId, memberEpoch: 0, subscribedTopicNames: [memberId] };
+    await stage.wire.request(ShareGroupHeartbeat, 1, request);
+    await stage.wire.request(ShareGroupHeartbeat, 1, { ...request, memberEpoch: -1 });
+  }
+}
 
 function logOf({ broker }: TieredStage, topic: string) {
   const leader = broker.replicas.leader(topic, 0);
@@ -67,11 +78,7 @@ test('a share group keeps its state at a power loss after the pruning of its top
 
 test('a share group that has lost its last epochs continues with the state of a later one', async () => {
   const stage = await start();
-  await findCoordinator(stage.wire, 'group', 'workers');
-  for (const memberId of ['one', 'two', 'three']) {
-    const request = { groupId: 'workers', memberId, memberEpoch: 0, subscribedTopicNames: [memberId] };
-    await stage.wire.request(ShareGroupHeartbeat, 1, request);
-  }
+  await raiseEpoch(stage);
   const member = await join(stage);
   await member.fetch();
   await member.acknowledge(ACCEPT, 0);
@@ -95,4 +102,19 @@ test.each([[['c']], [['c', 'd', 'e']]])('a share group gets %j at the offsets of
   await next.acknowledge(ACCEPT, 2, 1 + later.length);
   await next.fetchResponse({ shareSessionEpoch: -1 });
   expect(await values(await join(stage))).toEqual(['a']);
+});
+
+test('a new share group does not get the state of a deleted one after a power loss', async () => {
+  const stage = await start();
+  await raiseEpoch(stage);
+  const member = await join(stage);
+  await member.fetch();
+  await member.acknowledge(ACCEPT, 0);
+  await member.fetchResponse({ shareSessionEpoch: -1 });
+  await leave(stage);
+  logOf(stage, STATES)?.flush();
+  const { results } = await stage.wire.request(DeleteGroups, 2, { groupsNames: ['workers'] });
+  expect(results).toMatchObject([{ errorCode: 0 }]);
+  await losePower(stage, STATES);
+  expect(await values(await join(stage))).toEqual(['a', 'b']);
 });

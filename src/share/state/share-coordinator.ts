@@ -150,8 +150,9 @@ export class ShareCoordinator {
       return failedResult(failure(ErrorCode.COORDINATOR_NOT_AVAILABLE));
     try {
       const result = await this.#shards.request(partition, request);
-      // A group initializes a partition only once, so a power loss must not remove the state.
-      if (request.api !== 'initialize' || isFailed(result) || (await this.#sync(partition))) return result;
+      // A group initializes or deletes a state only once, so a power loss must not undo that.
+      const needsSync = request.api === 'initialize' || request.api === 'delete';
+      if (!needsSync || isFailed(result) || (await this.#sync(partition))) return result;
       return failedResult(failure(ErrorCode.COORDINATOR_NOT_AVAILABLE));
     } catch (error) {
       const isExpected = isError<NotCoordinatorError | CoordinatorLoadInProgressError | CommitTimeoutError>(
