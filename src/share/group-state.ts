@@ -58,9 +58,8 @@ export class GroupState {
 
   /** Creates the state of newly subscribed partitions. After a failure, the next heartbeat begins again. */
   async initialize(ask: AskGroup, groupId: string, work: SubscribedWork): Promise<void> {
-    const failures = await this.#initialize(groupId, work, (topicId) => (work.grownTopicIds.has(topicId) ? 0 : UNSET));
-    // The state exists. A group that has lost its last records in a power loss may never reach that epoch again.
-    for (const [id, { errorCode }] of failures) if (errorCode === ErrorCode.FENCED_STATE_EPOCH) failures.delete(id);
+    const startOffsetOf = (topicId: string): number => (work.grownTopicIds.has(topicId) ? 0 : UNSET);
+    const failures = await this.#initialize(groupId, work, startOffsetOf, 'keep');
     // A topic fails as a whole: otherwise its other partitions would count as added ones at the next attempt.
     for (const { topicId, partitions } of work.topics) {
       const ids = partitions.map((partition) => partitionText(topicId, partition));
@@ -140,7 +139,7 @@ export class GroupState {
     if (isMalformed) return { ...MALFORMED, responses: [] };
     const offsetOf = (topicId: string, partition: number): number =>
       offsets.get(partitionText(topicId, partition)) ?? UNSET;
-    const failures = await this.#initialize(groupId, work, offsetOf);
+    const failures = await this.#initialize(groupId, work, offsetOf, 'replace');
     await this.#endInitialization(ask, groupId, work, failures);
     this.#options.onReplaced(groupId);
     const responses = wanted.map(({ topicName, partitions }) => {
@@ -183,17 +182,28 @@ export class GroupState {
     return results instanceof Map ? [...results.values()].find(isFailed) : results;
   }
 
-  /** Resolves to the failures by partition. */
+  /**
+   * Resolves to the failures by partition. A group that has lost its last records in a power loss can find a state that it does
+   * not know, with an epoch that it may never reach again.
+   */
   async #initialize(
     groupId: string,
     { stateEpoch, topics }: StateWork,
     startOffsetOf: (topicId: string, partition: number) => number,
+    progress: 'keep' | 'replace',
   ): Promise<Map<string, Failure>> {
+    const { persister } = this.#options;
     const failures = new Map<string, Failure>();
     await this.#forEachPartition(topics, async (topicId, partition) => {
       const id = partitionText(topicId, partition);
-      const given = { stateEpoch, startOffset: startOffsetOf(topicId, partition) };
-      const result = await this.#options.persister.request('initialize', { groupId, topicId, partition }, given);
+      const key = { groupId, topicId, partition };
+      const stored = await persister.request('summary', key, { leaderEpoch: 0 });
+      const isKept = progress === 'keep' && stored.startOffset !== UNSET;
+      const given = {
+        stateEpoch: Math.max(stateEpoch, stored.stateEpoch),
+        startOffset: startOffsetOf(topicId, partition),
+      };
+      const result = isFailed(stored) || isKept ? stored : await persister.request('initialize', key, given);
       if (isFailed(result)) failures.set(id, failure(result.errorCode, result.errorMessage));
     });
     return failures;

@@ -1,6 +1,7 @@
 import { expect, jest, test } from '@jest/globals';
 import { SeededRandom } from '../../src/base/index.ts';
 import { DeleteGroups, ShareGroupHeartbeat } from '../../src/wire/messages/index.ts';
+import { commandsFor } from '../kit/client-command.ts';
 import { findCoordinator } from '../kit/requests.ts';
 import { ACCEPT, configureGroup, ShareSession } from '../kit/share-member.ts';
 import { until } from '../kit/until.ts';
@@ -37,6 +38,12 @@ async function raiseEpoch(stage: TieredStage): Promise<void> {
     await stage.wire.request(ShareGroupHeartbeat, 1, request);
     await stage.wire.request(ShareGroupHeartbeat, 1, { ...request, memberEpoch: -1 });
   }
+}
+
+async function resetToStart(stage: TieredStage): Promise<void> {
+  await leave(stage);
+  const { json } = commandsFor(`127.0.0.1:${stage.broker.addresses[0]?.port}`);
+  await json(`groups reset workers -t ${TOPIC} --to earliest --execute`);
 }
 
 function logOf({ broker }: TieredStage, topic: string) {
@@ -76,14 +83,16 @@ test('a share group keeps its state at a power loss after the pruning of its top
   expect(await values(await join(stage))).toEqual(['b']);
 });
 
-test('a share group that has lost its last epochs continues with the state of a later one', async () => {
+test.each(['the same', 'a later'])('a lost share group keeps and can reset the state of %s epoch', async (epoch) => {
   const stage = await start();
-  await raiseEpoch(stage);
+  if (epoch === 'a later') await raiseEpoch(stage);
   const member = await join(stage);
   await member.fetch();
   await member.acknowledge(ACCEPT, 0);
   await losePower(stage, GROUPS);
   expect(await values(await join(stage))).toEqual(['b']);
+  await resetToStart(stage);
+  expect(await values(await join(stage))).toEqual(['a', 'b']);
 });
 
 test.each([[['c']], [['c', 'd', 'e']]])('a share group gets %j at the offsets of lost records', async (later) => {
