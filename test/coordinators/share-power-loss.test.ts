@@ -1,8 +1,9 @@
 import { expect, jest, test } from '@jest/globals';
 import { SeededRandom } from '../../src/base/index.ts';
+import { ErrorCode } from '../../src/wire/index.ts';
 import { DeleteGroups, ShareGroupHeartbeat } from '../../src/wire/messages/index.ts';
 import { commandsFor } from '../kit/client-command.ts';
-import { findCoordinator } from '../kit/requests.ts';
+import { deleteTopic, findCoordinator } from '../kit/requests.ts';
 import { ACCEPT, configureGroup, ShareSession } from '../kit/share-member.ts';
 import { until } from '../kit/until.ts';
 import { TieredStage, TOPIC } from '../tiered/stage.ts';
@@ -125,5 +126,15 @@ test('a new share group does not get the state of a deleted one after a power lo
   const { results } = await stage.wire.request(DeleteGroups, 2, { groupsNames: ['workers'] });
   expect(results).toMatchObject([{ errorCode: 0 }]);
   await losePower(stage, STATES);
+  expect(await values(await join(stage))).toEqual(['a', 'b']);
+});
+
+test('a share group whose state is lost gets errors until its offsets are reset', async () => {
+  const stage = await start();
+  const member = await join(stage);
+  await deleteTopic(stage.wire, STATES);
+  const { responses } = await member.fetchResponse();
+  expect(responses).toMatchObject([{ partitions: [{ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR }] }]);
+  await resetToStart(stage);
   expect(await values(await join(stage))).toEqual(['a', 'b']);
 });
