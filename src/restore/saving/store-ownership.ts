@@ -174,7 +174,8 @@ export class StoreOwnership implements Ownership {
       if (this.#hasShownWaiting) this.#hasShownWaiting = !(await store.delete(WAITING_KEY)).ok;
       return;
     }
-    if (this.#isReadOnly || origin.isCopy) return;
+    // Each start waits briefly, and a copy beside its original should leave the store unchanged.
+    if (this.#isReadOnly || origin.isRehearsal || (origin.isCopy && this.checkWaiting().ok)) return;
     const claim = await readClaim(store);
     const { clusterId, topics } = cluster.image();
     if (!claim.ok || claim.value?.clusterId !== clusterId) return;

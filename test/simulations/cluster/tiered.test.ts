@@ -5,7 +5,7 @@ import { MemoryStore, type StoreOperation } from '../../../src/object-store/inde
 import { RemoteSegments } from '../../../src/remote-segments/index.ts';
 import { prepareTakeover, readStoreContents } from '../../../src/restore/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
-import { simulate, type Machine, type SimulatedCluster } from './cluster.ts';
+import { simulate, SimulatedCluster, type Machine } from './cluster.ts';
 import { inflict } from './damage.ts';
 import { logOf, TIERED_BROKER as BROKER } from './remote-store.ts';
 import { DISASTERS, runDisasters } from './tiered-disasters.ts';
@@ -234,6 +234,20 @@ test('a broker that starts while the metadata have no leader reports that remote
     await cluster.up(one);
     await cluster.time.until('it warns', () => cluster.log.join().includes('is not claimed while'));
     expect(cluster.image.topics.partition('__remote_log_metadata', 0)?.leader).toBe(-1);
+  }));
+
+test('a restore refuses the store of copied folders whose metadata have no leader', () =>
+  simulate({ seed: 1, configs: BROKER, filesId: 'original' }, async (cluster) => {
+    const { store, time } = cluster;
+    await time.sleep(6_000);
+    for (const machine of [...cluster.brokers, cluster.controller]) await cluster.down(machine);
+    const copy = new SimulatedCluster({ seed: 2, configs: BROKER, filesId: 'copy' }, cluster);
+    copy.controller.fs = cluster.controller.fs.copy();
+    copy.brokers[0].fs = cluster.brokers[0].fs.copy();
+    await copy.up(copy.controller);
+    await copy.up(copy.brokers[0]);
+    await time.sleep(40_000);
+    await expect(prepareTakeover(store, time.clock, () => undefined)).rejects.toThrow('a cluster still writes');
   }));
 
 test('the snapshot that a mistaken start of a backup has replaced restores the records of the original', () =>
