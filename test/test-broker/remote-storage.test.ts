@@ -121,3 +121,12 @@ test('the table of a topic and its page in the console show both tiers', async (
   });
   expect(await response.json()).toMatchObject({ partitions: [{ tiers: { localStart: 2, remoteEnd: 2 } }] });
 });
+
+test('topics describe succeeds with a broker that is too old to report remote offsets', async () => {
+  const broker = await started(startBroker({ ...OPTIONS, as: '3.8' }));
+  const { run } = commandsFor(broker.bootstrapServers);
+  const expected = { code: 0, out: expect.stringContaining('unknown'), err: expect.stringContaining('Kafka 3.9') };
+  const whileLocal = await run('topics describe orders');
+  await broker.clock.advance('2 min');
+  expect([whileLocal, await run('topics describe orders')]).toEqual([expected, expected]);
+});

@@ -1,6 +1,5 @@
-import { ErrorCode } from '../../wire/index.ts';
 import type { CallOptions, Client } from '../client.ts';
-import type { Outcome } from '../kafka-error.ts';
+import type { KafkaError, Outcome } from '../kafka-error.ts';
 import type { TopicPartition } from '../partitions.ts';
 import type { ResourceConfigs } from './configs.ts';
 import { listOffsets } from './log-offsets.ts';
@@ -9,16 +8,18 @@ import { listOffsets } from './log-offsets.ts';
 export interface PartitionTiers extends TopicPartition, Outcome {
   /** The first offset on the leader's disk. */
   readonly localStart: number;
-  /** The offset after the last one in remote storage; null if there is none, or the broker is older than Kafka 3.9. */
+  /** The offset after the last one in remote storage; null if there is none, or it is unknown. */
   readonly remoteEnd: number | null;
+  /** Why `remoteEnd` is unknown: UNSUPPORTED_VERSION if the broker is older than Kafka 3.9. */
+  readonly remoteError: KafkaError | undefined;
 }
 
 export const hasTiers = (topic: ResourceConfigs | undefined): boolean =>
   topic?.configs.some(({ name, value }) => name === 'remote.storage.enable' && value === 'true') === true;
 
 /** A leader that cannot read its list of remote segments answers as if there were none, even if its local records start later. */
-export const isRemoteUnknown = ({ localStart, remoteEnd }: Omit<PartitionTiers, 'error'>, logStart: number): boolean =>
-  remoteEnd === null && logStart < localStart;
+export const isRemoteUnknown = (tiers: Omit<PartitionTiers, 'error'>, logStart: number): boolean =>
+  tiers.remoteError !== undefined || (tiers.remoteEnd === null && logStart < tiers.localStart);
 
 /** Returns the tiers in the order of `partitions`. */
 export async function describeTiers(
@@ -32,7 +33,6 @@ export async function describeTiers(
   ]);
   return local.map(({ topic, partition, offset, error }, index) => {
     const { offset: last = -1, error: remoteError } = remote[index] ?? {};
-    const failure = remoteError?.code === ErrorCode.UNSUPPORTED_VERSION ? undefined : remoteError;
-    return { topic, partition, localStart: offset, remoteEnd: last < 0 ? null : last + 1, error: error ?? failure };
+    return { topic, partition, localStart: offset, remoteEnd: last < 0 ? null : last + 1, remoteError, error };
   });
 }

@@ -10,6 +10,7 @@ import {
   emptyTopic,
   hasTiers,
   isRemoteUnknown,
+  type KafkaError,
   listOffsets,
   partitionName,
   type TopicDescription,
@@ -107,13 +108,14 @@ async function describe(session: Session, name: string): Promise<void> {
       localStart: tiers.get(partition)?.localStart ?? null,
     }),
   }));
+  if ([...(tiers?.values() ?? [])].some(isTooOld))
+    session.output.note('Brokers before Kafka 3.9 do not report remote offsets.');
   const remoteRange = (partition: number, start: number | null): string | null => {
     const found = tiers?.get(partition);
     if (found === undefined || start === null) return UNKNOWN;
     if (!isRemoteUnknown(found, start)) return offsetRange(start, found.remoteEnd);
-    session.output.fail(
-      `the remote offsets of ${partitionName(found)} are unknown: its leader lists no segment before its local ones`,
-    );
+    const reason = found.remoteError?.message ?? 'its leader lists no segment before its local ones';
+    if (!isTooOld(found)) session.output.fail(`the remote offsets of ${partitionName(found)} are unknown: ${reason}`);
     return UNKNOWN;
   };
   await session.output.result(
@@ -130,6 +132,9 @@ async function describe(session: Session, name: string): Promise<void> {
 }
 
 const UNKNOWN = 'unknown';
+
+const isTooOld = ({ remoteError }: { readonly remoteError: KafkaError | undefined }): boolean =>
+  remoteError?.code === ErrorCode.UNSUPPORTED_VERSION;
 
 const offsetRange = (from: number | null | undefined, end: number | null | undefined): string | null =>
   typeof from === 'number' && typeof end === 'number' && from < end ? `${from}-${end - 1}` : null;
