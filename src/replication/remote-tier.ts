@@ -46,8 +46,8 @@ export interface RemoteTier {
     timestampMs: number,
     timeoutMs?: number,
   ): Promise<TimestampOffset | undefined | number>;
-  /** The highest offset in remote storage; -1 if none is known. */
-  lastCopiedOffset(log: PartitionLog): number;
+  /** The highest offset in remote storage; -1 if there is none, and undefined until the list of segments is loaded. */
+  lastCopiedOffset(log: PartitionLog): number | undefined;
   /**
    * The ends of copied segments: those from `offset` on, lowest first, and then the earlier ones, highest first. They may belong to
    * other histories than the leader's.

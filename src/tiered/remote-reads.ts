@@ -83,9 +83,10 @@ export class RemoteReads implements RemoteTier {
     return within(networkClock, timeoutMs, search, ErrorCode.REQUEST_TIMED_OUT);
   }
 
-  lastCopiedOffset(log: PartitionLog): number {
+  lastCopiedOffset(log: PartitionLog): number | undefined {
     const { metadata, coverages } = this.#context;
-    const last = metadata.isLoaded(log) ? coverages.of(log).spans.at(-1) : undefined;
+    if (!metadata.isLoaded(log)) return metadata.exists ? undefined : -1;
+    const last = coverages.of(log).spans.at(-1);
     return Math.min(last?.to ?? 0, log.logEndOffset) - 1;
   }
 

@@ -15,14 +15,17 @@ jest.setTimeout(120_000);
 /**
  * A stopped broker with three remote segments and a damaged batch in `__remote_log_metadata-0`.
  * @param index of that batch: the first names the holder, and each copy has two
+ * @param localStart 0 keeps the copied segments on the disk
  */
-async function damagedAt(index: number) {
+async function damagedAt(index: number, localStart = 3) {
   const [store, dataDir] = [newFolder(), newFolder()];
   const config = { 'rlmm.config.remote.log.metadata.topic.num.partitions': 1, 'log.retention.check.interval.ms': 50 };
   const options = { dataDir, logger: { ...silentLogger }, config: { ...config, 'log.index.interval.bytes': 1 } };
-  const first = await start(store, { ...options, topics: [{ name: 'orders', config: TIERED }] });
+  const ofTopic = { ...TIERED, ...(localStart === 0 && { 'local.retention.ms': -2, 'local.retention.bytes': -2 }) };
+  const first = await start(store, { ...options, topics: [{ name: 'orders', config: ofTopic }] });
   await append(first, 'orders', [0, 1, 2, 3]);
-  await until(() => filesIn(join(dataDir, 'orders-0')).filter((name) => name.endsWith('.log')).length === 1);
+  const segmentsIn = (folder: string): number => filesIn(folder).filter((name) => name.endsWith('.log')).length;
+  await until(() => segmentsIn(store) === 3 && segmentsIn(join(dataDir, 'orders-0')) === 4 - localStart);
   await first.stop();
   const segment = join(dataDir, '__remote_log_metadata-0', `${'0'.repeat(20)}.log`);
   const bytes = readFileSync(segment);
@@ -47,15 +50,15 @@ test.each(['has a leader', 'is offline'])(
   },
 );
 
-test('topics describe and the console say that the remote offsets are unknown', async () => {
-  const { store, options } = await damagedAt(3);
+test.each([3, 0])('topics describe and the console show unknown remote offsets (local from %i)', async (localStart) => {
+  const { store, options } = await damagedAt(3, localStart);
   const { bootstrapServers } = await start(store, options);
   const { call } = await consoleFor(bootstrapServers);
   expect(await call('topic', { topic: 'orders' })).toMatchObject({ partitions: [{ tiers: null }] });
   const { run } = commandsFor(bootstrapServers);
-  expect(await run('topics describe orders')).toEqual({
+  expect(await run('topics describe orders --timeout 3s')).toEqual({
     code: 1,
-    out: expect.stringMatching(/unknown\s+3-3/),
+    out: expect.stringMatching(`unknown +${localStart}-3`),
     err: expect.stringContaining('orders-0'),
   });
 });

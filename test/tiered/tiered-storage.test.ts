@@ -360,7 +360,7 @@ describe('segments that __remote_log_metadata has lost', () => {
     until(async () => {
       await stage.broker.cleanLogs();
       expect(await stage.offset(EARLIEST)).toBe(0);
-      return (await stage.offset(LAST_TIERED)) === 2;
+      return (await stage.listOffset(LAST_TIERED))?.offset === 2;
     });
 
   test('by its deletion are recorded again', async () => {

@@ -17,7 +17,7 @@ export interface PartitionTiers extends TopicPartition, Outcome {
 export const hasTiers = (topic: ResourceConfigs | undefined): boolean =>
   topic?.configs.some(({ name, value }) => name === 'remote.storage.enable' && value === 'true') === true;
 
-/** A leader that cannot read its list of remote segments answers as if there were none, even if its local records start later. */
+/** A leader without its list of remote segments may answer as if there were none, even if its local records start later. */
 export const isRemoteUnknown = (tiers: Omit<PartitionTiers, 'error'>, logStart: number): boolean =>
   tiers.remoteError !== undefined || (tiers.remoteEnd === null && logStart < tiers.localStart);
 

@@ -162,7 +162,11 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
   if (timestamp === EARLIEST) return at(log.logStartOffset);
   if (timestamp === EARLIEST_LOCAL) return at(log.localStartOffset);
   const tier = log.config.tiering && replicas.remoteTier;
-  if (tier !== undefined && timestamp === LATEST_TIERED) return at(tier.lastCopiedOffset(log));
+  if (tier !== undefined && timestamp === LATEST_TIERED) {
+    const last = tier.lastCopiedOffset(log);
+    // Apache Kafka answers -1, which looks like empty remote storage.
+    return last === undefined ? failed(ErrorCode.REPLICA_NOT_AVAILABLE) : at(last);
+  }
   if (tier !== undefined && timestamp === EARLIEST_PENDING_UPLOAD) {
     const offset = firstUncopiedOffset(log, tier);
     return offset < replica.endFor(isolation) ? at(offset) : notVisible;
@@ -195,6 +199,6 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
 
 /** -1 if the log has remote records that are not known yet (UnifiedLog.fetchEarliestPendingUploadOffset). */
 function firstUncopiedOffset(log: PartitionLog, tier: RemoteTier): number {
-  const last = tier.lastCopiedOffset(log);
+  const last = tier.lastCopiedOffset(log) ?? -1;
   return last === -1 && log.logStartOffset < log.localStartOffset ? -1 : Math.max(last + 1, log.logStartOffset);
 }
