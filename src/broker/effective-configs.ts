@@ -10,6 +10,7 @@ import {
   type MembershipConfig,
   SHARE_STATE_TOPIC,
 } from '../server/index.ts';
+import { SCHEMAS_TOPIC } from '../registry/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../replication/index.ts';
 import type { LogCleanerConfig, LogConfig, TieringConfig } from '../storage/index.ts';
 import { ConfigResourceType, type MetadataImage } from '../metadata/index.ts';
@@ -40,6 +41,8 @@ export function effectiveConfig(config: BrokerConfig, { configs }: MetadataImage
 /** The configs of a topic. `log.retention.bytes` does not apply to internal topics whose oldest records may still be needed. */
 export function topicOverrides(name: string, { configs }: MetadataImage): Properties {
   const own = configs.of(ConfigResourceType.topic, name);
+  // After a power loss, the id of a lost schema would be given to another one.
+  if (name === SCHEMAS_TOPIC) return new Map([['flush.messages', '1'], ...own]);
   return name === SHARE_STATE_TOPIC || name === REMOTE_METADATA_TOPIC
     ? new Map([['retention.bytes', '-1'], ...own])
     : own;
