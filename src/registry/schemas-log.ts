@@ -28,10 +28,10 @@ export class SchemasLog {
     return this.#options.topicId();
   }
 
-  /** Whether there is no committed record at or after an offset. Undefined if only a request can tell. */
+  /** Whether the committed records end exactly at an offset. Undefined if only a request can tell. */
   endsAt(offset: number): boolean | undefined {
     const partition = this.#options.partition?.();
-    return partition && offset >= partition.highWatermark;
+    return partition && offset === partition.highWatermark;
   }
 
   /** The high watermark. */

@@ -45,6 +45,13 @@ export class RegistryState {
   /** Versions that refer to a version, by `subject version`. */
   readonly #referrers = new Map<string, Set<Version>>();
 
+  /** An empty state that gives out none of this one's ids. */
+  emptied(): RegistryState {
+    const state = new RegistryState();
+    for (const [context, { highest }] of this.#ids) state.#ids.set(context, Object.assign(new Ids(), { highest }));
+    return state;
+  }
+
   replay(record: RegistryRecord, timestampMs: number): void {
     switch (record.type) {
       case 'SCHEMA':

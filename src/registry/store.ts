@@ -106,22 +106,30 @@ export class RegistryStore {
   }
 
   async #catchUp(): Promise<RegistryState> {
-    const { log } = this.#options;
+    const { log, logger } = this.#options;
     if (log.topicId !== this.#topicId) {
       this.#topicId = log.topicId;
-      this.#state = new RegistryState();
-      this.#next = 0;
-      this.#revision++;
+      this.#startWith(new RegistryState());
     }
     if (this.#isCurrent()) return this.#state;
     try {
       const end = await log.end();
+      if (end < this.#next) {
+        logger.warn(`reading ${SCHEMAS_TOPIC} again, because it has lost records`, { from: end, to: this.#next });
+        this.#startWith(this.#state.emptied());
+      }
       await this.#replayAll(log.read(this.#next, end));
       this.#next = Math.max(this.#next, end);
     } catch (error) {
       throw new RegistryError(50001, `${SCHEMAS_TOPIC} cannot be read: ${messageOf(error)}`);
     }
     return this.#state;
+  }
+
+  #startWith(state: RegistryState): void {
+    this.#state = state;
+    this.#next = 0;
+    this.#revision++;
   }
 
   async #replayAll(pieces: AsyncIterable<readonly ConsumedRecord[]>): Promise<void> {
