@@ -1,3 +1,4 @@
+import { groupBy } from '../base/index.ts';
 import { unlessUnavailable, type NodeClient } from '../network/index.ts';
 import { appendToLeader, findLeader, type LeaderAppendOptions } from '../replication/index.ts';
 import { GroupedRequests } from '../transactions/index.ts';
@@ -54,11 +55,9 @@ async function listEndOffsets(
   items: readonly TopicPartition[],
   timeoutMs: number,
 ): Promise<EndOffset[]> {
-  const topics = [...new Set(items.map(({ topic }) => topic))].map((name) => ({
+  const topics = [...groupBy(items, ({ topic }) => topic)].map(([name, ofTopic]) => ({
     name,
-    partitions: items
-      .filter(({ topic }) => topic === name)
-      .map(({ partition }) => ({ partitionIndex: partition, timestamp: LATEST_TIMESTAMP })),
+    partitions: ofTopic.map(({ partition }) => ({ partitionIndex: partition, timestamp: LATEST_TIMESTAMP })),
   }));
   const response = await client.send(
     ListOffsets,
