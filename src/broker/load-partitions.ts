@@ -41,7 +41,8 @@ export async function loadPartitions(
   });
   const isOnlyBroker = joined.controller !== undefined && cluster.image().brokers.size === 1;
   const hasCrashed = directories.online.some(({ wasCleanShutdown }) => !wasCleanShutdown);
-  const startRecovery = isOnlyBroker && hasCrashed ? partitions.coordinators.prepareRecovery() : undefined;
+  const startRecovery =
+    isOnlyBroker && hasCrashed ? partitions.coordinators.prepareRecovery(directories.directoryIds) : undefined;
   reportFailures(cluster, directories, environment);
   await followMetadata(context, cluster, partitions, ({ isOfThisBroker }) => {
     joined.listening.limitsChanged();

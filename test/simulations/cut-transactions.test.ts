@@ -97,9 +97,10 @@ async function withBroker<T>(
   fs: MemoryFileSystem,
   protocol: number,
   use: (application: Application, warnings: string[], wire: Wire) => Promise<T>,
+  configs: Record<string, string> = {},
 ): Promise<T> {
   const logger = new RecordingLogger();
-  const { broker, port } = await startBrokerIn({ fs, clock: systemClock, logger }, CONFIGS);
+  const { broker, port } = await startBrokerIn({ fs, clock: systemClock, logger }, { ...CONFIGS, ...configs });
   try {
     const wire = await client({ port });
     await findCoordinator(wire, 'transaction', transactionalId);
@@ -194,3 +195,27 @@ test.each([STATES.firstDecided, STATES.firstComplete])(
     });
   },
 );
+
+test('a start without the disk of the coordinator aborts nothing', async () => {
+  const disks = { 'log.dirs': '/a,/b,/c', 'metadata.log.dir': '/metadata' };
+  const running = new MemoryFileSystem();
+  const write = async (application: Application, _: string[], wire: Wire) => {
+    await createTopic(wire, TOPIC, 1);
+    await application.initialize();
+    await application.write(1);
+    return { fs: running.copy(), producer: application.producer };
+  };
+  const { fs, producer } = await withBroker(running, 2, write, disks);
+  const mount = disks['log.dirs'].split(',').find((path) => fs.list(path).includes(`${STATE}-0`))!;
+  fs.rename(mount, '/unmounted');
+  const warnings = await withBroker(fs, 2, (_, logged) => Promise.resolve(logged), disks);
+  fs.removeTree(mount);
+  fs.rename('/unmounted', mount);
+  const commit = async (application: Application) => {
+    application.producer = producer;
+    await application.end(true);
+    return application.committed();
+  };
+  expect(await withBroker(fs, 2, commit, disks)).toEqual({ records: [1], offset: 1 });
+  expect(warnings).toEqual([expect.stringContaining('find-hanging')]);
+});
