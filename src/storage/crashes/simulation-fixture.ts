@@ -126,7 +126,10 @@ async function check({ fs: crashed, history }: Crash, shape: Shape): Promise<boo
   else foundAmong(log, sentRecords(sent));
   if (!hasGap && history.truncation !== 'full') checkEndedTransactions(log, sent);
   if (!isKnown) return false;
-  const mayHaveLoss = end < history.committedEnd || history.truncation !== 'none';
+  // A replicated log ends before such a gap if no batch follows it, and keeps the note of the loss.
+  const endsAtGap =
+    shape.isFollower && history.cleanup.policy !== 'delete' && lostFrom === end && sent.length < history.sent.length;
+  const mayHaveLoss = endsAtGap || end < history.committedEnd || history.truncation !== 'none';
   assert.ok(lostFrom === Infinity || mayHaveLoss, `the log counts as incomplete from ${lostFrom}, and ends at ${end}`);
   fixture.directory.close();
   Array.from(verifyDirectory(fs, '/data', ({ path, problem }) => assert.fail(`verify: ${path} ${problem}`)));
