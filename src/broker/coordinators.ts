@@ -12,11 +12,8 @@ import {
 import { groupRecordSerializer, groupsMachine, logGroupEvent, type GroupEvent } from '../groups/index.ts';
 import {
   ConfigResourceType,
-  directoryOf,
-  MIGRATING,
   NO_LEADER,
   TRANSACTION_VERSION,
-  UNASSIGNED,
   type Cluster,
   type MetadataDelta,
   type MetadataImage,
@@ -172,19 +169,15 @@ export class Coordinators {
   }
 
   /** Pauses the transaction coordinators. The returned function runs `recoverTransactions`, and needs the leaders to be started. */
-  prepareRecovery(directoryIds: readonly string[]): () => void {
-    const { nodeId, cluster, replicas, clock, loggers } = this.#options;
+  prepareRecovery(): () => void {
+    const { cluster, replicas, clock, loggers } = this.#options;
     const { groupShards, transactionShards, markers } = this;
     const logger = loggers.transactions;
     const partitionOf = (transactionalId: string): number => this.transactions.partitionOf(transactionalId);
-    // Checked now, because the start replaces the logs of a missing directory with empty ones.
-    const isDirectoryMissing = (cluster.image().topics.byName(TRANSACTIONS_TOPIC)?.partitions ?? []).some(
-      (partition) => ![...directoryIds, UNASSIGNED, MIGRATING].includes(directoryOf(partition, nodeId)),
-    );
     const parts = { replicas, groupShards, transactionShards, partitionOf, markers, clock, logger };
     let start!: () => void;
     this.#recovery = new Promise<void>((resolve) => (start = resolve))
-      .then(() => recoverTransactions({ ...parts, isDirectoryMissing, image: cluster.image() }))
+      .then(() => recoverTransactions({ ...parts, image: cluster.image() }))
       .catch((error: unknown) =>
         logger.warn('cannot check for transactions that a crash has left open: run `kafka-transactions find-hanging`', {
           error,

@@ -41,8 +41,7 @@ export async function loadPartitions(
   });
   const isOnlyBroker = joined.controller !== undefined && cluster.image().brokers.size === 1;
   const hasCrashed = directories.online.some(({ wasCleanShutdown }) => !wasCleanShutdown);
-  const startRecovery =
-    isOnlyBroker && hasCrashed ? partitions.coordinators.prepareRecovery(directories.directoryIds) : undefined;
+  const startRecovery = isOnlyBroker && hasCrashed ? partitions.coordinators.prepareRecovery() : undefined;
   reportFailures(cluster, directories, environment);
   await followMetadata(context, cluster, partitions, ({ isOfThisBroker }) => {
     joined.listening.limitsChanged();

@@ -17,8 +17,6 @@ interface LoadingShards {
 
 interface RecoveredBroker {
   readonly image: MetadataImage;
-  /** Whether a coordinator's log directory is missing. It may return with the results of open transactions. */
-  readonly isDirectoryMissing: boolean;
   readonly replicas: Replicas;
   readonly groupShards: LoadingShards;
   readonly transactionShards: LoadingShards & {
@@ -35,7 +33,6 @@ export async function recoverTransactions(broker: RecoveredBroker): Promise<void
   const { image, replicas, groupShards, transactionShards: shards, partitionOf, markers, clock, logger } = broker;
   const producers = transactionalProducers(replicas);
   if (producers.size === 0) return;
-  if (broker.isDirectoryMissing) throw new Error(`a log directory of ${TRANSACTIONS_TOPIC} is missing`);
   const request = { producerIds: new Set(producers.keys()) };
   const found: (readonly FoundTransaction[])[] = [];
   for (const { index } of image.topics.byName(TRANSACTIONS_TOPIC)?.partitions ?? []) {

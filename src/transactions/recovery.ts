@@ -10,6 +10,9 @@ import type { Step } from './step.ts';
 import { fencingEpoch, isDecided, raisesEpochs, type Transaction } from './transaction.ts';
 import type { FoundTransaction, TransactionRequest } from './transaction-requests.ts';
 
+const UNKNOWN_PRODUCER =
+  'no coordinator knows an open transaction: restore its log, or run `kafka-transactions find-hanging` and `abort`';
+
 /** The state of a transactional producer in one partition. */
 export interface PartitionProducer {
   readonly topic: string;
@@ -38,16 +41,23 @@ export function* recoveringTransactions(options: RecoveryOptions): WaitingWork {
   const byProducer = new Map(found.map((each) => [each.transaction.producerId, each]));
   for (const [producerId, partitions] of producers) {
     yield;
-    const { transactionalId, transaction } = byProducer.get(producerId) ?? {};
+    const stored = byProducer.get(producerId);
+    if (stored === undefined) {
+      // The coordinator's log may be on a missing disk, and return with a commit.
+      for (const { topic, partition, firstOffset } of partitions)
+        if (firstOffset >= 0) logger.warn(UNKNOWN_PRODUCER, { topic, partition, producerId, firstOffset });
+      continue;
+    }
+    const { transactionalId, transaction } = stored;
     // Such a coordinator would assign epochs again, and partitions would take new batches for duplicates.
-    const isBehind = transaction !== undefined && partitions.some((each) => isAhead(each, transaction));
+    const isBehind = partitions.some((each) => isAhead(each, transaction));
     let areAllEnded = true;
     for (const open of partitions) {
-      if (open.firstOffset < 0 || (!isBehind && transaction !== undefined && isPartOf(open, transaction))) continue;
-      const isCommit = transaction !== undefined && isCommitted(open, transaction);
+      if (open.firstOffset < 0 || (!isBehind && isPartOf(open, transaction))) continue;
+      const isCommit = isCommitted(open, transaction);
       if (!(yield* awaiting(end(open, isCommit, options)))) areAllEnded = false;
     }
-    if (!isBehind || transactionalId === undefined) continue;
+    if (!isBehind) continue;
     // Only the coordinator can write the markers of offline partitions later.
     const isNeeded = [...transaction.partitions].some(([topic, ids]) => [...ids].some((id) => isOffline(topic, id)));
     const isRemoved = areAllEnded && !isNeeded;

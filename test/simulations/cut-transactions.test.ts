@@ -155,7 +155,7 @@ describe.each([1, 2])('with transactions v%i', (protocol) => {
     expect([TOPIC, OFFSETS, STATE].map((topic) => batchSizes(whole, topic).length)).toEqual([6, 6, STATES.all]);
     const wrong: string[] = [];
     for (let batches = 1; batches <= 6; batches++)
-      for (let states = 0; states <= STATES.all; states++)
+      for (let states = STATES.initialized; states <= STATES.all; states++)
         await withBroker(cut(whole, batches, states), protocol, async (application) => {
           await application.initialize();
           const { records, offset } = await application.committed();
@@ -196,6 +196,17 @@ test.each([STATES.firstDecided, STATES.firstComplete])(
   },
 );
 
+test('a transaction that no coordinator knows stays open, with a warning', async () => {
+  const whole = (await history(2)).at(-1)!;
+  await withBroker(cut(whole, 1, 0), 2, async (_, warnings, wire) => {
+    expect(warnings).toContainEqual(expect.stringContaining('no coordinator knows an open transaction'));
+    expect(await fetchFrom(wire, TOPIC, 0, { isolationLevel: 1 })).toMatchObject({
+      lastStableOffset: 0,
+      highWatermark: 1,
+    });
+  });
+});
+
 test('a start without the disk of the coordinator aborts nothing', async () => {
   const disks = { 'log.dirs': '/a,/b,/c', 'metadata.log.dir': '/metadata' };
   const running = new MemoryFileSystem();
@@ -217,5 +228,5 @@ test('a start without the disk of the coordinator aborts nothing', async () => {
     return application.committed();
   };
   expect(await withBroker(fs, 2, commit, disks)).toEqual({ records: [1], offset: 1 });
-  expect(warnings).toEqual([expect.stringContaining('find-hanging')]);
+  expect(warnings).toContainEqual(expect.stringContaining('find-hanging'));
 });
