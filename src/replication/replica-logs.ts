@@ -55,8 +55,8 @@ export class ReplicaLogs {
   readonly #truncations: Promise<void>[] = [];
   /** The paths of the damaged segments in logs that stay closed because their partitions had no leader, by topic id and partition. */
   readonly #awaitingLeader = new Map<string, string>();
-  /** Number of releases that the controller has not confirmed yet. */
-  #releasing = 0;
+  /** Number of reports and releases that the controller has not confirmed yet. */
+  #unconfirmed = 0;
   #isStarting = true;
   #isClosed = false;
 
@@ -277,20 +277,21 @@ export class ReplicaLogs {
   /** Lets a withheld replica take part in elections again. */
   release(replica: WithheldReplica): void {
     const assignments = this.withheld.release(replica);
-    this.#releasing++;
+    this.#unconfirmed++;
     // Twice, because Apache Kafka's controller elects by the directories from before a request.
     void this.#report(assignments)
       .then(() => this.#report(assignments))
-      .then(() => this.#releasing--);
+      .then(() => this.#unconfirmed--);
   }
 
-  /** Also true during any release, whose second report could replace a later assignment. */
+  /** Also true while any report is outstanding, because it could replace the later assignment of a move. */
   isWithheld(log: PartitionLog): boolean {
-    return this.#releasing > 0 || this.withheld.has(log);
+    return this.#unconfirmed > 0 || this.#misplaced.length > 0 || this.withheld.has(log);
   }
 
   async #report(assignments: readonly Assignment[]): Promise<void> {
     const { clock, logger, assign } = this.#options;
+    this.#unconfirmed++;
     await nextTurn(clock);
     await assign(assignments).catch((error: unknown) =>
       logger.warn('cannot report the log directories of replicas to the controller', {
@@ -298,6 +299,7 @@ export class ReplicaLogs {
         error,
       }),
     );
+    this.#unconfirmed--;
   }
 
   /** A loss is resolved when the replica leads, was truncated to follow a leader, or is no longer on this broker. */

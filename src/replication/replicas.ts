@@ -1,7 +1,9 @@
 import { inSlices, type Clock, type Logger, type WaitingWork } from '../base/index.ts';
 import {
   ConfigResourceType,
+  directoryOf,
   NO_LEADER,
+  UNASSIGNED,
   type MetadataDelta,
   type MetadataImage,
   type Partition,
@@ -344,6 +346,12 @@ export class Replicas {
       this.#logs.truncateAtLoss(former);
       if (!isNeeded) following.stop(former);
       else if (isNewEpoch) following.start(former);
+      // One update can remove a replica and add it again. The controller then knows neither its directory nor the target of its move.
+      if (isNewEpoch && directoryOf(partition, this.#nodeId) === UNASSIGNED) {
+        this.#moves.interrupt(former);
+        this.#logs.checkDirectory(former.log, partition, image);
+        this.#moves.resume(former);
+      }
       return;
     }
     if (former !== undefined) this.#end(former, ErrorCode.NOT_LEADER_OR_FOLLOWER);

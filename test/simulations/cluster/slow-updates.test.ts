@@ -1,7 +1,10 @@
 /** A broker gets several changes of the metadata in one update, and serves requests while a slow disk prolongs it. */
 import { expect, test } from '@jest/globals';
+import { UNASSIGNED } from '../../../src/metadata/index.ts';
 import {
   AlterPartitionReassignments,
+  AlterReplicaLogDirs,
+  AssignReplicasToDirs,
   CreateTopics,
   DeleteTopics,
   ElectLeaders,
@@ -67,3 +70,35 @@ test('a new group coordinator does not hide the offsets of a topic that was crea
     const { topics } = await client.retry(() => client.send(1, OffsetFetch, request, 7));
     expect(topics[0]?.partitions).toMatchObject([{ committedOffset: 7 }]);
   }));
+
+const slowMoves = { ...configs, 'replica.alter.log.dirs.io.max.bytes.per.second': '5' };
+
+test.each([
+  ['follower', '/a', [2, 1]],
+  ['follower', '/b', [2, 1]],
+  ['leader', '/b', [1, 2]],
+])('a %s that is removed and added in one update reports its log directory %s', (_, path, original) =>
+  simulate({ seed: 1, configs: slowMoves }, async (cluster) => {
+    const { brokers, controller, network, time } = cluster;
+    const [client, [lagging]] = [new SimulatedClient(cluster), brokers];
+    const assigned = () => cluster.image.topics.partition(TOPIC, 0)?.directories[1];
+    await client.createTopic([original]);
+    await time.sleep(2_000);
+    // A move to /b reports its target, and then takes seconds to copy the record.
+    network.delayOf = (apiKey) => (apiKey === AssignReplicasToDirs.request.apiKey ? 600 : 0);
+    await client.send(1, AlterReplicaLogDirs, { dirs: [{ path, topics: [{ name: TOPIC, partitions: [0] }] }] });
+    await time.sleep(300);
+    await client.produce(0, 'record');
+    await time.sleep(2_000);
+    network.separate(lagging.host, [controller.host]);
+    for (const replicas of [[2], [2, 1]]) {
+      const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, replicas }] }];
+      await client.send(2, AlterPartitionReassignments, { timeoutMs: 1_000, topics });
+    }
+    expect(assigned()).toBe(UNASSIGNED);
+    network.heal();
+    await time.sleep(20_000);
+    expect(lagging.fs.list(path)).toContain(`${TOPIC}-0`);
+    expect(lagging.fs.readFile(`${path}/meta.properties`).toString()).toContain(assigned());
+  }),
+);
