@@ -200,6 +200,21 @@ describe('a replica fetcher', () => {
     await fixture.settle();
     expect([sync.mock.calls, follower.log.logEndOffset]).toEqual([[], end]);
   });
+  test('does not empty a log whose role ends during that wait', async () => {
+    const fixture = new FetcherFixture();
+    fixture.leaderOffset = 9;
+    const follower = fixture.follower(0);
+    fixture.fetcher.add(follower);
+    await fixture.settle();
+    let completeSync = (): void => {};
+    follower.log.syncReopened({ sync: () => {}, syncLater: () => new Promise((done) => (completeSync = done)) });
+    await fixture.answer({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE });
+    await fixture.settle();
+    follower.end();
+    completeSync();
+    await fixture.settle();
+    expect(follower.log.logEndOffset).toBe(0);
+  });
   test.each([
     [15, { replicaState: { replicaId: 1, replicaEpoch: 101 } }],
     [14, { replicaId: 1 }],
