@@ -230,6 +230,7 @@ export class ReplicaMove {
         await Promise.all([this.future.flushLater(), this.directory.checkpointLogStartsLater()]);
         // At the start of a turn, no planned read is outstanding.
         await nextTurn(this.#options.clock);
+        if (pause.delaysSync) return;
         if (pause.isActive && this.#isCopyDurable) return this.#replace();
       }
     } finally {

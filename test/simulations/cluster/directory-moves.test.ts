@@ -60,6 +60,31 @@ test.each(SEEDS)('replicas that keep moving, with elections and restarts, have a
   }),
 );
 
+test('the first batch after a crash can arrive at each sync of a move', async () => {
+  for (let [count, hasMore] = [1, true]; hasMore; count++)
+    await simulate({ seed: 1, configs: { 'min.insync.replicas': '1' } }, async (cluster) => {
+      const [client, [broker, other]] = [new SimulatedClient(cluster), cluster.brokers];
+      await client.createTopic([[1, 2]]);
+      await client.produce(0, 'first');
+      await cluster.down(other);
+      cluster.kill(broker);
+      await cluster.up(broker);
+      await cluster.time.sleep(2_000);
+      const produced: Promise<unknown>[] = [];
+      const noteSync = broker.fs.slowSync;
+      let syncs = 0;
+      broker.fs.slowSync = (path, isBlocking) => {
+        if (isBlocking) return noteSync?.(path, isBlocking);
+        if (path.startsWith('/b') && ++syncs === count) produced.push(client.produce(0, 'second'));
+        return cluster.time.sleep(SYNC_MS);
+      };
+      await client.send(1, AlterReplicaLogDirs, moveTo('/b'));
+      await cluster.time.until('the log has moved', () => countMoves(cluster) === 1);
+      hasMore = produced.length > 0;
+      if (hasMore) expect(await produced[0]).toMatchObject({ errorCode: 0, baseOffset: 1 });
+    });
+});
+
 test('a log that starts within a batch moves without a sync on the event loop', () =>
   simulate({ seed: 1, hasSlowDisks: true }, async (cluster) => {
     const client = new SimulatedClient(cluster);
