@@ -5,6 +5,9 @@ import type { PartitionChangeRecord, PartitionRecord, TopicRecord } from '../wir
 
 /** The leader of a partition that has none. */
 export const NO_LEADER = -1;
+
+/** The `leaderRecoveryState` after an unclean election (KIP-704). */
+export const RECOVERING = 1;
 /** In a PartitionChangeRecord: the leader does not change. */
 export const NO_LEADER_CHANGE = -2;
 

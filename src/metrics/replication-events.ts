@@ -1,7 +1,4 @@
-import type { MetadataDelta, MetadataImage, Partition } from '../metadata/index.ts';
-
-/** The state of a leader after an unclean election (KIP-704). */
-const RECOVERING = 1;
+import { RECOVERING, type MetadataDelta, type MetadataImage, type Partition } from '../metadata/index.ts';
 
 /** Counts events of replication in the changes of the metadata. */
 export class ReplicationEvents {

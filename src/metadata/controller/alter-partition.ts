@@ -1,7 +1,7 @@
 import { ErrorCode } from '../../wire/index.ts';
 import type { AlterPartitionRequest } from '../../wire/messages/index.ts';
 import type { MetadataRecord } from '../record.ts';
-import { changedPartition, type Partition, type Topic } from '../topics.ts';
+import { changedPartition, NO_LEADER, RECOVERING, type Partition, type Topic } from '../topics.ts';
 import type { Answer } from './apis.ts';
 import type { ControllerContext, Decision } from './context.ts';
 import { electionAllowed } from './elections.ts';
@@ -28,6 +28,7 @@ export function alterPartition(context: ControllerContext, request: AlterPartiti
         if (topic === undefined) return failed(wanted, ErrorCode.UNKNOWN_TOPIC_ID);
         const partition = topic.partitions[wanted.partitionIndex];
         if (partition === undefined) return failed(wanted, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        if (designatesLeader(partition, wanted)) return designated(context, topic, partition, wanted, records);
         const isr = newIsr(wanted);
         const problem = problemOf(context, brokerId, partition, wanted, isr);
         if (problem !== undefined) return failed(wanted, problem);
@@ -39,6 +40,34 @@ export function alterPartition(context: ControllerContext, request: AlterPartiti
     };
   });
   return { records, response: { errorCode: ErrorCode.NONE, topics } };
+}
+
+/**
+ * A broker can name the leader of a partition that has none, after it has compared the logs. ElectLeaders would take
+ * another replica if that one failed meanwhile. Apache Kafka answers INVALID_REQUEST.
+ */
+const designatesLeader = (partition: Partition, wanted: RequestedPartition): boolean =>
+  partition.leader === NO_LEADER &&
+  wanted.leaderRecoveryState === RECOVERING &&
+  wanted.leaderEpoch === partition.leaderEpoch &&
+  wanted.newIsrWithEpochs.length === 1;
+
+function designated(
+  context: ControllerContext,
+  topic: Topic,
+  partition: Partition,
+  wanted: RequestedPartition,
+  records: MetadataRecord[],
+): PartitionResult {
+  if (wanted.partitionEpoch !== partition.partitionEpoch) return failed(wanted, ErrorCode.INVALID_UPDATE_VERSION);
+  const [named] = wanted.newIsrWithEpochs;
+  const isAcceptable = (id: number): boolean =>
+    id === named?.brokerId && context.isActive(id) && context.image.brokers.get(id)?.epoch === named.brokerEpoch;
+  const record = changePartition(context, topic, partition, { election: 'unclean', isAcceptable });
+  if (record?.type !== 'PartitionChangeRecord' || !isAcceptable(record.value.leader))
+    return failed(wanted, ErrorCode.INELIGIBLE_REPLICA);
+  records.push(record);
+  return result(changedPartition(partition, record.value));
 }
 
 function altered(
@@ -81,7 +110,8 @@ function problemOf(
   const isProper =
     new Set(isr).size === isr.length && isr.includes(brokerId) && isr.every((id) => partition.replicas.includes(id));
   if (!isProper) return ErrorCode.INVALID_REQUEST;
-  if (wanted.leaderRecoveryState !== RECOVERED && wanted.leaderRecoveryState !== 1) return ErrorCode.INVALID_REQUEST;
+  if (wanted.leaderRecoveryState !== RECOVERED && wanted.leaderRecoveryState !== RECOVERING)
+    return ErrorCode.INVALID_REQUEST;
   if (wanted.leaderRecoveryState !== RECOVERED && isr.length > 1) return ErrorCode.INVALID_REQUEST;
   if (wanted.leaderRecoveryState !== RECOVERED && partition.leaderRecoveryState === RECOVERED)
     return ErrorCode.INVALID_REQUEST;

@@ -1,5 +1,5 @@
 import type { MetadataRecord } from '../record.ts';
-import { NO_LEADER_CHANGE, type Partition, type Topic } from '../topics.ts';
+import { NO_LEADER_CHANGE, RECOVERING, type Partition, type Topic } from '../topics.ts';
 import type { ControllerContext } from './context.ts';
 import { electedLeader, targetLastKnown, type ElectionOptions } from './elections.ts';
 import { defaultDirectory } from './placement.ts';
@@ -13,8 +13,6 @@ export interface PartitionTarget extends ElectionOptions {
   readonly removingReplicas?: readonly number[];
   readonly leaderRecoveryState?: number;
 }
-
-const RECOVERING = 1;
 
 /**
  * Returns the record for the changes, or undefined if nothing changes. Follows Kafka's PartitionChangeBuilder,

@@ -1,38 +1,35 @@
-import type { Clock, Logger, Timer } from '../../base/index.ts';
-import {
-  directoryOf,
-  LOST,
-  NO_LEADER,
-  type ControllerRequests,
-  type MetadataImage,
-  type Partition,
-} from '../../metadata/index.ts';
+import type { Logger, Timer } from '../../base/index.ts';
+import { directoryOf, LOST, NO_LEADER, type Partition } from '../../metadata/index.ts';
 import type { Peers } from '../../network/index.ts';
 import type { LogDirectories } from '../../storage/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
 import { electableIn, type WithheldReplica } from '../withheld-replicas.ts';
+import { electReplica, type ElectionContext } from './elect-replica.ts';
 import { compareEnds, logEndsAt, logStartsAt, type LogEnd } from './log-ends.ts';
 
 const INTERVAL_MS = 500;
-const TIMEOUT_MS = 30_000;
-const UNCLEAN_ELECTION = 1;
 
-export interface LeaderRecoveryOptions {
-  readonly nodeId: number;
+/** The partition or the chosen broker has changed since the comparison. */
+const OUTDATED: ReadonlySet<number> = new Set([
+  ErrorCode.ELECTION_NOT_NEEDED,
+  ErrorCode.FENCED_LEADER_EPOCH,
+  ErrorCode.INVALID_UPDATE_VERSION,
+  ErrorCode.INELIGIBLE_REPLICA,
+]);
+
+export interface LeaderRecoveryOptions extends ElectionContext {
   readonly directories: LogDirectories;
-  readonly image: () => MetadataImage;
   /** The replicas on this broker that are kept out of elections. */
   readonly withheld: () => readonly WithheldReplica[];
   /** Lets the controller elect a withheld replica. */
   readonly release: (replica: WithheldReplica) => void;
-  readonly controller: ControllerRequests;
   readonly peers: Peers;
-  readonly clock: Clock;
   readonly logger: Logger;
 }
 
 interface Candidate extends LogEnd {
   readonly brokerId: number;
+  readonly brokerEpoch: number;
   readonly isWithheld: boolean;
   readonly startOffset: number;
 }
@@ -43,7 +40,7 @@ const hasLostStartOf = (other: Candidate, leader: Candidate): boolean =>
 
 /**
  * Finds leaders for partitions with a withheld replica on this broker, if their last candidate is withheld. When the brokers of all replicas run, the
- * most complete log is elected, as in the unclean recovery of KIP-966. Uses only requests that Apache Kafka's nodes answer too.
+ * most complete log is elected, as in the unclean recovery of KIP-966. Works with Apache Kafka's nodes too.
  */
 export class LeaderRecovery {
   readonly #options: LeaderRecoveryOptions;
@@ -105,20 +102,28 @@ export class LeaderRecovery {
         replica,
         `broker ${best.brokerId} may have lost its first records, and broker ${earlier.brokerId} would delete its copy of them: stop broker ${earlier.brokerId}, move its folder of the partition away, and start it`,
       );
-    if (best.brokerId === nodeId) release(replica);
-    else {
-      const isFirst = best === candidates.find(({ isWithheld }) => !isWithheld);
-      const errorCode = await (isFirst ? this.#electFirst(replica) : this.#elect(replica, state, best.brokerId));
-      if (errorCode === ErrorCode.ELECTION_NOT_NEEDED) return;
-      if (errorCode !== ErrorCode.NONE) return this.#failed(replica, errorName(errorCode));
-    }
-    logger.warn('no replica of a partition is known to be complete: the one with the most complete log leads', {
+    const fields = {
       topic: replica.topic,
       partition: replica.partition,
       leader: best.brokerId,
       ...(best.hasGap && { lostFrom: best.intactEndOffset }),
       logEndOffsets: candidates.map(({ brokerId, offset }) => `${brokerId}:${offset}`).join(),
-    });
+    };
+    if (best.brokerId === nodeId) release(replica);
+    else {
+      const isFirst = best === candidates.find(({ isWithheld }) => !isWithheld);
+      const result = await electReplica(this.#options, replica, { ...best, state, isFirst });
+      if (result === ErrorCode.INVALID_REPLICA_ASSIGNMENT)
+        return this.#failed(replica, 'a broker is unregistered: reassign the partition to all its other replicas');
+      if (typeof result === 'number')
+        return OUTDATED.has(result) ? undefined : this.#failed(replica, errorName(result));
+      if (result.leader !== best.brokerId)
+        return logger.error(
+          `the controller did not elect the most complete log: copy the folder on broker ${best.brokerId} before it follows the leader`,
+          { ...fields, ...result },
+        );
+    }
+    logger.warn('no replica of a partition is known to be complete: the one with the most complete log leads', fields);
   }
 
   /** The replicas on registered brokers, in their order; none if one of them cannot be compared. */
@@ -131,11 +136,11 @@ export class LeaderRecovery {
     const leaderless = { topic, partition, leaderEpoch: state.leaderEpoch };
     const ends = await logEndsAt(clients, leaderless);
     const starts = ends && (await logStartsAt(clients, leaderless));
-    return brokers.flatMap(({ id }, at) => {
+    return brokers.flatMap(({ id, epoch: brokerEpoch }, at) => {
       const [end, startOffset] = [ends?.[at], starts?.[at]];
       return end === undefined || startOffset === undefined
         ? []
-        : { ...end, startOffset, brokerId: id, isWithheld: directoryOf(state, id) === LOST };
+        : { ...end, startOffset, brokerId: id, brokerEpoch, isWithheld: directoryOf(state, id) === LOST };
     });
   }
 
@@ -163,42 +168,11 @@ export class LeaderRecovery {
       : first;
   }
 
-  /** An unclean election takes the first available replica, so the wanted one is put first for the time of the election. */
-  async #elect(replica: WithheldReplica, { replicas, removingReplicas }: Partition, brokerId: number): Promise<number> {
-    // A request with the target of a reassignment in progress continues that reassignment.
-    const target = replicas.filter((id) => !removingReplicas.includes(id));
-    const errorCode = await this.#reorder(replica, [brokerId, ...target.filter((id) => id !== brokerId)]);
-    if (errorCode !== ErrorCode.NONE) return errorCode;
-    try {
-      return await this.#electFirst(replica);
-    } finally {
-      await this.#reorder(replica, target);
-    }
-  }
-
-  async #electFirst({ topic, partition }: WithheldReplica): Promise<number> {
-    const { errorCode, replicaElectionResults } = await this.#options.controller.request('electLeaders', {
-      electionType: UNCLEAN_ELECTION,
-      topicPartitions: [{ topic, partitions: [partition] }],
-      timeoutMs: TIMEOUT_MS,
-    });
-    return replicaElectionResults[0]?.partitionResult[0]?.errorCode ?? errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
-  }
-
-  async #reorder({ topic, partition }: WithheldReplica, replicas: number[]): Promise<number> {
-    const { errorCode, responses } = await this.#options.controller.request('alterPartitionReassignments', {
-      topics: [{ name: topic, partitions: [{ partitionIndex: partition, replicas }] }],
-      allowReplicationFactorChange: true,
-      timeoutMs: TIMEOUT_MS,
-    });
-    return responses[0]?.partitions[0]?.errorCode ?? errorCode;
-  }
-
   #failed(replica: WithheldReplica, error: unknown): void {
     if (this.#isClosed || this.#reported.has(replica)) return;
     this.#reported.add(replica);
     this.#options.logger.warn(
-      'cannot elect the replica with the most complete log; trying again. kafka-leader-election.sh --election-type unclean elects the first running replica',
+      'cannot elect the replica with the most complete log; trying again. kafka-leader-election.sh --election-type unclean elects the first running replica, which can lose records',
       { topic: replica.topic, partition: replica.partition, error },
     );
   }

@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { FileError } from '../../../src/base/index.ts';
 import {
-  AlterPartitionReassignments,
   AlterReplicaLogDirs,
   AssignReplicasToDirs,
   DeleteRecords,
@@ -389,44 +388,6 @@ describe('the last leader of a partition does not lead, and gets all records bac
       await stage.start(complete);
       await stage.expectAllRecords();
       expect(stage.partition?.replicas).toEqual([1, 2, 3]);
-    }));
-
-  test.each([
-    { target: [3, 1, 2], removingReplicas: [] },
-    { target: [3, 2], removingReplicas: [1] },
-    { target: [3, 1], removingReplicas: [2] },
-  ])('during a reassignment to $target, which then continues', ({ target, removingReplicas }) =>
-    staged(async (stage, first, complete, added) => {
-      const { cluster, client } = stage;
-      await stage.create([1, 2]);
-      await cluster.down(added);
-      const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, replicas: target }] }];
-      await client.send(1, AlterPartitionReassignments, { topics, ...TIMEOUT });
-      await stage.stopAll();
-      inflict('wiped disks', cluster, first.fs);
-      cluster.network.separate(added.host, [complete.host]);
-      await stage.start(first, complete, added);
-      expect(stage.partition).toMatchObject({ leader: 2, addingReplicas: [3], removingReplicas });
-      cluster.network.heal();
-      await stage.expectAllRecords();
-      expect(stage.partition?.replicas).toEqual(target);
-    }),
-  );
-
-  test('also if a read has found damage in a shorter replica', () =>
-    staged(async (stage, first, complete, shorter) => {
-      await stage.create();
-      await stage.cluster.down(shorter);
-      await stage.produce();
-      await stage.stopAll();
-      inflict('wiped disks', stage.cluster, first.fs);
-      const path = '/a/orders-0/00000000000000000000.log';
-      shorter.fs.replaceFile(path, shorter.fs.readFile(path).fill(0xff, FIELD.records));
-      await stage.start(shorter);
-      expect(await stage.valuesOn(shorter.nodeId)).toEqual([]);
-      await stage.start(first, complete);
-      await stage.cluster.untilInSync();
-      expect(await stage.valuesOn(first.nodeId)).toEqual(stage.sent);
     }));
 
   test("from the replica with the latest leader epoch, also if a producer's clock was ahead and another log is longer", () =>

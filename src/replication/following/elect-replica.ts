@@ -1,0 +1,106 @@
+import { sleep, type Clock } from '../../base/index.ts';
+import {
+  NO_LEADER,
+  RECOVERING,
+  type ControllerRequests,
+  type MetadataImage,
+  type Partition,
+} from '../../metadata/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
+import type { WithheldReplica } from '../withheld-replicas.ts';
+
+const TIMEOUT_MS = 30_000;
+const METADATA_CHECK_MS = 10;
+const UNCLEAN_ELECTION = 1;
+
+export interface ElectionContext {
+  readonly nodeId: number;
+  readonly brokerEpoch: () => number;
+  readonly image: () => MetadataImage;
+  readonly controller: ControllerRequests;
+  readonly clock: Clock;
+}
+
+/** The result of a comparison of logs, with the state in which it was made. */
+export interface Choice {
+  readonly state: Partition;
+  readonly brokerId: number;
+  readonly brokerEpoch: number;
+  /** Whether an unclean election would take this replica. */
+  readonly isFirst: boolean;
+}
+
+/** Elects another broker's replica of a partition without a leader. Resolves to an error code, or to the actual leader. */
+export async function electReplica(
+  context: ElectionContext,
+  replica: WithheldReplica,
+  choice: Choice,
+): Promise<number | { readonly leader: number }> {
+  const refusal = await designate(context, replica, choice);
+  if (refusal === ErrorCode.NONE) return { leader: choice.brokerId };
+  if (refusal !== ErrorCode.INVALID_REQUEST) return refusal;
+  // The controllers of Apache Kafka and of 0.1.0 cannot elect a named replica. They take the next one if this one fails meanwhile.
+  const errorCode = await (choice.isFirst ? electFirst(context, replica) : electByOrder(context, replica, choice));
+  if (errorCode !== ErrorCode.NONE) return errorCode;
+  for (let waitedMs = 0; waitedMs < TIMEOUT_MS; waitedMs += METADATA_CHECK_MS) {
+    const leader = context.image().topics.byId(replica.topicId)?.partitions[replica.partition]?.leader;
+    if (leader === undefined) return ErrorCode.UNKNOWN_TOPIC_ID;
+    if (leader !== NO_LEADER) return { leader };
+    await sleep(context.clock, METADATA_CHECK_MS);
+  }
+  return ErrorCode.REQUEST_TIMED_OUT;
+}
+
+/** Ottla's controller elects this replica or none: see `designatesLeader`. */
+async function designate(
+  context: ElectionContext,
+  { topicId, partition }: WithheldReplica,
+  { state: { leaderEpoch, partitionEpoch }, brokerId, brokerEpoch }: Choice,
+): Promise<number> {
+  const isr = { newIsr: [], newIsrWithEpochs: [{ brokerId, brokerEpoch }], leaderRecoveryState: RECOVERING };
+  const { errorCode, topics } = await context.controller.request('alterPartition', {
+    brokerId: context.nodeId,
+    brokerEpoch: context.brokerEpoch(),
+    topics: [{ topicId, partitions: [{ partitionIndex: partition, leaderEpoch, partitionEpoch, ...isr }] }],
+  });
+  return topics?.[0]?.partitions[0]?.errorCode ?? errorCode;
+}
+
+/** An unclean election takes the first available replica, so the wanted one is put first for the time of the election. */
+async function electByOrder(
+  context: ElectionContext,
+  replica: WithheldReplica,
+  { state, brokerId }: Choice,
+): Promise<number> {
+  // A request with the target of a reassignment in progress continues that reassignment.
+  const target = state.replicas.filter((id) => !state.removingReplicas.includes(id));
+  const errorCode = await reorder(context, replica, [brokerId, ...target.filter((id) => id !== brokerId)]);
+  if (errorCode !== ErrorCode.NONE) return errorCode;
+  try {
+    return await electFirst(context, replica);
+  } finally {
+    await reorder(context, replica, target);
+  }
+}
+
+async function electFirst({ controller }: ElectionContext, { topic, partition }: WithheldReplica): Promise<number> {
+  const { errorCode, replicaElectionResults } = await controller.request('electLeaders', {
+    electionType: UNCLEAN_ELECTION,
+    topicPartitions: [{ topic, partitions: [partition] }],
+    timeoutMs: TIMEOUT_MS,
+  });
+  return replicaElectionResults[0]?.partitionResult[0]?.errorCode ?? errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
+}
+
+async function reorder(
+  { controller }: ElectionContext,
+  { topic, partition }: WithheldReplica,
+  replicas: number[],
+): Promise<number> {
+  const { errorCode, responses } = await controller.request('alterPartitionReassignments', {
+    topics: [{ name: topic, partitions: [{ partitionIndex: partition, replicas }] }],
+    allowReplicationFactorChange: true,
+    timeoutMs: TIMEOUT_MS,
+  });
+  return responses[0]?.partitions[0]?.errorCode ?? errorCode;
+}
