@@ -1,5 +1,5 @@
 import type { Clock } from '../base/index.ts';
-import { offsetsAt, Producer, readRanges, type Client, type ConsumedRecord } from '../client/index.ts';
+import { allSucceeded, listOffsets, Producer, readRanges, type Client, type ConsumedRecord } from '../client/index.ts';
 import { registryRecordSerializer, type RegistryRecord } from './records.ts';
 import { SCHEMAS_TOPIC } from './topic.ts';
 
@@ -7,8 +7,14 @@ export interface SchemasLogOptions {
   /** Undefined until the topic exists. */
   readonly topicId: () => string | undefined;
   /** The partition, if a broker of this process leads it: reads then need no request while nothing changes. */
-  readonly partition?: () => { readonly highWatermark: number } | undefined;
+  readonly partition?: () => { readonly highWatermark: number; readonly leaderEpoch: number } | undefined;
   readonly clock: Clock;
+}
+
+/** A high watermark, and the epoch of the leader that has reported it. */
+export interface LogEnd {
+  readonly offset: number;
+  readonly leaderEpoch: number;
 }
 
 const PARTITION = { topic: SCHEMAS_TOPIC, partition: 0 } as const;
@@ -28,19 +34,26 @@ export class SchemasLog {
     return this.#options.topicId();
   }
 
-  /** Whether the committed records end exactly at an offset. Undefined if only a request can tell. */
-  endsAt(offset: number): boolean | undefined {
+  /** Whether this is still the end. Undefined if only a request can tell. */
+  endsAt({ offset, leaderEpoch }: LogEnd): boolean | undefined {
     const partition = this.#options.partition?.();
-    return partition && offset === partition.highWatermark;
+    return partition && offset === partition.highWatermark && leaderEpoch === partition.leaderEpoch;
   }
 
-  /** The high watermark. */
-  async end(): Promise<number> {
-    return (
-      this.#options.partition?.()?.highWatermark ??
-      (await offsetsAt(this.#client, [PARTITION], 'latest', undefined))[0] ??
-      0
-    );
+  async end(): Promise<LogEnd> {
+    const partition = this.#options.partition?.();
+    if (partition !== undefined) return { offset: partition.highWatermark, leaderEpoch: partition.leaderEpoch };
+    return allSucceeded(await listOffsets(this.#client, [PARTITION], 'latest'))[0] as LogEnd;
+  }
+
+  /** Whether records before an earlier end are lost, even if others have taken their offsets (KIP-320). */
+  async hasLost(earlier: LogEnd, current: LogEnd): Promise<boolean> {
+    if (current.offset < earlier.offset) return true;
+    if (earlier.offset === 0 || current.leaderEpoch === earlier.leaderEpoch) return false;
+    let isLost = false;
+    const emptyRange = { ...PARTITION, ...earlier, end: earlier.offset };
+    await readRanges(this.#client, [emptyRange], { onIncident: () => (isLost = true) }).next();
+    return isLost;
   }
 
   read(offset: number, end: number): AsyncIterable<readonly ConsumedRecord[]> {

@@ -8,7 +8,7 @@ import { ErrorCode } from '../wire/index.ts';
 import { registryRecordSerializer } from './records.ts';
 import type { Change } from './registration.ts';
 import { RegistryError } from './registry-error.ts';
-import type { SchemasLog } from './schemas-log.ts';
+import type { LogEnd, SchemasLog } from './schemas-log.ts';
 import { RegistryState } from './state.ts';
 import { SCHEMAS_TOPIC } from './topic.ts';
 
@@ -32,6 +32,8 @@ export class RegistryStore {
   #state = new RegistryState();
   /** Offset of the next record to replay. */
   #next = 0;
+  /** The epoch of the last leader that had all replayed records. */
+  #leaderEpoch = -1;
   /** Counts the changes of the state. */
   #revision = 0;
   /** Reads do not wait for changes, whose decisions can take seconds. */
@@ -100,9 +102,13 @@ export class RegistryStore {
     return result;
   }
 
+  get #position(): LogEnd {
+    return { offset: this.#next, leaderEpoch: this.#leaderEpoch };
+  }
+
   #isCurrent(): boolean {
     const { log } = this.#options;
-    return log.topicId === this.#topicId && (log.topicId === undefined || log.endsAt(this.#next) === true);
+    return log.topicId === this.#topicId && (log.topicId === undefined || log.endsAt(this.#position) === true);
   }
 
   async #catchUp(): Promise<RegistryState> {
@@ -114,12 +120,13 @@ export class RegistryStore {
     if (this.#isCurrent()) return this.#state;
     try {
       const end = await log.end();
-      if (end < this.#next) {
-        logger.warn(`reading ${SCHEMAS_TOPIC} again, because it has lost records`, { from: end, to: this.#next });
+      if (await log.hasLost(this.#position, end)) {
+        logger.warn(`reading ${SCHEMAS_TOPIC} again, because it has lost records`, { before: this.#next });
         this.#startWith(this.#state.emptied());
       }
-      await this.#replayAll(log.read(this.#next, end));
-      this.#next = Math.max(this.#next, end);
+      this.#leaderEpoch = end.leaderEpoch;
+      await this.#replayAll(log.read(this.#next, end.offset));
+      this.#next = Math.max(this.#next, end.offset);
     } catch (error) {
       throw new RegistryError(50001, `${SCHEMAS_TOPIC} cannot be read: ${messageOf(error)}`);
     }

@@ -1,10 +1,12 @@
 /** Clients keep schema ids in their caches and records, so an id must not get a second schema. */
-import { expect, test } from '@jest/globals';
-import { MemoryFileSystem, SeededRandom, systemClock } from '../../src/base/index.ts';
-import { startCluster } from '../../src/testing/index.ts';
+import { afterEach, expect, jest, test } from '@jest/globals';
+import { MemoryFileSystem, SeededRandom, silentLogger, systemClock } from '../../src/base/index.ts';
+import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { CreateTopics } from '../../src/wire/messages/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
 import { WireClient } from '../kit/wire-client.ts';
+
+jest.setTimeout(30_000);
 
 async function register(url: string | undefined, type: string): Promise<unknown> {
   const response = await fetch(`${url}/subjects/${type}/versions`, {
@@ -27,28 +29,57 @@ test('a schema id survives a power loss', async () => {
   }
 });
 
-test('a running registry gives out new ids after an unclean election', async () => {
+let running: TestCluster | undefined;
+afterEach(() => running?.stop());
+
+/** Broker 1 serves the registry, which has read the ids 1 and 2 when `successor` takes `_schemas` over from broker 2. */
+async function afterElection(kind: 'clean' | 'unclean', successor: number) {
   const config = { 'unclean.leader.election.enable': true, 'min.insync.replicas': 1 };
-  const cluster = await startCluster({ schemaRegistry: true, config });
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
+  const cluster = (running = await startCluster({ brokers: 4, schemaRegistry: true, config, logger }));
   const url = cluster.schemaRegistryUrl;
-  try {
-    // The first broker serves the registry.
-    const [, leader, follower] = cluster.brokers;
-    const admin = await WireClient.connect(cluster.port);
-    const assignments = [{ partitionIndex: 0, brokerIds: [2, 3] }];
-    const topics = [{ name: '_schemas', numPartitions: -1, replicationFactor: -1, assignments, configs: [] }];
-    await admin.request(CreateTopics, 7, { topics, timeoutMs: 30_000 });
-    admin.close();
-    await cluster.waitForReplicas('_schemas');
-    await register(url, 'int');
-    await follower?.stop();
-    await register(url, 'long');
-    await leader?.kill();
-    await follower?.restart();
-    await cluster.leader('_schemas');
-    expect([await register(url, 'string'), await register(url, 'bytes')]).toMatchObject([{ id: 3 }, { id: 4 }]);
-    expect(await (await fetch(`${url}/subjects`)).json()).toEqual(['bytes', 'int', 'string']);
-  } finally {
-    await cluster.stop();
-  }
+  const admin = await WireClient.connect(cluster.port);
+  // With fewer than three replicas, the controller would add one.
+  const assignments = [{ partitionIndex: 0, brokerIds: [2, successor, 4] }];
+  const topics = [{ name: '_schemas', numPartitions: -1, replicationFactor: -1, assignments, configs: [] }];
+  await admin.request(CreateTopics, 7, { topics, timeoutMs: 30_000 });
+  admin.close();
+  await cluster.waitForReplicas('_schemas');
+  await register(url, 'int');
+  await cluster.brokers[3]?.stop();
+  if (kind === 'unclean') await cluster.brokers[successor - 1]?.stop();
+  await register(url, 'long');
+  await cluster.brokers[1]?.kill();
+  if (kind === 'unclean') await cluster.brokers[successor - 1]?.restart();
+  await cluster.leader('_schemas');
+  const subjects = async (): Promise<unknown> => (await fetch(`${url}/subjects`)).json();
+  return { cluster, url, subjects, losses: () => warnings.filter((text) => text.includes('_schemas again')).length };
+}
+
+test('a running registry gives out new ids after an unclean election', async () => {
+  const { url, subjects } = await afterElection('unclean', 3);
+  expect([await register(url, 'string'), await register(url, 'bytes')]).toMatchObject([{ id: 3 }, { id: 4 }]);
+  expect(await subjects()).toEqual(['bytes', 'int', 'string']);
+});
+
+test.each([[['null']], [['null', 'string']]])(
+  'a registry finds %j of another one at the lost offsets',
+  async (types) => {
+    const { cluster, url, subjects, losses } = await afterElection('unclean', 3);
+    for (const [index, subject] of types.entries()) {
+      const key = JSON.stringify({ keytype: 'SCHEMA', subject, version: 1, magic: 1 });
+      const value = JSON.stringify({ subject, version: 1, id: 3 + index, schema: `"${subject}"`, deleted: false });
+      await cluster.produce('_schemas', [{ key, value }]);
+    }
+    expect(await register(url, 'bytes')).toMatchObject({ id: 3 + types.length });
+    expect(await subjects()).toEqual(['bytes', 'int', ...types]);
+    expect(losses()).toBe(1);
+  },
+);
+
+test.each([1, 3])('a registry keeps its state after a clean election of broker %i', async (successor) => {
+  const { subjects, losses } = await afterElection('clean', successor);
+  expect(await subjects()).toEqual(['int', 'long']);
+  expect(losses()).toBe(0);
 });
