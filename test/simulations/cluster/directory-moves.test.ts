@@ -60,13 +60,12 @@ test.each(SEEDS)('replicas that keep moving, with elections and restarts, have a
   }),
 );
 
-test('the first batch after a crash can arrive at each sync of a move', async () => {
+test('a follower can get its first batch after a crash at each sync of a move', async () => {
   for (let [count, hasMore] = [1, true]; hasMore; count++)
     await simulate({ seed: 1, configs: { 'min.insync.replicas': '1' } }, async (cluster) => {
-      const [client, [broker, other]] = [new SimulatedClient(cluster), cluster.brokers];
-      await client.createTopic([[1, 2]]);
+      const [client, [broker]] = [new SimulatedClient(cluster), cluster.brokers];
+      await client.createTopic([[2, 1]]);
       await client.produce(0, 'first');
-      await cluster.down(other);
       cluster.kill(broker);
       await cluster.up(broker);
       await cluster.time.sleep(2_000);
