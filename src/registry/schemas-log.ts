@@ -17,6 +17,8 @@ export interface LogEnd {
   readonly leaderEpoch: number;
 }
 
+export type RecordId = Pick<ConsumedRecord, 'offset' | 'leaderEpoch'>;
+
 const PARTITION = { topic: SCHEMAS_TOPIC, partition: 0 } as const;
 const WRITE_TIMEOUT_MS = 30_000;
 
@@ -46,14 +48,10 @@ export class SchemasLog {
     return allSucceeded(await listOffsets(this.#client, [PARTITION], 'latest'))[0] as LogEnd;
   }
 
-  /** Whether records before an earlier end are lost, even if others have taken their offsets (KIP-320). */
-  async hasLost(earlier: LogEnd, current: LogEnd): Promise<boolean> {
-    if (current.offset < earlier.offset) return true;
-    if (earlier.offset === 0 || current.leaderEpoch === earlier.leaderEpoch) return false;
-    let isLost = false;
-    const emptyRange = { ...PARTITION, ...earlier, end: earlier.offset };
-    await readRanges(this.#client, [emptyRange], { onIncident: () => (isLost = true) }).next();
-    return isLost;
+  /** Whether the log still has a record. The same offset and leader epoch imply the same earlier records (KIP-101). */
+  async has({ offset, leaderEpoch }: RecordId): Promise<boolean> {
+    for await (const [record] of this.read(offset, offset + 1)) if (record?.leaderEpoch === leaderEpoch) return true;
+    return false;
   }
 
   read(offset: number, end: number): AsyncIterable<readonly ConsumedRecord[]> {

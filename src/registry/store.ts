@@ -8,7 +8,7 @@ import { ErrorCode } from '../wire/index.ts';
 import { registryRecordSerializer } from './records.ts';
 import type { Change } from './registration.ts';
 import { RegistryError } from './registry-error.ts';
-import type { LogEnd, SchemasLog } from './schemas-log.ts';
+import type { LogEnd, RecordId, SchemasLog } from './schemas-log.ts';
 import { RegistryState } from './state.ts';
 import { SCHEMAS_TOPIC } from './topic.ts';
 
@@ -34,6 +34,7 @@ export class RegistryStore {
   #next = 0;
   /** The epoch of the last leader that had all replayed records. */
   #leaderEpoch = -1;
+  #lastReplayed: RecordId | undefined;
   /** Counts the changes of the state. */
   #revision = 0;
   /** Reads do not wait for changes, whose decisions can take seconds. */
@@ -120,8 +121,11 @@ export class RegistryStore {
     if (this.#isCurrent()) return this.#state;
     try {
       const end = await log.end();
-      if (await log.hasLost(this.#position, end)) {
-        logger.warn(`reading ${SCHEMAS_TOPIC} again, because it has lost records`, { before: this.#next });
+      if (await this.#hasLost(end)) {
+        logger.warn(
+          `reading ${SCHEMAS_TOPIC} again, because it has lost records, or compaction has removed the last one read`,
+          { before: this.#next },
+        );
         this.#startWith(this.#state.emptied());
       }
       this.#leaderEpoch = end.leaderEpoch;
@@ -133,7 +137,15 @@ export class RegistryStore {
     return this.#state;
   }
 
+  /** An unclean election can replace records by others with the same offsets. */
+  async #hasLost({ offset, leaderEpoch }: LogEnd): Promise<boolean> {
+    if (offset < this.#next) return true;
+    const last = this.#lastReplayed;
+    return last !== undefined && leaderEpoch !== this.#leaderEpoch && !(await this.#options.log.has(last));
+  }
+
   #startWith(state: RegistryState): void {
+    this.#lastReplayed = undefined;
     this.#state = state;
     this.#next = 0;
     this.#revision++;
@@ -142,7 +154,8 @@ export class RegistryStore {
   async #replayAll(pieces: AsyncIterable<readonly ConsumedRecord[]>): Promise<void> {
     let bytes = 0;
     for await (const records of pieces) {
-      for (const { offset, key, value, timestampMs } of records) {
+      for (const { offset, leaderEpoch, key, value, timestampMs } of records) {
+        this.#lastReplayed = { offset, leaderEpoch };
         this.#next = offset + 1;
         if (key === null) continue;
         this.#replay(key, value, offset, timestampMs);

@@ -83,3 +83,12 @@ test.each([1, 3])('a registry keeps its state after a clean election of broker %
   expect(await subjects()).toEqual(['int', 'long']);
   expect(losses()).toBe(0);
 });
+
+test('a registry notices that a second unclean election has restored the first log', async () => {
+  const { cluster, url, subjects } = await afterElection('unclean', 3);
+  await register(url, 'bytes');
+  await cluster.brokers[2]?.kill();
+  await cluster.brokers[1]?.restart();
+  await cluster.leader('_schemas');
+  expect(await subjects()).toEqual(['int', 'long']);
+});
