@@ -141,7 +141,9 @@ export class RegistryStore {
   async #hasLost({ offset, leaderEpoch }: LogEnd): Promise<boolean> {
     if (offset < this.#next) return true;
     const last = this.#lastReplayed;
-    return last !== undefined && leaderEpoch !== this.#leaderEpoch && !(await this.#options.log.has(last));
+    if (last === undefined || leaderEpoch === this.#leaderEpoch) return false;
+    // A record of a later epoch came from a leader that has not confirmed the records before it.
+    return last.leaderEpoch > this.#leaderEpoch || !(await this.#options.log.has(last));
   }
 
   #startWith(state: RegistryState): void {

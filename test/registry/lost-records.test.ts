@@ -1,6 +1,7 @@
 /** Clients keep schema ids in their caches and records, so an id must not get a second schema. */
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { MemoryFileSystem, SeededRandom, silentLogger, systemClock } from '../../src/base/index.ts';
+import { SchemasLog } from '../../src/registry/schemas-log.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { CreateTopics } from '../../src/wire/messages/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
@@ -57,6 +58,15 @@ async function afterElection(kind: 'clean' | 'unclean', successor: number) {
   return { cluster, url, subjects, losses: () => warnings.filter((text) => text.includes('_schemas again')).length };
 }
 
+/** Writes like another registry, from id 3 on. */
+async function produceSchemas(cluster: TestCluster, types: readonly string[]): Promise<void> {
+  for (const [index, subject] of types.entries()) {
+    const key = JSON.stringify({ keytype: 'SCHEMA', subject, version: 1, magic: 1 });
+    const value = JSON.stringify({ subject, version: 1, id: 3 + index, schema: `"${subject}"`, deleted: false });
+    await cluster.produce('_schemas', [{ key, value }]);
+  }
+}
+
 test('a running registry gives out new ids after an unclean election', async () => {
   const { url, subjects } = await afterElection('unclean', 3);
   expect([await register(url, 'string'), await register(url, 'bytes')]).toMatchObject([{ id: 3 }, { id: 4 }]);
@@ -67,11 +77,7 @@ test.each([[['null']], [['null', 'string']]])(
   'a registry finds %j of another one at the lost offsets',
   async (types) => {
     const { cluster, url, subjects, losses } = await afterElection('unclean', 3);
-    for (const [index, subject] of types.entries()) {
-      const key = JSON.stringify({ keytype: 'SCHEMA', subject, version: 1, magic: 1 });
-      const value = JSON.stringify({ subject, version: 1, id: 3 + index, schema: `"${subject}"`, deleted: false });
-      await cluster.produce('_schemas', [{ key, value }]);
-    }
+    await produceSchemas(cluster, types);
     expect(await register(url, 'bytes')).toMatchObject({ id: 3 + types.length });
     expect(await subjects()).toEqual(['bytes', 'int', ...types]);
     expect(losses()).toBe(1);
@@ -91,4 +97,13 @@ test('a registry notices that a second unclean election has restored the first l
   await cluster.brokers[1]?.restart();
   await cluster.leader('_schemas');
   expect(await subjects()).toEqual(['int', 'long']);
+});
+
+test('a registry notices an unclean election between finding the end and reading up to it', async () => {
+  const { cluster, url, subjects } = await afterElection('unclean', 3);
+  await produceSchemas(cluster, ['null', 'string']);
+  // The last answer of the first leader.
+  jest.spyOn(SchemasLog.prototype, 'end').mockResolvedValueOnce({ offset: 3, leaderEpoch: 0 });
+  await register(url, 'bytes');
+  expect(await subjects()).toEqual(['bytes', 'int', 'null', 'string']);
 });
