@@ -17,12 +17,12 @@ import { staged, TIMEOUT, type Stage } from './loss-stage.ts';
 const SUCCESS = 'the one with the most complete log leads';
 
 /** Answers like Apache Kafka's controller if a broker names a leader. */
-function refuseNamedLeaders(): void {
+function refuseNamedLeaders(errorCode: number = ErrorCode.INVALID_REQUEST): void {
   const send = Reflect.get(RemoteCluster.prototype, 'request');
   jest.spyOn(RemoteCluster.prototype, 'request').mockImplementation(function (this: RemoteCluster, api, request) {
     const wanted = api === 'alterPartition' ? (request as AlterPartitionRequest).topics[0]?.partitions[0] : undefined;
     return wanted?.leaderRecoveryState === RECOVERING
-      ? Promise.resolve({ errorCode: ErrorCode.INVALID_REQUEST, topics: [] })
+      ? Promise.resolve({ errorCode, topics: [] })
       : send.call(this, api, request);
   });
 }
@@ -56,7 +56,7 @@ async function startWith(stage: Stage, apiKey: number | undefined, accident: () 
 }
 
 describe.each(['Ottla', 'Apache Kafka'])('with the elections of %s, the most complete log leads', (kind) => {
-  if (kind !== 'Ottla') beforeEach(refuseNamedLeaders);
+  if (kind !== 'Ottla') beforeEach(() => refuseNamedLeaders());
 
   test.each([{ replicas: [1, 2, 3] }, { replicas: [1, 3, 2] }])('and the replicas stay $replicas', ({ replicas }) =>
     staged(async (stage, ...brokers) => {
@@ -90,6 +90,15 @@ describe.each(['Ottla', 'Apache Kafka'])('with the elections of %s, the most com
     }),
   );
 
+  test('also if all disks were replaced', () =>
+    staged(async (stage, ...brokers) => {
+      await loseLeader(stage);
+      for (const { fs } of brokers.slice(1)) inflict('wiped disks', stage.cluster, fs);
+      stage.sent.length = 0;
+      await stage.start(...brokers);
+      await stage.expectAllRecords();
+    }));
+
   test('also if a read has found damage in a shorter replica', () =>
     staged(async (stage, first, complete, shorter) => {
       await stage.create();
@@ -113,6 +122,7 @@ describe('if the chosen broker stops during the election', () => {
       await loseLeader(stage);
       await startWith(stage, AlterPartition.request.apiKey, () => stage.cluster.down(complete));
       expect(stage.partition?.leader).toBe(-1);
+      expect(stage.cluster.log.join()).not.toContain('cannot elect');
       await stage.start(complete);
       await stage.expectAllRecords();
     }));
@@ -139,15 +149,43 @@ describe('if the chosen broker stops during the election', () => {
     }));
 });
 
+async function loseLeaderAndUnregister(stage: Stage, replicas = [1, 2, 3, 4]): Promise<void> {
+  const { cluster, client } = stage;
+  const fourth = cluster.newMachine(4);
+  await cluster.up(fourth);
+  await cluster.down(fourth);
+  await loseLeader(stage, replicas);
+  await stage.start(...cluster.brokers);
+  await client.send(1, UnregisterBroker, { brokerId: 4 });
+  await cluster.time.sleep(5_000);
+}
+
 test('the most complete log leads although the broker of another replica is unregistered', () =>
-  staged(async (stage, ...brokers) => {
-    const { cluster, client } = stage;
-    const fourth = cluster.newMachine(4);
-    await cluster.up(fourth);
-    await cluster.down(fourth);
-    await loseLeader(stage, [1, 2, 3, 4]);
-    await stage.start(...brokers);
-    await client.send(1, UnregisterBroker, { brokerId: 4 });
-    await cluster.time.sleep(5_000);
+  staged(async (stage) => {
+    await loseLeaderAndUnregister(stage);
     expect(await stage.valuesOn(1)).toEqual(stage.sent);
+  }));
+
+test('the log tells what to do if Apache Kafka cannot elect beside an unregistered broker', () =>
+  staged(async (stage) => {
+    refuseNamedLeaders();
+    await loseLeaderAndUnregister(stage);
+    expect(stage.partition?.leader).toBe(-1);
+    expect(stage.cluster.log.join()).toContain('reassign the partition to all its other replicas');
+  }));
+
+test('Apache Kafka elects the first running replica beside an unregistered broker', () =>
+  staged(async (stage) => {
+    refuseNamedLeaders();
+    await loseLeaderAndUnregister(stage, [1, 3, 2, 4]);
+    expect(await stage.valuesOn(1)).toEqual(stage.sent);
+  }));
+
+test('a refused election is logged', () =>
+  staged(async (stage, ...brokers) => {
+    refuseNamedLeaders(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+    await loseLeader(stage);
+    await stage.start(...brokers);
+    expect(stage.partition?.leader).toBe(-1);
+    expect(stage.cluster.log.join()).toContain('cannot elect');
   }));
