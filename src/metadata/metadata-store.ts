@@ -77,6 +77,7 @@ export class MetadataStore {
           ...options,
           isClosed: () => this.#isClosed,
           voters: () => this.log.voters,
+          syncLog: () => this.log.flushLater(),
           maxBytesBetween: config.get('metadata.log.max.record.bytes.between.snapshots'),
           maxAgeMs: config.get('metadata.log.max.snapshot.interval.ms'),
         },

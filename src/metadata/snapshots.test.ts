@@ -9,7 +9,7 @@ test('the next snapshot removes the file of one that a stop has interrupted', as
   fs.makeDirectory('/log');
   let isClosed = false;
   const services = { fs, clock: new SimulatedClock(), logger: silentLogger, directory: '/log' };
-  const options = { ...services, isClosed: () => isClosed, voters: () => STATIC_VOTERS };
+  const options = { ...services, isClosed: () => isClosed, voters: () => STATIC_VOTERS, syncLog: async () => {} };
   const open = (): Snapshots => new Snapshots({ ...options, maxBytesBetween: 1, maxAgeMs: 0 }, 0, undefined);
   fs.slowSync = () => void (isClosed = true);
   expect(await open().store({ endOffset: 5, epoch: 1 }, Buffer.from('first'))).toBe(false);

@@ -20,6 +20,7 @@ export interface SnapshotsOptions {
   readonly directory: string;
   readonly isClosed: () => boolean;
   readonly voters: () => QuorumVoters;
+  readonly syncLog: () => Promise<void>;
   /** A snapshot is due when the log has grown by this many bytes since the last one. */
   readonly maxBytesBetween: number;
   /** A snapshot is also due when the last one is this old and the metadata has changed, ms; 0 disables this. */
@@ -72,8 +73,10 @@ export class Snapshots {
    * FileError.
    */
   store(id: SnapshotId, content: Buffer): Promise<boolean> {
-    const { fs, directory, isClosed } = this.#options;
+    const { fs, directory, isClosed, syncLog } = this.#options;
     return this.#writes.run(async () => {
+      // Recovery trusts the log before the end of the snapshot.
+      if (!isClosed()) await syncLog();
       if (isClosed() || id.endOffset < (this.latest?.endOffset ?? 0)) return false;
       await runStepsLater(replacingFile(fs, `${directory}/${snapshotFileName(id)}`, content), () => !isClosed());
       if (isClosed()) return false;
