@@ -1,7 +1,8 @@
-import { sleep, type Clock } from '../../base/index.ts';
+import type { Clock } from '../../base/index.ts';
 import {
   NO_LEADER,
   RECOVERING,
+  untilKnown,
   type ControllerRequests,
   type MetadataImage,
   type Partition,
@@ -10,7 +11,6 @@ import { ErrorCode } from '../../wire/index.ts';
 import type { WithheldReplica } from '../withheld-replicas.ts';
 
 const TIMEOUT_MS = 30_000;
-const METADATA_CHECK_MS = 10;
 const UNCLEAN_ELECTION = 1;
 
 export interface ElectionContext {
@@ -42,13 +42,12 @@ export async function electReplica(
   // The controllers of Apache Kafka and of 0.1.0 cannot elect a named replica. They take the next one if this one fails meanwhile.
   const errorCode = await (choice.isFirst ? electFirst(context, replica) : electByOrder(context, replica, choice));
   if (errorCode !== ErrorCode.NONE) return errorCode;
-  for (let waitedMs = 0; waitedMs < TIMEOUT_MS; waitedMs += METADATA_CHECK_MS) {
-    const leader = context.image().topics.byId(replica.topicId)?.partitions[replica.partition]?.leader;
-    if (leader === undefined) return ErrorCode.UNKNOWN_TOPIC_ID;
-    if (leader !== NO_LEADER) return { leader };
-    await sleep(context.clock, METADATA_CHECK_MS);
-  }
-  return ErrorCode.REQUEST_TIMED_OUT;
+  const currentLeader = (): number | undefined =>
+    context.image().topics.byId(replica.topicId)?.partitions[replica.partition]?.leader;
+  await untilKnown(context.clock, () => currentLeader() !== NO_LEADER, TIMEOUT_MS);
+  const leader = currentLeader();
+  if (leader === undefined) return ErrorCode.UNKNOWN_TOPIC_ID;
+  return leader === NO_LEADER ? ErrorCode.REQUEST_TIMED_OUT : { leader };
 }
 
 /** Ottla's controller elects this replica or none: see `designatesLeader`. */
