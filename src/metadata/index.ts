@@ -63,7 +63,7 @@ export { ANONYMOUS, THIS_BROKER, principalText, type Principal } from './princip
 export { PRODUCER_ID_BLOCK_SIZE, type ProducerIds } from './producer-ids.ts';
 export { ScramMechanism, type ScramCredential, type ScramCredentials } from './scram-credentials.ts';
 export { isValidTopicName, METADATA_TOPIC, METADATA_TOPIC_ID, topicNameProblem } from './topic-name.ts';
-export { NO_LEADER, RECOVERING, Topics, type Partition, type Topic, type TopicChange } from './topics.ts';
+export { NO_LEADER, RECOVERED, RECOVERING, Topics, type Partition, type Topic, type TopicChange } from './topics.ts';
 export { findClusterId, RemoteCluster } from './remote/index.ts';
 export type { ForwardedClient, NotForwarded, RemoteClusterOptions } from './remote/index.ts';
 export { untilKnown } from './until-known.ts';

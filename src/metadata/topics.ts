@@ -5,11 +5,13 @@ import type { PartitionChangeRecord, PartitionRecord, TopicRecord } from '../wir
 
 /** The leader of a partition that has none. */
 export const NO_LEADER = -1;
+/** In a PartitionChangeRecord: the leader does not change. */
+export const NO_LEADER_CHANGE = -2;
 
 /** The `leaderRecoveryState` after an unclean election (KIP-704). */
 export const RECOVERING = 1;
-/** In a PartitionChangeRecord: the leader does not change. */
-export const NO_LEADER_CHANGE = -2;
+/** The usual `leaderRecoveryState`. An Ottla broker reports it as soon as it leads. */
+export const RECOVERED = 0;
 
 /** A partition in the metadata. Replicas are broker ids, in the order of the metadata log. */
 export interface Partition {

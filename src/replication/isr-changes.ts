@@ -1,4 +1,5 @@
 import type { Clock, Logger } from '../base/index.ts';
+import { RECOVERED } from '../metadata/index.ts';
 import { ErrorCode, errorName } from '../wire/index.ts';
 import type { AlterPartitionRequest, AlterPartitionResponse } from '../wire/messages/index.ts';
 
@@ -139,8 +140,5 @@ export class IsrChanges {
     }
   }
 }
-
-/** A leader has recovered from an unclean election as soon as it leads. */
-const RECOVERED = 0;
 
 const keyOf = (topicId: string, partition: number): string => `${topicId}-${partition}`;

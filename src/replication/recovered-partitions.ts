@@ -1,7 +1,5 @@
-import type { MetadataImage } from '../metadata/index.ts';
+import { RECOVERED, type MetadataImage } from '../metadata/index.ts';
 import type { AlterPartitionRequest } from '../wire/messages/index.ts';
-
-const RECOVERED = 0;
 
 /**
  * An AlterPartition request that reports partitions whose leader has recovered after an unclean election (KIP-704). This broker's

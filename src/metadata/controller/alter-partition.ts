@@ -1,7 +1,7 @@
 import { ErrorCode } from '../../wire/index.ts';
 import type { AlterPartitionRequest } from '../../wire/messages/index.ts';
 import type { MetadataRecord } from '../record.ts';
-import { changedPartition, NO_LEADER, RECOVERING, type Partition, type Topic } from '../topics.ts';
+import { changedPartition, NO_LEADER, RECOVERED, RECOVERING, type Partition, type Topic } from '../topics.ts';
 import type { Answer } from './apis.ts';
 import type { ControllerContext, Decision } from './context.ts';
 import { electionAllowed } from './elections.ts';
@@ -10,8 +10,6 @@ import { changePartition } from './partition-change.ts';
 type Response = Answer<'alterPartition'>;
 type RequestedPartition = AlterPartitionRequest['topics'][number]['partitions'][number];
 type PartitionResult = NonNullable<Response['topics']>[number]['partitions'][number];
-
-const RECOVERED = 0;
 
 /** AlterPartition (KIP-497): a leader reports its new ISR, or that it has recovered from an unclean election. */
 export function alterPartition(context: ControllerContext, request: AlterPartitionRequest): Decision<Response> {
