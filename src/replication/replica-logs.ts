@@ -284,8 +284,8 @@ export class ReplicaLogs {
       .then(() => this.#unconfirmed--);
   }
 
-  /** Also true while any report is outstanding, because it could replace the later assignment of a move. */
-  isWithheld(log: PartitionLog): boolean {
+  /** Whether the replica is withheld, or any report of directories is outstanding. That report could overwrite the one of a move. */
+  isAssignmentPending(log: PartitionLog): boolean {
     return this.#unconfirmed > 0 || this.#misplaced.length > 0 || this.withheld.has(log);
   }
 

@@ -51,7 +51,7 @@ export interface LeadershipListener {
 }
 
 export interface ReplicasOptions
-  extends ReplicaLogsOptions, Omit<ReplicaMovesOptions, 'isWithheld'>, Omit<LeaderContext, 'broker'> {
+  extends ReplicaLogsOptions, Omit<ReplicaMovesOptions, 'isAssignmentPending'>, Omit<LeaderContext, 'broker'> {
   readonly following: FollowingSettings;
   /** Limit the replication traffic that leaders send and followers receive. */
   readonly throttles: ReplicationThrottles;
@@ -94,7 +94,7 @@ export class Replicas {
     this.#clock = options.clock;
     this.#logger = options.logger;
     this.#logs = new ReplicaLogs(options);
-    this.#moves = new ReplicaMoves({ ...options, isWithheld: (log) => this.#logs.isWithheld(log) });
+    this.#moves = new ReplicaMoves({ ...options, isAssignmentPending: (log) => this.#logs.isAssignmentPending(log) });
     // The metadata that are being applied, because the high watermark depends on whether a follower is fenced in them.
     this.#leaderContext = { ...options, broker: (id) => this.#image?.brokers.get(id) };
     this.#followingSettings = options.following;

@@ -72,7 +72,7 @@ async function listOffsets(
     const ends = responses.flatMap(({ topics }) => {
       const answer = topics[0]?.partitions[0];
       const isDamaged = answer?.errorCode === ErrorCode.KAFKA_STORAGE_ERROR && answer.offset >= 0;
-      // A log in which a read has found damage stays in service, and tells its start beside this error.
+      // A log in which a read has found damage stays in service, and returns its start offset with this error.
       const hasStart = answer?.errorCode === ErrorCode.CORRUPT_MESSAGE && answer.offset >= 0;
       if (!isDamaged && !hasStart && answer?.errorCode !== ErrorCode.NONE) return [];
       const hasGap = timestamp === LATEST && answer.timestamp >= 0 && answer.timestamp < answer.offset;

@@ -174,7 +174,7 @@ export class StoreOwnership implements Ownership {
       if (this.#hasShownWaiting) this.#hasShownWaiting = !(await store.delete(WAITING_KEY)).ok;
       return;
     }
-    // Each start waits briefly, and a copy beside its original should leave the store unchanged.
+    // A copy may run beside its original, so it writes only after waiting longer than a normal start does.
     if (this.#isReadOnly || origin.isRehearsal || (origin.isCopy && this.checkWaiting().ok)) return;
     const claim = await readClaim(store);
     const { clusterId, topics } = cluster.image();

@@ -126,7 +126,7 @@ async function check({ fs: crashed, history }: Crash, shape: Shape): Promise<boo
   else foundAmong(log, sentRecords(sent));
   if (!hasGap && history.truncation !== 'full') checkEndedTransactions(log, sent);
   if (!isKnown) return false;
-  // A replicated log ends before such a gap if no batch follows it, and keeps the note of the loss.
+  // A replicated log ends before such a gap if no batch follows it, and still counts as incomplete.
   const endsAtGap =
     shape.isFollower && history.cleanup.policy !== 'delete' && lostFrom === end && sent.length < history.sent.length;
   const mayHaveLoss = endsAtGap || end < history.committedEnd || history.truncation !== 'none';
