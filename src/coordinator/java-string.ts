@@ -10,6 +10,7 @@ export function javaHashCode(text: string): number {
 /** The items in the iteration order of a Java `HashMap` into which they were inserted in the given order. */
 export function inHashMapOrder<T>(items: Iterable<T>, hashCode: (item: T) => number, initialCapacity = 16): T[] {
   const all = [...items];
+  if (all.length < 2) return all;
   let buckets = 1;
   while (buckets < initialCapacity) buckets *= 2;
   while (all.length > buckets * 0.75) buckets *= 2;

@@ -81,14 +81,16 @@ function removeOffsets(step: Step, { groupId, topics }: OffsetDeleteRequest): Re
  */
 export function* topicsDeleted(step: Step, requestId: RequestId, { request }: GroupRequest<'topicsDeleted'>): Work {
   const { topics, isLate } = request;
-  const byName = groupBy(topics, ({ name }) => name);
+  let byName: ReadonlyMap<string, typeof topics> | undefined;
   for (const [groupId, state] of step.hard.groups) {
     yield;
     // Iterates over the shorter list, because either can have thousands of topics.
     const candidates =
       topics.length <= state.offsets.size
         ? topics
-        : [...topicsWithOffset(state)].flatMap((name) => byName.get(name) ?? []);
+        : [...topicsWithOffset(state)].flatMap(
+            (name) => (byName ??= groupBy(topics, (each) => each.name)).get(name) ?? [],
+          );
     for (const { name, id } of candidates) {
       const stored = offsetsOf(state).flatMap((offsets) => offsets.get(name) ?? []);
       const isDeleted = (partition: number): boolean =>

@@ -43,7 +43,8 @@ export function describeTopicPartitions(services: {
         : rights.allows('Describe', 'Topic', name),
     );
     const answer = page(image, allowed, limit, request, context.connection.listener);
-    const denied = request.topics.length === 0 ? [] : names.filter((name) => !allowed.includes(name));
+    const allowedNames = new Set(allowed);
+    const denied = request.topics.length === 0 ? [] : names.filter((name) => !allowedNames.has(name));
     return {
       ...answer,
       topics: [

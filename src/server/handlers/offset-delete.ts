@@ -2,6 +2,7 @@
  * OffsetDelete v0: removes committed offsets of topics that the group does not subscribe to (KIP-496).
  * The handler returns errors for unknown partitions; the group coordinator handles the others.
  */
+import { groupBy } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import { ErrorCode, errorResponse } from '../../wire/index.ts';
 import { OffsetDelete } from '../../wire/messages/index.ts';
@@ -39,11 +40,13 @@ export function offsetDelete(services: {
     const answer = await services.groups.request('offsetDelete', groupId, { groupId, topics }, context);
     if (typeof answer === 'number') return errorResponse(OffsetDelete, context.version, request, answer);
     if (answer.errorCode !== ErrorCode.NONE) return answer;
+    const missingByName = groupBy(missing, ({ name }) => name);
+    const answered = new Set(answer.topics.map(({ name }) => name));
     const answers = answer.topics.map(({ name, partitions }) => {
-      const rest = missing.find((topic) => topic.name === name)?.partitions ?? [];
+      const rest = missingByName.get(name)?.[0]?.partitions ?? [];
       return { name, partitions: [...partitions, ...rest] };
     });
-    const others = missing.filter(({ name }) => !answers.some((topic) => topic.name === name));
+    const others = missing.filter(({ name }) => !answered.has(name));
     return { ...answer, topics: [...answers, ...others] };
   });
 }

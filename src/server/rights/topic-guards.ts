@@ -132,12 +132,11 @@ const metadataGuard = ({ image, createsMissing, clock }: Services): Guard =>
       const isMissing = typeof name === 'string' && existing.byName(name) === undefined;
       return !createsTopics || !isMissing || rights.allows('Create', 'Topic', name);
     });
-    const refused = [...uncreatable, ...hidden].map(({ name, topicId }) => ({
+    const refused = [...uncreatable, ...hidden].map(({ name, topicId }, index) => ({
       errorCode,
       name: topicId === ZERO_UUID ? name : null,
       topicId,
-      isInternal:
-        topicId === ZERO_UUID && uncreatable.some((topic) => topic.name === name) && isInternalTopic(name ?? ''),
+      isInternal: topicId === ZERO_UUID && index < uncreatable.length && isInternalTopic(name ?? ''),
       partitions: [],
     }));
     const wantsCluster = request.includeClusterAuthorizedOperations && rights.version <= LAST_WITH_CLUSTER_OPERATIONS;

@@ -103,8 +103,9 @@ export const transactionGuards = ({ image }: Services): readonly Guard[] => [
     if (denied.length === 0) return { request };
     // If one partition is denied, none is added.
     const { topics } = image();
+    const deniedNames = new Set(denied.map(({ name }) => name));
     return refused((topic, partition) => {
-      if (isInternalTopic(topic) || denied.some(({ name }) => name === topic)) return TOPIC_AUTHORIZATION_FAILED;
+      if (isInternalTopic(topic) || deniedNames.has(topic)) return TOPIC_AUTHORIZATION_FAILED;
       return topics.partition(topic, partition) === undefined
         ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
         : ErrorCode.OPERATION_NOT_ATTEMPTED;
