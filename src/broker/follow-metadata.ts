@@ -1,4 +1,4 @@
-import { nextTurn, within } from '../base/index.ts';
+import { inSlices, nextTurn, within } from '../base/index.ts';
 import { unsupportedConfigs } from '../config/index.ts';
 import { ConfigResourceType, MetadataLogError, type Cluster, type MetadataImage } from '../metadata/index.ts';
 import { recoveredPartitions } from '../replication/index.ts';
@@ -39,6 +39,7 @@ export async function followMetadata(
     return (codecs ?? applied) === undefined ? follow() : Promise.all([codecs, applied]).then(follow);
   });
   cleanups.add(unsubscribe);
+  cleanups.add(cluster.subscribe((_, { acls }) => inSlices(networkClock, acls.indexing())));
   // An interrupted deletion of a topic would leave stray folders.
   const untilApplied = async (): Promise<void> => {
     for (let awaited; applying !== awaited; await nextTurn(networkClock)) await (awaited = applying);

@@ -1,4 +1,4 @@
-import { occurrences, randomUuid } from '../../base/index.ts';
+import { occurrences, randomUuid, type Work } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { CreateTopicsRequest } from '../../wire/messages/index.ts';
 import { ConfigResourceType } from '../configs.ts';
@@ -16,10 +16,10 @@ type Response = Answer<'createTopics'>;
 type Result = Response['topics'][number];
 type RequestedTopic = CreateTopicsRequest['topics'][number];
 
-/** Maximum number of partitions, of one or more topics, that are created in one turn of the event loop. */
-const PARTITIONS_PER_TURN = 500;
+/** Maximum number of partitions, of one or more topics, that are created before other requests are handled. */
+const PARTITIONS_PER_DECISION = 500;
 /** The result of each topic describes all its configs. */
-const TOPICS_PER_TURN = 32;
+const TOPICS_PER_DECISION = 32;
 
 /** A CreateTopics request in progress. */
 export interface TopicsBeingCreated {
@@ -38,10 +38,10 @@ type TopicsDecision = Decision<Response> | PartialDecision<TopicsBeingCreated>;
  * CreateTopics: creates each topic completely or not at all. Checks names, then configs, replicas and partitions, in
  * the order of Kafka's ReplicationControlManager.
  */
-export function createTopics(
+export function* createTopics(
   context: ControllerContext,
   request: CreateTopicsRequest & MutationRequest,
-): TopicsDecision {
+): Work<TopicsDecision> {
   const times = occurrences(request.topics.map(({ name }) => name));
   const once = request.topics.filter(({ name }) => times.get(name) === 1);
   // Repeated topics and `__cluster_metadata` are refused regardless of the timeout.
@@ -54,16 +54,17 @@ export function createTopics(
     .map((name) => failure(name, refused(ErrorCode.INVALID_REQUEST, 'Duplicate topic name.')));
   const quota = context.mutationQuotas.of(request);
   const begun = { validateOnly: request.validateOnly, left: once, created: [], failed: [], duplicates, quota };
-  if (!isTooLarge(context, once)) return createNextTopics(context, begun);
+  if (!(yield* isTooLarge(context, once))) return yield* createNextTopics(context, begun);
   const tooMany = 'Excessively large number of partitions per request.';
   const failed = request.topics.map(({ name }) => failure(name, refused(ErrorCode.POLICY_VIOLATION, tooMany)));
   return { records: [], response: { topics: failed } };
 }
 
 /** Whether the topics have too many partitions, or need too many records. Topics with a name that is refused need no records. */
-function isTooLarge(context: ControllerContext, topics: readonly RequestedTopic[]): boolean {
+function* isTooLarge(context: ControllerContext, topics: readonly RequestedTopic[]): Work<boolean> {
   let [partitions, records] = [0, 0];
   for (const topic of topics) {
+    yield;
     const wanted = partitionsWanted(context, topic);
     partitions += wanted;
     if (nameRefusal(context, topic.name) === undefined) records += 1 + topic.configs.length + wanted;
@@ -72,7 +73,7 @@ function isTooLarge(context: ControllerContext, topics: readonly RequestedTopic[
 }
 
 /** Continues a request in progress. */
-export function createNextTopics(context: ControllerContext, begun: TopicsBeingCreated): TopicsDecision {
+export function* createNextTopics(context: ControllerContext, begun: TopicsBeingCreated): Work<TopicsDecision> {
   const { validateOnly, duplicates, quota } = begun;
   const records: MetadataRecord[] = [];
   const created = [...begun.created];
@@ -80,11 +81,11 @@ export function createNextTopics(context: ControllerContext, begun: TopicsBeingC
   let done = 0;
   for (
     let partitions = 0;
-    done < Math.min(begun.left.length, TOPICS_PER_TURN) && partitions < PARTITIONS_PER_TURN;
+    done < Math.min(begun.left.length, TOPICS_PER_DECISION) && partitions < PARTITIONS_PER_DECISION;
     done++
   ) {
     const topic = begun.left[done] as RequestedTopic;
-    const outcome = createTopic(context, topic, quota);
+    const outcome = yield* createTopic(context, topic, quota);
     if ('errorCode' in outcome) failed.push(failure(topic.name, outcome));
     else {
       created.push(outcome.result);
@@ -113,7 +114,11 @@ interface Created {
   readonly partitions: number;
 }
 
-function createTopic(context: ControllerContext, topic: RequestedTopic, quota: MutationQuota): Created | Refusal {
+function* createTopic(
+  context: ControllerContext,
+  topic: RequestedTopic,
+  quota: MutationQuota,
+): Work<Created | Refusal> {
   const { name } = topic;
   const nameProblem = nameRefusal(context, name);
   if (nameProblem !== undefined) return nameProblem;
@@ -139,8 +144,10 @@ function createTopic(context: ControllerContext, topic: RequestedTopic, quota: M
       type: 'ConfigRecord',
       value: { resourceType: ConfigResourceType.topic, resourceName: name, name: key, value },
     });
-  for (const [index, replicas] of assignment.entries())
+  for (const [index, replicas] of assignment.entries()) {
+    yield;
     records.push({ type: 'PartitionRecord', value: partitionRecord(topicId, newPartition(context, index, replicas)) });
+  }
   const result: Result = {
     name,
     topicId,

@@ -1,6 +1,6 @@
-import type { Random } from '../../base/index.ts';
+import type { Random, Work } from '../../base/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
-import type { Machine } from '../../coordinator/index.ts';
+import type { SlicedMachine } from '../../coordinator/index.ts';
 import type { MetadataImage } from '../image.ts';
 import type { MetadataRecord } from '../record.ts';
 import { createAcls, deleteAcls } from './acls.ts';
@@ -56,7 +56,7 @@ export interface ControllerMemory {
 }
 
 /** The events of the machine are messages for the node's log. */
-export type ControllerMachine = Machine<
+export type ControllerMachine = SlicedMachine<
   ControllerState,
   ControllerMemory,
   ControllerInput,
@@ -87,14 +87,14 @@ export function controllerMachine({
       const periodicTasks = new PeriodicTasks(taskIntervals(config), sessions);
       return { sessions, periodicTasks, mutationQuotas: new MutationQuotas() };
     },
-    handle(state, { sessions, periodicTasks, mutationQuotas }, input, { elapsed: elapsedMs }) {
+    *handling(state, { sessions, periodicTasks, mutationQuotas }, input, { elapsed: elapsedMs }) {
       const request = input.kind === 'request' ? input.request : undefined;
       const requestId = input.kind === 'request' ? input.requestId : NO_REQUEST;
       if (request?.api === 'writeNextPart') return writeNextPart(requestId, request.request);
       const now = state.image as MetadataImage;
       if (!configs.isOf(now)) configs = new EffectiveConfigs(config, now);
       const context = new ControllerContext(now, { configs, random, sessions, mutationQuotas, elapsedMs });
-      const decision = request === undefined ? periodicTasks.run(context) : decide(context, request);
+      const decision = request === undefined ? yield* periodicTasks.run(context) : yield* decide(context, request);
       const outcome = writeNextPart(requestId, { decision, written: 0 });
       return { ...outcome, events: context.events, wakeAt: periodicTasks.nextMs(elapsedMs) };
     },
@@ -113,31 +113,31 @@ function taskIntervals(config: BrokerConfig): TaskIntervals {
   };
 }
 
-function decide(
+function* decide(
   context: ControllerContext,
   { api, request }: Exclude<ControllerInput, RemainingRecords>,
-): ControllerDecision {
+): Work<ControllerDecision> {
   switch (api) {
     case 'createTopics':
-      return createTopics(context, request);
+      return yield* createTopics(context, request);
     case 'createNextTopics':
-      return createNextTopics(context, request);
+      return yield* createNextTopics(context, request);
     case 'deleteTopics':
-      return deleteTopics(context, request);
+      return yield* deleteTopics(context, request);
     case 'createPartitions':
-      return createPartitions(context, request);
+      return yield* createPartitions(context, request);
     case 'incrementalAlterConfigs':
-      return incrementalAlterConfigs(context, request);
+      return yield* incrementalAlterConfigs(context, request);
     case 'alterConfigs':
-      return alterConfigs(context, request);
+      return yield* alterConfigs(context, request);
     case 'alterClientQuotas':
-      return alterClientQuotas(context, request);
+      return yield* alterClientQuotas(context, request);
     case 'alterUserScramCredentials':
-      return alterUserScramCredentials(context, request);
+      return yield* alterUserScramCredentials(context, request);
     case 'createAcls':
-      return createAcls(context, request);
+      return yield* createAcls(context, request);
     case 'deleteAcls':
-      return deleteAcls(context, request);
+      return yield* deleteAcls(context, request);
     case 'createDelegationToken':
       return createDelegationToken(context, request);
     case 'renewDelegationToken':
@@ -145,25 +145,25 @@ function decide(
     case 'expireDelegationToken':
       return expireDelegationToken(context, request);
     case 'alterPartition':
-      return alterPartition(context, request);
+      return yield* alterPartition(context, request);
     case 'electLeaders':
-      return electLeaders(context, request);
+      return yield* electLeaders(context, request);
     case 'alterPartitionReassignments':
-      return alterPartitionReassignments(context, request);
+      return yield* alterPartitionReassignments(context, request);
     case 'updateFeatures':
       return updateFeatures(context, request);
     case 'unregisterBroker':
-      return unregisterBroker(context, request);
+      return yield* unregisterBroker(context, request);
     case 'unregisterController':
       return unregisterController(context, request);
     case 'registerBroker':
-      return registerBroker(context, request);
+      return yield* registerBroker(context, request);
     case 'assignReplicasToDirs':
       return assignReplicasToDirs(context, request);
     case 'brokerHeartbeat':
-      return brokerHeartbeat(context, request);
+      return yield* brokerHeartbeat(context, request);
     case 'brokerEnded':
-      return brokerEnded(context, request);
+      return yield* brokerEnded(context, request);
     case 'allocateProducerIds':
       return allocateProducerIds(context, request);
   }

@@ -1,0 +1,90 @@
+/** The controller decides large changes in several turns of the event loop. They stay atomic and ordered. */
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { systemClock, systemRandom } from '../../src/base/index.ts';
+import { AclOperation, AclPattern, AclPermission, AclResource } from '../../src/metadata/index.ts';
+import { ErrorCode } from '../../src/wire/index.ts';
+import { CreateAcls, DeleteAcls, DescribeAcls, Metadata } from '../../src/wire/messages/index.ts';
+import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
+import { client } from '../kit/broker.ts';
+import type { WireClient } from '../kit/wire-client.ts';
+
+const COUNT = 1_000;
+const DENIAL = { operation: AclOperation.Describe, permissionType: AclPermission.deny };
+const creations = Array.from({ length: COUNT }, (_, index) => ({
+  resourceType: AclResource.Topic,
+  resourceName: `topic-${index}`,
+  resourcePatternType: AclPattern.literal,
+  principal: 'User:ANONYMOUS',
+  host: '*',
+  ...DENIAL,
+}));
+const filter = {
+  resourceTypeFilter: AclResource.Topic,
+  resourceNameFilter: null,
+  patternTypeFilter: AclPattern.any,
+  principalFilter: null,
+  hostFilter: null,
+  ...DENIAL,
+};
+
+let running: RunningBroker;
+let wire: WireClient;
+/** Called when the broker draws an id, as it does for each new ACL. */
+let onId: () => void;
+
+beforeEach(async () => {
+  onId = () => {};
+  let stepsMs = 0;
+  // Each step of a computation reads the clock, and so takes at least 0.1 ms.
+  const clock = { ...systemClock, elapsed: () => systemClock.elapsed() + (stepsMs += 0.1) };
+  const bytes = (size: number): Buffer => {
+    onId();
+    return systemRandom.bytes(size);
+  };
+  running = await startBrokerIn(
+    { clock, random: { ...systemRandom, bytes } },
+    {
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'allow.everyone.if.no.acl.found': 'true',
+    },
+  );
+  wire = await client(running);
+});
+
+afterEach(() => running.broker.close());
+
+test('CreateAcls takes several turns', async () => {
+  let [inTurn, mostInTurn] = [0, 0];
+  onId = () => {
+    if (inTurn === 0) systemClock.endOfTurn(() => (inTurn = 0));
+    mostInTurn = Math.max(mostInTurn, ++inTurn);
+  };
+  await wire.request(CreateAcls, 3, { creations });
+  expect(mostInTurn).toBeGreaterThan(0);
+  expect(mostInTurn).toBeLessThan(COUNT / 4);
+});
+
+test('other clients see none or all of the ACLs, and all apply after the response', async () => {
+  const other = await client(running);
+  const topics = creations.map(({ resourceName: name }) => ({ name }));
+  const applied = wire
+    .request(CreateAcls, 3, { creations })
+    .then(() => wire.request(Metadata, 9, { topics, allowAutoTopicCreation: false }));
+  let seen = 0;
+  while (seen === 0) seen = (await other.request(DescribeAcls, 3, filter)).resources.length;
+  expect(seen).toBe(COUNT);
+  expect((await applied).topics.map(({ errorCode }) => errorCode)).toEqual(
+    topics.map(() => ErrorCode.TOPIC_AUTHORIZATION_FAILED),
+  );
+});
+
+test('a change that arrives during a decision applies after it', async () => {
+  const other = await client(running);
+  const begun = new Promise<void>((resolve) => (onId = resolve));
+  const [, { filterResults }] = await Promise.all([
+    wire.request(CreateAcls, 3, { creations }),
+    begun.then(() => other.request(DeleteAcls, 3, { filters: [filter] })),
+  ]);
+  expect(filterResults[0]?.matchingAcls).toHaveLength(COUNT);
+  expect((await wire.request(DescribeAcls, 3, filter)).resources).toEqual([]);
+});
