@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util';
 import { repository } from '../../compat-tests/brokers.ts';
 import { releasedOttla } from '../../compat-tests/toolchain.ts';
 import { median } from '../slope.ts';
+import { bulkRequests } from './bulk-requests.ts';
 import { registryRequests } from './registry.ts';
 import { largeRecords, stalls, steady } from './stalls.ts';
 import { commandStart, crashRecovery, firstBrokerInJest, firstBrokerInNode, manyPartitions } from './starts.ts';
@@ -22,6 +23,7 @@ const WORKLOADS: Readonly<Record<string, Workload>> = {
   steady,
   large: largeRecords,
   wide: wideRequests,
+  bulk: bulkRequests,
 };
 
 const { values: options } = parseArgs({

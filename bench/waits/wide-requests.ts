@@ -1,19 +1,13 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { Broker } from '../../compat-tests/brokers.ts';
+import type { Broker } from '../../compat-tests/brokers.ts';
 import { assert } from '../../src/base/index.ts';
 import { Fetch, ListOffsets, Produce } from '../../src/wire/messages/index.ts';
 import { batchOf, createTopic } from '../../test/kit/requests.ts';
-import { WireClient } from '../../test/kit/wire-client.ts';
-import { startProbe, takeLongest, watchedNode } from './turns.ts';
-import { startWords, type Figures, type Workload } from './workload.ts';
+import type { WireClient } from '../../test/kit/wire-client.ts';
+import { longestTurns, type Watch } from './longest-turns.ts';
+import type { Workload } from './workload.ts';
 
 const name = 'wide';
 const ALL = Array.from({ length: 4_000 }, (_, index) => index);
-/** For the work that follows a start or a response. */
-const SETTLE_MS = 1_500;
 
 async function produce(wire: WireClient): Promise<void> {
   const records = batchOf(['x'.repeat(100)]);
@@ -36,23 +30,7 @@ async function search(wire: WireClient): Promise<void> {
   assert(topic?.partitions.every(({ offset }) => offset === 0) === true, 'all first records are found');
 }
 
-async function measure(checkout: string): Promise<Figures> {
-  const folder = mkdtempSync(join(tmpdir(), 'ottla-waits-'));
-  const file = join(folder, 'broker');
-  const flags = ['--no-metrics', '--no-schema-registry', '--no-console'];
-  const broker = await Broker.startOther([...watchedNode(file), ...startWords(checkout), ...flags]);
-  const idle = startProbe(join(folder, 'idle'));
-  await sleep(SETTLE_MS);
-  await idle.take();
-  const figures: Record<string, number> = {};
-  const watch = async (what: string, send: (wire: WireClient) => Promise<unknown>): Promise<void> => {
-    const wire = await WireClient.connect(broker.port);
-    await takeLongest(broker.pid, file);
-    await send(wire);
-    await sleep(SETTLE_MS);
-    figures[`${what}, ms`] = (await takeLongest(broker.pid, file)).turnMs;
-    wire.close();
-  };
+async function sendAll(watch: Watch, broker: Broker): Promise<void> {
   await watch('CreateTopics', (wire) => createTopic(wire, name, ALL.length));
   const requests = Object.entries({ Produce: produce, Fetch: fetch, 'search by time': search });
   for (const [what, send] of requests) await watch(what, send);
@@ -61,16 +39,10 @@ async function measure(checkout: string): Promise<Figures> {
     await broker.up();
     await watch(`${what} right after a restart`, send);
   }
-  figures['longest pause of an idle process, ms'] = (await idle.take()).turnMs;
-  idle.stop();
-  await broker.kill();
-  await broker.dispose();
-  rmSync(folder, { recursive: true });
-  return figures;
 }
 
 export const wideRequests: Workload = {
   title: 'longest turn of a first request for 4,000 partitions',
   rounds: 3,
-  prepare: (checkout) => Promise.resolve({ measure: () => measure(checkout) }),
+  prepare: (checkout) => Promise.resolve({ measure: () => longestTurns(checkout, [], sendAll) }),
 };
