@@ -72,6 +72,17 @@ interface JsonMessage {
 /** Fields that contain hashes: a JavaScript number would lose some of their 64 bits. */
 const hashes = new Set(['MetadataHash']);
 
+/** Ottla adds `DATA_EPOCH` beside the start offset of these messages; see docs/design/architecture.md. */
+const withDataEpoch = new Set([
+  'InitializeShareGroupStateRequest',
+  'WriteShareGroupStateRequest',
+  'ReadShareGroupStateResponse',
+  'ShareSnapshotValue',
+  'ShareUpdateValue',
+]);
+/** Apache Kafka numbers its tags from 0, and ignores unknown ones. */
+const DATA_EPOCH: JsonField = { name: 'DataEpoch', type: 'int32', taggedVersions: '0+', tag: 15_000, default: -1 };
+
 const scalars = new Set('bool int8 int16 uint16 int32 uint32 int64 float64 string uuid bytes records'.split(' '));
 
 /** Reads all messages with a supported version from jars, or from directories of jars or definitions. */
@@ -158,8 +169,12 @@ function define(json: JsonMessage): MessageDefinition {
       ignorable: String(field.ignorable) === 'true',
       neverCompact: field.flexibleVersions === 'none',
       default: field.default === undefined || field.default === null ? undefined : String(field.default),
-      struct: fields && { name: type, isCommon: field.fields === undefined, fields: fields.filter(lives).map(fieldOf) },
+      struct: fields && { name: type, isCommon: field.fields === undefined, fields: fieldsOf(fields) },
     };
+  };
+  const fieldsOf = (fields: readonly JsonField[]): FieldDefinition[] => {
+    const isExtended = withDataEpoch.has(json.name) && fields.some(({ name }) => name === 'StartOffset');
+    return (isExtended ? [...fields, DATA_EPOCH] : fields).filter(lives).map(fieldOf);
   };
   const lives = (field: JsonField): boolean => {
     const { low, high } = versionsOf(field.versions ?? field.taggedVersions);
@@ -174,6 +189,6 @@ function define(json: JsonMessage): MessageDefinition {
     latestVersionUnstable: json.latestVersionUnstable ?? false,
     versions,
     flexibleSince: flexible.low <= versions.high && flexible.high > 0 ? flexible.low : Infinity,
-    fields: (json.fields ?? []).filter(lives).map(fieldOf),
+    fields: fieldsOf(json.fields ?? []),
   };
 }

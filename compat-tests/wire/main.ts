@@ -51,6 +51,7 @@ for (const message of everyMessage) {
     for (let i = 0; i < Number(values); i++) {
       const valueSeed = Number(seed) * 1_000_003 + version * 101 + i;
       const value = arbitraryMessage(message, version, new SeededRandom(valueSeed));
+      unsetDataEpoch(value);
       const frame = encodeMessage(message, version, value as Input<Message>);
       samples.push({ message, version, seed: valueSeed, frame });
       const json = toKafkaJson(planFor(message, version), value);
@@ -77,6 +78,13 @@ for (const message of everyMessage) {
     );
 }
 tally.close();
+
+/** Kafka's JSON cannot hold this field of Ottla. The suite `share` checks that Apache Kafka accepts it. */
+function unsetDataEpoch(value: unknown): void {
+  if (typeof value !== 'object' || value === null || Buffer.isBuffer(value)) return;
+  if ('dataEpoch' in value) value.dataEpoch = -1;
+  for (const field of Object.values(value)) unsetDataEpoch(field);
+}
 
 /** Runs Verify.java with these lines, and returns its result for each. */
 function verifyWithKafka(lines: readonly string[]): string[] {

@@ -199,14 +199,24 @@ export class GroupState {
       const key = { groupId, topicId, partition };
       const stored = await persister.request('summary', key, { leaderEpoch: 0 });
       const isKept = progress === 'keep' && stored.startOffset !== UNSET;
+      const startOffset = startOffsetOf(topicId, partition);
       const given = {
         stateEpoch: Math.max(stateEpoch, stored.stateEpoch),
-        startOffset: startOffsetOf(topicId, partition),
+        dataEpoch: await this.#dataEpochOf(key, startOffset),
+        startOffset,
       };
       const result = isFailed(stored) || isKept ? stored : await persister.request('initialize', key, given);
       if (isFailed(result)) failures.set(id, failure(result.errorCode, result.errorMessage));
     });
     return failures;
+  }
+
+  /** An offset beyond the log gets no epoch, because the leader would take it for a loss and undo the reset. */
+  async #dataEpochOf({ topicId, partition }: ShareKey, startOffset: number): Promise<number> {
+    const topic = this.#options.image().topics.byId(topicId)?.name;
+    if (topic === undefined || startOffset <= 0) return UNSET;
+    const end = await this.#options.leaders.endOffset({ topic, partition });
+    return startOffset <= end.offset ? end.leaderEpoch : UNSET;
   }
 
   /** Starts the calls in slices, and waits for all. */

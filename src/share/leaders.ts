@@ -15,10 +15,13 @@ export interface TopicPartition {
 export interface EndOffset {
   readonly errorCode: number;
   readonly offset: number;
+  readonly leaderEpoch: number;
 }
 
 const LATEST_TIMESTAMP = -1;
 const CONSUMER = -1;
+
+const noOffset = (errorCode: number): EndOffset => ({ errorCode, offset: -1, leaderEpoch: -1 });
 
 /** Requests to the leaders of partitions, on this broker or on others. */
 export class Leaders {
@@ -37,10 +40,11 @@ export class Leaders {
   /** The high watermark of a partition. */
   async endOffset(wanted: TopicPartition): Promise<EndOffset> {
     const leader = findLeader(this.#options, wanted.topic, wanted.partition);
-    if (typeof leader !== 'object') return { errorCode: leader, offset: -1 };
-    if (!('brokerId' in leader)) return { errorCode: ErrorCode.NONE, offset: leader.highWatermark };
+    if (typeof leader !== 'object') return noOffset(leader);
+    if (!('brokerId' in leader))
+      return { errorCode: ErrorCode.NONE, offset: leader.highWatermark, leaderEpoch: leader.leaderEpoch };
     const answer = await this.#endOffsets.send(leader.brokerId, wanted).catch(unlessUnavailable);
-    return answer ?? { errorCode: ErrorCode.NETWORK_EXCEPTION, offset: -1 };
+    return answer ?? noOffset(ErrorCode.NETWORK_EXCEPTION);
   }
 
   /** Appends a batch as a producer with acks=all. Resolves to an error code. */
@@ -69,6 +73,6 @@ async function listEndOffsets(
       partitions.map((each) => [`${name} ${each.partitionIndex}`, each]),
     ),
   );
-  const missing = { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, offset: -1 };
+  const missing = noOffset(ErrorCode.UNKNOWN_SERVER_ERROR);
   return items.map(({ topic, partition }) => answers.get(`${topic} ${partition}`) ?? missing);
 }

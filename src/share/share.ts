@@ -112,7 +112,6 @@ export class Share {
       writeDeadLetters: (source, ranges) => writeDeadLetters(deadLetters, source, ranges),
       buffers: options.buffers,
       remoteTier: () => replicas.remoteTier,
-      loadedGroups: new WeakMap(),
       counts: this.#counts,
       clock,
     });

@@ -74,7 +74,7 @@ class Simulation {
       next = firstOffset + 1 + this.#below(12);
       this.batches.push({ firstOffset, lastOffset: next - 1, isAborted: this.#below(10) === 0 });
     }
-    this.coordinator.request({ api: 'initialize', key, arguments: { stateEpoch: 1, startOffset: 0 } });
+    this.coordinator.request({ api: 'initialize', key, arguments: { stateEpoch: 1, dataEpoch: 0, startOffset: 0 } });
     this.#partition = this.#elect();
   }
 
@@ -124,7 +124,11 @@ class Simulation {
       settings: () => this.#settings,
       store: (state) => {
         const write = () =>
-          this.coordinator.request({ api: 'write', key, arguments: { ...state, stateEpoch: 1, leaderEpoch } });
+          this.coordinator.request({
+            api: 'write',
+            key,
+            arguments: { ...state, stateEpoch: 1, dataEpoch: 0, leaderEpoch },
+          });
         if (this.#isCalm || this.#below(8) > 0) return this.#later(40, write);
         // The request is lost, or arrives when the leader has given up.
         if (this.#below(2) === 0) void this.#later(500, write);

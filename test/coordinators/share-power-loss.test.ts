@@ -1,10 +1,15 @@
-import { expect, jest, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { SeededRandom } from '../../src/base/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
-import { DeleteGroups, ShareGroupHeartbeat } from '../../src/wire/messages/index.ts';
+import {
+  AlterShareGroupOffsets,
+  DeleteGroups,
+  ShareGroupHeartbeat,
+  WriteShareGroupState,
+} from '../../src/wire/messages/index.ts';
 import { commandsFor } from '../kit/client-command.ts';
 import { deleteTopic, findCoordinator } from '../kit/requests.ts';
-import { ACCEPT, configureGroup, ShareSession } from '../kit/share-member.ts';
+import { ACCEPT, configureGroup, shareOffsets, ShareSession } from '../kit/share-member.ts';
 import { until } from '../kit/until.ts';
 import { TieredStage, TOPIC } from '../tiered/stage.ts';
 
@@ -45,6 +50,19 @@ async function resetToStart(stage: TieredStage): Promise<void> {
   await leave(stage);
   const { json } = commandsFor(`127.0.0.1:${stage.broker.addresses[0]?.port}`);
   await json(`groups reset workers -t ${TOPIC} --to earliest --execute`);
+}
+
+async function resetTo({ wire }: TieredStage, startOffset: number, groupId = 'workers'): Promise<string> {
+  await findCoordinator(wire, 'group', groupId);
+  const topics = [{ topicName: TOPIC, partitions: [{ partitionIndex: 0, startOffset }] }];
+  const { responses } = await wire.request(AlterShareGroupOffsets, 0, { groupId, topics });
+  expect(responses).toMatchObject([{ partitions: [{ errorCode: ErrorCode.NONE }] }]);
+  return responses[0]?.topicId ?? '';
+}
+
+async function restart(stage: TieredStage): Promise<void> {
+  await stage.stop();
+  await stage.up();
 }
 
 function logOf({ broker }: TieredStage, topic: string) {
@@ -112,6 +130,93 @@ test.each([[['c']], [['c', 'd', 'e']]])('a share group gets %j at the offsets of
   await next.acknowledge(ACCEPT, 2, 1 + later.length);
   await next.fetchResponse({ shareSessionEpoch: -1 });
   expect(await values(await join(stage))).toEqual(['a']);
+});
+
+/** The ways in which a group gets to the end of a log with four records. */
+const TO_THE_END = {
+  acknowledgements: async (stage: TieredStage) => {
+    const member = await join(stage);
+    await member.fetch();
+    await member.acknowledge(ACCEPT, 0, 3);
+  },
+  latest: async (stage: TieredStage) => {
+    await configureGroup(stage.wire, 'workers', { 'share.auto.offset.reset': 'latest' });
+    await (await join(stage)).fetch({ maxWaitMs: 0 });
+    await until(async () => (await shareOffsets(stage.wire, 'workers'))[0]?.startOffset === 4, 'the start offset');
+  },
+  'a reset': (stage: TieredStage) => resetTo(stage, 4),
+};
+
+async function afterLoss(moveToEnd: (stage: TieredStage) => Promise<unknown>): Promise<TieredStage> {
+  const stage = await start();
+  logOf(stage, TOPIC)?.flush();
+  await stage.produce('lost', 'lost too');
+  await moveToEnd(stage);
+  await losePower(stage, TOPIC);
+  await stage.produce('c', 'd', 'e');
+  return stage;
+}
+
+describe.each(Object.entries(TO_THE_END))('a share group that is at the end by %s', (_, moveToEnd) => {
+  test('gets the records at lost offsets after a second restart', async () => {
+    const stage = await afterLoss(moveToEnd);
+    await restart(stage);
+    expect(await values(await join(stage))).toEqual(['c', 'd', 'e']);
+  });
+
+  test('gets no old record after restarts without a loss', async () => {
+    const stage = await start();
+    await restart(stage);
+    await stage.produce('c', 'd');
+    await moveToEnd(stage);
+    await restart(stage);
+    await stage.produce('e');
+    await restart(stage);
+    expect(await values(await join(stage))).toEqual(['e']);
+  });
+});
+
+test('a share group gets the records at lost offsets after 1,000 other groups', async () => {
+  const stage = await afterLoss(TO_THE_END.acknowledgements);
+  for (let i = 0; i < 1000; i++) {
+    const other = new ShareSession(stage.wire, `other-${i}`, 'first', await resetTo(stage, 4, `other-${i}`));
+    await other.fetch();
+    await other.fetchResponse({ shareSessionEpoch: -1 });
+  }
+  expect(await values(await join(stage))).toEqual(['c', 'd', 'e']);
+}, 120_000);
+
+test.each([
+  [4, ['e', 'f', 'g']],
+  [6, ['g']],
+])('a reset to offset %i holds after a loss, in a log that ends at 5', async (offset, expected) => {
+  const stage = await afterLoss(TO_THE_END['a reset']);
+  await resetTo(stage, offset);
+  await restart(stage);
+  await stage.produce('f', 'g');
+  expect(await values(await join(stage))).toEqual(expected);
+});
+
+test.each([
+  ['keeps its acknowledgements of a later epoch', 2],
+  ['drops its acknowledgements beyond the log', 5],
+])('a state that a leader of Apache Kafka has written %s', async (_, lastOffset) => {
+  const stage = await start();
+  const topicId = await resetTo(stage, 1);
+  await restart(stage);
+  await stage.produce('c');
+  const stateBatches = [{ firstOffset: 1, lastOffset, deliveryState: 2, deliveryCount: 1 }];
+  const partitions = [{ partition: 0, stateEpoch: 100, leaderEpoch: 0, startOffset: 1, stateBatches }];
+  await until(async () => {
+    const { results } = await stage.wire.request(WriteShareGroupState, 0, {
+      groupId: 'workers',
+      topics: [{ topicId, partitions }],
+    });
+    return results[0]?.partitions[0]?.errorCode === ErrorCode.NONE;
+  }, 'the write');
+  await restart(stage);
+  await stage.produce('d', 'e');
+  expect(await values(await join(stage))).toEqual(['d', 'e']);
 });
 
 test('a new share group does not get the state of a deleted one after a power loss', async () => {

@@ -12,6 +12,8 @@ export const messageJson = ({ shape }: Message, version: number, value: unknown)
 function structJson(shape: Shape, version: number, value: unknown): string {
   const fields = Object.entries(shape).flatMap(([name, { spec }]) => {
     const field = (value as Readonly<Record<string, unknown>>)[name];
+    // Only Ottla has this field, and the scripts print what Kafka's print.
+    if (name === 'dataEpoch') return [];
     if (version < spec.since || version > spec.until || (spec.tag !== undefined && isDefault(spec, field))) return [];
     return [`"${name}":${valueJson(spec, version, field)}`];
   });

@@ -26,7 +26,6 @@ async function loaded() {
     settingsOf: () => SETTINGS,
     writeDeadLetters: () => Promise.resolve(true),
     buffers: { take: (size: number) => Buffer.alloc(size), recycle: () => {} },
-    loadedGroups: new WeakMap(),
     counts: { acquired: 0, accept: 0, release: 0, reject: 0, renew: 0, gap: 0, expired: 0 },
     clock: fixture.clock,
   };

@@ -32,8 +32,6 @@ export interface LedPartitionServices {
   readonly writeDeadLetters: (source: LedPartition, ranges: readonly DeadRange[]) => Promise<boolean>;
   readonly buffers: Buffers;
   readonly remoteTier: () => RemoteTier | undefined;
-  /** The groups that each leader has loaded since its election. */
-  readonly loadedGroups: WeakMap<PartitionLeader, Set<string>>;
   readonly counts: RecordCounts;
   readonly clock: Clock;
 }
@@ -52,9 +50,6 @@ export interface SizeLimit extends Pick<ReadRange, 'maxBytes' | 'minOneBatch'> {
 
 export const NO_DELIVERY: Delivery = { records: Buffer.alloc(0), acquiredRecords: [], count: 0 };
 
-/** Limits the memory for short-lived groups. From this number on, all groups of a leader count as loaded. */
-const MAX_LOADED_GROUPS = 1_000;
-
 /** After these errors of the share coordinator, the state in memory is not the stored one. */
 const FENCING: ReadonlySet<number> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -62,6 +57,15 @@ const FENCING: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ErrorCode.UNKNOWN_SERVER_ERROR,
 ]);
+
+/** The offset from which a stored state describes records that the log has lost, if any. Consumers find it in the same way (KIP-320). */
+function firstLostOffset(stored: StateResult, { log, epochStartOffset }: PartitionLeader): number | undefined {
+  const statesEnd = stored.stateBatches.reduce((end, { lastOffset }) => Math.max(end, lastOffset + 1), 0);
+  const { endOffset } = log.endOffsetForEpoch(stored.dataEpoch);
+  // Without an epoch, a start offset beyond the log proves no loss, because an operator can set one.
+  if (endOffset === UNSET) return statesEnd > log.logEndOffset ? epochStartOffset : undefined;
+  return Math.max(stored.startOffset, statesEnd) > endOffset ? endOffset : undefined;
+}
 
 /** A share partition on the leader of its partition: loads its state, reads its records, and notifies waiting requests. */
 export class LedPartition {
@@ -198,20 +202,16 @@ export class LedPartition {
   }
 
   async #load(earlierWrites: Promise<void> | undefined): Promise<void> {
-    const { persister, counts, clock, writeDeadLetters, loadedGroups } = this.#services;
+    const { persister, counts, clock, writeDeadLetters } = this.#services;
     const { leaderEpoch } = this.leader;
     await earlierWrites;
-    const loaded = loadedGroups.get(this.leader) ?? new Set<string>();
-    loadedGroups.set(this.leader, loaded);
-    const isFirstLoad = loaded.size < MAX_LOADED_GROUPS && !loaded.has(this.key.groupId);
     const read = await persister.request('read', this.key, { leaderEpoch });
-    const stored = await this.#withoutLost(read, leaderEpoch, isFirstLoad);
+    const stored = await this.#withoutLost(read, leaderEpoch);
     if (isFailed(stored)) return this.end(clientFailure(stored));
     const { stateEpoch, stateBatches } = stored;
     const store: SharePartitionOptions['store'] = async (state) => {
-      const result = clientFailure(
-        await persister.request('write', this.key, extended(state, { stateEpoch, leaderEpoch })),
-      );
+      const epochs = { stateEpoch, leaderEpoch, dataEpoch: this.leader.leaderEpoch };
+      const result = clientFailure(await persister.request('write', this.key, extended(state, epochs)));
       if (FENCING.has(result.errorCode)) this.end(result);
       return result;
     };
@@ -225,7 +225,6 @@ export class LedPartition {
       if (isFailed(result)) return this.end(result);
     }
     if (this.#ended !== undefined) return;
-    if (isFirstLoad) loaded.add(this.key.groupId);
     this.#state = new SharePartition({
       startOffset,
       stateBatches,
@@ -240,25 +239,23 @@ export class LedPartition {
   }
 
   /** Forgets the states of records that the log has lost, because they would apply to the new records at their offsets. */
-  async #withoutLost(stored: StateResult, leaderEpoch: number, isFirstLoad: boolean): Promise<StateResult> {
-    const { log, epochStartOffset: end } = this.leader;
-    // Before its first load, a group got no record of this epoch. The stored leader epoch cannot tell that: it stays the same
-    // while one broker leads several epochs, and a reset clears it.
-    const limit = isFirstLoad ? end : log.logEndOffset;
-    if (this.#ended !== undefined || stored.stateBatches.every(({ lastOffset }) => lastOffset < limit)) return stored;
+  async #withoutLost(stored: StateResult, leaderEpoch: number): Promise<StateResult> {
+    const end = this.#ended === undefined ? firstLostOffset(stored, this.leader) : undefined;
+    if (end === undefined) return stored;
     const { persister } = this.#services;
-    const { stateEpoch } = stored;
+    const { stateEpoch, dataEpoch } = stored;
     const startOffset = Math.min(stored.startOffset, end);
     const stateBatches = stored.stateBatches
       .filter(({ firstOffset }) => firstOffset < end)
       .map((batch) => ({ ...batch, lastOffset: Math.min(batch.lastOffset, end - 1) }));
     // A write can neither lower the start offset nor remove a state.
-    const emptied = await persister.request('initialize', this.key, { stateEpoch, startOffset });
+    const emptied = await persister.request('initialize', this.key, { stateEpoch, dataEpoch, startOffset });
     if (isFailed(emptied)) return emptied;
     const spans = new Spans(startOffset, stateBatches);
     const kept = {
       stateEpoch,
       leaderEpoch,
+      dataEpoch,
       stateBatches,
       startOffset: spans.startOffset,
       deliveryCompleteCount: Math.min(spans.completeCount, MAX_COUNT),

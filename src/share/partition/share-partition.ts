@@ -27,7 +27,9 @@ export interface SharePartitionOptions {
   readonly stateBatches: readonly StateBatch[];
   readonly settings: () => GroupSettings;
   /** Stores changes at the share coordinator. */
-  readonly store: (state: Omit<StateArguments['write'], 'stateEpoch' | 'leaderEpoch'>) => Promise<Failure>;
+  readonly store: (
+    state: Omit<StateArguments['write'], 'stateEpoch' | 'leaderEpoch' | 'dataEpoch'>,
+  ) => Promise<Failure>;
   /** Resolves to whether the records are dealt with: written to the dead-letter topic, or given up. */
   readonly writeDeadLetters: (ranges: readonly DeadRange[]) => Promise<boolean>;
   /** Called when records may have become available. */

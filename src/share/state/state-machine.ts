@@ -120,6 +120,8 @@ function updated(value: DeepReadonly<ShareSnapshotValue>, update: ShareUpdateVal
     ...value,
     startOffset,
     leaderEpoch: update.leaderEpoch === UNSET ? value.leaderEpoch : update.leaderEpoch,
+    // A late write must not lower the epoch. A leader that sends none may have acknowledged records of any epoch.
+    dataEpoch: update.dataEpoch === UNSET ? UNSET : Math.max(value.dataEpoch, update.dataEpoch),
     deliveryCompleteCount: update.deliveryCompleteCount,
     stateBatches: combineBatches([...value.stateBatches, ...update.stateBatches], startOffset),
   };
@@ -196,8 +198,16 @@ function partitionStep(
   if (stored === undefined) return { result: { ...EMPTY_RESULT, startOffset: UNSET } };
   const { value } = stored;
   const change = (changes: Partial<ShareUpdateValue>): ShareGroupStateRecord => {
-    const { snapshotEpoch, leaderEpoch, startOffset, deliveryCompleteCount } = value;
-    const update = { snapshotEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches: [], ...changes };
+    const { snapshotEpoch, leaderEpoch, dataEpoch, startOffset, deliveryCompleteCount } = value;
+    const update = {
+      snapshotEpoch,
+      leaderEpoch,
+      dataEpoch,
+      startOffset,
+      deliveryCompleteCount,
+      stateBatches: [],
+      ...changes,
+    };
     if (stored.updates < updatesPerSnapshot) return { type: 'ShareUpdate', key, version: 0, value: update };
     const times = { createTimestamp: now, writeTimestamp: now };
     return snapshot(key, { ...updated(value, update), snapshotEpoch: snapshotEpoch + 1, ...times });
@@ -214,18 +224,20 @@ function partitionStep(
       return { result: { ...EMPTY_RESULT, ...value }, records: isKnown ? [] : [change({ leaderEpoch })] };
     }
     case 'write': {
-      const { startOffset, deliveryCompleteCount } = request.arguments;
+      const { dataEpoch, startOffset, deliveryCompleteCount } = request.arguments;
       // The states below the stored start offset are gone: a late write that lowered it would have those records delivered again.
       const isLate = startOffset !== UNSET && startOffset < value.startOffset;
       const stateBatches = combineBatches(request.arguments.stateBatches, startOffset);
-      return done([change(isLate ? { stateBatches } : { startOffset, deliveryCompleteCount, stateBatches })]);
+      return done([
+        change(isLate ? { dataEpoch, stateBatches } : { dataEpoch, startOffset, deliveryCompleteCount, stateBatches }),
+      ]);
     }
   }
 }
 
 function initialize(
   key: ShareKey,
-  { stateEpoch, startOffset }: StateArguments['initialize'],
+  { stateEpoch, dataEpoch, startOffset }: StateArguments['initialize'],
   before: DeepReadonly<ShareSnapshotValue> | undefined,
   now: number,
 ): Step {
@@ -234,6 +246,7 @@ function initialize(
       snapshotEpoch: before === undefined ? 0 : before.snapshotEpoch + 1,
       stateEpoch,
       leaderEpoch: 0,
+      dataEpoch,
       startOffset,
       deliveryCompleteCount: startOffset === UNSET ? UNSET : 0,
       createTimestamp: now,

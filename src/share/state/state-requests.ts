@@ -14,11 +14,12 @@ export const UNSET = -1;
 
 /** What each API of the share coordinator takes for one partition. */
 export interface StateArguments {
-  readonly initialize: { readonly stateEpoch: number; readonly startOffset: number };
+  readonly initialize: { readonly stateEpoch: number; readonly startOffset: number; readonly dataEpoch: number };
   readonly read: { readonly leaderEpoch: number };
   readonly write: {
     readonly stateEpoch: number;
     readonly leaderEpoch: number;
+    readonly dataEpoch: number;
     readonly startOffset: number;
     /** The number of records from the start offset on that will not be delivered again (KIP-1226). */
     readonly deliveryCompleteCount: number;
@@ -42,6 +43,11 @@ export const STATE_MESSAGES = {
 export interface StateResult extends Failure {
   readonly stateEpoch: number;
   readonly leaderEpoch: number;
+  /**
+   * The leader epoch in which the offsets of the state were taken from the partition's log. Only Ottla stores it. `leaderEpoch`
+   * cannot tell that: a read raises it, a reset clears it, and it stays the same while one broker leads several epochs.
+   */
+  readonly dataEpoch: number;
   readonly startOffset: number;
   readonly deliveryCompleteCount: number;
   readonly stateBatches: readonly StateBatch[];
@@ -52,6 +58,7 @@ export const EMPTY_RESULT: StateResult = {
   errorMessage: null,
   stateEpoch: 0,
   leaderEpoch: 0,
+  dataEpoch: UNSET,
   startOffset: 0,
   deliveryCompleteCount: UNSET,
   stateBatches: [],

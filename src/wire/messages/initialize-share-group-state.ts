@@ -17,6 +17,7 @@ export const InitializeShareGroupStateRequest = message(
         partition: int32(),
         stateEpoch: int32(),
         startOffset: int64(),
+        dataEpoch: int32().tagged(15000).default(-1),
       }),
     }),
   }),

@@ -40,6 +40,7 @@ export const ReadShareGroupStateResponse = message(
           deliveryState: int8(),
           deliveryCount: int16(),
         }),
+        dataEpoch: int32().tagged(15000).default(-1),
       }),
     }),
   }),

@@ -25,6 +25,7 @@ export const WriteShareGroupStateRequest = message(
           deliveryState: int8(),
           deliveryCount: int16(),
         }),
+        dataEpoch: int32().tagged(15000).default(-1),
       }),
     }),
   }),

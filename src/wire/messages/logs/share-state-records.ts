@@ -32,6 +32,7 @@ export const ShareSnapshotValue = message(
       deliveryState: int8(),
       deliveryCount: int16(),
     }),
+    dataEpoch: int32().tagged(15000).default(-1),
   }),
 );
 export type ShareSnapshotValue = Infer<typeof ShareSnapshotValue>;
@@ -56,5 +57,6 @@ export const ShareUpdateValue = message('ShareUpdateValue', { apiKey: 1, version
     deliveryState: int8(),
     deliveryCount: int16(),
   }),
+  dataEpoch: int32().tagged(15000).default(-1),
 }));
 export type ShareUpdateValue = Infer<typeof ShareUpdateValue>;
