@@ -104,11 +104,12 @@ export class ProducerStates {
     if (producerId < 0) return undefined;
     const entry = this.#entryFor(producerId);
     if (batch.isTransactional && !this.#isVerifyingNext(batch)) this.#guards.delete(producerId);
-    if (batch.producerEpoch !== entry.producerEpoch) {
+    const epochBefore = entry.producerEpoch;
+    if (batch.producerEpoch !== epochBefore) {
       entry.producerEpoch = batch.producerEpoch;
       entry.batches.length = 0;
     }
-    if (batch.isControl) return this.#endTransaction(batch, entry);
+    if (batch.isControl) return this.#endTransaction(batch, entry, epochBefore);
     entry.lastTimestampMs = batch.maxTimestamp;
     const previous = entry.batches.at(-1);
     if (previous === undefined) entry.epochStartOffset = batch.baseOffset;
@@ -146,6 +147,7 @@ export class ProducerStates {
         producerId,
         producerEpoch: -1,
         coordinatorEpoch: -1,
+        lastMarker: undefined,
         lastTimestampMs: -1,
         currentTransactionFirstOffset: -1,
         batches: [],
@@ -157,7 +159,7 @@ export class ProducerStates {
     return entry;
   }
 
-  #endTransaction(batch: RecordBatch, entry: ProducerEntry): CompletedTransaction | undefined {
+  #endTransaction(batch: RecordBatch, entry: ProducerEntry, epochBefore: number): CompletedTransaction | undefined {
     const marker = markerOf(batch);
     if (marker === undefined) return undefined;
     const firstOffset = entry.currentTransactionFirstOffset;
@@ -165,6 +167,8 @@ export class ProducerStates {
     this.#open.delete(entry.producerId);
     entry.coordinatorEpoch = marker.coordinatorEpoch;
     entry.lastTimestampMs = marker.timestampMs;
+    const commitsEpoch = !marker.isAbort && firstOffset >= 0 && batch.producerEpoch === epochBefore + 1;
+    entry.lastMarker = { timestampMs: marker.timestampMs, committedEpoch: commitsEpoch ? epochBefore : -1 };
     if (firstOffset < 0) return undefined;
     const completed = {
       producerId: entry.producerId,
