@@ -38,6 +38,7 @@ import {
 } from '../server/index.ts';
 import {
   MarkersByLeader,
+  OpenTransactions,
   RemoteCoordinators,
   transactionRecordSerializer,
   transactionsMachine,
@@ -45,7 +46,7 @@ import {
 } from '../transactions/index.ts';
 import { isCompressionReady, prepareCompression } from '../wire/records/index.ts';
 import type { CreatePeers } from './peers.ts';
-import { recoverTransactions } from './recover-transactions.ts';
+import { recoverTransactions, transactionalProducers } from './recover-transactions.ts';
 import { LazyShare } from './share.ts';
 
 const TOPICS = [GROUPS_TOPIC, TRANSACTIONS_TOPIC];
@@ -83,6 +84,7 @@ export class Coordinators {
   readonly #followers: readonly MetadataFollower[];
   /** Clients and marker writers wait while this is defined. */
   #recovery: Promise<void> | undefined;
+  #openAfterCrash: OpenTransactions | undefined;
   #newestTopicAt: number;
   #maxRecordBytes: ReturnType<typeof maxRecordBytes>;
 
@@ -138,7 +140,11 @@ export class Coordinators {
     this.#followers = [{ follow: (_, image) => this.#markersByLeader.follow(image) }, this.groups, this.share];
     const byTopic = new Map([this.groupShards, this.transactionShards].map((shards) => [shards.topic, shards]));
     replicas.onLeadership({
-      elected: (name, partition, leader) => byTopic.get(name)?.elected(partition, leader),
+      elected: (name, partition, leader) => {
+        // The recovery loads these shards itself, when it knows which transactions to look for.
+        const isRecoveryPending = this.#recovery !== undefined && this.#openAfterCrash === undefined;
+        if (name !== TRANSACTIONS_TOPIC || !isRecoveryPending) byTopic.get(name)?.elected(partition, leader);
+      },
       resigned: (name, partition) => byTopic.get(name)?.resigned(partition),
     });
   }
@@ -168,7 +174,10 @@ export class Coordinators {
     for (const follower of this.#followers) follower.follow(delta, image);
   }
 
-  /** Pauses the transaction coordinators. The returned function runs `recoverTransactions`, and needs the leaders to be started. */
+  /**
+   * Pauses the transaction coordinators, which must not have begun to load. The returned function runs `recoverTransactions`, and
+   * needs the leaders to be started.
+   */
   prepareRecovery(): () => void {
     const { cluster, replicas, clock, loggers } = this.#options;
     const { groupShards, transactionShards, markers } = this;
@@ -177,13 +186,16 @@ export class Coordinators {
     const parts = { replicas, groupShards, transactionShards, partitionOf, markers, clock, logger };
     let start!: () => void;
     this.#recovery = new Promise<void>((resolve) => (start = resolve))
-      .then(() => recoverTransactions({ ...parts, image: cluster.image() }))
+      .then(() => {
+        const open = (this.#openAfterCrash = new OpenTransactions(transactionalProducers(replicas)));
+        return recoverTransactions({ ...parts, open, image: cluster.image() });
+      })
       .catch((error: unknown) =>
         logger.warn('cannot check for transactions that a crash has left open: run `kafka-transactions find-hanging`', {
           error,
         }),
       )
-      .finally(() => (this.#recovery = undefined));
+      .finally(() => (this.#recovery = this.#openAfterCrash = undefined));
     return start;
   }
 
@@ -234,11 +246,13 @@ export class Coordinators {
     const shards = new ShardSet({
       topic: TRANSACTIONS_TOPIC,
       machine: () =>
-        transactionsMachine(() =>
-          transactionsConfig(config(), {
-            transactionVersion: transactionVersion(),
-            maxRecordBytes: this.#maxRecordBytes.transactions,
-          }),
+        transactionsMachine(
+          () =>
+            transactionsConfig(config(), {
+              transactionVersion: transactionVersion(),
+              maxRecordBytes: this.#maxRecordBytes.transactions,
+            }),
+          (transaction) => this.#openAfterCrash?.replay(transaction),
         ),
       serializer: transactionRecordSerializer(transactionVersion),
       compressionType: 'none',

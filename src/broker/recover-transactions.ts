@@ -1,11 +1,12 @@
 import { inSlices, type Clock, type Logger } from '../base/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
-import type { Replicas } from '../replication/index.ts';
+import type { PartitionLeader, Replicas } from '../replication/index.ts';
 import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../server/index.ts';
 import {
   recoveringTransactions,
   type FoundTransaction,
   type MarkerChannel,
+  type OpenTransactions,
   type PartitionProducer,
   type TransactionReply,
   type TransactionRequest,
@@ -18,8 +19,10 @@ interface LoadingShards {
 interface RecoveredBroker {
   readonly image: MetadataImage;
   readonly replicas: Replicas;
+  readonly open: OpenTransactions;
   readonly groupShards: LoadingShards;
   readonly transactionShards: LoadingShards & {
+    elected(partition: number, leader: PartitionLeader): void;
     request(partition: number, request: TransactionRequest): Promise<TransactionReply>;
   };
   readonly partitionOf: (transactionalId: string) => number;
@@ -28,21 +31,26 @@ interface RecoveredBroker {
   readonly logger: Logger;
 }
 
-/** Compares the logs of the only broker with its transaction coordinators after a crash. Rejects if a coordinator is unavailable. */
+/** Loads the transaction coordinators of the only broker after a crash, and compares them with its logs. Rejects if one is unavailable. */
 export async function recoverTransactions(broker: RecoveredBroker): Promise<void> {
-  const { image, replicas, groupShards, transactionShards: shards, partitionOf, markers, clock, logger } = broker;
-  const producers = transactionalProducers(replicas);
+  const { image, replicas, open, groupShards, transactionShards: shards, partitionOf, markers, clock, logger } = broker;
+  const partitions = image.topics.byName(TRANSACTIONS_TOPIC)?.partitions ?? [];
+  for (const { index } of partitions) {
+    const leader = replicas.leader(TRANSACTIONS_TOPIC, index);
+    if (typeof leader !== 'number') shards.elected(index, leader);
+  }
+  const { producers } = open;
   if (producers.size === 0) return;
   const request = { producerIds: new Set(producers.keys()) };
   const found: (readonly FoundTransaction[])[] = [];
-  for (const { index } of image.topics.byName(TRANSACTIONS_TOPIC)?.partitions ?? []) {
+  for (const { index } of partitions) {
     await shards.loading(index);
     const reply = await shards.request(index, { api: 'findTransactions', request });
     if (reply.api === 'findTransactions') found.push(reply.response.found);
   }
   const recovering = recoveringTransactions({
-    producers,
     found: found.flat(),
+    open,
     isOffline: (topic, partition) =>
       image.topics.partition(topic, partition) !== undefined && typeof replicas.leader(topic, partition) === 'number',
     channel: {
@@ -58,18 +66,29 @@ export async function recoverTransactions(broker: RecoveredBroker): Promise<void
   await inSlices(clock, recovering);
 }
 
-function transactionalProducers(replicas: Replicas): Map<number, PartitionProducer[]> {
+export function transactionalProducers(replicas: Replicas): Map<number, PartitionProducer[]> {
   const byId = new Map<number, PartitionProducer[]>();
   for (const { topic, partition, producers } of replicas.logs()) {
     for (const {
       producerId,
       producerEpoch,
       coordinatorEpoch,
+      lastTimestampMs,
+      lastMarker,
       currentTransactionFirstOffset: firstOffset,
     } of producers) {
       if (firstOffset < 0 && coordinatorEpoch < 0) continue;
       const all = byId.get(producerId) ?? [];
-      all.push({ topic, partition, producerId, producerEpoch, coordinatorEpoch, firstOffset });
+      all.push({
+        topic,
+        partition,
+        producerId,
+        producerEpoch,
+        coordinatorEpoch,
+        firstOffset,
+        lastTimestampMs,
+        lastMarker,
+      });
       byId.set(producerId, all);
     }
   }

@@ -8,7 +8,8 @@ export {
   type PartitionErrors,
   type PartitionsOfTransaction,
 } from './remote-coordinators.ts';
-export { recoveringTransactions, type PartitionProducer } from './recovery.ts';
+export { OpenTransactions, type PartitionProducer } from './open-transactions.ts';
+export { recoveringTransactions } from './recovery.ts';
 export type { TransactionsSoftState } from './step.ts';
 export {
   TRANSACTION_STATUSES,

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { inSlices, silentLogger, systemClock } from '../base/index.ts';
 import { ErrorCode } from '../wire/index.ts';
+import { OpenTransactions, type PartitionProducer } from './open-transactions.ts';
 import { recoveringTransactions } from './recovery.ts';
 import type { Transaction, TransactionStatus } from './transaction.ts';
 
@@ -17,6 +18,16 @@ const ONGOING: Transaction = {
   clientTransactionVersion: 2,
 };
 
+const OPEN: PartitionProducer = {
+  topic: 'orders',
+  partition: 0,
+  producerId: 7,
+  producerEpoch: 5,
+  coordinatorEpoch: 0,
+  firstOffset: 0,
+  lastTimestampMs: 0,
+};
+
 /** What the recovery does if the partitions have open transactions with these epochs. */
 async function actions(
   transaction: Transaction,
@@ -24,9 +35,11 @@ async function actions(
   { isOffline = false, errorCode = ErrorCode.NONE }: { isOffline?: boolean; errorCode?: number } = {},
 ): Promise<string[]> {
   const done: string[] = [];
-  const open = { topic: 'orders', producerId: 7, coordinatorEpoch: 0, firstOffset: 0 };
+  const producers = new Map([[7, epochs.map((producerEpoch, partition) => ({ ...OPEN, partition, producerEpoch }))]]);
+  const open = new OpenTransactions(producers);
+  open.replay(transaction);
   const recovering = recoveringTransactions({
-    producers: new Map([[7, epochs.map((producerEpoch, partition) => ({ ...open, partition, producerEpoch }))]]),
+    open,
     found: [{ transactionalId: 'billing', transaction }],
     isOffline: () => isOffline,
     channel: {
@@ -60,3 +73,49 @@ test.each([{ isOffline: true }, { errorCode: ErrorCode.KAFKA_STORAGE_ERROR }])(
     expect(await actions(ONGOING, [6], fault)).toEqual(['abort 7']);
   },
 );
+
+/** The records of a transaction with protocol 1. */
+const recordsOf = (result: 'Commit' | 'Abort', startMs: number, endMs: number): Transaction[] => {
+  const ongoing = { ...ONGOING, clientTransactionVersion: 0, startMs, lastUpdateMs: startMs };
+  return [
+    ongoing,
+    { ...ongoing, status: `Prepare${result}`, lastUpdateMs: endMs },
+    { ...ongoing, status: `Complete${result}`, lastUpdateMs: endMs, partitions: new Map() },
+  ];
+};
+
+const BEFORE = recordsOf('Abort', 10, 20);
+const BOTH = [...BEFORE, ...recordsOf('Commit', 30, 40)];
+const AFTER_MARKER = { ...OPEN, lastTimestampMs: 30, lastMarker: { timestampMs: 20, committedEpoch: -1 } };
+
+/** What is known of an open transaction if the coordinator has these records, and then an ongoing transaction. */
+function evidence(producer: PartitionProducer, records: readonly Transaction[]) {
+  const open = new OpenTransactions(new Map([[7, [producer]]]));
+  for (const record of [...records, ...recordsOf('Abort', 50, 60).slice(0, 1)]) open.replay(record);
+  const { result, isCurrent, isAmbiguous } = open.get(producer)!;
+  return { result, isCurrent, isAmbiguous };
+}
+
+test('with v1, an open transaction is the first one after the last marker of its partition', () => {
+  expect(evidence(AFTER_MARKER, BOTH)).toEqual({ result: 'committed', isCurrent: false, isAmbiguous: false });
+  expect(evidence(AFTER_MARKER, BEFORE)).toEqual({ result: undefined, isCurrent: true, isAmbiguous: false });
+});
+
+test.each<[string, Partial<PartitionProducer>, Transaction[]]>([
+  ['compaction may have removed its decision', {}, recordsOf('Commit', 30, 40)],
+  ['the time of the marker is unknown', { lastMarker: undefined }, BOTH],
+  ['its batch is younger than the decision', { lastTimestampMs: 50 }, BOTH],
+  [
+    'the partition has forgotten its producer',
+    { lastMarker: undefined, coordinatorEpoch: -1, lastTimestampMs: 0 },
+    BOTH,
+  ],
+  ['the clock was set back', {}, [...BOTH, ...recordsOf('Commit', 15, 20)]],
+  ['another result has the time of the marker', {}, [...recordsOf('Abort', 20, 20), ...recordsOf('Commit', 30, 40)]],
+])('with v1, an open transaction gets no earlier result if %s', (_, changes, records) => {
+  expect(evidence({ ...AFTER_MARKER, ...changes }, records)).toEqual({
+    result: undefined,
+    isCurrent: true,
+    isAmbiguous: true,
+  });
+});

@@ -11,6 +11,7 @@ import {
   isDecided,
   noTransactions,
   replayTransactionRecord,
+  type Transaction,
   type TransactionRecord,
   type Transactions,
 } from './transaction.ts';
@@ -36,7 +37,10 @@ export type TransactionsMachine = SlicedMachine<
  * `getDecidedTransactions` request, gets the transaction. A new coordinator returns all incomplete transactions to its marker
  * writer again.
  */
-export function transactionsMachine(config: () => TransactionsConfig): TransactionsMachine {
+export function transactionsMachine(
+  config: () => TransactionsConfig,
+  onReplayed?: (transaction: Transaction) => void,
+): TransactionsMachine {
   return {
     hard: noTransactions,
 
@@ -63,7 +67,10 @@ export function transactionsMachine(config: () => TransactionsConfig): Transacti
       return outcome(step);
     },
 
-    replay: replayTransactionRecord,
+    replay(hard, record) {
+      replayTransactionRecord(hard, record);
+      if (record.transaction !== null) onReplayed?.(record.transaction);
+    },
 
     reads: {
       changedBy: ({ transactionalId }) => transactionalId,

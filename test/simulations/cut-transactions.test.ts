@@ -1,4 +1,5 @@
 /** A power loss cuts a topic, the committed offsets and the log of the transaction coordinator at different points. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, jest, test } from '@jest/globals';
 import { MemoryFileSystem, readFileIfThere, RecordingLogger, systemClock } from '../../src/base/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
@@ -11,9 +12,9 @@ import {
   Produce,
   TxnOffsetCommit,
 } from '../../src/wire/messages/index.ts';
-import { batchesOf } from '../../src/wire/records/index.ts';
+import { batchesOf, buildBatch } from '../../src/wire/records/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
-import { batchOf, client, createTopic, fetchFrom, findCoordinator } from '../kit/broker.ts';
+import { client, createTopic, fetchFrom, findCoordinator } from '../kit/broker.ts';
 import { until } from '../kit/until.ts';
 import { addCommitted, type ReadRecord } from './cluster/client.ts';
 
@@ -58,7 +59,10 @@ class Application {
         v3AndBelowProducerEpoch: own.producerEpoch,
         v3AndBelowTopics: [{ name: TOPIC, partitions: [0] }],
       });
-    const records = batchOf([String(number)], {
+    const records = buildBatch({
+      baseOffset: 0,
+      records: [{ offset: 0, timestampMs: Date.now(), key: null, value: Buffer.from(String(number)), headers: [] }],
+      compressionType: 'none',
       ...this.producer,
       baseSequence: this.#baseSequence++,
       isTransactional: true,
@@ -114,8 +118,8 @@ async function withBroker<T>(
   }
 }
 
-/** Commits 1, aborts 2, and commits 3 after a restart of the application. Returns the disk before each write, and at the end. */
-function history(protocol: number): Promise<MemoryFileSystem[]> {
+/** Ends transactions 1 and 2, and 3 after a restart of the application. Returns the disk before each write, and at the end. */
+function history(protocol: number, aborted = 2): Promise<MemoryFileSystem[]> {
   const fs = new MemoryFileSystem();
   return withBroker(fs, protocol, async (application, _, wire) => {
     await createTopic(wire, TOPIC, 1, { 'segment.ms': String(Number.MAX_SAFE_INTEGER), 'retention.ms': '-1' });
@@ -124,7 +128,9 @@ function history(protocol: number): Promise<MemoryFileSystem[]> {
     for (const number of [1, 2, 3]) {
       if (number !== 2) await application.initialize();
       await application.write(number);
-      await application.end(number !== 2);
+      // With v1, only times in milliseconds tell the transactions of an epoch apart.
+      await sleep(2);
+      await application.end(number !== aborted);
     }
     await application.initialize();
     return [...disks, fs.copy()];
@@ -134,11 +140,11 @@ function history(protocol: number): Promise<MemoryFileSystem[]> {
 const batchSizes = (fs: MemoryFileSystem, topic: string): number[] =>
   Array.from(batchesOf(readFileIfThere(fs, segmentOf(topic))!), ({ sizeInBytes }) => sizeInBytes);
 
-/** A copy with so many batches in the topic and the offsets, and in the coordinator's log. */
-function cut(whole: MemoryFileSystem, batches: number, states: number): MemoryFileSystem {
+/** A copy with so many batches in the topic, in the coordinator's log, and in the offsets. */
+function cut(whole: MemoryFileSystem, batches: number, states: number, offsets = batches): MemoryFileSystem {
   const fs = whole.copy();
-  for (const topic of [TOPIC, OFFSETS, STATE]) {
-    const kept = batchSizes(fs, topic).slice(0, topic === STATE ? states : batches);
+  for (const [topic, count] of Object.entries({ [TOPIC]: batches, [OFFSETS]: offsets, [STATE]: states })) {
+    const kept = batchSizes(fs, topic).slice(0, count);
     const file = fs.open(segmentOf(topic));
     file.truncate(kept.reduce((sum, size) => sum + size, 0));
     file.close();
@@ -147,10 +153,10 @@ function cut(whole: MemoryFileSystem, batches: number, states: number): MemoryFi
 }
 
 /** The coordinator writes Empty, and for each transaction Ongoing twice, its decision, and its completion. */
-const STATES = { initialized: 1, firstDecided: 4, firstComplete: 5, all: 15 };
+const STATES = { initialized: 1, firstDecided: 4, secondDecided: 8, thirdDecided: 13, all: 15 };
 
 describe.each([1, 2])('with transactions v%i', (protocol) => {
-  test('every transaction ends, is committed only by a decision for its epoch, and the application continues', async () => {
+  test('every transaction ends, is committed if its marker or its decision is left, and the application continues', async () => {
     const whole = (await history(protocol)).at(-1)!;
     expect([TOPIC, OFFSETS, STATE].map((topic) => batchSizes(whole, topic).length)).toEqual([6, 6, STATES.all]);
     const wrong: string[] = [];
@@ -159,15 +165,26 @@ describe.each([1, 2])('with transactions v%i', (protocol) => {
         await withBroker(cut(whole, batches, states), protocol, async (application) => {
           await application.initialize();
           const { records, offset } = await application.committed();
-          const isComplete = [1, 3].every((number) => batches < 2 * number || records.includes(number));
-          if (records.includes(2) || !isComplete || offset !== (records.at(-1) ?? -1))
+          const isLeft = (number: number, decided: number) => batches >= 2 * number - (states >= decided ? 1 : 0);
+          const expected = [1, 3].filter((each) =>
+            isLeft(each, each === 1 ? STATES.firstDecided : STATES.thirdDecided),
+          );
+          if (String(records) !== String(expected) || offset !== (records.at(-1) ?? -1))
             wrong.push(`${batches}, ${states}`);
           await application.write(4);
           await application.end(true);
           expect(await application.committed()).toEqual({ records: [...records, 4], offset: 4 });
         });
-    // With v1, transactions 1 and 2 have the same epoch, so the commit of the first looks like that of the second.
-    expect(wrong).toEqual(protocol === 1 ? [`3, ${STATES.firstDecided}`] : []);
+    expect(wrong).toEqual([]);
+  });
+
+  test('a transaction gets its own result, not that of the one before or after it', async () => {
+    const whole = (await history(protocol, 1)).at(-1)!;
+    const recordsOf = (fs: MemoryFileSystem) =>
+      withBroker(fs, protocol, async (application) => (await application.committed()).records);
+    const first = await recordsOf(cut(whole, 1, STATES.secondDecided));
+    const second = await recordsOf(cut(whole, 3, STATES.all));
+    expect({ first, second }).toEqual({ first: [], second: [2] });
   });
 
   test('a killed broker changes no transaction', async () => {
@@ -181,16 +198,16 @@ describe.each([1, 2])('with transactions v%i', (protocol) => {
     await withBroker(cut(whole, 1, STATES.initialized + 1), protocol, async (application, warnings) => {
       application.producer = { producerId: 0, producerEpoch: 0 };
       expect(await application.end(true)).toBe(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
-      expect(warnings).toContain('aborted a transaction that a crash has left open');
+      expect(warnings).toContainEqual(expect.stringMatching(/^aborted .* its result is unknown/));
     });
   });
 });
 
-test.each([STATES.firstDecided, STATES.firstComplete])(
-  'a lost commit marker is replaced (state %i)',
+test.each([0, STATES.initialized, STATES.firstDecided - 1])(
+  'with v2, the marker in another partition proves a commit that the coordinator has lost (state %i)',
   async (states) => {
     const whole = (await history(2)).at(-1)!;
-    await withBroker(cut(whole, 1, states), 2, async (application) => {
+    await withBroker(cut(whole, 1, states, 2), 2, async (application) => {
       expect(await application.committed()).toEqual({ records: [1], offset: 1 });
     });
   },
