@@ -99,7 +99,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'A transaction stays open in {{ $labels.topic }}-{{ $labels.partition }}'
-          description: Consumers with read_committed stop there. Run `kafka-transactions find-hanging`.
+          description: Consumers with read_committed stop there. Run `kafka-transactions find-hanging --topic {{ $labels.topic }}`.
       - alert: OttlaDiskAlmostFull
         expr: ottla_log_directory_free_bytes / ottla_log_directory_size_bytes < 0.15
         for: 5m
