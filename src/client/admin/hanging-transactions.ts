@@ -20,9 +20,8 @@ export async function hangingTransactions(
   idleMs: number,
   nodeId?: number,
 ): Promise<OpenTransaction[]> {
-  const open = allSucceeded(await describeProducers(client, partitions, nodeId))
-    .flatMap(({ topic, partition, producers }) => producers.map((each) => ({ topic, partition, ...each })))
-    .filter((each) => each.currentTxnStartOffset >= 0 && client.clock.now() - each.lastTimestamp > idleMs);
+  const all = await openTransactions(client, partitions, nodeId);
+  const open = all.filter((each) => client.clock.now() - each.lastTimestamp > idleMs);
   if (open.length === 0) return [];
   const producerIdFilters = [...new Set(open.map(({ producerId }) => producerId))];
   const ids = (await listTransactions(client, { producerIdFilters })).map(({ transactionalId }) => transactionalId);
@@ -32,8 +31,24 @@ export async function hangingTransactions(
   for (const each of await describeTransactions(client, ids))
     if (!isKafkaError(each)) for (const partition of each.partitions) known.add(keyOf(each, partition));
     else if (each.code !== ErrorCode.TRANSACTIONAL_ID_NOT_FOUND) throw each;
-  return open.filter((each) => !known.has(keyOf(each, each)));
+  const unknown = open.filter((each) => !known.has(keyOf(each, each)));
+  if (unknown.length === 0) return [];
+  // A transaction that has ended in the meantime is unknown to its coordinator too.
+  const stillOpen = new Set((await openTransactions(client, partitions, nodeId)).map(startOf));
+  return unknown.filter((each) => stillOpen.has(startOf(each)));
 }
+
+async function openTransactions(
+  client: Client,
+  partitions: readonly TopicPartition[],
+  nodeId: number | undefined,
+): Promise<OpenTransaction[]> {
+  return allSucceeded(await describeProducers(client, partitions, nodeId))
+    .flatMap(({ topic, partition, producers }) => producers.map((each) => ({ topic, partition, ...each })))
+    .filter((each) => each.currentTxnStartOffset >= 0);
+}
+
+const startOf = (open: OpenTransaction): string => `${open.currentTxnStartOffset} ${partitionName(open)}`;
 
 const keyOf = ({ producerId }: { readonly producerId: number }, partition: TopicPartition): string =>
   `${producerId} ${partitionName(partition)}`;

@@ -2,13 +2,15 @@ import { counted } from '../../base/index.ts';
 import { ErrorCode, isRetriable } from '../../wire/index.ts';
 import { DescribeLogDirs, ListGroups, ListTransactions } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
-import { asValue, errorIn, isKafkaError } from '../kafka-error.ts';
+import { allSucceeded, asValue, errorIn, isKafkaError, KafkaError } from '../kafka-error.ts';
 import type { Lane } from '../lane.ts';
 import { partitionName } from '../partitions.ts';
 import { describeQuorum, type QuorumDescription } from './cluster.ts';
 import { describeConfigs } from './configs.ts';
+import { hangingTransactions } from './hanging-transactions.ts';
 import { readLayout, type BrokerLoad } from './layout.ts';
-import { listOffsetsFrom } from './log-offsets.ts';
+import { type Isolation, listOffsets, listOffsetsFrom } from './log-offsets.ts';
+import { canBeHidden } from './rights.ts';
 import type { PartitionDescription } from './topics.ts';
 
 /** A node that needs longer for a small request counts as not answering, ms. */
@@ -34,8 +36,10 @@ interface Findings {
 }
 
 export interface Health extends Findings {
-  /** Whether all checks ran, and none found a problem. */
+  /** Whether all needed checks ran, and none found a problem. */
   readonly isHealthy: boolean;
+  /** Checks that could not run, and that `isHealthy` does not need, because few monitoring users have their rights. */
+  readonly skipped: readonly string[];
   readonly clusterId: string;
   readonly controller: number | null;
   readonly brokers: readonly BrokerLoad[];
@@ -57,9 +61,12 @@ export async function examineHealth(client: Client, lane: Lane): Promise<Health>
     Promise.all(brokers.map((broker) => examineBroker(client, broker, all))),
   ]);
   const ofNodes: Findings[] = [ofController, ...ofBrokers];
+  const isFineSoFar = (): boolean =>
+    partitions.length === 0 && ofNodes.every((node) => node.problems.length + node.unchecked.length === 0);
   // Other problems would explain a coordinator that does not answer.
-  if (partitions.length === 0 && ofNodes.every((node) => node.problems.length + node.unchecked.length === 0))
-    ofNodes.push(...(await Promise.all(brokers.map((broker) => examineCoordinators(client, broker)))));
+  if (isFineSoFar()) ofNodes.push(...(await Promise.all(brokers.map((broker) => examineCoordinators(client, broker)))));
+  const ofTransactions = isFineSoFar() ? await examineTransactions(client, all).catch(asValue) : found();
+  if (!isKafkaError(ofTransactions)) ofNodes.push(ofTransactions);
   const problems = [
     ...ofNodes.flatMap((node) => node.problems),
     ...PARTITION_PROBLEMS.flatMap((problem) => {
@@ -74,6 +81,7 @@ export async function examineHealth(client: Client, lane: Lane): Promise<Health>
     isHealthy,
     problems,
     unchecked,
+    skipped: isKafkaError(ofTransactions) ? [`open transactions: ${ofTransactions.message}`] : [],
     clusterId,
     controller,
     brokers,
@@ -164,6 +172,24 @@ async function examineCoordinators(client: Client, { id }: BrokerLoad): Promise<
   ]);
   const error = answers.find((each) => each !== undefined && isRetriable(each.code));
   return error === undefined ? found() : found(`a coordinator of broker ${id} does not answer: ${error.message}`);
+}
+
+/** Asks for producers only where the last stable offset lags, because that needs Read on the topic. Rejects with KafkaError. */
+async function examineTransactions(client: Client, all: readonly Replicas[]): Promise<Findings> {
+  const ends = async (isolation: Isolation) =>
+    allSucceeded(await listOffsets(client, all, 'latest', { isolation, timeoutMs: ANSWER_MS }));
+  const highWatermarks = await ends('read_uncommitted');
+  const unstable = (await ends('read_committed')).filter(
+    ({ offset }, at) => offset < (highWatermarks[at]?.offset ?? 0),
+  );
+  const [first, ...others] = await hangingTransactions(client, unstable, -Infinity);
+  if (first === undefined) return found();
+  if (await canBeHidden(client, 'TransactionalId'))
+    throw new KafkaError(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+  const more = others.length > 0 ? ` (${others.length + 1} transactions hang)` : '';
+  return found(
+    `a hanging transaction stops read_committed consumers at offset ${first.currentTxnStartOffset} of ${partitionName(first)}${more}`,
+  );
 }
 
 async function troubled(client: Client, all: readonly PartitionDescription[]): Promise<TroubledPartition[]> {

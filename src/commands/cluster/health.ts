@@ -26,6 +26,7 @@ export async function health(session: Session, { wait = false }: { readonly wait
       unchecked: [...found.unchecked, 'the topics that this user may not describe'],
     };
   for (const check of found.unchecked) session.output.fail(`not checked: ${check}`);
+  for (const check of found.skipped) session.output.note(`ottla: not checked: ${check}`);
   if (!found.isHealthy) session.terminal.exitCode = 1;
   const hidden = found.partitions.length - SHOWN_PARTITIONS;
   await session.output.result(
@@ -38,7 +39,9 @@ export async function health(session: Session, { wait = false }: { readonly wait
   );
 }
 
-function verdictOf({ isHealthy, problems }: Health): string {
+function verdictOf({ isHealthy, problems, skipped }: Health): string {
   if (problems.length > 0) return ['The cluster is not healthy:', ...problems].join('\n- ');
-  return isHealthy ? 'The cluster is healthy.' : 'No problem was found, but the cluster refused some checks.';
+  return isHealthy && skipped.length === 0
+    ? 'The cluster is healthy.'
+    : 'No problem was found, but the cluster refused some checks.';
 }

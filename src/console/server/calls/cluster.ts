@@ -55,10 +55,11 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
     const topics = sample.topics.filter((topic) => !isInternal(topic));
     return {
       clusterId: health.clusterId,
-      isHealthy: health.isHealthy && topicsGap === null,
+      isHealthy: health.isHealthy && health.skipped.length === 0 && topicsGap === null,
       problems: health.problems,
       unchecked: [
         ...health.unchecked,
+        ...health.skipped,
         ...(topicsGap === null ? [] : ['the partitions of topics that you may not describe']),
       ],
       isControllerSilent: health.problems.includes(NO_CONTROLLER),
