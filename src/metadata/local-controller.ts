@@ -246,7 +246,10 @@ export class LocalController {
     if (this.#shard === undefined) throw new NotCoordinatorError('the controller is not available');
     // The controller returns the response of the request's API, but its type is the union of all responses.
     const typed = { api, request } as ControllerRequest;
-    return await this.#shard.request(typed);
+    const response = await this.#shard.request(typed);
+    // The next request is authorized by the published image, which waits until the broker of this node has indexed the ACLs.
+    if (api === 'createAcls' || api === 'deleteAcls') await this.publisher.published(this.committedOffset);
+    return response;
   }
 
   close(): void {

@@ -6,6 +6,7 @@ import { ErrorCode } from '../../src/wire/index.ts';
 import { CreateAcls, DeleteAcls, DescribeAcls, Metadata } from '../../src/wire/messages/index.ts';
 import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
 import { client } from '../kit/broker.ts';
+import { member } from '../kit/quorum.ts';
 import type { WireClient } from '../kit/wire-client.ts';
 
 const COUNT = 1_000;
@@ -44,6 +45,7 @@ beforeEach(async () => {
   running = await startBrokerIn(
     { clock, random: { ...systemRandom, bytes } },
     {
+      listeners: 'PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
       'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
       'allow.everyone.if.no.acl.found': 'true',
     },
@@ -76,6 +78,17 @@ test('other clients see none or all of the ACLs, and all apply after the respons
   expect((await applied).topics.map(({ errorCode }) => errorCode)).toEqual(
     topics.map(() => ErrorCode.TOPIC_AUTHORIZATION_FAILED),
   );
+});
+
+test('forwarded changes of ACLs apply on the controller after the response', async () => {
+  const { broker } = await member(2, { port: running.broker.openPorts.get('CONTROLLER') ?? 0 });
+  const other = await client({ port: broker.addresses[0]?.port ?? 0 });
+  await other.request(CreateAcls, 3, { creations });
+  const created = running.broker.image().acls.size;
+  await other.request(DeleteAcls, 3, { filters: [filter] });
+  const left = running.broker.image().acls.size;
+  await broker.close();
+  expect({ created, left }).toEqual({ created: COUNT, left: 0 });
 });
 
 test('a change that arrives during a decision applies after it', async () => {
