@@ -7,7 +7,8 @@ export { PartitionLeader } from './leader.ts';
 export { recoveredPartitions } from './recovered-partitions.ts';
 export type { Assignment } from './replica-moves.ts';
 export type { IsolationLevel, PlanRequest, Replica } from './replica.ts';
-export { Replicas, type FollowingSettings, type LeadershipListener } from './replicas.ts';
+export type { FollowingSettings } from './following/following.ts';
+export { Replicas, type LeadershipListener } from './replicas.ts';
 export { ReplicationThrottle, ReplicationThrottles } from './replication-throttle.ts';
 export type { BrokerTraffic, TopicTraffic } from './topic-traffic.ts';
 export {

@@ -255,7 +255,19 @@ export class ReplicaLogs {
   removeFormerSegments(log: PartitionLog, { topics }: MetadataImage): void {
     const partition = log.formerSegments && topics.byId(log.topicId)?.partitions[log.partition];
     if (partition === undefined || partition.leader === NO_LEADER) return;
-    void log.formerSegments?.removeCopied(partition.isr.includes(this.#options.nodeId));
+    const { directories, nodeId } = this.#options;
+    const saved = directories.directoryOf(log)?.saved;
+    if (saved !== undefined)
+      void log.formerSegments?.removeCopied(partition.isr.includes(nodeId), () => saved.makeFolder(log));
+  }
+
+  acceptsLoss(topic: string, image: MetadataImage): boolean {
+    return this.#options.allowsUncleanElection(topic, image);
+  }
+
+  /** Whether consumers miss records of the partition until the operator acts. */
+  isDamaged(log: PartitionLog): boolean {
+    return log.isDamaged || this.#options.directories.online.some(({ saved }) => saved.has(log));
   }
 
   /** Must be called after each metadata update. Reports misplaced replicas to the controller. */

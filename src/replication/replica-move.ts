@@ -220,7 +220,8 @@ export class ReplicaMove {
   async #tryToReplace(): Promise<void> {
     const { log } = this.#replica;
     while (log.settled !== undefined) await log.settled;
-    if (this.#isStopped) return;
+    // A truncation may have left former segments since the start of the move.
+    if (this.#isStopped || log.formerSegments !== undefined) return;
     const pause = (this.#writePause = new WritePause(log));
     try {
       for (let round = 0; round < ROUNDS_PER_PAUSE; round++) {

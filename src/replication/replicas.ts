@@ -10,10 +10,9 @@ import {
   type Topic,
 } from '../metadata/index.ts';
 import type { LogDirectories, LogDirectory, PartitionLog } from '../storage/index.ts';
-import type { Address } from '../network/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { DeferredLeaders } from './deferred-leaders.ts';
-import { Following, type FollowingOptions } from './following/following.ts';
+import { Following, type FollowingSettings } from './following/following.ts';
 import { HostedReplicas, type HostedReplica, type ReplicaCounts } from './hosted-replicas.ts';
 import type { LeaderContext } from './in-sync-replicas.ts';
 import { PartitionLeader, type LeaderTraffic } from './leader.ts';
@@ -26,23 +25,6 @@ import type { WithheldReplica } from './withheld-replicas.ts';
 
 /** A start opens logs for this long before it defers those that need no check, ms. */
 const OPENING_MS = 100;
-
-/** Settings for fetching from other brokers. */
-export type FollowingSettings = Omit<
-  FollowingOptions,
-  | 'nodeId'
-  | 'clock'
-  | 'logger'
-  | 'throttle'
-  | 'brokerEpoch'
-  | 'addressOf'
-  | 'checkpointRecovery'
-  | 'storeLogStarts'
-  | 'remoteTier'
-> & {
-  /** The address of a broker on the listener between brokers; undefined if it has none. */
-  readonly addressOf: (brokerId: number, image: MetadataImage) => Address | undefined;
-};
 
 /** Notified when this broker becomes leader of a partition or stops leading it. */
 export interface LeadershipListener {
@@ -173,9 +155,11 @@ export class Replicas {
 
   /** Number of replicas in service whose logs have known damage. Opens no deferred logs. */
   get damagedLogs(): number {
-    let count = 0;
-    for (const { log } of this.#hosted.replicas()) if (log.isDamaged) count++;
-    return count;
+    return [...this.#hosted.replicas()].filter(({ log }) => this.isDamaged(log)).length;
+  }
+
+  isDamaged(log: PartitionLog): boolean {
+    return this.#logs.isDamaged(log);
   }
 
   #mustFollow(partitions: readonly Partition[]): boolean {
@@ -361,6 +345,7 @@ export class Replicas {
       log,
       partition,
       traffic: this.#trafficOf(topic.name),
+      keepsCommitted: (name) => !this.#logs.acceptsLoss(name, this.#image ?? image),
       onTruncated: (truncated) => this.#moves.truncated(truncated),
       onDamaged: (damaged, error) => this.#takeOffline(damaged, error),
     });

@@ -1,19 +1,13 @@
 import { dirname } from 'node:path';
-import { inSlices, isError, type File, type Random, type Work } from '../base/index.ts';
+import { inSlices, isError, type File, type Work } from '../base/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import { batchesBetween, type ReadView } from './read-plan.ts';
-import {
-  fileIn,
-  fileName,
-  offsetOfFormerName,
-  strayDirectoryName,
-  SUFFIX,
-  type PartitionName,
-} from './segments/file-names.ts';
+import { fileIn, offsetOfFormerName } from './segments/file-names.ts';
+import { copyLater, freeName } from './segments/keep-as-former.ts';
 import type { SegmentContext } from './segments/segment-context.ts';
 import { survivingBatchesInSteps } from './segments/surviving-batches.ts';
 
-interface CopiedLog extends PartitionName {
+interface CopiedLog {
   readonly context: SegmentContext;
   readonly isUnavailable: boolean;
   readonly flusher: { flushLater(): Promise<void> };
@@ -21,21 +15,26 @@ interface CopiedLog extends PartitionName {
   view(): ReadView;
 }
 
+interface Comparison {
+  readonly endOffset: number;
+  readonly isInSync: boolean;
+  /** False after the log was truncated or closed. */
+  readonly isCurrent: () => boolean;
+  readonly makeFolder: () => string;
+}
+
 /**
- * The segments that a replica has removed from its log because of a loss. The leader's log may be damaged too, so each file stays
- * until its records are copied again. Batches that the copy lacks are saved in a stray folder. Kafka deletes such segments at once.
+ * The segments that a replica has removed from its log because of a loss, its own or its leader's. Each file stays until the log
+ * has passed its offsets again. Batches that the log then lacks become `SavedRecords`. Kafka deletes such segments at once.
  */
 export class FormerSegments {
   readonly #log: CopiedLog;
-  readonly #random: Random;
   /** File names in the log's folder. */
   readonly #names = new Set<string>();
-  #strayFolder: string | undefined;
   #isRunning = false;
 
-  constructor(log: CopiedLog, random: Random) {
+  constructor(log: CopiedLog) {
     this.#log = log;
-    this.#random = random;
   }
 
   get isEmpty(): boolean {
@@ -49,8 +48,9 @@ export class FormerSegments {
   /**
    * Removes the files whose offsets the log has passed. A disk failure takes the log offline.
    * @param isInSync whether the log has all records that it will get back
+   * @param makeFolder returns the folder for the batches that it lacks
    */
-  async removeCopied(isInSync: boolean): Promise<void> {
+  async removeCopied(isInSync: boolean, makeFolder: () => string): Promise<void> {
     if (this.#isRunning) return;
     this.#isRunning = true;
     try {
@@ -62,7 +62,8 @@ export class FormerSegments {
       const due = names.filter((_, index) => isInSync || isPassed(index));
       if (due.length === 0 || !isCurrent()) return;
       await this.#log.flusher.flushLater();
-      for (const name of due) if (isCurrent()) await this.#remove(name, writtenEndOffset, isInSync, isCurrent);
+      for (const name of due)
+        if (isCurrent()) await this.#remove(name, { endOffset: writtenEndOffset, isInSync, isCurrent, makeFolder });
     } catch (error) {
       if (!this.#log.isUnavailable) this.#log.disk.report(error);
     } finally {
@@ -70,7 +71,7 @@ export class FormerSegments {
     }
   }
 
-  async #remove(name: string, endOffset: number, isInSync: boolean, isCurrent: () => boolean): Promise<void> {
+  async #remove(name: string, { endOffset, isInSync, isCurrent, makeFolder }: Comparison): Promise<void> {
     const { fs, clock, directory, entries } = this.#log.context;
     const path = fileIn(directory, name);
     if (fs.info(path) !== undefined) {
@@ -80,7 +81,7 @@ export class FormerSegments {
         const steps = this.#comparing(file, offsetOfFormerName(name) ?? 0, endOffset, missing);
         await inSlices(clock, { next: () => (isCurrent() ? steps.next() : steps.return()) });
         if (!isCurrent() || (!isInSync && missing.lastOffset >= endOffset)) return;
-        if (missing.ranges.length > 0) await this.#save(file, missing);
+        if (missing.ranges.length > 0) await this.#save(path, missing, makeFolder());
       } finally {
         file.close();
       }
@@ -101,7 +102,7 @@ export class FormerSegments {
       const { batch, position } = section;
       for (; copy !== undefined && copy.lastOffset < batch.lastOffset; copy = copies.next().value) yield;
       const isCopied = copy !== undefined && isSameBatch(copy, batch);
-      if (!isCopied && batch.lastOffset >= this.#log.view().localStartOffset) missing.add(batch, position);
+      if (!isCopied && !this.#isExpired(batch)) missing.add(batch, position);
     }
   }
 
@@ -114,31 +115,19 @@ export class FormerSegments {
     }
   }
 
-  async #save(source: File, { ranges, firstOffset, lastOffset }: MissingBatches): Promise<void> {
-    const { fs, directory, logger } = this.#log.context;
-    const name = fileName(firstOffset, SUFFIX.log);
-    if (this.#strayFolder === undefined || fs.info(fileIn(this.#strayFolder, name)) !== undefined)
-      this.#strayFolder = fileIn(
-        dirname(directory),
-        strayDirectoryName(this.#log, this.#random.bytes(16).toString('hex')),
-      );
-    const [folder, path] = [this.#strayFolder, fileIn(this.#strayFolder, name)];
-    await fs.makeDirectoryLater(folder);
-    const target = await fs.openLater(path, { create: true });
-    try {
-      let size = 0;
-      for (const { from, to } of ranges) {
-        const bytes = Buffer.allocUnsafe(to - from);
-        await target.writeLater(bytes.subarray(0, await source.readLater(bytes, from)), size);
-        size += bytes.length;
-      }
-      await target.syncLater();
-    } finally {
-      await target.closeLater();
-    }
+  /** Remote storage may have the batches before the local ones, but only those of the leader's history. */
+  #isExpired({ lastOffset, partitionLeaderEpoch }: RecordBatch): boolean {
+    const { epochs, localStartOffset, logStartOffset } = this.#log.view();
+    return lastOffset < (epochs.epochOf(lastOffset) === partitionLeaderEpoch ? localStartOffset : logStartOffset);
+  }
+
+  async #save(sourcePath: string, { ranges, firstOffset, lastOffset }: MissingBatches, folder: string): Promise<void> {
+    const { fs, logger } = this.#log.context;
+    const path = fileIn(folder, freeName(fs, folder, firstOffset));
+    await copyLater(fs, sourcePath, ranges, path);
     for (const each of [folder, dirname(folder)]) await fs.syncDirectoryLater(each);
-    logger.warn(
-      "saved records of a damaged replica that the leader's log lacks: they are lost there, compacted, or were never committed",
+    logger.error(
+      "saved records that the leader's log lacks: read them with `ottla log dump --records`, and remove their folder",
       { path, firstOffset, lastOffset },
     );
   }
@@ -149,9 +138,6 @@ const isSameBatch = (one: RecordBatch, other: RecordBatch): boolean =>
   one.lastOffset === other.lastOffset &&
   one.partitionLeaderEpoch === other.partitionLeaderEpoch &&
   one.isControl === other.isControl;
-
-/** Adjacent batches are copied together up to this size. */
-const RANGE_BYTES = 1024 * 1024;
 
 class MissingBatches {
   /** Positions in the file. */
@@ -165,7 +151,7 @@ class MissingBatches {
     if (last === undefined && isControl) return;
     if (last === undefined) this.firstOffset = baseOffset;
     this.lastOffset = lastOffset;
-    if (last?.to === position && last.to - last.from < RANGE_BYTES) last.to += sizeInBytes;
+    if (last?.to === position) last.to += sizeInBytes;
     else this.ranges.push({ from: position, to: position + sizeInBytes });
   }
 }

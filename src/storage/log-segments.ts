@@ -1,6 +1,6 @@
 import type { DiskSteps, Random, Syncable, Timer } from '../base/index.ts';
 import { SUFFIX } from './segments/file-names.ts';
-import { keepAsFormer } from './segments/keep-as-former.ts';
+import { keepAsFormer, keepingEndAsFormer } from './segments/keep-as-former.ts';
 import type { LogConfig } from './segments/log-config.ts';
 import { rollJitterMs } from './rolling.ts';
 import type { SegmentContext } from './segments/segment-context.ts';
@@ -12,7 +12,7 @@ export interface LogSegmentsOptions {
   readonly config: () => LogConfig;
   /** Steps that must end before the files of deleted segments are renamed. */
   readonly unlisting: (segments: readonly Segment[]) => Iterable<Syncable>;
-  /** Called with the new name of a file that `keepFrom` has chosen. */
+  /** Called with the new name of a file that is kept as one of the `FormerSegments`. */
   readonly onKept: (name: string) => void;
   /** Called when files cannot be removed. */
   readonly onFailed: (error: unknown) => void;
@@ -67,6 +67,15 @@ export class LogSegments {
   keepFrom(offset: number): void {
     for (const segment of this.all)
       if (segment.baseOffset >= offset && segment.size > 0) (this.#kept ??= new Set()).add(segment);
+  }
+
+  /** Truncates a segment. Returns the steps that change its files; with `keepsEnd` they first copy the removed batches. */
+  truncate(segment: Segment, offset: number, keepsEnd: boolean): DiskSteps[] {
+    const { context, onKept } = this.#options;
+    const truncating = segment.truncateTo(offset);
+    return keepsEnd
+      ? [keepingEndAsFormer(context, segment.baseOffset, segment.size, onKept), truncating]
+      : [truncating];
   }
 
   /** For segments that were removed from `all`. Returns the steps that rename their files, which are removed later. */

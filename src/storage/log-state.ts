@@ -58,6 +58,8 @@ export class LogState {
   /** See `GapBounds`. It does not apply to segments that this process has compacted. */
   gaplessOffset: number;
   highWatermark = 0;
+  /** Set until a truncation has kept committed records. After a crash, only this offset would show that they are committed. */
+  formerHighWatermark: number | undefined;
   /** See `LogTiers.copiedEndOffset`. */
   copiedEndOffset = 0;
   isClosed = false;
@@ -99,7 +101,7 @@ export class LogState {
     this.topicId = loaded.topicId;
     this.segmentList = this.topic === CLUSTER_METADATA_TOPIC ? undefined : new SegmentList(this, loaded.listed);
     const updateList = (): void => this.segmentList?.update();
-    const onKept = (name: string): void => (this.formerSegments ??= new FormerSegments(this, random)).add(name);
+    const onKept = (name: string): void => (this.formerSegments ??= new FormerSegments(this)).add(name);
     loaded.formerNames.forEach(onKept);
     this.segments = new LogSegments(loaded.segments, {
       context: this.context,

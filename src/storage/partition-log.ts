@@ -33,6 +33,7 @@ import {
   preparingRetention,
   raiseLogStart,
   restartAsCopyOf,
+  syncTruncation,
   truncateFullyAndStartAt,
   truncateTo,
   truncationPreparation,
@@ -185,6 +186,11 @@ export class PartitionLog {
   /** The high watermark set by replication. It limits the last stable offset and what retention may delete. */
   get highWatermark(): number {
     return this.#state.highWatermark;
+  }
+
+  /** The high watermark for its checkpoint. */
+  get storedHighWatermark(): number {
+    return this.#state.formerHighWatermark ?? this.highWatermark;
   }
 
   /** Limits `offset` to the range from log start offset to log end offset. */
@@ -471,17 +477,17 @@ export class PartitionLog {
     return truncationPreparation(this.#state, typeof at === 'number' ? at : divergenceFrom(this.#state, at));
   }
 
-  /** Deletes all records from `offset` on: a follower does this when it diverges from its leader. */
-  truncateTo(offset: number): void {
-    if (!this.#state.isUnavailable) this.#state.disk.attempt(() => truncateTo(this.#state, offset));
+  /** Deletes all records from `offset` on. With `keepsCommitted`, they become `formerSegments` if any of them is committed. */
+  truncateTo(offset: number, keepsCommitted = false): void {
+    if (!this.#state.isUnavailable) this.#state.disk.attempt(() => truncateTo(this.#state, offset, keepsCommitted));
   }
 
   /**
    * Deletes the records after the last leader epoch that this log and its leader have in common, given that `end.leaderEpoch`
    * ends at `end.endOffset` at the leader.
    */
-  truncateToEpochEnd(end: EpochEnd): void {
-    this.truncateTo(divergenceFrom(this.#state, end));
+  truncateToEpochEnd(end: EpochEnd, keepsCommitted = false): void {
+    this.truncateTo(divergenceFrom(this.#state, end), keepsCommitted);
   }
 
   /** Keeps the segments from this base offset on as `formerSegments` in the next truncation. */
@@ -496,15 +502,7 @@ export class PartitionLog {
 
   /** Makes a truncation durable, also one by recovery, so that the deleted records do not return after a power loss. */
   syncTruncation(): Promise<void> {
-    const { segments, context } = this.#state;
-    // A later active segment may have no file yet, and would open the deleted one of the same name.
-    const { active } = segments;
-    function* syncing(): DiskSteps {
-      if (!context.entries.folderExists) return;
-      context.entries.changed();
-      yield active;
-    }
-    return context.steps.add(syncing());
+    return syncTruncation(this.#state);
   }
 
   /** Deletes all records and continues at `offset`, for a follower whose log end is below its leader's log start. */

@@ -158,20 +158,34 @@ export function truncationPreparation(log: LogState, offset: number): Promise<vo
 }
 
 /** Implements `PartitionLog.truncateTo`. @throws FileError */
-export function truncateTo(log: LogState, offset: number): void {
+export function truncateTo(log: LogState, offset: number, keepsCommitted: boolean): void {
   assert(offset >= 0, 'the truncation offset is not negative');
-  const { segments, snapshots, context } = log;
+  const { context, highWatermark } = log;
   if (offset >= log.logEndOffset) {
     // Removes an epoch without records at the end of the log, because the leader may have another epoch at this offset.
     log.epochs.truncateFromEnd(log.logEndOffset);
     return;
   }
-  if (offset < log.highWatermark)
+  if (offset < highWatermark)
     context.logger.warn('truncating a log below its high watermark', {
       directory: log.directory,
       offset,
-      highWatermark: log.highWatermark,
+      highWatermark,
     });
+  const keepsRecords = keepsCommitted && offset < highWatermark;
+  removeFrom(log, offset, keepsRecords);
+  if (!keepsRecords) return;
+  log.formerHighWatermark = highWatermark;
+  void context.steps.add(forgettingHighWatermark(log));
+}
+
+function* forgettingHighWatermark(log: LogState): DiskSteps {
+  log.formerHighWatermark = undefined;
+}
+
+function removeFrom(log: LogState, offset: number, keepsRecords: boolean): void {
+  const { segments, snapshots, context } = log;
+  if (keepsRecords) segments.keepFrom(offset);
   // A tiered log starts again from the beginning: only the leader can tell which remote records belong to it.
   const emptyStart = log.config.tiering === undefined ? offset : Math.min(offset, log.logStartOffset);
   if (offset < segments.first.baseOffset) return truncateFullyAndStartAt(log, emptyStart);
@@ -185,13 +199,25 @@ export function truncateTo(log: LogState, offset: number): void {
   } else {
     log.checkTransactions(last);
     const later = segments.all.slice(last + 1);
-    const truncating = (segments.all[last] as Segment).truncateTo(offset);
+    const truncating = segments.truncate(segments.all[last] as Segment, offset, keepsRecords);
     segments.all.length = last + 1;
-    truncated(log, offset, log.deleteNewestSegments(later), truncating);
+    truncated(log, offset, log.deleteNewestSegments(later), ...truncating);
   }
   log.logStartOffset = Math.min(log.logStartOffset, offset);
   log.producers = prepared?.endOffset === offset ? prepared : producerStateAt(segments.all, snapshots, offset);
   log.producers.expire(context.clock.now(), log.producerIdExpirationMs());
+}
+
+/** Implements `PartitionLog.syncTruncation`. */
+export function syncTruncation({ segments, context }: LogState): Promise<void> {
+  // A later active segment may have no file yet, and would open the deleted one of the same name.
+  const { active } = segments;
+  function* syncing(): DiskSteps {
+    if (!context.entries.folderExists) return;
+    context.entries.changed();
+    yield active;
+  }
+  return context.steps.add(syncing());
 }
 
 /** Implements `PartitionLog.truncateFullyAndStartAt`. @throws FileError */

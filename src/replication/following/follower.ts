@@ -28,6 +28,8 @@ export interface FollowerOptions {
   readonly partition: Partition;
   readonly clock: Pick<Clock, 'endOfTurn'>;
   readonly traffic: LeaderTraffic;
+  /** Whether committed records that the leader lacks are kept, as `FormerSegments`. */
+  readonly keepsCommitted: (topic: string) => boolean;
   /** Called after the log was truncated, possibly during the construction. */
   readonly onTruncated: (follower: PartitionFollower) => void;
   /** Called instead if the truncation has met damage, and may be half done. */
@@ -43,6 +45,7 @@ export class PartitionFollower implements Replica {
   #leader: number;
   #leaderEpoch: number;
   readonly #traffic: LeaderTraffic;
+  readonly #keepsCommitted: FollowerOptions['keepsCommitted'];
   readonly #onTruncated: FollowerOptions['onTruncated'];
   readonly #onDamaged: FollowerOptions['onDamaged'];
   readonly #advanced: TurnListeners;
@@ -61,11 +64,12 @@ export class PartitionFollower implements Replica {
   /** Called when `position` may have changed. */
   onMoved: () => void = () => undefined;
 
-  constructor({ log, partition, clock, traffic, onTruncated, onDamaged }: FollowerOptions) {
+  constructor({ log, partition, clock, traffic, keepsCommitted, onTruncated, onDamaged }: FollowerOptions) {
     this.#log = log;
     this.#leader = partition.leader;
     this.#leaderEpoch = partition.leaderEpoch;
     this.#traffic = traffic;
+    this.#keepsCommitted = keepsCommitted;
     this.#onTruncated = onTruncated;
     this.#onDamaged = onDamaged;
     this.#advanced = new TurnListeners(clock);
@@ -251,11 +255,11 @@ export class PartitionFollower implements Replica {
 
   /** Deletes the records that the leader does not have. `end` is the end of a leader epoch in the leader's log. */
   truncateToEpochEnd(end: EpochEnd): void {
-    this.#truncate(() => this.log.truncateToEpochEnd(end));
+    this.#truncate(() => this.log.truncateToEpochEnd(end, this.#keepsCommitted(this.log.topic)));
   }
 
   truncateTo(offset: number, onDamaged?: FollowerOptions['onDamaged']): void {
-    this.#truncate(() => this.log.truncateTo(offset), onDamaged);
+    this.#truncate(() => this.log.truncateTo(offset, this.#keepsCommitted(this.log.topic)), onDamaged);
   }
 
   /** Deletes all records and continues at `offset`, the start of the leader's log. */

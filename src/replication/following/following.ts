@@ -1,6 +1,6 @@
 import type { Clock, Logger } from '../../base/index.ts';
 import { javaHashCode } from '../../coordinator/index.ts';
-import type { ControllerRequests } from '../../metadata/index.ts';
+import type { ControllerRequests, MetadataImage } from '../../metadata/index.ts';
 import { NodeClient, Peers, type Address, type Connect } from '../../network/index.ts';
 import type { RemoteTier } from '../remote-tier.ts';
 import type { ReplicationThrottle } from '../replication-throttle.ts';
@@ -24,6 +24,23 @@ export interface FollowingOptions extends Pick<ReplicaFetcherOptions, 'checkpoin
   readonly clock: Clock;
   readonly logger: Logger;
 }
+
+/** Settings for fetching from other brokers. */
+export type FollowingSettings = Omit<
+  FollowingOptions,
+  | 'nodeId'
+  | 'clock'
+  | 'logger'
+  | 'throttle'
+  | 'brokerEpoch'
+  | 'addressOf'
+  | 'checkpointRecovery'
+  | 'storeLogStarts'
+  | 'remoteTier'
+> & {
+  /** The address of a broker on the listener between brokers; undefined if it has none. */
+  readonly addressOf: (brokerId: number, image: MetadataImage) => Address | undefined;
+};
 
 interface Running {
   readonly fetcher: ReplicaFetcher;

@@ -93,6 +93,7 @@ class FetcherFixture {
       partition: partitionOf({ index: partition, replicas: [2, 1], leader: 2 }),
       clock: this.clock,
       traffic: { topic: new TopicTraffic(), broker: new BrokerTraffic() },
+      keepsCommitted: () => true,
       onTruncated: () => undefined,
       onDamaged: () => undefined,
     });

@@ -157,7 +157,7 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
         );
   const { log } = replica;
   const at = (offset: number): Answer => (offset < 0 ? nothing : found(offset, log.epochOf(offset)));
-  if (timestamp === EARLIEST && !wanted.needsLeader && log.isDamaged)
+  if (timestamp === EARLIEST && !wanted.needsLeader && replicas.isDamaged(log))
     return { ...at(log.logStartOffset), errorCode: ErrorCode.CORRUPT_MESSAGE };
   if (timestamp === EARLIEST) return at(log.logStartOffset);
   if (timestamp === EARLIEST_LOCAL) return at(log.localStartOffset);

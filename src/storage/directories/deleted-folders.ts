@@ -26,6 +26,8 @@ export interface DeletedFoldersOptions {
  * `file.delete.delay.ms` or after the next start.
  */
 export class DeletedFolders {
+  /** The names of the stray folders, including those that the operator has removed since the start. */
+  readonly strays = new Set<string>();
   readonly #options: DeletedFoldersOptions;
   readonly #timers = new Set<Timer>();
   #isClosed = false;
@@ -34,9 +36,10 @@ export class DeletedFolders {
     this.#options = options;
   }
 
-  /** Removes folders of earlier deletions in the background. Returns the other names in the log directory. */
+  /** Removes folders of earlier deletions in the background, and notes the stray ones. Returns the remaining names. */
   removeLeftovers(names: readonly string[]): string[] {
     return names.filter((name) => {
+      if (name.endsWith('-stray')) this.strays.add(name);
       if (!isDeletedDirectoryName(name)) return true;
       this.#remove(join(this.#options.path, name));
       return false;
@@ -58,12 +61,14 @@ export class DeletedFolders {
   }
 
   /**
-   * Renames the folder of a partition that is not assigned to this broker to `….<hex>-stray`. Nothing removes it, because the
+   * Renames the folder of a partition that is not assigned to this broker to `….<hex>-stray`. It is kept, because the
    * metadata may be wrong. The rename is durable after `sync`.
    */
   setAside(folder: string, partition: PartitionName): void {
     const { path, attempt } = this.#options;
-    attempt(() => this.#rename(folder, join(path, strayDirectoryName(partition, this.#uniqueName()))));
+    const name = strayDirectoryName(partition, this.#uniqueName());
+    this.strays.add(name);
+    attempt(() => this.#rename(folder, join(path, name)));
   }
 
   #uniqueName(): string {

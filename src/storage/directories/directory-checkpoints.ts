@@ -215,7 +215,7 @@ function offsetFor(name: CheckpointName, log: PartitionLog, plannedStart = 0): n
     case CHECKPOINT.recoveryPoint:
       return log.recoveryPoint;
     case CHECKPOINT.highWatermark:
-      return log.highWatermark;
+      return log.storedHighWatermark;
     case CHECKPOINT.cleaner:
       return log.compaction.firstDirtyOffset;
     case CHECKPOINT.gapless:

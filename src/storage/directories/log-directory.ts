@@ -23,7 +23,8 @@ import { CHECKPOINT, DirectoryCheckpoints, type CheckpointName } from './directo
 import { DirectoryRetention } from './directory-retention.ts';
 import { IncompleteLogs } from './incomplete-logs.ts';
 import { LogOpener, type OpenLogOptions } from './log-opener.ts';
-import { containsMetadataLog, listSegments, lostSegments } from './segment-inventory.ts';
+import { SavedRecords } from './saved-records.ts';
+import { inventoryOf, listSegments, lostSegments } from './segment-inventory.ts';
 import { UnopenedPartitions, type FoundPartition } from './unopened-partitions.ts';
 import { futureDirectoryName, partitionDirectoryName, type PartitionName } from '../segments/file-names.ts';
 import type { LogConfig } from '../segments/log-config.ts';
@@ -65,6 +66,7 @@ export class LogDirectory {
   readonly previousDirectoryIds: readonly string[] | undefined;
   /** The logs that have lost records. `checkpoint` stores changes. */
   readonly incomplete: IncompleteLogs;
+  readonly saved: SavedRecords;
   /** The partition folders found at startup. */
   readonly found: readonly FoundPartition[];
   /** The partition folders of `found` whose logs are not open yet. */
@@ -126,6 +128,7 @@ export class LogDirectory {
       },
       onFailed: (error) => this.fail(error),
     });
+    this.saved = new SavedRecords(fs, path, this.#deleted);
     const folders = this.#deleted.removeLeftovers(fs.list(path));
     const hadCheckpoints = folders.some((name) => name.endsWith('-checkpoint'));
     this.unopened = new UnopenedPartitions(
@@ -370,11 +373,12 @@ export class LogDirectory {
     yield this.#finishDeletionLater();
   }
 
-  /** Like `deleteLogs`, for the logs of these topics that could not be opened. */
+  /** Like `deleteLogs`, for the logs of these topics that could not be opened, and for their saved records. */
   *deleteUnopened(topicIds: ReadonlySet<string>): WaitingWork {
     const partitions = this.unopened.deleteTopics(topicIds);
     for (const each of partitions) this.#checkpoints.forget(each);
     if (partitions.length > 0) yield this.#finishDeletionLater();
+    yield* this.saved.deleting(topicIds, () => !this.#isClosed);
   }
 
   #delete(log: PartitionLog, isSetAside = false): boolean {
@@ -492,13 +496,8 @@ export class LogDirectory {
       const isRecovered = this.wasCleanShutdown || this.unopened.size === 0;
       if (isHealthy && isRecovered && this.#replaced.size === 0) {
         const unopened = [...this.#listedSegments].filter(([name]) => this.unopened.has(name));
-        const listed = [...unopened, ...listSegments(this.#logs, listsAllLogs)];
-        const inventory = listed.length > 0 && {
-          segments: Object.fromEntries(listed),
-          hasGaplessOffsets: true as const,
-        };
-        const hasMetadataLog = containsMetadataLog(this.#fs, this.path) ? true : undefined;
-        writeCleanShutdown(this.#fs, this.path, brokerEpoch, { directoryIds, hasMetadataLog, ...inventory });
+        const inventory = inventoryOf(this.#fs, this.path, [...unopened, ...listSegments(this.#logs, listsAllLogs)]);
+        writeCleanShutdown(this.#fs, this.path, brokerEpoch, { directoryIds, ...inventory });
       }
     });
     this.#isClosed = true;

@@ -60,3 +60,13 @@ export function listSegments(logs: ReadonlyMap<string, PartitionLog>, listsAll: 
     .filter(([, log]) => log.hasFolder && (listsAll || log.segmentCount > 1 || log.hasMarkers))
     .map(([name, log]) => [name, log.segmentSizes]);
 }
+
+/** @throws FileError */
+export const inventoryOf = (
+  fs: FileSystem,
+  directory: string,
+  listed: readonly [string, SegmentSizes][],
+): Inventory => ({
+  hasMetadataLog: containsMetadataLog(fs, directory) ? true : undefined,
+  ...(listed.length > 0 && { segments: Object.fromEntries(listed), hasGaplessOffsets: true }),
+});

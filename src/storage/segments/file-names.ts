@@ -79,6 +79,12 @@ export function strayDirectoryName({ topic, partition }: PartitionName, unique: 
   return ending(topic, `-${partition}.${unique}-stray`);
 }
 
+export function parseStrayDirectoryName(name: string): (PartitionName & { readonly unique: string }) | undefined {
+  const [, folder = '', unique = ''] = /^(.+)\.([0-9a-f]{32})-stray$/.exec(name) ?? [];
+  const partition = parsePartitionDirectoryName(folder);
+  return partition && { ...partition, unique };
+}
+
 const ending = (topic: string, end: string): string => `${topic.slice(0, MAX_NAME - end.length)}${end}`;
 
 /** Name of a future replica's folder until its move is complete; `unique` consists of 32 hexadecimal digits. */

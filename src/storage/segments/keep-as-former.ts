@@ -1,5 +1,5 @@
 /** Creates the files of `FormerSegments`. All functions throw FileError. */
-import { isFileError, type File, type FileSystem } from '../../base/index.ts';
+import { isFileError, syncableDirectory, type DiskSteps, type File, type FileSystem } from '../../base/index.ts';
 import { CorruptSegmentError } from './corrupt-segment-error.ts';
 import { fileIn, fileName, formerName, SUFFIX } from './file-names.ts';
 import { survivingBatchesInSteps } from './surviving-batches.ts';
@@ -46,6 +46,70 @@ export function keepEndAsFormer(
   return undefined;
 }
 
+/** Copies a log file from `position` on, before it is truncated there. `onKept` gets the name of the synced copy. */
+export function* keepingEndAsFormer(
+  { fs, directory }: { readonly fs: FileSystem; readonly directory: string },
+  baseOffset: number,
+  position: number,
+  onKept: (name: string) => void,
+): DiskSteps {
+  const sourcePath = fileIn(directory, fileName(baseOffset, SUFFIX.log));
+  const size = fs.info(sourcePath)?.size ?? 0;
+  if (size <= position) return;
+  const name = freeName(fs, directory, baseOffset);
+  const path = fileIn(directory, name);
+  let isWanted = true;
+  const copyNow = (): void => {
+    isWanted = false;
+    const source = fs.open(sourcePath);
+    try {
+      copy(source, position, fs.open(path, { create: true }));
+    } finally {
+      source.close();
+    }
+  };
+  try {
+    yield {
+      sync: copyNow,
+      syncLater: () => copyLater(fs, sourcePath, [{ from: position, to: size }], path, () => isWanted),
+    };
+  } finally {
+    isWanted = false;
+  }
+  yield syncableDirectory(fs, directory);
+  onKept(name);
+}
+
+/** Copies ranges of a file to a new, synced one. A failure removes the copy, which may have filled the disk. */
+export async function copyLater(
+  fs: FileSystem,
+  sourcePath: string,
+  ranges: readonly { readonly from: number; readonly to: number }[],
+  path: string,
+  isWanted = (): boolean => true,
+): Promise<void> {
+  const chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
+  const source = fs.open(sourcePath);
+  let target: File | undefined;
+  try {
+    target = fs.open(path, { create: true });
+    let size = 0;
+    for (const { from, to } of ranges)
+      for (let at = from; at < to; at += CHUNK_BYTES) {
+        const bytes = await source.readLater(chunk.subarray(0, to - at), at);
+        if (!isWanted()) return;
+        await target.writeLater(chunk.subarray(0, bytes), size);
+        size += bytes;
+      }
+    await target.syncLater();
+  } catch (error) {
+    if (isWanted()) await fs.removeFileLater(path);
+    throw error;
+  } finally {
+    await Promise.all([source.closeLater(), target?.closeLater()]);
+  }
+}
+
 /** Syncs and closes `target`. */
 function copy(source: File, from: number, target: File): void {
   const chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
@@ -59,7 +123,7 @@ function copy(source: File, from: number, target: File): void {
 }
 
 /** The file of an earlier loss may still exist. */
-function freeName(fs: FileSystem, directory: string, offset: number): string {
+export function freeName(fs: FileSystem, directory: string, offset: number): string {
   let number = 1;
   while (fs.info(fileIn(directory, formerName(offset, number))) !== undefined) number++;
   return formerName(offset, number);

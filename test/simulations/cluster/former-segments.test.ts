@@ -5,26 +5,17 @@ import { FIELD } from '../../../src/wire/records/index.ts';
 import { TOPIC } from './client.ts';
 import type { Machine } from './cluster.ts';
 import { repairDisk } from './damage.ts';
-import { staged, TIMEOUT, type Stage } from './loss-stage.ts';
-
-const FOLDER = '/a/orders-0';
-const segment = (offset: number): string => `${FOLDER}/${String(offset).padStart(20, '0')}.log`;
-/** Two periods of the check. */
-const CHECKED_MS = 11_000;
-
-const formerFiles = ({ fs }: Machine): string[] => fs.list(FOLDER).filter((name) => name.startsWith('former-'));
-
-const savedValues = ({ fs }: Machine): string[] =>
-  fs
-    .list('/a')
-    .filter((name) => name.endsWith('-stray'))
-    .flatMap((folder) => fs.list(`/a/${folder}`).map((name) => fs.readFile(`/a/${folder}/${name}`)))
-    .flatMap((bytes) => bytes.toString('latin1').match(/record \d+/g) ?? [])
-    .sort();
-
-function spoil({ fs }: Machine, offset: number, at: number = FIELD.records): void {
-  fs.replaceFile(segment(offset), fs.readFile(segment(offset)).fill(0xff, at, at + 4));
-}
+import {
+  CHECKED_MS,
+  FOLDER,
+  formerFiles,
+  savedValues,
+  segment,
+  spoil,
+  staged,
+  TIMEOUT,
+  type Stage,
+} from './loss-stage.ts';
 
 async function createSixRecords(stage: Stage): Promise<void> {
   await stage.create([1, 2]);
@@ -84,7 +75,7 @@ describe.each(['a shutdown', 'a crash'])('a follower that is damaged after %s', 
       expect(formerFiles(follower)).toEqual([]);
     }));
 
-  test('keeps that record if a reassignment removes the replica', () =>
+  test('keeps that record if a reassignment removes the replica, until the topic is deleted', () =>
     staged(async (stage, leader, follower) => {
       await damageBoth(stage, leader, follower);
       await stage.client.send(1, AlterPartitionReassignments, {
@@ -93,6 +84,8 @@ describe.each(['a shutdown', 'a crash'])('a follower that is damaged after %s', 
       await stage.cluster.time.sleep(CHECKED_MS);
       expect(follower.fs.list('/a')).not.toContain('orders-0');
       expect(savedValues(follower)).toContain('record 4');
+      await stage.deleteTopic();
+      expect(savedValues(follower)).toEqual([]);
     }));
 
   test('saves that record before it moves to another disk', () =>

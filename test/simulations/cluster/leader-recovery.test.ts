@@ -12,7 +12,7 @@ import {
 import { FIELD } from '../../../src/wire/records/index.ts';
 import { TOPIC } from './client.ts';
 import { inflict } from './damage.ts';
-import { staged, TIMEOUT, type Stage } from './loss-stage.ts';
+import { CHECKED_MS, savedValues, staged, TIMEOUT, type Stage } from './loss-stage.ts';
 
 const SUCCESS = 'the one with the most complete log leads';
 
@@ -139,13 +139,16 @@ describe('if the chosen broker stops during the election', () => {
       expect(await stage.valuesOn(2)).toEqual(stage.sent.slice(0, 3));
     }));
 
-  test('and Apache Kafka elects another one, the log says which folder to save', () =>
+  test('and Apache Kafka elects another one, it saves the records that the leader lacks', () =>
     staged(async (stage, _first, _shorter, complete) => {
       refuseNamedLeaders();
       await loseLeader(stage);
       await startWith(stage, ElectLeaders.request.apiKey, () => stage.cluster.down(complete));
       expect(stage.cluster.log.join()).toContain('copy the folder on broker 3');
       expect(stage.cluster.log.join()).not.toContain(SUCCESS);
+      await stage.start(complete);
+      await stage.cluster.time.sleep(CHECKED_MS);
+      expect(savedValues(complete)).toEqual(stage.sent.slice(3));
     }));
 });
 

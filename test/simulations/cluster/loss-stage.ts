@@ -1,10 +1,36 @@
 import { expect } from '@jest/globals';
-import { AlterPartitionReassignments, IncrementalAlterConfigs } from '../../../src/wire/messages/index.ts';
+import { ErrorCode } from '../../../src/wire/index.ts';
+import {
+  AlterPartitionReassignments,
+  DeleteTopics,
+  IncrementalAlterConfigs,
+  ListOffsets,
+} from '../../../src/wire/messages/index.ts';
+import { FIELD } from '../../../src/wire/records/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
 import { simulate, type Machine, type SimulatedCluster } from './cluster.ts';
 
 const CONFIG_OF = { topic: 2, broker: 4 } as const;
 export const TIMEOUT = { timeoutMs: 1_000 };
+
+export const FOLDER = '/a/orders-0';
+export const segment = (offset: number): string => `${FOLDER}/${String(offset).padStart(20, '0')}.log`;
+/** Two periods of the check. */
+export const CHECKED_MS = 11_000;
+
+export const formerFiles = ({ fs }: Machine): string[] => fs.list(FOLDER).filter((name) => name.startsWith('former-'));
+
+export const savedValues = ({ fs }: Machine): string[] =>
+  fs
+    .list('/a')
+    .filter((name) => name.endsWith('-stray'))
+    .flatMap((folder) => fs.list(`/a/${folder}`).map((name) => fs.readFile(`/a/${folder}/${name}`)))
+    .flatMap((bytes) => bytes.toString('latin1').match(/record \d+/g) ?? [])
+    .sort();
+
+export function spoil({ fs }: Machine, offset: number, at: number = FIELD.records): void {
+  fs.replaceFile(segment(offset), fs.readFile(segment(offset)).fill(0xff, at, at + 4));
+}
 
 /** One partition, with a segment for each record. */
 export class Stage {
@@ -48,6 +74,18 @@ export class Stage {
 
   async valuesOn(brokerId: number): Promise<string[]> {
     return (await this.client.read(brokerId, 0)).map(({ value }) => value);
+  }
+
+  /** Asks as `ottla cluster health` does. */
+  async reportsDamage(brokerId: number): Promise<boolean> {
+    const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, timestamp: -2 }] }];
+    const response = await this.client.send(brokerId, ListOffsets, { replicaId: -2, topics });
+    return response?.topics[0]?.partitions[0]?.errorCode === ErrorCode.CORRUPT_MESSAGE;
+  }
+
+  async deleteTopic(): Promise<void> {
+    await this.client.send(1, DeleteTopics, { topicNames: [TOPIC], ...TIMEOUT }, 5);
+    await this.cluster.time.sleep(2_000);
   }
 
   async expectAllRecords(): Promise<void> {

@@ -1,0 +1,80 @@
+import { isFileError, type FileSystem, type WaitingWork } from '../../base/index.ts';
+import {
+  fileIn,
+  offsetOfFormerName,
+  parseStrayDirectoryName,
+  strayDirectoryName,
+  type PartitionName,
+} from '../segments/file-names.ts';
+import { readTopicId } from '../segments/partition-metadata.ts';
+import type { DeletedFolders } from './deleted-folders.ts';
+
+interface Replica extends PartitionName {
+  readonly topicId: string;
+}
+
+/**
+ * The folders of a log directory with records that a leader lacks. They are stray folders, so that they outlast a move or a
+ * reassignment of their replica. Their names contain the topic id.
+ */
+export class SavedRecords {
+  readonly #fs: FileSystem;
+  readonly #path: string;
+  readonly #deleted: DeletedFolders;
+
+  constructor(fs: FileSystem, path: string, deleted: DeletedFolders) {
+    this.#fs = fs;
+    this.#path = path;
+    this.#deleted = deleted;
+  }
+
+  /** Returns the path of the replica's folder, which is not durable yet. @throws FileError */
+  makeFolder(replica: Replica): string {
+    const name = folderName(replica);
+    this.#fs.makeDirectory(fileIn(this.#path, name));
+    this.#deleted.strays.add(name);
+    return fileIn(this.#path, name);
+  }
+
+  /** Asks the disk only for a known folder, which the operator may have removed. */
+  has(replica: Replica): boolean {
+    const { strays } = this.#deleted;
+    if (strays.size === 0 || !strays.has(folderName(replica))) return false;
+    return unlessUnreadable(() => this.#fs.info(fileIn(this.#path, folderName(replica))) !== undefined);
+  }
+
+  /** Deletes the folders of these topics, with a step for each stray folder. */
+  *deleting(topicIds: ReadonlySet<string>, isWanted: () => boolean): WaitingWork {
+    let hasDeleted = false;
+    for (const name of this.#deleted.strays) {
+      yield;
+      if (!isWanted()) return;
+      const stray = parseStrayDirectoryName(name);
+      const folder = fileIn(this.#path, name);
+      if (stray === undefined || !unlessUnreadable(() => this.#belongsTo(topicIds, folder, stray.unique))) continue;
+      this.#deleted.strays.delete(name);
+      this.#deleted.add(folder, stray, 0);
+      hasDeleted = true;
+    }
+    if (hasDeleted) yield this.#deleted.syncLater();
+  }
+
+  /** Includes the whole folder of a replica that was reassigned while it had `FormerSegments`. Other stray folders have none. */
+  #belongsTo(topicIds: ReadonlySet<string>, folder: string, unique: string): boolean {
+    const topicId = readTopicId(this.#fs, folder) ?? Buffer.from(unique, 'hex').toString('base64url');
+    return topicIds.has(topicId) && this.#fs.list(folder).some((name) => offsetOfFormerName(name) !== undefined);
+  }
+}
+
+const folderName = (replica: Replica): string =>
+  strayDirectoryName(replica, Buffer.from(replica.topicId, 'base64url').toString('hex'));
+
+/** Operators change stray folders while the broker runs, which must not take the directory offline. */
+function unlessUnreadable(check: () => boolean): boolean {
+  try {
+    return check();
+  } catch (error) {
+    if (!isFileError(error)) throw error;
+    return false;
+  }
+}

@@ -1,0 +1,143 @@
+/** A follower has records that its new leader lacks. */
+import { describe, expect, test } from '@jest/globals';
+import { FileError, sleep } from '../../../src/base/index.ts';
+import { AlterReplicaLogDirs, ElectLeaders } from '../../../src/wire/messages/index.ts';
+import { TOPIC } from './client.ts';
+import { CHECKED_MS, formerFiles, savedValues, staged, TIMEOUT, type Stage } from './loss-stage.ts';
+
+/** Broker 1 leads without the records 3 to 5. Broker 2 has them, and is stopped. */
+async function electShorter(stage: Stage, configs: Record<string, string> = {}): Promise<void> {
+  const { cluster, client } = stage;
+  const [shorter, longer] = cluster.brokers;
+  await client.createTopic([[1, 2]], configs);
+  await stage.produce();
+  await cluster.down(shorter);
+  await stage.produce();
+  await cluster.down(longer);
+  await stage.start(shorter);
+  const topicPartitions = [{ topic: TOPIC, partitions: [0] }];
+  await client.send(1, ElectLeaders, { electionType: 1, topicPartitions, ...TIMEOUT });
+  await stage.produce();
+}
+
+async function follow(stage: Stage): Promise<void> {
+  await stage.start(stage.cluster.brokers[1]);
+  await stage.cluster.untilInSync();
+  await stage.cluster.time.sleep(CHECKED_MS);
+}
+
+describe.each([
+  ['within a segment', {}],
+  ['in whole segments', { 'segment.ms': '1' }],
+])('committed records %s', (_, configs) => {
+  test('are saved', () =>
+    staged(async (stage, _leader, follower) => {
+      await electShorter(stage, configs);
+      await follow(stage);
+      expect(savedValues(follower)).toEqual(stage.sent.slice(3, 6));
+      expect(formerFiles(follower)).toEqual([]);
+      expect(await stage.valuesOn(2)).toEqual(stage.sent.toSpliced(3, 3));
+    }));
+
+  test.each([1, 2, 3, 4, 5, 6])('outlast a power loss during slow sync %i of the truncation', (number) =>
+    staged(async (stage, leader, follower) => {
+      const { cluster } = stage;
+      await electShorter(stage, configs);
+      cluster.network.separate(follower.host, [leader.host]);
+      await stage.start(follower);
+      let syncs = 0;
+      follower.fs.slowSync = (path) =>
+        path.includes(TOPIC) && ++syncs === number ? sleep(cluster.time.clock, 5_000) : undefined;
+      cluster.network.heal();
+      await cluster.time.until('the sync starts', () => syncs >= number);
+      await cluster.time.sleep(3_000);
+      cluster.kill(follower, { powerLoss: true });
+      await follow(stage);
+      expect([...new Set(savedValues(follower))]).toEqual(stage.sent.slice(3, 6));
+    }),
+  );
+});
+
+test('a follower without space for committed records does not truncate them', () =>
+  staged(async (stage, leader, follower) => {
+    await electShorter(stage);
+    stage.cluster.network.separate(follower.host, [leader.host]);
+    follower.fs.fault = (operation, path) => {
+      if (operation === 'write' && path.includes('former-')) throw new FileError('ENOSPC', operation, path);
+    };
+    await stage.start(follower);
+    stage.cluster.network.heal();
+    await stage.cluster.time.until('the broker stops', () => follower.running === undefined);
+    expect(formerFiles(follower)).toEqual([]);
+    follower.fs.fault = () => undefined;
+    await follow(stage);
+    expect(savedValues(follower)).toEqual(stage.sent.slice(3, 6));
+  }));
+
+test('saved records count as damage until their folder is removed, also after a move and a restart', () =>
+  staged(async (stage, _leader, follower) => {
+    await electShorter(stage);
+    await follow(stage);
+    expect(await stage.reportsDamage(2)).toBe(true);
+    const dirs = [{ path: '/b', topics: [{ name: TOPIC, partitions: [0] }] }];
+    await stage.client.send(2, AlterReplicaLogDirs, { dirs });
+    await stage.cluster.time.until('the move ends', () => follower.fs.list('/b').includes('orders-0'));
+    await stage.cluster.down(follower);
+    await stage.start(follower);
+    expect(await stage.reportsDamage(2)).toBe(true);
+    for (const name of follower.fs.list('/a')) if (name.endsWith('-stray')) follower.fs.removeTree(`/a/${name}`);
+    expect(await stage.reportsDamage(2)).toBe(false);
+    await stage.deleteTopic();
+    expect(follower.failure).toBeUndefined();
+  }));
+
+test('a move to another disk does not end before the records are saved', () =>
+  staged(
+    async (stage, leader, follower) => {
+      const { cluster } = stage;
+      await electShorter(stage);
+      cluster.network.separate(follower.host, [leader.host]);
+      await stage.start(follower);
+      await stage.configure('broker', '', 'replica.alter.log.dirs.io.max.bytes.per.second', '100');
+      const dirs = [{ path: '/b', topics: [{ name: TOPIC, partitions: [0] }] }];
+      await stage.client.send(2, AlterReplicaLogDirs, { dirs });
+      cluster.network.heal();
+      await cluster.time.until('the move ends', () => follower.fs.list('/b').includes('orders-0'));
+      expect(savedValues(follower)).toEqual(stage.sent.slice(3, 6));
+    },
+    { 'replica.high.watermark.checkpoint.interval.ms': '30000' },
+  ));
+
+test('saved records outlast their replica, and are deleted with their topic', () =>
+  staged(async (stage, _leader, follower) => {
+    await electShorter(stage);
+    await follow(stage);
+    await stage.reassign([1, 3]);
+    expect(savedValues(follower)).toHaveLength(3);
+    await stage.deleteTopic();
+    expect(savedValues(follower)).toEqual([]);
+  }));
+
+describe('nothing is kept', () => {
+  test('for a topic that allows unclean elections', () =>
+    staged(async (stage, _leader, follower) => {
+      await electShorter(stage, { 'unclean.leader.election.enable': 'true' });
+      await follow(stage);
+      expect([...formerFiles(follower), ...savedValues(follower)]).toEqual([]);
+    }));
+
+  test('of the uncommitted records of a failed leader', () =>
+    staged(async (stage, next, failed) => {
+      const { cluster } = stage;
+      await stage.create([2, 1]);
+      cluster.network.separate(failed.host, [next.host]);
+      const retried = stage.client.produce(0, 'record 3');
+      await cluster.time.sleep(200);
+      cluster.kill(failed);
+      cluster.network.heal();
+      await retried;
+      await follow(stage);
+      expect(cluster.log.join()).toContain('truncated a log');
+      expect([...formerFiles(failed), ...savedValues(failed)]).toEqual([]);
+    }));
+});
