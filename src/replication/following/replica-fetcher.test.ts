@@ -1,11 +1,18 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import { MemoryFileSystem, SeededRandom, silentLogger, SimulatedClock } from '../../base/index.ts';
 import { NodeUnavailableError, type NodeClient } from '../../network/index.ts';
-import { defaultLogConfig, PartitionLog } from '../../storage/index.ts';
+import { defaultLogConfig, defaultTiering, PartitionLog } from '../../storage/index.ts';
 import { encodeRequestFrame, ErrorCode, type Input } from '../../wire/index.ts';
-import { Fetch, type FetchRequest, type FetchResponse, ListOffsets } from '../../wire/messages/index.ts';
+import {
+  Fetch,
+  type FetchRequest,
+  type FetchResponse,
+  ListOffsets,
+  OffsetForLeaderEpoch,
+} from '../../wire/messages/index.ts';
 import { buildBatch } from '../../wire/records/index.ts';
 import { partitionOf, TOPIC_ID } from '../leader-fixture.ts';
+import type { RemoteStart, RemoteTier } from '../remote-tier.ts';
 import { ReplicationThrottle } from '../replication-throttle.ts';
 import { BrokerTraffic, TopicTraffic } from '../topic-traffic.ts';
 import { PartitionFollower } from './follower.ts';
@@ -29,6 +36,7 @@ class FetcherFixture {
   checkpoints = 0;
   /** The answer to ListOffsets; undefined if the leader is killed before it. */
   leaderOffset: number | undefined;
+  remoteStarts: RemoteStart[] = [];
   readonly requests: Input<typeof FetchRequest>[] = [];
   #answer: (response: FetchResponse) => void = () => {};
   readonly fetcher = new ReplicaFetcher({
@@ -41,6 +49,10 @@ class FetcherFixture {
         if (api === ListOffsets && this.leaderOffset !== undefined) {
           const partitions = [{ partitionIndex: 0, errorCode: ErrorCode.NONE, offset: this.leaderOffset }];
           return Promise.resolve({ topics: [{ name: 'orders', partitions }] });
+        }
+        if (api === OffsetForLeaderEpoch) {
+          const partitions = [{ errorCode: ErrorCode.NONE, leaderEpoch: 0, endOffset: Infinity }];
+          return Promise.resolve({ topics: [{ partitions }] });
         }
         if (api !== Fetch) return Promise.reject(new NodeUnavailableError('closed', 'the leader was killed'));
         this.requests.push(request);
@@ -63,6 +75,7 @@ class FetcherFixture {
       windowMs: 1_000,
       windows: 11,
     }),
+    remoteTier: () => ({ startsNear: () => this.remoteStarts }) as unknown as RemoteTier,
     storeLogStarts: async () => {},
     checkpointRecovery: () => {
       this.checkpoints++;
@@ -200,6 +213,24 @@ describe('a replica fetcher', () => {
     completeSync();
     await fixture.settle();
     expect([sync.mock.calls, follower.log.logEndOffset]).toEqual([[], end]);
+  });
+  test('waits for the syncs of a move before it starts a log after the records in remote storage', async () => {
+    const fixture = new FetcherFixture();
+    fixture.leaderOffset = 0;
+    const follower = fixture.follower(0);
+    follower.log.config = { ...defaultLogConfig, tiering: defaultTiering };
+    const prefix = { ...follower.log.tiers.localPrefix(), offset: 9 };
+    fixture.remoteStarts = [{ offset: 9, leaderEpoch: 0, load: () => Promise.resolve(prefix) }];
+    fixture.fetcher.add(follower);
+    await fixture.settle();
+    let completeSync = (): void => {};
+    const sync = jest.fn();
+    follower.log.syncReopened({ sync, syncLater: () => new Promise((done) => (completeSync = done)) });
+    await fixture.answer({ errorCode: ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE });
+    await fixture.settle();
+    completeSync();
+    await fixture.settle();
+    expect([sync.mock.calls, follower.log.logEndOffset]).toEqual([[], 9]);
   });
   test('does not empty a log whose role ends during that wait', async () => {
     const fixture = new FetcherFixture();
