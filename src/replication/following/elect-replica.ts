@@ -38,14 +38,19 @@ export async function electReplica(
 ): Promise<number | { readonly leader: number }> {
   const refusal = await designate(context, replica, choice);
   if (refusal === ErrorCode.NONE) return { leader: choice.brokerId };
+  const current = (): Partition | undefined =>
+    context.image().topics.byId(replica.topicId)?.partitions[replica.partition];
+  // A request is repeated if its response is lost, and is then refused because of its own election.
+  if (refusal === ErrorCode.FENCED_LEADER_EPOCH) {
+    await untilKnown(context.clock, () => current()?.leaderEpoch !== choice.state.leaderEpoch, TIMEOUT_MS);
+    if (current()?.leader === choice.brokerId) return { leader: choice.brokerId };
+  }
   if (refusal !== ErrorCode.INVALID_REQUEST) return refusal;
   // The controllers of Apache Kafka and of 0.1.0 cannot elect a named replica. They take the next one if this one fails meanwhile.
   const errorCode = await (choice.isFirst ? electFirst(context, replica) : electByOrder(context, replica, choice));
-  if (errorCode !== ErrorCode.NONE) return errorCode;
-  const currentLeader = (): number | undefined =>
-    context.image().topics.byId(replica.topicId)?.partitions[replica.partition]?.leader;
-  await untilKnown(context.clock, () => currentLeader() !== NO_LEADER, TIMEOUT_MS);
-  const leader = currentLeader();
+  if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.ELECTION_NOT_NEEDED) return errorCode;
+  await untilKnown(context.clock, () => current()?.leader !== NO_LEADER, TIMEOUT_MS);
+  const leader = current()?.leader;
   if (leader === undefined) return ErrorCode.UNKNOWN_TOPIC_ID;
   return leader === NO_LEADER ? ErrorCode.REQUEST_TIMED_OUT : { leader };
 }

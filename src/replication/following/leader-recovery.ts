@@ -11,7 +11,6 @@ const INTERVAL_MS = 500;
 
 /** The partition or the chosen broker has changed since the comparison. */
 const OUTDATED: ReadonlySet<number> = new Set([
-  ErrorCode.ELECTION_NOT_NEEDED,
   ErrorCode.FENCED_LEADER_EPOCH,
   ErrorCode.INVALID_UPDATE_VERSION,
   ErrorCode.INELIGIBLE_REPLICA,

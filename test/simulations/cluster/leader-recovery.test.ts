@@ -90,6 +90,25 @@ describe.each(['Ottla', 'Apache Kafka'])('with the elections of %s, the most com
     }),
   );
 
+  test('with a warning, also if the response to the election is lost', () =>
+    staged(async (stage, ...brokers) => {
+      const send = jest.mocked(Reflect.get(RemoteCluster.prototype, 'request'));
+      const sendOnce = jest.isMockFunction(send) ? (send.getMockImplementation() ?? send) : send;
+      jest.spyOn(RemoteCluster.prototype, 'request').mockImplementation(async function (
+        this: RemoteCluster,
+        api,
+        request,
+      ) {
+        if (stage.partition?.leader === -1 && ['alterPartition', 'electLeaders'].includes(api))
+          await sendOnce.call(this, api, request);
+        return sendOnce.call(this, api, request);
+      });
+      await loseLeader(stage);
+      await stage.start(...brokers);
+      await stage.expectAllRecords();
+      expect(stage.cluster.log.join()).toContain(SUCCESS);
+    }));
+
   test('also if all disks were replaced', () =>
     staged(async (stage, ...brokers) => {
       await loseLeader(stage);
