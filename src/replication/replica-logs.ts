@@ -44,6 +44,8 @@ export class ReplicaLogs {
   /** The tiered logs that had lost records at the start, and have not led since. */
   readonly incompleteTiered = new WeakSet<PartitionLog>();
   readonly #options: ReplicaLogsOptions;
+  /** The logs that were elected with a gap. They copy it only after the next start, which takes them out of the ISR. */
+  readonly #electedWithGap = new WeakSet<PartitionLog>();
   /** Replicas that are in another directory than the controller has recorded. */
   readonly #misplaced: Assignment[] = [];
   /** The directories that AlterReplicaLogDirs chose for replicas before they existed, by partition. */
@@ -216,6 +218,29 @@ export class ReplicaLogs {
       this.#misplaced.push({ topicId: log.topicId, partition: partition.index, directoryId });
   }
 
+  /** Must be called before a log leads. */
+  checkElected(log: PartitionLog, partition: Partition, image: MetadataImage): void {
+    if (partition.replicas.length === 1 || !this.#hasGap(log) || !this.#mayCopy(log.topic, partition, image)) return;
+    this.#electedWithGap.add(log);
+    this.#options.logger.error(
+      'a log leads although it has lost records that a follower may have: when that one is in sync, make it the leader and restart this broker',
+      { topic: log.topic, partition: log.partition, lostFrom: this.#lostFrom(log) },
+    );
+  }
+
+  #mayCopy(topic: string, { replicas, addingReplicas }: Partition, image: MetadataImage): boolean {
+    return replicas.length - addingReplicas.length > 1 && this.withheld.comparesLogs(topic, image);
+  }
+
+  #hasGap(log: PartitionLog): boolean {
+    const offset = this.#lostFrom(log);
+    return offset !== undefined && offset >= firstBaseOffset(log) && offset < log.logEndOffset;
+  }
+
+  #servesWithGap(log: PartitionLog): boolean {
+    return this.#electedWithGap.has(log) && this.#hasGap(log);
+  }
+
   #lostFrom(log: PartitionLog): number | undefined {
     const offset = this.#options.directories.directoryOf(log)?.incomplete.offsetOf(log.topic, log.partition);
     if (offset === undefined || offset >= log.logEndOffset || !log.config.cleanupPolicy.compact) return offset;
@@ -225,7 +250,7 @@ export class ReplicaLogs {
 
   /** Must precede `truncateAtLoss` while clients are served. */
   *preparingTruncationAtLoss({ log }: Pick<PartitionFollower, 'log'>): Generator<Promise<void>, void, undefined> {
-    yield* preparingTruncation(() => log, this.#lostFrom(log) ?? Infinity);
+    if (!this.#electedWithGap.has(log)) yield* preparingTruncation(() => log, this.#lostFrom(log) ?? Infinity);
   }
 
   /** Truncates a follower at its first lost record, if there is a leader to copy from: fetches do not fill a gap. */
@@ -235,7 +260,7 @@ export class ReplicaLogs {
     // A log that starts within a segment has deleted the earlier records on purpose.
     const deletedEnd = log.logStartOffset > log.storedBaseOffset ? log.logStartOffset : 0;
     follower.lostFrom = leader === NO_LEADER && offset !== undefined ? Math.max(offset, deletedEnd) : undefined;
-    if (offset === undefined || leader === NO_LEADER) return;
+    if (offset === undefined || leader === NO_LEADER || this.#electedWithGap.has(log)) return;
     log.keepSegmentsFrom(offset);
     follower.truncateTo(offset, ({ topic, partition, logStartOffset }, error) => {
       this.#options.logger.warn('copying a whole log again, because an earlier segment is damaged too', {
@@ -267,7 +292,9 @@ export class ReplicaLogs {
 
   /** Whether consumers miss records of the partition until the operator acts. */
   isDamaged(log: PartitionLog): boolean {
-    return log.isDamaged || this.#options.directories.online.some(({ saved }) => saved.has(log));
+    return (
+      log.isDamaged || this.#servesWithGap(log) || this.#options.directories.online.some(({ saved }) => saved.has(log))
+    );
   }
 
   /** Must be called after each metadata update. Reports misplaced replicas to the controller. */
@@ -296,9 +323,9 @@ export class ReplicaLogs {
       .then(() => this.#unconfirmed--);
   }
 
-  /** Whether the replica is withheld, or any report of directories is outstanding. That report could overwrite the one of a move. */
-  isAssignmentPending(log: PartitionLog): boolean {
-    return this.#unconfirmed > 0 || this.#misplaced.length > 0 || this.withheld.has(log);
+  /** An outstanding report of directories could overwrite the one of a move, and only the current directory records a gap. */
+  delaysMove(log: PartitionLog): boolean {
+    return this.#unconfirmed > 0 || this.#misplaced.length > 0 || this.withheld.has(log) || this.#servesWithGap(log);
   }
 
   async #report(assignments: readonly Assignment[]): Promise<void> {
@@ -314,15 +341,17 @@ export class ReplicaLogs {
     this.#unconfirmed--;
   }
 
-  /** A loss is resolved when the replica leads, was truncated to follow a leader, or is no longer on this broker. */
-  #forgetResolvedLosses({ topics }: MetadataImage): Promise<void>[] {
+  /** A loss is resolved when the replica leads without a gap that it can copy, was truncated to follow a leader, or is no longer on this broker. */
+  #forgetResolvedLosses(image: MetadataImage): Promise<void>[] {
     const writes: Promise<void>[] = [];
     const { directories, nodeId } = this.#options;
     for (const directory of directories.online) {
       directory.incomplete.remove((topic, index) => {
-        const partition = topics.partition(topic, index);
+        const partition = image.topics.partition(topic, index);
         if (partition?.replicas.includes(nodeId) !== true) return true;
-        return partition.leader !== NO_LEADER && directories.log(topic, index) !== undefined;
+        const log = directories.log(topic, index);
+        if (partition.leader === NO_LEADER || log === undefined) return false;
+        return !this.#servesWithGap(log) || !this.#mayCopy(topic, partition, image);
       });
       if (!directory.incomplete.hasChanged) continue;
       if (this.#isStarting) directory.checkpoint();
@@ -380,6 +409,8 @@ export class ReplicaLogs {
     });
   }
 }
+
+const firstBaseOffset = (log: PartitionLog): number => log.segmentSizes[0]?.[0] ?? 0;
 
 /** Whether an error concerns one log only, not its whole directory. */
 function isOfOneLog(error: unknown): error is Error {

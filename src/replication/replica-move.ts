@@ -28,7 +28,7 @@ export interface ReplicaMoveOptions {
   readonly logger: Logger;
   /** Undefined for no limit. */
   readonly bytesPerSecond: () => number | undefined;
-  readonly isAssignmentPending: () => boolean;
+  readonly delaysMove: () => boolean;
   /** Reports the replica's new directory to the controller; resolves when the controller has confirmed it. */
   readonly assign: (directory: LogDirectory) => Promise<void>;
   /** Called in the turn in which the replica gets its new log. */
@@ -98,8 +98,8 @@ export class ReplicaMove {
   async run(): Promise<void> {
     // The loss is recorded only in the replica's current log directory.
     while (!this.#isStopped && this.#replica.lostFrom !== undefined) await this.#sleep(RETRY_MS);
-    // After a crash, only the assigned directory tells which of two folders is valid.
-    while (!this.#isStopped && this.#options.isAssignmentPending()) await this.#sleep(RETRY_MS);
+    // After a crash, only the assigned directory tells which of two folders is valid. See `ReplicaLogs.delaysMove`.
+    while (!this.#isStopped && this.#options.delaysMove()) await this.#sleep(RETRY_MS);
     await this.#replica.log.settled;
     // The end of the move would delete the former segments with their folder.
     while (!this.#isStopped && this.#replica.log.formerSegments !== undefined) await this.#sleep(RETRY_MS);

@@ -18,7 +18,7 @@ export interface ReplicaMovesOptions {
   /** Reports assignments to the controller; resolves when it has confirmed them. */
   readonly assign: (assignments: readonly Assignment[]) => Promise<void>;
   /** Whether the replica must not be assigned to another directory yet: see `WithheldReplicas`. */
-  readonly isAssignmentPending: (log: PartitionLog) => boolean;
+  readonly delaysMove: (log: PartitionLog) => boolean;
   /** `replica.alter.log.dirs.io.max.bytes.per.second`; undefined for no limit. */
   readonly moveBytesPerSecond: () => number | undefined;
   /** Maximum number of concurrent moves (`num.replica.alter.log.dirs.threads`). */
@@ -100,7 +100,7 @@ export class ReplicaMoves {
   }
 
   #begin(replica: MovableReplica, directory: LogDirectory): number {
-    const { directories, clock, logger, assign, isAssignmentPending, moveBytesPerSecond } = this.#options;
+    const { directories, clock, logger, assign, delaysMove, moveBytesPerSecond } = this.#options;
     const { topic, partition, topicId } = replica.log;
     try {
       const future = openFutureLog(replica.log, directory, logger);
@@ -111,7 +111,7 @@ export class ReplicaMoves {
         clock,
         logger,
         bytesPerSecond: moveBytesPerSecond,
-        isAssignmentPending: () => isAssignmentPending(replica.log),
+        delaysMove: () => delaysMove(replica.log),
         assign: ({ directoryId }) => assign([{ topicId, partition, directoryId }]),
         onReplaced: (former) => {
           this.#moves.delete(replica);

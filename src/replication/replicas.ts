@@ -33,7 +33,7 @@ export interface LeadershipListener {
 }
 
 export interface ReplicasOptions
-  extends ReplicaLogsOptions, Omit<ReplicaMovesOptions, 'isAssignmentPending'>, Omit<LeaderContext, 'broker'> {
+  extends ReplicaLogsOptions, Omit<ReplicaMovesOptions, 'delaysMove'>, Omit<LeaderContext, 'broker'> {
   readonly following: FollowingSettings;
   /** Limit the replication traffic that leaders send and followers receive. */
   readonly throttles: ReplicationThrottles;
@@ -76,7 +76,7 @@ export class Replicas {
     this.#clock = options.clock;
     this.#logger = options.logger;
     this.#logs = new ReplicaLogs(options);
-    this.#moves = new ReplicaMoves({ ...options, isAssignmentPending: (log) => this.#logs.isAssignmentPending(log) });
+    this.#moves = new ReplicaMoves({ ...options, delaysMove: (log) => this.#logs.delaysMove(log) });
     // The metadata that are being applied, because the high watermark depends on whether a follower is fenced in them.
     this.#leaderContext = { ...options, broker: (id) => this.#image?.brokers.get(id) };
     this.#followingSettings = options.following;
@@ -286,6 +286,7 @@ export class Replicas {
     const log = this.#logs.open(topic, partition, image);
     if (typeof log === 'number') return this.#hosted.set(topic.name, partition.index, log);
     this.#logs.checkDirectory(log, partition, image);
+    this.#logs.checkElected(log, partition, image);
     const isCurrent = (): boolean =>
       !this.#logs.isClosed &&
       this.#image?.topics.byId(topic.id)?.partitions[partition.index]?.partitionEpoch === partition.partitionEpoch &&

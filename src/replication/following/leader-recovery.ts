@@ -101,11 +101,14 @@ export class LeaderRecovery {
         replica,
         `broker ${best.brokerId} may have lost its first records, and broker ${earlier.brokerId} would delete its copy of them: stop broker ${earlier.brokerId}, move its folder of the partition away, and start it`,
       );
+    const copiesOn = candidates
+      .filter((other) => other.intactEndOffset > best.intactEndOffset)
+      .map(({ brokerId }) => brokerId);
     const fields = {
       topic: replica.topic,
       partition: replica.partition,
       leader: best.brokerId,
-      ...(best.hasGap && { lostFrom: best.intactEndOffset }),
+      ...(best.hasGap && { lostFrom: best.intactEndOffset, copiesOn: copiesOn.join() }),
       logEndOffsets: candidates.map(({ brokerId, offset }) => `${brokerId}:${offset}`).join(),
     };
     if (best.brokerId === nodeId) release(replica);
