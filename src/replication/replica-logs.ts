@@ -258,7 +258,7 @@ export class ReplicaLogs {
     const { log, leader } = follower;
     const offset = this.#lostFrom(log);
     // A log that starts within a segment has deleted the earlier records on purpose.
-    const deletedEnd = log.logStartOffset > log.storedBaseOffset ? log.logStartOffset : 0;
+    const deletedEnd = log.logStartOffset > firstBaseOffset(log) ? log.logStartOffset : 0;
     follower.lostFrom = leader === NO_LEADER && offset !== undefined ? Math.max(offset, deletedEnd) : undefined;
     if (offset === undefined || leader === NO_LEADER || this.#electedWithGap.has(log)) return;
     log.keepSegmentsFrom(offset);

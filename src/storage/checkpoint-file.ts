@@ -64,6 +64,16 @@ export function readOffsetCheckpoint(fs: FileSystem, path: string): Map<string, 
   return offsets;
 }
 
+/** The content of a checkpoint file by partition; empty if the file is damaged. */
+export function offsetsIn(fs: FileSystem, path: string): Map<string, number> {
+  try {
+    return readOffsetCheckpoint(fs, path);
+  } catch (error) {
+    if (!isError(error, 'CheckpointError')) throw error;
+    return new Map();
+  }
+}
+
 export interface PartitionOffset {
   readonly topic: string;
   readonly partition: number;

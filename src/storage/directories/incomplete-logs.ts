@@ -6,6 +6,7 @@ import {
   writingOffsetCheckpoint,
   type CheckpointError,
 } from '../checkpoint-file.ts';
+import type { PartitionLog } from '../partition-log.ts';
 import { parsePartitionDirectoryName, partitionDirectoryName } from '../segments/file-names.ts';
 
 export const INCOMPLETE_CHECKPOINT = 'incomplete-offset-checkpoint';
@@ -57,6 +58,19 @@ export class IncompleteLogs {
     if (offset >= (this.#offsets.get(partition) ?? Infinity)) return;
     this.#logger.warn(`a log has lost records: ${reason}`, { path: join(this.#directory, partition), offset });
     this.#offsets.set(partition, offset);
+    this.#changes++;
+  }
+
+  /**
+   * Moves a loss among deleted records to the segment with the log start offset. After retention has removed the earlier segments, it
+   * would look like a lost start.
+   */
+  skipDeleted(partition: string, { segmentSizes, logStartOffset }: PartitionLog): void {
+    const offset = this.#offsets.get(partition) ?? Infinity;
+    const [firstBase = 0] = segmentSizes[0] ?? [];
+    const [startBase = 0] = segmentSizes.findLast(([baseOffset]) => baseOffset <= logStartOffset) ?? [];
+    if (offset < firstBase || offset >= startBase) return;
+    this.#offsets.set(partition, startBase);
     this.#changes++;
   }
 

@@ -87,6 +87,7 @@ export class LogOpener {
       const isCompared = onlyCopy === 'possible' && isError<CorruptSegmentError>(error, 'CorruptSegmentError');
       throw isCompared ? guard().withLogEnd(error) : error;
     }
+    if (hasLoss) incomplete.skipDeleted(name, log);
     if (gaps[0] !== undefined) {
       incomplete.add(name, gaps[0], 'offsets are missing between two segments');
       if (options.isReplicated === true) removeFinalGap(log, gaps, Math.max(recoveryPoint, listed.syncedOffset));

@@ -1,9 +1,11 @@
 import { join } from 'node:path';
 import type { FileSystem } from '../../base/index.ts';
+import { offsetsIn } from '../checkpoint-file.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { listedIn } from '../segment-list.ts';
-import { fileIn, fileName, parsePartitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
+import { fileIn, fileName, offsetsAmong, parsePartitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
 import type { Inventory, SegmentSizes } from './clean-shutdown.ts';
+import { CHECKPOINT } from './directory-checkpoints.ts';
 import { METADATA_PARTITION } from './unopened-partitions.ts';
 
 export interface LostSegment {
@@ -23,16 +25,31 @@ export function lostSegments(fs: FileSystem, directory: string, shutdown: Invent
     join(directory, partition, fileName(offset, SUFFIX.log));
   const lostAt = (partition: string, offset: number | undefined): LostSegment[] =>
     offset === undefined ? [] : [{ partition, offset, path: pathOf(partition, offset) }];
-  if (shutdown === undefined)
-    return partitionsOf(fs, directory).flatMap((partition) => {
-      const offsets = [...listedIn(fs, fileIn(directory, partition)).segments.keys()];
-      const missing = offsets.find((base) => fs.info(pathOf(partition, base)) === undefined);
-      return lostAt(partition, missing);
+  let logStarts: ReadonlyMap<string, number> | undefined;
+  const logStartOf = (partition: string): number | undefined =>
+    (logStarts ??= offsetsIn(fs, join(directory, CHECKPOINT.logStart))).get(partition);
+  const firstLost = (partition: string, sizes: SegmentSizes): number | undefined => {
+    const missing = sizes.filter(([base, bytes]) => (fs.info(pathOf(partition, base))?.size ?? -1) < bytes);
+    if (missing.length === 0) return undefined;
+    const first = firstBaseIn(fs, fileIn(directory, partition)) ?? 0;
+    // Segments before the log start offset have only deleted records.
+    const from = first <= (logStartOf(partition) ?? 0) ? first : 0;
+    return missing.find(([base]) => base >= from)?.[0];
+  };
+  if (shutdown !== undefined)
+    return Object.entries(shutdown.segments ?? {}).flatMap(([partition, sizes]) => {
+      const withBatches = sizes.filter(([, bytes]) => bytes > 0);
+      return lostAt(partition, firstLost(partition, withBatches));
     });
-  return Object.entries(shutdown.segments ?? {}).flatMap(([partition, sizes]) =>
-    lostAt(partition, sizes.find(([base, bytes]) => (fs.info(pathOf(partition, base))?.size ?? 0) < bytes)?.[0]),
-  );
+  return partitionsOf(fs, directory).flatMap((partition) => {
+    const folder = fileIn(directory, partition);
+    const listed = Array.from(listedIn(fs, folder).segments.keys(), (base) => [base, 0] as const);
+    return lostAt(partition, firstLost(partition, listed));
+  });
 }
+
+const firstBaseIn = (fs: FileSystem, folder: string): number | undefined =>
+  fs.info(folder)?.isDirectory === true ? offsetsAmong(fs.list(folder), SUFFIX.log)[0] : undefined;
 
 /** Names of the partition folders in a log directory, without deleted, stray and future ones. */
 export function partitionsOf(fs: FileSystem, directory: string): string[] {

@@ -8,7 +8,7 @@ import {
   type Logger,
   type Random,
 } from '../../base/index.ts';
-import { partitionOffsets, writingOffsetCheckpoint } from '../checkpoint-file.ts';
+import { offsetsIn, partitionOffsets, writingOffsetCheckpoint } from '../checkpoint-file.ts';
 import { readCleanShutdown } from '../directories/clean-shutdown.ts';
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { INCOMPLETE_CHECKPOINT, IncompleteLogs } from '../directories/incomplete-logs.ts';
@@ -28,7 +28,6 @@ import { PartitionLog } from '../partition-log.ts';
 import { lossOf, type Finding } from './finding.ts';
 import { missingMarkers, type MissingMarker } from './missing-markers.ts';
 import { survivingBatches } from '../segments/surviving-batches.ts';
-import { offsetsIn } from './verify-directory.ts';
 
 export interface RepairOptions {
   readonly fs: FileSystem;

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { isError, isFileError, silentLogger, type FileSystem } from '../../base/index.ts';
 import { scanBatches } from '../../wire/records/index.ts';
-import { readOffsetCheckpoint, readSegmentCheckpoint, type CheckpointError } from '../checkpoint-file.ts';
+import { offsetsIn, readOffsetCheckpoint, readSegmentCheckpoint, type CheckpointError } from '../checkpoint-file.ts';
 import {
   areGaplessOffsetsOutdated,
   readCleanShutdown,
@@ -135,16 +135,6 @@ function verifyGaps(
     }
   }
   return unexplained;
-}
-
-/** The content of a checkpoint file by partition; empty if the file is damaged. */
-export function offsetsIn(fs: FileSystem, path: string): Map<string, number> {
-  try {
-    return readOffsetCheckpoint(fs, path);
-  } catch (error) {
-    if (!isError(error, 'CheckpointError')) throw error;
-    return new Map();
-  }
 }
 
 /**

@@ -132,6 +132,48 @@ test.each(['known', 'lost'])(
     }),
 );
 
+describe('with a follower that has the first three of six records,', () => {
+  async function create(stage: Stage): Promise<void> {
+    await stage.create([1, 2]);
+    await stage.cluster.down(stage.cluster.brokers[1]);
+    await stage.produce();
+  }
+
+  test('no replica leads if the leader has lost its first segment in a crash', () =>
+    staged(async (stage, first, second) => {
+      await create(stage);
+      stage.cluster.kill(first);
+      first.fs.remove(segment(0));
+      await stage.start(first, second);
+      expect(stage.partition?.leader).toBe(-1);
+      await stage.cluster.down(first);
+      await stage.start(first);
+      expect(stage.partition?.leader).toBe(-1);
+    }));
+
+  test.each(['missing', 'repaired'])('a %s segment of deleted records is no lost start', (state) =>
+    staged(
+      async (stage, first, second) => {
+        await create(stage);
+        const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, offset: 2 }] }];
+        await stage.client.send(1, DeleteRecords, { topics, ...TIMEOUT });
+        await stage.cluster.down(first);
+        if (state === 'missing') for (const offset of [0, 1]) first.fs.remove(segment(offset));
+        else {
+          spoil(first, 0);
+          repairDisk(stage.cluster, first.fs, '/a');
+        }
+        await stage.start(first);
+        await stage.cluster.time.until('retention deletes the segment', () => first.fs.info(segment(0)) === undefined);
+        await stage.cluster.down(first);
+        await stage.start(first, second);
+        expect(stage.partition?.leader).toBe(1);
+      },
+      { 'log.retention.check.interval.ms': '20000' },
+    ),
+  );
+});
+
 test('if all replicas have lost their first segments, the one with the most records leads', () =>
   staged(async (stage, first, second) => {
     await createSixRecords(stage);
