@@ -346,6 +346,9 @@ export class ReplicaLogs {
     const writes: Promise<void>[] = [];
     const { directories, nodeId } = this.#options;
     for (const directory of directories.online) {
+      directory.incomplete.reportMissingFolders(
+        (topic, index) => image.topics.partition(topic, index)?.replicas.includes(nodeId) === true,
+      );
       directory.incomplete.remove((topic, index) => {
         const partition = image.topics.partition(topic, index);
         if (partition?.replicas.includes(nodeId) !== true) return true;

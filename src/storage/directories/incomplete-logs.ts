@@ -20,6 +20,7 @@ export class IncompleteLogs {
   readonly #logger: Logger;
   readonly #directory: string;
   readonly #offsets: Map<string, number>;
+  readonly #withoutFolder = new Set<string>();
   #changes = 0;
   #storedChanges = 0;
 
@@ -56,7 +57,30 @@ export class IncompleteLogs {
 
   add(partition: string, offset: number, reason: string): void {
     if (offset >= (this.#offsets.get(partition) ?? Infinity)) return;
+    this.#warn(partition, offset, reason);
+    this.#set(partition, offset);
+  }
+
+  /** Leaves the warning to `reportMissingFolders`, because only the metadata show whether a crash has interrupted a deletion. */
+  addMissingFolder(partition: string): void {
+    this.#withoutFolder.add(partition);
+    this.#set(partition, 0);
+  }
+
+  reportMissingFolders(isAssigned: (topic: string, partition: number) => boolean): void {
+    for (const name of this.#withoutFolder) {
+      const parsed = parsePartitionDirectoryName(name);
+      if (parsed !== undefined && isAssigned(parsed.topic, parsed.partition))
+        this.#warn(name, 0, 'its folder is missing');
+    }
+    this.#withoutFolder.clear();
+  }
+
+  #warn(partition: string, offset: number, reason: string): void {
     this.#logger.warn(`a log has lost records: ${reason}`, { path: join(this.#directory, partition), offset });
+  }
+
+  #set(partition: string, offset: number): void {
     this.#offsets.set(partition, offset);
     this.#changes++;
   }
@@ -69,9 +93,7 @@ export class IncompleteLogs {
     const offset = this.#offsets.get(partition) ?? Infinity;
     const [firstBase = 0] = segmentSizes[0] ?? [];
     const [startBase = 0] = segmentSizes.findLast(([baseOffset]) => baseOffset <= logStartOffset) ?? [];
-    if (offset < firstBase || offset >= startBase) return;
-    this.#offsets.set(partition, startBase);
-    this.#changes++;
+    if (offset >= firstBase && offset < startBase) this.#set(partition, startBase);
   }
 
   /** Removes the partitions for which `isResolved` returns true. */

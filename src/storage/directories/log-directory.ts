@@ -155,7 +155,7 @@ export class LogDirectory {
       incomplete: this.incomplete,
       isFound: (partition) => this.unopened.has(partition),
       isEmpty: this.isEmpty,
-      onMissing: (partition) => this.incomplete.add(partition, 0, 'its folder is missing'),
+      onMissing: (partition) => this.incomplete.addMissingFolder(partition),
       logs: () => [...this.#logs.values(), ...this.#replaced.values()],
       futureLogs: () => [...this.#futures].flatMap(([name, log]) => (this.#replaced.has(name) ? [] : [log])),
       isUnavailable: () => this.#isOffline || this.#isClosed,
