@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { basename } from 'node:path';
 import type { FileSystem } from '../../base/index.ts';
 import { MAX_DECOMPRESSED_BYTES, recordsOf, scanBatches, type RecordBatch } from '../../wire/records/index.ts';
@@ -94,13 +95,29 @@ function* dumpBatch(
   if (!withRecords) return;
   try {
     for (const { offset, timestampMs, key, value, headers } of recordsOf(batch, { maxBytes: MAX_DECOMPRESSED_BYTES })) {
-      const content = decode === undefined ? { key, value } : { content: decode(key, value, batch.isControl) };
-      yield { kind: 'record', offset, timestampMs, ...content, ...(headers.length > 0 && { headers }) };
+      const content =
+        decode === undefined
+          ? { ...fieldOf('key', key), ...fieldOf('value', value) }
+          : { content: decode(key, value, batch.isControl) };
+      yield {
+        kind: 'record',
+        offset,
+        timestampMs,
+        ...content,
+        ...(headers.length > 0 && {
+          headers: headers.map((each) => ({ key: each.key, ...fieldOf('value', each.value) })),
+        }),
+        ...(batch.isControl && { isControl: true }),
+      };
     }
   } catch (error) {
     yield { kind: 'damage', position, problem: (error as Error).message };
   }
 }
+
+/** Binary content has the field names of `ottla produce --json`, because it could not be told from text otherwise. */
+const fieldOf = (name: 'key' | 'value', bytes: Buffer | null): Record<string, unknown> =>
+  bytes === null || isUtf8(bytes) ? { [name]: bytes } : { [`${name}Base64`]: bytes.toString('base64') };
 
 /** Batches before magic 2 have no first offset and record count in their header, so they are taken from the records. */
 function extentOf(batch: RecordBatch): { baseOffset: number; lastOffset: number; records: number | undefined } {

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { SeededRandom, silentLogger } from '../../base/index.ts';
+import { buildBatch } from '../../wire/records/index.ts';
 import { wasStoppedCleanly, writeCleanShutdown } from '../directories/clean-shutdown.ts';
 import { append, LogFixture, read, values } from '../log-fixture.ts';
 import { dumpFile, repair, verifyDirectory, type Finding } from './index.ts';
@@ -257,6 +258,21 @@ describe('a dump', () => {
     expect(items[1]).toMatchObject({ kind: 'batch', baseOffset: 2, lastOffset: 3, producerId: 7, baseSequence: 2 });
     expect(items[2]).toMatchObject({ kind: 'record', offset: 2, value: Buffer.from('1.0') });
     expect(dump(kit, name, () => 'decoded')[2]).toMatchObject({ content: 'decoded' });
+  });
+
+  test('tells binary content from text, and markers from records', () => {
+    const kit = closedLog();
+    const items = names(kit, '.log').flatMap((name) => dump(kit, name));
+    expect(items).toContainEqual(expect.objectContaining({ kind: 'record', isControl: true }));
+    const [name = ''] = names(kit, '.log');
+    const value = Buffer.of(0xff);
+    const records = [{ timestampMs: 0, key: value, value, headers: [{ key: 'a', value }] }];
+    kit.fs.replaceFile(join(kit.directory, name), buildBatch({ baseOffset: 0, records }));
+    expect(dump(kit, name)[1]).toMatchObject({
+      keyBase64: '/w==',
+      valueBase64: '/w==',
+      headers: [{ valueBase64: '/w==' }],
+    });
   });
 
   test('of a later segment starts at its base offset', () => {
