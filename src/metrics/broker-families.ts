@@ -24,7 +24,7 @@ export function brokerFamilies(sources: MetricsSources): readonly Family[] {
     gauge('ottla_replicas', 'Replicas on this broker.', () => replicas.counts.replicas),
     gauge('ottla_leaders', 'Partitions that this broker leads.', () => replicas.counts.leaders),
     gauge('ottla_offline_replicas', 'Replicas whose disk has failed.', () => replicas.counts.offline),
-    gauge('ottla_damaged_logs', 'Logs in which a read has found damage.', () => replicas.damagedLogs),
+    gauge('ottla_damaged_logs', 'Logs with known damage or saved records.', () => replicas.damagedLogs),
     gauge('ottla_offline_log_directories', 'Log directories that cannot be used.', () => {
       const offline = directories.describe().filter(({ directory }) => directory === undefined);
       return offline.length;

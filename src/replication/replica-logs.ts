@@ -210,6 +210,11 @@ export class ReplicaLogs {
   checkDirectory(log: PartitionLog, partition: Partition, image: MetadataImage): void {
     if (this.#isStarting) {
       this.withheld.check(log, partition, image);
+      if (this.#hasSaved(log))
+        this.#options.logger.error("a -stray folder still has saved records that the leader's log lacks", {
+          topic: log.topic,
+          partition: log.partition,
+        });
       if (log.config.tiering !== undefined && this.withheld.knownLoss(log, partition) !== undefined)
         this.incompleteTiered.add(log);
     }
@@ -292,9 +297,11 @@ export class ReplicaLogs {
 
   /** Whether consumers miss records of the partition until the operator acts. */
   isDamaged(log: PartitionLog): boolean {
-    return (
-      log.isDamaged || this.#servesWithGap(log) || this.#options.directories.online.some(({ saved }) => saved.has(log))
-    );
+    return log.isDamaged || this.#servesWithGap(log) || this.#hasSaved(log);
+  }
+
+  #hasSaved(log: PartitionLog): boolean {
+    return this.#options.directories.online.some(({ saved }) => saved.has(log));
   }
 
   /** Must be called after each metadata update. Reports misplaced replicas to the controller. */

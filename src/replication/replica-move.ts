@@ -98,7 +98,7 @@ export class ReplicaMove {
   async run(): Promise<void> {
     // The loss is recorded only in the replica's current log directory.
     while (!this.#isStopped && this.#replica.lostFrom !== undefined) await this.#sleep(RETRY_MS);
-    // After a crash, only the assigned directory tells which of two folders is valid. See `ReplicaLogs.delaysMove`.
+    // After a crash, only the assigned directory tells which of two folders is valid.
     while (!this.#isStopped && this.#options.delaysMove()) await this.#sleep(RETRY_MS);
     await this.#replica.log.settled;
     // The end of the move would delete the former segments with their folder.

@@ -17,7 +17,7 @@ export interface ReplicaMovesOptions {
   readonly logger: Logger;
   /** Reports assignments to the controller; resolves when it has confirmed them. */
   readonly assign: (assignments: readonly Assignment[]) => Promise<void>;
-  /** Whether the replica must not be assigned to another directory yet: see `WithheldReplicas`. */
+  /** Whether the replica must not be assigned to another directory yet: see `ReplicaLogs.delaysMove`. */
   readonly delaysMove: (log: PartitionLog) => boolean;
   /** `replica.alter.log.dirs.io.max.bytes.per.second`; undefined for no limit. */
   readonly moveBytesPerSecond: () => number | undefined;
