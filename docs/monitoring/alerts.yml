@@ -89,7 +89,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} has found damage in {{ $value }} logs'
-          description: Consumers stop at the damage. Stop the broker, and run `ottla log verify` and `ottla log repair`.
+          description: Consumers stop at the damage or miss records. The errors of the broker name the remedy, such as `ottla log repair`.
       # Longer than the default of transaction.max.timeout.ms, 15 minutes.
       - alert: OttlaTransactionHanging
         expr: >
