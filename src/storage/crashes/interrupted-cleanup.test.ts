@@ -83,3 +83,19 @@ test.each(['before', 'after'])('retention %s the sync of a roll does not look li
   expect(log.logStartOffset).toBe(1);
   expect(disks.flatMap((left) => lostSegments(left, '/data', undefined))).toEqual([]);
 });
+
+test('a log that was emptied because it ended before its start has no lost start after the next crash', () => {
+  const fs = new MemoryFileSystem({ simulateCrashes: true });
+  const kit = new CleanerFixture(fs);
+  const log = kit.open(DELETING);
+  kit.send(log, ['a=1']);
+  kit.roll(log);
+  log.flush();
+  kit.directory.checkpoint();
+  const left = fs.copy();
+  left.replaceFile('/data/log-start-offset-checkpoint', '0\n1\norders 0 9\n');
+  const restarted = new CleanerFixture(left);
+  expect(restarted.open(DELETING).logStartOffset).toBe(9);
+  restarted.directory.checkpoint();
+  expect(lostSegments(left, '/data', undefined)).toEqual([]);
+});
