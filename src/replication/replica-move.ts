@@ -76,11 +76,6 @@ export class ReplicaMove {
     this.#validEndOffset = Math.min(this.#validEndOffset ?? Infinity, this.#replica.log.logEndOffset);
   }
 
-  /** Whether the target directory was already sent to the controller, although the log was not replaced yet. */
-  get isAssigned(): boolean {
-    return this.#isAssigned;
-  }
-
   /** Stops copying. */
   cancel(): void {
     this.#isStopped = true;

@@ -31,6 +31,8 @@ export class ReplicaMoves {
   /** In the order of the requests. */
   readonly #moves = new Map<MovableReplica, ReplicaMove>();
   readonly #running = new Set<MovableReplica>();
+  /** The copies whose directory was sent to the controller. A change of the replica's role continues them in a new move. */
+  readonly #assigned = new WeakSet<PartitionLog>();
 
   constructor(options: ReplicaMovesOptions) {
     this.#options = options;
@@ -112,7 +114,10 @@ export class ReplicaMoves {
         logger,
         bytesPerSecond: moveBytesPerSecond,
         delaysMove: () => delaysMove(replica.log),
-        assign: ({ directoryId }) => assign([{ topicId, partition, directoryId }]),
+        assign: ({ directoryId }) => {
+          this.#assigned.add(future);
+          return assign([{ topicId, partition, directoryId }]);
+        },
         onReplaced: (former) => {
           this.#moves.delete(replica);
           directories.directoryOf(former)?.deleteReplaced(former, replica.log);
@@ -164,7 +169,7 @@ export class ReplicaMoves {
     move.cancel();
     move.directory.deleteFuture(move.future);
     const source = this.#options.directories.directoryOf(replica.log);
-    if (move.isAssigned && source !== undefined) this.#revert(replica, source);
+    if (this.#assigned.has(move.future) && source !== undefined) this.#revert(replica, source);
   }
 
   #revert({ log }: MovableReplica, directory: LogDirectory): void {
@@ -201,7 +206,8 @@ export class ReplicaMoves {
       const { log } = replica;
       if (move.directory === directory) this.cancel(replica);
       // Otherwise the controller considers the replica online in the target directory, and elects no other leader.
-      else if (move.isAssigned && directory.log(log.topic, log.partition) === log) this.#revert(replica, directory);
+      else if (this.#assigned.has(move.future) && directory.log(log.topic, log.partition) === log)
+        this.#revert(replica, directory);
     }
   }
 }

@@ -4,6 +4,7 @@ import { FileError } from '../../../src/base/index.ts';
 import {
   AlterPartitionReassignments,
   AlterReplicaLogDirs,
+  AssignReplicasToDirs,
   DeleteRecords,
   InitProducerId,
   ListOffsets,
@@ -405,4 +406,25 @@ test('another replica leads if the source disk fails after the controller has le
     logOf(broker)?.fail(new FileError('ENOSPC', 'write', '/a'));
     await cluster.time.until('another replica leads', () => partition()?.leader === 2);
     expect(await client.produce(0, 'second')).toMatchObject({ errorCode: 0, baseOffset: 1 });
+  }));
+
+test('a move that is cancelled after a change of role takes back its earlier assignment', () =>
+  simulate({ seed: 1 }, async (cluster) => {
+    const { time, network } = cluster;
+    const client = new SimulatedClient(cluster);
+    await client.createTopic([[1, 2]]);
+    await time.sleep(2_000);
+    const assigned = (): unknown => cluster.image.topics.partition(TOPIC, 0)?.directories.toSorted();
+    const before = assigned();
+    network.delayOf = (apiKey) => (apiKey === AssignReplicasToDirs.request.apiKey ? 2_000 : 0);
+    await client.send(1, AlterReplicaLogDirs, moveTo('/b'));
+    await time.sleep(500);
+    // The next move is cancelled before its own assignment.
+    cluster.brokers[0].fs.slowSync = (path) => (path.startsWith('/b') ? time.sleep(5_000) : undefined);
+    await client.produce(0, 'first');
+    await client.moveLeadersTo(2);
+    await time.sleep(500);
+    await client.send(1, AlterReplicaLogDirs, moveTo('/a'));
+    await time.sleep(20_000);
+    expect(assigned()).toEqual(before);
   }));
