@@ -288,7 +288,7 @@ export class ReplicaLogs {
     const { directories, nodeId } = this.#options;
     const saved = directories.directoryOf(log)?.saved;
     if (saved !== undefined)
-      void log.formerSegments?.removeCopied(partition.isr.includes(nodeId), () => saved.makeFolder(log));
+      void log.formerSegments?.removeCopied(partition.isr.includes(nodeId), (isLoss) => saved.makeFolder(log, isLoss));
   }
 
   acceptsLoss(topic: string, image: MetadataImage): boolean {
@@ -301,7 +301,7 @@ export class ReplicaLogs {
   }
 
   #hasSaved(log: PartitionLog): boolean {
-    return this.#options.directories.online.some(({ saved }) => saved.has(log));
+    return this.#options.directories.online.some(({ saved }) => saved.hasLoss(log));
   }
 
   /** Must be called after each metadata update. Reports misplaced replicas to the controller. */

@@ -9,6 +9,7 @@ import { survivingBatchesInSteps } from './segments/surviving-batches.ts';
 
 interface CopiedLog {
   readonly context: SegmentContext;
+  readonly config: { readonly cleanupPolicy: { readonly compact: boolean } };
   readonly isUnavailable: boolean;
   readonly flusher: { flushLater(): Promise<void> };
   readonly disk: { report(error: unknown): void };
@@ -20,7 +21,7 @@ interface Comparison {
   readonly isInSync: boolean;
   /** False after the log was truncated or closed. */
   readonly isCurrent: () => boolean;
-  readonly makeFolder: () => string;
+  readonly makeFolder: (isLoss: boolean) => string;
 }
 
 /**
@@ -31,6 +32,7 @@ export class FormerSegments {
   readonly #log: CopiedLog;
   /** File names in the log's folder. */
   readonly #names = new Set<string>();
+  #highWatermark = 0;
   #isRunning = false;
 
   constructor(log: CopiedLog) {
@@ -41,7 +43,9 @@ export class FormerSegments {
     return this.#names.size === 0;
   }
 
-  add(name: string): void {
+  /** @param highWatermark that of the log before the removal; Infinity if it is unknown */
+  add(name: string, highWatermark: number): void {
+    this.#highWatermark = Math.max(this.#highWatermark, highWatermark);
     this.#names.add(name);
   }
 
@@ -50,7 +54,7 @@ export class FormerSegments {
    * @param isInSync whether the log has all records that it will get back
    * @param makeFolder returns the folder for the batches that it lacks
    */
-  async removeCopied(isInSync: boolean, makeFolder: () => string): Promise<void> {
+  async removeCopied(isInSync: boolean, makeFolder: Comparison['makeFolder']): Promise<void> {
     if (this.#isRunning) return;
     this.#isRunning = true;
     try {
@@ -81,7 +85,7 @@ export class FormerSegments {
         const steps = this.#comparing(file, offsetOfFormerName(name) ?? 0, endOffset, missing);
         await inSlices(clock, { next: () => (isCurrent() ? steps.next() : steps.return()) });
         if (!isCurrent() || (!isInSync && missing.lastOffset >= endOffset)) return;
-        if (missing.ranges.length > 0) await this.#save(path, missing, makeFolder());
+        if (missing.ranges.length > 0) await this.#save(path, missing, makeFolder(missing.isLoss));
       } finally {
         file.close();
       }
@@ -102,7 +106,7 @@ export class FormerSegments {
       const { batch, position } = section;
       for (; copy !== undefined && copy.lastOffset < batch.lastOffset; copy = copies.next().value) yield;
       const isCopied = copy !== undefined && isSameBatch(copy, batch);
-      if (!isCopied && !this.#isExpired(batch)) missing.add(batch, position);
+      if (!isCopied && !this.#isExpired(batch)) missing.add(batch, position, this.#isLoss(batch, endOffset));
     }
   }
 
@@ -115,21 +119,32 @@ export class FormerSegments {
     }
   }
 
+  /** Whether neither a failover nor compaction explains a missing batch. A later epoch at its offset shows that the leader never had it. */
+  #isLoss({ lastOffset, partitionLeaderEpoch }: RecordBatch, endOffset: number): boolean {
+    const hasDiverged = lastOffset >= endOffset || this.#log.view().epochs.epochOf(lastOffset) > partitionLeaderEpoch;
+    return hasDiverged ? lastOffset < this.#highWatermark : !this.#log.config.cleanupPolicy.compact;
+  }
+
   /** Remote storage may have the batches before the local ones, but only those of the leader's history. */
   #isExpired({ lastOffset, partitionLeaderEpoch }: RecordBatch): boolean {
     const { epochs, localStartOffset, logStartOffset } = this.#log.view();
     return lastOffset < (epochs.epochOf(lastOffset) === partitionLeaderEpoch ? localStartOffset : logStartOffset);
   }
 
-  async #save(sourcePath: string, { ranges, firstOffset, lastOffset }: MissingBatches, folder: string): Promise<void> {
+  async #save(
+    sourcePath: string,
+    { ranges, firstOffset, lastOffset, isLoss }: MissingBatches,
+    folder: string,
+  ): Promise<void> {
     const { fs, logger } = this.#log.context;
     const path = fileIn(folder, freeName(fs, folder, firstOffset));
     await copyLater(fs, sourcePath, ranges, path);
     for (const each of [folder, dirname(folder)]) await fs.syncDirectoryLater(each);
-    logger.error(
-      "saved records that the leader's log lacks: read them with `ottla log dump --records`, and remove their folder",
-      { path, firstOffset, lastOffset },
-    );
+    const message = "saved records that the leader's log lacks";
+    const fields = { path, firstOffset, lastOffset };
+    if (isLoss)
+      logger.error(`${message}: read them with \`ottla log dump --records\`, and remove their folder`, fields);
+    else logger.warn(`${message}: they may be compacted, or were not known as committed`, fields);
   }
 }
 
@@ -144,13 +159,16 @@ class MissingBatches {
   readonly ranges: { readonly from: number; to: number }[] = [];
   firstOffset = -1;
   lastOffset = -1;
+  /** False if a failover or compaction can explain all of them. */
+  isLoss = false;
 
-  add({ baseOffset, lastOffset, isControl, sizeInBytes }: RecordBatch, position: number): void {
+  add({ baseOffset, lastOffset, isControl, sizeInBytes }: RecordBatch, position: number, isLoss: boolean): void {
     const last = this.ranges.at(-1);
     // A marker is of no use without records before it.
     if (last === undefined && isControl) return;
     if (last === undefined) this.firstOffset = baseOffset;
     this.lastOffset = lastOffset;
+    this.isLoss ||= isLoss && !isControl;
     if (last?.to === position) last.to += sizeInBytes;
     else this.ranges.push({ from: position, to: position + sizeInBytes });
   }

@@ -37,6 +37,8 @@ export interface LoadedLog {
   readonly listed: ListedSegments | undefined;
   /** See `FormerSegments`. */
   readonly formerNames: readonly string[];
+  /** The high watermark before their removal. No file has that of an earlier process, so all its records count as committed. */
+  readonly formerHighWatermark: number;
   readonly epochs: LeaderEpochs;
   readonly producers: ProducerStates;
   readonly snapshots: ProducerSnapshots;
@@ -75,6 +77,7 @@ function loadSegments(
   const jitterMs = (): number => rollJitterMs(options.config, options.random);
   const listed = names.includes(SEGMENT_LIST) ? readSegmentList(fs, directory, logger) : NOTHING_LISTED;
   const formerNames = names.filter((name) => offsetOfFormerName(name) !== undefined);
+  const formerHighWatermark = formerNames.length > 0 ? Infinity : (options.highWatermark ?? 0);
   const found = segments.length;
   const snapshots = new ProducerSnapshots(fs, logger, directory, names);
   // A crash can leave the snapshot of a deleted segment, with transactions that have ended in that segment.
@@ -116,6 +119,7 @@ function loadSegments(
       segments,
       listed: NOTHING_LISTED,
       formerNames,
+      formerHighWatermark,
       epochs,
       producers: new ProducerStates(startOffset),
       snapshots,
@@ -137,6 +141,7 @@ function loadSegments(
     segments,
     listed,
     formerNames,
+    formerHighWatermark,
     epochs,
     producers,
     snapshots,

@@ -101,8 +101,9 @@ export class LogState {
     this.topicId = loaded.topicId;
     this.segmentList = this.topic === CLUSTER_METADATA_TOPIC ? undefined : new SegmentList(this, loaded.listed);
     const updateList = (): void => this.segmentList?.update();
-    const onKept = (name: string): void => (this.formerSegments ??= new FormerSegments(this)).add(name);
-    loaded.formerNames.forEach(onKept);
+    const onKept = (name: string, highWatermark = this.formerHighWatermark ?? this.highWatermark): void =>
+      (this.formerSegments ??= new FormerSegments(this)).add(name, highWatermark);
+    for (const name of loaded.formerNames) onKept(name, loaded.formerHighWatermark);
     this.segments = new LogSegments(loaded.segments, {
       context: this.context,
       random,

@@ -172,11 +172,13 @@ export function truncateTo(log: LogState, offset: number, keepsCommitted: boolea
       offset,
       highWatermark,
     });
-  const keepsRecords = keepsCommitted && offset < highWatermark;
-  removeFrom(log, offset, keepsRecords);
-  if (!keepsRecords) return;
+  if (!keepsCommitted || offset >= highWatermark) return removeFrom(log, offset, false);
   log.formerHighWatermark = highWatermark;
-  void context.steps.add(forgettingHighWatermark(log));
+  try {
+    removeFrom(log, offset, true);
+  } finally {
+    void context.steps.add(forgettingHighWatermark(log));
+  }
 }
 
 function* forgettingHighWatermark(log: LogState): DiskSteps {

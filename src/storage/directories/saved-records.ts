@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { isFileError, type FileSystem, type WaitingWork } from '../../base/index.ts';
 import {
   fileIn,
@@ -8,6 +9,9 @@ import {
 } from '../segments/file-names.ts';
 import { readTopicId } from '../segments/partition-metadata.ts';
 import type { DeletedFolders } from './deleted-folders.ts';
+
+/** An empty file in a folder with records whose absence neither a failover nor compaction explains. */
+const LOSS_MARKER = 'loss';
 
 interface Replica extends PartitionName {
   readonly topicId: string;
@@ -29,18 +33,20 @@ export class SavedRecords {
   }
 
   /** Returns the path of the replica's folder, which is not durable yet. @throws FileError */
-  makeFolder(replica: Replica): string {
+  makeFolder(replica: Replica, isLoss: boolean): string {
     const name = folderName(replica);
-    this.#fs.makeDirectory(fileIn(this.#path, name));
+    const folder = fileIn(this.#path, name);
+    this.#fs.makeDirectory(folder);
     this.#deleted.strays.add(name);
-    return fileIn(this.#path, name);
+    if (isLoss) this.#fs.open(fileIn(folder, LOSS_MARKER), { create: true }).close();
+    return folder;
   }
 
   /** Asks the disk only for a known folder, which the operator may have removed. */
-  has(replica: Replica): boolean {
+  hasLoss(replica: Replica): boolean {
     const { strays } = this.#deleted;
     if (strays.size === 0 || !strays.has(folderName(replica))) return false;
-    return unlessUnreadable(() => this.#fs.info(fileIn(this.#path, folderName(replica))) !== undefined);
+    return unlessUnreadable(() => this.#fs.info(join(this.#path, folderName(replica), LOSS_MARKER)) !== undefined);
   }
 
   /** Deletes the folders of these topics, with a step for each stray folder. */

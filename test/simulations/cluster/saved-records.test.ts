@@ -3,7 +3,8 @@ import { describe, expect, test } from '@jest/globals';
 import { FileError, sleep } from '../../../src/base/index.ts';
 import { AlterReplicaLogDirs, ElectLeaders } from '../../../src/wire/messages/index.ts';
 import { TOPIC } from './client.ts';
-import { CHECKED_MS, formerFiles, savedValues, staged, TIMEOUT, type Stage } from './loss-stage.ts';
+import type { Machine } from './cluster.ts';
+import { CHECKED_MS, formerFiles, savedValues, segment, spoil, staged, TIMEOUT, type Stage } from './loss-stage.ts';
 
 /** Broker 1 leads without the records 3 to 5. Broker 2 has them, and is stopped. */
 async function electShorter(stage: Stage, configs: Record<string, string> = {}): Promise<void> {
@@ -18,6 +19,17 @@ async function electShorter(stage: Stage, configs: Record<string, string> = {}):
   const topicPartitions = [{ topic: TOPIC, partitions: [0] }];
   await client.send(1, ElectLeaders, { electionType: 1, topicPartitions, ...TIMEOUT });
   await stage.produce();
+}
+
+async function failBeforeCommit(stage: Stage, failed: Machine, next: Machine): Promise<void> {
+  const { cluster } = stage;
+  await stage.create([2, 1]);
+  cluster.network.separate(failed.host, [next.host]);
+  const retried = stage.client.produce(0, 'record 3');
+  await cluster.time.sleep(200);
+  cluster.kill(failed);
+  cluster.network.heal();
+  await retried;
 }
 
 async function follow(stage: Stage): Promise<void> {
@@ -129,16 +141,42 @@ describe('nothing is kept', () => {
 
   test('of the uncommitted records of a failed leader', () =>
     staged(async (stage, next, failed) => {
-      const { cluster } = stage;
-      await stage.create([2, 1]);
-      cluster.network.separate(failed.host, [next.host]);
-      const retried = stage.client.produce(0, 'record 3');
-      await cluster.time.sleep(200);
-      cluster.kill(failed);
-      cluster.network.heal();
-      await retried;
+      await failBeforeCommit(stage, failed, next);
       await follow(stage);
-      expect(cluster.log.join()).toContain('truncated a log');
+      expect(stage.cluster.log.join()).toContain('truncated a log');
       expect([...formerFiles(failed), ...savedValues(failed)]).toEqual([]);
     }));
 });
+
+describe('in a compacted topic,', () => {
+  test('truncated records count as damage', () =>
+    staged(async (stage) => {
+      await electShorter(stage);
+      await stage.configure('topic', TOPIC, 'cleanup.policy', 'compact');
+      await follow(stage);
+      expect(await stage.reportsDamage(2)).toBe(true);
+    }));
+
+  test('records that the leader may have compacted are saved, but are no damage', () =>
+    staged(async (stage, leader, follower) => {
+      await stage.create([1, 2]);
+      await stage.produce();
+      await stage.cluster.down(follower);
+      follower.fs.remove(segment(1));
+      // Compaction removes records without a key.
+      await stage.configure('topic', TOPIC, 'cleanup.policy', 'compact');
+      await stage.cluster.time.until('the leader compacts', () => leader.fs.info(segment(2)) === undefined);
+      await follow(stage);
+      expect(savedValues(follower)).toContain('record 2');
+      expect(await stage.reportsDamage(2)).toBe(false);
+    }));
+});
+
+test('uncommitted records that recovery has kept are saved, but are no damage', () =>
+  staged(async (stage, next, failed) => {
+    await failBeforeCommit(stage, failed, next);
+    spoil(failed, 2);
+    await follow(stage);
+    expect(savedValues(failed)).toEqual(['record 3']);
+    expect(await stage.reportsDamage(2)).toBe(false);
+  }));
