@@ -54,82 +54,51 @@ export class OpenTransactions {
 /**
  * Finds the transaction that a crash has left open in a partition among the records of its coordinator.
  *
- * With transactions v2, its epoch identifies it. With v1, transactions share an epoch, and it is the first one with this partition
- * that was decided after the partition's last marker. Decisions and markers have times of the same clock on a single broker.
+ * With transactions v2, its epoch identifies it. With v1, transactions share an epoch, and only times tell them apart. Times can
+ * prevent a commit, but never prove one: clients choose those of batches, clocks jump, and partitions forget their markers.
  */
 class OpenTransaction {
   readonly #open: PartitionProducer;
-  readonly #markerMs: number;
-  /** The producer's first record that compaction has left. */
-  #first: Transaction | undefined;
   #last: Transaction | undefined;
   #isEpochShared = false;
   #resultOfEpoch: TransactionResult | undefined;
-  /** The first decision with this partition after the marker. */
-  #decision: Transaction | undefined;
-  /** When the producer could begin the transaction of `#decision`. */
-  #earliestStartMs = Infinity;
-  /** The decisions of transactions that began and ended in the millisecond of the marker, so before or after it. */
-  readonly #tied = new Set<TransactionStatus>();
+  /** Whether a transaction with this partition was aborted after its last marker and its last batch. */
+  #hasMissedAbort = false;
   #wasClockSetBack = false;
 
   constructor(open: PartitionProducer, isCommittedElsewhere: boolean) {
     this.#open = open;
-    this.#markerMs = open.lastMarker?.timestampMs ?? -Infinity;
     if (isCommittedElsewhere) this.#resultOfEpoch = 'committed';
   }
 
   /** Takes each of the coordinator's records with the producer id, in order. */
   replay(record: Transaction): void {
     const { status, startMs, lastUpdateMs } = record;
-    const beforeMs = this.#last?.lastUpdateMs ?? -Infinity;
-    this.#wasClockSetBack ||= lastUpdateMs < beforeMs && beforeMs >= this.#markerMs;
-    this.#first ??= record;
+    const { producerEpoch, lastMarker, lastTimestampMs } = this.#open;
+    this.#wasClockSetBack ||= lastUpdateMs < (this.#last?.lastUpdateMs ?? -Infinity);
     this.#last = record;
-    const raised = record.producerEpoch - this.#open.producerEpoch;
+    const raised = record.producerEpoch - producerEpoch;
     if (!raisesEpochs(record.clientTransactionVersion)) this.#isEpochShared ||= raised === 0 && status in RESULTS;
     else if (raised === 1) this.#resultOfEpoch ??= RESULTS[status];
-    if (this.#decision !== undefined || (status !== 'Empty' && !isDecided(status))) return;
-    if (!matches(this.#open, record)) this.#earliestStartMs = lastUpdateMs;
-    else if (lastUpdateMs > this.#markerMs) this.#decision = record;
-    else if (startMs >= this.#markerMs) this.#tied.add(status);
+    if (status !== 'PrepareAbort' || lastMarker === undefined || !matches(this.#open, record)) return;
+    if (startMs >= lastMarker.timestampMs && lastUpdateMs > Math.max(lastMarker.timestampMs, lastTimestampMs))
+      this.#hasMissedAbort = true;
   }
 
-  /** Undefined if the transaction has no result yet, or if it is lost. */
+  /** The result that the epoch proves, if any. */
   get result(): TransactionResult | undefined {
-    if (!this.#isEpochShared && this.#resultOfEpoch !== undefined) return this.#resultOfEpoch;
-    const own = this.isCurrent ? this.#last : this.#provenDecision;
-    return own && RESULTS[own.status];
+    return this.#isEpochShared ? undefined : this.#resultOfEpoch;
   }
 
   /** Whether the coordinator's next markers are meant for this transaction, as far as the logs show. */
   get isCurrent(): boolean {
     const last = this.#last;
     if (last === undefined || !matches(this.#open, last)) return false;
-    if (!this.#isEpochShared || this.#wasClockSetBack) return true;
-    const hasItsMarker = this.#markerMs > last.startMs && this.#open.lastTimestampMs >= last.lastUpdateMs;
-    return !hasItsMarker && (this.#provenDecision ?? last) === last;
-  }
-
-  /** Whether a transaction that counts as current can also be an earlier one of its epoch. */
-  get isAmbiguous(): boolean {
-    if (!this.#isEpochShared || !this.isCurrent) return false;
-    return this.#mayLackDecisions || (this.#decision ?? this.#last) !== this.#last;
-  }
-
-  get #mayLackDecisions(): boolean {
-    return this.#open.coordinatorEpoch >= 0 && (this.#first?.lastUpdateMs ?? Infinity) > this.#markerMs;
-  }
-
-  get #provenDecision(): Transaction | undefined {
-    const decision = this.#decision;
-    if (decision === undefined || this.#wasClockSetBack || this.#mayLackDecisions) return undefined;
-    // A partition can lack markers for other reasons: an earlier power loss, an expired producer, a topic that was created again.
-    // So the time of the batch must fit too.
-    const { lastTimestampMs, lastMarker } = this.#open;
-    if (lastTimestampMs > decision.lastUpdateMs) return undefined;
-    if (lastMarker === undefined && lastTimestampMs < this.#earliestStartMs) return undefined;
-    return [...this.#tied].every((status) => status === decision.status) ? decision : undefined;
+    if (!this.#isEpochShared || this.#wasClockSetBack || last.status === 'PrepareAbort') return true;
+    const markerMs = this.#open.lastMarker?.timestampMs ?? -Infinity;
+    const isAfterDecision = isDecided(last.status) && markerMs > last.startMs && markerMs >= last.lastUpdateMs;
+    const hasItsMarker = isAfterDecision && this.#open.lastTimestampMs >= markerMs;
+    return !hasItsMarker && !this.#hasMissedAbort;
   }
 }
 

@@ -60,6 +60,7 @@ test.each<[TransactionStatus, number, number[], string[]]>([
   ['Ongoing', 2, [5, 6], ['abort 6', 'abort 7', 'remove']],
   ['PrepareCommit', 2, [4, 5], ['commit 5', 'abort 6', 'remove']],
   ['PrepareCommit', 0, [4, 5], ['abort 5']],
+  ['PrepareCommit', 0, [5, 6], ['commit 5', 'abort 7', 'remove']],
   ['PrepareAbort', 0, [4, 5], []],
   ['CompleteCommit', 2, [3, 4], ['abort 4', 'commit 5']],
   ['CompleteCommit', 0, [4, 5], ['abort 5', 'abort 6', 'remove']],
@@ -84,38 +85,53 @@ const recordsOf = (result: 'Commit' | 'Abort', startMs: number, endMs: number): 
   ];
 };
 
-const BEFORE = recordsOf('Abort', 10, 20);
-const BOTH = [...BEFORE, ...recordsOf('Commit', 30, 40)];
-const AFTER_MARKER = { ...OPEN, lastTimestampMs: 30, lastMarker: { timestampMs: 20, committedEpoch: -1 } };
+const markerAt = (timestampMs: number) => ({ lastMarker: { timestampMs, committedEpoch: -1 } });
+const committing = (startMs: number, endMs: number) => recordsOf('Commit', startMs, endMs).slice(0, 2);
+const ABORTED = recordsOf('Abort', 30, 40);
+const LAST = committing(50, 60);
 
-/** What is known of an open transaction if the coordinator has these records, and then an ongoing transaction. */
-function evidence(producer: PartitionProducer, records: readonly Transaction[]) {
+/** What is known of an open transaction with a marker at 20 and a batch at 30. */
+function evidence(changes: Partial<PartitionProducer>, records: readonly Transaction[]) {
+  const producer = { ...OPEN, lastTimestampMs: 30, ...markerAt(20), ...changes };
   const open = new OpenTransactions(new Map([[7, [producer]]]));
-  for (const record of [...records, ...recordsOf('Abort', 50, 60).slice(0, 1)]) open.replay(record);
-  const { result, isCurrent, isAmbiguous } = open.get(producer)!;
-  return { result, isCurrent, isAmbiguous };
+  for (const record of records) open.replay(record);
+  const { result, isCurrent } = open.get(producer)!;
+  return { result, isCurrent };
 }
 
-test('with v1, an open transaction is the first one after the last marker of its partition', () => {
-  expect(evidence(AFTER_MARKER, BOTH)).toEqual({ result: 'committed', isCurrent: false, isAmbiguous: false });
-  expect(evidence(AFTER_MARKER, BEFORE)).toEqual({ result: undefined, isCurrent: true, isAmbiguous: false });
+type Case = [string, Partial<PartitionProducer>, Transaction[]];
+
+test.each<Case>([
+  ['its partition has missed an abort', {}, [...ABORTED, ...LAST]],
+  ['it follows the marker of the last decision', {}, committing(10, 20)],
+  ['only times point to a commit', {}, [...recordsOf('Abort', 10, 20), ...recordsOf('Commit', 30, 40)]],
+  [
+    'its epoch has a commit and a timeout',
+    {},
+    [...recordsOf('Commit', 30, 40), { ...ONGOING, status: 'CompleteAbort', producerEpoch: 6, lastUpdateMs: 50 }],
+  ],
+])('with v1, the result of an open transaction is unknown if %s', (_, changes, records) => {
+  expect(evidence(changes, records)).toEqual({ result: undefined, isCurrent: false });
 });
 
-test.each<[string, Partial<PartitionProducer>, Transaction[]]>([
-  ['compaction may have removed its decision', {}, recordsOf('Commit', 30, 40)],
-  ['the time of the marker is unknown', { lastMarker: undefined }, BOTH],
-  ['its batch is younger than the decision', { lastTimestampMs: 50 }, BOTH],
-  [
-    'the partition has forgotten its producer',
-    { lastMarker: undefined, coordinatorEpoch: -1, lastTimestampMs: 0 },
-    BOTH,
-  ],
-  ['the clock was set back', {}, [...BOTH, ...recordsOf('Commit', 15, 20)]],
-  ['another result has the time of the marker', {}, [...recordsOf('Abort', 20, 20), ...recordsOf('Commit', 30, 40)]],
-])('with v1, an open transaction gets no earlier result if %s', (_, changes, records) => {
-  expect(evidence({ ...AFTER_MARKER, ...changes }, records)).toEqual({
-    result: undefined,
-    isCurrent: true,
-    isAmbiguous: true,
-  });
+test.each<Case>([
+  ['the partition has forgotten its producer', { lastMarker: undefined, coordinatorEpoch: -1 }, [...ABORTED, ...LAST]],
+  ['its batch is as young as the abort', { lastTimestampMs: 40 }, [...ABORTED, ...LAST]],
+  ['the abort has the time of the marker', markerAt(40), [...recordsOf('Abort', 40, 40), ...LAST]],
+  ['the aborted one began before the marker', markerAt(39), [...ABORTED, ...LAST]],
+  ['the abort had other partitions', {}, [...ABORTED.map((each) => ({ ...each, partitions: new Map() })), ...LAST]],
+  ['the abort is in progress', {}, ABORTED.slice(0, 2)],
+  ['its partition has missed only a commit', {}, [...recordsOf('Commit', 30, 40), ...LAST]],
+  ['the clock was set back', {}, [...recordsOf('Commit', 15, 19), ...committing(5, 10)]],
+  ['its batch is older than the marker', { lastTimestampMs: 10 }, committing(5, 10)],
+  ['the marker is older than the decision', {}, committing(19, 30)],
+  ['all has the time of the marker', {}, committing(20, 20)],
+  ['the last one is undecided', {}, [...recordsOf('Commit', 1, 2), ...committing(5, 10).slice(0, 1)]],
+])('with v1, an open transaction is left to its coordinator if %s', (_, changes, records) => {
+  expect(evidence(changes, records).isCurrent).toBe(true);
+});
+
+test('with v2, times do not count', () => {
+  const decided: Transaction = { ...ONGOING, status: 'PrepareCommit', producerEpoch: 6 };
+  expect(evidence({}, [decided])).toEqual({ result: 'committed', isCurrent: true });
 });

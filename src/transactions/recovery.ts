@@ -14,8 +14,6 @@ import type { FoundTransaction, TransactionRequest } from './transaction-request
 const UNKNOWN_PRODUCER =
   'no coordinator knows an open transaction: restore its log, or run `kafka-transactions find-hanging` and `abort`';
 const UNKNOWN_RESULT = ': its result is unknown, and other partitions may have committed it';
-const AMBIGUOUS =
-  "an open transaction gets the result of its producer's last one, but may be an earlier one that has lost its marker";
 
 export interface RecoveryOptions {
   /** What all coordinators have stored of the producers in `open`. */
@@ -44,12 +42,15 @@ export function* recoveringTransactions(options: RecoveryOptions): WaitingWork {
     for (const each of partitions) {
       const evidence = open.get(each);
       if (evidence === undefined) continue;
-      const { result, isCurrent, isAmbiguous } = evidence;
-      if (isAmbiguous) logger.warn(AMBIGUOUS, fieldsOf(each));
-      if (stored !== undefined && isCurrent && !isBehind) continue;
+      const current = evidence.isCurrent ? stored?.transaction : undefined;
+      if (current !== undefined && !isBehind) continue;
+      const isCommitting = current?.status === 'PrepareCommit';
+      const result = isCommitting ? 'committed' : evidence.result;
+      // A higher epoch fences a producer that has survived. In a commit of v1, the next recovery would take it for one of v2.
+      const markerEpoch = isCommitting ? epoch : fencingEpoch(each.producerEpoch);
       // The coordinator's log may be on a missing disk, and return with a commit.
       if (stored === undefined && result === undefined) logger.warn(UNKNOWN_PRODUCER, fieldsOf(each));
-      else if (!(yield* awaiting(end(each, result, options)))) areAllEnded = false;
+      else if (!(yield* awaiting(end(each, result, markerEpoch, options)))) areAllEnded = false;
     }
     if (stored === undefined || !isBehind) continue;
     const { transactionalId, transaction } = stored;
@@ -73,13 +74,13 @@ const fieldsOf = ({ topic, partition, producerId, firstOffset }: PartitionProduc
 async function end(
   open: PartitionProducer,
   result: TransactionResult | undefined,
+  producerEpoch: number,
   { channel, logger }: RecoveryOptions,
 ): Promise<boolean> {
   const { topic, partition, producerId } = open;
   const [outcome] = await channel.write({
     producerId,
-    // Fences a producer that has survived the crash.
-    producerEpoch: fencingEpoch(open.producerEpoch),
+    producerEpoch,
     isCommit: result === 'committed',
     coordinatorEpoch: Math.max(0, open.coordinatorEpoch),
     transactionVersion: 0,

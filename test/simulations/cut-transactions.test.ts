@@ -15,6 +15,7 @@ import {
 import { batchesOf, buildBatch } from '../../src/wire/records/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
 import { client, createTopic, fetchFrom, findCoordinator } from '../kit/broker.ts';
+import { deleteTopic } from '../kit/requests.ts';
 import { until } from '../kit/until.ts';
 import { addCommitted, type ReadRecord } from './cluster/client.ts';
 
@@ -49,7 +50,7 @@ class Application {
     });
   }
 
-  async write(number: number): Promise<void> {
+  async write(number: number, timestampMs?: number): Promise<void> {
     const [wire, isV2, own] = [this.#wire, this.#isV2, { transactionalId, ...this.producer }];
     await until(async () => (await wire.request(AddOffsetsToTxn, 3, { ...own, groupId })).errorCode === ErrorCode.NONE);
     if (!isV2)
@@ -61,7 +62,15 @@ class Application {
       });
     const records = buildBatch({
       baseOffset: 0,
-      records: [{ offset: 0, timestampMs: Date.now(), key: null, value: Buffer.from(String(number)), headers: [] }],
+      records: [
+        {
+          offset: 0,
+          timestampMs: timestampMs ?? Date.now(),
+          key: null,
+          value: Buffer.from(String(number)),
+          headers: [],
+        },
+      ],
       compressionType: 'none',
       ...this.producer,
       baseSequence: this.#baseSequence++,
@@ -119,7 +128,7 @@ async function withBroker<T>(
 }
 
 /** Ends transactions 1 and 2, and 3 after a restart of the application. Returns the disk before each write, and at the end. */
-function history(protocol: number, aborted = 2): Promise<MemoryFileSystem[]> {
+function history(protocol: number): Promise<MemoryFileSystem[]> {
   const fs = new MemoryFileSystem();
   return withBroker(fs, protocol, async (application, _, wire) => {
     await createTopic(wire, TOPIC, 1, { 'segment.ms': String(Number.MAX_SAFE_INTEGER), 'retention.ms': '-1' });
@@ -130,7 +139,7 @@ function history(protocol: number, aborted = 2): Promise<MemoryFileSystem[]> {
       await application.write(number);
       // With v1, only times in milliseconds tell the transactions of an epoch apart.
       await sleep(2);
-      await application.end(number !== aborted);
+      await application.end(number !== 2);
     }
     await application.initialize();
     return [...disks, fs.copy()];
@@ -156,7 +165,7 @@ function cut(whole: MemoryFileSystem, batches: number, states: number, offsets =
 const STATES = { initialized: 1, firstDecided: 4, secondDecided: 8, thirdDecided: 13, all: 15 };
 
 describe.each([1, 2])('with transactions v%i', (protocol) => {
-  test('every transaction ends, is committed if its marker or its decision is left, and the application continues', async () => {
+  test('every transaction ends, is committed if its marker or a decision proves it, and the application continues', async () => {
     const whole = (await history(protocol)).at(-1)!;
     expect([TOPIC, OFFSETS, STATE].map((topic) => batchSizes(whole, topic).length)).toEqual([6, 6, STATES.all]);
     const wrong: string[] = [];
@@ -165,7 +174,8 @@ describe.each([1, 2])('with transactions v%i', (protocol) => {
         await withBroker(cut(whole, batches, states), protocol, async (application) => {
           await application.initialize();
           const { records, offset } = await application.committed();
-          const isLeft = (number: number, decided: number) => batches >= 2 * number - (states >= decided ? 1 : 0);
+          const isProven = (decided: number) => (protocol === 2 ? states >= decided : states === decided);
+          const isLeft = (number: number, decided: number) => batches >= 2 * number - (isProven(decided) ? 1 : 0);
           const expected = [1, 3].filter((each) =>
             isLeft(each, each === 1 ? STATES.firstDecided : STATES.thirdDecided),
           );
@@ -178,13 +188,41 @@ describe.each([1, 2])('with transactions v%i', (protocol) => {
     expect(wrong).toEqual([]);
   });
 
-  test('a transaction gets its own result, not that of the one before or after it', async () => {
-    const whole = (await history(protocol, 1)).at(-1)!;
-    const recordsOf = (fs: MemoryFileSystem) =>
-      withBroker(fs, protocol, async (application) => (await application.committed()).records);
-    const first = await recordsOf(cut(whole, 1, STATES.secondDecided));
-    const second = await recordsOf(cut(whole, 3, STATES.all));
-    expect({ first, second }).toEqual({ first: [], second: [2] });
+  test('an aborted transaction does not get the result of the next one', async () => {
+    const fs = new MemoryFileSystem();
+    const whole = await withBroker(fs, protocol, async (application, _, wire) => {
+      await createTopic(wire, TOPIC, 1);
+      await application.initialize();
+      for (const number of [1, 2, 3]) {
+        await application.write(number);
+        await sleep(2);
+        await application.end(number !== 2);
+      }
+      return fs.copy();
+    });
+    await withBroker(cut(whole, 3, STATES.secondDecided + 4), protocol, async (application) => {
+      expect(await application.committed()).toEqual({ records: [1], offset: 1 });
+    });
+  });
+
+  test('a killed broker does not commit a record that has the timestamp of an earlier transaction', async () => {
+    const fs = new MemoryFileSystem();
+    const killed = await withBroker(fs, protocol, async (application, _, wire) => {
+      await createTopic(wire, TOPIC, 1);
+      await application.initialize();
+      const timestampMs = Date.now();
+      await application.write(1, timestampMs);
+      await application.end(true);
+      await application.committed();
+      await deleteTopic(wire, TOPIC);
+      await createTopic(wire, TOPIC, 1);
+      await application.write(2, timestampMs);
+      return fs.copy();
+    });
+    await withBroker(killed, protocol, async (application, warnings) => {
+      await application.initialize();
+      expect({ ...(await application.committed()), warnings }).toMatchObject({ records: [], warnings: [] });
+    });
   });
 
   test('a killed broker changes no transaction', async () => {
@@ -212,6 +250,20 @@ test.each([0, STATES.initialized, STATES.firstDecided - 1])(
     });
   },
 );
+
+test('with v2, the marker of an abort in another partition proves no commit', async () => {
+  const whole = (await history(2)).at(-1)!;
+  await withBroker(cut(whole, 3, STATES.initialized, 4), 2, async (application) => {
+    expect(await application.committed()).toEqual({ records: [1], offset: 1 });
+  });
+});
+
+test('with v1, the marker in another partition proves no commit', async () => {
+  const whole = (await history(1)).at(-1)!;
+  await withBroker(cut(whole, 3, STATES.initialized, 2), 1, async (application) => {
+    expect(await application.committed()).toEqual({ records: [1], offset: 1 });
+  });
+});
 
 test('a transaction that no coordinator knows stays open, with a warning', async () => {
   const whole = (await history(2)).at(-1)!;
