@@ -1,5 +1,14 @@
 /** The requests that need both the group coordinator and the share coordinator (Kafka's GroupCoordinatorService). */
-import { mapInSlices, mapping, resultInSlices, ZERO_UUID, type Clock, type Logger, type Work } from '../base/index.ts';
+import {
+  mapInSlices,
+  mapping,
+  resultInSlices,
+  within,
+  ZERO_UUID,
+  type Clock,
+  type Logger,
+  type Work,
+} from '../base/index.ts';
 import type { GroupApi, GroupApis } from '../groups/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
 import { ErrorCode, errorName, type Input } from '../wire/index.ts';
@@ -37,6 +46,9 @@ type SubscribedWork = NonNullable<GroupApis['shareGroupHeartbeat']['response']['
 type StateWork = Pick<SubscribedWork, 'stateEpoch' | 'topics'>;
 type DescribedGroup = Input<typeof DescribeShareGroupOffsetsResponse>['groups'][number];
 type DescribedPartition = DescribedGroup['topics'][number]['partitions'][number];
+
+/** A reset works without the leader's epoch, and must end well before the request timeout of its client. */
+const LEADER_WAIT_MS = 5_000;
 
 const UNKNOWN = failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
 /** Apache Kafka fails with an exception for a negative partition, an empty list of them or an empty group id. */
@@ -215,8 +227,9 @@ export class GroupState {
   async #dataEpochOf({ topicId, partition }: ShareKey, startOffset: number): Promise<number> {
     const topic = this.#options.image().topics.byId(topicId)?.name;
     if (topic === undefined || startOffset <= 0) return UNSET;
-    const end = await this.#options.leaders.endOffset({ topic, partition });
-    return startOffset <= end.offset ? end.leaderEpoch : UNSET;
+    const { clock, leaders } = this.#options;
+    const end = await within(clock, LEADER_WAIT_MS, leaders.endOffset({ topic, partition }), undefined);
+    return end !== undefined && startOffset <= end.offset ? end.leaderEpoch : UNSET;
   }
 
   /** Starts the calls in slices, and waits for all. */

@@ -11,14 +11,16 @@ import { client, findCoordinator } from '../kit/broker.ts';
 import { ACCEPT, ShareSession } from '../kit/share-member.ts';
 import { until } from '../kit/until.ts';
 
-jest.setTimeout(120_000);
+jest.setTimeout(128_000);
 
 let cluster: TestCluster;
 afterEach(() => cluster.stop());
 
 /** Broker 1 is the coordinator, so all requests for the state cross the network. Brokers 2 and 3 have `jobs`, with one record. */
-async function start() {
-  cluster = await startCluster({ config: { 'unclean.leader.election.enable': true, 'min.insync.replicas': 1 } });
+async function start(config = {}) {
+  cluster = await startCluster({
+    config: { 'unclean.leader.election.enable': true, 'min.insync.replicas': 1, ...config },
+  });
   const wire = await client(cluster.brokers[0]!);
   const topics = Object.entries({ jobs: [2, 3], __consumer_offsets: [1, 2, 3], __share_group_state: [1, 2, 3] }).map(
     ([name, brokerIds]) => ({
@@ -86,4 +88,12 @@ test('a group gets no record again that it acknowledged in a later epoch of the 
   await leader.stop();
   await cluster.produce('jobs', 'c');
   expect(await accepted(await atLeader())).toEqual(['c']);
+});
+
+test('a reset does not wait for a silent leader until its client gives up', async () => {
+  const { resetTo, leader } = await start({ 'replica.lag.time.max.ms': 2_000 });
+  cluster.cut(cluster.brokers[0]!, leader);
+  const startMs = performance.now();
+  await resetTo(1);
+  expect(performance.now() - startMs).toBeLessThan(28_000);
 });
