@@ -4,6 +4,7 @@ import { ErrorCode } from '../../src/wire/index.ts';
 import {
   AlterShareGroupOffsets,
   DeleteGroups,
+  ReadShareGroupState,
   ShareGroupHeartbeat,
   WriteShareGroupState,
 } from '../../src/wire/messages/index.ts';
@@ -242,4 +243,26 @@ test('a share group whose state is lost gets errors until its offsets are reset'
   expect(responses).toMatchObject([{ partitions: [{ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR }] }]);
   await resetToStart(stage);
   expect(await values(await join(stage))).toEqual(['a', 'b']);
+});
+
+test('a reset beyond the log holds if the group fetches before the log has reached it', async () => {
+  const stage = await start();
+  await resetTo(stage, 3);
+  const member = await join(stage);
+  expect(await member.fetch({ maxWaitMs: 200 })).toEqual([]);
+  await stage.produce('c', 'd');
+  expect(await values(member)).toEqual(['d']);
+});
+
+test('a late write can raise the epoch of the stored offsets, but not lower it', async () => {
+  const stage = await start();
+  const topicId = await resetTo(stage, 1);
+  const state = { partition: 0, stateEpoch: 100, leaderEpoch: 0, startOffset: 0, stateBatches: [] };
+  const request = (dataEpoch: number) => ({
+    groupId: 'workers',
+    topics: [{ topicId, partitions: [{ ...state, dataEpoch }] }],
+  });
+  for (const dataEpoch of [5, 4]) await stage.wire.request(WriteShareGroupState, 0, request(dataEpoch));
+  const { results } = await stage.wire.request(ReadShareGroupState, 0, request(0));
+  expect(results).toMatchObject([{ partitions: [{ startOffset: 1, dataEpoch: 5 }] }]);
 });

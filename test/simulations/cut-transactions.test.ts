@@ -1,7 +1,7 @@
 /** A power loss cuts a topic, the committed offsets and the log of the transaction coordinator at different points. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, jest, test } from '@jest/globals';
-import { MemoryFileSystem, readFileIfThere, RecordingLogger, systemClock } from '../../src/base/index.ts';
+import { FileError, MemoryFileSystem, readFileIfThere, RecordingLogger, systemClock } from '../../src/base/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import {
   AddOffsetsToTxn,
@@ -298,4 +298,27 @@ test('a start without the disk of the coordinator aborts nothing', async () => {
   };
   expect(await withBroker(fs, 2, commit, disks)).toEqual({ records: [1], offset: 1 });
   expect(warnings).toContainEqual(expect.stringContaining('find-hanging'));
+});
+
+test('the other coordinators load if the recovery fails because one is offline', async () => {
+  const disks = { 'log.dirs': '/a,/b,/c,/d', 'metadata.log.dir': '/metadata' };
+  const configs = { ...disks, 'transaction.state.log.num.partitions': '2' };
+  const running = new MemoryFileSystem();
+  const write = async (application: Application, _: string[], wire: Wire) => {
+    await createTopic(wire, TOPIC, 1);
+    await application.initialize();
+    await application.write(1);
+    return running.copy();
+  };
+  const fs = await withBroker(running, 2, write, configs);
+  // The transactional id belongs to partition 1.
+  const mount = disks['log.dirs'].split(',').find((path) => fs.list(path).includes(`${STATE}-0`))!;
+  fs.fault = (operation, path) => {
+    if (path.startsWith(`${mount}/`)) throw new FileError('EIO', operation, path);
+  };
+  const restart = async (application: Application, warnings: string[]) => {
+    await application.initialize();
+    return warnings;
+  };
+  expect(await withBroker(fs, 2, restart, configs)).toEqual([expect.stringContaining('cannot check')]);
 });
