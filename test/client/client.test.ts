@@ -1,12 +1,13 @@
 /** compat-tests/client runs the same checks with Apache Kafka. */
-import { describe, expect, test } from '@jest/globals';
-import { systemClock } from '../../src/base/index.ts';
+import { describe, expect, jest, test } from '@jest/globals';
+import { nextTurn, systemClock, systemRandom } from '../../src/base/index.ts';
 import {
   Client,
   createTopics,
   inProcessTransport,
   networkTransport,
   parseBootstrapServers,
+  setPasswords,
 } from '../../src/client/index.ts';
 import { ANONYMOUS, type Principal } from '../../src/metadata/index.ts';
 import { connectTcp } from '../../src/network/index.ts';
@@ -34,6 +35,17 @@ describe('in the process of a broker', () => {
   }
 
   test.each(checks)('%s', (_, run) => runAs(ANONYMOUS, run));
+
+  test('many passwords are hashed in several turns of the event loop', () =>
+    runAs(ANONYMOUS, async ({ client }) => {
+      const users = Array.from({ length: 100 }, (_, index) => [`user-${index}`, 'secret'] as const);
+      const bytes = jest.fn((size: number) => systemRandom.bytes(size));
+      const setting = setPasswords(client, Object.fromEntries(users), { ...systemRandom, bytes });
+      await nextTurn(systemClock);
+      expect(bytes.mock.calls.length).toBeLessThan(users.length);
+      await setting;
+      expect(bytes).toHaveBeenCalledTimes(2 * users.length);
+    }));
 
   test('ACLs apply to the principal of the client', () =>
     runAs({ type: 'User', name: 'alice' }, async ({ client, name }) => {

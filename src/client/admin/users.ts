@@ -1,4 +1,4 @@
-import { nodeCrypto, type Random } from '../../base/index.ts';
+import { mapInSlices, nodeCrypto, type Random } from '../../base/index.ts';
 import { AlterUserScramCredentials, DescribeUserScramCredentials } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
 import { allSucceeded, checked, errorIn, type Outcome } from '../kafka-error.ts';
@@ -56,13 +56,18 @@ export async function alterUsers(
   const deletions = changes
     .filter(({ password }) => password === null)
     .map(({ user, mechanism }) => ({ name: user, mechanism: MECHANISMS[mechanism].code }));
-  const upsertions = changes.flatMap(({ user, mechanism, password, iterations = MIN_ITERATIONS }) => {
-    if (password === null) return [];
-    const salt = random.bytes(32);
-    const saltedPassword = saltedPasswordOf(mechanism, password, salt, iterations);
-    return [{ name: user, mechanism: MECHANISMS[mechanism].code, iterations, salt, saltedPassword }];
-  });
-  const { results } = await client.toAny(AlterUserScramCredentials, { deletions, upsertions });
+  // Each hash takes some milliseconds, and the brokers can be in this process.
+  const upsertions = await mapInSlices(
+    client.clock,
+    changes,
+    ({ user, mechanism, password, iterations = MIN_ITERATIONS }) => {
+      if (password === null) return [];
+      const salt = random.bytes(32);
+      const saltedPassword = saltedPasswordOf(mechanism, password, salt, iterations);
+      return [{ name: user, mechanism: MECHANISMS[mechanism].code, iterations, salt, saltedPassword }];
+    },
+  );
+  const { results } = await client.toAny(AlterUserScramCredentials, { deletions, upsertions: upsertions.flat() });
   return results.map((result) => ({ user: result.user, error: errorIn(result, `user ${result.user}`) }));
 }
 
