@@ -115,9 +115,9 @@ function* dumpBatch(
   }
 }
 
-/** Binary content has the field names of `ottla produce --json`, because it could not be told from text otherwise. */
+/** Binary content also gets the field of `ottla produce --json`, because it could not be told from text otherwise. */
 const fieldOf = (name: 'key' | 'value', bytes: Buffer | null): Record<string, unknown> =>
-  bytes === null || isUtf8(bytes) ? { [name]: bytes } : { [`${name}Base64`]: bytes.toString('base64') };
+  bytes === null || isUtf8(bytes) ? { [name]: bytes } : { [name]: bytes, [`${name}Base64`]: bytes.toString('base64') };
 
 /** Batches before magic 2 have no first offset and record count in their header, so they are taken from the records. */
 function extentOf(batch: RecordBatch): { baseOffset: number; lastOffset: number; records: number | undefined } {

@@ -269,6 +269,7 @@ describe('a dump', () => {
     const records = [{ timestampMs: 0, key: value, value, headers: [{ key: 'a', value }] }];
     kit.fs.replaceFile(join(kit.directory, name), buildBatch({ baseOffset: 0, records }));
     expect(dump(kit, name)[1]).toMatchObject({
+      value,
       keyBase64: '/w==',
       valueBase64: '/w==',
       headers: [{ valueBase64: '/w==' }],
