@@ -105,9 +105,6 @@ function loadSegments(
       logEndOffset,
       wantedStart: startOffset,
     });
-    // Without the list, the former epochs would look like a lost start.
-    fs.remove(fileIn(directory, EPOCH_CHECKPOINT));
-    fs.syncDirectory(directory);
     removeSegmentList(fs, directory);
     for (const segment of segments.splice(0)) segment.removeFiles();
     snapshots.deleteAfter(-1);

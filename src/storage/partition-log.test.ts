@@ -404,7 +404,7 @@ describe('retention', () => {
     await log.settled;
     expect(kit.fs.list(kit.directory)).toContain('00000000000000000000.log.deleted');
     kit.clock.advance(1000);
-    expect(kit.fs.list(kit.directory).filter((name) => /^\d.*\.deleted$/.test(name))).toEqual([]);
+    expect(kit.fs.list(kit.directory).filter((name) => name.endsWith('.deleted'))).toEqual([]);
     expect(values(read(log))).toHaveLength(2);
   });
 

@@ -72,7 +72,6 @@ export class SegmentList {
   #stored: ListedSegments | undefined;
   /** A killed process may have removed entries without a sync. */
   #isInherited: boolean;
-  #isNameSynced = false;
 
   /** @param stored see `readSegmentList` */
   constructor(log: ListedLog, stored: ListedSegments | undefined) {
@@ -102,17 +101,10 @@ export class SegmentList {
     // The deletion may be a truncation, after which the stored offset no longer holds.
     const current = { segments, syncedOffset: this.#syncedOffset(deleted.length > 0 ? 0 : former?.syncedOffset) };
     const needsSync = former === undefined || !covers(current, former) || (this.#isInherited && deleted.length > 0);
-    // Without a list, `lostSegments` takes a missing first segment for a loss.
-    const start = this.#log.segments.all[0]?.baseOffset ?? Infinity;
-    const needsName = !this.#isNameSynced && deleted.some((each) => each.baseOffset < start && each.size > 0);
-    if (!needsSync && !needsName && covers(former, current)) return;
+    if (!needsSync && covers(former, current)) return;
     yield* overwriting(this.#log.context, SEGMENT_LIST, Buffer.from(formatSegmentList(current)), needsSync);
     this.#stored = current;
     if (needsSync) this.#isInherited = false;
-    if (!needsName) return;
-    this.#log.context.entries.changed();
-    yield this.#log.context.entries;
-    this.#isNameSynced = true;
   }
 
   /** Always a base offset, so that a truncation below it deletes a segment, which updates the list first. */

@@ -377,22 +377,10 @@ describe.each([
   });
 
   test('counts as retention or compaction after Apache Kafka or 0.1.0, which remove all *.deleted files', async () => {
-    // Their retention also raises the start of the first leader epoch.
-    if (config !== COMPACTED) writeFileSync(pathOf('leader-epoch-checkpoint'), '0\n1\n0 3\n');
     for (const name of readdirSync(pathOf('.'))) if (name.endsWith('.deleted')) rmSync(pathOf(name));
     expect((await readFrom(6)).offsets).toEqual([6, 7, 8]);
     expect(messages()).not.toContain('a log has lost records');
   });
-});
-
-test('a first segment that is deleted with its list after a crash fails `log verify` until a repair', async () => {
-  await produceNine();
-  rmSync(join(dataDir(), '.kafka_cleanshutdown'));
-  rmSync(pathOf('ottla-segments.not.deleted'));
-  expect(ottlaLog('verify').status).toBe(0);
-  deleteSegment('0'.repeat(20));
-  expect(ottlaLog('verify')).toMatchObject({ status: 3, stdout: expect.stringContaining('0.log: is missing') });
-  expect(ottlaLog('repair').status).toBe(0);
 });
 
 describe('after a crash before the first checkpoint of the recovery points', () => {

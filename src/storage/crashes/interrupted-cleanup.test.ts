@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { MemoryFileSystem, SeededRandom } from '../../base/index.ts';
 import { CleanerFixture } from '../compaction/cleaner-fixture.ts';
-import { lostSegments } from '../directories/segment-inventory.ts';
 
 const TRANSACTION = { producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true };
 const DELETING = { cleanupPolicy: { delete: true, compact: false }, retentionMs: 1000, indexIntervalBytes: 1 };
@@ -61,41 +60,4 @@ test('young records do not expire after a power failure during a roll at the rec
   log.roll();
   await log.flushLater();
   for (const left of disks) expect(new CleanerFixture(left).open(DELETING).deleteOldSegments(kit.clock.now())).toBe(0);
-});
-
-test.each(['before', 'after'])('retention %s the sync of a roll does not look like a lost start', async (when) => {
-  const fs = new MemoryFileSystem({ simulateCrashes: true });
-  const kit = new CleanerFixture(fs);
-  const log = kit.open(DELETING);
-  kit.send(log, ['a=old']);
-  log.flush();
-  kit.clock.advance(2000);
-  if (when === 'after') {
-    kit.roll(log);
-    await log.flushLater();
-    await log.settled;
-    kit.directory.checkpoint();
-  }
-  const disks: MemoryFileSystem[] = [];
-  fs.fault = (operation) => void (operation === 'sync directory' && disks.push(...afterPowerLosses(fs)));
-  await kit.directory.enforceRetention(kit.clock.now());
-  kit.directory.checkpoint();
-  expect(log.logStartOffset).toBe(1);
-  expect(disks.flatMap((left) => lostSegments(left, '/data', undefined))).toEqual([]);
-});
-
-test('a log that was emptied because it ended before its start has no lost start after the next crash', () => {
-  const fs = new MemoryFileSystem({ simulateCrashes: true });
-  const kit = new CleanerFixture(fs);
-  const log = kit.open(DELETING);
-  kit.send(log, ['a=1']);
-  kit.roll(log);
-  log.flush();
-  kit.directory.checkpoint();
-  const left = fs.copy();
-  left.replaceFile('/data/log-start-offset-checkpoint', '0\n1\norders 0 9\n');
-  const restarted = new CleanerFixture(left);
-  expect(restarted.open(DELETING).logStartOffset).toBe(9);
-  restarted.directory.checkpoint();
-  expect(lostSegments(left, '/data', undefined)).toEqual([]);
 });

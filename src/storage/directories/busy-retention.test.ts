@@ -110,7 +110,7 @@ describe('retention on a busy disk', () => {
     void disk.expire(1);
     await turn();
     expect(disk.log.logStartOffset).toBe(1);
-    expect(disk.rangesAfterPowerLoss()).toEqual(['0-6']);
+    expect(disk.rangesAfterPowerLoss()).toEqual(['0-6', '1-6']);
     await disk.becomeIdle();
     expect(disk.rangesAfterPowerLoss()).toEqual(['1-6']);
   });

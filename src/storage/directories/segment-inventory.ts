@@ -1,9 +1,8 @@
 import { join } from 'node:path';
-import { isError, type FileSystem } from '../../base/index.ts';
-import { offsetsIn, readEpochCheckpoint } from '../checkpoint-file.ts';
-import { EPOCH_CHECKPOINT } from '../epoch-checkpoint.ts';
+import type { FileSystem } from '../../base/index.ts';
+import { offsetsIn } from '../checkpoint-file.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { listedIn, SEGMENT_LIST } from '../segment-list.ts';
+import { listedIn } from '../segment-list.ts';
 import { fileIn, fileName, offsetsAmong, parsePartitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
 import type { Inventory, SegmentSizes } from './clean-shutdown.ts';
 import { CHECKPOINT } from './directory-checkpoints.ts';
@@ -18,7 +17,7 @@ export interface LostSegment {
 
 /**
  * For each partition, the first segment that is missing or has become shorter since a clean shutdown. Without one, the lists in
- * the logs' folders show missing segments, or else the leader epochs.
+ * the logs' folders show missing segments.
  * @throws FileError
  */
 export function lostSegments(fs: FileSystem, directory: string, shutdown: Inventory | undefined): LostSegment[] {
@@ -42,30 +41,11 @@ export function lostSegments(fs: FileSystem, directory: string, shutdown: Invent
       const withBatches = sizes.filter(([, bytes]) => bytes > 0);
       return lostAt(partition, firstLost(partition, withBatches));
     });
-  const gapless = offsetsIn(fs, join(directory, CHECKPOINT.gapless));
   return partitionsOf(fs, directory).flatMap((partition) => {
     const folder = fileIn(directory, partition);
-    // Only brokers that keep lists store a gapless offset. A tiered log, whose epochs start earlier, has a stored log start offset.
-    if (
-      gapless.has(partition) &&
-      logStartOf(partition) === undefined &&
-      fs.info(fileIn(folder, SEGMENT_LIST)) === undefined
-    )
-      return lostAt(partition, lostStartOf(fs, folder));
     const listed = Array.from(listedIn(fs, folder).segments.keys(), (base) => [base, 0] as const);
     return lostAt(partition, firstLost(partition, listed));
   });
-}
-
-/** For a log without a list, which has therefore deleted no segment on purpose: the start of its leader epochs, if no segment has it. */
-function lostStartOf(fs: FileSystem, folder: string): number | undefined {
-  try {
-    const start = readEpochCheckpoint(fs, fileIn(folder, EPOCH_CHECKPOINT))[0]?.startOffset ?? Infinity;
-    return start < (firstBaseIn(fs, folder) ?? 0) ? start : undefined;
-  } catch (error) {
-    if (!isError(error, 'CheckpointError')) throw error;
-    return undefined;
-  }
 }
 
 const firstBaseIn = (fs: FileSystem, folder: string): number | undefined =>

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { SEGMENT_LIST } from '../../../src/storage/segment-list.ts';
-import { FOLDER, segment, staged } from './loss-stage.ts';
+import { FOLDER, staged } from './loss-stage.ts';
 
 test.each([
   { topic: 'deleted', isReported: false },
@@ -16,14 +15,3 @@ test.each([
     expect(stage.cluster.log.join().includes('its folder is missing')).toBe(isReported);
   }),
 );
-
-test('a first segment that is deleted with its list after a crash is copied again', () =>
-  staged(async (stage, first, second) => {
-    await stage.create([1, 2]);
-    await stage.cluster.time.sleep(61_000);
-    await stage.cluster.down(second);
-    stage.cluster.kill(first);
-    for (const path of [segment(0), `${FOLDER}/${SEGMENT_LIST}`]) first.fs.remove(path);
-    await stage.start(first, second);
-    await stage.expectAllRecords();
-  }));
