@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { inSlices, isError, type File, type Work } from '../base/index.ts';
+import { inSlices, isError, isFileError, type File, type Work } from '../base/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import { batchesBetween, type ReadView } from './read-plan.ts';
 import { fileIn, offsetOfFormerName } from './segments/file-names.ts';
@@ -86,6 +86,10 @@ export class FormerSegments {
         await inSlices(clock, { next: () => (isCurrent() ? steps.next() : steps.return()) });
         if (!isCurrent() || (!isInSync && missing.lastOffset >= endOffset)) return;
         if (missing.ranges.length > 0) await this.#save(path, missing, makeFolder(missing.isLoss));
+      } catch (error) {
+        // The operator has moved the folder away. The next check saves the batches again.
+        if (isFileError(error) && error.code === 'ENOENT' && dirname(error.path) !== directory) return;
+        throw error;
       } finally {
         file.close();
       }

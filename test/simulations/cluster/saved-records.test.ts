@@ -1,4 +1,5 @@
 /** A follower has records that its new leader lacks. */
+import { dirname } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { FileError, sleep } from '../../../src/base/index.ts';
 import { AlterReplicaLogDirs, ElectLeaders } from '../../../src/wire/messages/index.ts';
@@ -179,4 +180,21 @@ test('uncommitted records that recovery has kept are saved, but are no damage', 
     await follow(stage);
     expect(savedValues(failed)).toEqual(['record 3']);
     expect(await stage.reportsDamage(2)).toBe(false);
+  }));
+
+test('a folder that is moved away while records are saved does not take the directory offline', () =>
+  staged(async (stage, leader, follower) => {
+    await electShorter(stage);
+    stage.cluster.network.separate(follower.host, [leader.host]);
+    await stage.start(follower);
+    const { fs } = follower;
+    fs.slowSync = (path) => {
+      if (path.includes('-stray/') && fs.info('/moved') === undefined) fs.rename(dirname(path), '/moved');
+      return undefined;
+    };
+    stage.cluster.network.heal();
+    await stage.cluster.time.until('the folder is moved', () => fs.info('/moved') !== undefined);
+    await stage.cluster.time.sleep(CHECKED_MS);
+    expect(follower.failure).toBeUndefined();
+    expect(savedValues(follower)).toEqual(stage.sent.slice(3, 6));
   }));
