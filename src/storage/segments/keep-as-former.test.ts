@@ -1,8 +1,10 @@
 import { expect, test } from '@jest/globals';
 import {
+  FileError,
   MemoryFileSystem,
   nextTurn,
   OrderedSteps,
+  runSteps,
   SeededRandom,
   systemClock,
   type DiskSteps,
@@ -27,4 +29,15 @@ test.each(['in the background', 'on the event loop'])('the copy of several chunk
   await nextTurn(systemClock);
   expect(events).toEqual(['former-00000000000000000000.1']);
   expect(fs.readFile('/log/former-00000000000000000000.1').equals(bytes.subarray(7))).toBe(true);
+});
+
+test('a copy on the event loop that fills the disk is removed', () => {
+  const fs = new MemoryFileSystem();
+  fs.makeDirectory('/log');
+  fs.replaceFile('/log/00000000000000000000.log', 'batches');
+  fs.fault = (operation, path) => {
+    if (operation === 'write') throw new FileError('ENOSPC', operation, path);
+  };
+  expect(() => runSteps(keepingEndAsFormer({ fs, directory: '/log' }, 0, 1, () => {}))).toThrow('ENOSPC');
+  expect(fs.list('/log')).toEqual(['00000000000000000000.log']);
 });

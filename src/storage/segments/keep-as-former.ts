@@ -64,6 +64,9 @@ export function* keepingEndAsFormer(
     const source = fs.open(sourcePath);
     try {
       copy(source, position, fs.open(path, { create: true }));
+    } catch (error) {
+      fs.remove(path);
+      throw error;
     } finally {
       source.close();
     }
