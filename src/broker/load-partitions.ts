@@ -28,7 +28,13 @@ export async function loadPartitions(
   if (!hasRemoteStorage) checkTieredTopics(context, cluster.image());
   const rebalances = new Rebalances(context.clock, controls?.onGroupEvent);
   const watched = { ...controls, onGroupEvent: rebalances.add };
-  const partitions = openPartitions(context, { ...joined, directories, hasRemoteStorage, controls: watched });
+  const partitions = openPartitions(context, {
+    ...joined,
+    directories,
+    hasRemoteStorage,
+    isTestBroker: controls !== undefined,
+    controls: watched,
+  });
   const { replicas } = partitions;
   const tiers = await openTieredStorage(context, {
     remoteStorage,

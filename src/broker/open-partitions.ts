@@ -31,13 +31,14 @@ export interface PartitionsOptions {
   readonly clusterClock: Clock;
   readonly pool: BufferPool;
   readonly hasRemoteStorage: boolean;
+  readonly isTestBroker: boolean;
   readonly controls: Pick<BrokerControls, 'onGroupEvent' | 'usedProducerIds'> | undefined;
 }
 
 /** Creates the replicas and coordinators. They open and close logs when they get the metadata (`follow-metadata.ts`). */
 export function openPartitions(
   context: BrokerContext,
-  { directories, cluster, connect, clusterClock, pool, hasRemoteStorage, controls }: PartitionsOptions,
+  { directories, cluster, connect, clusterClock, pool, hasRemoteStorage, isTestBroker, controls }: PartitionsOptions,
 ): OpenedPartitions {
   const { nodeId, staticConfig, current, clock, networkClock, random, levels, cleanups } = context;
   const config = () => current.value;
@@ -75,6 +76,7 @@ export function openPartitions(
     },
     allowsUncleanElection: (topic, { configs }) =>
       topicConfig(config(), configs.of(ConfigResourceType.topic, topic)).get('unclean.leader.election.enable'),
+    isTestBroker,
     following: followingSettings(config, connect, cluster),
     throttles,
   });

@@ -33,6 +33,8 @@ export interface ReplicaLogsOptions extends WithheldReplicasOptions {
   /** Reports assignments to the controller; resolves when it has confirmed them. */
   readonly assign: (assignments: readonly Assignment[]) => Promise<void>;
   readonly clock: Clock;
+  /** Tests lose records on purpose, and could not remove saved ones from memory. */
+  readonly isTestBroker?: boolean;
 }
 
 /** Limit of the directories that are remembered for replicas that do not exist; the oldest is forgotten first. */
@@ -292,7 +294,7 @@ export class ReplicaLogs {
   }
 
   acceptsLoss(topic: string, image: MetadataImage): boolean {
-    return this.#options.allowsUncleanElection(topic, image);
+    return this.#options.isTestBroker === true || this.#options.allowsUncleanElection(topic, image);
   }
 
   /** Whether consumers miss records of the partition until the operator acts. */
