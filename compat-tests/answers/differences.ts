@@ -129,6 +129,14 @@ export const differences: readonly Difference[] = [
     reason: 'it is stored at once, so that a failover skips no records',
   },
   {
+    where: /^(ShareFetch|ShareAcknowledge|AlterShareGroupOffsets) v\d .*: state/,
+    path: /\.dataEpoch$/,
+    what: 'ReadShareGroupState: tagged fields',
+    apache: 'none',
+    ottla: 'the leader epoch of the offsets, which Apache Kafka ignores',
+    reason: 'a group should get new records at the offsets of lost ones',
+  },
+  {
     where: /^DescribeConfigs v\d other resources: this broker/,
     path: /configs\.(advertised\.listeners|listeners|listener\.security\.protocol\.map|controller\.[a-z.]+|log\.dirs?|node\.id|broker\.id|process\.roles)\.(value|configSource|synonyms)/,
     what: 'DescribeConfigs: listeners, log directories and controllers of a broker',
