@@ -1,6 +1,12 @@
 import { inSlices, nextTurn, within } from '../base/index.ts';
 import { unsupportedConfigs } from '../config/index.ts';
-import { ConfigResourceType, MetadataLogError, type Cluster, type MetadataImage } from '../metadata/index.ts';
+import {
+  type Cluster,
+  ConfigResourceType,
+  type MetadataDelta,
+  type MetadataImage,
+  MetadataLogError,
+} from '../metadata/index.ts';
 import { recoveredPartitions } from '../replication/index.ts';
 import type { BrokerContext } from './context.ts';
 import { coordinatorTopicProblems, missingBrokers } from './coordinators.ts';
@@ -20,7 +26,7 @@ export async function followMetadata(
 ): Promise<void> {
   await coordinators.prepareCodecs(cluster.image());
   let applying: Promise<unknown> | undefined;
-  const unsubscribe = cluster.subscribe((delta, image) => {
+  const apply = (delta: MetadataDelta, image: MetadataImage): Promise<void> | undefined => {
     // The roles in these metadata are those of the other process.
     if (isReplaced(cluster, image, nodeId)) return void replicas.close();
     const follow = (): Promise<void> | undefined => {
@@ -37,9 +43,13 @@ export async function followMetadata(
     });
     const codecs = coordinators.prepareCodecs(image);
     return (codecs ?? applied) === undefined ? follow() : Promise.all([codecs, applied]).then(follow);
+  };
+  const unsubscribe = cluster.subscribe((delta, image) => {
+    const applied = apply(delta, image);
+    const indexed = inSlices(networkClock, image.acls.indexing());
+    return indexed === undefined ? applied : Promise.all([applied, indexed]).then(() => undefined);
   });
   cleanups.add(unsubscribe);
-  cleanups.add(cluster.subscribe((_, { acls }) => inSlices(networkClock, acls.indexing())));
   // An interrupted deletion of a topic would leave stray folders.
   const untilApplied = async (): Promise<void> => {
     for (let awaited; applying !== awaited; await nextTurn(networkClock)) await (awaited = applying);
