@@ -38,6 +38,14 @@ test('cluster health accepts an open transaction, and names one that its coordin
   });
 });
 
+test('cluster health fails if a broker cannot describe the producers', async () => {
+  started.addFault({ api: 'DescribeProducers', error: 'UNKNOWN_SERVER_ERROR' });
+  expect(await health()).toMatchObject({
+    code: 1,
+    out: expect.stringContaining('the check of open transactions has failed'),
+  });
+});
+
 test('a transaction that ends during the check does not hang', async () => {
   const delay = started.addFault({ api: 'DescribeTransactions', error: 'COORDINATOR_LOAD_IN_PROGRESS' });
   const checking = health();

@@ -20,6 +20,13 @@ const MAX_VOTER_LAG_MS = 10_000;
 /** The version of ListGroups with KIP-518. */
 const FIRST_WITH_STATES = 4;
 export const NO_CONTROLLER = 'no controller answers';
+/** Errors that a healthy cluster returns: to a user without the rights, before Kafka 3.0, and for a topic that was just deleted. */
+const SKIPS_TRANSACTIONS: ReadonlySet<number> = new Set([
+  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+  ErrorCode.UNSUPPORTED_VERSION,
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+]);
 /** The worst first. */
 const PARTITION_PROBLEMS = ['without a leader', 'below min.insync.replicas', 'under-replicated'] as const;
 
@@ -65,8 +72,11 @@ export async function examineHealth(client: Client, lane: Lane): Promise<Health>
     partitions.length === 0 && ofNodes.every((node) => node.problems.length + node.unchecked.length === 0);
   // Other problems would explain a coordinator that does not answer.
   if (isFineSoFar()) ofNodes.push(...(await Promise.all(brokers.map((broker) => examineCoordinators(client, broker)))));
+  const skipped: string[] = [];
   const ofTransactions = isFineSoFar() ? await examineTransactions(client, all).catch(asValue) : found();
   if (!isKafkaError(ofTransactions)) ofNodes.push(ofTransactions);
+  else if (SKIPS_TRANSACTIONS.has(ofTransactions.code)) skipped.push(`open transactions: ${ofTransactions.message}`);
+  else ofNodes.push(found(`the check of open transactions has failed: ${ofTransactions.message}`));
   const problems = [
     ...ofNodes.flatMap((node) => node.problems),
     ...PARTITION_PROBLEMS.flatMap((problem) => {
@@ -81,7 +91,7 @@ export async function examineHealth(client: Client, lane: Lane): Promise<Health>
     isHealthy,
     problems,
     unchecked,
-    skipped: isKafkaError(ofTransactions) ? [`open transactions: ${ofTransactions.message}`] : [],
+    skipped,
     clusterId,
     controller,
     brokers,
