@@ -33,7 +33,7 @@ export interface ReplicaLogsOptions extends WithheldReplicasOptions {
   /** Reports assignments to the controller; resolves when it has confirmed them. */
   readonly assign: (assignments: readonly Assignment[]) => Promise<void>;
   readonly clock: Clock;
-  /** Tests lose records on purpose, and could not remove saved ones from memory. */
+  /** A test broker saves no truncated records: tests lose them on purpose, and cannot remove a folder in memory. */
   readonly isTestBroker?: boolean;
 }
 
@@ -46,7 +46,7 @@ export class ReplicaLogs {
   /** The tiered logs that had lost records at the start, and have not led since. */
   readonly incompleteTiered = new WeakSet<PartitionLog>();
   readonly #options: ReplicaLogsOptions;
-  /** The logs that were elected with a gap. They copy it only after the next start, which takes them out of the ISR. */
+  /** The logs that were elected with a gap. They fetch the missing records only after a restart, which takes them out of the ISR. */
   readonly #electedWithGap = new WeakSet<PartitionLog>();
   /** Replicas that are in another directory than the controller has recorded. */
   readonly #misplaced: Assignment[] = [];

@@ -37,7 +37,7 @@ export interface LoadedLog {
   readonly listed: ListedSegments | undefined;
   /** See `FormerSegments`. */
   readonly formerNames: readonly string[];
-  /** The high watermark before their removal. No file has that of an earlier process, so all its records count as committed. */
+  /** The high watermark before their removal. Infinity for the files of an earlier process, because it is not stored. */
   readonly formerHighWatermark: number;
   readonly epochs: LeaderEpochs;
   readonly producers: ProducerStates;

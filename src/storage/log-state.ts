@@ -58,7 +58,7 @@ export class LogState {
   /** See `GapBounds`. It does not apply to segments that this process has compacted. */
   gaplessOffset: number;
   highWatermark = 0;
-  /** Set until a truncation has kept committed records. After a crash, only this offset would show that they are committed. */
+  /** The high watermark before a truncation, until the removed records are kept. After a crash, it shows that they were committed. */
   formerHighWatermark: number | undefined;
   /** See `LogTiers.copiedEndOffset`. */
   copiedEndOffset = 0;

@@ -25,7 +25,7 @@ const RESULTS: Partial<Record<TransactionStatus, TransactionResult>> = {
   CompleteAbort: 'aborted',
 };
 
-/** The open transactions of all partitions after a crash. They follow the loading of the coordinators, so no log is read twice. */
+/** The open transactions of all partitions after a crash. `replay` gets the records that the coordinators load, so no log is read twice. */
 export class OpenTransactions {
   /** All transactional producers, by their ids. */
   readonly producers: ReadonlyMap<number, readonly PartitionProducer[]>;

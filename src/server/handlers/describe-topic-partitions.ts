@@ -18,6 +18,7 @@ import { ALL_OPERATIONS, OPERATIONS_NOT_REQUESTED } from '../authorized-operatio
 import { hasListener, offlineReplicas } from '../offline-replicas.ts';
 import { route, type Route } from '../route.ts';
 import { isInternalTopic } from '../internal-topics.ts';
+import { divide } from '../rights/guard.ts';
 
 type Response = Input<typeof DescribeTopicPartitionsResponse>;
 type TopicAnswer = Response['topics'][number];
@@ -37,14 +38,13 @@ export function describeTopicPartitions(services: {
     const limit = Math.max(Math.min(services.maxPartitions(), request.responsePartitionLimit), 1);
     if (rights === undefined) return page(image, names, limit, request, context.connection.listener);
     // Topics without Describe get an error if the request names them; a list of all topics leaves them out.
-    const allowed = names.filter((name) =>
+    const [allowed, hidden] = divide(names, (name) =>
       request.topics.length === 0
         ? rights.includes('Describe', 'Topic', name)
         : rights.allows('Describe', 'Topic', name),
     );
     const answer = page(image, allowed, limit, request, context.connection.listener);
-    const allowedNames = new Set(allowed);
-    const denied = request.topics.length === 0 ? [] : names.filter((name) => !allowedNames.has(name));
+    const denied = request.topics.length === 0 ? [] : hidden;
     return {
       ...answer,
       topics: [
