@@ -100,6 +100,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
   readonly #uncommitted = new UncommittedKeys();
   #nextRequestId: RequestId = 1;
   readonly #inputs: QueuedInput<Request>[] = [];
+  readonly #urgentInputs: QueuedInput<Request>[] = [];
   #isWorking = false;
   #slices: Promise<void> | undefined;
   /** Whether other inputs wait until the rest of a long input is handled. */
@@ -222,7 +223,9 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
   }
 
   #step(input: Input<Request>): void {
-    this.#inputs.push({ input, moment: 'handling' in this.#machine ? this.#moment() : undefined });
+    const sliced = 'handling' in this.#machine ? this.#machine : undefined;
+    const queue = sliced?.isUrgent?.(input) === true ? this.#urgentInputs : this.#inputs;
+    queue.push({ input, moment: sliced && this.#moment() });
     this.#work();
   }
 
@@ -237,10 +240,10 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
   *#working(): Work {
     try {
       while (!this.#mustFinishInput && this.isActive) {
-        const next = this.#inputs.shift();
+        const next = this.#urgentInputs.shift() ?? this.#inputs.shift();
         if (next === undefined) break;
         for (const taking = this.#taking(next); this.isActive && taking.next().done !== true;) yield;
-        if (this.#inputs.length > 0) yield;
+        if (this.#urgentInputs.length + this.#inputs.length > 0) yield;
       }
     } catch (cause) {
       // The state in memory may be inconsistent now, or ahead of the log.
@@ -303,7 +306,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
     this.#clock.endOfTurn(() => {
       if (!comesNext) return this.#step(rest);
       this.#mustFinishInput = false;
-      this.#inputs.unshift({ input: rest });
+      this.#urgentInputs.unshift({ input: rest });
       this.#work();
     });
   }

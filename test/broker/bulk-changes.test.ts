@@ -3,7 +3,16 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { systemClock, systemRandom } from '../../src/base/index.ts';
 import { AclOperation, AclPattern, AclPermission, AclResource } from '../../src/metadata/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
-import { CreateAcls, DeleteAcls, DescribeAcls, Metadata } from '../../src/wire/messages/index.ts';
+import {
+  AlterClientQuotas,
+  BrokerHeartbeat,
+  BrokerRegistration,
+  CreateAcls,
+  DeleteAcls,
+  DescribeAcls,
+  Metadata,
+  UnregisterBroker,
+} from '../../src/wire/messages/index.ts';
 import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
 import { client } from '../kit/broker.ts';
 import { member } from '../kit/quorum.ts';
@@ -101,3 +110,64 @@ test('a change that arrives during a decision applies after it', async () => {
   expect(filterResults[0]?.matchingAcls).toHaveLength(COUNT);
   expect((await wire.request(DescribeAcls, 3, filter)).resources).toEqual([]);
 });
+
+test('a long response has the throttle time of its client', async () => {
+  const ops = [{ key: 'request_percentage', value: 0.001, remove: false }];
+  const entries = [{ entity: [{ entityType: 'client-id', entityName: 'test' }], ops }];
+  await wire.request(AlterClientQuotas, 1, { entries, validateOnly: false });
+  const topics = creations.map(({ resourceName: name }) => ({ name }));
+  const response = await wire.request(Metadata, 9, { topics, allowAutoTopicCreation: false });
+  expect(response.topics).toHaveLength(COUNT);
+  expect(response.throttleTimeMs).toBeGreaterThan(0);
+});
+
+test('during a backlog of changes, a silent broker is fenced and one with heartbeats is not', async () => {
+  const controller = await client({ port: running.broker.openPorts.get('CONTROLLER') ?? 0 });
+  const admins = await Promise.all(Array.from({ length: 60 }, () => client(running)));
+  const beat = await register(controller, 2);
+  await beat();
+  await (
+    await register(controller, 3)
+  )();
+  const isFenced = (id: number): boolean | undefined => running.broker.image().brokers.get(id)?.fenced;
+  expect([isFenced(2), isFenced(3)]).toEqual([false, false]);
+  const backlog = admins.map(async (admin, index) => {
+    await admin.request(CreateAcls, 3, {
+      creations: creations.map((each) => ({ ...each, principal: `User:${index}` })),
+    });
+  });
+  while (isFenced(3) === false) {
+    expect(isFenced(2)).toBe(false);
+    await beat();
+  }
+  expect(isFenced(2)).toBe(false);
+  expect(running.broker.image().acls.size).toBeLessThan(admins.length * COUNT);
+  await Promise.all(backlog);
+  await controller.request(UnregisterBroker, 0, { brokerId: 2 });
+}, 60_000);
+
+/** Returns a function that sends a heartbeat of the new broker. */
+async function register(controller: WireClient, brokerId: number): Promise<() => Promise<unknown>> {
+  const id = `broker-${brokerId}`.padEnd(22, 'A');
+  const { brokerEpoch } = await controller.request(BrokerRegistration, 3, {
+    brokerId,
+    clusterId: running.broker.image().clusterId,
+    incarnationId: id,
+    listeners: [],
+    features: [...running.broker.image().features].map(([name, level]) => ({
+      name,
+      minSupportedVersion: 0,
+      maxSupportedVersion: level,
+    })),
+    rack: null,
+    logDirs: [id],
+  });
+  const heartbeat = {
+    brokerId,
+    brokerEpoch,
+    currentMetadataOffset: brokerEpoch,
+    wantFence: false,
+    wantShutDown: false,
+  };
+  return () => controller.request(BrokerHeartbeat, 1, heartbeat);
+}

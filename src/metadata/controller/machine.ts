@@ -68,6 +68,19 @@ export type ControllerMachine = SlicedMachine<
 /** A request, or the remaining part of a request in progress. */
 export type ControllerInput = ControllerRequest | RemainingRecords | RemainingTopics;
 
+/**
+ * A failover must not wait for a backlog of clients' requests. These requests keep their order with the checks of sessions, so that no
+ * session expires while its heartbeat waits.
+ */
+const OF_BROKERS: ReadonlySet<ControllerInput['api']> = new Set([
+  'registerBroker',
+  'brokerHeartbeat',
+  'brokerEnded',
+  'alterPartition',
+  'assignReplicasToDirs',
+  'allocateProducerIds',
+]);
+
 /** The state machine of the single-voter controller: requests in, records of the metadata log and responses out. */
 export function controllerMachine({
   image,
@@ -98,6 +111,7 @@ export function controllerMachine({
       const outcome = writeNextPart(requestId, { decision, written: 0 });
       return { ...outcome, events: context.events, wakeAt: periodicTasks.nextMs(elapsedMs) };
     },
+    isUrgent: (input) => input.kind === 'tick' || OF_BROKERS.has(input.request.api),
     replay: (state, record, { offset }) => state.replay(record, offset),
   };
 }
