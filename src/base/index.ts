@@ -57,7 +57,7 @@ export { LOG_LEVELS, LogLevels, ROOT_LOGGER, type LoggerLevel } from './log-leve
 export { RecordingLogger, silentLogger, type LogFields, type Logger, type LogLevel } from './logger.ts';
 export { FileSystemFigures, measuredFileSystem } from './measured-file-system.ts';
 export { MemoryFileSystem, type FaultHook, type FileOperation } from './memory-file-system.ts';
-export { nextTurn } from './next-turn.ts';
+export { laterTurn, nextTurn } from './next-turn.ts';
 export { nextTick } from './node-globals.ts';
 export { occurrences } from './occurrences.ts';
 export { PausableClock } from './pausable-clock.ts';

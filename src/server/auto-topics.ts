@@ -63,7 +63,10 @@ export function autoTopics(services: {
     if (client === undefined || client.connection.principal === THIS_BROKER)
       return cluster.request('createTopics', body);
     if (forward === undefined) return cluster.request('createTopics', { ...body, ...withinMutationQuota(client, 0) });
-    return forwardToController(CreateTopics, forward, body, { ...client, version: CreateTopics.request.versions[1] });
+    return forwardToController(CreateTopics, { forward, clock }, body, {
+      ...client,
+      version: CreateTopics.request.versions[1],
+    });
   };
 
   /** Logs only the topics that were created, because clients ask again and again for those that were not. */

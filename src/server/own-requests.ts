@@ -1,9 +1,7 @@
-import { nextTurn, type Clock } from '../base/index.ts';
+import type { Clock } from '../base/index.ts';
 import {
-  decodeMessage,
   encodeRequestFrame,
   isInMemory,
-  readResponseHeader,
   type Chunk,
   type Infer,
   type Input,
@@ -13,9 +11,7 @@ import {
 import { THIS_BROKER, type Principal } from '../metadata/index.ts';
 import { ConnectionContext } from './connections/connection-context.ts';
 import type { Pipeline } from './pipeline.ts';
-
-/** A larger response is decoded in a later turn. Otherwise a series of requests would run in microtasks, and block the event loop. */
-const MAX_BYTES_AT_ONCE = 32 * 1024;
+import { decodeResponse } from './long-responses.ts';
 
 /** Sends a request and resolves to the response. Rejects if the request cannot be answered. */
 export type OwnRequests = <Q extends Message, P extends Message>(
@@ -27,11 +23,7 @@ export type OwnRequests = <Q extends Message, P extends Message>(
 /** Requests of this process to its own broker: like those of a client, but without a socket and without an interceptor. */
 export function ownRequests(
   pipeline: Pipeline,
-  {
-    listener,
-    clock,
-    maxBytesAtOnce = MAX_BYTES_AT_ONCE,
-  }: { readonly listener: string; readonly clock: Clock; readonly maxBytesAtOnce?: number },
+  { listener, ...decoding }: { readonly listener: string; readonly clock: Clock; readonly maxBytesAtOnce?: number },
 ): OwnRequests {
   return async ({ request, response }, body, options = {}) => {
     const { principal = THIS_BROKER } = options;
@@ -39,10 +31,8 @@ export function ownRequests(
     const version = options.version ?? pipeline.highestVersion(request.apiKey) ?? request.versions[1];
     const header = { correlationId: 0, clientId: options.clientId ?? 'ottla' };
     const frame = Buffer.concat(encodeRequestFrame(request, version, header, body)).subarray(4);
-    const answer = await answerFrame(pipeline, frame, connection, clock);
-    // The first wait only reaches the end of this turn.
-    if (answer.length > maxBytesAtOnce) await nextTurn(clock).then(() => nextTurn(clock));
-    return decodeMessage(response, version, answer.subarray(readResponseHeader(answer, response, version).bodyAt));
+    const answer = await answerFrame(pipeline, frame, connection, decoding.clock);
+    return decodeResponse(response, version, answer, decoding);
   };
 }
 

@@ -1,11 +1,14 @@
 import { isError, type Clock, type Logger } from '../base/index.ts';
 import {
+  type Chunk,
+  type Codec,
   encodeResponseFrame,
   ErrorCode,
   explain,
+  type Input,
+  type Message,
   Reader,
   readRequestHeader,
-  type Chunk,
   type RequestFrameHeader,
 } from '../wire/index.ts';
 import type { BegunRequest, Reply } from './begun-request.ts';
@@ -15,6 +18,8 @@ import type { RequestMetrics, RequestTiming } from './request-metrics.ts';
 import { returnsRecords, type RequestQuotas } from './request-quotas.ts';
 import type { ChangeReply, Interceptor } from './interceptor.ts';
 import { noReply, type RequestContext, type Route } from './route.ts';
+import { encodingIfLong } from './long-responses.ts';
+import { inRequestSlices } from './request-slices.ts';
 
 const API_VERSIONS = 18;
 
@@ -176,21 +181,23 @@ export class Pipeline {
     const { route, request, prepared, context, header, timing, change, quotas } = ready;
     const startMs = quotas === undefined ? 0 : this.#clock.elapsed();
     let busyMs = 0;
-    const encode = (given: unknown): readonly Chunk[] => {
-      busyMs += context.connection.slicedMs;
-      context.connection.slicedMs = 0;
+    const encode = (given: unknown): Reply => {
+      if (given === noReply) return this.#encode(ready, busyMs, undefined);
+      let reply: object;
       try {
-        if (given === noReply) return quotas === undefined ? nothing : this.#withinQuota(ready, busyMs, undefined);
-        const reply = change === undefined ? given : change(given);
+        reply = (change === undefined ? given : change(given)) as object;
         timing?.replied(reply);
         this.onReply?.(route, reply, context.connection);
-        if (quotas !== undefined) return this.#withinQuota(ready, busyMs, reply as object);
-        return route.encode(reply, header.apiVersion, header.correlationId);
+        const encoding = encodingIfLong(route.response, header.apiVersion, reply);
+        if (encoding !== undefined)
+          return Promise.resolve(inRequestSlices(this.#clock, context, encoding)).then(
+            (encoder) => this.#encode(ready, busyMs, reply, encoder),
+            fail,
+          );
       } catch (error) {
-        throw this.#failed(error, route, context, header);
-      } finally {
-        timing?.ended(this.#clock.elapsed());
+        return fail(error);
       }
+      return this.#encode(ready, busyMs, reply);
     };
     const fail = (error: unknown): never => {
       timing?.ended(this.#clock.elapsed());
@@ -211,11 +218,25 @@ export class Pipeline {
   /**
    * Counts the request towards the client's quotas, and encodes the response. Pauses the connection of a client above its quota.
    */
-  #withinQuota(ready: ReadyRequest, busyMs: number, reply: object | undefined): readonly Chunk[] {
-    const { quotas, route, request, context, requestBytes, header } = ready;
-    const served = { apiKey: header.apiKey, request, context, requestBytes, busyMs };
-    const encode = (given: object): readonly Chunk[] => route.encode(given, header.apiVersion, header.correlationId);
-    return quotas?.answer(served, reply, encode) ?? nothing;
+  #encode(
+    ready: ReadyRequest,
+    handlerMs: number,
+    reply: object | undefined,
+    encoder?: Pick<Codec, 'encode'>,
+  ): readonly Chunk[] {
+    const { quotas, route, request, context, requestBytes, header, timing } = ready;
+    const busyMs = handlerMs + context.connection.slicedMs;
+    context.connection.slicedMs = 0;
+    const encode = (given: object): readonly Chunk[] =>
+      encodeResponseFrame(route.response, header.apiVersion, header.correlationId, given as Input<Message>, encoder);
+    try {
+      if (quotas === undefined) return reply === undefined ? nothing : encode(reply);
+      return quotas.answer({ apiKey: header.apiKey, request, context, requestBytes, busyMs }, reply, encode);
+    } catch (error) {
+      throw this.#failed(error, route, context, header);
+    } finally {
+      timing?.ended(this.#clock.elapsed());
+    }
   }
 
   #failed(error: unknown, route: Route, context: RequestContext, header: RequestFrameHeader): RefusedRequestError {

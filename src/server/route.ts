@@ -1,13 +1,4 @@
-import {
-  codec,
-  encodeResponseFrame,
-  type Chunk,
-  type Infer,
-  type Input,
-  type Message,
-  type MessagePair,
-  type Reader,
-} from '../wire/index.ts';
+import { codec, type Infer, type Input, type Message, type MessagePair, type Reader } from '../wire/index.ts';
 import type { ConnectionContext } from './connections/connection-context.ts';
 import type { Rights } from './rights/rights.ts';
 
@@ -57,8 +48,6 @@ export interface Route {
   preparation(request: unknown, context: RequestContext): unknown;
   /** Runs the handler up to its first await, so that requests are handled in order of arrival. May return `noReply`. */
   handle(request: unknown, context: RequestContext, prepared: unknown): unknown;
-  /** Encodes a reply as a response frame. Throws WireError. */
-  encode(reply: unknown, version: number, correlationId: number): Chunk[];
 }
 
 /** Connects an API's messages to its handler. ApiVersions lists the APIs that have a route. */
@@ -84,6 +73,5 @@ export function route<Q extends Message, P extends Message, Prepared = undefined
     read: (reader, version) => codec(request, version).decode(reader),
     preparation: (body, context) => options.preparation?.(body as Infer<Q>, context),
     handle: (body, context, prepared) => answer(body as Infer<Q>, context, prepared as Prepared),
-    encode: (reply, version, correlationId) => encodeResponseFrame(response, version, correlationId, reply as Input<P>),
   };
 }

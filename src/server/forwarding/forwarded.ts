@@ -1,10 +1,10 @@
+import type { Clock } from '../../base/index.ts';
 import type { NotForwarded, Principal } from '../../metadata/index.ts';
 import {
   decodeMessage,
   encodeMessage,
   encodeRequestFrame,
   errorResponse,
-  readResponseHeader,
   type Infer,
   type Input,
   type Message,
@@ -13,6 +13,7 @@ import {
 import { CreateDelegationToken, ExpireDelegationToken, RenewDelegationToken } from '../../wire/messages/index.ts';
 import { mayUseTokens } from '../delegation-tokens.ts';
 import type { RequestContext, Route } from '../route.ts';
+import { decodeResponse } from '../long-responses.ts';
 
 /**
  * Sends a client's request to the active controller, which authorizes the client for it. Resolves to the response. Request and
@@ -22,6 +23,11 @@ export type Forward = (
   request: Buffer,
   client: { readonly principal: Principal; readonly address: string; readonly isByToken: boolean },
 ) => Promise<Buffer | NotForwarded>;
+
+interface Forwarding {
+  readonly forward: Forward;
+  readonly clock: Clock;
+}
 
 /** The APIs that the active controller answers. The handlers that alter configs forward only a part of a request. */
 const OF_CONTROLLER: ReadonlySet<string> = new Set([
@@ -61,7 +67,7 @@ const SIZE_BYTES = 4;
  */
 export async function forwardToController<Q extends Message, P extends Message>(
   { request, response }: MessagePair<Q, P>,
-  forward: Forward,
+  { forward, clock }: Forwarding,
   body: Input<Q>,
   { version, clientId, connection }: RequestContext,
 ): Promise<Infer<P>> {
@@ -72,14 +78,14 @@ export async function forwardToController<Q extends Message, P extends Message>(
     const reply = errorResponse({ request, response }, version, body as object, answer.errorCode);
     return decodeMessage(response, version, encodeMessage(response, version, reply));
   }
-  return decodeMessage(response, version, answer, readResponseHeader(answer, response, version).bodyAt);
+  return decodeResponse(response, version, answer, { clock });
 }
 
 /**
  * Returns the route unchanged if this broker answers the API, otherwise a route that forwards its requests to the active
  * controller (KIP-590).
  */
-export function forwarded(route: Route, forward: Forward): Route {
+export function forwarded(route: Route, forwarding: Forwarding): Route {
   if (!OF_CONTROLLER.has(route.name)) return route;
   return {
     ...route,
@@ -87,6 +93,6 @@ export function forwarded(route: Route, forward: Forward): Route {
     handle: (body, context) =>
       OF_TOKENS.has(route.apiKey) && !mayUseTokens(context.connection)
         ? route.handle(body, context, undefined)
-        : forwardToController(route, forward, body as Input<Message>, context),
+        : forwardToController(route, forwarding, body as Input<Message>, context),
   };
 }
