@@ -85,8 +85,9 @@ export class ConfigsDelta {
 
   /** Removes all configs of a deleted resource. */
   removeResource(type: number, name: string): void {
-    if (this.#drafts.has(keyOf(type, name)) || this.#before.of(type, name).size > 0)
-      this.#draft(type, name).values.clear();
+    const key = keyOf(type, name);
+    if (this.#drafts.has(key) || this.#before.of(type, name).size > 0)
+      this.#drafts.set(key, { resource: { type, name }, values: new Map() });
   }
 
   apply(): Configs {

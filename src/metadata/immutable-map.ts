@@ -78,18 +78,27 @@ class MapDraft<V> {
     let branch = this.#root[outer];
     if (branch === undefined || branch === this.#shared[outer]) this.#root[outer] = branch = padded(branch ?? []);
     let bucket = branch[inner];
-    if (bucket === undefined || bucket === this.#shared[outer]?.[inner]) bucket = new Map(bucket);
-    this.#size -= bucket.size;
-    if (value === undefined) bucket.delete(key);
-    else bucket.set(key, value);
-    this.#size += bucket.size;
-    branch[inner] = bucket.size > 0 ? bucket : undefined;
+    const before = bucket?.size ?? 0;
+    if (bucket === this.#shared[outer]?.[inner]) bucket = copied(bucket, value === undefined ? key : undefined);
+    if (value === undefined) bucket?.delete(key);
+    else (bucket ??= new Map()).set(key, value);
+    this.#size += (bucket?.size ?? 0) - before;
+    branch[inner] = bucket?.size === 0 ? undefined : bucket;
   }
 
   toMap(): ImmutableMap<V> {
     this.#shared = this.#root;
     return new ImmutableMap(this.#root, this.#size);
   }
+}
+
+/** Returns undefined instead of an empty copy, because most deletions empty their bucket. */
+function copied<V>(bucket: Map<string, V> | undefined, without: string | undefined): Map<string, V> | undefined {
+  let copy: Map<string, V> | undefined;
+  bucket?.forEach((value, key) => {
+    if (key !== without) (copy ??= new Map()).set(key, value);
+  });
+  return copy;
 }
 
 /** Fills all elements: V8 handles an array with holes more slowly. */
