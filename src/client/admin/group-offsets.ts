@@ -20,7 +20,7 @@ const WITH_NAMES = { maxVersion: 9 };
 /** The first version of OffsetFetch with several groups (KIP-709), and the first with `requireStable` (KIP-447). */
 const BATCHED_VERSION = 8;
 const STABLE_VERSION = 7;
-/** A broker encodes a response in one turn of its event loop, and its console decodes it in one. */
+/** A broker encodes a response in one turn of its event loop. */
 const OFFSETS_PER_REQUEST = 4_000;
 /** A request has at most this many times the groups of the previous one. */
 const MAX_GROWTH = 4;

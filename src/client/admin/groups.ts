@@ -77,6 +77,9 @@ function distinctGroups(answers: readonly ListGroupsResponse[]): ListedGroup[] {
     .sort((one, other) => compareNames(one.groupId, other.groupId));
 }
 
+/** A broker encodes a response in one turn of its event loop. */
+const GROUPS_PER_REQUEST = 1_000;
+
 /**
  * Describes groups of all kinds, in the given order. A missing group has the error GROUP_ID_NOT_FOUND.
  * @param only treats groups of other types as missing
@@ -88,11 +91,13 @@ export async function describeGroups(
 ): Promise<GroupDescription[]> {
   const describe =
     only === undefined ? describeAtCoordinator : { share: describeShareGroups, streams: describeStreamsGroups }[only];
-  const results = await client.toCoordinators('group', groupIds, async (send, share, { nodeId, host, port }) =>
-    (await describe(send, share, client)).map((each) =>
-      isKafkaError(each) ? each : { ...each, coordinator: { nodeId, host, port }, error: undefined },
-    ),
-  );
+  const results = await client.toCoordinators('group', groupIds, async (send, share, { nodeId, host, port }) => {
+    const described: (GroupDescription | KafkaError)[] = [];
+    for (let from = 0; from < share.length; from += GROUPS_PER_REQUEST)
+      for (const each of await describe(send, share.slice(from, from + GROUPS_PER_REQUEST), client))
+        described.push(isKafkaError(each) ? each : { ...each, coordinator: { nodeId, host, port }, error: undefined });
+    return described;
+  });
   const unknown = { type: '', state: '', protocolType: '', assignor: '', members: [], coordinator: undefined };
   return results.map((each, index) =>
     isKafkaError(each) ? { ...unknown, groupId: groupIds[index] ?? '', error: each } : each,

@@ -1,3 +1,4 @@
+import { mapInSlices } from '../../base/index.ts';
 import {
   asValue,
   byPartition,
@@ -101,7 +102,7 @@ async function readTopics(
   };
   const [startOf, endOf] = [await list('earliest'), await list('latest')];
   const known = new Map(before?.topics.map(({ id, partitions }) => [id, partitions]));
-  return topics.map(({ name, id, partitions }) => ({
+  return mapInSlices(client.clock, topics, ({ name, id, partitions }) => ({
     name,
     id,
     replicationFactor: Math.max(1, (partitions[0]?.replicas.length ?? 1) - (partitions[0]?.addingReplicas.length ?? 0)),
@@ -127,7 +128,11 @@ async function readGroups(
     before?.topics.flatMap(({ name, id }) => (image.topics.byName(name)?.id === id ? name : [])),
   );
   const known = new Map(
-    before?.groups.map(({ id, offsets }) => [id, offsets.filter(({ topic }) => sameTopics.has(topic))]),
+    await mapInSlices(
+      client.clock,
+      before?.groups ?? [],
+      ({ id, offsets }) => [id, offsets.filter(({ topic }) => sameTopics.has(topic))] as const,
+    ),
   );
   // The list lacks groups whose coordinator is moving. A deleted group is recognised by having no offsets.
   const ids = new Set(known.keys());

@@ -1,4 +1,4 @@
-import { isError, occurrences } from '../../../base/index.ts';
+import { isError, mapInSlices, occurrences, resultInSlices } from '../../../base/index.ts';
 import { allSucceeded, alterConfigs, describeConfigs, NO_CONTROLLER } from '../../../client/index.ts';
 import { configSource } from '../../../config/index.ts';
 import type { BrokerRow, ConfigOwner } from '../../api.ts';
@@ -33,7 +33,7 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
     return null;
   },
 
-  async overview({ sampler, sight }) {
+  async overview({ client, sampler, sight }) {
     const [health, sample, topicsGap, groupsGap] = await Promise.all([
       sampler.health(),
       sampler.current(),
@@ -53,6 +53,8 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
       };
     });
     const topics = sample.topics.filter((topic) => !isInternal(topic));
+    const figures = await resultInSlices(client.clock, figuresOf({ ...sample, topics }, sampler));
+    const groups = await mapInSlices(client.clock, groupsIn(sample), (group) => groupRow(group));
     return {
       clusterId: health.clusterId,
       isHealthy: health.isHealthy && health.skipped.length === 0 && topicsGap === null,
@@ -68,16 +70,13 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
       brokers,
       topics: topics.length,
       partitions: topics.reduce((sum, topic) => sum + topic.partitions.length, 0),
-      groups: groupsIn(sample).length,
+      groups: groups.length,
       troubledCount: health.partitions.length,
       troubled: health.partitions.slice(0, MAX_TROUBLED),
-      busiest: figuresOf({ ...sample, topics }, sampler)
+      busiest: figures
         .sort((one, other) => (other.rate ?? 0) - (one.rate ?? 0) || (other.records ?? 0) - (one.records ?? 0))
         .slice(0, TOP),
-      slowest: groupsIn(sample)
-        .map((group) => groupRow(group))
-        .sort((one, other) => (other.lag ?? 0) - (one.lag ?? 0))
-        .slice(0, TOP),
+      slowest: groups.sort((one, other) => (other.lag ?? 0) - (one.lag ?? 0)).slice(0, TOP),
       produced: sampler.history(({ produced }) => produced),
       consumed: sampler.history(({ consumed }) => consumed),
       lag: sampler.history(({ lag }) => lag),

@@ -1,4 +1,4 @@
-import { isError } from '../../../base/index.ts';
+import { isError, mapInSlices } from '../../../base/index.ts';
 import {
   byPartition,
   deleteGroups,
@@ -40,10 +40,10 @@ async function partitionsIn(client: Client, input: Fields): Promise<TopicPartiti
 export const groupCalls: Handlers<
   'groups' | 'groupsGap' | 'group' | 'diagnosis' | 'planReset' | 'reset' | 'deleteGroup'
 > = {
-  async groups({ sampler }) {
+  async groups({ client, sampler }) {
     const { groups } = await sampler.current();
     if (isError(groups)) throw groups;
-    return groups.groups.map((group) => ({
+    return mapInSlices(client.clock, groups.groups, (group) => ({
       ...groupRow(group),
       trend: sampler.lagHistory(group.groupId, TREND).values,
     }));

@@ -1,4 +1,4 @@
-import { groupBy, isError, within } from '../../../base/index.ts';
+import { groupBy, isError, mapInSlices, mapping, resultInSlices, within, type Work } from '../../../base/index.ts';
 import {
   allSucceeded,
   createPartitions,
@@ -26,18 +26,20 @@ import { withTiers } from '../tiers.ts';
 
 const INT16_MAX = 2 ** 15 - 1;
 
-export function figuresOf(sample: Sample, sampler: Sampler): TopicFigures[] {
+export function* figuresOf(sample: Sample, sampler: Sampler): Work<TopicFigures[]> {
   const lags = new Map<string, number | null>();
-  for (const group of groupsIn(sample))
+  for (const group of groupsIn(sample)) {
     for (const [topic, partitions] of groupBy(group.partitions, ({ topic }) => topic)) {
       const { lag = 0, error } = totalLag(partitions);
       const most = lags.get(topic);
       lags.set(topic, error !== undefined || most === null ? null : Math.max(most ?? 0, lag));
     }
+    yield;
+  }
   // A group that is missing or cannot be read may be the one that is furthest behind.
   const isKnown =
     !isError(sample.groups) && [sample.groups, ...sample.groups.groups].every(({ error }) => error === undefined);
-  return sample.topics.map(({ name, partitions }) => ({
+  return yield* mapping(sample.topics, ({ name, partitions }) => ({
     name,
     records: sumOf(partitions.map(({ start, end }) => (start === null || end === null ? null : end - start))),
     bytes: sumOf(partitions.map(({ bytes }) => bytes)),
@@ -80,7 +82,8 @@ export const topicCalls: Handlers<
 
   topicsGap: ({ sight }) => sight.topicsGap(),
 
-  topicFigures: async ({ sampler }) => figuresOf(await sampler.current(), sampler),
+  topicFigures: async ({ client, sampler }) =>
+    resultInSlices(client.clock, figuresOf(await sampler.current(), sampler)),
 
   async topic({ client, sight }, input) {
     const described = allSucceeded(await describeTopics(client, [input.text('topic')]));
@@ -97,14 +100,13 @@ export const topicCalls: Handlers<
     };
   },
 
-  async topicActivity({ sampler }, input) {
+  async topicActivity({ client, sampler }, input) {
     const name = input.text('topic');
     const sample = await sampler.current();
     if (isError(sample.groups)) throw sample.groups;
-    const groups = groupsIn(sample)
-      .map((group) => groupRow(group, name))
-      // An unavailable group may read this topic.
-      .filter(({ topics, members }) => topics.length > 0 || members === null);
+    const rows = await mapInSlices(client.clock, groupsIn(sample), (group) => groupRow(group, name));
+    // An unavailable group may read this topic.
+    const groups = rows.filter(({ topics, members }) => topics.length > 0 || members === null);
     return { produced: sampler.history((point) => sampler.rateOf(name, point)), groups };
   },
 
