@@ -12,6 +12,7 @@ import type {
 import { ErrorCode } from '../wire/index.ts';
 import type { FollowerFetch } from './follower-state.ts';
 import { InSyncReplicas, type LeaderContext } from './in-sync-replicas.ts';
+import type { InterimLeadership } from './interim-leadership.ts';
 import type { RemoteTier } from './remote-tier.ts';
 import type { PlanRequest, Replica } from './replica.ts';
 import { BrokerTraffic, isFailedAppend, TopicTraffic } from './topic-traffic.ts';
@@ -33,6 +34,8 @@ export interface LeaderTraffic {
  * batches.
  */
 export class PartitionLeader implements Replica {
+  /** Set if the log was elected with a gap. */
+  interim: InterimLeadership | undefined;
   #log: PartitionLog;
   #leaderEpoch: number;
   /** The log end offset at the start of the leader epoch. */
@@ -330,6 +333,8 @@ export class PartitionLeader implements Replica {
   }
 
   plan({ from, maxBytes, isolation, minOneBatch }: PlanRequest): ReadPlan | ReadRefused {
+    if (this.interim?.isWaiting === true && isolation !== 'log end')
+      return { kind: 'refused', errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER };
     return this.log.plan({ from, maxBytes, upTo: this.endFor(isolation), minOneBatch });
   }
 

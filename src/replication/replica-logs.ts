@@ -19,8 +19,10 @@ import {
 import { ErrorCode } from '../wire/index.ts';
 import { preparingTruncation } from './current-log.ts';
 import type { PartitionFollower } from './following/follower.ts';
+import { InterimLeadership } from './interim-leadership.ts';
 import type { Assignment } from './replica-moves.ts';
 import {
+  awaitsComparison,
   knowsDirectories,
   WithheldReplicas,
   type WithheldReplica,
@@ -46,8 +48,10 @@ export class ReplicaLogs {
   /** The tiered logs that had lost records at the start, and have not led since. */
   readonly incompleteTiered = new WeakSet<PartitionLog>();
   readonly #options: ReplicaLogsOptions;
-  /** The logs that were elected with a gap. They fetch the missing records only after a restart, which takes them out of the ISR. */
-  readonly #electedWithGap = new WeakSet<PartitionLog>();
+  /** The logs that were elected with a gap, until they have accepted the loss or can no longer be elected. */
+  readonly #interim = new Map<PartitionLog, InterimLeadership>();
+  /** The logs that have not been in sync since a comparison of logs. They may have records that the elected one has lost. */
+  readonly #compared = new WeakSet<PartitionLog>();
   /** Replicas that are in another directory than the controller has recorded. */
   readonly #misplaced: Assignment[] = [];
   /** The directories that AlterReplicaLogDirs chose for replicas before they existed, by partition. */
@@ -138,7 +142,7 @@ export class ReplicaLogs {
       const damagedEnd = isDamaged ? error.logEnd : undefined;
       if (isDamaged && onlyCopy === 'possible') this.#awaitingLeader.set(`${topic.id}-${partition.index}`, error.path);
       if (damagedEnd !== undefined && this.withheld.mustWait(topic.name, partition, image))
-        this.withheld.addDamaged({ ...where, topicId: topic.id, damagedEnd });
+        this.withheld.add({ ...where, topicId: topic.id, damagedEnd });
       if (partition.replicas.length > 1 && directoryId !== LOST) this.#reportOffline(topic, partition, image);
       return ErrorCode.KAFKA_STORAGE_ERROR;
     }
@@ -227,25 +231,63 @@ export class ReplicaLogs {
 
   /** Must be called before a log leads. */
   checkElected(log: PartitionLog, partition: Partition, image: MetadataImage): void {
-    if (partition.replicas.length === 1 || !this.#hasGap(log) || !this.#mayCopy(log.topic, partition, image)) return;
-    this.#electedWithGap.add(log);
-    this.#options.logger.error(
-      'a log leads although it has lost records that a follower may have: when that one is in sync, make it the leader and restart this broker',
-      { topic: log.topic, partition: log.partition, lostFrom: this.#lostFrom(log) },
+    this.#compared.delete(log);
+    const lostFrom = partition.replicas.length === 1 ? undefined : this.#lostFrom(log);
+    const hasGap = lostFrom !== undefined && lostFrom >= firstBaseOffset(log) && lostFrom < log.logEndOffset;
+    if (!hasGap || !this.#mayCopy(log.topic, partition, image)) return;
+    this.#interim.set(log, new InterimLeadership(log, lostFrom));
+    this.#options.logger.warn(
+      'a log leads although it has lost records: consumers wait for a follower that has them, so the brokers of all replicas must run',
+      { topic: log.topic, partition: log.partition, lostFrom },
     );
+  }
+
+  /** Must be called with each state of a partition in which a log follows. */
+  checkFollowing(log: PartitionLog, partition: Partition): void {
+    if (awaitsComparison(partition)) this.#compared.add(log);
+    else if (partition.isr.includes(this.#options.nodeId)) this.#compared.delete(log);
+  }
+
+  interimOf(log: PartitionLog): InterimLeadership | undefined {
+    return this.#interim.get(log);
+  }
+
+  /** Must be called after the roles of an update are assigned. Yields the partitions whose roles must be assigned again. */
+  *endInterims(image: MetadataImage): Generator<readonly [Topic, Partition], void, undefined> {
+    for (const [log, interim] of this.#interim) {
+      const topic = image.topics.byId(log.topicId);
+      const partition = topic?.partitions[log.partition];
+      const isHosted = topic !== undefined && partition?.replicas.includes(this.#options.nodeId) === true;
+      if (isHosted && !this.#advanceInterim(log, interim, partition, image)) continue;
+      this.#interim.delete(log);
+      if (isHosted) yield [topic, partition];
+    }
+  }
+
+  /** Returns whether the interim leadership has ended. */
+  #advanceInterim(log: PartitionLog, interim: InterimLeadership, state: Partition, image: MetadataImage): boolean {
+    const { nodeId, directories, logger } = this.#options;
+    const { topic, topicId, partition } = log;
+    // Apache Kafka's controller changes the directory and the ISR in two records.
+    if (this.withheld.has(log))
+      return this.#assignedTo(state) === LOST && (state.leader === NO_LEADER || !state.isr.includes(nodeId));
+    if (interim.isWaiting && state.isr.some((id) => id !== nodeId)) {
+      // The controller then removes this replica from the ISR, and elects the follower.
+      this.withheld.add({ topic, topicId, partition });
+      this.checkDirectory(log, state, image);
+      logger.info('a log with a gap hands over to a follower, and copies from it', { topic, partition });
+      return false;
+    }
+    interim.followers = state.replicas.filter((id) => id !== nodeId && image.brokers.get(id) !== undefined);
+    if (interim.followers.length === 0 || !this.#mayCopy(topic, state, image)) interim.acceptLoss();
+    if (interim.isWaiting) return false;
+    directories.directoryOf(log)?.incomplete.remove((name, index) => name === topic && index === partition);
+    logger.error('a log continues without its lost records', { topic, partition, lostFrom: interim.lostFrom });
+    return true;
   }
 
   #mayCopy(topic: string, { replicas, addingReplicas }: Partition, image: MetadataImage): boolean {
     return replicas.length - addingReplicas.length > 1 && this.withheld.comparesLogs(topic, image);
-  }
-
-  #hasGap(log: PartitionLog): boolean {
-    const offset = this.#lostFrom(log);
-    return offset !== undefined && offset >= firstBaseOffset(log) && offset < log.logEndOffset;
-  }
-
-  #servesWithGap(log: PartitionLog): boolean {
-    return this.#electedWithGap.has(log) && this.#hasGap(log);
   }
 
   #lostFrom(log: PartitionLog): number | undefined {
@@ -257,7 +299,7 @@ export class ReplicaLogs {
 
   /** Must precede `truncateAtLoss` while clients are served. */
   *preparingTruncationAtLoss({ log }: Pick<PartitionFollower, 'log'>): Generator<Promise<void>, void, undefined> {
-    if (!this.#electedWithGap.has(log)) yield* preparingTruncation(() => log, this.#lostFrom(log) ?? Infinity);
+    if (!this.#interim.has(log)) yield* preparingTruncation(() => log, this.#lostFrom(log) ?? Infinity);
   }
 
   /** Truncates a follower at its first lost record, if there is a leader to copy from: fetches do not fill a gap. */
@@ -266,8 +308,9 @@ export class ReplicaLogs {
     const offset = this.#lostFrom(log);
     // A log that starts within a segment has deleted the earlier records on purpose.
     const deletedEnd = log.logStartOffset > firstBaseOffset(log) ? log.logStartOffset : 0;
-    follower.lostFrom = leader === NO_LEADER && offset !== undefined ? Math.max(offset, deletedEnd) : undefined;
-    if (offset === undefined || leader === NO_LEADER || this.#electedWithGap.has(log)) return;
+    const mustWait = leader === NO_LEADER || this.#interim.has(log);
+    follower.lostFrom = mustWait && offset !== undefined ? Math.max(offset, deletedEnd) : undefined;
+    if (offset === undefined || mustWait) return;
     log.keepSegmentsFrom(offset);
     follower.truncateTo(offset, ({ topic, partition, logStartOffset }, error) => {
       this.#options.logger.warn('copying a whole log again, because an earlier segment is damaged too', {
@@ -297,9 +340,9 @@ export class ReplicaLogs {
     return this.#options.isTestBroker === true || this.#options.allowsUncleanElection(topic, image);
   }
 
-  /** Whether consumers miss records of the partition until the operator acts. */
+  /** Whether consumers cannot get all records of the partition. */
   isDamaged(log: PartitionLog): boolean {
-    return log.isDamaged || this.#servesWithGap(log) || this.#hasSaved(log);
+    return log.isDamaged || this.#interim.get(log)?.isWaiting === true || this.#hasSaved(log);
   }
 
   #hasSaved(log: PartitionLog): boolean {
@@ -312,6 +355,8 @@ export class ReplicaLogs {
     if (this.#isClosed) return;
     this.#lastConfig = undefined;
     for (const replica of this.withheld.all()) {
+      const log = this.#options.directories.log(replica.topic, replica.partition);
+      if (log !== undefined && this.#interim.has(log)) continue;
       const partition = image.topics.byId(replica.topicId)?.partitions[replica.partition];
       if (partition === undefined || !this.withheld.mustWait(replica.topic, partition, image)) this.release(replica);
     }
@@ -328,13 +373,13 @@ export class ReplicaLogs {
     this.#unconfirmed++;
     // Twice, because Apache Kafka's controller elects by the directories from before a request.
     void this.#report(assignments)
-      .then(() => this.#report(assignments))
+      .then(() => (this.withheld.has(replica) ? undefined : this.#report(assignments)))
       .then(() => this.#unconfirmed--);
   }
 
   /** An outstanding report of directories could overwrite the one of a move, and only the current directory records a gap. */
   delaysMove(log: PartitionLog): boolean {
-    return this.#unconfirmed > 0 || this.#misplaced.length > 0 || this.withheld.has(log) || this.#servesWithGap(log);
+    return this.#unconfirmed > 0 || this.#misplaced.length > 0 || this.withheld.has(log) || this.#interim.has(log);
   }
 
   async #report(assignments: readonly Assignment[]): Promise<void> {
@@ -363,7 +408,7 @@ export class ReplicaLogs {
         if (partition?.replicas.includes(nodeId) !== true) return true;
         const log = directories.log(topic, index);
         if (partition.leader === NO_LEADER || log === undefined) return false;
-        return !this.#servesWithGap(log) || !this.#mayCopy(topic, partition, image);
+        return !this.#interim.has(log);
       });
       if (!directory.incomplete.hasChanged) continue;
       if (this.#isStarting) directory.checkpoint();
@@ -380,10 +425,10 @@ export class ReplicaLogs {
 
   /** Deletes the logs of replicas that are now on other brokers, except those with records that their leader may lack. */
   deleteReassigned(logs: readonly PartitionLog[]): WaitingWork {
-    const kept = logs.filter(({ formerSegments }) => formerSegments !== undefined);
+    const kept = logs.filter((log) => log.formerSegments !== undefined || this.#compared.has(log));
     for (const { topic, partition } of kept)
       this.#options.logger.warn(
-        'keeping the folder of a reassigned replica that had not copied its lost records: it ends in -stray now',
+        'keeping the folder of a reassigned replica that may have records that its leader has lost: it ends in -stray now',
         { topic, partition },
       );
     return this.delete(logs, new Set(kept));

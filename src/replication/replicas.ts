@@ -198,12 +198,6 @@ export class Replicas {
     this.#loaded = true;
     if (!this.#deferred.isEmpty)
       this.#opening = this.#deferred.startAllLater(this.#clock).finally(() => (this.#opening = undefined));
-    this.#following?.recoverLeaders({
-      directories: this.#directories,
-      image: () => this.#image ?? image,
-      withheld: () => this.#logs.withheld.all(),
-      release: (replica) => this.#logs.release(replica),
-    });
     return undefined;
   }
 
@@ -233,8 +227,20 @@ export class Replicas {
     yield* this.#logs.deleteReassigned(removed);
     yield* this.#reconfigure(delta, image);
     if (this.#logs.isClosed) return;
+    for (const [topic, partition] of this.#logs.endInterims(image)) {
+      if (this.#loaded) yield* this.#preparingRole(topic, partition);
+      if (this.#logs.isClosed) return;
+      this.#assignRole(topic, partition, image);
+    }
     yield* this.#logs.finishUpdate(image);
-    if (!this.#logs.isClosed) this.#following?.settle();
+    if (this.#logs.isClosed) return;
+    this.#following?.settle();
+    this.#following?.recoverLeaders({
+      directories: this.#directories,
+      image: () => this.#image ?? image,
+      withheld: () => this.#logs.withheld.all(),
+      release: (replica) => this.#logs.release(replica),
+    });
   }
 
   /** Waits until a change of the replica's role needs no sync or scan on the event loop. */
@@ -309,6 +315,7 @@ export class Replicas {
 
   #startLeader(log: PartitionLog, partition: Partition): void {
     const leader = new PartitionLeader(log, partition, this.#leaderContext, this.#trafficOf(log.topic));
+    leader.interim = this.#logs.interimOf(log);
     this.#logs.incompleteTiered.delete(log);
     this.#hosted.set(log.topic, partition.index, leader);
     for (const listener of this.#listeners) listener.elected(log.topic, partition.index, leader);
@@ -328,9 +335,11 @@ export class Replicas {
     const isNeeded = !isLeaving || (partition.leader !== NO_LEADER && partition.isr.includes(this.#nodeId));
     if (former !== undefined && !(former instanceof PartitionLeader)) {
       const isNewEpoch = former.update(partition);
+      const hadLoss = former.lostFrom !== undefined;
+      this.#logs.checkFollowing(former.log, partition);
       this.#logs.truncateAtLoss(former);
       if (!isNeeded) following.stop(former);
-      else if (isNewEpoch) following.start(former);
+      else if (isNewEpoch || hadLoss) following.start(former);
       // One update can remove a replica and add it again. The controller then knows neither its directory nor the target of its move.
       if (isNewEpoch && directoryOf(partition, this.#nodeId) === UNASSIGNED) {
         this.#moves.interrupt(former);
@@ -352,6 +361,7 @@ export class Replicas {
     });
     this.#hosted.set(topic.name, partition.index, follower);
     this.#logs.checkDirectory(log, partition, image);
+    this.#logs.checkFollowing(log, partition);
     this.#logs.truncateAtLoss(follower);
     if (isNeeded) following.start(follower);
     this.#moves.resume(follower);

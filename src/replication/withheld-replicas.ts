@@ -62,8 +62,8 @@ export class WithheldReplicas {
     });
   }
 
-  /** Adds a replica whose log could not be opened, so that another one with all its records is elected. */
-  addDamaged(replica: WithheldReplica): void {
+  /** Adds a replica whose log has a gap or could not be opened, so that another one with all its records is elected. */
+  add(replica: WithheldReplica): void {
     this.#replicas.set(keyOf(replica), replica);
   }
 
@@ -126,11 +126,18 @@ export class WithheldReplicas {
 }
 
 /** The replicas that a controller elects without a comparison of logs. */
-export const electableIn = ({ isr, eligibleLeaderReplicas, lastKnownEligibleLeaderReplicas }: Partition): number[] => [
+const electableIn = ({ isr, eligibleLeaderReplicas, lastKnownEligibleLeaderReplicas }: Partition): number[] => [
   ...isr,
   ...eligibleLeaderReplicas,
   ...lastKnownEligibleLeaderReplicas,
 ];
+
+/** Whether the partition has no leader, and only withheld candidates. */
+export function awaitsComparison(state: Partition): boolean {
+  if (state.leader !== NO_LEADER) return false;
+  const isWithheld = (id: number): boolean => directoryOf(state, id) === LOST;
+  return electableIn(state).some(isWithheld) && [...state.isr, ...state.eligibleLeaderReplicas].every(isWithheld);
+}
 
 /** Whether the controllers accept assignments to directories: from metadata.version 3.7 on. */
 export const knowsDirectories = ({ brokers }: MetadataImage, nodeId: number): boolean =>

@@ -57,9 +57,11 @@ export class PartitionFollower implements Replica {
    */
   #lag: number | undefined;
   #hasEnded = false;
+  /** The log end offset before `truncateTo`. */
+  #formerEndOffset = 0;
   /** The raises of the log start offset that are not durable yet. */
   #unstoredRaises: readonly { readonly from: number }[] = [];
-  /** The first offset of a known loss, which stays until there is a leader to copy from. */
+  /** The first offset of a known loss, until the log is truncated there. */
   lostFrom: number | undefined;
   /** Called when `position` may have changed. */
   onMoved: () => void = () => undefined;
@@ -172,6 +174,9 @@ export class PartitionFollower implements Replica {
   plan({ from, maxBytes, isolation, minOneBatch }: PlanRequest): ReadPlan | ReadRefused {
     // A consumer would skip the lost records, or read an aborted transaction whose marker is lost.
     if (this.lostFrom !== undefined) return { kind: 'refused', errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER };
+    // OFFSET_OUT_OF_RANGE would reset a consumer that still takes this broker for the leader.
+    if (from <= this.#formerEndOffset && from > this.log.logEndOffset)
+      return { kind: 'refused', errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER };
     return this.log.plan({ from, maxBytes, upTo: this.endFor(isolation), minOneBatch });
   }
 
@@ -259,6 +264,7 @@ export class PartitionFollower implements Replica {
   }
 
   truncateTo(offset: number, onDamaged?: FollowerOptions['onDamaged']): void {
+    this.#formerEndOffset = this.log.logEndOffset;
     this.#truncate(() => this.log.truncateTo(offset, this.#keepsCommitted(this.log.topic)), onDamaged);
   }
 

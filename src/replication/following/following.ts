@@ -69,12 +69,12 @@ export class Following {
     return new PartitionFollower({ ...options, clock: this.#options.clock });
   }
 
-  /** Starts to fetch from the follower's current leader, unless there is none or its address is unknown. */
+  /** Starts to fetch from the follower's current leader, unless there is none, its address is unknown, or the log has a loss. */
   start(follower: PartitionFollower): void {
     this.stop(follower);
     const { leader } = follower;
     const address = this.#options.addressOf(leader);
-    if (address === undefined) return;
+    if (address === undefined || follower.lostFrom !== undefined) return;
     const index = this.#indexOf(follower);
     const key = `${leader}-${index}`;
     let running = this.#running.get(key);
@@ -113,8 +113,9 @@ export class Following {
     }
   }
 
-  /** Starts to find leaders for the partitions of withheld replicas. */
+  /** Starts to find leaders for the partitions of withheld replicas, unless that is in progress. */
   recoverLeaders(options: Omit<LeaderRecoveryOptions, keyof FollowingOptions | 'peers'>): void {
+    if (this.#recovery?.isClosed === false || options.withheld().length === 0) return;
     const peers = new Peers({ ...this.#options, clientId: `broker-${this.#options.nodeId}-leader-recovery` });
     this.#recovery = new LeaderRecovery({ ...this.#options, ...options, peers });
   }

@@ -1,9 +1,9 @@
 import type { Logger, Timer } from '../../base/index.ts';
-import { directoryOf, LOST, NO_LEADER, type Partition } from '../../metadata/index.ts';
+import { directoryOf, LOST, type Partition } from '../../metadata/index.ts';
 import type { Peers } from '../../network/index.ts';
 import type { LogDirectories } from '../../storage/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
-import { electableIn, type WithheldReplica } from '../withheld-replicas.ts';
+import { awaitsComparison, type WithheldReplica } from '../withheld-replicas.ts';
 import { electReplica, type ElectionContext } from './elect-replica.ts';
 import { compareEnds, logEndsAt, logStartsAt, type LogEnd } from './log-ends.ts';
 
@@ -53,6 +53,11 @@ export class LeaderRecovery {
     this.#schedule();
   }
 
+  /** Also true after the last replica was released. */
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
   close(): void {
     this.#isClosed = true;
     this.#timer?.cancel();
@@ -73,11 +78,7 @@ export class LeaderRecovery {
   /** The state of the partition, if it has no leader and no other candidate for which the controller waits. */
   #withoutCandidate({ topicId, partition }: WithheldReplica): Partition | undefined {
     const state = this.#options.image().topics.byId(topicId)?.partitions[partition];
-    if (this.#isClosed || state?.leader !== NO_LEADER) return undefined;
-    const isWithheld = (id: number): boolean => directoryOf(state, id) === LOST;
-    return electableIn(state).some(isWithheld) && [...state.isr, ...state.eligibleLeaderReplicas].every(isWithheld)
-      ? state
-      : undefined;
+    return !this.#isClosed && state !== undefined && awaitsComparison(state) ? state : undefined;
   }
 
   async #recover(replica: WithheldReplica): Promise<void> {
@@ -101,14 +102,11 @@ export class LeaderRecovery {
         replica,
         `broker ${best.brokerId} may have lost its first records, and broker ${earlier.brokerId} would delete its copy of them: stop broker ${earlier.brokerId}, move its folder of the partition away, and start it`,
       );
-    const copiesOn = candidates
-      .filter((other) => other.intactEndOffset > best.intactEndOffset)
-      .map(({ brokerId }) => brokerId);
     const fields = {
       topic: replica.topic,
       partition: replica.partition,
       leader: best.brokerId,
-      ...(best.hasGap && { lostFrom: best.intactEndOffset, copiesOn: copiesOn.join() }),
+      ...(best.hasGap && { lostFrom: best.intactEndOffset }),
       logEndOffsets: candidates.map(({ brokerId, offset }) => `${brokerId}:${offset}`).join(),
     };
     if (best.brokerId === nodeId) release(replica);

@@ -217,6 +217,8 @@ function planOne(query: Query, target: FetchTarget, left: number, minOneBatch: b
     if (leaderEpoch < target.lastFetchedEpoch || endOffset < target.fetchOffset)
       return { kind: 'diverged', target, replica, epoch: leaderEpoch, endOffset };
   }
+  if (follower !== undefined && leader?.interim?.admit(follower.brokerId, target.fetchOffset) === false)
+    return error(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   const isHeld =
     follower !== undefined && leader !== undefined && isFollowerThrottled(follower, leader, services.throttle);
   const maxBytes = isHeld ? 0 : Math.min(target.maxBytes, left);

@@ -167,7 +167,7 @@ describe('with a follower that has the first three of six records,', () => {
         await stage.cluster.time.until('retention deletes the segment', () => first.fs.info(segment(0)) === undefined);
         await stage.cluster.down(first);
         await stage.start(first, second);
-        expect(stage.partition?.leader).toBe(1);
+        expect(await stage.client.read(1, 0, 2)).toHaveLength(stage.sent.length - 2);
       },
       { 'log.retention.check.interval.ms': '20000' },
     ),
@@ -248,7 +248,7 @@ describe('in a log of one segment', () => {
       spoilRecord(first, 4);
       repairDisk(stage.cluster, first.fs, '/a');
       await stage.start(first, second);
-      expect(stage.partition?.leader).toBe(1);
+      expect(stage.cluster.log.join()).toContain('log leads topic=orders partition=0 leader=1');
     }));
 });
 

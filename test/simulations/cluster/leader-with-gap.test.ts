@@ -1,12 +1,28 @@
 /** No replica is complete: the longest log has a gap, and a shorter one has the records of that gap. */
-import { expect, test } from '@jest/globals';
-import { AlterReplicaLogDirs } from '../../../src/wire/messages/index.ts';
+import { afterEach, describe, expect, jest, test } from '@jest/globals';
+import { RemoteCluster } from '../../../src/metadata/index.ts';
+import { ErrorCode } from '../../../src/wire/index.ts';
+import {
+  AlterPartition,
+  AlterPartitionReassignments,
+  AlterReplicaLogDirs,
+  AssignReplicasToDirs,
+  Fetch,
+  ShareFetch,
+  ShareGroupHeartbeat,
+  FindCoordinator,
+  UnregisterBroker,
+} from '../../../src/wire/messages/index.ts';
 import { TOPIC } from './client.ts';
 import { inflict, repairDisk } from './damage.ts';
-import { CHECKED_MS, FOLDER, spoil, staged, type Stage } from './loss-stage.ts';
+import { CHECKED_MS, savedValues, spoil, staged, TIMEOUT, type Stage } from './loss-stage.ts';
 
-/** Broker 1 leads without record 1, which broker 2 has. Broker 3 has lost its disks. */
-async function electWithGap(stage: Stage, replicas = [1, 2]): Promise<void> {
+const NEVER_MS = 1_000_000;
+
+afterEach(() => void jest.restoreAllMocks());
+
+/** Stops all brokers. Broker 1 then has records 0 to 5 except `lost`, broker 2 has 0 to 2, and broker 3 has none. */
+async function lose(stage: Stage, replicas = [1, 3, 2], lost = [1]): Promise<void> {
   const { cluster } = stage;
   const [longest, shorter, third] = cluster.brokers;
   await stage.create(replicas);
@@ -14,71 +30,250 @@ async function electWithGap(stage: Stage, replicas = [1, 2]): Promise<void> {
   await stage.produce();
   await stage.stopAll();
   if (replicas.includes(3)) inflict('wiped disks', cluster, third.fs);
-  spoil(longest, 1);
+  for (const offset of lost) spoil(longest, offset);
   repairDisk(cluster, longest.fs, '/a');
-  await stage.start(...cluster.brokers);
-  await cluster.untilInSync();
-  expect(await stage.valuesOn(1)).toEqual(stage.sent.toSpliced(1, 1));
 }
 
-test('the follower keeps the records, and catches up', () =>
-  staged(async (stage) => {
-    await electWithGap(stage);
-    expect(await stage.valuesOn(2)).toEqual(stage.sent);
-  }));
+/** Until the network heals, no Fetch request of this broker reaches another one. */
+function stallFollower({ cluster }: Stage, brokerId: number): void {
+  cluster.network.delayOf = (key, { client, server }) =>
+    key === Fetch.request.apiKey && client.host.startsWith(`broker${brokerId}`) && server.host !== 'controller'
+      ? NEVER_MS
+      : 0;
+}
 
-test('the leader reports damage, and names the broker with the records', () =>
-  staged(async (stage) => {
-    await electWithGap(stage, [1, 3, 2]);
-    expect(await stage.reportsDamage(1)).toBe(true);
-    expect(stage.cluster.log.join()).toContain('lostFrom=1 copiesOn=2 ');
-  }));
+/** Broker 1 leads, and waits for broker 2. */
+async function electWithGap(stage: Stage, replicas?: number[]): Promise<void> {
+  await lose(stage, replicas);
+  stallFollower(stage, 2);
+  await stage.start(...stage.cluster.brokers);
+  expect(stage.partition?.leader).toBe(1);
+}
 
-test.each(['down', 'kill'] as const)('the leader copies the records after a restart (%s)', (stop) =>
-  staged(async (stage, first) => {
-    await electWithGap(stage);
-    await stage.cluster[stop](first);
-    await stage.start(first);
-    await stage.expectAllRecords();
-    await stage.cluster.time.sleep(CHECKED_MS);
-    expect(await stage.reportsDamage(1)).toBe(false);
-  }),
+async function expectHealed(stage: Stage): Promise<void> {
+  stage.cluster.network.heal();
+  await stage.cluster.time.sleep(CHECKED_MS);
+  await stage.expectAllRecords();
+  for (const broker of stage.cluster.brokers) {
+    expect(await stage.reportsDamage(broker.nodeId)).toBe(false);
+    expect(savedValues(broker)).toEqual([]);
+  }
+}
+
+test.each([{ lost: [1] }, { lost: [4] }, { lost: [1, 4] }, { lost: [2, 3] }])(
+  'after the loss of $lost, all replicas get the records that any of them has',
+  ({ lost }) =>
+    staged(async (stage, ...brokers) => {
+      await lose(stage, [1, 3, 2], lost);
+      await stage.start(...brokers);
+      for (const offset of lost) if (offset > 2) stage.sent.splice(offset, 1);
+      await expectHealed(stage);
+      expect(stage.partition?.leader).toBe(lost[0] === 4 ? 1 : 2);
+    }),
 );
 
-test('the steps of the manual also complete a replica that has copied the gap', () =>
-  staged(async (stage, first, _second, third) => {
-    const { cluster } = stage;
-    await electWithGap(stage, [1, 3, 2]);
-    await stage.client.moveLeadersTo(2);
-    await stage.produce();
-    // A member of the ISR could be elected while it copies.
-    expect(cluster.log.join()).not.toContain('truncated a log');
-    expect(await stage.reportsDamage(1)).toBe(true);
-    for (const broker of [first, third]) await cluster.down(broker);
-    third.fs.removeTree(FOLDER);
-    await stage.start(first, third);
-    await stage.expectAllRecords();
+test('a late response to the request for the election does not undo the handover', () =>
+  staged(async (stage, ...brokers) => {
+    await lose(stage);
+    const send = Reflect.get(RemoteCluster.prototype, 'request');
+    jest.spyOn(RemoteCluster.prototype, 'request').mockImplementation(async function (
+      this: RemoteCluster,
+      api,
+      request,
+    ) {
+      const response = await send.call(this, api, request);
+      if (api === 'assignReplicasToDirs') await stage.cluster.time.sleep(2_500);
+      return response;
+    });
+    await stage.start(...brokers);
+    await expectHealed(stage);
   }));
 
-test('a move to another disk does not hide the gap', () =>
+test('a later reassignment keeps no folder', () =>
+  staged(async (stage, ...brokers) => {
+    await lose(stage, [1, 3, 2], [4]);
+    await stage.start(...brokers);
+    await stage.cluster.untilInSync();
+    await stage.reassign([3]);
+    expect(brokers.flatMap(savedValues)).toEqual([]);
+  }));
+
+test('a leader that has accepted its loss truncates nothing as a member of the ISR', () =>
   staged(async (stage, first) => {
-    await electWithGap(stage);
-    const dirs = [{ path: '/b', topics: [{ name: TOPIC, partitions: [0] }] }];
-    await stage.client.send(1, AlterReplicaLogDirs, { dirs });
-    await stage.produce();
-    await stage.cluster.down(first);
-    await stage.start(first);
-    await stage.cluster.time.until('the move ends', () => first.fs.list('/b').includes('orders-0'));
-    await stage.expectAllRecords();
+    const { cluster } = stage;
+    await lose(stage, [1, 3, 2], [4]);
+    stallFollower(stage, 2);
+    await stage.start(...cluster.brokers);
+    // The leader gets the next changes of the metadata in one update.
+    cluster.network.delayOf = (key) => {
+      if (key === AlterPartition.request.apiKey) cluster.network.separate(first.host, [cluster.controller.host]);
+      return 0;
+    };
+    await cluster.time.until('broker 2 is in sync', () => stage.partition?.isr.includes(2) === true);
+    await stage.client.moveLeadersTo(2);
+    stage.sent.splice(4, 1);
+    await expectHealed(stage);
+    expect(cluster.log.join()).not.toContain('truncated a log');
   }));
 
-test('the damage ends when retention has deleted the gap', () =>
-  staged(
-    async (stage) => {
+test('the unregistration of the only follower ends the wait', () =>
+  staged(async (stage, _first, second) => {
+    await electWithGap(stage, [1, 2]);
+    await stage.cluster.down(second);
+    await stage.client.send(1, UnregisterBroker, { brokerId: 2 });
+    await stage.produce();
+    expect(await stage.valuesOn(1)).toEqual(stage.sent.toSpliced(1, 1));
+  }));
+
+describe('until the follower with the records has caught up', () => {
+  test('the leader reports damage, accepts records, and lets nobody else read', () =>
+    staged(async (stage) => {
       await electWithGap(stage);
-      await stage.configure('topic', TOPIC, 'retention.ms', '1');
-      await stage.cluster.time.sleep(40_000);
-      expect(await stage.reportsDamage(1)).toBe(false);
-    },
-    { 'log.retention.check.interval.ms': '1000' },
-  ));
+      await stage.produce();
+      expect(await stage.reportsDamage(1)).toBe(true);
+      for (const id of [1, 3]) expect(await stage.valuesOn(id)).toEqual([]);
+      await expectHealed(stage);
+    }));
+
+  test.each(['down', 'kill'] as const)('a restart of the leader hides nothing (%s)', (stop) =>
+    staged(async (stage, first) => {
+      await electWithGap(stage);
+      await stage.cluster[stop](first);
+      await stage.start(first);
+      expect(await stage.reportsDamage(1)).toBe(true);
+      await expectHealed(stage);
+    }),
+  );
+
+  test('a share group gets no records', () =>
+    staged(
+      async (stage) => {
+        const { client, cluster } = stage;
+        await electWithGap(stage);
+        await cluster.down(cluster.brokers[1]);
+        await stage.configure('group', 'workers', 'share.auto.offset.reset', 'earliest');
+        const member = { groupId: 'workers', memberId: 'AAAAAAAAAAAAAAAAAAAAAg' };
+        await client.retry(async () => {
+          await client.send(1, FindCoordinator, { keyType: 0, coordinatorKeys: [member.groupId] });
+          return client.send(client.anyBroker(), ShareGroupHeartbeat, {
+            ...member,
+            memberEpoch: 0,
+            subscribedTopicNames: [TOPIC],
+          });
+        });
+        await cluster.time.sleep(5_000);
+        const topics = [
+          {
+            topicId: cluster.image.topics.byName(TOPIC)?.id ?? '',
+            partitions: [{ partitionIndex: 0, acknowledgementBatches: [] }],
+          },
+        ];
+        const request = {
+          ...member,
+          topics,
+          forgottenTopicsData: [],
+          shareSessionEpoch: 0,
+          maxWaitMs: 1_000,
+          minBytes: 1,
+          maxRecords: 10,
+          batchSize: 10,
+        };
+        const response = await client.send(1, ShareFetch, request);
+        expect(response?.responses[0]?.partitions).toMatchObject([{ errorCode: 0, acquiredRecords: [] }]);
+      },
+      {
+        'offsets.topic.num.partitions': '1',
+        'share.coordinator.state.topic.num.partitions': '1',
+        'offsets.topic.replication.factor': '2',
+        'share.coordinator.state.topic.replication.factor': '2',
+      },
+    ));
+
+  test('a move to another disk waits', () =>
+    staged(async (stage, first) => {
+      await electWithGap(stage);
+      const dirs = [{ path: '/b', topics: [{ name: TOPIC, partitions: [0] }] }];
+      await stage.client.send(1, AlterReplicaLogDirs, { dirs });
+      await stage.produce();
+      await expectHealed(stage);
+      expect(first.fs.list('/b')).toContain('orders-0');
+    }));
+
+  test('a reassignment that replaces the follower waits', () =>
+    staged(async (stage) => {
+      await electWithGap(stage, [1, 2]);
+      const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, replicas: [1, 3] }] }];
+      await stage.client.send(1, AlterPartitionReassignments, { ...TIMEOUT, topics });
+      await stage.produce();
+      await expectHealed(stage);
+      expect(stage.partition?.replicas).toEqual([1, 3]);
+    }));
+
+  test('a reassignment to the leader alone keeps the folder of the follower', () =>
+    staged(async (stage, _first, second) => {
+      await electWithGap(stage);
+      await stage.reassign([1]);
+      expect(savedValues(second)).toContain('record 1');
+      expect(await stage.valuesOn(1)).toEqual(stage.sent.toSpliced(1, 1));
+    }));
+
+  test.each<[string, (stage: Stage) => Promise<unknown>]>([
+    ['unclean elections', (stage) => stage.configure('topic', TOPIC, 'unclean.leader.election.enable', 'true')],
+    ['unregistration', (stage) => stage.client.send(1, UnregisterBroker, { brokerId: 2 })],
+    ['retention', (stage) => stage.configure('topic', TOPIC, 'retention.ms', '1')],
+  ])('the wait can be ended by %s', (_, end) =>
+    staged(
+      async (stage, _first, second) => {
+        await electWithGap(stage);
+        await stage.cluster.down(second);
+        await end(stage);
+        await stage.cluster.time.sleep(40_000);
+        expect(await stage.reportsDamage(1)).toBe(false);
+        expect(stage.partition).toMatchObject({ leader: 1, isr: [1, 3] });
+      },
+      { 'log.retention.check.interval.ms': '1000' },
+    ),
+  );
+});
+
+describe('during the handover', () => {
+  async function delayHandover(stage: Stage, delayMs = 4_000): Promise<void> {
+    const { network, time } = stage.cluster;
+    await electWithGap(stage);
+    network.delayOf = (key) => (key === AssignReplicasToDirs.request.apiKey ? delayMs : 0);
+    await time.until('broker 2 is in sync', () => stage.partition?.isr.includes(2) === true);
+  }
+
+  test('the former leader neither fetches nor truncates until it is kept out of elections', () =>
+    staged(async (stage) => {
+      await delayHandover(stage, NEVER_MS);
+      await stage.client.moveLeadersTo(2);
+      await stage.cluster.time.sleep(8_000);
+      expect(stage.partition).toMatchObject({ leader: 2, isr: [2, 3] });
+      expect(stage.cluster.log.join()).not.toContain('truncated a log');
+      expect(await stage.valuesOn(1)).toEqual([]);
+      await expectHealed(stage);
+    }));
+
+  test('a stop of the follower leads to another comparison', () =>
+    staged(async (stage, _first, second) => {
+      await delayHandover(stage);
+      await stage.cluster.down(second);
+      await stage.cluster.time.sleep(5_000);
+      expect(stage.partition?.leader).toBe(-1);
+      await stage.start(second);
+      await expectHealed(stage);
+    }));
+
+  test('a consumer at the former leader keeps its position', () =>
+    staged(async (stage, ...brokers) => {
+      await lose(stage);
+      stallFollower(stage, 1);
+      await stage.start(...brokers);
+      await stage.cluster.time.sleep(3_000);
+      expect(stage.partition?.leader).toBe(2);
+      const topics = [{ topic: TOPIC, partitions: [{ partition: 0, fetchOffset: 6, partitionMaxBytes: 100 }] }];
+      const response = await stage.client.send(1, Fetch, { maxWaitMs: 0, minBytes: 1, topics }, 11);
+      expect(response?.responses[0]?.partitions[0]?.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }));
+});

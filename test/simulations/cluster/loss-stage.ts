@@ -10,7 +10,7 @@ import { FIELD } from '../../../src/wire/records/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
 import { simulate, type Machine, type SimulatedCluster } from './cluster.ts';
 
-const CONFIG_OF = { topic: 2, broker: 4 } as const;
+const CONFIG_OF = { topic: 2, broker: 4, group: 32 } as const;
 export const TIMEOUT = { timeoutMs: 1_000 };
 
 export const FOLDER = '/a/orders-0';

@@ -238,7 +238,7 @@ describe('after a crash, a replica with a damaged synced batch', () => {
       repairDisk(cluster, first.fs, '/a');
       await stage.start(first);
       await cluster.untilInSync();
-      expect(await stage.valuesOn(stage.partition?.leader ?? -1)).toEqual(stage.sent.slice(1));
+      expect(await stage.valuesOn(stage.partition?.leader ?? -1)).toEqual(stage.sent);
     }));
 
   test('lets no shorter replica lead if its last leader epoch is damaged too', () =>

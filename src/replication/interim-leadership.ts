@@ -1,0 +1,42 @@
+import type { PartitionLog } from '../storage/index.ts';
+
+/**
+ * A log with a gap leads only until a follower with records of that gap can take over. Consumers would skip the gap, and a shorter
+ * follower would copy it without a trace, so only the follower with the longest log may read. Followers truncate at their own losses
+ * before they fetch, so their fetch offsets tell what they have.
+ */
+export class InterimLeadership {
+  /** The followers on registered brokers; undefined until the metadata of the election are applied. */
+  followers: readonly number[] | undefined;
+  readonly lostFrom: number;
+  readonly #log: PartitionLog;
+  /** Only the first gap is known, so others can reach up to this offset. */
+  readonly #endAtElection: number;
+  readonly #fetchOffsets = new Map<number, number>();
+  #isLossAccepted = false;
+
+  constructor(log: PartitionLog, lostFrom: number) {
+    this.#log = log;
+    this.lostFrom = lostFrom;
+    this.#endAtElection = log.logEndOffset;
+  }
+
+  /** False if no records will come back, so that the log leads like any other. */
+  get isWaiting(): boolean {
+    return !this.#isLossAccepted && this.#log.logStartOffset < this.#endAtElection;
+  }
+
+  acceptLoss(): void {
+    this.#isLossAccepted = true;
+  }
+
+  /** Notes the position of a follower whose log does not diverge. Returns whether it may read. */
+  admit(brokerId: number, fetchOffset: number): boolean {
+    if (!this.isWaiting) return true;
+    this.#fetchOffsets.set(brokerId, fetchOffset);
+    if (this.followers === undefined) return false;
+    const longest = Math.max(...this.followers.map((id) => this.#fetchOffsets.get(id) ?? Infinity));
+    if (longest <= this.lostFrom) this.acceptLoss();
+    return fetchOffset >= longest;
+  }
+}
