@@ -82,6 +82,27 @@ const withDataEpoch = new Set([
 ]);
 /** Apache Kafka numbers its tags from 0, and ignores unknown ones. */
 const DATA_EPOCH: JsonField = { name: 'DataEpoch', type: 'int32', taggedVersions: '0+', tag: 15_000, default: -1 };
+/** Ottla adds these to each topic of a TransactionLogValue. */
+const POSITIONS: readonly JsonField[] = [
+  { name: 'PositionsTopicId', type: 'uuid', taggedVersions: '1+', tag: 15_000 },
+  {
+    name: 'Positions',
+    type: '[]Position',
+    taggedVersions: '1+',
+    tag: 15_001,
+    fields: [
+      { name: 'Partition', type: 'int32', versions: '0+' },
+      { name: 'LeaderEpoch', type: 'int32', versions: '0+' },
+      { name: 'Offset', type: 'int64', versions: '0+' },
+    ],
+  },
+];
+
+function addedFields(message: string, fields: readonly JsonField[]): readonly JsonField[] {
+  const has = (field: string): boolean => fields.some(({ name }) => name === field);
+  if (withDataEpoch.has(message) && has('StartOffset')) return [DATA_EPOCH];
+  return message === 'TransactionLogValue' && has('PartitionIds') ? POSITIONS : [];
+}
 
 const scalars = new Set('bool int8 int16 uint16 int32 uint32 int64 float64 string uuid bytes records'.split(' '));
 
@@ -172,10 +193,8 @@ function define(json: JsonMessage): MessageDefinition {
       struct: fields && { name: type, isCommon: field.fields === undefined, fields: fieldsOf(fields) },
     };
   };
-  const fieldsOf = (fields: readonly JsonField[]): FieldDefinition[] => {
-    const isExtended = withDataEpoch.has(json.name) && fields.some(({ name }) => name === 'StartOffset');
-    return (isExtended ? [...fields, DATA_EPOCH] : fields).filter(lives).map(fieldOf);
-  };
+  const fieldsOf = (fields: readonly JsonField[]): FieldDefinition[] =>
+    [...fields, ...addedFields(json.name, fields)].filter(lives).map(fieldOf);
   const lives = (field: JsonField): boolean => {
     const { low, high } = versionsOf(field.versions ?? field.taggedVersions);
     return low <= versions.high && high >= versions.low;

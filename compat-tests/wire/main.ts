@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { driftOf } from '../../scripts/message-drift.ts';
 import { readDefinitions } from '../../scripts/message-definitions.ts';
 import { leftOut } from '../../scripts/message-notes.ts';
-import { SeededRandom } from '../../src/base/index.ts';
+import { SeededRandom, ZERO_UUID } from '../../src/base/index.ts';
 import { arbitraryMessage, everyMessage, versionsOf } from '../../src/wire/arbitrary-message.check.ts';
 import { decodeMessage, encodeMessage, type Input, type Message } from '../../src/wire/index.ts';
 import { apis } from '../../src/wire/messages/index.ts';
@@ -51,7 +51,7 @@ for (const message of everyMessage) {
     for (let i = 0; i < Number(values); i++) {
       const valueSeed = Number(seed) * 1_000_003 + version * 101 + i;
       const value = arbitraryMessage(message, version, new SeededRandom(valueSeed));
-      unsetDataEpoch(value);
+      unsetOwnFields(value);
       const frame = encodeMessage(message, version, value as Input<Message>);
       samples.push({ message, version, seed: valueSeed, frame });
       const json = toKafkaJson(planFor(message, version), value);
@@ -79,11 +79,12 @@ for (const message of everyMessage) {
 }
 tally.close();
 
-/** Kafka's JSON cannot hold this field of Ottla. The suite `share` checks that Apache Kafka accepts it. */
-function unsetDataEpoch(value: unknown): void {
+/** Kafka's JSON cannot hold these fields of Ottla. The suite `share` checks that Apache Kafka accepts such tags. */
+function unsetOwnFields(value: unknown): void {
   if (typeof value !== 'object' || value === null || Buffer.isBuffer(value)) return;
   if ('dataEpoch' in value) value.dataEpoch = -1;
-  for (const field of Object.values(value)) unsetDataEpoch(field);
+  if ('positionsTopicId' in value) Object.assign(value, { positionsTopicId: ZERO_UUID, positions: [] });
+  for (const field of Object.values(value)) unsetOwnFields(field);
 }
 
 /** Runs Verify.java with these lines, and returns its result for each. */

@@ -5,6 +5,9 @@ import type { Message } from '../../wire/index.ts';
 type Shape = Message['shape'];
 type Spec = Shape[string]['spec'];
 
+/** Only Ottla has the fields from this tag on, and the scripts print what Kafka's print. */
+const FIRST_OWN_TAG = 15_000;
+
 /** Has the fields of this version in the order of the schema. A tagged field with its default is left out. */
 export const messageJson = ({ shape }: Message, version: number, value: unknown): string =>
   structJson(shape, version, value);
@@ -12,8 +15,7 @@ export const messageJson = ({ shape }: Message, version: number, value: unknown)
 function structJson(shape: Shape, version: number, value: unknown): string {
   const fields = Object.entries(shape).flatMap(([name, { spec }]) => {
     const field = (value as Readonly<Record<string, unknown>>)[name];
-    // Only Ottla has this field, and the scripts print what Kafka's print.
-    if (name === 'dataEpoch') return [];
+    if ((spec.tag ?? 0) >= FIRST_OWN_TAG) return [];
     if (version < spec.since || version > spec.until || (spec.tag !== undefined && isDefault(spec, field))) return [];
     return [`"${name}":${valueJson(spec, version, field)}`];
   });

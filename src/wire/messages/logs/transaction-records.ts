@@ -4,7 +4,7 @@
  * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
-import { array, int16, int32, int64, int8, message, string, type Infer } from '../../schema.ts';
+import { array, int16, int32, int64, int8, message, string, uuid, type Infer } from '../../schema.ts';
 
 /** The transactional id. */
 export const TransactionLogKey = message('TransactionLogKey', { apiKey: 0, versions: [0, 0] }, () => ({
@@ -27,6 +27,14 @@ export const TransactionLogValue = message(
     transactionPartitions: array({
       topic: string(),
       partitionIds: array(int32()),
+      positionsTopicId: uuid().since(1).tagged(15000),
+      positions: array({
+        partition: int32(),
+        leaderEpoch: int32(),
+        offset: int64(),
+      })
+        .since(1)
+        .tagged(15001),
     }).nullable(),
     transactionLastUpdateTimestampMs: int64(),
     transactionStartTimestampMs: int64(),
