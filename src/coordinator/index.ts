@@ -29,3 +29,4 @@ export {
   type WrittenRecord,
 } from './partitioned-log.ts';
 export { ShardSet } from './shard-set.ts';
+export { syncCommitted } from './sync-committed.ts';

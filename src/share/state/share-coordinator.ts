@@ -1,6 +1,7 @@
 import { every, isError, mapInSlices, TurnLimit, type Clock, type Logger } from '../../base/index.ts';
 import {
   ShardSet,
+  syncCommitted,
   type CommitTimeoutError,
   type CoordinatorLoadInProgressError,
   type NotCoordinatorError,
@@ -21,8 +22,6 @@ import { failedResult, type StateApi, type StateArguments, type StateResult } fr
 
 /** A request to a shard takes 50 to 150 µs. */
 const REQUESTS_PER_TURN = 64;
-/** A sync in progress can lack the last records, and a roll can interrupt the next one. */
-const MAX_SYNCS = 3;
 
 export interface CoordinatorSettings extends Pick<StateMachineOptions, 'updatesPerSnapshot'> {
   readonly compressionType: CompressionType;
@@ -68,8 +67,6 @@ export class ShareCoordinator {
   /** One heartbeat or fetch can cause a request for each of thousands of partitions. */
   readonly #turns: TurnLimit;
   readonly #leaders = new Map<number, PartitionLeader>();
-  /** The syncs in progress, which the requests for thousands of partitions share. */
-  readonly #syncs = new WeakMap<PartitionLeader, Promise<void>>();
   readonly #stops: readonly (() => void)[];
 
   constructor({ stateTopic, settings, partitionCount, clock, logger }: ShareCoordinatorOptions) {
@@ -166,17 +163,9 @@ export class ShareCoordinator {
     }
   }
 
-  /** Resolves to whether the committed records are on this broker's disk. */
   async #sync(partition: number): Promise<boolean> {
     const leader = this.#leaders.get(partition);
-    if (leader === undefined) return false;
-    const { highWatermark } = leader;
-    for (let left = MAX_SYNCS; left > 0 && leader.log.recoveryPoint < highWatermark; left--) {
-      const sync = this.#syncs.get(leader) ?? leader.log.flushLater().finally(() => this.#syncs.delete(leader));
-      this.#syncs.set(leader, sync);
-      await sync;
-    }
-    return leader.log.recoveryPoint >= highWatermark;
+    return leader !== undefined && syncCommitted(leader);
   }
 
   #requestFromAll(request: StateRequest): void {
