@@ -385,7 +385,7 @@ export class PartitionLog {
   }
 
   /** Checks of a producer's state before its batches are appended. */
-  get producerChecks(): Pick<ProducerStates, 'checkProducer' | 'entry' | 'startVerification'> {
+  get producerChecks(): Pick<ProducerStates, 'checkProducer' | 'entry' | 'isVerifying' | 'startVerification'> {
     return this.#state.producers;
   }
 

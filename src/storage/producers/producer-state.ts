@@ -96,6 +96,11 @@ export class ProducerStates {
     return guard;
   }
 
+  /** Whether a batch that would open a transaction may be waiting for its confirmation. */
+  isVerifying(producerId: number): boolean {
+    return this.#guards.has(producerId);
+  }
+
   /** Updates the state with an appended batch. Returns the transaction that it completes, if any. */
   update(batch: RecordBatch): CompletedTransaction | undefined {
     const lastOffset = batch.lastOffset;
