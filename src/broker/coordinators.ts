@@ -46,7 +46,7 @@ import {
 } from '../transactions/index.ts';
 import { isCompressionReady, prepareCompression } from '../wire/records/index.ts';
 import type { CreatePeers } from './peers.ts';
-import { recoverTransactions, transactionalProducers } from './recover-transactions.ts';
+import { positionOf, recoverTransactions, transactionalProducers } from './recover-transactions.ts';
 import { LazyShare } from './share.ts';
 
 const TOPICS = [GROUPS_TOPIC, TRANSACTIONS_TOPIC];
@@ -213,6 +213,11 @@ export class Coordinators {
     for (const peers of this.#peers) peers.close();
   }
 
+  /** Brokers of a larger cluster do not recover transactions, and rely on replicas. */
+  get #isOnlyBroker(): boolean {
+    return this.#options.cluster.image().brokers.size === 1;
+  }
+
   #newGroupShards() {
     const { cluster, config, clock, random, loggers, onGroupEvent } = this.#options;
     const image = (): MetadataImage => cluster.image();
@@ -240,7 +245,7 @@ export class Coordinators {
   }
 
   #newTransactionShards() {
-    const { cluster, config, producerIds, clock, loggers } = this.#options;
+    const { cluster, replicas, config, producerIds, clock, loggers } = this.#options;
     const transactionVersion = (): number => cluster.image().features.get(TRANSACTION_VERSION) ?? 0;
     const turns = new TurnLimit(clock, ENDINGS_PER_TURN);
     const shards = new ShardSet({
@@ -252,9 +257,11 @@ export class Coordinators {
               transactionVersion: transactionVersion(),
               maxRecordBytes: this.#maxRecordBytes.transactions,
             }),
-          (transaction) => this.#openAfterCrash?.replay(transaction),
+          (record) => this.#openAfterCrash?.replay(record),
         ),
-      serializer: transactionRecordSerializer(transactionVersion),
+      serializer: transactionRecordSerializer(transactionVersion, (transaction, topic, partition) =>
+        this.#isOnlyBroker ? positionOf(replicas, transaction, topic, partition) : undefined,
+      ),
       compressionType: 'none',
       clock,
       logger: loggers.transactions,

@@ -8,6 +8,8 @@ import {
   type MarkerChannel,
   type OpenTransactions,
   type PartitionProducer,
+  type Position,
+  type Transaction,
   type TransactionReply,
   type TransactionRequest,
 } from '../transactions/index.ts';
@@ -68,29 +70,47 @@ export async function recoverTransactions(broker: RecoveredBroker): Promise<void
 
 export function transactionalProducers(replicas: Replicas): Map<number, PartitionProducer[]> {
   const byId = new Map<number, PartitionProducer[]>();
-  for (const { topic, partition, producers } of replicas.logs()) {
+  for (const log of replicas.logs()) {
+    const { topic, topicId, partition, producers } = log;
     for (const {
       producerId,
       producerEpoch,
       coordinatorEpoch,
-      lastTimestampMs,
-      lastMarker,
+      committedEpoch,
       currentTransactionFirstOffset: firstOffset,
     } of producers) {
       if (firstOffset < 0 && coordinatorEpoch < 0) continue;
       const all = byId.get(producerId) ?? [];
       all.push({
         topic,
+        topicId,
         partition,
         producerId,
         producerEpoch,
         coordinatorEpoch,
         firstOffset,
-        lastTimestampMs,
-        lastMarker,
+        leaderEpoch: log.epochOf(firstOffset),
+        committedEpoch,
       });
       byId.set(producerId, all);
     }
   }
   return byId;
+}
+
+export function positionOf(
+  replicas: Replicas,
+  { producerId, status }: Transaction,
+  topic: string,
+  partition: number,
+): Position | undefined {
+  // A wide transaction would open many deferred logs in one turn.
+  if (replicas.opening !== undefined) return undefined;
+  const leader = replicas.leader(topic, partition);
+  if (typeof leader === 'number') return undefined;
+  const { log, leaderEpoch } = leader;
+  // A confirmed batch can still come before the marker, at an unknown offset.
+  if (status !== 'Ongoing' && log.producerChecks.isVerifying(producerId)) return undefined;
+  const firstOffset = log.producerChecks.entry(producerId)?.currentTransactionFirstOffset ?? -1;
+  return { topicId: log.topicId, leaderEpoch, offset: firstOffset >= 0 ? firstOffset : log.logEndOffset };
 }

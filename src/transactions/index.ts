@@ -14,6 +14,7 @@ export type { TransactionsSoftState } from './step.ts';
 export {
   TRANSACTION_STATUSES,
   type Partitions,
+  type Position,
   type Transaction,
   type TransactionRecord,
   type Transactions,

@@ -1,8 +1,16 @@
-import { isDecided, raisesEpochs, type Transaction, type TransactionStatus } from './transaction.ts';
+import {
+  isDecided,
+  raisesEpochs,
+  type Position,
+  type Transaction,
+  type TransactionRecord,
+  type TransactionStatus,
+} from './transaction.ts';
 
 /** The state of a transactional producer in one partition. */
 export interface PartitionProducer {
   readonly topic: string;
+  readonly topicId: string;
   readonly partition: number;
   readonly producerId: number;
   readonly producerEpoch: number;
@@ -10,10 +18,10 @@ export interface PartitionProducer {
   readonly coordinatorEpoch: number;
   /** First offset of the open transaction, or -1. */
   readonly firstOffset: number;
-  /** The timestamp of the open transaction's last batch, which clients can choose. */
-  readonly lastTimestampMs: number;
+  /** The leader epoch at `firstOffset`; -1 if it is unknown. */
+  readonly leaderEpoch: number;
   /** See `ProducerEntry`. */
-  readonly lastMarker?: { readonly timestampMs: number; readonly committedEpoch: number } | undefined;
+  readonly committedEpoch?: number | undefined;
 }
 
 export type TransactionResult = 'committed' | 'aborted';
@@ -34,7 +42,7 @@ export class OpenTransactions {
   constructor(producers: ReadonlyMap<number, readonly PartitionProducer[]>) {
     this.producers = producers;
     for (const [producerId, partitions] of producers) {
-      const committed = new Set(partitions.map(({ lastMarker }) => lastMarker?.committedEpoch));
+      const committed = new Set(partitions.map(({ committedEpoch }) => committedEpoch));
       const open = partitions
         .filter(({ firstOffset }) => firstOffset >= 0)
         .map((each) => [each, new OpenTransaction(each, committed.has(each.producerEpoch))] as const);
@@ -42,8 +50,10 @@ export class OpenTransactions {
     }
   }
 
-  replay(record: Transaction): void {
-    for (const open of this.#byProducer.get(record.producerId)?.values() ?? []) open.replay(record);
+  replay({ transaction, positionIn }: TransactionRecord): void {
+    if (transaction === null) return;
+    for (const [{ topic, partition }, open] of this.#byProducer.get(transaction.producerId) ?? [])
+      open.replay(transaction, positionIn?.(topic, partition));
   }
 
   get(producer: PartitionProducer): OpenTransaction | undefined {
@@ -54,17 +64,15 @@ export class OpenTransactions {
 /**
  * Finds the transaction that a crash has left open in a partition among the records of its coordinator.
  *
- * With transactions v2, its epoch identifies it. With v1, transactions share an epoch, and only times tell them apart. Times can
- * prevent a commit, but never prove one: clients choose those of batches, clocks jump, and partitions forget their markers.
+ * With transactions v2, its epoch identifies it. With v1, transactions share an epoch, and their positions tell them apart.
+ * Times cannot: clients choose those of batches, and clocks jump.
  */
 class OpenTransaction {
   readonly #open: PartitionProducer;
-  #last: Transaction | undefined;
+  #isCurrent = false;
   #isEpochShared = false;
   #resultOfEpoch: TransactionResult | undefined;
-  /** Whether a transaction with this partition was aborted after its last marker and its last batch. */
-  #hasMissedAbort = false;
-  #wasClockSetBack = false;
+  #resultOfPosition: TransactionResult | undefined;
 
   constructor(open: PartitionProducer, isCommittedElsewhere: boolean) {
     this.#open = open;
@@ -72,34 +80,42 @@ class OpenTransaction {
   }
 
   /** Takes each of the coordinator's records with the producer id, in order. */
-  replay(record: Transaction): void {
-    const { status, startMs, lastUpdateMs } = record;
-    const { producerEpoch, lastMarker, lastTimestampMs } = this.#open;
-    this.#wasClockSetBack ||= lastUpdateMs < (this.#last?.lastUpdateMs ?? -Infinity);
-    this.#last = record;
-    const raised = record.producerEpoch - producerEpoch;
+  replay(record: Transaction, position: Position | undefined): void {
+    const { status } = record;
+    const raised = record.producerEpoch - this.#open.producerEpoch;
     if (!raisesEpochs(record.clientTransactionVersion)) this.#isEpochShared ||= raised === 0 && status in RESULTS;
     else if (raised === 1) this.#resultOfEpoch ??= RESULTS[status];
-    if (status !== 'PrepareAbort' || lastMarker === undefined || !matches(this.#open, record)) return;
-    if (startMs >= lastMarker.timestampMs && lastUpdateMs > Math.max(lastMarker.timestampMs, lastTimestampMs))
-      this.#hasMissedAbort = true;
+    this.#isCurrent = matches(this.#open, record) && this.#belongsTo(status, position);
+    if (this.#isCurrent)
+      this.#resultOfPosition = position && distance(position, this.#open) === 0 ? RESULTS[status] : undefined;
   }
 
-  /** The result that the epoch proves, if any. */
+  #belongsTo(status: TransactionStatus, position: Position | undefined): boolean {
+    // The abort by a coordinator can lack the positions that the earlier records of its transaction have.
+    if (position === undefined) return status === 'Ongoing' || this.#resultOfPosition === undefined;
+    const after = distance(position, this.#open);
+    return isDecided(status) ? after === 0 : after >= 0;
+  }
+
+  /** The result that the position or the epoch proves, if any. */
   get result(): TransactionResult | undefined {
-    return this.#isEpochShared ? undefined : this.#resultOfEpoch;
+    return this.#resultOfPosition ?? (this.#isEpochShared ? undefined : this.#resultOfEpoch);
+  }
+
+  /** Whether other transactions of the producer can have the same epoch. */
+  get isEpochShared(): boolean {
+    return this.#isEpochShared;
   }
 
   /** Whether the coordinator's next markers are meant for this transaction, as far as the logs show. */
   get isCurrent(): boolean {
-    const last = this.#last;
-    if (last === undefined || !matches(this.#open, last)) return false;
-    if (!this.#isEpochShared || this.#wasClockSetBack || last.status === 'PrepareAbort') return true;
-    const markerMs = this.#open.lastMarker?.timestampMs ?? -Infinity;
-    const isAfterDecision = isDecided(last.status) && markerMs > last.startMs && markerMs >= last.lastUpdateMs;
-    const hasItsMarker = isAfterDecision && this.#open.lastTimestampMs >= markerMs;
-    return !hasItsMarker && !this.#hasMissedAbort;
+    return this.#isCurrent;
   }
+}
+
+/** Positive if the open transaction began after the position, negative if before it. */
+function distance({ topicId, leaderEpoch, offset }: Position, open: PartitionProducer): number {
+  return open.topicId !== topicId || open.leaderEpoch > leaderEpoch ? Infinity : open.firstOffset - offset;
 }
 
 /** Whether the record has the partition and the epoch of the open transaction. */

@@ -1,9 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { inSlices, silentLogger, systemClock } from '../base/index.ts';
 import { ErrorCode } from '../wire/index.ts';
-import { OpenTransactions, type PartitionProducer } from './open-transactions.ts';
+import { OpenTransactions, type PartitionProducer, type TransactionResult } from './open-transactions.ts';
 import { recoveringTransactions } from './recovery.ts';
-import type { Transaction, TransactionStatus } from './transaction.ts';
+import type { Position, Transaction, TransactionStatus } from './transaction.ts';
+import { transactionRecordSerializer } from './transaction-record-serializer.ts';
 
 const ONGOING: Transaction = {
   producerId: 7,
@@ -25,7 +26,8 @@ const OPEN: PartitionProducer = {
   producerEpoch: 5,
   coordinatorEpoch: 0,
   firstOffset: 0,
-  lastTimestampMs: 0,
+  topicId: 'a'.repeat(21) + 'A',
+  leaderEpoch: 3,
 };
 
 /** What the recovery does if the partitions have open transactions with these epochs. */
@@ -37,7 +39,7 @@ async function actions(
   const done: string[] = [];
   const producers = new Map([[7, epochs.map((producerEpoch, partition) => ({ ...OPEN, partition, producerEpoch }))]]);
   const open = new OpenTransactions(producers);
-  open.replay(transaction);
+  open.replay({ transactionalId: 'billing', transaction });
   const recovering = recoveringTransactions({
     open,
     found: [{ transactionalId: 'billing', transaction }],
@@ -75,63 +77,52 @@ test.each([{ isOffline: true }, { errorCode: ErrorCode.KAFKA_STORAGE_ERROR }])(
   },
 );
 
-/** The records of a transaction with protocol 1. */
-const recordsOf = (result: 'Commit' | 'Abort', startMs: number, endMs: number): Transaction[] => {
-  const ongoing = { ...ONGOING, clientTransactionVersion: 0, startMs, lastUpdateMs: startMs };
-  return [
-    ongoing,
-    { ...ongoing, status: `Prepare${result}`, lastUpdateMs: endMs },
-    { ...ongoing, status: `Complete${result}`, lastUpdateMs: endMs, partitions: new Map() },
-  ];
-};
-
-const markerAt = (timestampMs: number) => ({ lastMarker: { timestampMs, committedEpoch: -1 } });
-const committing = (startMs: number, endMs: number) => recordsOf('Commit', startMs, endMs).slice(0, 2);
-const ABORTED = recordsOf('Abort', 30, 40);
-const LAST = committing(50, 60);
-
-/** What is known of an open transaction with a marker at 20 and a batch at 30. */
-function evidence(changes: Partial<PartitionProducer>, records: readonly Transaction[]) {
-  const producer = { ...OPEN, lastTimestampMs: 30, ...markerAt(20), ...changes };
-  const open = new OpenTransactions(new Map([[7, [producer]]]));
-  for (const record of records) open.replay(record);
-  const { result, isCurrent } = open.get(producer)!;
-  return { result, isCurrent };
+/** The record as a coordinator loads it. */
+function stored(changes: Partial<Transaction>, position?: Partial<Position>, transactionVersion = 2) {
+  const serializer = transactionRecordSerializer(
+    () => transactionVersion,
+    () => position && { topicId: OPEN.topicId, leaderEpoch: 3, offset: 10, ...position },
+  );
+  const transaction = { ...ONGOING, clientTransactionVersion: 0, ...changes };
+  const { key, value } = serializer.toRecord({ transactionalId: 'billing', transaction });
+  return serializer.fromRecord(key, value, { producerId: -1, producerEpoch: -1, isControl: false })!;
 }
 
-type Case = [string, Partial<PartitionProducer>, Transaction[]];
+const at = (status: TransactionStatus, offset: number) => stored({ status }, { offset });
+const COMMIT = at('PrepareCommit', 10);
+const TIMEOUT = stored({ status: 'PrepareAbort', producerEpoch: 6, clientTransactionVersion: 2 });
 
-test.each<Case>([
-  ['its partition has missed an abort', {}, [...ABORTED, ...LAST]],
-  ['it follows the marker of the last decision', {}, committing(10, 20)],
-  ['only times point to a commit', {}, [...recordsOf('Abort', 10, 20), ...recordsOf('Commit', 30, 40)]],
+test.each<[string, (typeof COMMIT)[], TransactionResult | undefined, boolean]>([
+  ['its commit', [COMMIT], 'committed', true],
+  ['its commit by a later leader', [stored({ status: 'PrepareCommit' }, { leaderEpoch: 4 })], 'committed', true],
+  ['its commit and a timeout', [COMMIT, at('Ongoing', 12), TIMEOUT], 'committed', false],
+  ['an earlier commit', [at('PrepareCommit', 8)], undefined, false],
+  ['a later commit', [at('PrepareCommit', 12)], undefined, false],
   [
-    'its epoch has a commit and a timeout',
-    {},
-    [...recordsOf('Commit', 30, 40), { ...ONGOING, status: 'CompleteAbort', producerEpoch: 6, lastUpdateMs: 50 }],
+    'a commit in a deleted topic',
+    [stored({ status: 'PrepareCommit' }, { topicId: 'b'.repeat(21) + 'A' })],
+    undefined,
+    false,
   ],
-])('with v1, the result of an open transaction is unknown if %s', (_, changes, records) => {
-  expect(evidence(changes, records)).toEqual({ result: undefined, isCurrent: false });
+  ['the commit of a lost record', [stored({ status: 'PrepareCommit' }, { leaderEpoch: 2 })], undefined, false],
+  ['a start in a log that was longer', [stored({}, { leaderEpoch: 2, offset: 12 })], undefined, true],
+  ['an earlier abort', [at('PrepareAbort', 8)], undefined, false],
+  ['a start before batches of other producers', [at('Ongoing', 8)], undefined, true],
+  ['a transaction that has continued it', [COMMIT, at('Ongoing', 10)], undefined, true],
+  ['a transaction that may have continued it', [COMMIT, stored({})], undefined, true],
+  ['a commit without positions', [stored({ status: 'PrepareCommit' })], undefined, true],
+  ['an earlier commit and a timeout', [at('PrepareCommit', 8), TIMEOUT], undefined, true],
+])('with v1, an open transaction at offset 10 after %s', (_, records, result, isCurrent) => {
+  const producer = { ...OPEN, firstOffset: 10 };
+  const open = new OpenTransactions(new Map([[7, [producer]]]));
+  for (const record of records) open.replay(record);
+  const found = open.get(producer)!;
+  expect([found.result, found.isCurrent]).toEqual([result, isCurrent]);
 });
 
-test.each<Case>([
-  ['the partition has forgotten its producer', { lastMarker: undefined, coordinatorEpoch: -1 }, [...ABORTED, ...LAST]],
-  ['its batch is as young as the abort', { lastTimestampMs: 40 }, [...ABORTED, ...LAST]],
-  ['the abort has the time of the marker', markerAt(40), [...recordsOf('Abort', 40, 40), ...LAST]],
-  ['the aborted one began before the marker', markerAt(39), [...ABORTED, ...LAST]],
-  ['the abort had other partitions', {}, [...ABORTED.map((each) => ({ ...each, partitions: new Map() })), ...LAST]],
-  ['the abort is in progress', {}, ABORTED.slice(0, 2)],
-  ['its partition has missed only a commit', {}, [...recordsOf('Commit', 30, 40), ...LAST]],
-  ['the clock was set back', {}, [...recordsOf('Commit', 15, 19), ...committing(5, 10)]],
-  ['its batch is older than the marker', { lastTimestampMs: 10 }, committing(5, 10)],
-  ['the marker is older than the decision', {}, committing(19, 30)],
-  ['all has the time of the marker', {}, committing(20, 20)],
-  ['the last one is undecided', {}, [...recordsOf('Commit', 1, 2), ...committing(5, 10).slice(0, 1)]],
-])('with v1, an open transaction is left to its coordinator if %s', (_, changes, records) => {
-  expect(evidence(changes, records).isCurrent).toBe(true);
-});
-
-test('with v2, times do not count', () => {
-  const decided: Transaction = { ...ONGOING, status: 'PrepareCommit', producerEpoch: 6 };
-  expect(evidence({}, [decided])).toEqual({ result: 'committed', isCurrent: true });
+test('only flexible records of v1 have positions, and at most 10,000', () => {
+  expect(stored({}, {}, 0).positionIn?.('orders', 0)).toBeUndefined();
+  expect(stored({ clientTransactionVersion: 2 }, {}).positionIn?.('orders', 0)).toBeUndefined();
+  const wide = stored({ partitions: new Map([['orders', new Set(Array(10_001).keys())]]) }, {});
+  expect([9_999, 10_000].map((partition) => wide.positionIn?.('orders', partition)?.offset)).toEqual([10, undefined]);
 });

@@ -44,10 +44,10 @@ export function* recoveringTransactions(options: RecoveryOptions): WaitingWork {
       if (evidence === undefined) continue;
       const current = evidence.isCurrent ? stored?.transaction : undefined;
       if (current !== undefined && !isBehind) continue;
-      const isCommitting = current?.status === 'PrepareCommit';
-      const result = isCommitting ? 'committed' : evidence.result;
+      const result = current?.status === 'PrepareCommit' ? 'committed' : evidence.result;
       // A higher epoch fences a producer that has survived. In a commit of v1, the next recovery would take it for one of v2.
-      const markerEpoch = isCommitting ? epoch : fencingEpoch(each.producerEpoch);
+      const keepsEpoch = result === 'committed' && evidence.isEpochShared;
+      const markerEpoch = keepsEpoch ? each.producerEpoch : fencingEpoch(each.producerEpoch);
       // The coordinator's log may be on a missing disk, and return with a commit.
       if (stored === undefined && result === undefined) logger.warn(UNKNOWN_PRODUCER, fieldsOf(each));
       else if (!(yield* awaiting(end(each, result, markerEpoch, options)))) areAllEnded = false;

@@ -36,10 +36,22 @@ export interface Transaction {
   readonly clientTransactionVersion: number;
 }
 
+/**
+ * Where a transaction begins in a partition, or the log end offset if it has no batch there. The topic id and the leader epoch tell
+ * records apart that got the same offset after a deletion of the topic or a power loss.
+ */
+export interface Position {
+  readonly topicId: string;
+  readonly leaderEpoch: number;
+  readonly offset: number;
+}
+
 /** A null transaction removes the transactional id. */
 export interface TransactionRecord {
   readonly transactionalId: string;
   readonly transaction: Transaction | null;
+  /** For a record from the log: the position at the time of its write, if it has one. */
+  readonly positionIn?: (topic: string, partition: number) => Position | undefined;
 }
 
 export interface Transactions {

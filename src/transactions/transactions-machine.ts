@@ -11,7 +11,6 @@ import {
   isDecided,
   noTransactions,
   replayTransactionRecord,
-  type Transaction,
   type TransactionRecord,
   type Transactions,
 } from './transaction.ts';
@@ -39,7 +38,7 @@ export type TransactionsMachine = SlicedMachine<
  */
 export function transactionsMachine(
   config: () => TransactionsConfig,
-  onReplayed?: (transaction: Transaction) => void,
+  onReplayed?: (record: TransactionRecord) => void,
 ): TransactionsMachine {
   return {
     hard: noTransactions,
@@ -69,7 +68,7 @@ export function transactionsMachine(
 
     replay(hard, record) {
       replayTransactionRecord(hard, record);
-      if (record.transaction !== null) onReplayed?.(record.transaction);
+      onReplayed?.(record);
     },
 
     reads: {

@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import {
+  AddPartitionsToTxn,
   AlterClientQuotas,
   DescribeProducers,
   Fetch,
@@ -13,6 +14,7 @@ import {
 } from '../../src/wire/messages/index.ts';
 import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
 import { batchOf, client, createTopic, produceTo } from '../kit/broker.ts';
+import { TransactionalClient } from '../kit/transactional-client.ts';
 import { until } from '../kit/until.ts';
 import type { WireClient } from '../kit/wire-client.ts';
 
@@ -153,6 +155,27 @@ test.each(Object.entries(FIRST_REQUESTS))(
     expect(mostInTurn).toBeLessThan(PARTITIONS / 2);
   },
 );
+
+test('after a restart, AddPartitionsToTxn opens no deferred logs', async () => {
+  await produceToAll();
+  await running.broker.close();
+  await start({ 'transaction.state.log.num.partitions': '1' });
+  await new TransactionalClient(wire, 'billing').init();
+  await running.broker.close();
+  accessMs = 1;
+  await start();
+  const producer = new TransactionalClient(wire, 'billing');
+  await producer.init();
+  mostInTurn = 0;
+  const { resultsByTopicV3AndBelow: topics } = await wire.request(AddPartitionsToTxn, 3, {
+    v3AndBelowTransactionalId: 'billing',
+    v3AndBelowProducerId: producer.producerId,
+    v3AndBelowProducerEpoch: producer.producerEpoch,
+    v3AndBelowTopics: [{ name, partitions: ALL }],
+  });
+  expect(topics[0]?.resultsByPartition[0]?.partitionErrorCode).toBe(ErrorCode.NONE);
+  expect(mostInTurn).toBeLessThan(PARTITIONS / 2);
+});
 
 async function configure(configs: Readonly<Record<string, string>>): Promise<void> {
   const changes = Object.entries(configs).map(([key, value]) => ({ name: key, configOperation: 0, value }));

@@ -1,11 +1,11 @@
 /** A power loss cuts a topic, the committed offsets and the log of the transaction coordinator at different points. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, jest, test } from '@jest/globals';
 import { FileError, MemoryFileSystem, readFileIfThere, RecordingLogger, systemClock } from '../../src/base/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import {
   AddOffsetsToTxn,
   AddPartitionsToTxn,
+  DescribeTransactions,
   EndTxn,
   InitProducerId,
   OffsetFetch,
@@ -14,14 +14,16 @@ import {
 } from '../../src/wire/messages/index.ts';
 import { batchesOf, buildBatch } from '../../src/wire/records/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
-import { client, createTopic, fetchFrom, findCoordinator } from '../kit/broker.ts';
+import { batchOf, client, createTopic, fetchFrom, findCoordinator, produceTo } from '../kit/broker.ts';
 import { deleteTopic } from '../kit/requests.ts';
+import { TransactionalClient } from '../kit/transactional-client.ts';
 import { until } from '../kit/until.ts';
 import { addCommitted, type ReadRecord } from './cluster/client.ts';
 
 jest.setTimeout(120_000);
 
 const CONFIGS = { 'transaction.state.log.num.partitions': '1', 'offsets.topic.num.partitions': '1' };
+const ONE_SEGMENT = { 'segment.ms': String(Number.MAX_SAFE_INTEGER), 'retention.ms': '-1' };
 const [TOPIC, OFFSETS, STATE] = ['orders', '__consumer_offsets', '__transaction_state'];
 const [transactionalId, groupId] = ['billing', 'billers'];
 
@@ -50,9 +52,14 @@ class Application {
     });
   }
 
+  async begin(): Promise<void> {
+    const request = { transactionalId, ...this.producer, groupId };
+    await until(async () => (await this.#wire.request(AddOffsetsToTxn, 3, request)).errorCode === ErrorCode.NONE);
+  }
+
   async write(number: number, timestampMs?: number): Promise<void> {
     const [wire, isV2, own] = [this.#wire, this.#isV2, { transactionalId, ...this.producer }];
-    await until(async () => (await wire.request(AddOffsetsToTxn, 3, { ...own, groupId })).errorCode === ErrorCode.NONE);
+    await this.begin();
     if (!isV2)
       await wire.request(AddPartitionsToTxn, 3, {
         v3AndBelowTransactionalId: transactionalId,
@@ -109,11 +116,12 @@ class Application {
 async function withBroker<T>(
   fs: MemoryFileSystem,
   protocol: number,
-  use: (application: Application, warnings: string[], wire: Wire) => Promise<T>,
+  use: (application: Application, warnings: string[], wire: Wire, port: number) => Promise<T>,
   configs: Record<string, string> = {},
+  clock = systemClock,
 ): Promise<T> {
   const logger = new RecordingLogger();
-  const { broker, port } = await startBrokerIn({ fs, clock: systemClock, logger }, { ...CONFIGS, ...configs });
+  const { broker, port } = await startBrokerIn({ fs, clock, logger }, { ...CONFIGS, ...configs });
   try {
     const wire = await client({ port });
     await findCoordinator(wire, 'transaction', transactionalId);
@@ -121,7 +129,7 @@ async function withBroker<T>(
     const warnings = logger.lines.flatMap(({ level, message }) =>
       level === 'warn' && message.includes('transaction') ? message : [],
     );
-    return await use(new Application(wire, protocol), warnings, wire);
+    return await use(new Application(wire, protocol), warnings, wire, port);
   } finally {
     await broker.close();
   }
@@ -131,14 +139,12 @@ async function withBroker<T>(
 function history(protocol: number): Promise<MemoryFileSystem[]> {
   const fs = new MemoryFileSystem();
   return withBroker(fs, protocol, async (application, _, wire) => {
-    await createTopic(wire, TOPIC, 1, { 'segment.ms': String(Number.MAX_SAFE_INTEGER), 'retention.ms': '-1' });
+    await createTopic(wire, TOPIC, 1, ONE_SEGMENT);
     const disks: MemoryFileSystem[] = [];
     fs.fault = (operation, path) => void (operation === 'write' && path.endsWith('.log') && disks.push(fs.copy()));
     for (const number of [1, 2, 3]) {
       if (number !== 2) await application.initialize();
       await application.write(number);
-      // With v1, only times in milliseconds tell the transactions of an epoch apart.
-      await sleep(2);
       await application.end(number !== 2);
     }
     await application.initialize();
@@ -161,6 +167,12 @@ function cut(whole: MemoryFileSystem, batches: number, states: number, offsets =
   return fs;
 }
 
+/** Leaves only the coordinator's last record, as compaction does. */
+function compacted(fs: MemoryFileSystem): MemoryFileSystem {
+  fs.replaceFile(segmentOf(STATE), fs.readFile(segmentOf(STATE)).subarray(-batchSizes(fs, STATE).at(-1)!));
+  return fs;
+}
+
 /** The coordinator writes Empty, and for each transaction Ongoing twice, its decision, and its completion. */
 const STATES = { initialized: 1, firstDecided: 4, secondDecided: 8, thirdDecided: 13, all: 15 };
 
@@ -174,8 +186,7 @@ describe.each([1, 2])('with transactions v%i', (protocol) => {
         await withBroker(cut(whole, batches, states), protocol, async (application) => {
           await application.initialize();
           const { records, offset } = await application.committed();
-          const isProven = (decided: number) => (protocol === 2 ? states >= decided : states === decided);
-          const isLeft = (number: number, decided: number) => batches >= 2 * number - (isProven(decided) ? 1 : 0);
+          const isLeft = (number: number, decided: number) => batches >= 2 * number - (states >= decided ? 1 : 0);
           const expected = [1, 3].filter((each) =>
             isLeft(each, each === 1 ? STATES.firstDecided : STATES.thirdDecided),
           );
@@ -195,7 +206,6 @@ describe.each([1, 2])('with transactions v%i', (protocol) => {
       await application.initialize();
       for (const number of [1, 2, 3]) {
         await application.write(number);
-        await sleep(2);
         await application.end(number !== 2);
       }
       return fs.copy();
@@ -263,6 +273,142 @@ test('with v1, the marker in another partition proves no commit', async () => {
   await withBroker(cut(whole, 3, STATES.initialized, 2), 1, async (application) => {
     expect(await application.committed()).toEqual({ records: [1], offset: 1 });
   });
+});
+
+describe('transactions that share an epoch', () => {
+  const FIRST_PRODUCER = { producerId: 0, producerEpoch: 0 };
+  const NOTHING = { records: [], offset: -1 };
+
+  /** The disk after transactions with these results, and after `then`. */
+  function after(
+    results: readonly boolean[],
+    then?: (application: Application, wire: Wire) => Promise<void>,
+    clock = systemClock,
+  ): Promise<MemoryFileSystem> {
+    const fs = new MemoryFileSystem();
+    const run = async (application: Application, _: string[], wire: Wire) => {
+      await createTopic(wire, TOPIC, 1);
+      await application.initialize();
+      for (const [index, isCommit] of results.entries()) {
+        await application.write(index + 1);
+        await application.end(isCommit);
+        await application.committed();
+      }
+      await then?.(application, wire);
+      return fs.copy();
+    };
+    return withBroker(fs, 1, run, {}, clock);
+  }
+
+  /** What is committed after a start, and an attempt of the surviving producer to end its transaction. */
+  const outcome = (fs: MemoryFileSystem, isCommit = true) =>
+    withBroker(fs, 1, async (application, warnings) => {
+      application.producer = FIRST_PRODUCER;
+      await application.end(isCommit);
+      return { ...(await application.committed()), warnings };
+    });
+
+  test('a kill changes no commit after the clock was set back', async () => {
+    let backMs = 0;
+    const commit = async (application: Application) => {
+      backMs = 10_000;
+      await application.write(2, Date.now());
+      await application.end(true);
+    };
+    const whole = await after([true], commit, { ...systemClock, now: () => Date.now() - backMs });
+    const killed = compacted(cut(whole, 3, STATES.secondDecided));
+    expect(await outcome(killed)).toEqual({ records: [1, 2], offset: 2, warnings: [] });
+  });
+
+  test('a kill changes no commit that has overtaken its verified batch', async () => {
+    const fs = new MemoryFileSystem();
+    let synced = Promise.resolve();
+    const open = fs.open.bind(fs);
+    fs.open = (path, ...rest) =>
+      Object.assign(open(path, ...rest), path === segmentOf(STATE) && { syncLater: () => synced });
+    const race = async (application: Application, _: string[], wire: Wire, port: number) => {
+      const connect = async () =>
+        Object.assign(new TransactionalClient(await client({ port }), transactionalId, 'v1'), FIRST_PRODUCER);
+      const [adding, sending, ending] = [await connect(), await connect(), await connect()];
+      await createTopic(wire, TOPIC, 1, ONE_SEGMENT);
+      await application.initialize();
+      let release!: () => void;
+      synced = new Promise((resolve) => (release = resolve));
+      const reach = (state: string) =>
+        until(async () => {
+          const { transactionStates } = await wire.request(DescribeTransactions, 0, {
+            transactionalIds: [transactionalId],
+          });
+          return transactionStates[0]?.transactionState === state;
+        });
+      const responses: Promise<unknown>[] = [adding.add(TOPIC)];
+      await reach('Ongoing');
+      responses.push(sending.send(TOPIC, ['1']));
+      await produceTo(wire, TOPIC, batchOf(['0']));
+      responses.push(ending.end(true));
+      await reach('PrepareCommit');
+      await produceTo(wire, TOPIC, batchOf(['0']));
+      release();
+      await Promise.all(responses);
+      await application.begin();
+      await application.end(true);
+      await application.initialize();
+      return fs.copy();
+    };
+    const whole = await withBroker(fs, 1, race, { 'log.flush.interval.messages': '1' });
+    expect(await outcome(cut(whole, 3, STATES.initialized + 2, 0))).toMatchObject({
+      records: [0, 0, 1],
+      warnings: [],
+    });
+  });
+
+  test.each([STATES.secondDecided - 1, STATES.secondDecided])(
+    'a lost abort does not become the next commit (state %i)',
+    async (states) => {
+      const whole = await after([false, true]);
+      expect(await outcome(cut(whole, 1, states))).toMatchObject(NOTHING);
+      expect(await outcome(compacted(cut(whole, 1, states)))).toMatchObject(NOTHING);
+    },
+  );
+
+  test('a recovered commit proves nothing about the next transaction', async () => {
+    const fs = cut(await after([true, false]), 3, STATES.all, 1);
+    const recovered = await withBroker(fs, 1, (application) => application.committed().then(() => fs.copy()));
+    expect(await outcome(cut(recovered, 3, STATES.initialized, 2))).toMatchObject({ records: [1], offset: 1 });
+  });
+
+  test.each([STATES.firstDecided + 1, STATES.secondDecided - 1])(
+    'a kill changes nothing for a record at the offset of a lost one (state %i)',
+    async (states) => {
+      const fs = cut(await after([true, true]), 0, states);
+      const killed = await withBroker(fs, 1, async (application) => {
+        application.producer = FIRST_PRODUCER;
+        await application.write(2);
+        return fs.copy();
+      });
+      expect(await outcome(killed.copy(), false)).toEqual({ ...NOTHING, warnings: [] });
+      expect(await outcome(killed)).toEqual({ records: [2], offset: 2, warnings: [] });
+    },
+  );
+
+  test('the commit of the next epoch proves nothing in a partition without its records', async () => {
+    const whole = await after([false], async (application) => {
+      await application.initialize();
+      await application.begin();
+      await application.end(true);
+      await application.initialize();
+    });
+    expect(await outcome(compacted(cut(whole, 1, STATES.all, 3)))).toMatchObject(NOTHING);
+  });
+});
+
+test('after a crash, the log of transactions is read no more often than that of groups', async () => {
+  const fs = (await history(2)).at(-1)!;
+  const reads: string[] = [];
+  fs.fault = (operation, path) => void (operation === 'read' && reads.push(path));
+  await withBroker(fs, 2, (application) => application.committed());
+  const readsOf = (topic: string) => reads.filter((path) => path === segmentOf(topic)).length;
+  expect(readsOf(STATE)).toBe(readsOf(OFFSETS));
 });
 
 test('a transaction that no coordinator knows stays open, with a warning', async () => {

@@ -8,21 +8,14 @@ export interface BatchMetadata {
   readonly timestampMs: number;
 }
 
-/** What the recovery of transactions needs to know of a marker. */
-interface LastMarker {
-  readonly timestampMs: number;
-  /** The epoch of the batches that it has committed, if it raised the epoch (transactions v2); otherwise, or if unknown, -1. */
-  readonly committedEpoch: number;
-}
-
 /** The state of one producer id. */
 export interface ProducerEntry {
   readonly producerId: number;
   producerEpoch: number;
   /** Epoch of the transaction coordinator that wrote the last marker, or -1. */
   coordinatorEpoch: number;
-  /** Snapshots have only its timestamp, and only if no transaction is open. */
-  lastMarker?: LastMarker | undefined;
+  /** The epoch of the batches that the last marker has committed, if it raised the epoch (transactions v2). Snapshots lack it. */
+  committedEpoch?: number | undefined;
   lastTimestampMs: number;
   /** First offset of the open transaction, or -1. */
   currentTransactionFirstOffset: number;

@@ -53,16 +53,13 @@ export function decodeProducerSnapshot(bytes: Buffer): ProducerEntry[] | string 
       offsetDelta: bytes.readInt32BE(at + 22),
       timestampMs: lastTimestampMs,
     };
-    const coordinatorEpoch = bytes.readInt32BE(at + 34);
-    const currentTransactionFirstOffset = readInt64(bytes, at + 38);
-    const endsWithMarker = coordinatorEpoch >= 0 && currentTransactionFirstOffset < 0;
     entries.push({
       producerId: readInt64(bytes, at),
       producerEpoch: bytes.readInt16BE(at + 8),
-      coordinatorEpoch,
-      lastMarker: endsWithMarker ? { timestampMs: lastTimestampMs, committedEpoch: -1 } : undefined,
+      coordinatorEpoch: bytes.readInt32BE(at + 34),
+      committedEpoch: undefined,
       lastTimestampMs,
-      currentTransactionFirstOffset,
+      currentTransactionFirstOffset: readInt64(bytes, at + 38),
       batches: lastOffset >= 0 ? [last] : [],
       epochStartOffset: 0,
       consecutiveSequences: lastOffset >= 0 ? last.offsetDelta + 1 : 0,

@@ -147,10 +147,7 @@ describe('a producer snapshot', () => {
 
   test('returns the stored state', () => {
     const decoded = decodeProducerSnapshot(encodeProducerSnapshot([entry, idle]));
-    expect(decoded).toEqual([
-      entry,
-      { ...idle, lastMarker: { timestampMs: idle.lastTimestampMs, committedEpoch: -1 } },
-    ]);
+    expect(decoded).toEqual([entry, idle]);
     if (typeof decoded === 'string') throw new Error(decoded);
     const states = new ProducerStates(37, decoded);
     expect(states.firstOpenOffset()).toBe(36);

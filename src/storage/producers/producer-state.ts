@@ -152,7 +152,7 @@ export class ProducerStates {
         producerId,
         producerEpoch: -1,
         coordinatorEpoch: -1,
-        lastMarker: undefined,
+        committedEpoch: undefined,
         lastTimestampMs: -1,
         currentTransactionFirstOffset: -1,
         batches: [],
@@ -173,7 +173,7 @@ export class ProducerStates {
     entry.coordinatorEpoch = marker.coordinatorEpoch;
     entry.lastTimestampMs = marker.timestampMs;
     const commitsEpoch = !marker.isAbort && firstOffset >= 0 && batch.producerEpoch === epochBefore + 1;
-    entry.lastMarker = { timestampMs: marker.timestampMs, committedEpoch: commitsEpoch ? epochBefore : -1 };
+    entry.committedEpoch = commitsEpoch ? epochBefore : undefined;
     if (firstOffset < 0) return undefined;
     const completed = {
       producerId: entry.producerId,
