@@ -1,6 +1,6 @@
 import { TurnLimit, type Clock, type Logger, type Random } from '../base/index.ts';
 import { topicConfig, validateTopicConfigs, type BrokerConfig, type ConfigProblem } from '../config/index.ts';
-import { ShardSet } from '../coordinator/index.ts';
+import { ShardSet, syncCommitted } from '../coordinator/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import {
   groupsConfig,
@@ -110,7 +110,11 @@ export class Coordinators {
     });
     this.transactions = transactionCoordinator(
       this.transactionShards,
-      { ...topic(TRANSACTIONS_TOPIC), recovery: () => this.#recovery },
+      {
+        ...topic(TRANSACTIONS_TOPIC),
+        recovery: () => this.#recovery,
+        makeDurable: (partition) => this.#makeDurable(partition),
+      },
       producerIds,
     );
     const requestTimeoutMs = (): number => config().get('request.timeout.ms');
@@ -216,6 +220,12 @@ export class Coordinators {
   /** Brokers of a larger cluster do not recover transactions, and rely on replicas. */
   get #isOnlyBroker(): boolean {
     return this.#options.cluster.image().brokers.size === 1;
+  }
+
+  async #makeDurable(partition: number): Promise<boolean> {
+    if (!this.#isOnlyBroker) return true;
+    const leader = this.#options.replicas.leader(TRANSACTIONS_TOPIC, partition);
+    return typeof leader !== 'number' && syncCommitted(leader);
   }
 
   #newGroupShards() {

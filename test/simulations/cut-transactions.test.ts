@@ -1,6 +1,13 @@
 /** A power loss cuts a topic, the committed offsets and the log of the transaction coordinator at different points. */
 import { describe, expect, jest, test } from '@jest/globals';
-import { FileError, MemoryFileSystem, readFileIfThere, RecordingLogger, systemClock } from '../../src/base/index.ts';
+import {
+  FileError,
+  MemoryFileSystem,
+  readFileIfThere,
+  RecordingLogger,
+  SeededRandom,
+  systemClock,
+} from '../../src/base/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import {
   AddOffsetsToTxn,
@@ -15,6 +22,7 @@ import {
 import { batchesOf, buildBatch } from '../../src/wire/records/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
 import { batchOf, client, createTopic, fetchFrom, findCoordinator, produceTo } from '../kit/broker.ts';
+import { controller, member } from '../kit/quorum.ts';
 import { deleteTopic } from '../kit/requests.ts';
 import { TransactionalClient } from '../kit/transactional-client.ts';
 import { until } from '../kit/until.ts';
@@ -400,6 +408,71 @@ describe('transactions that share an epoch', () => {
     });
     expect(await outcome(compacted(cut(whole, 1, STATES.all, 3)))).toMatchObject(NOTHING);
   });
+
+  test('a producer that survives a power loss cannot commit what it has aborted', async () => {
+    const fs = new MemoryFileSystem({ simulateCrashes: true });
+    const disks = await withBroker(fs, 1, async (application, _, wire) => {
+      await createTopic(wire, TOPIC, 1);
+      await application.initialize();
+      await application.write(1);
+      for (const topic of [TOPIC, STATE]) {
+        const file = fs.open(segmentOf(topic));
+        file.sync();
+        file.close();
+        for (const folder of ['/data', `/data/${topic}-0`]) fs.syncDirectory(folder);
+      }
+      await application.end(false);
+      return Array.from({ length: 30 }, (_, seed) => fs.afterPowerLoss(new SeededRandom(seed)));
+    });
+    for (const disk of disks) expect(await outcome(disk)).toMatchObject(NOTHING);
+  });
+});
+
+test.each([
+  [1, 'commit', 0],
+  [1, 'abort', 1],
+  [2, 'abort', 0],
+])('with v%i, the number of syncs for one %s is %i', async (protocol, result, expected) => {
+  const fs = new MemoryFileSystem();
+  await withBroker(fs, protocol, async (application) => {
+    await application.initialize();
+    await application.begin();
+    let syncs = 0;
+    fs.fault = (operation, path) => void (operation === 'sync' && path === segmentOf(STATE) && syncs++);
+    await application.end(result === 'commit');
+    expect(syncs).toBe(expected);
+  });
+});
+
+test('with v1, a cluster does not sync an abort', async () => {
+  const [quorum, fs] = [await controller(), new MemoryFileSystem()];
+  const first = await member(1, quorum, {
+    fs,
+    configs: { ...CONFIGS, 'transaction.state.log.replication.factor': '1' },
+  });
+  const producer = new TransactionalClient(await client(first), transactionalId, 'v1');
+  await producer.init();
+  await member(2, quorum);
+  await until(() => first.broker.image().brokers.size === 2);
+  await producer.addOffsets(groupId);
+  const synced: string[] = [];
+  fs.fault = (operation, path) => void (operation === 'sync' && synced.push(path));
+  expect(await producer.end(false)).toBe(ErrorCode.NONE);
+  expect(synced).not.toContain(segmentOf(STATE));
+});
+
+test('with v1, an abort is not acknowledged if its sync fails', async () => {
+  const fs = new MemoryFileSystem();
+  const abort = async (application: Application) => {
+    await application.initialize();
+    await application.begin();
+    fs.fault = (operation, path) => {
+      if (operation === 'sync' && path.includes(STATE)) throw new FileError('EIO', operation, path);
+    };
+    return application.end(false);
+  };
+  const disks = { 'log.dirs': '/a,/b', 'metadata.log.dir': '/metadata' };
+  expect(await withBroker(fs, 1, abort, disks)).toBe(ErrorCode.NOT_COORDINATOR);
 });
 
 test('after a crash, the log of transactions is read no more often than that of groups', async () => {

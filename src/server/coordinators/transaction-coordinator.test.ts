@@ -37,7 +37,13 @@ test('without enough in-sync replicas, a transaction is described while its writ
   await turns(fixture);
   const transactions = transactionCoordinator(
     shards,
-    { current: () => undefined, hasOfflineLog: () => false, recovery: () => undefined, partitionsWhenCreated: () => 1 },
+    {
+      current: () => undefined,
+      hasOfflineLog: () => false,
+      recovery: () => undefined,
+      makeDurable: () => Promise.resolve(true),
+      partitionsWhenCreated: () => 1,
+    },
     { next: () => Promise.resolve(7) },
   );
   const describe = () => transactions.request('describeTransaction', 'app', { transactionalId: 'app' });

@@ -24,6 +24,8 @@ export interface TransactionCoordinator extends CoordinatorTopic {
     api: A,
     request: Omit<TransactionApis[A]['request'], 'freshProducerId'> & { readonly transactionalId: string },
   ): Promise<ProducerAnswer>;
+  /** Resolves to false if the committed state of the transactional id needs a sync, and that fails. */
+  makeDurable(transactionalId: string): Promise<boolean>;
   /** Sends the request to every shard on this broker. */
   requestFromAll<A extends TransactionApi>(
     api: A,
@@ -44,6 +46,7 @@ const DESCRIBING: ReadonlySet<TransactionApi> = new Set(['listTransactions', 'de
 interface TransactionCoordinatorOptions extends CoordinatorTopicOptions, ListingOptions {
   /** Resolves when the transactions are recovered after a crash; undefined if they are. */
   readonly recovery: () => Promise<void> | undefined;
+  readonly makeDurable: (partition: number) => Promise<boolean>;
 }
 
 export function transactionCoordinator(
@@ -81,6 +84,7 @@ export function transactionCoordinator(
       const fresh = await producerIds.next();
       return fresh === undefined ? failed(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) : requestWith(fresh);
     },
+    makeDurable: (transactionalId) => options.makeDurable(topic.partitionOf(transactionalId)),
     requestFromAll: (api, request) =>
       requestFromAllShards(shards, options, (partition) => requestFromPartition(partition, api, request)),
   };

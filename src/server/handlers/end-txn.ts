@@ -4,6 +4,7 @@
  * - A fenced producer gets PRODUCER_FENCED from v2, INVALID_PRODUCER_EPOCH before.
  * - From v5, each transaction increases the epoch, and the response has the next producer id and epoch (KIP-890).
  */
+import { ErrorCode } from '../../wire/index.ts';
 import { EndTxn } from '../../wire/messages/index.ts';
 import { fencedErrorFor } from '../coordinators/fenced-error.ts';
 import { route, type Route } from '../route.ts';
@@ -17,6 +18,10 @@ export function endTxn({ transactions }: { readonly transactions: TransactionCoo
     const clientTransactionVersion = version >= FIRST_RAISING_EPOCHS ? 2 : 0;
     const request = { transactionalId, producerId, producerEpoch, isCommit, clientTransactionVersion };
     const answer = await transactions.requestForProducer('endTxn', request);
+    // If a power loss undid an abort that keeps the epoch, the producer's next commit would include the aborted records.
+    const mustBeDurable = !isCommit && version < FIRST_RAISING_EPOCHS && answer.errorCode === ErrorCode.NONE;
+    if (mustBeDurable && !(await transactions.makeDurable(transactionalId)))
+      return { errorCode: ErrorCode.NOT_COORDINATOR };
     return {
       errorCode: fencedErrorFor(answer.errorCode, version >= FIRST_WITH_PRODUCER_FENCED),
       producerId: answer.producerId,
