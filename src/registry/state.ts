@@ -116,7 +116,7 @@ export class RegistryState {
     return this.#ids.get(context)?.byGuid.get(guid);
   }
 
-  /** The highest id that a context ever had: ids are never reused. */
+  /** The highest id of a context in all replayed records, also if its schema was deleted since. */
   highestId(context: string): number {
     return this.#ids.get(context)?.highest ?? 0;
   }
