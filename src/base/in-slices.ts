@@ -60,18 +60,22 @@ export type WaitingWork<Result = void> = Generator<void | Promise<void>, Result,
 /**
  * Runs `steps` in slices, with other work of the event loop in between. Returns a promise unless they complete in the first slice.
  * @param onResumed gets the duration of each slice after the first, ms
+ * @param hasPriority whether those slices keep their full length beside other computations
  */
 export function resultInSlices<Result>(
   clock: Clock,
   steps: Iterator<void | Promise<void>, Result>,
-  onResumed?: (ms: number) => void,
+  {
+    onResumed,
+    hasPriority = false,
+  }: { readonly onResumed?: (ms: number) => void; readonly hasPriority?: boolean } = {},
 ): Result | Promise<Result> {
   const time = turnTimeOf(clock);
   const beginMs = clock.elapsed();
   // A promise can resolve within the turn, so only a pause renews this limit.
   let endMs: number | undefined = beginMs + time.firstSliceMs;
   const slice = (): IteratorResult<Promise<void>, Result> => {
-    endMs ??= clock.elapsed() + time.sliceMs;
+    endMs ??= clock.elapsed() + (hasPriority ? SLICE_MS : time.sliceMs);
     do {
       const step = steps.next();
       if (step.done === true) return step;

@@ -2,8 +2,8 @@ import {
   asError,
   assert,
   atOnce,
-  inSlices,
   nextTurn,
+  resultInSlices,
   type Clock,
   type Logger,
   type Timer,
@@ -233,8 +233,10 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
   #work(): void {
     if (this.#isWorking) return;
     this.#isWorking = true;
-    if ('handling' in this.#machine) this.#slices = inSlices(this.#clock, this.#working());
-    else atOnce(this.#working());
+    if (!('handling' in this.#machine)) return atOnce(this.#working());
+    // An urgent input waits for the current one, so all inputs of such a machine have priority.
+    const hasPriority = 'isUrgent' in this.#machine;
+    this.#slices = resultInSlices(this.#clock, this.#working(), { hasPriority }) ?? undefined;
   }
 
   *#working(): Work {

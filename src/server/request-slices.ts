@@ -7,5 +7,5 @@ export function inRequestSlices<Result>(
   { connection }: RequestContext,
   work: WaitingWork<Result>,
 ): Result | Promise<Result> {
-  return resultInSlices(clock, work, (ms) => (connection.slicedMs += ms));
+  return resultInSlices(clock, work, { onResumed: (ms) => (connection.slicedMs += ms) });
 }

@@ -122,7 +122,7 @@ async function acquire(
       else led.push([entry, opened]);
     }
   });
-  const rest = resultInSlices(services.clock, opening, (ms) => (context.connection.slicedMs += ms));
+  const rest = resultInSlices(services.clock, opening, { onResumed: (ms) => (context.connection.slicedMs += ms) });
   if (rest instanceof Promise) await rest;
   if (led.length === 0) return outcomes;
   // Each request begins with another partition, so that a busy one does not starve the others.
