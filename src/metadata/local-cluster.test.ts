@@ -322,6 +322,13 @@ describe('a topic of more partitions than are written in one turn', () => {
   });
 });
 
+test('a clean stop waits for the queued changes', async () => {
+  const cluster = await open(new MemoryFileSystem());
+  const created = Promise.all([createTopic(cluster, 'large', 1_000), createTopic(cluster, 'queued')]);
+  await cluster.close({ fence: true });
+  expect(await created).toEqual([ErrorCode.NONE, ErrorCode.NONE]);
+});
+
 describe('a restart', () => {
   test('after a clean stop restores everything, with leader epochs raised by two', async () => {
     const fs = new MemoryFileSystem();

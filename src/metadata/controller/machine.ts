@@ -111,7 +111,13 @@ export function controllerMachine({
       const outcome = writeNextPart(requestId, { decision, written: 0 });
       return { ...outcome, events: context.events, wakeAt: periodicTasks.nextMs(elapsedMs) };
     },
-    isUrgent: (input) => input.kind === 'tick' || OF_BROKERS.has(input.request.api),
+    isUrgent(input) {
+      if (input.kind === 'tick') return true;
+      const { api, request } = input.request;
+      // The controller stops with its own broker, so the changes that this heartbeat overtook would fail.
+      if (api === 'brokerHeartbeat' && request.wantShutDown) return request.brokerId !== ownBrokerId;
+      return OF_BROKERS.has(api);
+    },
     replay: (state, record, { offset }) => state.replay(record, offset),
   };
 }
