@@ -1,15 +1,17 @@
 /** The controller decides large changes in several turns of the event loop. They stay atomic and ordered. */
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { systemClock, systemRandom } from '../../src/base/index.ts';
-import { AclOperation, AclPattern, AclPermission, AclResource } from '../../src/metadata/index.ts';
+import { AclOperation, AclPattern, AclPermission, AclResource, ConfigResourceType } from '../../src/metadata/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import {
   AlterClientQuotas,
   BrokerHeartbeat,
   BrokerRegistration,
   CreateAcls,
+  CreateTopics,
   DeleteAcls,
   DescribeAcls,
+  DescribeConfigs,
   Metadata,
   UnregisterBroker,
 } from '../../src/wire/messages/index.ts';
@@ -109,6 +111,26 @@ test('a change that arrives during a decision applies after it', async () => {
   ]);
   expect(filterResults[0]?.matchingAcls).toHaveLength(COUNT);
   expect((await wire.request(DescribeAcls, 3, filter)).resources).toEqual([]);
+});
+
+test('each topic of one DescribeConfigs request has its own result', async () => {
+  const topics = Object.entries({ a: ['1'], b: ['1'], c: ['2'], d: [], e: [] }).map(([name, values]) => ({
+    name,
+    numPartitions: 1,
+    replicationFactor: 1,
+    assignments: [],
+    configs: values.map((value) => ({ name: 'retention.bytes', value })),
+  }));
+  await wire.request(CreateTopics, 7, { topics, timeoutMs: 10_000 });
+  const resources = ['a', 'b', 'c', 'd', 'e', 'missing'].map((resourceName) => ({
+    resourceType: ConfigResourceType.topic,
+    resourceName,
+    configurationKeys: [resourceName === 'e' ? 'cleanup.policy' : 'retention.bytes'],
+  }));
+  const { results } = await wire.request(DescribeConfigs, 4, { resources });
+  expect(
+    Object.fromEntries(results.map((each) => [each.resourceName, each.configs[0]?.value ?? each.errorCode])),
+  ).toEqual({ a: '1', b: '1', c: '2', d: '-1', e: 'delete', missing: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION });
 });
 
 test('a long response has the throttle time of its client', async () => {

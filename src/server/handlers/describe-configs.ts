@@ -15,10 +15,11 @@ import {
 import { ConfigResourceType, topicNameProblem, type MetadataImage } from '../../metadata/index.ts';
 import { mapInSlices, type Clock, type LogLevels } from '../../base/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
-import { DescribeConfigs, DescribeConfigsResponse } from '../../wire/messages/index.ts';
+import { DescribeConfigs, type DescribeConfigsRequest, DescribeConfigsResponse } from '../../wire/messages/index.ts';
 import { describeLoggers } from '../configs/logger-configs.ts';
 import { route, type Route } from '../route.ts';
 
+type Resource = DescribeConfigsRequest['resources'][number];
 type Result = NonNullable<Input<typeof DescribeConfigsResponse>['results']>[number];
 
 interface Failure {
@@ -36,32 +37,46 @@ interface Services {
 
 export function describeConfigs(services: Services): Route {
   return route(DescribeConfigs, {}, async ({ resources, includeSynonyms, includeDocumentation }) => {
-    const results = mapInSlices(
-      services.clock,
-      resources,
-      ({ resourceType, resourceName, configurationKeys }): Result => {
-        const described = describe(services, resourceType, resourceName);
-        const resource = { resourceType, resourceName };
-        if (!Array.isArray(described)) return { ...described, ...resource, configs: [] };
-        // An empty list means all keys, like null.
-        const wanted = (configurationKeys?.length ?? 0) === 0 ? undefined : new Set(configurationKeys);
-        return {
-          errorCode: ErrorCode.NONE,
-          errorMessage: '',
-          ...resource,
-          configs: described
-            .filter(({ name }) => wanted?.has(name) ?? true)
-            .map((config) => ({
-              ...config,
-              synonyms: includeSynonyms ? config.synonyms : [],
-              documentation:
-                includeDocumentation || resourceType === ConfigResourceType.brokerLogger ? config.documentation : null,
-            })),
-        };
-      },
-    );
+    const resultOf = ({ resourceType, resourceName, configurationKeys }: Resource): Result => {
+      const described = describe(services, resourceType, resourceName);
+      const resource = { resourceType, resourceName };
+      if (!Array.isArray(described)) return { ...described, ...resource, configs: [] };
+      // An empty list means all keys, like null.
+      const wanted = (configurationKeys?.length ?? 0) === 0 ? undefined : new Set(configurationKeys);
+      return {
+        errorCode: ErrorCode.NONE,
+        errorMessage: '',
+        ...resource,
+        configs: described
+          .filter(({ name }) => wanted?.has(name) ?? true)
+          .map((config) => ({
+            ...config,
+            synonyms: includeSynonyms ? config.synonyms : [],
+            documentation:
+              includeDocumentation || resourceType === ConfigResourceType.brokerLogger ? config.documentation : null,
+          })),
+      };
+    };
+    // Tools describe all topics at once, and most have the same configs.
+    const shared = new Map<string, Result>();
+    const results = mapInSlices(services.clock, resources, (resource): Result => {
+      const key = sharingKey(services.image(), resource);
+      if (key === undefined) return resultOf(resource);
+      const result = shared.get(key) ?? resultOf(resource);
+      shared.set(key, result);
+      return { ...result, resourceName: resource.resourceName };
+    });
     return { results: await results };
   });
+}
+
+/** Equal for existing topics with the same result; undefined for other resources. */
+function sharingKey(
+  { topics, configs }: MetadataImage,
+  { resourceType: type, resourceName: name, configurationKeys }: Resource,
+): string | undefined {
+  if (type !== ConfigResourceType.topic || topics.byName(name) === undefined) return undefined;
+  return JSON.stringify([configurationKeys, ...configs.of(type, name)]);
 }
 
 function describe(
