@@ -148,6 +148,11 @@ export class PartitionLeader implements Replica {
     return this.#replicas;
   }
 
+  /** Whether only followers are served: see `InterimLeadership`. */
+  get awaitsHandover(): boolean {
+    return this.interim?.isWaiting === true;
+  }
+
   /** Whether a record with acks=all can be accepted: the ISR has at least `min.insync.replicas` members. */
   get hasEnoughReplicas(): boolean {
     return this.#replicas === undefined || this.#replicas.isr.length >= this.#replicas.minIsrSize;
@@ -333,7 +338,7 @@ export class PartitionLeader implements Replica {
   }
 
   plan({ from, maxBytes, isolation, minOneBatch }: PlanRequest): ReadPlan | ReadRefused {
-    if (this.interim?.isWaiting === true && isolation !== 'log end')
+    if (this.awaitsHandover && isolation !== 'log end')
       return { kind: 'refused', errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER };
     return this.log.plan({ from, maxBytes, upTo: this.endFor(isolation), minOneBatch });
   }

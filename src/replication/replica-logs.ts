@@ -235,9 +235,9 @@ export class ReplicaLogs {
     const lostFrom = partition.replicas.length === 1 ? undefined : this.#lostFrom(log);
     const hasGap = lostFrom !== undefined && lostFrom >= firstBaseOffset(log) && lostFrom < log.logEndOffset;
     if (!hasGap || !this.#mayCopy(log.topic, partition, image)) return;
-    this.#interim.set(log, new InterimLeadership(log, lostFrom));
+    this.#interim.set(log, new InterimLeadership(log, lostFrom, this.#options.logger));
     this.#options.logger.warn(
-      'a log leads although it has lost records: consumers wait for a follower that has them, so the brokers of all replicas must run',
+      'a log leads although it has lost records: clients wait for a follower that has them, so the brokers of all replicas must run',
       { topic: log.topic, partition: log.partition, lostFrom },
     );
   }

@@ -26,7 +26,7 @@ import type { WithheldReplica } from './withheld-replicas.ts';
 /** A start opens logs for this long before it defers those that need no check, ms. */
 const OPENING_MS = 100;
 
-/** Notified when this broker becomes leader of a partition or stops leading it. */
+/** Notified when this broker becomes leader of a partition or stops leading it. An interim leader is not yet `elected`. */
 export interface LeadershipListener {
   elected(topic: string, partition: number, leader: PartitionLeader): void;
   resigned(topic: string, partition: number): void;
@@ -89,10 +89,10 @@ export class Replicas {
     this.#listeners.push(listener);
   }
 
-  /** The leader of a partition, or the Kafka error code for a partition that is unknown or led by another broker. */
+  /** The leader of a partition, or the Kafka error code for a partition that is unknown, led by another broker, or about to be. */
   leader(topic: string, partition: number): PartitionLeader | number {
     const replica = this.replica(topic, partition);
-    return replica instanceof PartitionLeader || typeof replica === 'number'
+    return typeof replica === 'number' || (replica instanceof PartitionLeader && !replica.awaitsHandover)
       ? replica
       : ErrorCode.NOT_LEADER_OR_FOLLOWER;
   }
@@ -230,7 +230,9 @@ export class Replicas {
     for (const [topic, partition] of this.#logs.endInterims(image)) {
       if (this.#loaded) yield* this.#preparingRole(topic, partition);
       if (this.#logs.isClosed) return;
-      this.#assignRole(topic, partition, image);
+      const replica = this.#hosted.get(topic.name, partition.index);
+      if (replica instanceof PartitionLeader) this.#announce(replica);
+      else this.#assignRole(topic, partition, image);
     }
     yield* this.#logs.finishUpdate(image);
     if (this.#logs.isClosed) return;
@@ -318,8 +320,12 @@ export class Replicas {
     leader.interim = this.#logs.interimOf(log);
     this.#logs.incompleteTiered.delete(log);
     this.#hosted.set(log.topic, partition.index, leader);
-    for (const listener of this.#listeners) listener.elected(log.topic, partition.index, leader);
+    if (leader.interim === undefined) this.#announce(leader);
     this.#moves.resume(leader);
+  }
+
+  #announce(leader: PartitionLeader): void {
+    for (const listener of this.#listeners) listener.elected(leader.log.topic, leader.log.partition, leader);
   }
 
   #follow(

@@ -233,6 +233,8 @@ export class TieredStorage {
     if (this.#isClosed) return;
     const tasks = await mapInSlices(this.#options.clock, this.#leaders(), (leader) => [
       this.#task(`copy ${keyOf(leader.log)}`, async () => {
+        // A copy with a gap would replace the records that a follower still has.
+        if (leader.awaitsHandover) return;
         if (await this.#isInformed(leader)) await this.#copier.copy(leader, () => this.#isLeading(leader));
       }),
       this.#expireTask(leader),

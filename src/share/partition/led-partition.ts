@@ -133,7 +133,6 @@ export class LedPartition {
   get hasRecords(): boolean {
     const state = this.#state;
     if (state === undefined || this.#isReading || this.#hasMissedEpoch || !state.canAcquire) return false;
-    if (this.leader.interim?.isWaiting === true) return false;
     const { nextOffset } = state;
     return nextOffset < this.leader.endFor(this.#settings().isolation) || nextOffset < this.leader.logStartOffset;
   }

@@ -11,11 +11,18 @@ import {
   ShareFetch,
   ShareGroupHeartbeat,
   FindCoordinator,
+  ListOffsets,
+  OffsetCommit,
+  OffsetFetch,
+  Produce,
   UnregisterBroker,
 } from '../../../src/wire/messages/index.ts';
+import { buildBatch } from '../../../src/wire/records/index.ts';
 import { TOPIC } from './client.ts';
 import { inflict, repairDisk } from './damage.ts';
-import { CHECKED_MS, savedValues, spoil, staged, TIMEOUT, type Stage } from './loss-stage.ts';
+import { CHECKED_MS, savedValues, segment, spoil, staged, TIMEOUT, type Stage } from './loss-stage.ts';
+import { logOf, TIERED_BROKER } from './remote-store.ts';
+import { TIERED } from './tiered-load.ts';
 
 const NEVER_MS = 1_000_000;
 
@@ -72,6 +79,14 @@ test.each([{ lost: [1] }, { lost: [4] }, { lost: [1, 4] }, { lost: [2, 3] }])(
     }),
 );
 
+test('the leader logs from which offset on lost records do not come back', () =>
+  staged(async (stage, ...brokers) => {
+    await lose(stage, [1, 3, 2], [2, 3]);
+    await stage.start(...brokers);
+    await stage.cluster.untilInSync();
+    expect(stage.cluster.log.filter((line) => line.includes('lostFrom=2 followerEndOffset=3'))).toHaveLength(1);
+  }));
+
 test('a late response to the request for the election does not undo the handover', () =>
   staged(async (stage, ...brokers) => {
     await lose(stage);
@@ -126,10 +141,9 @@ test('the unregistration of the only follower ends the wait', () =>
   }));
 
 describe('until the follower with the records has caught up', () => {
-  test('the leader reports damage, accepts records, and lets nobody else read', () =>
+  test('the leader reports damage, and lets nobody else read', () =>
     staged(async (stage) => {
       await electWithGap(stage);
-      await stage.produce();
       expect(await stage.reportsDamage(1)).toBe(true);
       for (const id of [1, 3]) expect(await stage.valuesOn(id)).toEqual([]);
       await expectHealed(stage);
@@ -143,6 +157,85 @@ describe('until the follower with the records has caught up', () => {
       expect(await stage.reportsDamage(1)).toBe(true);
       await expectHealed(stage);
     }),
+  );
+
+  test('no record with acks=1 is acknowledged that the handover would remove', () =>
+    staged(
+      async (stage) => {
+        await electWithGap(stage);
+        await stage.configure('topic', TOPIC, 'min.insync.replicas', '2');
+        for (let left = 100; left > 0; left--) {
+          const value = `record ${stage.sent.length}`;
+          const record = { timestampMs: stage.cluster.time.clock.now(), key: null, value: Buffer.from(value) };
+          const records = buildBatch({ baseOffset: 0, records: [record] });
+          const topicData = [{ name: TOPIC, partitionData: [{ index: 0, records }] }];
+          const response = await stage.client.send(1, Produce, { acks: 1, ...TIMEOUT, topicData }, 12);
+          if (response?.responses[0]?.partitionResponses[0]?.errorCode === 0) stage.sent.push(value);
+        }
+        await expectHealed(stage);
+      },
+      { 'replica.fetch.max.bytes': '1' },
+    ));
+
+  test('a search by time gets no offset', () =>
+    staged(async (stage) => {
+      await electWithGap(stage);
+      const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, timestamp: 0 }] }];
+      const response = await stage.client.send(1, ListOffsets, { replicaId: -1, topics });
+      expect(response?.topics[0]?.partitions[0]?.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }));
+
+  test('the gap is not copied to remote storage', () =>
+    staged(async (stage, _first, second) => {
+      const { cluster } = stage;
+      await electWithGap(stage, [1, 2]);
+      await cluster.down(second);
+      for (const [name, value] of Object.entries(TIERED)) await stage.configure('topic', TOPIC, name, value);
+      await cluster.time.sleep(20_000);
+      await stage.start(second);
+      cluster.network.heal();
+      await cluster.time.until('record 1 is only remote', () => (logOf(second)?.localStartOffset ?? 0) > 1);
+      await expectHealed(stage);
+    }, TIERED_BROKER));
+
+  test.each(['handover', 'loss'])('a coordinator waits for the %s', (end) =>
+    staged(
+      async (stage, first, second) => {
+        const { client, cluster } = stage;
+        const name = '__consumer_offsets';
+        const partitions = [{ partitionIndex: 0, committedOffset: 2, committedMetadata: '' }];
+        const commit = (groupId: string) =>
+          client.retry(async () => {
+            const request = { groupId, memberId: '', topics: [{ name: TOPIC, partitions }] };
+            return (await client.send(client.anyBroker(), OffsetCommit, request, 8))?.topics[0]?.partitions[0];
+          });
+        const fetchFrom = (brokerId: number) =>
+          client.send(brokerId, OffsetFetch, { groupId: 'b', topics: [{ name: TOPIC, partitionIndexes: [0] }] }, 7);
+        await stage.create();
+        await client.send(1, FindCoordinator, { keyType: 0, coordinatorKeys: ['a'] });
+        for (const groupId of ['a', 'b', 'c']) await commit(groupId);
+        await cluster.down(cluster.brokers[2]);
+        await commit('d');
+        await cluster.down(second);
+        await commit('e');
+        await cluster.down(first);
+        first.fs.remove(segment(1).replace(TOPIC, name));
+        stallFollower(stage, 2);
+        await stage.start(...cluster.brokers);
+        expect((await fetchFrom(1))?.errorCode).toBe(ErrorCode.NOT_COORDINATOR);
+        if (end === 'handover') cluster.network.heal();
+        else await stage.configure('topic', name, 'unclean.leader.election.enable', 'true');
+        const { topics } = await client.retry(() => fetchFrom(client.anyBroker()));
+        expect(topics?.[0]?.partitions[0]?.committedOffset).toBe(end === 'handover' ? 2 : -1);
+      },
+      {
+        'offsets.topic.num.partitions': '1',
+        'offsets.topic.replication.factor': '3',
+        'log.roll.ms': '1',
+        'log.dirs': '/a',
+        'log.cleaner.enable': 'false',
+      },
+    ),
   );
 
   test('a share group gets no records', () =>
@@ -179,7 +272,9 @@ describe('until the follower with the records has caught up', () => {
           batchSize: 10,
         };
         const response = await client.send(1, ShareFetch, request);
-        expect(response?.responses[0]?.partitions).toMatchObject([{ errorCode: 0, acquiredRecords: [] }]);
+        expect(response?.responses[0]?.partitions).toMatchObject([
+          { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, acquiredRecords: [] },
+        ]);
       },
       {
         'offsets.topic.num.partitions': '1',
@@ -194,7 +289,7 @@ describe('until the follower with the records has caught up', () => {
       await electWithGap(stage);
       const dirs = [{ path: '/b', topics: [{ name: TOPIC, partitions: [0] }] }];
       await stage.client.send(1, AlterReplicaLogDirs, { dirs });
-      await stage.produce();
+      await stage.cluster.time.sleep(2_000);
       await expectHealed(stage);
       expect(first.fs.list('/b')).toContain('orders-0');
     }));
@@ -204,7 +299,7 @@ describe('until the follower with the records has caught up', () => {
       await electWithGap(stage, [1, 2]);
       const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, replicas: [1, 3] }] }];
       await stage.client.send(1, AlterPartitionReassignments, { ...TIMEOUT, topics });
-      await stage.produce();
+      await stage.cluster.time.sleep(2_000);
       await expectHealed(stage);
       expect(stage.partition?.replicas).toEqual([1, 3]);
     }));
