@@ -94,6 +94,7 @@ export class LogOpener {
       // Moves the recovery point past the gaps, for the next crash.
       log.flush();
     }
+    if (onlyCopy === 'possible') removeLostEnd(log, incomplete.offsetOf(topic, partition) ?? Infinity);
     // A killed process may have left unsynced batches, which `flush.messages` requires to be synced before they are read.
     if (log.logEndOffset - log.recoveryPoint >= config.flushMessages) log.flush();
     if (log.logEndOffset < Math.max(recoveryPoint, highWatermark, listed.syncedOffset))
@@ -178,4 +179,19 @@ function removeFinalGap(log: PartitionLog, gaps: readonly number[], syncedOffset
   const [lastWithBatches = -1] = log.segmentSizes.findLast(([, bytes]) => bytes > 0) ?? [];
   const gap = gaps.find((offset) => offset > lastWithBatches);
   if (gap !== undefined && gap >= Math.max(syncedOffset, log.logStartOffset)) log.truncateTo(gap);
+}
+
+/** Like `removeFinalGap`, for a known loss of synced batches in a log that may be elected. */
+function removeLostEnd(log: PartitionLog, lostFrom: number): void {
+  if (lostFrom >= log.logEndOffset || log.segmentSizes.at(-1)?.[1] !== 0) return;
+  const [lastWithBatches = 0] = log.segmentSizes.findLast(([, bytes]) => bytes > 0) ?? [];
+  let end = Math.max(lostFrom, lastWithBatches, log.localStartOffset);
+  try {
+    for (const { nextOffset } of log.batches(end)) end = nextOffset;
+    log.truncateTo(end);
+    log.flush();
+  } catch (error) {
+    // Followers cannot copy this log before a repair either.
+    if (!isError(error, 'CorruptSegmentError')) throw error;
+  }
 }

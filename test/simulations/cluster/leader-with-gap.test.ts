@@ -79,6 +79,17 @@ test.each([{ lost: [1] }, { lost: [4] }, { lost: [1, 4] }, { lost: [2, 3] }])(
     }),
 );
 
+test.each([{ lost: [4, 5] }, { lost: [1, 4, 5] }, { lost: [2, 3, 4, 5] }])(
+  'followers catch up with a log that ends in a gap after the loss of $lost',
+  ({ lost }) =>
+    staged(async (stage, ...brokers) => {
+      await lose(stage, [1, 3, 2], lost);
+      await stage.start(...brokers);
+      stage.sent.length = lost.includes(3) ? 3 : 4;
+      await expectHealed(stage);
+    }),
+);
+
 test('the leader logs from which offset on lost records do not come back', () =>
   staged(async (stage, ...brokers) => {
     await lose(stage, [1, 3, 2], [2, 3]);
