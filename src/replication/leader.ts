@@ -338,8 +338,6 @@ export class PartitionLeader implements Replica {
   }
 
   plan({ from, maxBytes, isolation, minOneBatch }: PlanRequest): ReadPlan | ReadRefused {
-    if (this.awaitsHandover && isolation !== 'log end')
-      return { kind: 'refused', errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER };
     return this.log.plan({ from, maxBytes, upTo: this.endFor(isolation), minOneBatch });
   }
 

@@ -35,6 +35,8 @@ export type Outcome =
        * response.
        */
       readonly isLate?: boolean;
+      /** Whether the request waits as if there were no records. The Java consumer would repeat it without a pause. */
+      readonly isDelayed?: boolean;
     }
   | {
       readonly kind: 'closer replica';
@@ -219,6 +221,8 @@ function planOne(query: Query, target: FetchTarget, left: number, minOneBatch: b
   }
   if (follower !== undefined && leader?.interim?.admit(follower.brokerId, target.fetchOffset) === false)
     return error(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  if (leader?.awaitsHandover === true && isolation !== 'log end')
+    return { kind: 'error', target, errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, isDelayed: true };
   const isHeld =
     follower !== undefined && leader !== undefined && isFollowerThrottled(follower, leader, services.throttle);
   const maxBytes = isHeld ? 0 : Math.min(target.maxBytes, left);

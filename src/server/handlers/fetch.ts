@@ -166,8 +166,9 @@ function isComplete(outcomes: readonly Outcome[], { minBytes, session, isolation
   let isWaiting = session.hasIdleTargets;
   for (const outcome of outcomes) {
     if (isExcluded(outcome)) continue;
-    if (outcome.kind !== 'records') return true;
     isWaiting = true;
+    if (outcome.kind === 'error' && outcome.isDelayed === true) continue;
+    if (outcome.kind !== 'records') return true;
     const { plan, target, replica } = outcome;
     bytes += plan.sizeInBytes;
     const isFull = plan.sizeInBytes > 0 && plan.sizeInBytes >= target.maxBytes;

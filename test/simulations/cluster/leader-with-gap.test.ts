@@ -188,6 +188,17 @@ describe('until the follower with the records has caught up', () => {
       { 'replica.fetch.max.bytes': '1' },
     ));
 
+  test('a consumer gets its error only after its maximum wait', () =>
+    staged(async (stage) => {
+      await electWithGap(stage);
+      const { clock } = stage.cluster.time;
+      const startMs = clock.elapsed();
+      const topics = [{ topic: TOPIC, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 100 }] }];
+      const response = await stage.client.send(1, Fetch, { maxWaitMs: 500, minBytes: 1, topics }, 12);
+      expect(response?.responses[0]?.partitions[0]?.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+      expect(clock.elapsed() - startMs).toBeGreaterThanOrEqual(500);
+    }));
+
   test('a search by time gets no offset', () =>
     staged(async (stage) => {
       await electWithGap(stage);
