@@ -10,3 +10,16 @@ test('a copy that starts after a fencing marker has its epoch after a crash', as
   other.kill(copy);
   expect(other.open({}, { cleanShutdown: false }).producers).toMatchObject([{ producerId: 7, producerEpoch: 1 }]);
 });
+
+test('a copy that starts within an open transaction has its first offset after a crash', async () => {
+  const [kit, other] = [new LogFixture(), new LogFixture()];
+  const [source, copy] = [kit.open(), other.open()];
+  for (const baseSequence of [0, 1])
+    append(source, kit.batch(['a'], { producerId: 7, producerEpoch: 0, baseSequence, isTransactional: true }));
+  copy.restartAsCopyOf(source, 1);
+  await copy.settled;
+  other.kill(copy);
+  expect(other.open({}, { cleanShutdown: false }).producers).toMatchObject([
+    { producerId: 7, currentTransactionFirstOffset: 0, batches: [] },
+  ]);
+});

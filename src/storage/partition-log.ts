@@ -510,7 +510,7 @@ export class PartitionLog {
     if (!this.#state.isUnavailable) this.#state.disk.attempt(() => truncateFullyAndStartAt(this.#state, offset));
   }
 
-  /** Like `truncateFullyAndStartAt`, and stores the producers of `source` that have no batch from `offset` on. */
+  /** Like `truncateFullyAndStartAt`, and stores the producer state of `source` that its batches from `offset` on cannot rebuild. */
   restartAsCopyOf(source: PartitionLog, offset: number): void {
     if (!this.#state.isUnavailable) this.#state.disk.attempt(() => restartAsCopyOf(this.#state, source.#state, offset));
   }

@@ -236,10 +236,13 @@ export function truncateFullyAndStartAt(log: LogState, offset: number): void {
 
 /** Implements `PartitionLog.restartAsCopyOf`. @throws FileError */
 export function restartAsCopyOf(log: LogState, source: LogState, offset: number): void {
-  // A marker that raises the epoch leaves an entry without batches, which fences the former epoch.
-  const entries = [...source.producers.entries()]
-    .filter(({ batches }) => (batches.at(-1)?.lastOffset ?? 0) < offset)
-    .map((entry) => ({ ...entry, batches: [...entry.batches] }));
+  const entries = [...source.producers.entries()].flatMap((entry) => {
+    const { batches, currentTransactionFirstOffset: firstOffset } = entry;
+    // A marker that raises the epoch leaves an entry without batches, which fences the former epoch.
+    if ((batches.at(-1)?.lastOffset ?? 0) < offset) return { ...entry, batches: [...batches] };
+    // The recovery of transactions identifies an open one by its first offset.
+    return firstOffset >= 0 && firstOffset < offset ? { ...entry, batches: [] } : [];
+  });
   if (entries.length === 0) truncateFullyAndStartAt(log, offset);
   else startAfter(log, { logStartOffset: offset, epochs: [] }, new ProducerStates(offset, entries));
 }
