@@ -94,7 +94,9 @@ class OpenTransaction {
     // The abort by a coordinator can lack the positions that the earlier records of its transaction have.
     if (position === undefined) return status === 'Ongoing' || this.#resultOfPosition === undefined;
     const after = distance(position, this.#open);
-    return isDecided(status) ? after === 0 : after >= 0;
+    if (isDecided(status)) return after === 0;
+    // Without its leader epoch, a lower offset proves nothing: an earlier crash may have shortened the log.
+    return after >= 0 || this.#open.leaderEpoch < 0;
   }
 
   /** The result that the position or the epoch proves, if any. */

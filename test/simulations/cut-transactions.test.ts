@@ -12,6 +12,7 @@ import { ErrorCode } from '../../src/wire/index.ts';
 import {
   AddOffsetsToTxn,
   AddPartitionsToTxn,
+  DeleteRecords,
   DescribeTransactions,
   EndTxn,
   InitProducerId,
@@ -398,6 +399,21 @@ describe('transactions that share an epoch', () => {
       expect(await outcome(killed)).toEqual({ records: [2], offset: 2, warnings: [] });
     },
   );
+
+  test('a kill changes nothing for a transaction that begins with a deleted record at the offset of a lost one', async () => {
+    const fs = cut(await after([true, true]), 0, STATES.secondDecided - 1);
+    const killed = await withBroker(fs, 1, async (application, _, wire) => {
+      application.producer = FIRST_PRODUCER;
+      for (const number of [2, 3]) await application.write(number);
+      const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, offset: 1 }] }];
+      await wire.request(DeleteRecords, 2, { topics, timeoutMs: 5_000 });
+      return fs.copy();
+    });
+    await withBroker(killed, 1, async (application, warnings) => {
+      application.producer = FIRST_PRODUCER;
+      expect([warnings, await application.end(true)]).toEqual([[], ErrorCode.NONE]);
+    });
+  });
 
   test('the commit of the next epoch proves nothing in a partition without its records', async () => {
     const whole = await after([false], async (application) => {
