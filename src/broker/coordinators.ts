@@ -255,7 +255,7 @@ export class Coordinators {
   }
 
   #newTransactionShards() {
-    const { cluster, replicas, config, producerIds, clock, loggers } = this.#options;
+    const { cluster, config, producerIds, clock, loggers } = this.#options;
     const transactionVersion = (): number => cluster.image().features.get(TRANSACTION_VERSION) ?? 0;
     const turns = new TurnLimit(clock, ENDINGS_PER_TURN);
     const shards = new ShardSet({
@@ -270,7 +270,7 @@ export class Coordinators {
           (record) => this.#openAfterCrash?.replay(record),
         ),
       serializer: transactionRecordSerializer(transactionVersion, (transaction, topic, partition) =>
-        this.#isOnlyBroker ? positionOf(replicas, transaction, topic, partition) : undefined,
+        this.#isOnlyBroker ? positionOf(this.#options, transaction, topic, partition) : undefined,
       ),
       compressionType: 'none',
       clock,

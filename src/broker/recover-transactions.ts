@@ -1,4 +1,5 @@
 import { inSlices, type Clock, type Logger } from '../base/index.ts';
+import type { BrokerConfig } from '../config/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
 import type { PartitionLeader, Replicas } from '../replication/index.ts';
 import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../server/index.ts';
@@ -99,7 +100,7 @@ export function transactionalProducers(replicas: Replicas): Map<number, Partitio
 }
 
 export function positionOf(
-  replicas: Replicas,
+  { replicas, config }: { readonly replicas: Replicas; readonly config: () => BrokerConfig },
   { producerId, status }: Transaction,
   topic: string,
   partition: number,
@@ -109,8 +110,11 @@ export function positionOf(
   const leader = replicas.leader(topic, partition);
   if (typeof leader === 'number') return undefined;
   const { log, leaderEpoch } = leader;
-  // A confirmed batch can still come before the marker, at an unknown offset.
-  if (status !== 'Ongoing' && log.producerChecks.isVerifying(producerId)) return undefined;
   const firstOffset = log.producerChecks.entry(producerId)?.currentTransactionFirstOffset ?? -1;
+  if (firstOffset < 0 && status !== 'Ongoing') {
+    // A confirmed or unverified batch can still come before the marker, at an unknown offset.
+    const isVerified = config().get('transaction.partition.verification.enable');
+    if (!isVerified || log.producerChecks.isVerifying(producerId)) return undefined;
+  }
   return { topicId: log.topicId, leaderEpoch, offset: firstOffset >= 0 ? firstOffset : log.logEndOffset };
 }

@@ -329,47 +329,54 @@ describe('transactions that share an epoch', () => {
     expect(await outcome(killed)).toEqual({ records: [1, 2], offset: 2, warnings: [] });
   });
 
-  test('a kill changes no commit that has overtaken its verified batch', async () => {
-    const fs = new MemoryFileSystem();
-    let synced = Promise.resolve();
-    const open = fs.open.bind(fs);
-    fs.open = (path, ...rest) =>
-      Object.assign(open(path, ...rest), path === segmentOf(STATE) && { syncLater: () => synced });
-    const race = async (application: Application, _: string[], wire: Wire, port: number) => {
-      const connect = async () =>
-        Object.assign(new TransactionalClient(await client({ port }), transactionalId, 'v1'), FIRST_PRODUCER);
-      const [adding, sending, ending] = [await connect(), await connect(), await connect()];
-      await createTopic(wire, TOPIC, 1, ONE_SEGMENT);
-      await application.initialize();
-      let release!: () => void;
-      synced = new Promise((resolve) => (release = resolve));
-      const reach = (state: string) =>
-        until(async () => {
-          const { transactionStates } = await wire.request(DescribeTransactions, 0, {
-            transactionalIds: [transactionalId],
+  test.each([true, false])(
+    'a kill changes no commit that has overtaken its batch (verified: %s)',
+    async (isVerified) => {
+      const fs = new MemoryFileSystem();
+      let synced = Promise.resolve();
+      const open = fs.open.bind(fs);
+      fs.open = (path, ...rest) =>
+        Object.assign(open(path, ...rest), path === segmentOf(STATE) && { syncLater: () => synced });
+      const race = async (application: Application, _: string[], wire: Wire, port: number) => {
+        const connect = async () =>
+          Object.assign(new TransactionalClient(await client({ port }), transactionalId, 'v1'), FIRST_PRODUCER);
+        const [adding, sending, ending] = [await connect(), await connect(), await connect()];
+        await createTopic(wire, TOPIC, 1, ONE_SEGMENT);
+        await application.initialize();
+        let release!: () => void;
+        synced = new Promise((resolve) => (release = resolve));
+        const reach = (state: string) =>
+          until(async () => {
+            const { transactionStates } = await wire.request(DescribeTransactions, 0, {
+              transactionalIds: [transactionalId],
+            });
+            return transactionStates[0]?.transactionState === state;
           });
-          return transactionStates[0]?.transactionState === state;
-        });
-      const responses: Promise<unknown>[] = [adding.add(TOPIC)];
-      await reach('Ongoing');
-      responses.push(sending.send(TOPIC, ['1']));
-      await produceTo(wire, TOPIC, batchOf(['0']));
-      responses.push(ending.end(true));
-      await reach('PrepareCommit');
-      await produceTo(wire, TOPIC, batchOf(['0']));
-      release();
-      await Promise.all(responses);
-      await application.begin();
-      await application.end(true);
-      await application.initialize();
-      return fs.copy();
-    };
-    const whole = await withBroker(fs, 1, race, { 'log.flush.interval.messages': '1' });
-    expect(await outcome(cut(whole, 3, STATES.initialized + 2, 0))).toMatchObject({
-      records: [0, 0, 1],
-      warnings: [],
-    });
-  });
+        const responses: Promise<unknown>[] = [adding.add(TOPIC)];
+        await reach('Ongoing');
+        if (isVerified) responses.push(sending.send(TOPIC, ['1']));
+        await produceTo(wire, TOPIC, batchOf(['0']));
+        responses.push(ending.end(true));
+        await reach('PrepareCommit');
+        await produceTo(wire, TOPIC, batchOf(['0']));
+        if (!isVerified) await sending.send(TOPIC, ['1']);
+        release();
+        await Promise.all(responses);
+        await application.begin();
+        await application.end(true);
+        await application.initialize();
+        return fs.copy();
+      };
+      const whole = await withBroker(fs, 1, race, {
+        'log.flush.interval.messages': '1',
+        'transaction.partition.verification.enable': String(isVerified),
+      });
+      expect(await outcome(cut(whole, 3, STATES.initialized + 2, 0))).toMatchObject({
+        records: [0, 0, 1],
+        warnings: [],
+      });
+    },
+  );
 
   test.each([STATES.secondDecided - 1, STATES.secondDecided])(
     'a lost abort does not become the next commit (state %i)',
