@@ -4,15 +4,16 @@ import { systemClock } from '../../src/base/index.ts';
 import {
   abortTransaction,
   Client,
-  emptyTopic,
+  commitOffsets,
   diagnoseLag,
+  emptyTopic,
+  type GroupLag,
   groupLags,
   LagWatch,
   networkTransport,
   parseBootstrapServers,
   Producer,
   Transactions,
-  type GroupLag,
 } from '../../src/client/index.ts';
 import { connectTcp } from '../../src/network/index.ts';
 import { broker } from '../kit/broker.ts';
@@ -135,4 +136,16 @@ test('an open transaction is named, and its marker alone is no lag', async () =>
   expect(await after(10, () => ({ offset: 2 }))).toMatchObject({ trend: 'caught up', behindMs: 0, causes: [] });
   expect(await json('consume orders --filter is:aborted')).toMatchObject({ value: 'b' });
   client.close();
+});
+
+test.each([
+  [10, 'caught up', []],
+  [11, 'unknown', ['beyond the end']],
+])('with 10 records and the committed offset %i, the trend is "%s"', async (offset, trend, causes) => {
+  const { client } = await started(10);
+  await commitOffsets(client, 'billing', [{ topic: 'orders', partition: 0, offset }]);
+  const [group] = (await groupLags(client, ['billing'])) as [GroupLag];
+  const diagnosis = await diagnoseLag(client, group, new LagWatch());
+  client.close();
+  expect([diagnosis.trend, kinds(diagnosis)]).toEqual([trend, causes]);
 });

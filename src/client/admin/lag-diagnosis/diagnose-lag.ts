@@ -50,7 +50,8 @@ export async function diagnoseLag(client: Client, group: GroupLag, watch: LagWat
     lag === undefined || times.includes(null) ? null : times.reduce<number>((most, ms) => Math.max(most, ms ?? 0), 0);
   const isDone = lag !== undefined && examined.every(({ lag = 0, next }) => lag === 0 || next === null);
   const causes = causesOf(group, examined, watch);
-  const course = isDone && unread === 0 ? CAUGHT_UP : courseOf(isDone ? undefined : lag, behindMs, watch);
+  const isReliable = unread === 0 && !causes.some(({ kind }) => kind === 'beyond the end');
+  const course = isDone && isReliable ? CAUGHT_UP : courseOf(isDone ? undefined : lag, behindMs, watch);
   const age = behindMs === null || isDone ? [] : [`The oldest unread record is ${durationText(behindMs)} old.`];
   const { trend, doneInMs = null, text } = course;
   return { behindMs, trend, doneInMs, summary: [...age, text].join(' '), causes, unchecked, partitions };

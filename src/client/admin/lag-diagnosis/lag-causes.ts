@@ -6,7 +6,14 @@ import { MIN_WATCH_MS, type LagWatch } from './lag-watch.ts';
 import type { NextRecord } from './next-records.ts';
 
 export interface LagCause {
-  readonly kind: 'no members' | 'rebalance loop' | 'open transaction' | 'stuck' | 'hot partition' | 'deleted records';
+  readonly kind:
+    | 'no members'
+    | 'rebalance loop'
+    | 'open transaction'
+    | 'stuck'
+    | 'hot partition'
+    | 'deleted records'
+    | 'beyond the end';
   /** Whole sentences. */
   readonly text: string;
   /** The record at which the group waits. */
@@ -57,6 +64,7 @@ export function causesOf(group: GroupLag, partitions: readonly ExaminedPartition
     ...waiting,
     ...hot,
     ...partitions.flatMap(deletedRecords),
+    ...partitions.flatMap(beyondTheEnd),
   ];
 }
 
@@ -126,4 +134,12 @@ function deletedRecords({ start = 0, committed, ...each }: ExaminedPartition): L
   if (committed === undefined || committed.offset >= start) return [];
   const text = `${partitionName(each)} starts at offset ${start}, so ${counted(start - committed.offset, 'offset')} that the group has not read are deleted.`;
   return [{ kind: 'deleted records', text }];
+}
+
+function beyondTheEnd({ end = Infinity, committed, ...each }: ExaminedPartition): LagCause[] {
+  if (committed === undefined || committed.offset <= end) return [];
+  const text =
+    `${partitionName(each)} ends at offset ${end}, but the group has committed ${committed.offset}, so it can skip new records. ` +
+    'The log may have lost its end. Reset the offset.';
+  return [{ kind: 'beyond the end', text }];
 }
