@@ -95,6 +95,13 @@ test('a repair that cuts out the last batch of a segment keeps the later segment
   expect(kept(kit)).toHaveLength(before.length - 2);
 });
 
+test('a repair that leaves an empty segment after a gap leaves no finding', () => {
+  const kit = closedLog();
+  for (const name of names(kit, '.log').slice(-2)) kit.fs.replaceFile(join(kit.directory, name), Buffer.alloc(70, 1));
+  repairAll(kit);
+  expect(findings(kit)).toEqual([]);
+});
+
 describe('zeros after the last batch', () => {
   test('are valid at the end of a log', () => {
     const kit = closedLog();

@@ -66,7 +66,8 @@ export function* verifyPartition(
     if (endOffset < nextOffset && nextOffset <= logStartOffset) producers.restartAt(nextOffset);
   }
   producers.reach(Infinity);
-  return { startOffset, endOffset, gaps };
+  // An empty last segment can follow a gap.
+  return { startOffset, endOffset: Math.max(endOffset, bases.at(-1) ?? 0), gaps };
 }
 
 /** Compares `leader-epoch-checkpoint` with the epochs in the batches. */
