@@ -94,7 +94,8 @@ export class LogOpener {
       // Moves the recovery point past the gaps, for the next crash.
       log.flush();
     }
-    if (onlyCopy === 'possible') removeLostEnd(log, incomplete.offsetOf(topic, partition) ?? Infinity);
+    if (options.isReplicated === true && onlyCopy !== 'certain')
+      removeLostEnd(log, incomplete.offsetOf(topic, partition) ?? Infinity);
     // A killed process may have left unsynced batches, which `flush.messages` requires to be synced before they are read.
     if (log.logEndOffset - log.recoveryPoint >= config.flushMessages) log.flush();
     if (log.logEndOffset < Math.max(recoveryPoint, highWatermark, listed.syncedOffset))
@@ -181,13 +182,14 @@ function removeFinalGap(log: PartitionLog, gaps: readonly number[], syncedOffset
   if (gap !== undefined && gap >= Math.max(syncedOffset, log.logStartOffset)) log.truncateTo(gap);
 }
 
-/** Like `removeFinalGap`, for a known loss of synced batches in a log that may be elected. */
+/** Like `removeFinalGap`, for a known loss of synced batches. */
 function removeLostEnd(log: PartitionLog, lostFrom: number): void {
   if (lostFrom >= log.logEndOffset || log.segmentSizes.at(-1)?.[1] !== 0) return;
   const [lastWithBatches = 0] = log.segmentSizes.findLast(([, bytes]) => bytes > 0) ?? [];
   let end = Math.max(lostFrom, lastWithBatches, log.localStartOffset);
   try {
     for (const { nextOffset } of log.batches(end)) end = nextOffset;
+    if (end === log.logEndOffset) return;
     log.truncateTo(end);
     log.flush();
   } catch (error) {

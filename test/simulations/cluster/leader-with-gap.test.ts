@@ -90,6 +90,18 @@ test.each([{ lost: [4, 5] }, { lost: [1, 4, 5] }, { lost: [2, 3, 4, 5] }])(
     }),
 );
 
+test('followers catch up with a log that ends in a gap if the topic accepts a loss', () =>
+  staged(
+    async (stage, first, ...others) => {
+      await lose(stage, [1, 3, 2], [4, 5]);
+      await stage.start(first);
+      await stage.start(...others);
+      stage.sent.length = 4;
+      await expectHealed(stage);
+    },
+    { 'unclean.leader.election.enable': 'true' },
+  ));
+
 test('the leader logs from which offset on lost records do not come back', () =>
   staged(async (stage, ...brokers) => {
     await lose(stage, [1, 3, 2], [2, 3]);
