@@ -308,6 +308,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
     this.#clock.endOfTurn(() => {
       if (!comesNext) return this.#step(rest);
       this.#mustFinishInput = false;
+      // Not even an urgent input may come between the parts of a metadata transaction.
       this.#urgentInputs.unshift({ input: rest });
       this.#work();
     });

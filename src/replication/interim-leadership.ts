@@ -4,7 +4,7 @@ import type { PartitionLog } from '../storage/index.ts';
 /**
  * A log with a gap leads only until a follower with records of that gap can take over. Consumers would skip the gap, and a shorter
  * follower would copy it without a trace, so only the follower with the longest log may read. Followers truncate at their own losses
- * before they fetch, so their fetch offsets tell what they have. Nobody may write, because a follower can join the ISR without the
+ * before they fetch, so their fetch offsets tell what they have. Writes are refused, because a follower can join the ISR without the
  * records above the high watermark.
  */
 export class InterimLeadership {

@@ -252,7 +252,7 @@ export class ReplicaLogs {
     return this.#interim.get(log);
   }
 
-  /** Must be called after the roles of an update are assigned. Yields the partitions whose roles must be assigned again. */
+  /** Must be called after the roles of an update are assigned. Yields the hosted partitions whose interim leadership has ended. */
   *endInterims(image: MetadataImage): Generator<readonly [Topic, Partition], void, undefined> {
     for (const [log, interim] of this.#interim) {
       const topic = image.topics.byId(log.topicId);
@@ -268,7 +268,7 @@ export class ReplicaLogs {
   #advanceInterim(log: PartitionLog, interim: InterimLeadership, state: Partition, image: MetadataImage): boolean {
     const { nodeId, directories, logger } = this.#options;
     const { topic, topicId, partition } = log;
-    // Apache Kafka's controller changes the directory and the ISR in two records.
+    // A controller may change the directory and the ISR in separate records.
     if (this.withheld.has(log))
       return this.#assignedTo(state) === LOST && (state.leader === NO_LEADER || !state.isr.includes(nodeId));
     if (interim.isWaiting && state.isr.some((id) => id !== nodeId)) {

@@ -89,7 +89,7 @@ export class Replicas {
     this.#listeners.push(listener);
   }
 
-  /** The leader of a partition, or the Kafka error code for a partition that is unknown, led by another broker, or about to be. */
+  /** The leader of a partition, or the Kafka error code for a partition that is unknown, led by another broker, or awaits a handover. */
   leader(topic: string, partition: number): PartitionLeader | number {
     const replica = this.replica(topic, partition);
     return typeof replica === 'number' || (replica instanceof PartitionLeader && !replica.awaitsHandover)

@@ -175,7 +175,7 @@ export function* readingMessage(
   return value;
 }
 
-/** Whether the version has the field before its tagged ones. */
+/** Whether the field exists in this version and is not tagged. */
 const isInPlace = (spec: FieldSpec, version: Version): boolean => isPresent(spec, version) && spec.tag === undefined;
 
 function readField(reader: Reader, name: string, field: Field, version: Version): unknown {

@@ -30,12 +30,14 @@ export function* encodingEntries(
 ): Work<Pick<Codec, 'encode'>> {
   const ofEntry = entryCodec(message, version, message.shape[field]?.spec.element?.spec.shape as Shape);
   const chunks: Buffer[] = [];
-  for (let next = 0; next < entries.length; yield)
+  for (let next = 0; next < entries.length;) {
     withWriter((writer) => {
       while (next < entries.length && writer.length < BYTES_PER_STEP)
         ofEntry.encode(writer, entries[next++] as Input<Message>);
       chunks.push(writer.finishWhole());
     });
+    yield;
+  }
   const encoded = new EncodedArray(entries.length, chunks);
   return { encode: (writer, value) => interpret(message, version).encode(writer, { ...value, [field]: encoded }) };
 }

@@ -69,7 +69,7 @@ export type ControllerMachine = SlicedMachine<
 export type ControllerInput = ControllerRequest | RemainingRecords | RemainingTopics;
 
 /**
- * A failover must not wait for a backlog of clients' requests. These requests keep their order with the checks of sessions, so that no
+ * A failover must not wait for a backlog of clients' requests. The brokers' requests keep their order with the checks of sessions, so that no
  * session expires while its heartbeat waits.
  */
 const OF_BROKERS: ReadonlySet<ControllerInput['api']> = new Set([
