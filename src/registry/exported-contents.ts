@@ -10,8 +10,8 @@ import { DEFAULT_CONTEXT, parseSubject } from './subject.ts';
 
 /** What the REST API of another registry shows. */
 export interface RegistryContents {
-  /** `ts` is the time of the registration, ms since the epoch. */
-  readonly schemas: readonly (SchemaValue & { readonly ts?: number })[];
+  /** `ts` is the time of the registration, ms since the epoch. `maxId` is the highest id that its context has ever had. */
+  readonly schemas: readonly (SchemaValue & { readonly ts?: number; readonly maxId?: number | null })[];
   /** The subject `null` stands for the global config and mode. */
   readonly settings: readonly {
     readonly subject: string | null;
@@ -36,6 +36,8 @@ export function* recordsOfRegistry({ schemas, settings }: RegistryContents): Gen
     const { subject, version, id, schemaType, references, metadata, ruleSet, schema, deleted } = each;
     const value = { subject, version, id, schemaType, references, metadata, ruleSet, schema, deleted } as SchemaValue;
     yield { ...encoded({ type: 'SCHEMA', subject, version, value }), timestampMs: each.ts };
+    const highestId = each.maxId ?? id;
+    if (highestId > id) yield encoded({ type: 'NOOP', context: parseSubject(subject).context, value: { highestId } });
   }
   for (const { subject, config, mode } of settings) {
     if (config !== undefined) yield encoded({ type: 'CONFIG', subject, value: inOrder(config) });

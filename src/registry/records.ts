@@ -113,7 +113,12 @@ export type RegistryRecord =
   | { readonly type: 'MODE'; readonly subject: string | null; readonly value: { readonly mode: Mode } | null }
   | { readonly type: 'CLEAR_SUBJECT'; readonly subject: string; readonly value: object | null }
   | { readonly type: 'ASSOC'; readonly key: AssociationKey; readonly value: Association | null }
-  | { readonly type: 'CONTEXT'; readonly context: string; readonly value: object | null };
+  | { readonly type: 'CONTEXT'; readonly context: string; readonly value: object | null }
+  /**
+   * Keeps the highest id of a context when compaction removes its schema. Confluent's registry stops at an unknown type of key, but
+   * ignores the value of a NOOP. The context in the key keeps its own NOOP records from replacing this one.
+   */
+  | { readonly type: 'NOOP'; readonly context: string; readonly value: { readonly highestId: number } };
 
 const TENANT = 'default';
 
@@ -128,6 +133,8 @@ function keyOf(record: RegistryRecord): object {
     }
     case 'CONTEXT':
       return { keytype: 'CONTEXT', tenant: TENANT, context: record.context, magic: 0 };
+    case 'NOOP':
+      return { keytype: 'NOOP', context: record.context, magic: 0 };
     case 'CONFIG':
     case 'MODE':
       return { keytype: record.type, ...(record.subject === null ? {} : { subject: record.subject }), magic: 0 };
@@ -140,6 +147,7 @@ function valueOf(record: RegistryRecord): object | null {
   if (record.value === null) return null;
   switch (record.type) {
     case 'SCHEMA':
+    case 'NOOP':
       return record.value;
     case 'ASSOC': {
       const { guid, resourceName, resourceNamespace, resourceId, resourceType, ...rest } = record.value;
@@ -184,6 +192,10 @@ export const registryRecordSerializer: RecordSerializer<RegistryRecord> = {
       }
       case 'CONTEXT':
         return typeof key['context'] === 'string' ? { type: 'CONTEXT', context: key['context'], value } : undefined;
+      case 'NOOP':
+        return typeof key['context'] === 'string' && value !== null && Number.isInteger(value['highestId'])
+          ? { type: 'NOOP', context: key['context'], value }
+          : undefined;
       default:
         return undefined;
     }

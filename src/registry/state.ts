@@ -29,6 +29,8 @@ export interface StoredAssociation extends Association {
 /** The ids of the schemas in a context. */
 class Ids {
   highest = 0;
+  /** The id in the context's NOOP record. */
+  kept = 0;
   /** The newest version with an id, by id and subject. */
   readonly versions = new Map<number, Map<string, number>>();
   readonly byGuid = new Map<string, number>();
@@ -76,6 +78,12 @@ export class RegistryState {
         return put(this.#modes, record.subject, record.value?.mode ?? null);
       case 'ASSOC':
         return this.#associate(textOf(record.key), record.value, timestampMs);
+      case 'NOOP': {
+        const ids = this.#idsOf(record.context);
+        ids.kept = record.value.highestId;
+        ids.highest = Math.max(ids.highest, ids.kept);
+        return;
+      }
       case 'CONTEXT':
         if (record.value === null) this.#contexts.delete(record.context);
         else this.#contexts.add(record.context);
@@ -121,6 +129,17 @@ export class RegistryState {
     return this.#ids.get(context)?.highest ?? 0;
   }
 
+  /** The records that must precede a change, so that compaction cannot remove the last record with the highest id of a context. */
+  keepingHighestIds(change: readonly RegistryRecord[]): RegistryRecord[] {
+    const newIds = new Map<Version | undefined, number | undefined>();
+    for (const record of change)
+      if (record.type === 'SCHEMA') newIds.set(this.version(record.subject, record.version), record.value?.id);
+    const losesId = (version: Version): boolean => newIds.has(version) && newIds.get(version) !== version.id;
+    return [...this.#ids]
+      .filter(([context, { highest, kept }]) => highest > kept && this.withId(context, highest).every(losesId))
+      .map(([context, { highest }]) => ({ type: 'NOOP', context, value: { highestId: highest } }));
+  }
+
   referrers(subject: string, version: number): readonly Version[] {
     return [...(this.#referrers.get(`${subject} ${version}`) ?? [])];
   }
@@ -148,6 +167,12 @@ export class RegistryState {
     return this.#configs;
   }
 
+  #idsOf(context: string): Ids {
+    const ids = this.#ids.get(context) ?? new Ids();
+    this.#ids.set(context, ids);
+    return ids;
+  }
+
   #associate(key: string, value: Association | null, timestampMs: number): void {
     if (value === null) this.#associations.delete(key);
     else {
@@ -167,9 +192,7 @@ export class RegistryState {
     if (before !== undefined) this.#forget(before);
     const versions = this.#subjects.get(next.subject) ?? new Map<number, Version>();
     this.#subjects.set(next.subject, versions.set(next.version, next));
-    const { context } = parseSubject(next.subject);
-    const ids = this.#ids.get(context) ?? new Ids();
-    this.#ids.set(context, ids);
+    const ids = this.#idsOf(parseSubject(next.subject).context);
     const withId = ids.versions.get(next.id) ?? new Map<string, number>();
     ids.versions.set(next.id, withId.set(next.subject, Math.max(next.version, withId.get(next.subject) ?? 0)));
     ids.byGuid.set(next.guid, next.id);

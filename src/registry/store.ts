@@ -90,12 +90,12 @@ export class RegistryStore {
     const { records, result } = change;
     if (records.length === 0) return result;
     // Another registry may have written during the decision.
-    await this.read();
+    const state = await this.read();
     if (revision !== this.#revision) return this.#step(decide);
     const { log, createTopic } = this.#options;
     if (log.topicId === undefined) await createTopic();
     try {
-      await log.append(records);
+      await log.append([...state.keepingHighestIds(records), ...records]);
     } catch (error) {
       throw tooLarge(error) ?? new RegistryError(50001, `Write to ${SCHEMAS_TOPIC} failed: ${messageOf(error)}`);
     }

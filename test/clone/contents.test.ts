@@ -219,9 +219,10 @@ test('a registry is a source, with its ids, deleted versions, contexts and confi
     ['gone', 'Gone'],
     ['a/b', 'Order'],
     [':.test:orders', 'Other'],
+    ['erased', 'Erased'],
   ] as const)
     await register(registry, subject, name);
-  await call(registry, '/subjects/gone', 'DELETE');
+  for (const path of ['gone', 'erased', 'erased?permanent=true']) await call(registry, `/subjects/${path}`, 'DELETE');
   await call(registry, '/config/a%2Fb', 'PUT', { compatibility: 'FULL' });
   const clone = cloneOf(await broker());
   expect(await clone.execute(`--schema-registry ${registry}`)).toContain('3 schema versions');
@@ -238,7 +239,7 @@ test('a registry is a source, with its ids, deleted versions, contexts and confi
     '/schemas/ids/1?subject=:.test:',
   ])
     expect([path, await call(copy, path)]).toEqual([path, await call(registry, path)]);
-  expect(await register(copy, 'new', 'New')).toMatchObject({ id: 3 });
+  expect(await register(copy, 'new', 'New')).toMatchObject({ id: 4 });
   await register(registry, 'later', 'Later');
   expect(await clone.run(`--verify --schema-registry ${registry}`)).toMatchObject(
     difference(/only the source has the schema .*later/),

@@ -1,22 +1,21 @@
 /** Clients keep schema ids in their caches and records, so an id must not get a second schema. */
-import { afterEach, expect, jest, test } from '@jest/globals';
+import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { MemoryFileSystem, SeededRandom, silentLogger, systemClock } from '../../src/base/index.ts';
 import { SchemasLog } from '../../src/registry/schemas-log.ts';
-import { startCluster, type TestCluster } from '../../src/testing/index.ts';
+import { startBroker, startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { CreateTopics } from '../../src/wire/messages/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
 import { WireClient } from '../kit/wire-client.ts';
 
 jest.setTimeout(30_000);
 
-async function register(url: string | undefined, type: string): Promise<unknown> {
-  const response = await fetch(`${url}/subjects/${type}/versions`, {
-    method: 'POST',
-    headers: { 'content-type': 'application/json', connection: 'close' },
-    body: JSON.stringify({ schema: `"${type}"` }),
-  });
-  return response.json();
+async function call(url: string, method: string, body?: object): Promise<unknown> {
+  const headers = { 'content-type': 'application/json', connection: 'close' };
+  return (await fetch(url, { method, headers, body: body ? JSON.stringify(body) : null })).json();
 }
+
+const register = (url: string | undefined, type: string, subject = type): Promise<unknown> =>
+  call(`${url}/subjects/${subject}/versions`, 'POST', { schema: `"${type}"` });
 
 test('a schema id survives a power loss', async () => {
   let fs = new MemoryFileSystem({ simulateCrashes: true });
@@ -28,6 +27,64 @@ test('a schema id survives a power loss', async () => {
     await broker.close();
     expect(answer).toMatchObject({ id: index + 1 });
   }
+});
+
+describe('after compaction and a restart', () => {
+  type Request = readonly [method: string, path: string, body?: object];
+  const SOFT: Request = ['DELETE', '/subjects/:.a:long'];
+  const PERMANENT: Request = ['DELETE', '/subjects/:.a:long?permanent=true'];
+
+  /** Sends requests to a registry with the ids 1 and 2 in context `.a`. Returns the records of `_schemas` that compaction keeps. */
+  async function compactedAfter(requests: readonly Request[]) {
+    await using broker = await startBroker({ schemaRegistry: true });
+    for (const type of ['int', 'long']) await register(broker.schemaRegistryUrl, type, `:.a:${type}`);
+    for (const [method, path, body] of requests)
+      expect(await call(`${broker.schemaRegistryUrl}${path}`, method, body)).not.toHaveProperty('error_code');
+    const latest = new Map((await broker.records('_schemas')).map(({ key, value }) => [key, value]));
+    return [...latest].flatMap(([key, value]) => (value === null ? [] : { key, value }));
+  }
+
+  test.each<[string, Request[]]>([
+    ['a deleted subject', [SOFT, PERMANENT]],
+    ['a deleted version', [SOFT, ['DELETE', '/subjects/:.a:long/versions/1?permanent=true']]],
+    ['a version that the mode IMPORT has cleared', [SOFT, ['PUT', '/mode/:.a:long', { mode: 'IMPORT' }]]],
+    [
+      'a version that an import has replaced',
+      [
+        ['PUT', '/mode/:.a:long?force=true', { mode: 'IMPORT' }],
+        ['POST', '/subjects/:.a:long/versions', { schema: '"int"', id: 1, version: 1 }],
+      ],
+    ],
+  ])('no schema gets the id of %s', async (_, requests) => {
+    const records = await compactedAfter(requests);
+    await using broker = await startBroker({ schemaRegistry: true });
+    await broker.produce('_schemas', records);
+    expect(await register(broker.schemaRegistryUrl, 'string', ':.a:string')).toMatchObject({ id: 3 });
+    expect(await register(broker.schemaRegistryUrl, 'string')).toMatchObject({ id: 1 });
+  });
+
+  test.each<[string, Request[]]>([
+    ['a soft deletion', [SOFT]],
+    [
+      'a deletion of one of its subjects',
+      [['POST', '/subjects/:.a:b/versions', { schema: '"long"' }], SOFT, PERMANENT],
+    ],
+    ['a deletion of a lower one', [['POST', '/subjects/:.a:b/versions', { schema: '"null"' }], SOFT, PERMANENT]],
+  ])('the highest id has no record of its own after %s', async (_, requests) => {
+    expect(JSON.stringify(await compactedAfter(requests))).not.toContain('NOOP');
+  });
+});
+
+test('the next change keeps the highest id that another registry has deleted, once', async () => {
+  await using broker = await startBroker({ schemaRegistry: true });
+  await register(broker.schemaRegistryUrl, 'int');
+  const key = JSON.stringify({ keytype: 'SCHEMA', subject: 'int', version: 1, magic: 1 });
+  await broker.produce('_schemas', [{ key, value: null }]);
+  for (const compatibility of ['FULL', 'NONE'])
+    await call(`${broker.schemaRegistryUrl}/config`, 'PUT', { compatibility });
+  expect((await broker.records('_schemas')).filter((record) => record.key?.includes('NOOP'))).toMatchObject([
+    { key: '{"keytype":"NOOP","context":".","magic":0}', value: '{"highestId":1}' },
+  ]);
 });
 
 let running: TestCluster | undefined;

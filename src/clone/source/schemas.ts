@@ -1,7 +1,7 @@
 /** Reads a schema registry over HTTP, for a source that has no `_schemas` topic in Confluent's format. */
 import * as v from 'valibot';
 import { isError, Slots } from '../../base/index.ts';
-import { recordsOfRegistry, type RegistryContents, type SchemasRecord } from '../../registry/index.ts';
+import { parseSubject, recordsOfRegistry, type RegistryContents, type SchemasRecord } from '../../registry/index.ts';
 import type { RegistryClient, RegistryRequestError } from '../../serde/index.ts';
 import { CloneError } from '../clone-error.ts';
 
@@ -21,6 +21,7 @@ const VERSION = v.looseObject({
   ts: v.optional(v.number()),
   schema: v.string(),
 });
+const MAX_ID = v.object({ maxId: v.nullish(v.number()) });
 const CONFIG = v.looseObject({});
 const MODE = v.object({ mode: v.string() });
 
@@ -61,7 +62,16 @@ export async function readSchemas(registry: RegistryClient): Promise<RegistrySch
   const lists = ['', '&subjectPrefix=:*:'].map((prefix) => get(`/subjects?deleted=true${prefix}`, v.array(v.string())));
   const subjects = [...new Set((await Promise.all(lists)).flat())].sort();
   const contexts = ((await optional('/contexts', v.array(v.string()))) ?? []).filter((name) => name !== '.');
-  const schemas = (await Promise.all(subjects.map(versionsOf))).flat();
+  const versions = (await Promise.all(subjects.map(versionsOf))).flat();
+  // Records can also have the id of a permanently deleted schema, so the clone must not give it out again.
+  const byId = versions.toSorted((one, other) => one.id - other.id);
+  const newest = new Set(new Map(byId.map((each) => [parseSubject(each.subject).context, each])).values());
+  const schemas = await Promise.all(
+    versions.map(async (each) => {
+      const path = `/schemas/ids/${each.id}?fetchMaxId=true&subject=${encodeURIComponent(each.subject)}`;
+      return { ...each, maxId: newest.has(each) ? (await optional(path, MAX_ID))?.maxId : undefined };
+    }),
+  );
   const settings = await Promise.all([null, ...contexts.map((name) => `:${name}:`), ...subjects].map(settingsOf));
   return { versions: schemas.length, records: [...recordsOfRegistry({ schemas, settings } as RegistryContents)] };
 }
