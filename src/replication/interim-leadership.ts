@@ -31,6 +31,12 @@ export class InterimLeadership {
     return !this.#isLossAccepted && this.#log.logStartOffset < this.#endAtElection;
   }
 
+  /** Whether a follower may have records of the gap that are not deleted. */
+  mayHaveLost(brokerId: number): boolean {
+    const end = Math.min(this.#fetchOffsets.get(brokerId) ?? Infinity, this.#endAtElection);
+    return end > Math.max(this.lostFrom, this.#log.logStartOffset);
+  }
+
   acceptLoss(): void {
     this.#isLossAccepted = true;
   }

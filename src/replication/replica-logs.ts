@@ -59,8 +59,8 @@ export class ReplicaLogs {
   /** Cached while metadata are applied, because consecutive partitions usually belong to the same topic. */
   #lastConfig: { readonly topic: string; readonly image: MetadataImage; readonly config: LogConfig } | undefined;
   #reportedAtStart: Promise<void> | undefined;
-  /** The syncs of `truncateAtLoss` in this update. */
-  readonly #truncations: Promise<void>[] = [];
+  /** The syncs of this update, which must end before a loss is forgotten. */
+  readonly #syncs: Promise<void>[] = [];
   /** The paths of the damaged segments in logs that stay closed because their partitions had no leader, by topic id and partition. */
   readonly #awaitingLeader = new Map<string, string>();
   /** Number of reports and releases that the controller has not confirmed yet. */
@@ -217,10 +217,13 @@ export class ReplicaLogs {
     if (this.#isStarting) {
       this.withheld.check(log, partition, image);
       if (this.#hasSaved(log))
-        this.#options.logger.error("a -stray folder still has saved records that the leader's log lacks", {
-          topic: log.topic,
-          partition: log.partition,
-        });
+        this.#options.logger.error(
+          "a -stray folder still has saved records that the leader's log lacks, or marks a gap",
+          {
+            topic: log.topic,
+            partition: log.partition,
+          },
+        );
       if (log.config.tiering !== undefined && this.withheld.knownLoss(log, partition) !== undefined)
         this.incompleteTiered.add(log);
     }
@@ -234,11 +237,38 @@ export class ReplicaLogs {
     this.#compared.delete(log);
     const lostFrom = partition.replicas.length === 1 ? undefined : this.#lostFrom(log);
     const hasGap = lostFrom !== undefined && lostFrom >= firstBaseOffset(log) && lostFrom < log.logEndOffset;
-    if (!hasGap || !this.#mayCopy(log.topic, partition, image)) return;
+    if (!hasGap) return;
+    if (!this.#mayCopy(log.topic, partition, image)) return this.#leadWithoutHandover(log, lostFrom, partition, image);
     this.#interim.set(log, new InterimLeadership(log, lostFrom, this.#options.logger));
     this.#options.logger.warn(
       'a log leads although it has lost records: clients wait for a follower that has them, so the brokers of all replicas must run',
       { topic: log.topic, partition: log.partition, lostFrom },
+    );
+  }
+
+  #leadWithoutHandover(log: PartitionLog, lostFrom: number, partition: Partition, image: MetadataImage): void {
+    const holders = this.#otherReplicas(partition);
+    this.#warnOfHolders(log, lostFrom, holders);
+    if (holders.length === 0 || this.acceptsLoss(log.topic, image)) return;
+    // Before metadata.version 3.7 no replica can be kept out of elections, and nobody has accepted this loss.
+    this.#options.logger.error(
+      'a log leads with a gap, because a handover needs metadata.version 3.7: health checks fail until you remove its -stray folder',
+      { topic: log.topic, partition: log.partition },
+    );
+    const marked = this.#options.directories.directoryOf(log)?.markLoss(log, this.#isStarting);
+    if (marked !== undefined) this.#syncs.push(marked);
+  }
+
+  /** Omits the replicas that a reassignment adds, which have only what they have copied. */
+  #otherReplicas({ replicas, addingReplicas }: Partition): number[] {
+    return replicas.filter((id) => id !== this.#options.nodeId && !addingReplicas.includes(id));
+  }
+
+  #warnOfHolders({ topic, partition }: PartitionLog, lostFrom: number, holders: readonly number[]): void {
+    if (holders.length === 0) return;
+    this.#options.logger.warn(
+      'consumers skip lost records that other replicas may have: copy the folders on these brokers to keep them',
+      { topic, partition, lostFrom, brokers: holders.join() },
     );
   }
 
@@ -283,6 +313,8 @@ export class ReplicaLogs {
     if (interim.isWaiting) return false;
     directories.directoryOf(log)?.incomplete.remove((name, index) => name === topic && index === partition);
     logger.error('a log continues without its lost records', { topic, partition, lostFrom: interim.lostFrom });
+    const holders = this.#otherReplicas(state).filter((id) => interim.mayHaveLost(id));
+    this.#warnOfHolders(log, interim.lostFrom, holders);
     return true;
   }
 
@@ -323,7 +355,7 @@ export class ReplicaLogs {
     });
     const synced = log.syncTruncation();
     if (this.#isStarting) log.flush();
-    else this.#truncations.push(synced);
+    else this.#syncs.push(synced);
   }
 
   /** See `FormerSegments`. */
@@ -351,7 +383,7 @@ export class ReplicaLogs {
 
   /** Must be called after each metadata update. Reports misplaced replicas to the controller. */
   *finishUpdate(image: MetadataImage): Generator<Promise<void>, void, undefined> {
-    yield* this.#truncations.splice(0);
+    yield* this.#syncs.splice(0);
     if (this.#isClosed) return;
     this.#lastConfig = undefined;
     for (const replica of this.withheld.all()) {

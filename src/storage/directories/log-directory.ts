@@ -3,6 +3,7 @@ import {
   FileError,
   isFileError,
   runSteps,
+  runStepsLater,
   syncingFile,
   type Clock,
   type DiskSteps,
@@ -272,6 +273,13 @@ export class LogDirectory {
       this.incomplete.add(name, 0, 'its unsynced folder may be that of a deleted topic, and ends in -stray now');
       return true;
     });
+  }
+
+  /** See `SavedRecords.markingLoss`. A disk failure takes the directory offline. */
+  async markLoss(log: PartitionLog, mayBlock: boolean): Promise<void> {
+    const steps = this.saved.markingLoss(log);
+    if (mayBlock) this.#attempt(() => runSteps(steps));
+    else await this.#attemptLater(runStepsLater(steps));
   }
 
   /** See `LogOpener.cutOff`. A disk failure takes the directory offline. */

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { isFileError, type FileSystem, type WaitingWork } from '../../base/index.ts';
+import { isFileError, syncableDirectory, type DiskSteps, type FileSystem, type WaitingWork } from '../../base/index.ts';
 import {
   fileIn,
   offsetOfFormerName,
@@ -42,6 +42,12 @@ export class SavedRecords {
     return folder;
   }
 
+  /** Durably marks a loss of which this replica has no records. */
+  *markingLoss(replica: Replica): DiskSteps {
+    yield syncableDirectory(this.#fs, this.makeFolder(replica, true));
+    yield syncableDirectory(this.#fs, this.#path);
+  }
+
   /** Asks the disk only for a known folder, which the operator may have removed. */
   hasLoss(replica: Replica): boolean {
     const { strays } = this.#deleted;
@@ -68,7 +74,8 @@ export class SavedRecords {
   /** Includes the whole folder of a replica that was reassigned while it had `FormerSegments`. Other stray folders have none. */
   #belongsTo(topicIds: ReadonlySet<string>, folder: string, unique: string): boolean {
     const topicId = readTopicId(this.#fs, folder) ?? Buffer.from(unique, 'hex').toString('base64url');
-    return topicIds.has(topicId) && this.#fs.list(folder).some((name) => offsetOfFormerName(name) !== undefined);
+    const isSaved = (name: string): boolean => name === LOSS_MARKER || offsetOfFormerName(name) !== undefined;
+    return topicIds.has(topicId) && this.#fs.list(folder).some(isSaved);
   }
 }
 

@@ -1,6 +1,7 @@
 /** No replica is complete: the longest log has a gap, and a shorter one has the records of that gap. */
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { RemoteCluster } from '../../../src/metadata/index.ts';
+import { encodeSnapshot } from '../../../src/metadata/snapshot.ts';
 import { ErrorCode } from '../../../src/wire/index.ts';
 import {
   AlterPartition,
@@ -19,8 +20,9 @@ import {
 } from '../../../src/wire/messages/index.ts';
 import { buildBatch } from '../../../src/wire/records/index.ts';
 import { TOPIC } from './client.ts';
+import { SimulatedCluster, simulateOn } from './cluster.ts';
 import { inflict, repairDisk } from './damage.ts';
-import { CHECKED_MS, savedValues, segment, spoil, staged, TIMEOUT, type Stage } from './loss-stage.ts';
+import { CHECKED_MS, savedValues, segment, spoil, Stage, staged, TIMEOUT } from './loss-stage.ts';
 import { logOf, TIERED_BROKER } from './remote-store.ts';
 import { TIERED } from './tiered-load.ts';
 
@@ -162,6 +164,71 @@ test('the unregistration of the only follower ends the wait', () =>
     await stage.produce();
     expect(await stage.valuesOn(1)).toEqual(stage.sent.toSpliced(1, 1));
   }));
+
+const holders = ({ cluster }: Stage): string[] =>
+  cluster.log.flatMap((line) => /other replicas may have:.* brokers=(\S+)/.exec(line)?.[1] ?? []);
+
+describe('the leader names the brokers that may have its lost records', () => {
+  test('if the operator ends the wait', () =>
+    staged(async (stage) => {
+      await electWithGap(stage);
+      await stage.configure('topic', TOPIC, 'unclean.leader.election.enable', 'true');
+      expect(holders(stage)).toEqual(['2']);
+    }));
+
+  test('if the topic accepts a loss from the start', () =>
+    staged(
+      async (stage, first) => {
+        await lose(stage);
+        await stage.start(first);
+        expect(holders(stage)).toEqual(['3,2']);
+        expect(await stage.reportsDamage(1)).toBe(false);
+      },
+      { 'unclean.leader.election.enable': 'true' },
+    ));
+
+  test('unless no follower reaches the gap', () =>
+    staged(async (stage, ...brokers) => {
+      await lose(stage, [1, 3, 2], [4]);
+      await stage.start(...brokers);
+      await stage.cluster.untilInSync();
+      expect(holders(stage)).toEqual([]);
+    }));
+});
+
+describe('with a metadata.version before 3.7', () => {
+  function withGap(scenario: (stage: Stage, folders: () => string[]) => Promise<void>): Promise<void> {
+    const cluster = new SimulatedCluster({ seed: 1, configs: { 'min.insync.replicas': '1', 'log.dirs': '/a' } });
+    const features = [{ type: 'FeatureLevelRecord', value: { name: 'metadata.version', featureLevel: 14 } }] as const;
+    const bootstrap = encodeSnapshot(features, { epoch: 0, lastTimestampMs: 0, now: 0 });
+    cluster.controller.fs.makeDirectory('/a');
+    cluster.controller.fs.replaceFile('/a/bootstrap.checkpoint', bootstrap);
+    return simulateOn(cluster, 1, async () => {
+      const stage = new Stage(cluster);
+      await lose(stage);
+      await stage.start(...cluster.brokers);
+      await scenario(stage, () => cluster.brokers[0].fs.list('/a').filter((name) => name.endsWith('-stray')));
+    });
+  }
+
+  test('the leader reports damage, also after a power loss, until the operator has seen it', () =>
+    withGap(async (stage, folders) => {
+      const [first] = stage.cluster.brokers;
+      expect([await stage.reportsDamage(1), holders(stage)]).toEqual([true, ['3,2']]);
+      stage.cluster.kill(first, { powerLoss: true });
+      await stage.start(first);
+      expect(await stage.reportsDamage(1)).toBe(true);
+      for (const name of folders()) first.fs.removeTree(`/a/${name}`);
+      expect(await stage.reportsDamage(1)).toBe(false);
+    }));
+
+  test('the deletion of the topic removes the folder that marks the loss', () =>
+    withGap(async (stage, folders) => {
+      expect(folders()).toHaveLength(1);
+      await stage.deleteTopic();
+      expect(folders()).toEqual([]);
+    }));
+});
 
 describe('until the follower with the records has caught up', () => {
   test('the leader reports damage, and lets nobody else read', () =>
