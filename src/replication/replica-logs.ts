@@ -50,8 +50,6 @@ export class ReplicaLogs {
   readonly #options: ReplicaLogsOptions;
   /** The logs that were elected with a gap, until they have accepted the loss or can no longer be elected. */
   readonly #interim = new Map<PartitionLog, InterimLeadership>();
-  /** The logs that have not been in sync since a comparison of logs. They may have records that the elected one has lost. */
-  readonly #compared = new WeakSet<PartitionLog>();
   /** Replicas that are in another directory than the controller has recorded. */
   readonly #misplaced: Assignment[] = [];
   /** The directories that AlterReplicaLogDirs chose for replicas before they existed, by partition. */
@@ -234,7 +232,6 @@ export class ReplicaLogs {
 
   /** Must be called before a log leads. */
   checkElected(log: PartitionLog, partition: Partition, image: MetadataImage): void {
-    this.#compared.delete(log);
     const lostFrom = partition.replicas.length === 1 ? undefined : this.#lostFrom(log);
     const hasGap = lostFrom !== undefined && lostFrom >= firstBaseOffset(log) && lostFrom < log.logEndOffset;
     if (!hasGap) return;
@@ -274,8 +271,8 @@ export class ReplicaLogs {
 
   /** Must be called with each state of a partition in which a log follows. */
   checkFollowing(log: PartitionLog, partition: Partition): void {
-    if (awaitsComparison(partition)) this.#compared.add(log);
-    else if (partition.isr.includes(this.#options.nodeId)) this.#compared.delete(log);
+    if (awaitsComparison(partition) && hasRecords(log))
+      this.#options.directories.directoryOf(log)?.compared.add(log, partition.leaderEpoch);
   }
 
   interimOf(log: PartitionLog): InterimLeadership | undefined {
@@ -442,7 +439,7 @@ export class ReplicaLogs {
         if (partition.leader === NO_LEADER || log === undefined) return false;
         return !this.#interim.has(log);
       });
-      if (!directory.incomplete.hasChanged) continue;
+      if (!directory.incomplete.hasChanged && !directory.compared.hasChanged) continue;
       if (this.#isStarting) directory.checkpoint();
       else writes.push(directory.checkpointLater());
     }
@@ -457,7 +454,10 @@ export class ReplicaLogs {
 
   /** Deletes the logs of replicas that are now on other brokers, except those with records that their leader may lack. */
   deleteReassigned(logs: readonly PartitionLog[]): WaitingWork {
-    const kept = logs.filter((log) => log.formerSegments !== undefined || this.#compared.has(log));
+    // The log may have moved to another directory since its comparison.
+    const mayBeNeeded = (log: PartitionLog): boolean =>
+      hasRecords(log) && this.#options.directories.online.some(({ compared }) => compared.mayBeNeeded(log));
+    const kept = logs.filter((log) => log.formerSegments !== undefined || mayBeNeeded(log));
     for (const { topic, partition } of kept)
       this.#options.logger.warn(
         'keeping the folder of a reassigned replica that may have records that its leader has lost: it ends in -stray now',
@@ -498,6 +498,8 @@ export class ReplicaLogs {
     });
   }
 }
+
+const hasRecords = (log: PartitionLog): boolean => log.logEndOffset > log.logStartOffset;
 
 const firstBaseOffset = (log: PartitionLog): number => log.segmentSizes[0]?.[0] ?? 0;
 

@@ -37,7 +37,7 @@ export interface DirectoryCheckpointsOptions {
   /** Called at startup for a partition without a folder that had records. */
   readonly onMissing: (partition: string) => void;
   /** Written before the checkpoints, which would erase the signs of a loss. */
-  readonly incomplete: Pick<IncompleteLogs, 'hasChanged' | 'writing'>;
+  readonly lists: readonly Pick<IncompleteLogs, 'hasChanged' | 'writing'>[];
   readonly logs: () => Iterable<PartitionLog>;
   readonly futureLogs: () => Iterable<PartitionLog>;
   /** Whether the directory is offline or closed, so that nothing may be written. */
@@ -142,10 +142,10 @@ export class DirectoryCheckpoints {
 
   /** Writes the files that have changed. @throws FileError */
   write(names: readonly CheckpointName[] = NAMES): void {
-    const { fs, path, incomplete, isUnavailable } = this.#options;
+    const { fs, path, lists, isUnavailable } = this.#options;
     if (isUnavailable()) return;
     this.#blockingWrites++;
-    runSteps(incomplete.writing());
+    for (const list of lists) runSteps(list.writing());
     for (const name of names) {
       const changed = this.#changed(name);
       if (changed === undefined) continue;
@@ -163,9 +163,9 @@ export class DirectoryCheckpoints {
     if (queued !== undefined) return queued;
     const write = this.#lastWrite.then(async () => {
       this.#queued.delete(key);
-      const { incomplete, isUnavailable } = this.#options;
-      if (incomplete.hasChanged && !isUnavailable())
-        await runStepsLater(incomplete.writing(), this.#untilBlockingWrite());
+      const { lists, isUnavailable } = this.#options;
+      for (const list of lists)
+        if (list.hasChanged && !isUnavailable()) await runStepsLater(list.writing(), this.#untilBlockingWrite());
       for (const name of names) await this.#writeLater(name);
     });
     this.#queued.set(key, write);

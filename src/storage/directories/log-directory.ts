@@ -18,6 +18,7 @@ import {
   writeCleanShutdown,
   type SegmentSizes,
 } from './clean-shutdown.ts';
+import { ComparedLogs } from './compared-logs.ts';
 import { DeletedFolders } from './deleted-folders.ts';
 import { asLogDirectoryError, claimDirectory, type DirectoryClaim } from './directory-claim.ts';
 import { CHECKPOINT, DirectoryCheckpoints, type CheckpointName } from './directory-checkpoints.ts';
@@ -67,6 +68,8 @@ export class LogDirectory {
   readonly previousDirectoryIds: readonly string[] | undefined;
   /** The logs that have lost records. `checkpoint` stores changes. */
   readonly incomplete: IncompleteLogs;
+  /** `checkpoint` stores changes. */
+  readonly compared: ComparedLogs;
   readonly saved: SavedRecords;
   /** The partition folders found at startup. */
   readonly found: readonly FoundPartition[];
@@ -120,6 +123,7 @@ export class LogDirectory {
     const shutdown = readCleanShutdown(fs, path, options.logger);
     if (areGaplessOffsetsOutdated(shutdown)) fs.remove(join(path, CHECKPOINT.gapless));
     this.incomplete = new IncompleteLogs(options, path);
+    this.compared = new ComparedLogs(options, path);
     this.#listedSegments = new Map(Object.entries(shutdown?.segments ?? {}));
     this.#deleted = new DeletedFolders({
       ...options,
@@ -153,7 +157,7 @@ export class LogDirectory {
     this.previousDirectoryIds = shutdown?.directoryIds;
     this.#checkpoints = new DirectoryCheckpoints({
       ...options,
-      incomplete: this.incomplete,
+      lists: [this.incomplete, this.compared],
       isFound: (partition) => this.unopened.has(partition),
       isEmpty: this.isEmpty,
       onMissing: (partition) => this.incomplete.addMissingFolder(partition),

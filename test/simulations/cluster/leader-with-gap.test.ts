@@ -20,7 +20,7 @@ import {
 } from '../../../src/wire/messages/index.ts';
 import { buildBatch } from '../../../src/wire/records/index.ts';
 import { TOPIC } from './client.ts';
-import { SimulatedCluster, simulateOn } from './cluster.ts';
+import { SimulatedCluster, simulateOn, type Machine } from './cluster.ts';
 import { inflict, repairDisk } from './damage.ts';
 import { CHECKED_MS, savedValues, segment, spoil, Stage, staged, TIMEOUT } from './loss-stage.ts';
 import { logOf, TIERED_BROKER } from './remote-store.ts';
@@ -59,11 +59,11 @@ async function electWithGap(stage: Stage, replicas?: number[]): Promise<void> {
   expect(stage.partition?.leader).toBe(1);
 }
 
-async function expectHealed(stage: Stage): Promise<void> {
+async function expectHealed(stage: Stage, brokerIds = [1, 2, 3]): Promise<void> {
   stage.cluster.network.heal();
   await stage.cluster.time.sleep(CHECKED_MS);
   await stage.expectAllRecords();
-  for (const broker of stage.cluster.brokers) {
+  for (const broker of stage.cluster.brokers.filter(({ nodeId }) => brokerIds.includes(nodeId))) {
     expect(await stage.reportsDamage(broker.nodeId)).toBe(false);
     expect(savedValues(broker)).toEqual([]);
   }
@@ -129,11 +129,21 @@ test('a late response to the request for the election does not undo the handover
     await expectHealed(stage);
   }));
 
-test('a later reassignment keeps no folder', () =>
+test('a reassignment after new records keeps no folder', () =>
   staged(async (stage, ...brokers) => {
     await lose(stage, [1, 3, 2], [4]);
     await stage.start(...brokers);
     await stage.cluster.untilInSync();
+    await stage.produce();
+    await stage.reassign([3]);
+    expect(brokers.flatMap(savedValues)).toEqual([]);
+  }));
+
+test('a reassignment of an idle partition without a comparison keeps no folder', () =>
+  staged(async (stage, ...brokers) => {
+    await stage.create();
+    await stage.stopAll();
+    await stage.start(...brokers);
     await stage.reassign([3]);
     expect(brokers.flatMap(savedValues)).toEqual([]);
   }));
@@ -401,7 +411,8 @@ describe('until the follower with the records has caught up', () => {
       const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, replicas: [1, 3] }] }];
       await stage.client.send(1, AlterPartitionReassignments, { ...TIMEOUT, topics });
       await stage.cluster.time.sleep(2_000);
-      await expectHealed(stage);
+      // The removed follower keeps its folder, because no record was committed since the election.
+      await expectHealed(stage, [1, 3]);
       expect(stage.partition?.replicas).toEqual([1, 3]);
     }));
 
@@ -411,6 +422,39 @@ describe('until the follower with the records has caught up', () => {
       await stage.reassign([1]);
       expect(savedValues(second)).toContain('record 1');
       expect(await stage.valuesOn(1)).toEqual(stage.sent.toSpliced(1, 1));
+    }));
+
+  test.each<[string, (stage: Stage, follower: Machine) => Promise<void> | void]>([
+    ['a restart', ({ cluster }, follower) => cluster.down(follower)],
+    ['a power loss', ({ cluster }, follower) => cluster.kill(follower, { powerLoss: true })],
+    [
+      'a move to another disk and a restart',
+      async ({ client, cluster }, follower) => {
+        const dirs = [{ path: '/b', topics: [{ name: TOPIC, partitions: [0] }] }];
+        await client.send(2, AlterReplicaLogDirs, { dirs });
+        await cluster.time.until('the move has ended', () => follower.fs.list('/b').includes('orders-0'));
+        await cluster.down(follower);
+      },
+    ],
+  ])('it keeps that folder also after %s', (_, stop) =>
+    staged(async (stage, _first, second) => {
+      await electWithGap(stage);
+      await stop(stage, second);
+      await stage.start(second);
+      await stage.reassign([1]);
+      expect(savedValues(second)).toContain('record 1');
+    }),
+  );
+
+  test('it keeps that folder also if the list of compared logs is damaged', () =>
+    staged(async (stage, _first, second) => {
+      await electWithGap(stage);
+      await stage.cluster.down(second);
+      second.fs.replaceFile('/a/compared-epoch-checkpoint', 'damaged');
+      await stage.start(second);
+      await stage.reassign([1]);
+      expect(savedValues(second)).toContain('record 1');
+      expect(stage.cluster.log.join()).toContain('the list of compared logs cannot be read');
     }));
 
   test.each<[string, (stage: Stage) => Promise<unknown>]>([
@@ -449,6 +493,13 @@ describe('during the handover', () => {
       expect(stage.cluster.log.join()).not.toContain('truncated a log');
       expect(await stage.valuesOn(1)).toEqual([]);
       await expectHealed(stage);
+    }));
+
+  test('a reassignment to the leader alone keeps the folder of the follower in the ISR', () =>
+    staged(async (stage, _first, second) => {
+      await delayHandover(stage);
+      await stage.reassign([1]);
+      expect(savedValues(second)).toContain('record 1');
     }));
 
   test('a stop of the follower leads to another comparison', () =>

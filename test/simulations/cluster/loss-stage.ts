@@ -8,7 +8,7 @@ import {
 } from '../../../src/wire/messages/index.ts';
 import { FIELD } from '../../../src/wire/records/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
-import { simulate, type Machine, type SimulatedCluster } from './cluster.ts';
+import { DISKS, simulate, type Machine, type SimulatedCluster } from './cluster.ts';
 
 const CONFIG_OF = { topic: 2, broker: 4, group: 32 } as const;
 export const TIMEOUT = { timeoutMs: 1_000 };
@@ -21,10 +21,9 @@ export const CHECKED_MS = 11_000;
 export const formerFiles = ({ fs }: Machine): string[] => fs.list(FOLDER).filter((name) => name.startsWith('former-'));
 
 export const savedValues = ({ fs }: Machine): string[] =>
-  fs
-    .list('/a')
-    .filter((name) => name.endsWith('-stray'))
-    .flatMap((folder) => fs.list(`/a/${folder}`).map((name) => fs.readFile(`/a/${folder}/${name}`)))
+  DISKS.flatMap((disk) => (fs.info(disk) === undefined ? [] : fs.list(disk).map((name) => `${disk}/${name}`)))
+    .filter((folder) => folder.endsWith('-stray'))
+    .flatMap((folder) => fs.list(folder).map((name) => fs.readFile(`${folder}/${name}`)))
     .flatMap((bytes) => bytes.toString('latin1').match(/record \d+/g) ?? [])
     .sort();
 

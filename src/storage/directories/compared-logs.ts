@@ -1,0 +1,67 @@
+import { join } from 'node:path';
+import { isError, isFileError, type DiskSteps, type FileSystem, type Logger } from '../../base/index.ts';
+import { partitionOffsets, readOffsetCheckpoint, writingOffsetCheckpoint } from '../checkpoint-file.ts';
+import type { PartitionLog } from '../partition-log.ts';
+import { partitionDirectoryName } from '../segments/file-names.ts';
+
+const FILE = 'compared-epoch-checkpoint';
+
+/**
+ * The logs that took part in a comparison for an election, each with the leader epoch at that time. They may have records that the
+ * elected log has lost. Topics are named by their ids, because an entry outlasts its log. The file is read at its first use.
+ */
+export class ComparedLogs {
+  readonly #fs: FileSystem;
+  readonly #logger: Logger;
+  readonly #path: string;
+  #cached: Map<string, number> | undefined;
+  #isUnknown = false;
+  #changes = 0;
+  #storedChanges = 0;
+
+  constructor({ fs, logger }: { readonly fs: FileSystem; readonly logger: Logger }, directory: string) {
+    this.#fs = fs;
+    this.#logger = logger;
+    this.#path = join(directory, FILE);
+  }
+
+  get #epochs(): Map<string, number> {
+    try {
+      return (this.#cached ??= readOffsetCheckpoint(this.#fs, this.#path));
+    } catch (error) {
+      if (!isFileError(error) && !isError(error, 'CheckpointError')) throw error;
+      this.#logger.warn(
+        'the list of compared logs cannot be read: reassigned replicas keep their folders until a start without that file',
+        { path: this.#path, error },
+      );
+      this.#isUnknown = true;
+      return (this.#cached = new Map());
+    }
+  }
+
+  add(log: PartitionLog, leaderEpoch: number): void {
+    if (this.#epochs.get(keyOf(log)) === leaderEpoch) return;
+    this.#epochs.set(keyOf(log), leaderEpoch);
+    this.#changes++;
+  }
+
+  /** Whether the log has no committed record from after its last comparison. A leader that waits for lost records accepts none. */
+  mayBeNeeded(log: PartitionLog): boolean {
+    const epoch = this.#epochs.get(keyOf(log));
+    return this.#isUnknown || (epoch !== undefined && log.epochOf(log.highWatermark - 1) <= epoch);
+  }
+
+  get hasChanged(): boolean {
+    return this.#changes !== this.#storedChanges;
+  }
+
+  /** Makes the changes durable. */
+  *writing(): DiskSteps {
+    if (!this.hasChanged) return;
+    const changes = this.#changes;
+    yield* writingOffsetCheckpoint(this.#fs, this.#path, partitionOffsets(this.#epochs));
+    this.#storedChanges = changes;
+  }
+}
+
+const keyOf = ({ topicId, partition }: PartitionLog): string => partitionDirectoryName(topicId, partition);
