@@ -182,7 +182,7 @@ export class Coordinators {
    * Pauses the transaction coordinators, which must not have begun to load. The returned function runs `recoverTransactions`, and
    * needs the leaders to be started.
    */
-  prepareRecovery(): () => void {
+  prepareRecovery(hasRebootedSince: (timeMs: number) => boolean): () => void {
     const { cluster, replicas, clock, loggers } = this.#options;
     const { groupShards, transactionShards, markers } = this;
     const logger = loggers.transactions;
@@ -192,7 +192,7 @@ export class Coordinators {
     this.#recovery = new Promise<void>((resolve) => (start = resolve))
       .then(() => {
         const open = (this.#openAfterCrash = new OpenTransactions(transactionalProducers(replicas)));
-        return recoverTransactions({ ...parts, open, image: cluster.image() });
+        return recoverTransactions({ ...parts, open, hasRebootedSince, image: cluster.image() });
       })
       .catch((error: unknown) =>
         logger.warn('cannot check for transactions that a crash has left open: run `kafka-transactions find-hanging`', {

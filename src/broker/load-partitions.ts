@@ -1,3 +1,4 @@
+import { uptime } from 'node:os';
 import type { BrokerExtras, Environment } from './broker.ts';
 import { Rebalances } from './console-access.ts';
 import type { BrokerContext } from './context.ts';
@@ -47,7 +48,13 @@ export async function loadPartitions(
   });
   const isOnlyBroker = joined.controller !== undefined && cluster.image().brokers.size === 1;
   const hasCrashed = directories.online.some(({ wasCleanShutdown }) => !wasCleanShutdown);
-  const startRecovery = isOnlyBroker && hasCrashed ? partitions.coordinators.prepareRecovery() : undefined;
+  // The files of a power loss look like those of a kill. Test brokers move their clocks, and files in memory outlast no reboot.
+  const hasRebootedSince = (timeMs: number): boolean =>
+    controls === undefined &&
+    timeMs < context.clock.now() - uptime() * 1_000 &&
+    directories.online.some(({ path }) => environment.fs.info(path)?.device !== undefined);
+  const startRecovery =
+    isOnlyBroker && hasCrashed ? partitions.coordinators.prepareRecovery(hasRebootedSince) : undefined;
   reportFailures(cluster, directories, environment);
   await followMetadata(context, cluster, partitions, ({ isOfThisBroker }) => {
     joined.listening.limitsChanged();

@@ -30,6 +30,7 @@ interface RecoveredBroker {
   };
   readonly partitionOf: (transactionalId: string) => number;
   readonly markers: MarkerChannel;
+  readonly hasRebootedSince: (timeMs: number) => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -51,11 +52,17 @@ export async function recoverTransactions(broker: RecoveredBroker): Promise<void
     const reply = await shards.request(index, { api: 'findTransactions', request });
     if (reply.api === 'findTransactions') found.push(reply.response.found);
   }
+  const syncsEachWrite = (topic: string, partition: number): boolean => {
+    const leader = replicas.leader(topic, partition);
+    return typeof leader !== 'number' && leader.log.config.flushMessages === 1;
+  };
   const recovering = recoveringTransactions({
     found: found.flat(),
     open,
     isOffline: (topic, partition) =>
       image.topics.partition(topic, partition) !== undefined && typeof replicas.leader(topic, partition) === 'number',
+    mayHaveLost: ({ topic, partition }, sinceMs) =>
+      !(syncsEachWrite(topic, partition) && syncsEachWrite(TRANSACTIONS_TOPIC, 0)) && broker.hasRebootedSince(sinceMs),
     channel: {
       async write(marker) {
         for (const partition of marker.partitions.get(GROUPS_TOPIC) ?? []) await groupShards.loading(partition);

@@ -44,6 +44,7 @@ async function actions(
     open,
     found: [{ transactionalId: 'billing', transaction }],
     isOffline: () => isOffline,
+    mayHaveLost: () => false,
     channel: {
       write({ isCommit, producerEpoch }) {
         done.push(`${isCommit ? 'commit' : 'abort'} ${producerEpoch}`);

@@ -14,6 +14,8 @@ import type { FoundTransaction, TransactionRequest } from './transaction-request
 const UNKNOWN_PRODUCER =
   'no coordinator knows an open transaction: restore its log, or run `kafka-transactions find-hanging` and `abort`';
 const UNKNOWN_RESULT = ': its result is unknown, and other partitions may have committed it';
+const UNCERTAIN_RESULT =
+  'a transaction is open after a crash and a reboot, so its result is uncertain: an acknowledged commit or abort may be lost';
 
 export interface RecoveryOptions {
   /** What all coordinators have stored of the producers in `open`. */
@@ -21,6 +23,8 @@ export interface RecoveryOptions {
   /** Must have replayed the logs of all coordinators. */
   readonly open: OpenTransactions;
   readonly isOffline: (topic: string, partition: number) => boolean;
+  /** Whether the partition or its coordinator may have lost what they wrote from that time on. A killed process loses nothing. */
+  readonly mayHaveLost: (open: PartitionProducer, sinceMs: number) => boolean;
   readonly channel: MarkerChannel;
   readonly remove: (transactionalId: string) => Promise<unknown>;
   readonly logger: Logger;
@@ -28,7 +32,7 @@ export interface RecoveryOptions {
 
 /** Ends the open transactions that no coordinator would end with their own result. Clients and marker writers must wait for it. */
 export function* recoveringTransactions(options: RecoveryOptions): WaitingWork {
-  const { found, open, isOffline, remove, logger } = options;
+  const { found, open, isOffline, mayHaveLost, remove, logger } = options;
   const byProducer = new Map(found.map((each) => [each.transaction.producerId, each]));
   for (const [producerId, partitions] of open.producers) {
     yield;
@@ -43,7 +47,11 @@ export function* recoveringTransactions(options: RecoveryOptions): WaitingWork {
       const evidence = open.get(each);
       if (evidence === undefined) continue;
       const current = evidence.isCurrent ? stored?.transaction : undefined;
-      if (current !== undefined && !isBehind) continue;
+      if (current !== undefined && !isBehind) {
+        if (evidence.result === undefined && mayHaveLost(each, current.lastUpdateMs))
+          logger.warn(UNCERTAIN_RESULT, { transactionalId: stored?.transactionalId, ...fieldsOf(each) });
+        continue;
+      }
       const result = current?.status === 'PrepareCommit' ? 'committed' : evidence.result;
       // A higher epoch fences a producer that has survived. In a commit of v1, the next recovery would take it for one of v2.
       const keepsEpoch = result === 'committed' && evidence.isEpochShared;

@@ -1,4 +1,5 @@
 /** A power loss cuts a topic, the committed offsets and the log of the transaction coordinator at different points. */
+import { uptime } from 'node:os';
 import { describe, expect, jest, test } from '@jest/globals';
 import {
   FileError,
@@ -281,6 +282,76 @@ test('with v1, the marker in another partition proves no commit', async () => {
   const whole = (await history(1)).at(-1)!;
   await withBroker(cut(whole, 3, STATES.initialized, 2), 1, async (application) => {
     expect(await application.committed()).toEqual({ records: [1], offset: 1 });
+  });
+});
+
+describe('a transaction that the start leaves to its coordinator', () => {
+  const BEFORE_BOOT = { ...systemClock, now: () => Date.now() - Math.round(uptime() * 1_000) - 60_000 };
+  const UNCERTAIN = expect.stringContaining('its result is uncertain');
+  const UNVERIFIED = { 'transaction.partition.verification.enable': 'false' };
+
+  /** The disk after an aborted and a committed transaction. */
+  function written(protocol: number, clock = BEFORE_BOOT): Promise<MemoryFileSystem> {
+    const fs = new MemoryFileSystem();
+    const run = async (application: Application, _: string[], wire: Wire) => {
+      await createTopic(wire, TOPIC, 1, ONE_SEGMENT);
+      await application.initialize();
+      for (const number of [1, 2]) {
+        await application.write(number);
+        await application.end(number === 2);
+        await application.committed();
+      }
+      return fs.copy();
+    };
+    return withBroker(fs, protocol, run, {}, clock);
+  }
+
+  /** The warnings of a start. The files have a device, as on a disk, because no reboot affects those in memory. */
+  function warningsOf(fs: MemoryFileSystem, configs = {}): Promise<string[]> {
+    const infoOf = fs.info.bind(fs);
+    fs.info = (path) => {
+      const info = infoOf(path);
+      return info && { ...info, device: 1 };
+    };
+    return withBroker(fs, 1, (_, warnings) => Promise.resolve(warnings), configs);
+  }
+
+  describe.each([1, 2])('with transactions v%i', (protocol) => {
+    test('gets a warning after a reboot, because its commit may be lost', async () => {
+      const fs = cut(await written(protocol), 3, STATES.secondDecided - 1);
+      expect(await warningsOf(fs)).toEqual([UNCERTAIN, UNCERTAIN]);
+    });
+
+    test('gets no warning after a kill', async () => {
+      expect(await warningsOf(cut(await written(protocol, systemClock), 3, STATES.secondDecided - 1))).toEqual([]);
+    });
+
+    test('gets no warning if its decision is stored', async () => {
+      expect(await warningsOf(cut(await written(protocol), 3, STATES.secondDecided))).toEqual([]);
+    });
+
+    test('gets no warning if each write is synced', async () => {
+      const fs = cut(await written(protocol), 3, STATES.secondDecided - 1);
+      expect(await warningsOf(fs, { 'log.flush.interval.messages': '1' })).toEqual([]);
+    });
+  });
+
+  test('gets a warning after a reboot if the stored commit may be that of the next one', async () => {
+    const fs = new MemoryFileSystem();
+    const run = async (application: Application, _: string[], wire: Wire) => {
+      await createTopic(wire, TOPIC, 1, ONE_SEGMENT);
+      await application.initialize();
+      await application.write(1);
+      await application.end(false);
+      // Without a batch and without verification, the decision has no position.
+      await application.begin();
+      await application.end(true);
+      await application.committed();
+      return fs.copy();
+    };
+    const whole = await withBroker(fs, 1, run, UNVERIFIED, BEFORE_BOOT);
+    const lost = compacted(cut(whole, 2, STATES.secondDecided - 1, 1));
+    expect(await warningsOf(lost, UNVERIFIED)).toEqual([UNCERTAIN]);
   });
 });
 
