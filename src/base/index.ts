@@ -46,7 +46,7 @@ export {
   type WaitingWork,
   type Work,
 } from './in-slices.ts';
-export { bootId } from './boot-id.ts';
+export { bootId, bootTimeMs } from './boot.ts';
 export { holdProcess } from './hold-process.ts';
 export { onHeavyReading } from './heavy-reading.ts';
 export { Histogram } from './histogram.ts';

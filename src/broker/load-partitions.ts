@@ -1,4 +1,3 @@
-import { uptime } from 'node:os';
 import type { BrokerExtras, Environment } from './broker.ts';
 import { Rebalances } from './console-access.ts';
 import type { BrokerContext } from './context.ts';
@@ -48,11 +47,8 @@ export async function loadPartitions(
   });
   const isOnlyBroker = joined.controller !== undefined && cluster.image().brokers.size === 1;
   const hasCrashed = directories.online.some(({ wasCleanShutdown }) => !wasCleanShutdown);
-  // The files of a power loss look like those of a kill. Test brokers move their clocks, and files in memory outlast no reboot.
-  const hasRebootedSince = (timeMs: number): boolean =>
-    controls === undefined &&
-    timeMs < context.clock.now() - uptime() * 1_000 &&
-    directories.online.some(({ path }) => environment.fs.info(path)?.device !== undefined);
+  // The files of a power loss look like those of a kill.
+  const hasRebootedSince = (timeMs: number): boolean => timeMs < (environment.bootTimeMs?.() ?? -Infinity);
   const startRecovery =
     isOnlyBroker && hasCrashed ? partitions.coordinators.prepareRecovery(hasRebootedSince) : undefined;
   reportFailures(cluster, directories, environment);

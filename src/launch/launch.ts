@@ -1,4 +1,4 @@
-import { systemClock, systemRandom } from '../base/index.ts';
+import { bootTimeMs, systemClock, systemRandom } from '../base/index.ts';
 import { useLightHttpClasses } from '../http/index.ts';
 import { openImage } from './container/image-start.ts';
 import { finishStart } from './ending/finish-start.ts';
@@ -38,7 +38,13 @@ export async function launch(
     const container = options.image === undefined ? undefined : openImage(options, process.env, logger);
     if (options.writeProperties !== undefined) return container?.writeProperties(options.writeProperties);
     const plan = await readStartPlan(options, container, logger);
-    const environment = { fs: plan.fs, clock: systemClock, random: systemRandom, ...forBroker };
+    const environment = {
+      fs: plan.fs,
+      clock: systemClock,
+      random: systemRandom,
+      bootTimeMs: plan.isInMemory ? undefined : bootTimeMs,
+      ...forBroker,
+    };
     const host = { environment, logger, stopping, testKit, startedMs: 0 };
     await finishStart(plan, await run(plan, host), host, supervisor, (running, message) => {
       if (onReady === undefined) process.stdout.write(message);

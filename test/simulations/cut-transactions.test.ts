@@ -1,5 +1,4 @@
 /** A power loss cuts a topic, the committed offsets and the log of the transaction coordinator at different points. */
-import { uptime } from 'node:os';
 import { describe, expect, jest, test } from '@jest/globals';
 import {
   FileError,
@@ -32,6 +31,8 @@ import { addCommitted, type ReadRecord } from './cluster/client.ts';
 
 jest.setTimeout(120_000);
 
+const MINUTE_MS = 60_000;
+const BOOT_TIME_MS = Date.now() - 10 * MINUTE_MS;
 const CONFIGS = { 'transaction.state.log.num.partitions': '1', 'offsets.topic.num.partitions': '1' };
 const ONE_SEGMENT = { 'segment.ms': String(Number.MAX_SAFE_INTEGER), 'retention.ms': '-1' };
 const [TOPIC, OFFSETS, STATE] = ['orders', '__consumer_offsets', '__transaction_state'];
@@ -131,11 +132,15 @@ async function withBroker<T>(
   clock = systemClock,
 ): Promise<T> {
   const logger = new RecordingLogger();
-  const { broker, port } = await startBrokerIn({ fs, clock, logger }, { ...CONFIGS, ...configs });
+  const { broker, port } = await startBrokerIn(
+    { fs, clock, logger, bootTimeMs: () => BOOT_TIME_MS },
+    { ...CONFIGS, ...configs },
+  );
   try {
     const wire = await client({ port });
     await findCoordinator(wire, 'transaction', transactionalId);
     await findCoordinator(wire, 'group', groupId);
+    await broker.coordinatorsIdle();
     const warnings = logger.lines.flatMap(({ level, message }) =>
       level === 'warn' && message.includes('transaction') ? message : [],
     );
@@ -286,7 +291,7 @@ test('with v1, the marker in another partition proves no commit', async () => {
 });
 
 describe('a transaction that the start leaves to its coordinator', () => {
-  const BEFORE_BOOT = { ...systemClock, now: () => Date.now() - Math.round(uptime() * 1_000) - 60_000 };
+  const BEFORE_BOOT = { ...systemClock, now: () => Date.now() - 20 * MINUTE_MS };
   const UNCERTAIN = expect.stringContaining('its result is uncertain');
   const UNVERIFIED = { 'transaction.partition.verification.enable': 'false' };
 
@@ -306,15 +311,8 @@ describe('a transaction that the start leaves to its coordinator', () => {
     return withBroker(fs, protocol, run, {}, clock);
   }
 
-  /** The warnings of a start. The files have a device, as on a disk, because no reboot affects those in memory. */
-  function warningsOf(fs: MemoryFileSystem, configs = {}): Promise<string[]> {
-    const infoOf = fs.info.bind(fs);
-    fs.info = (path) => {
-      const info = infoOf(path);
-      return info && { ...info, device: 1 };
-    };
-    return withBroker(fs, 1, (_, warnings) => Promise.resolve(warnings), configs);
-  }
+  const warningsOf = (fs: MemoryFileSystem, configs = {}): Promise<string[]> =>
+    withBroker(fs, 1, (_, warnings) => Promise.resolve(warnings), configs);
 
   describe.each([1, 2])('with transactions v%i', (protocol) => {
     test('gets a warning after a reboot, because its commit may be lost', async () => {
