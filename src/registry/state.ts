@@ -135,8 +135,11 @@ export class RegistryState {
     for (const record of change)
       if (record.type === 'SCHEMA') newIds.set(this.version(record.subject, record.version), record.value?.id);
     const losesId = (version: Version): boolean => newIds.has(version) && newIds.get(version) !== version.id;
+    // Thousands of subjects can share an id, and a change names few of them.
+    const losesHighest = (context: string, { highest, versions }: Ids): boolean =>
+      (versions.get(highest)?.size ?? 0) <= newIds.size && this.withId(context, highest).every(losesId);
     return [...this.#ids]
-      .filter(([context, { highest, kept }]) => highest > kept && this.withId(context, highest).every(losesId))
+      .filter(([context, ids]) => ids.highest > ids.kept && losesHighest(context, ids))
       .map(([context, { highest }]) => ({ type: 'NOOP', context, value: { highestId: highest } }));
   }
 
