@@ -3,6 +3,7 @@ import { describeGroupChange, type GroupEvent } from '../groups/index.ts';
 import {
   ClientWatch,
   ownRequests,
+  sharingTurns,
   type Listeners,
   type OwnRequests,
   type Pipeline,
@@ -68,7 +69,7 @@ export function consoleAccess(
 ): ConsoleAccess {
   let watch: ClientWatch | undefined;
   return {
-    request: ownRequests(pipeline, { listener: listenerForHttp(staticConfig), clock }),
+    request: sharingTurns(ownRequests(pipeline, { listener: listenerForHttp(staticConfig), clock }), clock),
     security: (endpoint) => security.http(endpoint),
     activity() {
       watch ??= new ClientWatch(clock);

@@ -1,4 +1,4 @@
-import type { Clock } from '../base/index.ts';
+import { nextTurn, type Clock } from '../base/index.ts';
 import {
   encodeRequestFrame,
   isInMemory,
@@ -10,6 +10,7 @@ import {
 } from '../wire/index.ts';
 import { THIS_BROKER, type Principal } from '../metadata/index.ts';
 import { ConnectionContext } from './connections/connection-context.ts';
+import { LoopTurn } from './connections/loop-turn.ts';
 import type { Pipeline } from './pipeline.ts';
 import { decodeResponse } from './long-responses.ts';
 
@@ -33,6 +34,20 @@ export function ownRequests(
     const frame = Buffer.concat(encodeRequestFrame(request, version, header, body)).subarray(4);
     const answer = await answerFrame(pipeline, frame, connection, decoding.clock);
     return decodeResponse(response, version, answer, decoding);
+  };
+}
+
+/**
+ * Limits the requests of a client in this process to a share of each turn, like those of connections. Otherwise its requests and its
+ * work on the responses would follow each other in microtasks. Concurrent requests can change their order.
+ */
+export function sharingTurns(request: OwnRequests, clock: Clock): OwnRequests {
+  const turn = new LoopTurn(clock);
+  return async (api, body, options) => {
+    while (turn.isOver(clock.elapsed())) await nextTurn(clock);
+    const response = await request(api, body, options);
+    while (turn.isOver(clock.elapsed())) await nextTurn(clock);
+    return response;
   };
 }
 
