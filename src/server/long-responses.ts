@@ -9,13 +9,29 @@ import {
   type Input,
   type Message,
 } from '../wire/index.ts';
-import { CreateTopics, DescribeConfigs, Metadata } from '../wire/messages/index.ts';
+import {
+  ConsumerGroupDescribe,
+  CreateTopics,
+  DescribeConfigs,
+  DescribeGroups,
+  DescribeShareGroupOffsets,
+  Metadata,
+  OffsetFetch,
+  ShareGroupDescribe,
+  StreamsGroupDescribe,
+} from '../wire/messages/index.ts';
 
-/** The responses with dozens of structs for each topic, and their arrays. Their entries do not change while they are encoded. */
+/** The responses with dozens of structs for each topic or group, and their arrays. Their entries do not change while they are encoded. */
 const LONG_FIELDS = new Map<Message, string>([
   [CreateTopics.response, 'topics'],
   [DescribeConfigs.response, 'results'],
   [Metadata.response, 'topics'],
+  [OffsetFetch.response, 'groups'],
+  [DescribeGroups.response, 'groups'],
+  [ConsumerGroupDescribe.response, 'groups'],
+  [ShareGroupDescribe.response, 'groups'],
+  [DescribeShareGroupOffsets.response, 'groups'],
+  [StreamsGroupDescribe.response, 'groups'],
 ]);
 const MAX_ENTRIES_AT_ONCE = 256;
 const MAX_BYTES_AT_ONCE = 32 * 1024;
