@@ -8,7 +8,7 @@ import {
   DescribeConfigs,
 } from '../../src/wire/messages/index.ts';
 import type { WireClient } from '../../test/kit/wire-client.ts';
-import { longestTurns, type Watch } from './longest-turns.ts';
+import { longestTurns, ONLY_KAFKA, type Watch } from './longest-turns.ts';
 import type { Workload } from './workload.ts';
 
 const NAMES = Array.from({ length: 4_000 }, (_, index) => `topic-${index}`);
@@ -67,5 +67,5 @@ async function sendAll(watch: Watch): Promise<void> {
 export const bulkRequests: Workload = {
   title: 'longest turn of a first request for 4,000 topics',
   rounds: 3,
-  prepare: (checkout) => Promise.resolve({ measure: () => longestTurns(checkout, FLAGS, sendAll) }),
+  prepare: (checkout) => Promise.resolve({ measure: () => longestTurns(checkout, [...ONLY_KAFKA, ...FLAGS], sendAll) }),
 };

@@ -10,6 +10,8 @@ import { startWords, type Figures } from './workload.ts';
 /** For the work that follows a start or a response. */
 const SETTLE_MS = 1_500;
 
+export const ONLY_KAFKA = ['--no-metrics', '--no-schema-registry', '--no-console'];
+
 /** Notes the longest turn of the broker during `send` and shortly after it. */
 export type Watch = (what: string, send: (wire: WireClient) => Promise<unknown>) => Promise<void>;
 
@@ -20,8 +22,7 @@ export async function longestTurns(
 ): Promise<Figures> {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-waits-'));
   const file = join(folder, 'broker');
-  const onlyKafka = ['--no-metrics', '--no-schema-registry', '--no-console'];
-  const broker = await Broker.startOther([...watchedNode(file), ...startWords(checkout), ...onlyKafka, ...flags]);
+  const broker = await Broker.startOther([...watchedNode(file), ...startWords(checkout), ...flags]);
   const idle = startProbe(join(folder, 'idle'));
   await sleep(SETTLE_MS);
   await idle.take();

@@ -6,6 +6,7 @@ import { repository } from '../../compat-tests/brokers.ts';
 import { releasedOttla } from '../../compat-tests/toolchain.ts';
 import { median } from '../slope.ts';
 import { bulkRequests } from './bulk-requests.ts';
+import { monitoring } from './monitoring.ts';
 import { registryRequests } from './registry.ts';
 import { largeRecords, stalls, steady } from './stalls.ts';
 import { commandStart, crashRecovery, firstBrokerInJest, firstBrokerInNode, manyPartitions } from './starts.ts';
@@ -24,6 +25,7 @@ const WORKLOADS: Readonly<Record<string, Workload>> = {
   large: largeRecords,
   wide: wideRequests,
   bulk: bulkRequests,
+  monitoring,
 };
 
 const { values: options } = parseArgs({

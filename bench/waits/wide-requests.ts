@@ -3,7 +3,7 @@ import { assert } from '../../src/base/index.ts';
 import { Fetch, ListOffsets, Produce } from '../../src/wire/messages/index.ts';
 import { batchOf, createTopic } from '../../test/kit/requests.ts';
 import type { WireClient } from '../../test/kit/wire-client.ts';
-import { longestTurns, type Watch } from './longest-turns.ts';
+import { longestTurns, ONLY_KAFKA, type Watch } from './longest-turns.ts';
 import type { Workload } from './workload.ts';
 
 const name = 'wide';
@@ -44,5 +44,5 @@ async function sendAll(watch: Watch, broker: Broker): Promise<void> {
 export const wideRequests: Workload = {
   title: 'longest turn of a first request for 4,000 partitions',
   rounds: 3,
-  prepare: (checkout) => Promise.resolve({ measure: () => longestTurns(checkout, [], sendAll) }),
+  prepare: (checkout) => Promise.resolve({ measure: () => longestTurns(checkout, ONLY_KAFKA, sendAll) }),
 };
