@@ -1,6 +1,6 @@
 /** The command `ottla log`, run from the sources. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
@@ -13,19 +13,24 @@ jest.setTimeout(120_000);
 
 let folder: string;
 
-/** Creates the data folder of a cleanly stopped broker, with one topic of a hundred records. */
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'ottla-log-'));
-  const directory = LogDirectory.open({
+const ORDERS = { topic: 'orders', partition: 0, config: defaultLogConfig };
+
+const openDirectory = (path: string): LogDirectory =>
+  LogDirectory.open({
     fs: diskFileSystem,
     clock: systemClock,
     random: new SeededRandom(1),
     logger: silentLogger,
-    path: join(folder, 'data'),
+    path,
     nodeId: 1,
     producerIdExpirationMs: () => 86_400_000,
   });
-  const log = directory.openLog({ topic: 'orders', partition: 0, config: defaultLogConfig });
+
+/** Creates the data folder of a cleanly stopped broker, with one topic of a hundred records. */
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), 'ottla-log-'));
+  const directory = openDirectory(join(folder, 'data'));
+  const log = directory.openLog(ORDERS);
   for (let i = 0; i < 100; i++) {
     const record = { timestampMs: i, key: Buffer.from(`key ${i}`), value: Buffer.from(`value ${i}`) };
     log.append(buildBatch({ baseOffset: 0, records: [record] }), { leaderEpoch: 0, origin: 'client' });
@@ -51,6 +56,21 @@ describe('ottla log', () => {
       .map((line) => JSON.parse(line) as Record<string, unknown>);
     expect(items.filter(({ kind }) => kind === 'record')).toHaveLength(100);
     expect(items[1]).toMatchObject({ kind: 'record', offset: 0, key: 'key 0', value: 'value 0' });
+  });
+
+  test('a log that has grown since the clean stop is reported, and opens after the repair', () => {
+    const path = join(folder, 'grown');
+    cpSync(join(folder, 'data'), path, { recursive: true });
+    const record = { timestampMs: 100, key: null, value: Buffer.from('copied') };
+    const batch = buildBatch({ baseOffset: 100, partitionLeaderEpoch: 0, records: [record] });
+    appendFileSync(join(path, 'orders-0', '00000000000000000000.log'), batch);
+    const verified = ottlaLog('verify', path);
+    expect(verified.status).toBe(3);
+    expect(verified.stdout).toContain('orders-0 ended at offset 100 when it was closed, and now ends at 101');
+    expect(ottlaLog('repair', path).status).toBe(0);
+    const directory = openDirectory(path);
+    expect(directory.openLog(ORDERS).logEndOffset).toBe(101);
+    directory.close({ brokerEpoch: 1 });
   });
 
   test('verify reports damage with exit code 3; repair fixes it and keeps the removed bytes', () => {

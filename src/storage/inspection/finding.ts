@@ -17,6 +17,8 @@ export interface Finding {
   readonly isAtEnd?: boolean;
   /** Set if a checkpoint shows a loss. */
   readonly lost?: Loss;
+  /** The end of a log that is longer than its checkpoint allows. */
+  readonly grown?: { readonly partition: string; readonly offset: number };
   /**
    * What a repair does: `rebuild` creates the file again from the records, without loss; `cut out` removes damaged batches, whose
    * records are lost; `none` means that a repair is not possible.

@@ -67,7 +67,7 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
   const damaged = new Set(repairable.filter(({ remedy }) => remedy === 'cut out').map(({ path }) => path));
   recordLosses(repairable, options);
   const recoveryPath = join(options.directory, CHECKPOINT.recoveryPoint);
-  const checkpoints = loweredCheckpoints(repairable, options);
+  const checkpoints = correctedCheckpoints(repairable, options);
   const recoveryPoints = checkpoints.get(recoveryPath) ?? offsetsIn(fs, recoveryPath);
   const repairs: Repair[] = [];
   acceptGaps(damaged, options);
@@ -95,16 +95,18 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
   return repairs;
 }
 
-/** The new content of the checkpoints with offsets beyond the end of a log, by path. The offsets of other logs still hold. */
-function loweredCheckpoints(
+/** The new content of the checkpoints whose offsets do not fit the end of a log, by path. The offsets of other logs still hold. */
+function correctedCheckpoints(
   findings: readonly Finding[],
   { fs, directory }: RepairOptions,
 ): Map<string, Map<string, number>> {
   const paths = Object.values(CHECKPOINT).map((name) => join(directory, name));
   const checkpoints = new Map<string, Map<string, number>>();
-  for (const { path, lost } of findings)
-    if (lost !== undefined && paths.includes(path))
-      checkpoints.set(path, (checkpoints.get(path) ?? offsetsIn(fs, path)).set(lost.partition, lost.offset));
+  for (const { path, lost, grown } of findings) {
+    const end = lost ?? grown;
+    if (end !== undefined && paths.includes(path))
+      checkpoints.set(path, (checkpoints.get(path) ?? offsetsIn(fs, path)).set(end.partition, end.offset));
+  }
   return checkpoints;
 }
 

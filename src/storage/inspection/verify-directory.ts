@@ -79,6 +79,7 @@ export function* verifyDirectory(
   for (const name of Object.values(CHECKPOINT))
     // An outdated gapless offset shows no loss.
     verifyOffsets(fs, join(directory, name), name === CHECKPOINT.gapless ? new Map() : extents, report);
+  if (wasStoppedCleanly(fs, directory)) verifyEnds(fs, join(directory, CHECKPOINT.recoveryPoint), extents, report);
   const unexplained = verifyGaps(fs, directory, extents, recoveryPoints, report);
   const shutdown = readCleanShutdown(fs, directory, silentLogger);
   for (const { path, ...lost } of lostSinceShutdown(fs, directory, shutdown))
@@ -169,6 +170,15 @@ function verifySegmentList(fs: FileSystem, path: string, end: Loss, report: Repo
   } catch (error) {
     if (!isError<CheckpointError>(error, 'CheckpointError')) throw error;
     report({ path, problem: error.problem, remedy: 'rebuild' });
+  }
+}
+
+/** A broker does not open a log that ends later than at its clean shutdown, as a copy from another replica can. */
+function verifyEnds(fs: FileSystem, path: string, extents: ReadonlyMap<string, PartitionExtent>, report: Report): void {
+  for (const [partition, closedAt] of offsetsIn(fs, path)) {
+    const offset = extents.get(partition)?.endOffset ?? closedAt;
+    const problem = `${partition} ended at offset ${closedAt} when it was closed, and now ends at ${offset}`;
+    if (offset > closedAt) report({ path, problem, remedy: 'rebuild', grown: { partition, offset } });
   }
 }
 
