@@ -13,13 +13,16 @@ export class InterimLeadership {
   readonly lostFrom: number;
   readonly #log: PartitionLog;
   readonly #logger: Logger;
+  /** The other replicas at the election, which a reassignment can remove. */
+  readonly #candidates: readonly number[];
   /** Only the first gap is known, so others can reach up to this offset. */
   readonly #endAtElection: number;
   readonly #fetchOffsets = new Map<number, number>();
   #isLossAccepted = false;
   #hasAdmitted = false;
 
-  constructor(log: PartitionLog, lostFrom: number, logger: Logger) {
+  constructor(log: PartitionLog, lostFrom: number, candidates: readonly number[], logger: Logger) {
+    this.#candidates = candidates;
     this.#logger = logger;
     this.#log = log;
     this.lostFrom = lostFrom;
@@ -31,10 +34,12 @@ export class InterimLeadership {
     return !this.#isLossAccepted && this.#log.logStartOffset < this.#endAtElection;
   }
 
-  /** Whether a follower may have records of the gap that are not deleted. */
-  mayHaveLost(brokerId: number): boolean {
-    const end = Math.min(this.#fetchOffsets.get(brokerId) ?? Infinity, this.#endAtElection);
-    return end > Math.max(this.lostFrom, this.#log.logStartOffset);
+  /** The brokers that may have records of the gap that are not deleted. */
+  get holders(): number[] {
+    const from = Math.max(this.lostFrom, this.#log.logStartOffset);
+    return this.#candidates.filter(
+      (id) => Math.min(this.#fetchOffsets.get(id) ?? Infinity, this.#endAtElection) > from,
+    );
   }
 
   acceptLoss(): void {

@@ -217,10 +217,7 @@ export class ReplicaLogs {
       if (this.#hasSaved(log))
         this.#options.logger.error(
           "a -stray folder still has saved records that the leader's log lacks, or marks a gap",
-          {
-            topic: log.topic,
-            partition: log.partition,
-          },
+          { topic: log.topic, partition: log.partition },
         );
       if (log.config.tiering !== undefined && this.withheld.knownLoss(log, partition) !== undefined)
         this.incompleteTiered.add(log);
@@ -235,16 +232,19 @@ export class ReplicaLogs {
     const lostFrom = partition.replicas.length === 1 ? undefined : this.#lostFrom(log);
     const hasGap = lostFrom !== undefined && lostFrom >= firstBaseOffset(log) && lostFrom < log.logEndOffset;
     if (!hasGap) return;
-    if (!this.#mayCopy(log.topic, partition, image)) return this.#leadWithoutHandover(log, lostFrom, partition, image);
-    this.#interim.set(log, new InterimLeadership(log, lostFrom, this.#options.logger));
+    // The replicas that a reassignment adds have only what they have copied.
+    const others = partition.replicas.filter(
+      (id) => id !== this.#options.nodeId && !partition.addingReplicas.includes(id),
+    );
+    if (!this.#mayCopy(log.topic, partition, image)) return this.#leadWithoutHandover(log, lostFrom, others, image);
+    this.#interim.set(log, new InterimLeadership(log, lostFrom, others, this.#options.logger));
     this.#options.logger.warn(
       'a log leads although it has lost records: clients wait for a follower that has them, so the brokers of all replicas must run',
       { topic: log.topic, partition: log.partition, lostFrom },
     );
   }
 
-  #leadWithoutHandover(log: PartitionLog, lostFrom: number, partition: Partition, image: MetadataImage): void {
-    const holders = this.#otherReplicas(partition);
+  #leadWithoutHandover(log: PartitionLog, lostFrom: number, holders: readonly number[], image: MetadataImage): void {
     this.#warnOfHolders(log, lostFrom, holders);
     if (holders.length === 0 || this.acceptsLoss(log.topic, image)) return;
     // Before metadata.version 3.7 no replica can be kept out of elections, and nobody has accepted this loss.
@@ -254,11 +254,6 @@ export class ReplicaLogs {
     );
     const marked = this.#options.directories.directoryOf(log)?.markLoss(log, this.#isStarting);
     if (marked !== undefined) this.#syncs.push(marked);
-  }
-
-  /** Omits the replicas that a reassignment adds, which have only what they have copied. */
-  #otherReplicas({ replicas, addingReplicas }: Partition): number[] {
-    return replicas.filter((id) => id !== this.#options.nodeId && !addingReplicas.includes(id));
   }
 
   #warnOfHolders({ topic, partition }: PartitionLog, lostFrom: number, holders: readonly number[]): void {
@@ -310,8 +305,7 @@ export class ReplicaLogs {
     if (interim.isWaiting) return false;
     directories.directoryOf(log)?.incomplete.remove((name, index) => name === topic && index === partition);
     logger.error('a log continues without its lost records', { topic, partition, lostFrom: interim.lostFrom });
-    const holders = this.#otherReplicas(state).filter((id) => interim.mayHaveLost(id));
-    this.#warnOfHolders(log, interim.lostFrom, holders);
+    this.#warnOfHolders(log, interim.lostFrom, interim.holders);
     return true;
   }
 

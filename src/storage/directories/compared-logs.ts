@@ -41,6 +41,8 @@ export class ComparedLogs {
 
   add(log: PartitionLog, leaderEpoch: number): void {
     if (this.#epochs.get(keyOf(log)) === leaderEpoch) return;
+    // A new file would lack the earlier entries, and all folders are kept anyway.
+    if (this.#isUnknown) return;
     this.#epochs.set(keyOf(log), leaderEpoch);
     this.#changes++;
   }

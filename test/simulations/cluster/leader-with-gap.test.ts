@@ -186,6 +186,13 @@ describe('the leader names the brokers that may have its lost records', () => {
       expect(holders(stage)).toEqual(['2']);
     }));
 
+  test('if a reassignment removes them', () =>
+    staged(async (stage) => {
+      await electWithGap(stage);
+      await stage.reassign([1]);
+      expect(holders(stage)).toEqual(['2']);
+    }));
+
   test('if the topic accepts a loss from the start', () =>
     staged(
       async (stage, first) => {
@@ -455,6 +462,15 @@ describe('until the follower with the records has caught up', () => {
       await stage.reassign([1]);
       expect(savedValues(second)).toContain('record 1');
       expect(stage.cluster.log.join()).toContain('the list of compared logs cannot be read');
+    }));
+
+  test('a later comparison does not replace a damaged list', () =>
+    staged(async (stage, _first, second) => {
+      await lose(stage);
+      second.fs.replaceFile('/a/compared-epoch-checkpoint', 'damaged');
+      await stage.start(...stage.cluster.brokers);
+      await stage.cluster.untilInSync();
+      expect(second.fs.readFile('/a/compared-epoch-checkpoint').toString()).toBe('damaged');
     }));
 
   test.each<[string, (stage: Stage) => Promise<unknown>]>([
