@@ -19,7 +19,7 @@ import {
 import { ErrorCode } from '../wire/index.ts';
 import { preparingTruncation } from './current-log.ts';
 import type { PartitionFollower } from './following/follower.ts';
-import { InterimLeadership } from './interim-leadership.ts';
+import { GapLeaders } from './gap-leaders.ts';
 import type { Assignment } from './replica-moves.ts';
 import {
   awaitsComparison,
@@ -45,11 +45,10 @@ const MAX_PREFERRED = 100_000;
 /** Opens, configures and deletes the logs of this broker's replicas, according to the metadata. */
 export class ReplicaLogs {
   readonly withheld: WithheldReplicas;
+  readonly gapLeaders: GapLeaders;
   /** The tiered logs that had lost records at the start, and have not led since. */
   readonly incompleteTiered = new WeakSet<PartitionLog>();
   readonly #options: ReplicaLogsOptions;
-  /** The logs that were elected with a gap, until they have accepted the loss or can no longer be elected. */
-  readonly #interim = new Map<PartitionLog, InterimLeadership>();
   /** Replicas that are in another directory than the controller has recorded. */
   readonly #misplaced: Assignment[] = [];
   /** The directories that AlterReplicaLogDirs chose for replicas before they existed, by partition. */
@@ -69,6 +68,15 @@ export class ReplicaLogs {
   constructor(options: ReplicaLogsOptions) {
     this.#options = options;
     this.withheld = new WithheldReplicas(options);
+    this.gapLeaders = new GapLeaders(options, {
+      withheld: this.withheld,
+      acceptsLoss: (topic, image) => this.acceptsLoss(topic, image),
+      checkDirectory: (log, partition, image) => this.checkDirectory(log, partition, image),
+      markLoss: (log) => {
+        const marked = options.directories.directoryOf(log)?.markLoss(log, this.#isStarting);
+        if (marked !== undefined) this.#syncs.push(marked);
+      },
+    });
   }
 
   /** Resolves when the controller knows the directories of the replicas in the first metadata; undefined if it knew them before. */
@@ -231,86 +239,13 @@ export class ReplicaLogs {
   checkElected(log: PartitionLog, partition: Partition, image: MetadataImage): void {
     const lostFrom = partition.replicas.length === 1 ? undefined : this.#lostFrom(log);
     const hasGap = lostFrom !== undefined && lostFrom >= firstBaseOffset(log) && lostFrom < log.logEndOffset;
-    if (!hasGap) return;
-    // The replicas that a reassignment adds have only what they have copied.
-    const others = partition.replicas.filter(
-      (id) => id !== this.#options.nodeId && !partition.addingReplicas.includes(id),
-    );
-    if (!this.#mayCopy(log.topic, partition, image)) return this.#leadWithoutHandover(log, lostFrom, others, image);
-    this.#interim.set(log, new InterimLeadership(log, lostFrom, others, this.#options.logger));
-    this.#options.logger.warn(
-      'a log leads although it has lost records: clients wait for a follower that has them, so the brokers of all replicas must run',
-      { topic: log.topic, partition: log.partition, lostFrom },
-    );
-  }
-
-  #leadWithoutHandover(log: PartitionLog, lostFrom: number, holders: readonly number[], image: MetadataImage): void {
-    this.#warnOfHolders(log, lostFrom, holders);
-    if (holders.length === 0 || this.acceptsLoss(log.topic, image)) return;
-    // Before metadata.version 3.7 no replica can be kept out of elections, and nobody has accepted this loss.
-    this.#options.logger.error(
-      'a log leads with a gap, because a handover needs metadata.version 3.7: health checks fail until you remove its -stray folder',
-      { topic: log.topic, partition: log.partition },
-    );
-    const marked = this.#options.directories.directoryOf(log)?.markLoss(log, this.#isStarting);
-    if (marked !== undefined) this.#syncs.push(marked);
-  }
-
-  #warnOfHolders({ topic, partition }: PartitionLog, lostFrom: number, holders: readonly number[]): void {
-    if (holders.length === 0) return;
-    this.#options.logger.warn(
-      'consumers skip lost records that other replicas may have: copy the folders on these brokers to keep them',
-      { topic, partition, lostFrom, brokers: holders.join() },
-    );
+    if (hasGap) this.gapLeaders.add(log, lostFrom, partition, image);
   }
 
   /** Must be called with each state of a partition in which a log follows. */
   checkFollowing(log: PartitionLog, partition: Partition): void {
     if (awaitsComparison(partition) && hasRecords(log))
       this.#options.directories.directoryOf(log)?.compared.add(log, partition.leaderEpoch);
-  }
-
-  interimOf(log: PartitionLog): InterimLeadership | undefined {
-    return this.#interim.get(log);
-  }
-
-  /** Must be called after the roles of an update are assigned. Yields the hosted partitions whose interim leadership has ended. */
-  *endInterims(image: MetadataImage): Generator<readonly [Topic, Partition], void, undefined> {
-    for (const [log, interim] of this.#interim) {
-      const topic = image.topics.byId(log.topicId);
-      const partition = topic?.partitions[log.partition];
-      const isHosted = topic !== undefined && partition?.replicas.includes(this.#options.nodeId) === true;
-      if (isHosted && !this.#advanceInterim(log, interim, partition, image)) continue;
-      this.#interim.delete(log);
-      if (isHosted) yield [topic, partition];
-    }
-  }
-
-  /** Returns whether the interim leadership has ended. */
-  #advanceInterim(log: PartitionLog, interim: InterimLeadership, state: Partition, image: MetadataImage): boolean {
-    const { nodeId, directories, logger } = this.#options;
-    const { topic, topicId, partition } = log;
-    // A controller may change the directory and the ISR in separate records.
-    if (this.withheld.has(log))
-      return this.#assignedTo(state) === LOST && (state.leader === NO_LEADER || !state.isr.includes(nodeId));
-    if (interim.isWaiting && state.isr.some((id) => id !== nodeId)) {
-      // The controller then removes this replica from the ISR, and elects the follower.
-      this.withheld.add({ topic, topicId, partition });
-      this.checkDirectory(log, state, image);
-      logger.info('a log with a gap hands over to a follower, and copies from it', { topic, partition });
-      return false;
-    }
-    interim.followers = state.replicas.filter((id) => id !== nodeId && image.brokers.get(id) !== undefined);
-    if (interim.followers.length === 0 || !this.#mayCopy(topic, state, image)) interim.acceptLoss();
-    if (interim.isWaiting) return false;
-    directories.directoryOf(log)?.incomplete.remove((name, index) => name === topic && index === partition);
-    logger.error('a log continues without its lost records', { topic, partition, lostFrom: interim.lostFrom });
-    this.#warnOfHolders(log, interim.lostFrom, interim.holders);
-    return true;
-  }
-
-  #mayCopy(topic: string, { replicas, addingReplicas }: Partition, image: MetadataImage): boolean {
-    return replicas.length - addingReplicas.length > 1 && this.withheld.comparesLogs(topic, image);
   }
 
   #lostFrom(log: PartitionLog): number | undefined {
@@ -322,7 +257,7 @@ export class ReplicaLogs {
 
   /** Must precede `truncateAtLoss` while clients are served. */
   *preparingTruncationAtLoss({ log }: Pick<PartitionFollower, 'log'>): Generator<Promise<void>, void, undefined> {
-    if (!this.#interim.has(log)) yield* preparingTruncation(() => log, this.#lostFrom(log) ?? Infinity);
+    if (!this.gapLeaders.has(log)) yield* preparingTruncation(() => log, this.#lostFrom(log) ?? Infinity);
   }
 
   /** Truncates a follower at its first lost record, if there is a leader to copy from: fetches do not fill a gap. */
@@ -331,7 +266,7 @@ export class ReplicaLogs {
     const offset = this.#lostFrom(log);
     // A log that starts within a segment has deleted the earlier records on purpose.
     const deletedEnd = log.logStartOffset > firstBaseOffset(log) ? log.logStartOffset : 0;
-    const mustWait = leader === NO_LEADER || this.#interim.has(log);
+    const mustWait = leader === NO_LEADER || this.gapLeaders.has(log);
     follower.lostFrom = mustWait && offset !== undefined ? Math.max(offset, deletedEnd) : undefined;
     if (offset === undefined || mustWait) return;
     log.keepSegmentsFrom(offset);
@@ -365,7 +300,7 @@ export class ReplicaLogs {
 
   /** Whether consumers cannot get all records of the partition. */
   isDamaged(log: PartitionLog): boolean {
-    return log.isDamaged || this.#interim.get(log)?.isWaiting === true || this.#hasSaved(log);
+    return log.isDamaged || this.gapLeaders.interimOf(log)?.isWaiting === true || this.#hasSaved(log);
   }
 
   #hasSaved(log: PartitionLog): boolean {
@@ -379,7 +314,7 @@ export class ReplicaLogs {
     this.#lastConfig = undefined;
     for (const replica of this.withheld.all()) {
       const log = this.#options.directories.log(replica.topic, replica.partition);
-      if (log !== undefined && this.#interim.has(log)) continue;
+      if (log !== undefined && this.gapLeaders.has(log)) continue;
       const partition = image.topics.byId(replica.topicId)?.partitions[replica.partition];
       if (partition === undefined || !this.withheld.mustWait(replica.topic, partition, image)) this.release(replica);
     }
@@ -402,7 +337,7 @@ export class ReplicaLogs {
 
   /** An outstanding report of directories could overwrite the one of a move, and only the current directory records a gap. */
   delaysMove(log: PartitionLog): boolean {
-    return this.#unconfirmed > 0 || this.#misplaced.length > 0 || this.withheld.has(log) || this.#interim.has(log);
+    return this.#unconfirmed > 0 || this.#misplaced.length > 0 || this.withheld.has(log) || this.gapLeaders.has(log);
   }
 
   async #report(assignments: readonly Assignment[]): Promise<void> {
@@ -431,7 +366,7 @@ export class ReplicaLogs {
         if (partition?.replicas.includes(nodeId) !== true) return true;
         const log = directories.log(topic, index);
         if (partition.leader === NO_LEADER || log === undefined) return false;
-        return !this.#interim.has(log);
+        return !this.gapLeaders.has(log);
       });
       if (!directory.incomplete.hasChanged && !directory.compared.hasChanged) continue;
       if (this.#isStarting) directory.checkpoint();

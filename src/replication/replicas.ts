@@ -227,7 +227,7 @@ export class Replicas {
     yield* this.#logs.deleteReassigned(removed);
     yield* this.#reconfigure(delta, image);
     if (this.#logs.isClosed) return;
-    for (const [topic, partition] of this.#logs.endInterims(image)) {
+    for (const [topic, partition] of this.#logs.gapLeaders.endInterims(image)) {
       if (this.#loaded) yield* this.#preparingRole(topic, partition);
       if (this.#logs.isClosed) return;
       const replica = this.#hosted.get(topic.name, partition.index);
@@ -317,7 +317,7 @@ export class Replicas {
 
   #startLeader(log: PartitionLog, partition: Partition): void {
     const leader = new PartitionLeader(log, partition, this.#leaderContext, this.#trafficOf(log.topic));
-    leader.interim = this.#logs.interimOf(log);
+    leader.interim = this.#logs.gapLeaders.interimOf(log);
     this.#logs.incompleteTiered.delete(log);
     this.#hosted.set(log.topic, partition.index, leader);
     if (leader.interim === undefined) this.#announce(leader);
