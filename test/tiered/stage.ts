@@ -2,10 +2,12 @@ import { afterEach, expect } from '@jest/globals';
 import { AdvancingClock, MemoryFileSystem, RecordingLogger, systemClock } from '../../src/base/index.ts';
 import type { Broker } from '../../src/broker/index.ts';
 import { MemoryStore } from '../../src/object-store/index.ts';
+import { ErrorCode } from '../../src/wire/index.ts';
 import { IncrementalAlterConfigs, ListOffsets } from '../../src/wire/messages/index.ts';
 import { batchesOf, buildBatch, recordsOf, type BatchInput } from '../../src/wire/records/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
 import { createTopic, fetchFrom, produceTo, type FetchedPartition, type FetchOptions } from '../kit/requests.ts';
+import { eventually } from '../kit/until.ts';
 import { WireClient } from '../kit/wire-client.ts';
 
 export const TOPIC = 'events';
@@ -112,8 +114,13 @@ export class TieredStage {
     return (await this.wire.request(ListOffsets, 11, { replicaId: -1, topics, timeoutMs })).topics[0]?.partitions[0];
   }
 
+  /** Waits while a new broker loads the metadata of remote segments, as clients do. */
   async offset(timestamp: number): Promise<number> {
-    const answer = await this.listOffset(timestamp);
+    const answer = await eventually(async () => {
+      const each = await this.listOffset(timestamp);
+      expect(each?.errorCode).not.toBe(ErrorCode.REPLICA_NOT_AVAILABLE);
+      return each;
+    });
     expect(answer?.errorCode).toBe(0);
     return answer?.offset ?? NaN;
   }
