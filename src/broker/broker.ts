@@ -21,7 +21,7 @@ export interface Environment {
   readonly logger: Logger;
   /** Opens connections to other nodes; by default over TCP, with the configured TLS and SASL. */
   readonly connect?: Connect;
-  /** The last boot of the machine by `clock`, for files that outlast one. A power loss may have preceded it. */
+  /** When the machine booted, ms since the epoch. Earlier writes may be lost in a power loss. Unset for files in memory and for test brokers. */
   readonly bootTimeMs?: (() => number) | undefined;
   /** Level of all loggers at the start; INFO by default. */
   readonly logLevel?: LoggerLevel;

@@ -47,7 +47,7 @@ export async function loadPartitions(
   });
   const isOnlyBroker = joined.controller !== undefined && cluster.image().brokers.size === 1;
   const hasCrashed = directories.online.some(({ wasCleanShutdown }) => !wasCleanShutdown);
-  // The files of a power loss look like those of a kill.
+  // A power loss and a kill leave the same files, but only a power loss needs a reboot.
   const hasRebootedSince = (timeMs: number): boolean => timeMs < (environment.bootTimeMs?.() ?? -Infinity);
   const startRecovery =
     isOnlyBroker && hasCrashed ? partitions.coordinators.prepareRecovery(hasRebootedSince) : undefined;

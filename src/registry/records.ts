@@ -116,7 +116,7 @@ export type RegistryRecord =
   | { readonly type: 'CONTEXT'; readonly context: string; readonly value: object | null }
   /**
    * Keeps the highest id of a context when compaction removes its schema. Confluent's registry stops at an unknown type of key, but
-   * ignores the value of a NOOP. The context in the key keeps its own NOOP records from replacing this one.
+   * ignores the value of a NOOP. Its own NOOP records have no context in the key, so they do not replace this one.
    */
   | { readonly type: 'NOOP'; readonly context: string; readonly value: { readonly highestId: number } };
 

@@ -131,6 +131,7 @@ export class RegistryState {
 
   /** The records that must precede a change, so that compaction cannot remove the last record with the highest id of a context. */
   keepingHighestIds(change: readonly RegistryRecord[]): RegistryRecord[] {
+    // The id of each changed version after the change; undefined for a deletion.
     const newIds = new Map<Version | undefined, number | undefined>();
     for (const record of change)
       if (record.type === 'SCHEMA') newIds.set(this.version(record.subject, record.version), record.value?.id);

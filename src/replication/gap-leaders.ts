@@ -18,7 +18,7 @@ interface Logs {
 export class GapLeaders {
   readonly #options: Options;
   readonly #logs: Logs;
-  /** A log stays here until it has accepted the loss or can no longer be elected. */
+  /** A log stays here until its loss is accepted, or until it can no longer be elected. */
   readonly #interim = new Map<PartitionLog, InterimLeadership>();
 
   constructor(options: Options, logs: Logs) {
@@ -43,7 +43,7 @@ export class GapLeaders {
   #leadWithoutHandover(log: PartitionLog, lostFrom: number, holders: readonly number[], image: MetadataImage): void {
     this.#warnOfHolders(log, lostFrom, holders);
     if (holders.length === 0 || this.#logs.acceptsLoss(log.topic, image)) return;
-    // Before metadata.version 3.7 no replica can be kept out of elections, and nobody has accepted this loss.
+    // Before metadata.version 3.7 no replica can be kept out of elections, and the topic does not accept the loss.
     this.#options.logger.error(
       'a log leads with a gap, because a handover needs metadata.version 3.7: health checks fail until you remove its -stray folder',
       { topic: log.topic, partition: log.partition },

@@ -14,15 +14,15 @@ export class InterimLeadership {
   readonly #log: PartitionLog;
   readonly #logger: Logger;
   /** The other replicas at the election, which a reassignment can remove. */
-  readonly #candidates: readonly number[];
+  readonly #otherReplicas: readonly number[];
   /** Only the first gap is known, so others can reach up to this offset. */
   readonly #endAtElection: number;
   readonly #fetchOffsets = new Map<number, number>();
   #isLossAccepted = false;
   #hasAdmitted = false;
 
-  constructor(log: PartitionLog, lostFrom: number, candidates: readonly number[], logger: Logger) {
-    this.#candidates = candidates;
+  constructor(log: PartitionLog, lostFrom: number, otherReplicas: readonly number[], logger: Logger) {
+    this.#otherReplicas = otherReplicas;
     this.#logger = logger;
     this.#log = log;
     this.lostFrom = lostFrom;
@@ -37,7 +37,7 @@ export class InterimLeadership {
   /** The brokers that may have records of the gap that are not deleted. */
   get holders(): number[] {
     const from = Math.max(this.lostFrom, this.#log.logStartOffset);
-    return this.#candidates.filter(
+    return this.#otherReplicas.filter(
       (id) => Math.min(this.#fetchOffsets.get(id) ?? Infinity, this.#endAtElection) > from,
     );
   }

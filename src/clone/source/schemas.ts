@@ -65,7 +65,8 @@ export async function readSchemas(registry: RegistryClient): Promise<RegistrySch
   const versions = (await Promise.all(subjects.map(versionsOf))).flat();
   // Records can also have the id of a permanently deleted schema, so the clone must not give it out again.
   const byId = versions.toSorted((one, other) => one.id - other.id);
-  const newest = new Set(new Map(byId.map((each) => [parseSubject(each.subject).context, each])).values());
+  const newestByContext = new Map(byId.map((each) => [parseSubject(each.subject).context, each]));
+  const newest = new Set(newestByContext.values());
   const schemas = await Promise.all(
     versions.map(async (each) => {
       const path = `/schemas/ids/${each.id}?fetchMaxId=true&subject=${encodeURIComponent(each.subject)}`;

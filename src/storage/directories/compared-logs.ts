@@ -47,7 +47,7 @@ export class ComparedLogs {
     this.#changes++;
   }
 
-  /** Whether the log has no committed record from after its last comparison. A leader that waits for lost records accepts none. */
+  /** Whether the log has no committed record from after its last comparison. Such a record shows that the leader no longer waits for lost ones. */
   mayBeNeeded(log: PartitionLog): boolean {
     const epoch = this.#epochs.get(keyOf(log));
     return this.#isUnknown || (epoch !== undefined && log.epochOf(log.highWatermark - 1) <= epoch);

@@ -68,7 +68,7 @@ export class LogDirectory {
   readonly previousDirectoryIds: readonly string[] | undefined;
   /** The logs that have lost records. `checkpoint` stores changes. */
   readonly incomplete: IncompleteLogs;
-  /** `checkpoint` stores changes. */
+  /** The logs that may have records that their leader has lost. `checkpoint` stores changes. */
   readonly compared: ComparedLogs;
   readonly saved: SavedRecords;
   /** The partition folders found at startup. */

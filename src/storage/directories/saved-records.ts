@@ -71,7 +71,7 @@ export class SavedRecords {
     if (hasDeleted) yield this.#deleted.syncLater();
   }
 
-  /** Includes the whole folder of a replica that was reassigned while it had `FormerSegments`. Other stray folders have none. */
+  /** Includes a folder that only marks a loss, and the whole folder of a replica that was reassigned while it had `FormerSegments`. */
   #belongsTo(topicIds: ReadonlySet<string>, folder: string, unique: string): boolean {
     const topicId = readTopicId(this.#fs, folder) ?? Buffer.from(unique, 'hex').toString('base64url');
     const isSaved = (name: string): boolean => name === LOSS_MARKER || offsetOfFormerName(name) !== undefined;
