@@ -42,6 +42,7 @@ function partition(index: number): Partition {
     index,
     leader: 1,
     leaderRecoveryState: 0,
+    cleanSinceEpoch: 0,
     leaderEpoch: 0,
     partitionEpoch: 0,
     replicas: [1],

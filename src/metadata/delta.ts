@@ -10,7 +10,7 @@ import type { ProducerIds } from './producer-ids.ts';
 import type { MetadataRecord } from './record.ts';
 import { ScramCredentialsDelta } from './scram-credentials.ts';
 import { recordsOfImage } from './snapshot-records.ts';
-import { TopicsDelta } from './topics.ts';
+import { Topics, TopicsDelta } from './topics.ts';
 
 /**
  * The changes from one image to the next. Applies records, builds the new image, and lists the changes of each part, so
@@ -46,7 +46,9 @@ export class MetadataDelta {
   /** A delta from the empty image to `image`, for a new listener. */
   static ofEverything(image: MetadataImage): MetadataDelta {
     const delta = new MetadataDelta(emptyImage(image.clusterId));
-    for (const record of recordsOfImage(image)) delta.add(record);
+    for (const record of recordsOfImage({ ...image, topics: Topics.EMPTY })) delta.add(record);
+    // Records would drop `cleanSinceEpoch`.
+    for (const topic of image.topics) delta.topics.createWhole(topic);
     return delta;
   }
 

@@ -21,6 +21,11 @@ export interface Partition {
   /** 0 recovered, 1 recovering (after an unclean election). */
   readonly leaderRecoveryState: number;
   readonly leaderEpoch: number;
+  /**
+   * No election after this leader epoch can have lost committed records. No record stores it: after a snapshot, which hides earlier
+   * elections, it is the snapshot's leader epoch.
+   */
+  readonly cleanSinceEpoch: number;
   readonly partitionEpoch: number;
   readonly replicas: readonly number[];
   /** The log directory (uuid) of each replica, by position in `replicas`. */
@@ -162,10 +167,20 @@ export class TopicsDelta {
     }));
   }
 
-  create(record: TopicRecord): void {
-    const { name, topicId: id } = record;
+  create({ name, topicId: id }: TopicRecord): void {
+    this.createWhole({ name, id, partitions: [] });
+  }
+
+  /** Adds a topic with its partitions. */
+  createWhole({ name, id, partitions }: Topic): void {
     assert(!this.#drafts.has(id) && this.#before.byId(id) === undefined, `topic id ${id} is given once`);
-    this.#drafts.set(id, { before: undefined, name, id, partitions: [], touched: new Set() });
+    this.#drafts.set(id, {
+      before: undefined,
+      name,
+      id,
+      partitions: [...partitions],
+      touched: new Set(partitions.keys()),
+    });
   }
 
   /** Returns the topic's name, or undefined if there is no such topic. */
@@ -184,6 +199,7 @@ export class TopicsDelta {
       leader: record.leader,
       leaderRecoveryState: record.leaderRecoveryState,
       leaderEpoch: record.leaderEpoch,
+      cleanSinceEpoch: record.leaderEpoch,
       partitionEpoch: record.partitionEpoch,
       replicas: record.replicas,
       directories: directoriesFor(record.replicas, record.directories),
@@ -269,11 +285,18 @@ function directoriesFor(replicas: readonly number[], directories: readonly strin
 export function changedPartition(before: Partition, record: PartitionChangeRecord): Partition {
   const newLeader = record.leader !== NO_LEADER_CHANGE;
   const replicas = record.replicas ?? before.replicas;
+  const leaderRecoveryState =
+    record.leaderRecoveryState === -1 ? before.leaderRecoveryState : record.leaderRecoveryState;
+  // Without ELR, the controller takes the return of the last member of the ISR for a clean election, even after a power loss.
+  const mayLoseRecords =
+    record.leader >= 0 &&
+    (leaderRecoveryState === RECOVERING || (before.leader === NO_LEADER && before.isr.includes(record.leader)));
   return {
     index: before.index,
     leader: newLeader ? record.leader : before.leader,
-    leaderRecoveryState: record.leaderRecoveryState === -1 ? before.leaderRecoveryState : record.leaderRecoveryState,
+    leaderRecoveryState,
     leaderEpoch: newLeader ? before.leaderEpoch + 1 : before.leaderEpoch,
+    cleanSinceEpoch: mayLoseRecords ? before.leaderEpoch + 1 : before.cleanSinceEpoch,
     partitionEpoch: before.partitionEpoch + 1,
     replicas,
     directories: record.directories ?? directoriesFor(replicas, before.directories),

@@ -20,6 +20,7 @@ export function partitionOf(changes: Partial<Partition> = {}): Partition {
     lastKnownEligibleLeaderReplicas: [],
     leader: 1,
     leaderRecoveryState: 0,
+    cleanSinceEpoch: 0,
     leaderEpoch: 5,
     partitionEpoch: 7,
     directories: replicas.map(() => 'AAAAAAAAAAAAAAAAAAAAAA'),

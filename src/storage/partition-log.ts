@@ -477,17 +477,17 @@ export class PartitionLog {
     return truncationPreparation(this.#state, typeof at === 'number' ? at : divergenceFrom(this.#state, at));
   }
 
-  /** Deletes all records from `offset` on. With `keepsCommitted`, they become `formerSegments` if any of them is committed. */
-  truncateTo(offset: number, keepsCommitted = false): void {
-    if (!this.#state.isUnavailable) this.#state.disk.attempt(() => truncateTo(this.#state, offset, keepsCommitted));
+  /** Deletes all records from `offset` on. They become `formerSegments` if any of them is below the offset `keptBefore`. */
+  truncateTo(offset: number, keptBefore = 0): void {
+    if (!this.#state.isUnavailable) this.#state.disk.attempt(() => truncateTo(this.#state, offset, keptBefore));
   }
 
   /**
    * Deletes the records after the last leader epoch that this log and its leader have in common, given that `end.leaderEpoch`
    * ends at `end.endOffset` at the leader.
    */
-  truncateToEpochEnd(end: EpochEnd, keepsCommitted = false): void {
-    this.truncateTo(divergenceFrom(this.#state, end), keepsCommitted);
+  truncateToEpochEnd(end: EpochEnd, keptBefore = 0): void {
+    this.truncateTo(divergenceFrom(this.#state, end), keptBefore);
   }
 
   /** Keeps the segments from this base offset on as `formerSegments` in the next truncation. */

@@ -158,7 +158,7 @@ export function truncationPreparation(log: LogState, offset: number): Promise<vo
 }
 
 /** Implements `PartitionLog.truncateTo`. @throws FileError */
-export function truncateTo(log: LogState, offset: number, keepsCommitted: boolean): void {
+export function truncateTo(log: LogState, offset: number, keptBefore: number): void {
   assert(offset >= 0, 'the truncation offset is not negative');
   const { context, highWatermark } = log;
   if (offset >= log.logEndOffset) {
@@ -172,7 +172,7 @@ export function truncateTo(log: LogState, offset: number, keepsCommitted: boolea
       offset,
       highWatermark,
     });
-  if (!keepsCommitted || offset >= highWatermark) return removeFrom(log, offset, false);
+  if (offset >= keptBefore) return removeFrom(log, offset, false);
   log.formerHighWatermark = highWatermark;
   try {
     removeFrom(log, offset, true);

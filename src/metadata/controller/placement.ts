@@ -77,6 +77,7 @@ export function newPartition(context: ControllerContext, index: number, replicas
     leader: isr[0] ?? NO_LEADER,
     leaderRecoveryState: 0,
     leaderEpoch: 0,
+    cleanSinceEpoch: 0,
     partitionEpoch: 0,
     replicas,
     directories: replicas.map((id) => defaultDirectory(context, id)),

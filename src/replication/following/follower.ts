@@ -44,6 +44,7 @@ export class PartitionFollower implements Replica {
   #log: PartitionLog;
   #leader: number;
   #leaderEpoch: number;
+  #cleanSinceEpoch: number;
   readonly #traffic: LeaderTraffic;
   readonly #keepsCommitted: FollowerOptions['keepsCommitted'];
   readonly #onTruncated: FollowerOptions['onTruncated'];
@@ -70,6 +71,7 @@ export class PartitionFollower implements Replica {
     this.#log = log;
     this.#leader = partition.leader;
     this.#leaderEpoch = partition.leaderEpoch;
+    this.#cleanSinceEpoch = partition.cleanSinceEpoch;
     this.#traffic = traffic;
     this.#keepsCommitted = keepsCommitted;
     this.#onTruncated = onTruncated;
@@ -145,10 +147,11 @@ export class PartitionFollower implements Replica {
   }
 
   /** Takes over a new leader epoch. Returns false if the epoch is unchanged, so that the fetcher can continue. */
-  update({ leader, leaderEpoch }: Partition): boolean {
+  update({ leader, leaderEpoch, cleanSinceEpoch }: Partition): boolean {
     if (leaderEpoch <= this.#leaderEpoch) return false;
     this.#leader = leader;
     this.#leaderEpoch = leaderEpoch;
+    this.#cleanSinceEpoch = cleanSinceEpoch;
     this.#lag = undefined;
     this.#truncateWithoutEpochs();
     // Waiting Fetch requests with the earlier leader epoch end with an error.
@@ -260,12 +263,23 @@ export class PartitionFollower implements Replica {
 
   /** Deletes the records that the leader does not have. `end` is the end of a leader epoch in the leader's log. */
   truncateToEpochEnd(end: EpochEnd): void {
-    this.#truncate(() => this.log.truncateToEpochEnd(end, this.#keepsCommitted(this.log.topic)));
+    this.#truncate(() => this.log.truncateToEpochEnd(end, this.#keptBefore));
   }
 
   truncateTo(offset: number, onDamaged?: FollowerOptions['onDamaged']): void {
     this.#formerEndOffset = this.log.logEndOffset;
-    this.#truncate(() => this.log.truncateTo(offset, this.#keepsCommitted(this.log.topic)), onDamaged);
+    this.#truncate(() => this.log.truncateTo(offset, this.#keptBefore), onDamaged);
+  }
+
+  /**
+   * The end of the records that may be committed. The high watermark lags, by seconds after a crash, so it does not limit those that
+   * precede an unclean election.
+   */
+  get #keptBefore(): number {
+    const { log } = this;
+    if (!this.#keepsCommitted(log.topic)) return 0;
+    if (log.latestEpoch < this.#cleanSinceEpoch) return log.logEndOffset;
+    return Math.max(log.highWatermark, log.endOffsetForEpoch(this.#cleanSinceEpoch - 1).endOffset);
   }
 
   /** Deletes all records and continues at `offset`, the start of the leader's log. */

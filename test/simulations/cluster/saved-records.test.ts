@@ -2,20 +2,25 @@
 import { dirname } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { FileError, sleep } from '../../../src/base/index.ts';
-import { AlterReplicaLogDirs, ElectLeaders } from '../../../src/wire/messages/index.ts';
+import { AlterReplicaLogDirs, ElectLeaders, UpdateFeatures } from '../../../src/wire/messages/index.ts';
 import { TOPIC } from './client.ts';
 import type { Machine } from './cluster.ts';
 import { CHECKED_MS, formerFiles, savedValues, segment, spoil, staged, TIMEOUT, type Stage } from './loss-stage.ts';
 
 /** Broker 1 leads without the records 3 to 5. Broker 2 has them, and is stopped. */
-async function electShorter(stage: Stage, configs: Record<string, string> = {}): Promise<void> {
+async function electShorter(
+  stage: Stage,
+  configs: Record<string, string> = {},
+  stop: 'down' | 'kill' = 'down',
+): Promise<void> {
   const { cluster, client } = stage;
   const [shorter, longer] = cluster.brokers;
   await client.createTopic([[1, 2]], configs);
   await stage.produce();
   await cluster.down(shorter);
   await stage.produce();
-  await cluster.down(longer);
+  await cluster[stop](longer);
+  await cluster.time.until('no broker leads', () => stage.partition?.leader === -1);
   await stage.start(shorter);
   const topicPartitions = [{ topic: TOPIC, partitions: [0] }];
   await client.send(1, ElectLeaders, { electionType: 1, topicPartitions, ...TIMEOUT });
@@ -24,7 +29,7 @@ async function electShorter(stage: Stage, configs: Record<string, string> = {}):
 
 async function failBeforeCommit(stage: Stage, failed: Machine, next: Machine): Promise<void> {
   const { cluster } = stage;
-  await stage.create([2, 1]);
+  if (stage.partition === undefined) await stage.create([2, 1]);
   cluster.network.separate(failed.host, [next.host]);
   const retried = stage.client.produce(0, 'record 3');
   await cluster.time.sleep(200);
@@ -68,6 +73,50 @@ describe.each([
       await follow(stage);
       expect([...new Set(savedValues(follower))]).toEqual(stage.sent.slice(3, 6));
     }),
+  );
+});
+
+describe('acknowledged records above the stored high watermark are saved', () => {
+  const RARE_CHECKPOINTS = { 'replica.high.watermark.checkpoint.interval.ms': '60000' };
+
+  test.each([
+    ['from the metadata log', {}],
+    ['from a snapshot', { 'metadata.log.max.record.bytes.between.snapshots': '1' }],
+  ])('by a crashed leader that learns of an unclean election %s', (_, configs) =>
+    staged(
+      async (stage, leader, follower) => {
+        const { cluster } = stage;
+        await electShorter(stage, {}, 'kill');
+        cluster.network.separate(follower.host, [leader.host]);
+        await stage.start(follower);
+        await cluster.down(follower);
+        cluster.network.heal();
+        await follow(stage);
+        await cluster.time.sleep(60_000);
+        expect(savedValues(follower)).toEqual(stage.sent.slice(3, 6));
+      },
+      { ...RARE_CHECKPOINTS, ...configs },
+    ),
+  );
+
+  test.each([0, 1])('after a power loss of all replicas, with eligible.leader.replicas.version %i', (level) =>
+    staged(async (stage, leader, follower) => {
+      const { cluster, client } = stage;
+      const featureUpdates = [{ feature: 'eligible.leader.replicas.version', maxVersionLevel: level, upgradeType: 2 }];
+      expect(await client.send(1, UpdateFeatures, { featureUpdates, ...TIMEOUT })).toMatchObject({ errorCode: 0 });
+      await client.createTopic([[1, 2]]);
+      await stage.produce();
+      const writtenBack = leader.fs.readFile(segment(0));
+      await stage.produce();
+      cluster.kill(follower);
+      await cluster.time.until('broker 2 is fenced', () => stage.partition?.isr.length === 1);
+      cluster.kill(leader);
+      leader.fs.replaceFile(segment(0), writtenBack);
+      await stage.start(leader);
+      await follow(stage);
+      await cluster.time.sleep(60_000);
+      expect(savedValues(follower)).toEqual(stage.sent.slice(3));
+    }, RARE_CHECKPOINTS),
   );
 });
 
@@ -142,6 +191,20 @@ describe('nothing is kept', () => {
 
   test('of the uncommitted records of a failed leader', () =>
     staged(async (stage, next, failed) => {
+      await failBeforeCommit(stage, failed, next);
+      await follow(stage);
+      expect(stage.cluster.log.join()).toContain('truncated a log');
+      expect([...formerFiles(failed), ...savedValues(failed)]).toEqual([]);
+    }));
+
+  test('of uncommitted records from after an earlier time without a leader', () =>
+    staged(async (stage, next, failed) => {
+      await stage.create([2, 1]);
+      await stage.stopAll();
+      await stage.start(...stage.cluster.brokers);
+      await stage.cluster.untilInSync();
+      await stage.client.moveLeadersTo(2);
+      await stage.cluster.time.sleep(2_000);
       await failBeforeCommit(stage, failed, next);
       await follow(stage);
       expect(stage.cluster.log.join()).toContain('truncated a log');
