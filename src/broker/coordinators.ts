@@ -223,7 +223,8 @@ export class Coordinators {
   }
 
   async #makeDurable(partition: number): Promise<boolean> {
-    if (!this.#isOnlyBroker) return true;
+    const state = this.#options.cluster.image().topics.partition(TRANSACTIONS_TOPIC, partition);
+    if (state?.replicas.length !== 1) return true;
     const leader = this.#options.replicas.leader(TRANSACTIONS_TOPIC, partition);
     return typeof leader !== 'number' && syncCommitted(leader);
   }

@@ -9,9 +9,8 @@ interface SyncedPartition {
 /** The syncs in progress, which thousands of requests can share. */
 const syncs = new WeakMap<SyncedPartition, Promise<void>>();
 
-/** Resolves to whether the committed records are on this broker's disk. */
-export async function syncCommitted(leader: SyncedPartition): Promise<boolean> {
-  const { highWatermark } = leader;
+/** Resolves to whether the records below the current high watermark, or an earlier one, are on this broker's disk. */
+export async function syncCommitted(leader: SyncedPartition, highWatermark = leader.highWatermark): Promise<boolean> {
   for (let left = MAX_SYNCS; left > 0 && leader.log.recoveryPoint < highWatermark; left--) {
     const sync = syncs.get(leader) ?? leader.log.flushLater().finally(() => syncs.delete(leader));
     syncs.set(leader, sync);

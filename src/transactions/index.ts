@@ -12,6 +12,7 @@ export { OpenTransactions, type PartitionProducer } from './open-transactions.ts
 export { recoveringTransactions } from './recovery.ts';
 export type { TransactionsSoftState } from './step.ts';
 export {
+  raisesEpochs,
   TRANSACTION_STATUSES,
   type Partitions,
   type Position,

@@ -19,6 +19,7 @@ import {
   OffsetFetch,
   Produce,
   TxnOffsetCommit,
+  UpdateFeatures,
 } from '../../src/wire/messages/index.ts';
 import { batchesOf, buildBatch } from '../../src/wire/records/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
@@ -180,6 +181,16 @@ function cut(whole: MemoryFileSystem, batches: number, states: number, offsets =
     file.close();
   }
   return fs;
+}
+
+/** Makes logs durable, as the operating system can at any time. */
+function writeBack(fs: MemoryFileSystem, ...topics: string[]): void {
+  for (const topic of topics) {
+    const file = fs.open(segmentOf(topic));
+    file.sync();
+    file.close();
+    for (const folder of ['/data', `/data/${topic}-0`]) fs.syncDirectory(folder);
+  }
 }
 
 /** Leaves only the coordinator's last record, as compaction does. */
@@ -507,50 +518,80 @@ describe('transactions that share an epoch', () => {
       await createTopic(wire, TOPIC, 1);
       await application.initialize();
       await application.write(1);
-      for (const topic of [TOPIC, STATE]) {
-        const file = fs.open(segmentOf(topic));
-        file.sync();
-        file.close();
-        for (const folder of ['/data', `/data/${topic}-0`]) fs.syncDirectory(folder);
-      }
+      writeBack(fs, TOPIC, STATE);
       await application.end(false);
       return Array.from({ length: 30 }, (_, seed) => fs.afterPowerLoss(new SeededRandom(seed)));
     });
     for (const disk of disks) expect(await outcome(disk)).toMatchObject(NOTHING);
   });
+
+  test('without positions, the next commit after a power loss includes no aborted record or offset', async () => {
+    const fs = new MemoryFileSystem({ simulateCrashes: true });
+    const disks = await withBroker(fs, 1, async (application, _, wire) => {
+      const featureUpdates = [{ feature: 'transaction.version', maxVersionLevel: 0, upgradeType: 2 }];
+      expect(await wire.request(UpdateFeatures, 1, { featureUpdates })).toMatchObject({ errorCode: 0 });
+      await createTopic(wire, TOPIC, 1);
+      await application.initialize();
+      await application.write(1);
+      writeBack(fs, TOPIC, OFFSETS);
+      await application.end(false);
+      await application.write(2);
+      writeBack(fs, STATE);
+      return Array.from({ length: 30 }, (_, seed) => fs.afterPowerLoss(new SeededRandom(seed)));
+    });
+    for (const disk of disks) {
+      const { records, offset } = await outcome(disk);
+      expect([...records, offset]).not.toContain(1);
+    }
+  });
 });
+
+/** Returns a function that counts the later syncs of the coordinator's log and of the offsets. */
+function countSyncs(...disks: MemoryFileSystem[]): () => number[] {
+  const synced: string[] = [];
+  for (const fs of disks) fs.fault = (operation, path) => void (operation === 'sync' && synced.push(path));
+  return () => [STATE, OFFSETS].map((topic) => synced.filter((path) => path === segmentOf(topic)).length);
+}
 
 test.each([
   [1, 'commit', 0],
   [1, 'abort', 1],
   [2, 'abort', 0],
-])('with v%i, the number of syncs for one %s is %i', async (protocol, result, expected) => {
+])('with v%i, the number of syncs of each log for one %s is %i', async (protocol, result, expected) => {
   const fs = new MemoryFileSystem();
   await withBroker(fs, protocol, async (application) => {
     await application.initialize();
     await application.begin();
-    let syncs = 0;
-    fs.fault = (operation, path) => void (operation === 'sync' && path === segmentOf(STATE) && syncs++);
+    const syncs = countSyncs(fs);
     await application.end(result === 'commit');
-    expect(syncs).toBe(expected);
+    await application.begin();
+    expect(syncs()).toEqual([expected, expected]);
   });
 });
 
-test('with v1, a cluster does not sync an abort', async () => {
-  const [quorum, fs] = [await controller(), new MemoryFileSystem()];
-  const first = await member(1, quorum, {
-    fs,
-    configs: { ...CONFIGS, 'transaction.state.log.replication.factor': '1' },
-  });
-  const producer = new TransactionalClient(await client(first), transactionalId, 'v1');
-  await producer.init();
-  await member(2, quorum);
-  await until(() => first.broker.image().brokers.size === 2);
-  await producer.addOffsets(groupId);
-  const synced: string[] = [];
-  fs.fault = (operation, path) => void (operation === 'sync' && synced.push(path));
-  expect(await producer.end(false)).toBe(ErrorCode.NONE);
-  expect(synced).not.toContain(segmentOf(STATE));
+test.each([
+  [1, 1],
+  [2, 0],
+])('with v1 and %i replicas in a cluster, the number of syncs for an abort is %i', async (replicas, expected) => {
+  const quorum = await controller();
+  const configs = {
+    ...CONFIGS,
+    'transaction.state.log.replication.factor': String(replicas),
+    'offsets.topic.replication.factor': String(replicas),
+  };
+  const disks = [new MemoryFileSystem(), new MemoryFileSystem()];
+  const members = await Promise.all(disks.map((fs, index) => member(index + 1, quorum, { fs, configs })));
+  const wire = await client(members[0]!);
+  await findCoordinator(wire, 'group', groupId);
+  await findCoordinator(wire, 'transaction', transactionalId);
+  const { leader } = members[0]!.broker.image().topics.partition(STATE, 0)!;
+  const application = new Application(await client(members[leader - 1]!), 1);
+  await application.initialize();
+  await application.begin();
+  const syncs = countSyncs(...disks);
+  expect(await application.end(false)).toBe(ErrorCode.NONE);
+  await application.begin();
+  expect(syncs()).toEqual([expected, expected]);
 });
 
 test('with v1, an abort is not acknowledged if its sync fails', async () => {

@@ -1,9 +1,18 @@
 import type { PartitionLeader, Replicas } from '../../replication/index.ts';
-import type { MarkerChannel, MarkerOutcome, TransactionMarker } from '../../transactions/index.ts';
-import { mapInSlices, type Clock } from '../../base/index.ts';
+import {
+  raisesEpochs,
+  type MarkerChannel,
+  type MarkerOutcome,
+  type TransactionMarker,
+} from '../../transactions/index.ts';
+import { mapInSlices, Slots, type Clock } from '../../base/index.ts';
+import { syncCommitted } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { markerBatch } from '../../wire/records/index.ts';
 import type { GroupCoordinator } from './group-coordinator.ts';
+
+/** A transaction can have thousands of partitions, and reads and writes need the same thread pool. */
+const SYNCS_AT_ONCE = 3;
 
 interface Services {
   readonly replicas: Replicas;
@@ -15,13 +24,14 @@ interface Services {
 
 /** Writes markers to the partitions that this broker leads; for `__consumer_offsets` through the group coordinator. */
 export function localMarkers(services: Services): MarkerChannel {
+  const syncs = new Slots(SYNCS_AT_ONCE);
   return {
     write(marker) {
       const all = [...marker.partitions].flatMap(([topic, partitions]) =>
         [...partitions].map((partition) => ({ topic, partition })),
       );
       const outcomes = mapInSlices(services.clock, all, ({ topic, partition }): Promise<MarkerOutcome> =>
-        writeOne(services, marker, topic, partition).then((errorCode) => ({ topic, partition, errorCode })),
+        writeOne(services, syncs, marker, topic, partition).then((errorCode) => ({ topic, partition, errorCode })),
       );
       return outcomes instanceof Promise ? outcomes.then((begun) => Promise.all(begun)) : Promise.all(outcomes);
     },
@@ -30,6 +40,7 @@ export function localMarkers(services: Services): MarkerChannel {
 
 async function writeOne(
   services: Services,
+  syncs: Slots,
   marker: TransactionMarker,
   topic: string,
   partition: number,
@@ -38,7 +49,18 @@ async function writeOne(
   if (typeof leader === 'number') return leader;
   // A control batch needs a valid producer id and epoch.
   if (marker.producerId === -1 || marker.producerEpoch === -1) return ErrorCode.UNKNOWN_SERVER_ERROR;
-  if (topic === services.groups.topic) return endInGroups(services.groups, leader, marker, partition);
+  const errorCode = await (topic === services.groups.topic
+    ? endInGroups(services.groups, leader, marker, partition)
+    : append(services, leader, marker));
+  // If a power loss removed the only copy of this marker, the next commit in the same epoch would include the aborted records.
+  const needsSync = !marker.isCommit && !raisesEpochs(marker.transactionVersion) && leader.replicas === undefined;
+  if (errorCode !== ErrorCode.NONE || !needsSync) return errorCode;
+  const { highWatermark } = leader;
+  const isSynced = await syncs.run(() => syncCommitted(leader, highWatermark));
+  return isSynced ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+}
+
+function append(services: Services, leader: PartitionLeader, marker: TransactionMarker): Promise<number> | number {
   const { producerId, producerEpoch, isCommit, coordinatorEpoch, transactionVersion } = marker;
   const timestampMs = services.clock.now();
   const batch = markerBatch(isCommit ? 'COMMIT' : 'ABORT', {
