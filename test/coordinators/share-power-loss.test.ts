@@ -90,6 +90,20 @@ test('a new share group gets records after a power loss', async () => {
   expect(await values(await join(stage))).toEqual(['a', 'b']);
 });
 
+test('a share group that starts at the latest offset skips no later record after a power loss', async () => {
+  const stage = await start();
+  await configureGroup(stage.wire, 'workers', { 'share.auto.offset.reset': 'latest' });
+  const member = await join(stage);
+  await member.fetch({ maxWaitMs: 0 });
+  await until(async () => (await shareOffsets(stage.wire, 'workers'))[0]?.startOffset === 2);
+  await stage.produce('c');
+  expect(await values(member)).toEqual(['c']);
+  await losePower(stage, STATES);
+  const returned = await join(stage);
+  expect(await shareOffsets(stage.wire, 'workers')).toMatchObject([{ startOffset: 2 }]);
+  expect(await values(returned)).toEqual(['c']);
+});
+
 test('a share group keeps its state at a power loss after the pruning of its topic', async () => {
   const stage = await start();
   const member = await join(stage);

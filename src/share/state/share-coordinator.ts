@@ -147,8 +147,9 @@ export class ShareCoordinator {
       return failedResult(failure(ErrorCode.COORDINATOR_NOT_AVAILABLE));
     try {
       const result = await this.#shards.request(partition, request);
-      // A group initializes or deletes a state only once, so a power loss must not undo that.
-      const needsSync = request.api === 'initialize' || request.api === 'delete';
+      // A group initializes or deletes a state only once, so a power loss must not undo that. Without its first start offset, it
+      // would look up `latest` again, and skip the records in between.
+      const needsSync = request.api === 'initialize' || request.api === 'delete' || result.isFirstWrite === true;
       if (!needsSync || isFailed(result) || (await this.#sync(partition))) return result;
       return failedResult(failure(ErrorCode.COORDINATOR_NOT_AVAILABLE));
     } catch (error) {

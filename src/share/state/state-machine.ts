@@ -228,9 +228,10 @@ function partitionStep(
       // The states below the stored start offset are gone: a late write that lowered it would have those records delivered again.
       const isLate = startOffset !== UNSET && startOffset < value.startOffset;
       const stateBatches = combineBatches(request.arguments.stateBatches, startOffset);
-      return done([
+      const records = [
         change(isLate ? { dataEpoch, stateBatches } : { dataEpoch, startOffset, deliveryCompleteCount, stateBatches }),
-      ]);
+      ];
+      return value.startOffset === UNSET ? { result: { ...EMPTY_RESULT, isFirstWrite: true }, records } : done(records);
     }
   }
 }

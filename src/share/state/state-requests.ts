@@ -51,6 +51,8 @@ export interface StateResult extends Failure {
   readonly startOffset: number;
   readonly deliveryCompleteCount: number;
   readonly stateBatches: readonly StateBatch[];
+  /** Whether a write has found no stored start offset. No response has this field. */
+  readonly isFirstWrite?: boolean;
 }
 
 export const EMPTY_RESULT: StateResult = {
