@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { diskFileSystem, SeededRandom, silentLogger, systemClock } from '../../src/base/index.ts';
 import { defaultLogConfig, LogDirectory } from '../../src/storage/index.ts';
-import { buildBatch } from '../../src/wire/records/index.ts';
+import { batchesOf, buildBatch } from '../../src/wire/records/index.ts';
 import { COMMAND } from '../kit/command.ts';
 
 jest.setTimeout(120_000);
@@ -56,6 +56,21 @@ describe('ottla log', () => {
       .map((line) => JSON.parse(line) as Record<string, unknown>);
     expect(items.filter(({ kind }) => kind === 'record')).toHaveLength(100);
     expect(items[1]).toMatchObject({ kind: 'record', offset: 0, key: 'key 0', value: 'value 0' });
+  });
+
+  test.each([0, 3, 6])('a last batch whose offset was raised in byte %i gets its own offset back', (byte) => {
+    const path = join(folder, `raised${byte}`);
+    cpSync(join(folder, 'data'), path, { recursive: true });
+    const segment = join(path, 'orders-0', '00000000000000000000.log');
+    const intact = readFileSync(segment);
+    const at = intact.length - [...batchesOf(intact)].at(-1)!.sizeInBytes + byte;
+    writeFileSync(segment, Buffer.from(intact).fill(1, at, at + 1));
+    expect(ottlaLog('verify', path)).toMatchObject({ status: 3, stdout: expect.stringContaining('instead of 99') });
+    expect(ottlaLog('repair', path).status).toBe(0);
+    expect(readFileSync(segment).equals(intact)).toBe(true);
+    const directory = openDirectory(path);
+    expect([directory.openLog(ORDERS).logEndOffset, directory.incomplete.size]).toEqual([100, 0]);
+    directory.close({ brokerEpoch: 1 });
   });
 
   test('a log that has grown since the clean stop is reported, and opens after the repair', () => {

@@ -70,6 +70,10 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
   const checkpoints = correctedCheckpoints(repairable, options);
   const recoveryPoints = checkpoints.get(recoveryPath) ?? offsetsIn(fs, recoveryPath);
   const repairs: Repair[] = [];
+  // Precedes the cuts, which change positions.
+  for (const { path, position, baseOffset } of repairable)
+    if (position !== undefined && baseOffset !== undefined)
+      repairs.push(restoreBaseOffset(fs, path, position, baseOffset));
   acceptGaps(damaged, options);
   for (const path of damaged) {
     const cuts = fs.info(path) === undefined ? [] : cutOut(path, options);
@@ -80,7 +84,8 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
     if (lost !== undefined && lost.partition !== METADATA_PARTITION)
       partitions.add(join(options.directory, lost.partition));
   repairs.push(...replaceMarkers(partitions, repairable, options));
-  for (const path of new Set(repairable.filter(({ remedy }) => remedy === 'rebuild').map((each) => each.path))) {
+  const derived = repairable.filter(({ remedy, path }) => remedy === 'rebuild' && !path.endsWith(SUFFIX.log));
+  for (const path of new Set(derived.map((each) => each.path))) {
     const offsets = checkpoints.get(path);
     if (offsets === undefined) fs.remove(path);
     else runSteps(writingOffsetCheckpoint(fs, path, partitionOffsets(offsets)));
@@ -93,6 +98,19 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
   // A recovery from an earlier point would take a gap that a repair has left for the end of the log.
   if (repairable.length > 0) runSteps(writingOffsetCheckpoint(fs, recoveryPath, partitionOffsets(recoveryPoints)));
   return repairs;
+}
+
+function restoreBaseOffset(fs: FileSystem, path: string, position: number, baseOffset: number): Repair {
+  const field = Buffer.alloc(8);
+  field.writeBigInt64BE(BigInt(baseOffset));
+  const file = fs.open(path);
+  try {
+    file.write([field], position);
+    file.sync();
+  } finally {
+    file.close();
+  }
+  return { path, done: `restored offset ${baseOffset} at position ${position}` };
 }
 
 /** The new content of the checkpoints whose offsets do not fit the end of a log, by path. The offsets of other logs still hold. */

@@ -176,7 +176,14 @@ function verifySegmentList(fs: FileSystem, path: string, end: Loss, report: Repo
 /** A broker does not open a log that ends later than at its clean shutdown, as a copy from another replica can. */
 function verifyEnds(fs: FileSystem, path: string, extents: ReadonlyMap<string, PartitionExtent>, report: Report): void {
   for (const [partition, closedAt] of offsetsIn(fs, path)) {
-    const offset = extents.get(partition)?.endOffset ?? closedAt;
+    const { endOffset: offset = closedAt, detached } = extents.get(partition) ?? {};
+    // Neither its crc nor a next batch shows that the base offset of the last batch is damaged.
+    if (detached?.endOffset === closedAt) {
+      const { position, baseOffset } = detached;
+      const problem = `the last batch has offset ${baseOffset + offset - closedAt} instead of ${baseOffset}`;
+      report({ path: detached.path, position, problem, remedy: 'rebuild', baseOffset });
+      continue;
+    }
     const problem = `${partition} ended at offset ${closedAt} when it was closed, and now ends at ${offset}`;
     if (offset > closedAt) report({ path, problem, remedy: 'rebuild', grown: { partition, offset } });
   }
