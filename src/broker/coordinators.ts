@@ -1,4 +1,4 @@
-import { TurnLimit, type Clock, type Logger, type Random } from '../base/index.ts';
+import { TurnLimit, within, type Clock, type Logger, type Random } from '../base/index.ts';
 import { topicConfig, validateTopicConfigs, type BrokerConfig, type ConfigProblem } from '../config/index.ts';
 import { ShardSet, syncCommitted } from '../coordinator/index.ts';
 import { ErrorCode } from '../wire/index.ts';
@@ -52,6 +52,11 @@ import { LazyShare } from './share.ts';
 const TOPICS = [GROUPS_TOPIC, TRANSACTIONS_TOPIC];
 /** Number of transactions whose markers start in one turn of the event loop. */
 const ENDINGS_PER_TURN = 64;
+/**
+ * The response to a synced abort waits this long for its markers, which are synced too. The next transaction would otherwise get
+ * CONCURRENT_TRANSACTIONS, after which KafkaJS pauses for about 300 ms.
+ */
+const MARKER_WAIT_MS = 500;
 
 export interface CoordinatorsOptions {
   readonly cluster: Cluster;
@@ -113,7 +118,7 @@ export class Coordinators {
       {
         ...topic(TRANSACTIONS_TOPIC),
         recovery: () => this.#recovery,
-        makeDurable: (partition) => this.#makeDurable(partition),
+        makeDurable: (partition, producerId) => this.#makeDurable(partition, producerId),
       },
       producerIds,
     );
@@ -222,11 +227,13 @@ export class Coordinators {
     return this.#options.cluster.image().brokers.size === 1;
   }
 
-  async #makeDurable(partition: number): Promise<boolean> {
+  async #makeDurable(partition: number, producerId: number): Promise<boolean> {
     const state = this.#options.cluster.image().topics.partition(TRANSACTIONS_TOPIC, partition);
     if (state?.replicas.length !== 1) return true;
     const leader = this.#options.replicas.leader(TRANSACTIONS_TOPIC, partition);
-    return typeof leader !== 'number' && syncCommitted(leader);
+    if (typeof leader === 'number' || !(await syncCommitted(leader))) return false;
+    await within(this.#options.networkClock, MARKER_WAIT_MS, this.#markersByLeader.attempted(producerId), undefined);
+    return true;
   }
 
   #newGroupShards() {

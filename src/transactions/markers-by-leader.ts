@@ -32,6 +32,8 @@ export class MarkersByLeader implements MarkerChannel {
   readonly #options: MarkersByLeaderOptions;
   readonly #requests: GroupedRequests<TransactionMarker, Answer>;
   readonly #sent = new Set<Sent>();
+  /** By producer id. */
+  readonly #writing = new Map<number, Promise<unknown>>();
   /** The metadata of the last call of `follow`, which may be newer than those of `image`; undefined before the first call. */
   #followed: MetadataImage | undefined;
 
@@ -58,7 +60,18 @@ export class MarkersByLeader implements MarkerChannel {
       const ofLeader = { ...marker, partitions };
       return leader === nodeId ? local.write(ofLeader).then(unknownAsRetriable) : this.#send(leader, ofLeader);
     });
-    return (await Promise.all(outcomes)).flat();
+    const writing = Promise.all(outcomes);
+    this.#writing.set(marker.producerId, writing);
+    try {
+      return (await writing).flat();
+    } finally {
+      this.#writing.delete(marker.producerId);
+    }
+  }
+
+  /** Resolves when the current attempt to write this producer's markers has ended, with any outcome. */
+  async attempted(producerId: number): Promise<void> {
+    await this.#writing.get(producerId)?.catch(() => undefined);
   }
 
   /**

@@ -594,6 +594,28 @@ test.each([
   expect(syncs()).toEqual([expected, expected]);
 });
 
+test.each([
+  ['until its markers are synced', 100, ErrorCode.NONE],
+  ['only briefly for a hanging disk', MINUTE_MS, ErrorCode.CONCURRENT_TRANSACTIONS],
+])('with v1, the response to an abort waits %s', async (_, syncMs, nextErrorCode) => {
+  const fs = new MemoryFileSystem();
+  let release = (): void => {};
+  const synced = new Promise<void>((resolve) => (release = resolve));
+  const open = fs.open.bind(fs);
+  fs.open = (path, ...rest) =>
+    Object.assign(open(path, ...rest), path === segmentOf(OFFSETS) && { syncLater: () => synced });
+  await withBroker(fs, 1, async (application, _warnings, wire) => {
+    await application.initialize();
+    await application.begin();
+    const timer = systemClock.after(syncMs, release);
+    const aborted = await application.end(false);
+    const next = await wire.request(AddOffsetsToTxn, 3, { transactionalId, ...application.producer, groupId });
+    timer.cancel();
+    release();
+    expect([aborted, next.errorCode]).toEqual([ErrorCode.NONE, nextErrorCode]);
+  });
+});
+
 test('with v1, an abort is not acknowledged if its sync fails', async () => {
   const fs = new MemoryFileSystem();
   const abort = async (application: Application) => {

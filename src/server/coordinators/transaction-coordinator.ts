@@ -25,7 +25,7 @@ export interface TransactionCoordinator extends CoordinatorTopic {
     request: Omit<TransactionApis[A]['request'], 'freshProducerId'> & { readonly transactionalId: string },
   ): Promise<ProducerAnswer>;
   /** Resolves to false if the committed state of the transactional id needs a sync, and that fails. */
-  makeDurable(transactionalId: string): Promise<boolean>;
+  makeDurable(transactionalId: string, producerId: number): Promise<boolean>;
   /** Sends the request to every shard on this broker. */
   requestFromAll<A extends TransactionApi>(
     api: A,
@@ -46,7 +46,7 @@ const DESCRIBING: ReadonlySet<TransactionApi> = new Set(['listTransactions', 'de
 interface TransactionCoordinatorOptions extends CoordinatorTopicOptions, ListingOptions {
   /** Resolves when the transactions are recovered after a crash; undefined if they are. */
   readonly recovery: () => Promise<void> | undefined;
-  readonly makeDurable: (partition: number) => Promise<boolean>;
+  readonly makeDurable: (partition: number, producerId: number) => Promise<boolean>;
 }
 
 export function transactionCoordinator(
@@ -84,7 +84,7 @@ export function transactionCoordinator(
       const fresh = await producerIds.next();
       return fresh === undefined ? failed(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) : requestWith(fresh);
     },
-    makeDurable: (transactionalId) => options.makeDurable(topic.partitionOf(transactionalId)),
+    makeDurable: (transactionalId, producerId) => options.makeDurable(topic.partitionOf(transactionalId), producerId),
     requestFromAll: (api, request) =>
       requestFromAllShards(shards, options, (partition) => requestFromPartition(partition, api, request)),
   };

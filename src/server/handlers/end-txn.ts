@@ -20,7 +20,7 @@ export function endTxn({ transactions }: { readonly transactions: TransactionCoo
     const answer = await transactions.requestForProducer('endTxn', request);
     // If a power loss undid an abort that keeps the epoch, the producer's next commit would include the aborted records.
     const mustBeDurable = !isCommit && version < FIRST_RAISING_EPOCHS && answer.errorCode === ErrorCode.NONE;
-    if (mustBeDurable && !(await transactions.makeDurable(transactionalId)))
+    if (mustBeDurable && !(await transactions.makeDurable(transactionalId, producerId)))
       return { errorCode: ErrorCode.NOT_COORDINATOR };
     return {
       errorCode: fencedErrorFor(answer.errorCode, version >= FIRST_WITH_PRODUCER_FENCED),
