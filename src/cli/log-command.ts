@@ -15,7 +15,7 @@ import { wasStoppedCleanly } from '../storage/index.ts';
 import {
   bytesToVerify,
   dumpFile,
-  finishCompactions,
+  prepareRepair,
   lacksInventory,
   lossOf,
   partitionsOf,
@@ -258,7 +258,7 @@ async function repairFolders(folders: string[]): Promise<void> {
   for (const folder of folders.flatMap((each) => dataFoldersIn(fs, each))) {
     const lock = claim(folder);
     try {
-      finishCompactions(fs, folder).forEach(printRepair);
+      prepareRepair(fs, folder).forEach(printRepair);
       const { findings } = inspect(folder);
       const damagedDirectory = `${resolve(folder)}.damaged`;
       const environment = { fs, clock: systemClock, random: systemRandom, logger };

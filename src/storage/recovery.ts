@@ -1,6 +1,7 @@
 import { runSteps } from '../base/index.ts';
 import type { ListedSegments } from './checkpoint-file.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
+import { findMisnumberedBatch } from './misnumbered-batch.ts';
 import { OnlyCopyGuard } from './only-copy.ts';
 import { encodeProducerSnapshot } from './producers/producer-snapshot.ts';
 import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
@@ -91,7 +92,8 @@ export function recover(
       missingSnapshots.set(segment.baseOffset, encodeProducerSnapshot(producers.entries()));
     // Retention does not sync the segments that it deletes, so one can return torn.
     const isDeleted = (segments[index + 1]?.baseOffset ?? Infinity) <= logStartOffset;
-    const recovered = recoverSegment(segment, Math.max(nextOffset, segment.baseOffset), epochs, producers, (damage) => {
+    const firstOffset = Math.max(nextOffset, segment.baseOffset);
+    const recovered = recoverSegment(segment, firstOffset, epochs, producers, options, (damage) => {
       if (isDeleted) return;
       guard?.beforeTruncation(segment, segments[index + 1]);
       if (isReplicated) noteKept(keepEndAsFormer(fs, directory, segment.file(), damage));
@@ -124,12 +126,20 @@ function recoverSegment(
   from: number,
   epochs: LeaderEpochs,
   producers: ProducerStates,
+  { fs, directory, recoveryPoint, onlyCopy }: PartitionLogOptions,
   beforeRemoval: (damage: { readonly position: number; readonly offset: number }) => void,
 ): ReturnType<Segment['recover']> & { readonly nextOffset: number } {
   let nextOffset = from;
   const outcome = segment.recover(
     (batch) => {
       const { baseOffset, lastOffset } = batch;
+      const isSuspect = baseOffset !== nextOffset && nextOffset + batch.lastOffsetDelta + 1 === recoveryPoint;
+      const misnumbered = isSuspect ? findMisnumberedBatch(fs, directory, recoveryPoint) : undefined;
+      if (misnumbered !== undefined) {
+        // A repair keeps the batch, and a follower copies it again.
+        if (onlyCopy !== undefined) throw segment.corrupt(misnumbered.position, misnumbered.problem);
+        return misnumbered.problem;
+      }
       if (baseOffset < nextOffset) return `offset ${baseOffset} follows ${nextOffset - 1}`;
       if (lastOffset - segment.baseOffset > MAX_RELATIVE_OFFSET)
         return `offset ${lastOffset} is too far from the segment's base offset`;

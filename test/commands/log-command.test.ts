@@ -58,19 +58,61 @@ describe('ottla log', () => {
     expect(items[1]).toMatchObject({ kind: 'record', offset: 0, key: 'key 0', value: 'value 0' });
   });
 
-  test.each([0, 3, 6])('a last batch whose offset was raised in byte %i gets its own offset back', (byte) => {
-    const path = join(folder, `raised${byte}`);
+  /** Copies the folder, and sets the base offset of a batch, counted from the end. */
+  function withOffset(offset: bigint, index = -1) {
+    const path = mkdtempSync(join(folder, 'offset'));
     cpSync(join(folder, 'data'), path, { recursive: true });
     const segment = join(path, 'orders-0', '00000000000000000000.log');
     const intact = readFileSync(segment);
-    const at = intact.length - [...batchesOf(intact)].at(-1)!.sizeInBytes + byte;
-    writeFileSync(segment, Buffer.from(intact).fill(1, at, at + 1));
-    expect(ottlaLog('verify', path)).toMatchObject({ status: 3, stdout: expect.stringContaining('instead of 99') });
+    const changed = Buffer.from(intact);
+    changed.writeBigInt64BE(offset, [...batchesOf(intact)].at(index)!.at);
+    writeFileSync(segment, changed);
+    return { path, segment, intact, changed };
+  }
+
+  test.each(['355', '98', '-1', '72057594037928035'])('a last batch with offset %s gets its own back', (offset) => {
+    const { path, segment, intact } = withOffset(BigInt(offset));
+    expect(ottlaLog('verify', path)).toMatchObject({
+      status: 3,
+      stdout: expect.stringContaining(`${offset} instead of 99`),
+    });
     expect(ottlaLog('repair', path).status).toBe(0);
     expect(readFileSync(segment).equals(intact)).toBe(true);
     const directory = openDirectory(path);
     expect([directory.openLog(ORDERS).logEndOffset, directory.incomplete.size]).toEqual([100, 0]);
     directory.close({ brokerEpoch: 1 });
+  });
+
+  test('after a kill, an only copy with a wrong last offset still waits for its repair', () => {
+    const { path, segment, intact } = withOffset(355n);
+    rmSync(join(path, '.kafka_cleanshutdown'));
+    const directory = openDirectory(path);
+    expect(() => directory.openLog({ ...ORDERS, onlyCopy: 'certain' })).toThrow('355 instead of 99');
+    directory.close();
+    expect(ottlaLog('repair', path).status).toBe(0);
+    expect(readFileSync(segment).equals(intact)).toBe(true);
+  });
+
+  test('after a kill, a follower with a wrong last offset must copy that batch again', () => {
+    const { path } = withOffset(355n);
+    rmSync(join(path, '.kafka_cleanshutdown'));
+    const directory = openDirectory(path);
+    const { logEndOffset } = directory.openLog({ ...ORDERS, isReplicated: true });
+    expect([logEndOffset, directory.incomplete.offsetOf('orders', 0)]).toEqual([99, 99]);
+    directory.close();
+  });
+
+  test('a copy from a compacted replica keeps the gap before its last batch', () => {
+    const { path, segment, changed } = withOffset(355n);
+    rmSync(join(path, 'orders-0', '00000000000000000100.snapshot'));
+    expect(ottlaLog('repair', path).status).toBe(0);
+    expect(readFileSync(segment).equals(changed)).toBe(true);
+  });
+
+  test('the last batch keeps its offset if that of its predecessor is wrong', () => {
+    const { path, segment } = withOffset(355n, -2);
+    expect(ottlaLog('repair', path).status).toBe(0);
+    expect(Array.from(batchesOf(readFileSync(segment)), ({ baseOffset }) => baseOffset).slice(-2)).toEqual([97, 99]);
   });
 
   test('a log that has grown since the clean stop is reported, and opens after the repair', () => {

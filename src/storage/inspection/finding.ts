@@ -19,8 +19,6 @@ export interface Finding {
   readonly lost?: Loss;
   /** The end of a log that is longer than its checkpoint allows. */
   readonly grown?: { readonly partition: string; readonly offset: number };
-  /** The correct base offset of the batch at `position`. A repair changes only that field of the file. */
-  readonly baseOffset?: number;
   /**
    * What a repair does: `rebuild` creates the file again from the records, without loss; `cut out` removes damaged batches, whose
    * records are lost; `none` means that a repair is not possible.

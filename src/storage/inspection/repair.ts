@@ -1,5 +1,6 @@
 import { basename, dirname, join } from 'node:path';
 import {
+  isFileError,
   makeDurableDirectory,
   runSteps,
   silentLogger,
@@ -15,6 +16,7 @@ import { INCOMPLETE_CHECKPOINT, IncompleteLogs } from '../directories/incomplete
 import { partitionsOf } from '../directories/segment-inventory.ts';
 import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
 import { finishInterruptedSwap } from '../interrupted-swap.ts';
+import { findMisnumberedBatch, restoreOffset, type MisnumberedBatch } from '../misnumbered-batch.ts';
 import { listedIn } from '../segment-list.ts';
 import {
   fileName,
@@ -46,12 +48,26 @@ export interface Repair {
   readonly done: string;
 }
 
-/** Must precede the verification whose findings `repair` gets. @throws FileError */
-export function finishCompactions(fs: FileSystem, directory: string): Repair[] {
-  return partitionsOf(fs, directory)
-    .map((name) => join(directory, name))
-    .filter((path) => finishInterruptedSwap(fs, path, fs.list(path), silentLogger))
-    .map((path) => ({ path, done: 'ended an interrupted compaction' }));
+/** Corrects what would look like a loss. Must precede the verification whose findings `repair` gets. @throws FileError */
+export function prepareRepair(fs: FileSystem, directory: string): Repair[] {
+  const recoveryPoints = offsetsIn(fs, join(directory, CHECKPOINT.recoveryPoint));
+  const repairs: Repair[] = [];
+  for (const name of partitionsOf(fs, directory)) {
+    const path = join(directory, name);
+    if (finishInterruptedSwap(fs, path, fs.list(path), silentLogger))
+      repairs.push({ path, done: 'ended an interrupted compaction' });
+    let batch: MisnumberedBatch | undefined;
+    try {
+      batch = findMisnumberedBatch(fs, path, recoveryPoints.get(name));
+    } catch (error) {
+      // The verification reports an unreadable segment, and the other logs can still be repaired.
+      if (!isFileError(error)) throw error;
+    }
+    if (batch === undefined) continue;
+    restoreOffset(fs, batch);
+    repairs.push({ path: batch.path, done: `restored offset ${batch.correctOffset} at position ${batch.position}` });
+  }
+  return repairs;
 }
 
 /**
@@ -70,10 +86,6 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
   const checkpoints = correctedCheckpoints(repairable, options);
   const recoveryPoints = checkpoints.get(recoveryPath) ?? offsetsIn(fs, recoveryPath);
   const repairs: Repair[] = [];
-  // Precedes the cuts, which change positions.
-  for (const { path, position, baseOffset } of repairable)
-    if (position !== undefined && baseOffset !== undefined)
-      repairs.push(restoreBaseOffset(fs, path, position, baseOffset));
   acceptGaps(damaged, options);
   for (const path of damaged) {
     const cuts = fs.info(path) === undefined ? [] : cutOut(path, options);
@@ -84,8 +96,7 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
     if (lost !== undefined && lost.partition !== METADATA_PARTITION)
       partitions.add(join(options.directory, lost.partition));
   repairs.push(...replaceMarkers(partitions, repairable, options));
-  const derived = repairable.filter(({ remedy, path }) => remedy === 'rebuild' && !path.endsWith(SUFFIX.log));
-  for (const path of new Set(derived.map((each) => each.path))) {
+  for (const path of new Set(repairable.filter(({ remedy }) => remedy === 'rebuild').map((each) => each.path))) {
     const offsets = checkpoints.get(path);
     if (offsets === undefined) fs.remove(path);
     else runSteps(writingOffsetCheckpoint(fs, path, partitionOffsets(offsets)));
@@ -98,19 +109,6 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
   // A recovery from an earlier point would take a gap that a repair has left for the end of the log.
   if (repairable.length > 0) runSteps(writingOffsetCheckpoint(fs, recoveryPath, partitionOffsets(recoveryPoints)));
   return repairs;
-}
-
-function restoreBaseOffset(fs: FileSystem, path: string, position: number, baseOffset: number): Repair {
-  const field = Buffer.alloc(8);
-  field.writeBigInt64BE(BigInt(baseOffset));
-  const file = fs.open(path);
-  try {
-    file.write([field], position);
-    file.sync();
-  } finally {
-    file.close();
-  }
-  return { path, done: `restored offset ${baseOffset} at position ${position}` };
 }
 
 /** The new content of the checkpoints whose offsets do not fit the end of a log, by path. The offsets of other logs still hold. */

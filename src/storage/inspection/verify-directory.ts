@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { isError, isFileError, silentLogger, type FileSystem } from '../../base/index.ts';
 import { scanBatches } from '../../wire/records/index.ts';
 import { offsetsIn, readOffsetCheckpoint, readSegmentCheckpoint, type CheckpointError } from '../checkpoint-file.ts';
@@ -13,6 +13,7 @@ import { INCOMPLETE_CHECKPOINT } from '../directories/incomplete-logs.ts';
 import { containsMetadataLog, lostSegments, partitionsOf, type LostSegment } from '../directories/segment-inventory.ts';
 import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
 import { hasInterruptedSwap } from '../interrupted-swap.ts';
+import { findMisnumberedBatch } from '../misnumbered-batch.ts';
 import { SEGMENT_LIST, segmentWithLostAborts } from '../segment-list.ts';
 import { kindOfGap } from '../segments/gaps.ts';
 import { CLUSTER_METADATA_TOPIC, offsetOfFormerName, SUFFIX } from '../segments/file-names.ts';
@@ -55,16 +56,13 @@ export function* verifyDirectory(
   const extents = new Map<string, PartitionExtent>();
   const logStarts = offsetsIn(fs, join(directory, CHECKPOINT.logStart));
   const recoveryPoints = recoveryPointsOf(fs, directory);
+  const storedPoints = offsetsIn(fs, join(directory, CHECKPOINT.recoveryPoint));
   for (const partition of partitionsOf(fs, directory)) {
     const path = join(directory, partition);
     try {
-      // The replaced segments would look like a loss.
-      if (hasInterruptedSwap(fs.list(path))) {
-        report({
-          path,
-          problem: 'cannot be verified before a start or a repair has completed its compaction',
-          remedy: 'rebuild',
-        });
+      const obstacle = obstacleIn(fs, path, storedPoints.get(partition));
+      if (obstacle !== undefined) {
+        report({ path, problem: `cannot be verified before ${obstacle}`, remedy: 'rebuild' });
         continue;
       }
       const extent = yield* verifyPartition(fs, path, recoveryPoints(partition), report, logStarts.get(partition));
@@ -88,6 +86,13 @@ export function* verifyDirectory(
   if (shutdown?.hasMetadataLog === true && !containsMetadataLog(fs, directory))
     report({ path: join(directory, METADATA_PARTITION), problem: 'the metadata log is missing', remedy: 'none' });
   return unexplained;
+}
+
+/** What `prepareRepair` must do first, because it would look like a loss. */
+function obstacleIn(fs: FileSystem, folder: string, recoveryPoint: number | undefined): string | undefined {
+  if (hasInterruptedSwap(fs.list(folder))) return 'a start or a repair has completed its compaction';
+  const batch = findMisnumberedBatch(fs, folder, recoveryPoint);
+  return batch && `a repair has corrected ${basename(batch.path)} at position ${batch.position}: ${batch.problem}`;
 }
 
 /** Whether a broker's log directory has no clean shutdown marker. A folder with only metadata never has one. */
@@ -176,14 +181,7 @@ function verifySegmentList(fs: FileSystem, path: string, end: Loss, report: Repo
 /** A broker does not open a log that ends later than at its clean shutdown, as a copy from another replica can. */
 function verifyEnds(fs: FileSystem, path: string, extents: ReadonlyMap<string, PartitionExtent>, report: Report): void {
   for (const [partition, closedAt] of offsetsIn(fs, path)) {
-    const { endOffset: offset = closedAt, detached } = extents.get(partition) ?? {};
-    // Neither its crc nor a next batch shows that the base offset of the last batch is damaged.
-    if (detached?.endOffset === closedAt) {
-      const { position, baseOffset } = detached;
-      const problem = `the last batch has offset ${baseOffset + offset - closedAt} instead of ${baseOffset}`;
-      report({ path: detached.path, position, problem, remedy: 'rebuild', baseOffset });
-      continue;
-    }
+    const offset = extents.get(partition)?.endOffset ?? closedAt;
     const problem = `${partition} ended at offset ${closedAt} when it was closed, and now ends at ${offset}`;
     if (offset > closedAt) report({ path, problem, remedy: 'rebuild', grown: { partition, offset } });
   }

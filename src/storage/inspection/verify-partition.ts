@@ -17,16 +17,6 @@ export interface PartitionExtent {
   readonly startOffset: number;
   readonly endOffset: number;
   readonly gaps: readonly Gap[];
-  /** Set if the last batch follows a gap, and no snapshot confirms its offset. */
-  readonly detached: DetachedBatch | undefined;
-}
-
-/** The place of a batch, and the offsets that it would have without the gap before it. */
-interface DetachedBatch {
-  readonly path: string;
-  readonly position: number;
-  readonly baseOffset: number;
-  readonly endOffset: number;
 }
 
 /**
@@ -53,7 +43,6 @@ export function* verifyPartition(
   const producers = new ProducerCheck(fs, directory, written, startOffset, report);
   let endOffset = startOffset;
   const gaps: Gap[] = [];
-  let detached: DetachedBatch | undefined;
   for (const [index, baseOffset] of bases.entries()) {
     const path = join(directory, fileName(baseOffset, SUFFIX.log));
     if (baseOffset < endOffset)
@@ -66,12 +55,7 @@ export function* verifyPartition(
     const reportNeeded: Report = (finding) => {
       if (nextOffset > logStartOffset || finding.remedy !== 'rebuild') report(finding);
     };
-    const from = yield* verifySegment(segment, reportNeeded, (batch, position) => {
-      const expected = Math.max(endOffset, baseOffset);
-      detached =
-        nextOffset === Infinity && batch.magic === 2 && batch.baseOffset > expected
-          ? { path, position, baseOffset: expected, endOffset: expected + batch.lastOffsetDelta + 1 }
-          : undefined;
+    const from = yield* verifySegment(segment, reportNeeded, (batch) => {
       producers.pass(batch);
       if (batch.nextOffset > logStartOffset) epochs.pass(batch);
       endOffset = Math.max(endOffset, batch.nextOffset);
@@ -82,9 +66,8 @@ export function* verifyPartition(
     if (endOffset < nextOffset && nextOffset <= logStartOffset) producers.restartAt(nextOffset);
   }
   producers.reach(Infinity);
-  if (offsetsAmong(names, SUFFIX.snapshot).includes(endOffset)) detached = undefined;
   // An empty last segment can follow a gap.
-  return { startOffset, endOffset: Math.max(endOffset, bases.at(-1) ?? 0), gaps, detached };
+  return { startOffset, endOffset: Math.max(endOffset, bases.at(-1) ?? 0), gaps };
 }
 
 /** Compares `leader-epoch-checkpoint` with the epochs in the batches. */

@@ -26,7 +26,7 @@ export interface SegmentToVerify {
 export function* verifySegment(
   { fs, directory, baseOffset, endOffset, awaitsRecovery }: SegmentToVerify,
   report: Report,
-  visit: (batch: RecordBatch, position: number) => void,
+  visit: (batch: RecordBatch) => void,
 ): Generator<number, number | undefined, undefined> {
   const pathOf = (suffix: string): string => join(directory, fileName(baseOffset, suffix));
   const path = pathOf(SUFFIX.log);
@@ -70,7 +70,7 @@ export function* verifySegment(
       if (problem !== undefined) report({ path, position, problem, remedy: 'none' });
       offsetEntries?.pass(batch, position);
       timeEntries?.pass(batch);
-      visit(batch, position);
+      visit(batch);
       content.nextOffset = batch.nextOffset;
       content.maxTimestampMs = Math.max(content.maxTimestampMs, batch.maxTimestamp);
       at = position + batch.sizeInBytes;

@@ -1,7 +1,7 @@
 /** What operators and disks do to the files of a stopped broker. */
 import assert from 'node:assert/strict';
 import { silentLogger, type FileSystem } from '../../../src/base/index.ts';
-import { finishCompactions, repair, verifyDirectory, type Finding } from '../../../src/storage/inspection/index.ts';
+import { prepareRepair, repair, verifyDirectory, type Finding } from '../../../src/storage/inspection/index.ts';
 import { TOPIC } from './client.ts';
 import { DISKS, type SimulatedCluster } from './cluster.ts';
 
@@ -59,7 +59,7 @@ function flipAndRepair(target: Target): void {
 
 /** Does what `ottla log repair` does. */
 export function repairDisk({ random, time }: SimulatedCluster, fs: FileSystem, disk: string): void {
-  finishCompactions(fs, disk);
+  prepareRepair(fs, disk);
   const findings: Finding[] = [];
   for (const _ of verifyDirectory(fs, disk, (finding) => void findings.push(finding)));
   repair(findings, {
