@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { inSlices, isError, isFileError, type File, type Work } from '../base/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import { batchesBetween, type ReadView } from './read-plan.ts';
-import { fileIn, offsetOfFormerName } from './segments/file-names.ts';
+import { fileIn, offsetOfFormerName, UNCONFIRMED } from './segments/file-names.ts';
 import { copyLater, freeName } from './segments/keep-as-former.ts';
 import type { SegmentContext } from './segments/segment-context.ts';
 import { survivingBatchesInSteps } from './segments/surviving-batches.ts';
@@ -45,7 +45,7 @@ export class FormerSegments {
 
   /** @param highWatermark that of the log before the removal; Infinity if it is unknown */
   add(name: string, highWatermark: number): void {
-    this.#highWatermark = Math.max(this.#highWatermark, highWatermark);
+    if (!name.endsWith(UNCONFIRMED)) this.#highWatermark = Math.max(this.#highWatermark, highWatermark);
     this.#names.add(name);
   }
 

@@ -29,7 +29,8 @@ export class LogSegments {
   readonly #deleted = new Map<Segment, Timer | undefined>();
   /** The segments of each deletion that is not durable yet, in offset order. */
   #deleting: readonly (readonly Segment[])[] = [];
-  #kept: Set<Segment> | undefined;
+  /** With the suffix of each file's new name. */
+  #kept: Map<Segment, string> | undefined;
 
   constructor(all: Segment[], options: LogSegmentsOptions) {
     this.all = all;
@@ -64,17 +65,18 @@ export class LogSegments {
   }
 
   /** Marks the segments that start at `offset` or later. Their deletion keeps the log files as `FormerSegments`. */
-  keepFrom(offset: number): void {
+  keepFrom(offset: number, suffix = ''): void {
     for (const segment of this.all)
-      if (segment.baseOffset >= offset && segment.size > 0) (this.#kept ??= new Set()).add(segment);
+      if (segment.baseOffset >= offset && segment.size > 0 && this.#kept?.has(segment) !== true)
+        (this.#kept ??= new Map()).set(segment, suffix);
   }
 
   /** Truncates a segment. Returns the steps that change its files; with `keepsEnd` they first copy the removed batches. */
-  truncate(segment: Segment, offset: number, keepsEnd: boolean): DiskSteps[] {
+  truncate(segment: Segment, offset: number, keepsEnd: boolean, suffix: string): DiskSteps[] {
     const { context, onKept } = this.#options;
     const truncating = segment.truncateTo(offset);
     return keepsEnd
-      ? [keepingEndAsFormer(context, segment.baseOffset, segment.size, onKept), truncating]
+      ? [keepingEndAsFormer(context, segment.baseOffset, segment.size, onKept, suffix), truncating]
       : [truncating];
   }
 
@@ -144,8 +146,9 @@ export class LogSegments {
 
   #rename(segment: Segment): void {
     const { context, config, onKept, onFailed } = this.#options;
+    const suffix = this.#kept?.get(segment);
     const isKept = this.#kept?.delete(segment) === true;
-    const keptAs = isKept ? keepAsFormer(context.fs, context.directory, segment.baseOffset) : undefined;
+    const keptAs = isKept ? keepAsFormer(context.fs, context.directory, segment.baseOffset, suffix) : undefined;
     if (keptAs !== undefined) onKept(keptAs);
     segment.rename(SUFFIX.deleted);
     const remove = (): void => {

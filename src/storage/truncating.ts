@@ -7,6 +7,7 @@ import { ProducerStates } from './producers/producer-state.ts';
 import { floorSegment } from './read-plan.ts';
 import { producerStateAt, replayingProducers } from './replay.ts';
 import { retentionTimestamp, segmentsPastLocalRetention, segmentsPastRetention } from './retention.ts';
+import { UNCONFIRMED } from './segments/file-names.ts';
 import type { EpochEnd } from './segments/log-types.ts';
 import type { Segment } from './segments/segment.ts';
 
@@ -187,7 +188,8 @@ function* forgettingHighWatermark(log: LogState): DiskSteps {
 
 function removeFrom(log: LogState, offset: number, keepsRecords: boolean): void {
   const { segments, snapshots, context } = log;
-  if (keepsRecords) segments.keepFrom(offset);
+  const suffix = offset >= log.highWatermark ? UNCONFIRMED : '';
+  if (keepsRecords) segments.keepFrom(offset, suffix);
   // A tiered log starts again from the beginning: only the leader can tell which remote records belong to it.
   const emptyStart = log.config.tiering === undefined ? offset : Math.min(offset, log.logStartOffset);
   if (offset < segments.first.baseOffset) return truncateFullyAndStartAt(log, emptyStart);
@@ -201,7 +203,7 @@ function removeFrom(log: LogState, offset: number, keepsRecords: boolean): void 
   } else {
     log.checkTransactions(last);
     const later = segments.all.slice(last + 1);
-    const truncating = segments.truncate(segments.all[last] as Segment, offset, keepsRecords);
+    const truncating = segments.truncate(segments.all[last] as Segment, offset, keepsRecords, suffix);
     segments.all.length = last + 1;
     truncated(log, offset, log.deleteNewestSegments(later), ...truncating);
   }

@@ -278,8 +278,8 @@ export class PartitionFollower implements Replica {
   get #keptBefore(): number {
     const { log } = this;
     if (!this.#keepsCommitted(log.topic)) return 0;
-    if (log.latestEpoch < this.#cleanSinceEpoch) return log.logEndOffset;
-    return Math.max(log.highWatermark, log.endOffsetForEpoch(this.#cleanSinceEpoch - 1).endOffset);
+    // A log with a later epoch has agreed with a leader since that election.
+    return log.latestEpoch < this.#cleanSinceEpoch ? log.logEndOffset : log.highWatermark;
   }
 
   /** Deletes all records and continues at `offset`, the start of the leader's log. */

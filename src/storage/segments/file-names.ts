@@ -42,11 +42,14 @@ export function offsetOfFileName(name: string, suffix: string): number | undefin
 export const offsetsAmong = (names: readonly string[], suffix: string): number[] =>
   names.flatMap((name) => offsetOfFileName(name, suffix) ?? []);
 
+/** Ends the name of a former segment whose records were all above the high watermark. */
+export const UNCONFIRMED = '.unconfirmed';
+
 /** The name of one of the `FormerSegments`; Apache Kafka ignores it. `number` tells files of the same offset apart. */
 export const formerName = (offset: number, number: number): string => `former-${fileName(offset, `.${number}`)}`;
 
 export function offsetOfFormerName(name: string): number | undefined {
-  const match = /^former-(\d{20})\.\d+$/.exec(name);
+  const match = /^former-(\d{20})\.\d+(?:\.unconfirmed)?$/.exec(name);
   return match === null ? undefined : Number(match[1]);
 }
 

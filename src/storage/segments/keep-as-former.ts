@@ -7,10 +7,10 @@ import { survivingBatchesInSteps } from './surviving-batches.ts';
 const CHUNK_BYTES = 1024 * 1024;
 
 /** Renames a log file, unless it is missing or empty. Returns its new name. */
-export function keepAsFormer(fs: FileSystem, directory: string, baseOffset: number): string | undefined {
+export function keepAsFormer(fs: FileSystem, directory: string, baseOffset: number, suffix = ''): string | undefined {
   const path = fileIn(directory, fileName(baseOffset, SUFFIX.log));
   if ((fs.info(path)?.size ?? 0) === 0) return undefined;
-  const name = freeName(fs, directory, baseOffset);
+  const name = freeName(fs, directory, baseOffset, suffix);
   fs.rename(path, fileIn(directory, name));
   return name;
 }
@@ -52,11 +52,12 @@ export function* keepingEndAsFormer(
   baseOffset: number,
   position: number,
   onKept: (name: string) => void,
+  suffix = '',
 ): DiskSteps {
   const sourcePath = fileIn(directory, fileName(baseOffset, SUFFIX.log));
   const size = fs.info(sourcePath)?.size ?? 0;
   if (size <= position) return;
-  const name = freeName(fs, directory, baseOffset);
+  const name = freeName(fs, directory, baseOffset, suffix);
   const path = fileIn(directory, name);
   let isWanted = true;
   const copyNow = (): void => {
@@ -126,8 +127,8 @@ function copy(source: File, from: number, target: File): void {
 }
 
 /** The file of an earlier loss may still exist. */
-export function freeName(fs: FileSystem, directory: string, offset: number): string {
+export function freeName(fs: FileSystem, directory: string, offset: number, suffix = ''): string {
   let number = 1;
-  while (fs.info(fileIn(directory, formerName(offset, number))) !== undefined) number++;
-  return formerName(offset, number);
+  while (fs.info(fileIn(directory, formerName(offset, number) + suffix)) !== undefined) number++;
+  return formerName(offset, number) + suffix;
 }

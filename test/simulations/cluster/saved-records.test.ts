@@ -99,6 +99,21 @@ describe('acknowledged records above the stored high watermark are saved', () =>
     ),
   );
 
+  test.each([{}, { 'segment.ms': '1' }])(
+    'and count as no damage after a restart before their comparison (%j)',
+    (configs) =>
+      staged(async (stage, _leader, follower) => {
+        const { cluster } = stage;
+        await electShorter(stage, configs, 'kill');
+        await stage.start(follower);
+        await cluster.down(follower);
+        expect(formerFiles(follower)).not.toEqual([]);
+        await follow(stage);
+        await cluster.time.sleep(60_000);
+        expect([savedValues(follower), await stage.reportsDamage(2)]).toEqual([stage.sent.slice(3, 6), false]);
+      }, RARE_CHECKPOINTS),
+  );
+
   test.each([0, 1])('after a power loss of all replicas, with eligible.leader.replicas.version %i', (level) =>
     staged(async (stage, leader, follower) => {
       const { cluster, client } = stage;
@@ -112,8 +127,9 @@ describe('acknowledged records above the stored high watermark are saved', () =>
       await cluster.time.until('broker 2 is fenced', () => stage.partition?.isr.length === 1);
       cluster.kill(leader);
       leader.fs.replaceFile(segment(0), writtenBack);
+      await stage.start(follower);
       await stage.start(leader);
-      await follow(stage);
+      await cluster.untilInSync();
       await cluster.time.sleep(60_000);
       expect(savedValues(follower)).toEqual(stage.sent.slice(3));
     }, RARE_CHECKPOINTS),
