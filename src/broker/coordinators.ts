@@ -1,4 +1,4 @@
-import { TurnLimit, within, type Clock, type Logger, type Random } from '../base/index.ts';
+import { nextTurn, TurnLimit, within, type Clock, type Logger, type Random } from '../base/index.ts';
 import { topicConfig, validateTopicConfigs, type BrokerConfig, type ConfigProblem } from '../config/index.ts';
 import { ShardSet, syncCommitted } from '../coordinator/index.ts';
 import { ErrorCode } from '../wire/index.ts';
@@ -53,7 +53,7 @@ const TOPICS = [GROUPS_TOPIC, TRANSACTIONS_TOPIC];
 /** Number of transactions whose markers start in one turn of the event loop. */
 const ENDINGS_PER_TURN = 64;
 /**
- * The response to a synced abort waits this long for its markers, which are synced too. The next transaction would otherwise get
+ * The response to an abort waits this long for its markers if any of them is synced. The next transaction would otherwise get
  * CONCURRENT_TRANSACTIONS, after which KafkaJS pauses for about 300 ms.
  */
 const MARKER_WAIT_MS = 500;
@@ -228,11 +228,16 @@ export class Coordinators {
   }
 
   async #makeDurable(partition: number, producerId: number): Promise<boolean> {
-    const state = this.#options.cluster.image().topics.partition(TRANSACTIONS_TOPIC, partition);
-    if (state?.replicas.length !== 1) return true;
-    const leader = this.#options.replicas.leader(TRANSACTIONS_TOPIC, partition);
-    if (typeof leader === 'number' || !(await syncCommitted(leader))) return false;
-    await within(this.#options.networkClock, MARKER_WAIT_MS, this.#markersByLeader.attempted(producerId), undefined);
+    const { cluster, replicas, networkClock } = this.#options;
+    const hasOneReplica = (topic: string, index: number): boolean =>
+      cluster.image().topics.partition(topic, index)?.replicas.length === 1;
+    if (hasOneReplica(TRANSACTIONS_TOPIC, partition)) {
+      const leader = replicas.leader(TRANSACTIONS_TOPIC, partition);
+      if (typeof leader === 'number' || !(await syncCommitted(leader))) return false;
+    }
+    // The marker writer begins in the turn that commits the decision.
+    await nextTurn(networkClock);
+    await within(networkClock, MARKER_WAIT_MS, this.#markersByLeader.attempted(producerId, hasOneReplica), undefined);
     return true;
   }
 

@@ -33,7 +33,7 @@ export class MarkersByLeader implements MarkerChannel {
   readonly #requests: GroupedRequests<TransactionMarker, Answer>;
   readonly #sent = new Set<Sent>();
   /** By producer id. */
-  readonly #writing = new Map<number, Promise<unknown>>();
+  readonly #writing = new Map<number, { readonly partitions: Partitions; readonly writing: Promise<unknown> }>();
   /** The metadata of the last call of `follow`, which may be newer than those of `image`; undefined before the first call. */
   #followed: MetadataImage | undefined;
 
@@ -61,7 +61,7 @@ export class MarkersByLeader implements MarkerChannel {
       return leader === nodeId ? local.write(ofLeader).then(unknownAsRetriable) : this.#send(leader, ofLeader);
     });
     const writing = Promise.all(outcomes);
-    this.#writing.set(marker.producerId, writing);
+    this.#writing.set(marker.producerId, { partitions: marker.partitions, writing });
     try {
       return (await writing).flat();
     } finally {
@@ -69,9 +69,11 @@ export class MarkersByLeader implements MarkerChannel {
     }
   }
 
-  /** Resolves when the current attempt to write this producer's markers has ended, with any outcome. */
-  async attempted(producerId: number): Promise<void> {
-    await this.#writing.get(producerId)?.catch(() => undefined);
+  /** Waits for any outcome of the current attempt to write this producer's markers, if one of its partitions `isAwaited`. */
+  async attempted(producerId: number, isAwaited: (topic: string, partition: number) => boolean): Promise<void> {
+    const { partitions = [], writing } = this.#writing.get(producerId) ?? {};
+    if ([...partitions].some(([topic, ids]) => [...ids].some((id) => isAwaited(topic, id))))
+      await writing?.catch(() => undefined);
   }
 
   /**

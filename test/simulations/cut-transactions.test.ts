@@ -570,29 +570,34 @@ test.each([
 });
 
 test.each([
-  [1, 1],
-  [2, 0],
-])('with v1 and %i replicas in a cluster, the number of syncs for an abort is %i', async (replicas, expected) => {
-  const quorum = await controller();
-  const configs = {
-    ...CONFIGS,
-    'transaction.state.log.replication.factor': String(replicas),
-    'offsets.topic.replication.factor': String(replicas),
-  };
-  const disks = [new MemoryFileSystem(), new MemoryFileSystem()];
-  const members = await Promise.all(disks.map((fs, index) => member(index + 1, quorum, { fs, configs })));
-  const wire = await client(members[0]!);
-  await findCoordinator(wire, 'group', groupId);
-  await findCoordinator(wire, 'transaction', transactionalId);
-  const { leader } = members[0]!.broker.image().topics.partition(STATE, 0)!;
-  const application = new Application(await client(members[leader - 1]!), 1);
-  await application.initialize();
-  await application.begin();
-  const syncs = countSyncs(...disks);
-  expect(await application.end(false)).toBe(ErrorCode.NONE);
-  await application.begin();
-  expect(syncs()).toEqual([expected, expected]);
-});
+  { replicas: [1, 1], expected: [1, 1] },
+  { replicas: [2, 1], expected: [0, 1] },
+  { replicas: [2, 2], expected: [0, 0] },
+])(
+  'with v1 and $replicas replicas, $expected syncs precede the response to an abort',
+  async ({ replicas, expected }) => {
+    const quorum = await controller();
+    const configs = {
+      ...CONFIGS,
+      'transaction.state.log.replication.factor': String(replicas[0]),
+      'offsets.topic.replication.factor': String(replicas[1]),
+    };
+    const disks = [new MemoryFileSystem(), new MemoryFileSystem()];
+    const members = await Promise.all(disks.map((fs, index) => member(index + 1, quorum, { fs, configs })));
+    const wire = await client(members[0]!);
+    await findCoordinator(wire, 'group', groupId);
+    await findCoordinator(wire, 'transaction', transactionalId);
+    const { leader } = members[0]!.broker.image().topics.partition(STATE, 0)!;
+    const application = new Application(await client(members[leader - 1]!), 1);
+    await application.initialize();
+    await application.begin();
+    const syncs = countSyncs(...disks);
+    expect(await application.end(false)).toBe(ErrorCode.NONE);
+    expect(syncs()).toEqual(expected);
+    await application.begin();
+    expect(syncs()).toEqual(expected);
+  },
+);
 
 test.each([
   ['until its markers are synced', 100, ErrorCode.NONE],
@@ -628,6 +633,22 @@ test('with v1, an abort is not acknowledged if its sync fails', async () => {
   };
   const disks = { 'log.dirs': '/a,/b', 'metadata.log.dir': '/metadata' };
   expect(await withBroker(fs, 1, abort, disks)).toBe(ErrorCode.NOT_COORDINATOR);
+});
+
+test('with v1, no next transaction begins if the sync of an abort marker fails', async () => {
+  const fs = new MemoryFileSystem();
+  const abort = async (application: Application, _: string[], wire: Wire) => {
+    await application.initialize();
+    await application.begin();
+    fs.fault = (operation, path) => {
+      if (operation === 'sync' && path.includes(OFFSETS) && path.endsWith('.log'))
+        throw new FileError('EIO', operation, path);
+    };
+    await application.end(false);
+    return wire.request(AddOffsetsToTxn, 3, { transactionalId, ...application.producer, groupId });
+  };
+  const disks = { 'log.dirs': '/a,/b', 'metadata.log.dir': '/metadata' };
+  expect(await withBroker(fs, 1, abort, disks)).toMatchObject({ errorCode: ErrorCode.CONCURRENT_TRANSACTIONS });
 });
 
 test('after a crash, the log of transactions is read no more often than that of groups', async () => {
