@@ -64,7 +64,7 @@ export class LogSegments {
     return segment;
   }
 
-  /** Marks the segments that start at `offset` or later. Their deletion keeps the log files as `FormerSegments`. */
+  /** Marks the segments that start at `offset` or later. Their deletion keeps the log files as `FormerSegments`, whose names end in `suffix`. */
   keepFrom(offset: number, suffix = ''): void {
     for (const segment of this.all)
       if (segment.baseOffset >= offset && segment.size > 0 && this.#kept?.has(segment) !== true)
