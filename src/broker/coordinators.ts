@@ -1,4 +1,4 @@
-import { nextTurn, TurnLimit, within, type Clock, type Logger, type Random } from '../base/index.ts';
+import { TurnLimit, within, type Clock, type Logger, type Random } from '../base/index.ts';
 import { topicConfig, validateTopicConfigs, type BrokerConfig, type ConfigProblem } from '../config/index.ts';
 import { ShardSet, syncCommitted } from '../coordinator/index.ts';
 import { ErrorCode } from '../wire/index.ts';
@@ -235,8 +235,6 @@ export class Coordinators {
       const leader = replicas.leader(TRANSACTIONS_TOPIC, partition);
       if (typeof leader === 'number' || !(await syncCommitted(leader))) return false;
     }
-    // The marker writer begins in the turn that commits the decision.
-    await nextTurn(networkClock);
     await within(networkClock, MARKER_WAIT_MS, this.#markersByLeader.attempted(producerId, hasOneReplica), undefined);
     return true;
   }
