@@ -14,7 +14,7 @@ export interface MisnumberedBatch {
   readonly problem: string;
 }
 
-/** Returns the last batch if it has other offsets than those between its predecessor and the recovery point, but as many. */
+/** Returns the last batch if it fits exactly between its predecessor and the recovery point, but has another base offset. */
 export function findMisnumberedBatch(
   fs: FileSystem,
   directory: string,

@@ -48,7 +48,11 @@ export interface Repair {
   readonly done: string;
 }
 
-/** Corrects what would look like a loss. Must precede the verification whose findings `repair` gets. @throws FileError */
+/**
+ * Ends interrupted compactions and restores wrong last offsets. Must precede the verification whose findings `repair` gets,
+ * which would take both for a loss.
+ * @throws FileError
+ */
 export function prepareRepair(fs: FileSystem, directory: string): Repair[] {
   const recoveryPoints = offsetsIn(fs, join(directory, CHECKPOINT.recoveryPoint));
   const repairs: Repair[] = [];

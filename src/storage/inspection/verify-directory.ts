@@ -88,7 +88,7 @@ export function* verifyDirectory(
   return unexplained;
 }
 
-/** What `prepareRepair` must do first, because it would look like a loss. */
+/** Describes the step of `prepareRepair` without which the verification of this log would report a false loss. */
 function obstacleIn(fs: FileSystem, folder: string, recoveryPoint: number | undefined): string | undefined {
   if (hasInterruptedSwap(fs.list(folder))) return 'a start or a repair has completed its compaction';
   const batch = findMisnumberedBatch(fs, folder, recoveryPoint);
