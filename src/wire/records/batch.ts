@@ -1,6 +1,7 @@
 import { COMPRESSION_TYPES, compressionTypeOf, type CompressionType } from './compression-type.ts';
 import { crc32c } from './crc32c.ts';
 import { CorruptRecordError } from './errors.ts';
+import { readInt32 } from '../int32.ts';
 import { readInt64, writeInt64 } from '../int64.ts';
 
 export type TimestampType = 'CreateTime' | 'LogAppendTime';
@@ -65,7 +66,7 @@ export class RecordBatch {
 
   /** Number of bytes after the length field. */
   get batchLength(): number {
-    return this.buffer.readInt32BE(this.at + FIELD.batchLength);
+    return readInt32(this.buffer, this.at + FIELD.batchLength);
   }
 
   get sizeInBytes(): number {
@@ -73,20 +74,20 @@ export class RecordBatch {
   }
 
   get partitionLeaderEpoch(): number {
-    return this.buffer.readInt32BE(this.at + FIELD.partitionLeaderEpoch);
+    return readInt32(this.buffer, this.at + FIELD.partitionLeaderEpoch);
   }
 
   get magic(): number {
-    return this.buffer.readInt8(this.at + FIELD.magic);
+    return readInt32(this.buffer, this.at + FIELD.magic) >> 24;
   }
 
   /** The unsigned crc in the header. */
   get crc(): number {
-    return this.buffer.readUInt32BE(this.at + FIELD.crc);
+    return readInt32(this.buffer, this.at + FIELD.crc) >>> 0;
   }
 
   get attributes(): number {
-    return this.buffer.readInt16BE(this.at + FIELD.attributes);
+    return readInt32(this.buffer, this.at + FIELD.attributes) >> 16;
   }
 
   /** @throws UnsupportedCompressionError for an id that Kafka does not define */
@@ -125,7 +126,7 @@ export class RecordBatch {
   }
 
   get lastOffsetDelta(): number {
-    return this.buffer.readInt32BE(this.at + FIELD.lastOffsetDelta);
+    return readInt32(this.buffer, this.at + FIELD.lastOffsetDelta);
   }
 
   get lastOffset(): number {
@@ -152,12 +153,12 @@ export class RecordBatch {
   }
 
   get producerEpoch(): number {
-    return this.buffer.readInt16BE(this.at + FIELD.producerEpoch);
+    return readInt32(this.buffer, this.at + FIELD.producerEpoch) >> 16;
   }
 
   /** -1 without a sequence. */
   get baseSequence(): number {
-    return this.buffer.readInt32BE(this.at + FIELD.baseSequence);
+    return readInt32(this.buffer, this.at + FIELD.baseSequence);
   }
 
   get lastSequence(): number {
@@ -166,7 +167,7 @@ export class RecordBatch {
   }
 
   get recordCount(): number {
-    return this.buffer.readInt32BE(this.at + FIELD.recordCount);
+    return readInt32(this.buffer, this.at + FIELD.recordCount);
   }
 
   /** Whether the buffer contains the complete batch. */
