@@ -46,6 +46,7 @@ export {
   type WaitingWork,
   type Work,
 } from './in-slices.ts';
+export { countBefore } from './count-before.ts';
 export { bootId, bootTimeMs } from './boot.ts';
 export { holdProcess } from './hold-process.ts';
 export { onHeavyReading } from './heavy-reading.ts';

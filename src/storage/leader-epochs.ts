@@ -1,3 +1,4 @@
+import { countBefore } from '../base/index.ts';
 import type { EpochEnd } from './segments/log-types.ts';
 
 export interface EpochStart {
@@ -74,7 +75,7 @@ export class LeaderEpochs {
 
   /** The leader epoch of the record at `offset`, or -1 if unknown. */
   epochOf(offset: number): number {
-    return this.#entries.findLast((entry) => entry.startOffset <= offset)?.epoch ?? -1;
+    return this.#entries[countBefore(this.#entries, (entry) => entry.startOffset <= offset) - 1]?.epoch ?? -1;
   }
 
   /** Removes epochs that start at or after `offset`, after the log was truncated. */

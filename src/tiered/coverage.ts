@@ -1,6 +1,6 @@
+import { countBefore } from '../base/index.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 import type { EpochStart, PartitionLog } from '../storage/index.ts';
-import { countBefore } from './metadata/readable-segments.ts';
 import type { CatalogPartition, SegmentCatalog } from './metadata/segment-catalog.ts';
 
 /** The offsets from the first to before the second. */

@@ -1,4 +1,4 @@
-import { isError, sleep, Slots, within } from '../base/index.ts';
+import { countBefore, isError, sleep, Slots, within } from '../base/index.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 import type { RemoteRead, RemoteRecords, RemoteStart, RemoteTier } from '../replication/index.ts';
 import type { PartitionLog, TimestampOffset } from '../storage/index.ts';
@@ -8,7 +8,6 @@ import { quotaOf, type Quota, type TieredContext } from './context.ts';
 import { epochAt, readableSegments, type Coverage, type Gap, type Span } from './coverage.ts';
 import { isLocalFailure, type SegmentFailure } from './failures.ts';
 import { openAtGap } from './lost-markers.ts';
-import { countBefore } from './metadata/readable-segments.ts';
 import { keyOf } from './metadata/segment-catalog.ts';
 import type { SegmentFinder } from './segment-finder.ts';
 import { SegmentReader } from './segment-reader.ts';

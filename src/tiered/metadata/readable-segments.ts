@@ -1,18 +1,8 @@
+import { countBefore } from '../../base/index.ts';
 import type { RemoteSegment } from '../../remote-segments/index.ts';
 
 /** After more changes than this, a coverage is computed anew. */
 const MAX_CHANGES = 256;
-
-/** Binary search: the number of items for which `isBefore` is true. They must precede all others. */
-export function countBefore<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
-  let [low, high] = [0, items.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (isBefore(items[middle] as T)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
 
 /** By start offset; of two segments with the same start, the longer one comes first. */
 export const compareSegments = (a: RemoteSegment, b: RemoteSegment): number =>
