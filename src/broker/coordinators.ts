@@ -87,7 +87,6 @@ export class Coordinators {
   readonly #markersByLeader: MarkersByLeader;
   readonly #peers: readonly Peers[];
   readonly #followers: readonly MetadataFollower[];
-  /** Clients and marker writers wait while this is defined. */
   #recovery: Promise<void> | undefined;
   #openAfterCrash: OpenTransactions | undefined;
   #newestTopicAt: number;
@@ -117,7 +116,7 @@ export class Coordinators {
       this.transactionShards,
       {
         ...topic(TRANSACTIONS_TOPIC),
-        recovery: () => this.#recovery,
+        paused: () => this.#transactionsPaused,
         makeDurable: (partition, producerId) => this.#makeDurable(partition, producerId),
       },
       producerIds,
@@ -210,7 +209,7 @@ export class Coordinators {
 
   /** See `ShardSet.idle`. */
   async idle(): Promise<void> {
-    await this.#recovery;
+    await this.#transactionsPaused;
     await this.transactionShards.idle();
     await this.groupShards.idle();
   }
@@ -220,6 +219,11 @@ export class Coordinators {
     this.transactionShards.close();
     this.groupShards.close();
     for (const peers of this.#peers) peers.close();
+  }
+
+  /** Clients and marker writers wait while this is defined. The records of transactions need positions from the deferred logs. */
+  get #transactionsPaused(): Promise<void> | undefined {
+    return this.#recovery ?? this.#options.replicas.opening;
   }
 
   /** Brokers of a larger cluster do not recover transactions, and rely on replicas. */
@@ -289,7 +293,8 @@ export class Coordinators {
       onLoaded: (partition, leader) => {
         void writeMarkers({
           shard: (request) =>
-            this.#recovery?.then(() => shards.request(partition, request)) ?? shards.request(partition, request),
+            this.#transactionsPaused?.then(() => shards.request(partition, request)) ??
+            shards.request(partition, request),
           channel: this.#markersByLeader,
           coordinatorEpoch: () => leader.leaderEpoch,
           newProducerId: () => producerIds.next(),

@@ -1,8 +1,10 @@
 import { afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { AdvancingClock, MemoryFileSystem } from '../../src/base/index.ts';
+import { ErrorCode } from '../../src/wire/index.ts';
 import { DescribeLogDirs } from '../../src/wire/messages/index.ts';
 import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
-import { batchOf, createTopic, deleteTopic, produceTo } from '../kit/requests.ts';
+import { batchOf, createTopic, deleteTopic, fetchFrom, produceTo } from '../kit/requests.ts';
+import { TransactionalClient } from '../kit/transactional-client.ts';
 import { until } from '../kit/until.ts';
 import { WireClient } from '../kit/wire-client.ts';
 
@@ -10,6 +12,7 @@ const PARTITIONS = 300;
 const LAST = PARTITIONS - 1;
 /** The time on the broker's clock that each log takes to open. */
 const OPEN_MS = 5;
+const FIRST_SEGMENT = `/data/orders-0/${'0'.repeat(20)}.log`;
 
 const stopped = new MemoryFileSystem();
 let crashed: MemoryFileSystem;
@@ -40,7 +43,7 @@ async function stop(): Promise<void> {
 
 beforeAll(async () => {
   const { wire } = await start(stopped);
-  await createTopic(wire, 'orders', PARTITIONS);
+  await createTopic(wire, 'orders', PARTITIONS, { 'segment.ms': String(Number.MAX_SAFE_INTEGER) });
   for (let partition = 0; partition < PARTITIONS; partition++)
     await produceTo(wire, 'orders', batchOf(['first']), { partition });
   crashed = stopped.copy();
@@ -88,6 +91,31 @@ describe('a single broker whose logs take long to open', () => {
     const { wire } = await start(how === 'stops' ? fs : killed);
     for (const partition of [LAST, 0])
       expect(await produceTo(wire, 'orders', batchOf(['second']), { partition })).toMatchObject({ baseOffset: 1 });
+  });
+
+  test('keeps the commit of a first transaction whose marker a power loss takes', async () => {
+    const fs = stopped.copy();
+    await new TransactionalClient((await start(fs)).wire, 'billing', 'v1').init();
+    await stop();
+    const producer = new TransactionalClient((await start(fs)).wire, 'billing', 'v1');
+    Object.assign(producer, { producerId: 0, producerEpoch: 0 });
+    // Without pauses, in which the other logs would be opened.
+    const begin = async (): Promise<void> => {
+      while ((await producer.add('orders')) !== ErrorCode.NONE);
+    };
+    await begin();
+    await producer.send('orders', ['paid']);
+    const withoutMarker = fs.readFile(FIRST_SEGMENT);
+    await producer.end(true);
+    await begin();
+    const afterLoss = fs.copy();
+    afterLoss.replaceFile(FIRST_SEGMENT, withoutMarker);
+    await stop();
+    const { wire } = await start(afterLoss);
+    await new TransactionalClient(wire, 'billing', 'v1').init();
+    const { lastStableOffset, abortedTransactions } = await fetchFrom(wire, 'orders', 0, { isolationLevel: 1 });
+    expect(lastStableOffset).toBeGreaterThan(1);
+    expect(abortedTransactions).toEqual([]);
   });
 
   test('recovers all logs before it answers, after a crash', async () => {

@@ -40,7 +40,7 @@ test('without enough in-sync replicas, a transaction is described while its writ
     {
       current: () => undefined,
       hasOfflineLog: () => false,
-      recovery: () => undefined,
+      paused: () => undefined,
       makeDurable: () => Promise.resolve(true),
       partitionsWhenCreated: () => 1,
     },

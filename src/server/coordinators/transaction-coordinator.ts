@@ -44,8 +44,8 @@ const WRITING: ReadonlySet<TransactionApi> = new Set(['initProducerId', 'addPart
 const DESCRIBING: ReadonlySet<TransactionApi> = new Set(['listTransactions', 'describeTransaction']);
 
 interface TransactionCoordinatorOptions extends CoordinatorTopicOptions, ListingOptions {
-  /** Resolves when the transactions are recovered after a crash; undefined if they are. */
-  readonly recovery: () => Promise<void> | undefined;
+  /** Resolves when the start has opened all logs and recovered the transactions; undefined if it has. */
+  readonly paused: () => Promise<void> | undefined;
   readonly makeDurable: (partition: number, producerId: number) => Promise<boolean>;
 }
 
@@ -60,7 +60,7 @@ export function transactionCoordinator(
     api: A,
     request: TransactionApis[A]['request'],
   ): Promise<TransactionApis[A]['response'] | number> => {
-    if (options.recovery() !== undefined) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
+    if (options.paused() !== undefined) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
     const isPossible = WRITING.has(api) ? shards.canCommit(partition) : shards.canAnswer(partition);
     if (!isPossible && !DESCRIBING.has(api)) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
     const reply = await requestFromShard(shards, partition, { api, request } as TransactionRequest);
@@ -68,7 +68,7 @@ export function transactionCoordinator(
   };
   const coordinator: TransactionCoordinator = {
     ...topic,
-    loading: (id) => options.recovery()?.then(() => topic.loading(id)) ?? topic.loading(id),
+    loading: (id) => options.paused()?.then(() => topic.loading(id)) ?? topic.loading(id),
     request: (api, transactionalId, request) => requestFromPartition(topic.partitionOf(transactionalId), api, request),
     async requestForProducer(api, request) {
       const requestWith = async (freshProducerId: number | undefined): Promise<ProducerAnswer> => {
