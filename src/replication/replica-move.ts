@@ -3,6 +3,7 @@ import type { EpochEnd, LogDirectory, PartitionLog, ReadPlan } from '../storage/
 import { errorName } from '../wire/index.ts';
 import { batchAt } from '../wire/records/index.ts';
 import { CHUNK_BYTES, discardIfUnusable, futureConfigOf, planChunk } from './future-log.ts';
+import { piecesOf } from './record-pieces.ts';
 import { WritePause } from './write-pause.ts';
 
 /** A write and a sync that were in progress at the start of a pause can each make a further round necessary. */
@@ -131,9 +132,14 @@ export class ReplicaMove {
     const plan = this.#plan();
     if (plan.sizeInBytes === 0) return 0;
     const records = await this.#replica.log.readLater(plan);
-    // The plan may have restarted the copy. A second restart would run those syncs on the event loop.
-    await this.future.settled;
-    if (!this.#isStopped && this.#validEndOffset === undefined) this.#append(records);
+    for (const { records: piece, follows } of piecesOf(records)) {
+      if (follows !== undefined) await nextTurn(this.#options.clock);
+      // The plan may have restarted the copy. A second restart would run those syncs on the event loop.
+      await this.future.settled;
+      if (this.#isStopped || this.#validEndOffset !== undefined) break;
+      if (follows !== undefined && follows !== this.future.logEndOffset) break;
+      this.#append(piece);
+    }
     return records.length;
   }
 

@@ -44,6 +44,7 @@ class FetcherFixture {
     brokerEpoch: () => 101,
     leaderId: 2,
     client: {
+      close: () => undefined,
       versionOf: () => Promise.resolve(this.version),
       send: (api: unknown, request: Input<typeof FetchRequest>) => {
         if (api === ListOffsets && this.leaderOffset !== undefined) {
@@ -154,6 +155,55 @@ const TWO_RECORDS = buildBatch({
   baseOffset: 0,
   records: [0, 1].map(() => ({ timestampMs: 1_000_000, key: null, value: null, headers: [] })),
   compressionType: 'none',
+});
+
+describe('a response with thousands of batches', () => {
+  const BATCHES = 2_200;
+
+  /** Returns after the first of them are appended. */
+  async function received(epochOf = (_offset: number): number => 0) {
+    const fixture = new FetcherFixture();
+    const [follower, next] = [fixture.follower(0), fixture.follower(1)];
+    for (const each of [follower, next]) fixture.fetcher.add(each);
+    await fixture.settle();
+    const batches = Array.from({ length: BATCHES }, (_, baseOffset) =>
+      buildBatch({
+        baseOffset,
+        partitionLeaderEpoch: epochOf(baseOffset),
+        records: [{ timestampMs: 1_000_000, key: null, value: null }],
+      }),
+    );
+    await fixture.answer({ records: Buffer.concat(batches), highWatermark: BATCHES }, { records: RECORDS });
+    return { fixture, follower, next, firstEnd: follower.log.logEndOffset };
+  }
+
+  test('is appended in several turns, without a further request', async () => {
+    const { fixture, follower, firstEnd } = await received();
+    await fixture.settle();
+    expect(firstEnd).toBeLessThan(BATCHES / 2);
+    expect([...follower.log.batches(0)]).toHaveLength(BATCHES);
+    expect([follower.log.highWatermark, fixture.requests.length]).toEqual([BATCHES, 2]);
+  });
+
+  test('leaves no gap if an append stops early', async () => {
+    const { fixture, follower } = await received((offset) => (offset === 7 ? 99 : 0));
+    await fixture.settle();
+    expect(follower.log.logEndOffset).toBe(7);
+  });
+
+  test('is not continued for a follower that was removed', async () => {
+    const { fixture, follower, next, firstEnd } = await received();
+    fixture.fetcher.remove(follower);
+    await fixture.settle();
+    expect([follower.log.logEndOffset, next.log.logEndOffset]).toEqual([firstEnd, 1]);
+  });
+
+  test('is not continued by a fetcher that was closed', async () => {
+    const { fixture, follower, next, firstEnd } = await received();
+    fixture.fetcher.close();
+    await fixture.settle();
+    expect([follower.log.logEndOffset, next.log.logEndOffset]).toEqual([firstEnd, 0]);
+  });
 });
 
 describe('a replica fetcher', () => {

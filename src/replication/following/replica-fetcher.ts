@@ -5,9 +5,10 @@ import { ErrorCode, errorName, type Input } from '../../wire/index.ts';
 import { Fetch, type FetchRequest, type FetchResponse } from '../../wire/messages/index.ts';
 import { preparingRestart, preparingTruncation } from '../current-log.ts';
 import type { ResponseBuffer } from './response-buffer.ts';
+import { piecesOf } from '../record-pieces.ts';
 import type { RemoteTier } from '../remote-tier.ts';
 import type { ReplicationThrottle } from '../replication-throttle.ts';
-import type { PartitionFollower } from './follower.ts';
+import type { FetchPosition, PartitionFollower } from './follower.ts';
 import { LeaderSession, sessionKey, type SessionRequest } from './leader-session.ts';
 import { followFromLeaderOffsets } from './leader-offsets.ts';
 import { findRemoteStarts, type FoundStart } from './remote-start.ts';
@@ -308,6 +309,8 @@ export class ReplicaFetcher {
           yield* preparingTruncation(() => this.#session.follower(key)?.log, { leaderEpoch, endOffset });
         const current = this.#session.follower(key);
         if (current?.restartOffsetFor(answer.records ?? NO_RECORDS) !== undefined) yield* preparingRestart(current);
+        // Another fetcher may have these followers now, and its request would confirm batches that are not written yet.
+        if (this.#isClosed) return;
         const [follower, position] = [this.#session.follower(key), this.#session.sentPosition(key)];
         // Since the request, the follower may have been removed or truncated, or may have a new leader epoch.
         if (follower === undefined || position === undefined) continue;
@@ -315,16 +318,21 @@ export class ReplicaFetcher {
           handled.isPartlyUnused = true;
           continue;
         }
-        this.#handlePartition(follower, answer, handled);
+        yield* this.#handlePartition(follower, position, answer, handled);
         yield;
       }
     }
   }
 
-  #handlePartition(follower: PartitionFollower, answer: PartitionAnswer, handled: Handled): void {
+  *#handlePartition(
+    follower: PartitionFollower,
+    position: FetchPosition,
+    answer: PartitionAnswer,
+    handled: Handled,
+  ): WaitingWork {
     const { throttle, logger, leaderId: leader } = this.#options;
-    const { topic, partition, logStartOffset: formerStart } = follower.log;
-    const { errorCode, divergingEpoch, highWatermark, logStartOffset } = answer;
+    const { topic, partition } = follower.log;
+    const { errorCode, divergingEpoch } = answer;
     if (errorCode !== ErrorCode.NONE) return this.#failed(follower, errorCode, handled);
     if (divergingEpoch.epoch >= 0) {
       // The high watermark and log start offset in this response are ignored, because they belong to a log that diverges from
@@ -342,9 +350,30 @@ export class ReplicaFetcher {
       return;
     }
     const records = answer.records ?? NO_RECORDS;
-    const appended = follower.append({ records, highWatermark, logStartOffset });
-    if (follower.logStartOffset > formerStart) handled.raised.set(follower, formerStart);
     throttle.record(topic, partition, records.length);
+    for (const { records: piece, follows } of piecesOf(records)) {
+      if (follows !== undefined) {
+        // As between two responses, so that a roll meets no write in progress.
+        yield follower.written()?.then(() => undefined);
+        // The next request asks for the rest again.
+        if (this.#isClosed || !this.#session.has(follower) || !follower.isAt({ ...position, fetchOffset: follows }))
+          return;
+      }
+      this.#append(follower, piece, answer, handled);
+    }
+  }
+
+  #append(
+    follower: PartitionFollower,
+    records: Buffer,
+    { highWatermark, logStartOffset }: PartitionAnswer,
+    handled: Handled,
+  ): void {
+    const { logger, leaderId: leader } = this.#options;
+    const { topic, partition, logStartOffset: formerStart } = follower.log;
+    const appended = follower.append({ records, highWatermark, logStartOffset });
+    if (follower.logStartOffset > formerStart && !handled.raised.has(follower))
+      handled.raised.set(follower, formerStart);
     if (appended.errorCode === ErrorCode.NONE) {
       if (records.length > 0) handled.appended.push(follower);
       return;
