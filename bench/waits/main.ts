@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util';
 import { repository } from '../../compat-tests/brokers.ts';
 import { releasedOttla } from '../../compat-tests/toolchain.ts';
 import { median } from '../slope.ts';
+import { backlog } from './backlog.ts';
 import { bulkRequests } from './bulk-requests.ts';
 import { monitoring } from './monitoring.ts';
 import { registryRequests } from './registry.ts';
@@ -26,6 +27,7 @@ const WORKLOADS: Readonly<Record<string, Workload>> = {
   wide: wideRequests,
   bulk: bulkRequests,
   monitoring,
+  backlog,
 };
 
 const { values: options } = parseArgs({

@@ -1,9 +1,10 @@
-import { FileError, isError, isFileError, type Logger } from '../base/index.ts';
+import { FileError, isError, isFileError, type Clock, type Logger } from '../base/index.ts';
 import { ErrorCode } from '../wire/index.ts';
+import { readPlan, readPlanLater } from './checked-read.ts';
 import type { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 import type { ReadRefused, ReadRequest } from './segments/log-types.ts';
 import { PiecewiseRead } from './piecewise-read.ts';
-import { isVerified, planRead, readPlan, readPlanLater, type ReadPlan, type ReadView } from './read-plan.ts';
+import { isVerified, planRead, type ReadPlan, type ReadView } from './read-plan.ts';
 
 const STORAGE_ERROR: ReadRefused = { kind: 'refused', errorCode: ErrorCode.KAFKA_STORAGE_ERROR };
 
@@ -14,6 +15,7 @@ export interface LogReaderOptions {
   readonly truncations: () => number;
   /** Whether the log is closed or its disk has failed. */
   readonly isUnavailable: () => boolean;
+  readonly clock: Clock;
   readonly logger: Logger;
   readonly onFailed: (error: FileError) => void;
 }
@@ -50,15 +52,15 @@ export class LogReader {
 
   /** Returns undefined if the planned bytes must be verified as a whole first. */
   readPiecewise(plan: ReadPlan): PiecewiseRead | undefined {
-    const { view, truncations, isUnavailable } = this.#options;
-    return isVerified(plan)
-      ? new PiecewiseRead(plan, view().epochs, () => !isUnavailable() && plan.truncations === truncations())
-      : undefined;
+    return isVerified(plan) ? new PiecewiseRead(plan, this.#options.view().epochs, () => this.#holds(plan)) : undefined;
   }
 
   async readLater(plan: ReadPlan, target: Buffer): Promise<Buffer> {
-    const isTruncated = (): boolean => plan.truncations !== this.#options.truncations();
-    const bytes = isTruncated() ? undefined : await readPlanLater(plan, this.#options.view, target);
-    return bytes === undefined || isTruncated() ? target.subarray(0, 0) : bytes;
+    const bytes = await readPlanLater(plan, this.#options, () => this.#holds(plan), target);
+    return this.#holds(plan) ? bytes : target.subarray(0, 0);
+  }
+
+  #holds(plan: ReadPlan): boolean {
+    return !this.#options.isUnavailable() && plan.truncations === this.#options.truncations();
   }
 }

@@ -150,7 +150,7 @@ export class LogState {
       snapshots: this.snapshots,
       onSegmentSynced: updateList,
     });
-    this.reader = new LogReader({ isUnavailable, onFailed, view: () => this.view(), truncations, logger });
+    this.reader = new LogReader({ isUnavailable, onFailed, view: () => this.view(), truncations, clock, logger });
     this.cleanClose = new CleanClose({
       logEndOffset,
       isUnavailable,

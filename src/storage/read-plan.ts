@@ -1,11 +1,10 @@
 import { ErrorCode } from '../wire/index.ts';
-import { HeaderCheck, type ReadPart } from './header-check.ts';
+import type { ReadPart } from './header-check.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
 import type { ReadRefused, ReadRequest } from './segments/log-types.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import type { GapBounds } from './segments/gaps.ts';
 import { missingOffsets } from './segments/lost-end.ts';
-import { HeaderScan } from './segments/segment-scan.ts';
 import type { Segment } from './segments/segment.ts';
 
 /** The byte ranges that a read will return, determined without reading the records. Pass it to `log.read` or `log.readLater`. */
@@ -137,70 +136,6 @@ export function assertWholeEnd(segment: Segment, nextOffset: number, bounds: Gap
 function assertServed(segment: Segment, position: number): void {
   const damage = segment.verified.damageAt(position);
   if (damage !== undefined) throw segment.corrupt(position, damage);
-}
-
-/** Number of the read bytes that may be returned. If a batch is damaged, the next plan throws the reason. */
-function servable(view: ReadView, part: ReadPart, bytes: Buffer): number {
-  const { segment, position } = part;
-  const damage = new HeaderCheck(part, view.epochs).damageIn(bytes, position);
-  if (damage === undefined) return verifiedBytes(view, segment, bytes, position);
-  // The crcs show whether an earlier batch is the damaged one.
-  segment.verified.distrust(segment.size);
-  const intact = verifiedBytes(view, segment, bytes.subarray(0, damage.position - position), position);
-  if (position + intact === damage.position) segment.verified.markDamaged(damage.position, damage.problem);
-  return intact;
-}
-
-function verifiedBytes(
-  { segments, logEndOffset, epochs }: ReadView,
-  segment: Segment,
-  bytes: Buffer,
-  position: number,
-): number {
-  if (segment.verified.covers(position, position + bytes.length)) return bytes.length;
-  const next = segments[floorSegment(segments, segment.baseOffset) + 1];
-  return segment.verified.check(bytes, position, {
-    endOffset: next?.baseOffset ?? logEndOffset,
-    size: segment.size,
-    epochOf: (offset) => epochs.epochOf(offset),
-    offsetAt: (at) => new HeaderScan(segment.file(), at, segment.size).next()?.baseOffset,
-    lowestOffsetAt: (at) => segment.lowestOffsetAt(at),
-  });
-}
-
-/**
- * Reads a plan into `out`, which has the plan's size. Returns fewer bytes if segments were deleted or truncated since, or are
- * damaged.
- */
-export function readPlan(plan: ReadPlan, view: ReadView, out: Buffer): Buffer {
-  let filled = 0;
-  for (const part of plan.parts) {
-    const { segment, position, bytes } = part;
-    if (segment.isRemoved) break;
-    const read = segment.read(out.subarray(filled, filled + bytes), position);
-    const served = servable(view, part, out.subarray(filled, filled + read));
-    filled += served;
-    if (served < bytes) break;
-  }
-  return filled === out.length ? out : out.subarray(0, filled);
-}
-
-/** Like `readPlan`, without blocking the event loop. */
-export async function readPlanLater(plan: ReadPlan, viewNow: () => ReadView, out: Buffer): Promise<Buffer> {
-  let filled = 0;
-  for (const part of plan.parts) {
-    const { segment, position, bytes } = part;
-    if (segment.isRemoved) break;
-    const read = await segment.readLater(out.subarray(filled, filled + bytes), position);
-    const view = viewNow();
-    const served =
-      segment.isRemoved || view.truncations !== plan.truncations
-        ? 0
-        : servable(view, part, out.subarray(filled, filled + read));
-    filled += served;
-    if (served < bytes) break;
-  }
-  return filled === out.length ? out : out.subarray(0, filled);
 }
 
 /**

@@ -19,7 +19,8 @@ export type FetchAnswer = Input<typeof FetchResponse>;
 type PartitionAnswer = NonNullable<TopicAnswer['partitions']>[number];
 
 /**
- * Reads the planned records and builds the response. Returns a promise only if records must come from disk, or from many partitions.
+ * Reads the planned records and builds the response. Returns a promise only if records must be verified, or come from disk or
+ * from many partitions.
  * @param isFirst as it was for `planAll`
  */
 export function answer(
@@ -124,7 +125,7 @@ function errorAnswer(outcome: Outcome & { kind: 'error' }, version: number): Par
   };
 }
 
-/** Returns a promise only if records must come from disk. Offsets are those at the time of planning. */
+/** Returns a promise only if records must be verified or come from disk. Offsets are those at the time of planning. */
 function partitionAnswer(
   { services, context, isolation, follower }: Query,
   outcome: Outcome,
@@ -196,9 +197,10 @@ function partitionAnswer(
     return extended(offsets, { abortedTransactions, records });
   };
   if (plan.sizeInBytes === 0) return filled(NO_RECORDS);
-  const later = isLarge && plan.sizeInBytes >= MIN_DEFERRED_READ_BYTES ? replica.log.readPiecewise(plan) : undefined;
+  const isDeferred = isLarge && plan.sizeInBytes >= MIN_DEFERRED_READ_BYTES;
+  const later = isDeferred ? replica.log.readPiecewise(plan) : undefined;
   if (later !== undefined) return filled(later);
-  if (!isInPageCache(plan))
+  if (isDeferred || !isInPageCache(plan))
     return replica.log.readLater(plan, services.pool.take(plan.sizeInBytes)).then(filled, failed);
   try {
     return filled(services.reads.read(replica.log, plan));

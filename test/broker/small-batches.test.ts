@@ -1,0 +1,114 @@
+/** The checksums of a backlog of small batches leave turns of the event loop to other clients. */
+import { afterEach, beforeAll, expect, jest, test } from '@jest/globals';
+import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
+import { ErrorCode } from '../../src/wire/index.ts';
+import { AlterReplicaLogDirs, Fetch } from '../../src/wire/messages/index.ts';
+import { FIELD, RecordBatch } from '../../src/wire/records/index.ts';
+import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
+import { batchOf, createTopic, produceTo } from '../kit/requests.ts';
+import { until } from '../kit/until.ts';
+import { WireClient } from '../kit/wire-client.ts';
+
+const topic = 'orders';
+const BATCHES = 8_000;
+const BATCH = batchOf(['x'.repeat(100)]);
+/** The time of one checksum on the broker's clock. */
+const CHECK_MS = 0.05;
+
+const segmentIn = (directory: string): string => `${directory}/${topic}-0/${'0'.repeat(20)}.log`;
+const SEGMENT = segmentIn('/data');
+const stopped = new MemoryFileSystem();
+let running: RunningBroker;
+let wire: WireClient;
+let checks = 0;
+
+async function start(fs: MemoryFileSystem, configs?: Record<string, string>): Promise<void> {
+  const clock = { ...systemClock, elapsed: () => systemClock.elapsed() + checks * CHECK_MS };
+  running = await startBrokerIn({ fs, clock }, configs);
+  wire = await WireClient.connect(running.port);
+}
+
+async function stop(): Promise<void> {
+  jest.restoreAllMocks();
+  wire.close();
+  await running.broker.close();
+}
+
+/** Returns the highest number of batches that one turn checks during `work`. */
+async function mostChecksInTurn(work: () => Promise<unknown>): Promise<number> {
+  let [inTurn, most] = [0, 0];
+  jest.spyOn(RecordBatch.prototype, 'isValid').mockImplementation(() => {
+    checks++;
+    if (inTurn++ === 0) systemClock.endOfTurn(() => (inTurn = 0));
+    most = Math.max(most, inTurn);
+    return true;
+  });
+  await work();
+  expect(most).toBeGreaterThan(0);
+  return most;
+}
+
+async function fetch(fetchOffset: number, batches = BATCHES): Promise<{ errorCode?: number; bytes?: number }> {
+  const partitions = [{ partition: 0, fetchOffset, partitionMaxBytes: batches * BATCH.length }];
+  const { responses } = await wire.request(Fetch, 12, { maxWaitMs: 0, minBytes: 1, topics: [{ topic, partitions }] });
+  const { errorCode, records } = responses[0]!.partitions[0]!;
+  return { errorCode, bytes: records?.length ?? 0 };
+}
+
+const withBatches = (count: number) => ({ errorCode: ErrorCode.NONE, bytes: count * BATCH.length });
+
+beforeAll(async () => {
+  await start(stopped);
+  await createTopic(wire, topic, 1);
+  await Promise.all(Array.from({ length: BATCHES }, () => produceTo(wire, topic, BATCH)));
+  await stop();
+});
+
+afterEach(stop);
+
+test('the first fetch after a restart checks its batches in several turns', async () => {
+  await start(stopped.copy());
+  const most = await mostChecksInTurn(async () => expect(await fetch(0)).toEqual(withBatches(BATCHES)));
+  expect(most).toBeLessThan(BATCHES / 8);
+});
+
+test('so does a consumer behind another one, whose records are in the page cache', async () => {
+  await start(stopped.copy());
+  const half = BATCHES / 2;
+  for (const offset of [0, half + 100]) await fetch(offset, half);
+  const most = await mostChecksInTurn(async () => expect(await fetch(0, half)).toEqual(withBatches(half)));
+  expect(most).toBeLessThan(BATCHES / 8);
+});
+
+test.each(['records', 'partitionLeaderEpoch'] as const)(
+  'a long fetch ends before a batch with damage in its field %s',
+  async (field) => {
+    const [fs, offset] = [stopped.copy(), BATCHES - 1_000];
+    const content = Buffer.from(fs.readFile(SEGMENT));
+    content[offset * BATCH.length + FIELD[field]]! ^= 1;
+    fs.replaceFile(SEGMENT, content);
+    await start(fs);
+    expect(await fetch(0)).toEqual(withBatches(offset));
+    expect(await fetch(offset)).toEqual({ errorCode: ErrorCode.CORRUPT_MESSAGE, bytes: 0 });
+  },
+);
+
+async function move(fs: MemoryFileSystem): Promise<void> {
+  const dirs = [{ path: '/other', topics: [{ name: topic, partitions: [0] }] }];
+  await wire.request(AlterReplicaLogDirs, 2, { dirs });
+  await until(() => fs.info(segmentIn('/other')) !== undefined, 'the partition has moved');
+}
+
+test('a move to another directory copies the batches in several turns', async () => {
+  const fs = stopped.copy();
+  await start(fs, { 'log.dirs': '/data,/other' });
+  expect(await mostChecksInTurn(() => move(fs))).toBeLessThan(BATCHES / 4);
+  expect(fs.readFile(segmentIn('/other')).equals(stopped.readFile(SEGMENT))).toBe(true);
+});
+
+test('a move leaves no gap if its appends stop for the rolls of small segments', async () => {
+  const fs = stopped.copy();
+  await start(fs, { 'log.dirs': '/data,/other', 'log.index.size.max.bytes': '48' });
+  await move(fs);
+  expect(await fetch(0)).toEqual(withBatches(BATCHES));
+});
