@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { systemClock } from '../base/index.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 import { buildBatch } from '../wire/records/index.ts';
 import { BatchScan } from './batch-scan.ts';
@@ -20,7 +21,7 @@ const SEGMENT: RemoteSegment = {
 };
 
 async function scanned(bytes: Buffer, maxBytes: number): Promise<{ served: Buffer; isDamaged: boolean }> {
-  const scan = new BatchScan(SEGMENT, (position, length) =>
+  const scan = new BatchScan(systemClock, SEGMENT, (position, length) =>
     Promise.resolve(bytes.subarray(position, position + length)),
   );
   let served = Buffer.alloc(0);
@@ -49,4 +50,17 @@ describe.each([1, 100, 1000])('a scan in steps of %i bytes', (maxBytes) => {
     }
     expect(wrong).toEqual([]);
   });
+});
+
+test('a long scan leaves turns to other work', async () => {
+  const records = [{ timestampMs: 5, key: null, value: null }];
+  const bytes = Buffer.concat(Array.from({ length: 500 }, (_, i) => buildBatch({ baseOffset: 10 + i, records })));
+  let elapsedMs = 0;
+  const clock = { ...systemClock, elapsed: () => elapsedMs++ };
+  const scan = new BatchScan(clock, { ...SEGMENT, endOffset: 509, sizeInBytes: bytes.length }, () =>
+    Promise.resolve(bytes),
+  );
+  let hasPaused = false;
+  systemClock.endOfTurn(() => (hasPaused = true));
+  expect([(await scan.next(bytes.length))?.batches.length, hasPaused]).toEqual([500, true]);
 });

@@ -1,3 +1,4 @@
+import { resultInSlices, type Clock, type Work } from '../base/index.ts';
 import { failure } from '../object-store/index.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 import { readInt64 } from '../wire/index.ts';
@@ -17,6 +18,7 @@ export interface ScannedBatches {
 }
 
 const OFFSET_BYTES = 8;
+const BATCHES_PER_STEP = 16;
 
 export const nameOf = ({ topic, partition, startOffset }: RemoteSegment): string =>
   `the segment of ${topic}-${partition} at offset ${startOffset}`;
@@ -28,10 +30,12 @@ export const nameOf = ({ topic, partition, startOffset }: RemoteSegment): string
 export class BatchScan {
   readonly #segment: RemoteSegment;
   readonly #read: ReadBytes;
+  readonly #clock: Clock;
   #position: number;
   #lowestOffset: number;
 
-  constructor(segment: RemoteSegment, read: ReadBytes, position = 0, lowestOffset = segment.startOffset) {
+  constructor(clock: Clock, segment: RemoteSegment, read: ReadBytes, position = 0, lowestOffset = segment.startOffset) {
+    this.#clock = clock;
     this.#segment = segment;
     this.#read = read;
     this.#position = position;
@@ -51,6 +55,11 @@ export class BatchScan {
     const firstBytes = this.#sizeAt(buffer, 0);
     if (firstBytes > left) throw this.#damaged('a batch is longer than the rest of the segment');
     if (withNextOffset(firstBytes) > buffer.length) buffer = await this.#read(position, withNextOffset(firstBytes));
+    return resultInSlices(this.#clock, this.#verifying(buffer, Math.min(maxBytes, left)));
+  }
+
+  *#verifying(buffer: Buffer, maxBytes: number): Work<ScannedBatches> {
+    const position = this.#position;
     const batches: RecordBatch[] = [];
     let at = 0;
     do {
@@ -62,7 +71,8 @@ export class BatchScan {
       batches.push(batch);
       this.#lowestOffset = batch.nextOffset;
       at += batch.sizeInBytes;
-    } while (at < left && at + this.#sizeAt(buffer, at) <= Math.min(maxBytes, left));
+      if (batches.length % BATCHES_PER_STEP === 0) yield;
+    } while (at < maxBytes && at + this.#sizeAt(buffer, at) <= maxBytes);
     this.#position += at;
     return { position, bytes: buffer.subarray(0, at), batches };
   }

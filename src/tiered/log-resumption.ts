@@ -44,7 +44,7 @@ export class LogResumption {
   constructor(context: TieredContext, finder: SegmentFinder, checkpoint: () => Promise<void>) {
     this.#context = context;
     this.#finder = finder;
-    this.#reader = new SegmentReader(context.remote, context.buffers);
+    this.#reader = new SegmentReader(context);
     this.#checkpoint = checkpoint;
   }
 

@@ -34,7 +34,7 @@ export class RemoteReads implements RemoteTier {
   constructor(context: TieredContext, finder: SegmentFinder) {
     this.#finder = finder;
     this.#context = context;
-    this.#reader = new SegmentReader(context.remote, context.buffers);
+    this.#reader = new SegmentReader(context);
     this.#quota = quotaOf('fetch', context);
     this.#slots = new Slots(() => context.config().get('remote.log.reader.threads'));
   }

@@ -172,16 +172,16 @@ export class SegmentCopier {
 
   /** The bytes of the segment, each verified before it leaves: replicas delete their intact segments when the copy is recorded. */
   #sourceOf(log: PartitionLog, local: ClosedSegment, segment: RemoteSegment, goesOn: () => boolean): ByteSource {
+    const { networkClock } = this.#context;
     let buffer = Buffer.alloc(0);
     // One buffer serves all reads, because the batches of a read are sent before the next one.
-    const scan = new BatchScan(segment, async (position, length) => {
+    const scan = new BatchScan(networkClock, segment, async (position, length) => {
       if (buffer.length < length) buffer = Buffer.allocUnsafe(length);
       const bytes = buffer.subarray(0, length);
       if ((await local.readLater(bytes, position)) < length) throw new FileError('EIO', 'read', nameOf(segment));
       return bytes;
     });
     let verified: Buffer = buffer;
-    const { networkClock } = this.#context;
     const pace = new TokenBucket(BURST_MS);
     return {
       size: segment.sizeInBytes,

@@ -1,4 +1,4 @@
-import { isError } from '../base/index.ts';
+import { isError, type Clock } from '../base/index.ts';
 import { failure } from '../object-store/index.ts';
 import type { RemoteSegment, RemoteSegments } from '../remote-segments/index.ts';
 import {
@@ -27,6 +27,7 @@ const SEARCH_BYTES = 256 * 1024;
 /** Finds and reads batches in one remote segment. Its methods reject with SegmentFailure. */
 export class SegmentReader {
   readonly #remote: RemoteSegments;
+  readonly #clock: Clock;
   readonly #buffers: TieredContext['buffers'];
   /** Positions by segment id and offset, oldest first. */
   readonly #cursors = new Map<string, number>();
@@ -34,7 +35,8 @@ export class SegmentReader {
   readonly #offsetIndexes = new WeakMap<Buffer, OffsetIndex | undefined>();
   readonly #transactionIndexes = new WeakMap<Buffer, TransactionIndex>();
 
-  constructor(remote: RemoteSegments, buffers: TieredContext['buffers']) {
+  constructor({ remote, buffers, networkClock }: TieredContext) {
+    this.#clock = networkClock;
     this.#buffers = buffers;
     this.#remote = remote;
   }
@@ -55,7 +57,9 @@ export class SegmentReader {
     );
     const cursor = this.#cursors.get(`${segment.id}/${from}`);
     const scan =
-      cursor === undefined ? await this.#seek(segment, read, from) : new BatchScan(segment, read, cursor, from);
+      cursor === undefined
+        ? await this.#seek(segment, read, from)
+        : new BatchScan(this.#clock, segment, read, cursor, from);
     const found = await scan?.next(maxBytes);
     if (found === undefined) return undefined;
     this.#cursors.set(
@@ -72,6 +76,7 @@ export class SegmentReader {
     await this.prefix(segment);
     await this.transactions(segment);
     const scan = new BatchScan(
+      this.#clock,
       segment,
       this.#bytesOf(segment, () => []),
     );
@@ -136,12 +141,13 @@ export class SegmentReader {
 
   /** A scan from the first batch whose last offset is at least `offset`; undefined if there is none. */
   async #seek(segment: RemoteSegment, read: ReadBytes, offset: number): Promise<BatchScan | undefined> {
-    if (offset <= segment.startOffset) return new BatchScan(segment, read);
-    const scan = new BatchScan(segment, read, await this.#positionBefore(segment, read, offset));
+    if (offset <= segment.startOffset) return new BatchScan(this.#clock, segment, read);
+    const scan = new BatchScan(this.#clock, segment, read, await this.#positionBefore(segment, read, offset));
     let lowestOffset = segment.startOffset;
     for (let found = await scan.next(SEEK_BYTES); found !== undefined; found = await scan.next(SEEK_BYTES)) {
       for (const batch of found.batches) {
-        if (batch.lastOffset >= offset) return new BatchScan(segment, read, found.position + batch.at, lowestOffset);
+        if (batch.lastOffset >= offset)
+          return new BatchScan(this.#clock, segment, read, found.position + batch.at, lowestOffset);
         lowestOffset = batch.nextOffset;
       }
     }
@@ -160,7 +166,7 @@ export class SegmentReader {
     if (index === undefined || earlier === 0) return 0;
     const position = index.positionAt(earlier - 1);
     try {
-      const first = (await new BatchScan(segment, read, position).next(0))?.batches[0];
+      const first = (await new BatchScan(this.#clock, segment, read, position).next(0))?.batches[0];
       return first !== undefined && first.lastOffset < offset ? position : 0;
     } catch (error) {
       if (isError<SegmentFailure>(error, 'SegmentFailure') && error.failure.kind === 'damaged') return 0;

@@ -18,7 +18,13 @@
 import { mapping, type Clock, type WaitingWork } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
-import { frameAt, RecordBatch, type CompressionType } from '../../wire/records/index.ts';
+import {
+  estimatedBytes,
+  frameAt,
+  MAX_SYNC_BYTES,
+  RecordBatch,
+  type CompressionType,
+} from '../../wire/records/index.ts';
 import { Produce, type ProduceRequest } from '../../wire/messages/index.ts';
 import { isTransactional, type WritePermit } from '../coordinators/transactional-writes.ts';
 import { withCurrentLeaders, failedPartition, unverifiedPartition, type TopicAnswer } from '../produce-answer.ts';
@@ -68,7 +74,7 @@ export function produce(services: ProduceServices): Route {
       advertised: [0, 13],
       pipelined: true,
       preparation: (request, context): Prepared | Promise<Prepared> =>
-        isWide(request) || services.replicas.opening !== undefined
+        isLarge(request) || services.replicas.opening !== undefined
           ? inRequestSlices(services.clock, context, appending(services, request, context))
           : prepare(services, request, context.version),
     },
@@ -103,10 +109,22 @@ function appendAll(
   }));
 }
 
-function isWide({ topicData }: ProduceRequest): boolean {
+/** Whether the batches are too much work for one turn. `prepare` handles a single large one. */
+function isLarge({ topicData }: ProduceRequest): boolean {
   let count = 0;
   for (const { partitionData } of topicData) count += partitionData.length;
-  return count > PARTITIONS_AT_ONCE;
+  if (count === 1) return false;
+  if (count > PARTITIONS_AT_ONCE) return true;
+  let bytes = 0;
+  for (const { partitionData } of topicData)
+    for (const { records } of partitionData) bytes += records === null ? 0 : decompressedBytes(records);
+  return bytes > MAX_SYNC_BYTES;
+}
+
+/** An estimate, because the records are not validated yet. */
+function decompressedBytes(records: Buffer): number {
+  const type = compressionOf(records) ?? 'none';
+  return type === 'none' ? records.length : estimatedBytes(type, new RecordBatch(records).recordBytes);
 }
 
 /** Runs as the preparation of the request, because later requests of the connection wait for that. */
