@@ -15,7 +15,7 @@ const FIRST_ABORTABLE = 11;
 const FIRST_ADDING = 12;
 const FIRST_BY_TOPIC_ID = 13;
 
-type TopicData = ProduceRequest['topicData'][number];
+export type TopicData = ProduceRequest['topicData'][number];
 type PartitionData = TopicData['partitionData'][number];
 
 /** The batch for one partition, and the partition's leader or an error code. */
@@ -124,7 +124,7 @@ function writesOf(replicas: Replicas, { topicData }: ProduceRequest, version: nu
   });
 }
 
-function topicOf(replicas: Replicas, { name, topicId }: TopicData, version: number): string | undefined {
+export function topicOf(replicas: Replicas, { name, topicId }: TopicData, version: number): string | undefined {
   return version >= FIRST_BY_TOPIC_ID ? replicas.topicName(topicId) : name;
 }
 

@@ -93,11 +93,14 @@ test.each(['records', 'partitionLeaderEpoch'] as const)(
   },
 );
 
-test('a small Produce request with much compressed data is checked in several turns, before the next one', async () => {
+test.each([
+  ['has much compressed data', 20_000, 'producer'],
+  ['the broker must compress', 10, 'zstd'],
+])('a small Produce request that %s takes several turns, before the next one', async (_, bytes, codec) => {
   await start(new MemoryFileSystem());
-  await createTopic(wire, topic, 250);
+  await createTopic(wire, topic, 250, { 'compression.type': codec });
   await prepareCompression('gzip');
-  const record = { timestampMs: Date.now(), key: null, value: Buffer.alloc(20_000) };
+  const record = { timestampMs: Date.now(), key: null, value: Buffer.alloc(bytes) };
   const records = buildBatch({ baseOffset: 0, records: [record], compressionType: 'gzip' });
   const topicData = [{ name: topic, partitionData: Array.from({ length: 250 }, (_, index) => ({ index, records })) }];
   const most = await mostChecksInTurn(async () => {

@@ -18,13 +18,7 @@
 import { mapping, type Clock, type WaitingWork } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
-import {
-  estimatedBytes,
-  frameAt,
-  MAX_SYNC_BYTES,
-  RecordBatch,
-  type CompressionType,
-} from '../../wire/records/index.ts';
+import { frameAt } from '../../wire/records/index.ts';
 import { Produce, type ProduceRequest } from '../../wire/messages/index.ts';
 import { isTransactional, type WritePermit } from '../coordinators/transactional-writes.ts';
 import { withCurrentLeaders, failedPartition, unverifiedPartition, type TopicAnswer } from '../produce-answer.ts';
@@ -45,13 +39,12 @@ import {
   type SearchingTopic,
   type TopicResults,
 } from '../produce-waits.ts';
+import { compressionOf, needsSlices } from '../produce-work.ts';
 import { inRequestSlices } from '../request-slices.ts';
 import { route, type RequestContext, type Route } from '../route.ts';
 import { isInternalTopic } from '../internal-topics.ts';
 
 const FIRST_WITH_ZSTD = 7;
-/** A request with more partitions is appended in slices, as are all requests while the start opens deferred logs. */
-const PARTITIONS_AT_ONCE = 256;
 /** The only client id that may write to internal topics, as in Apache Kafka. */
 const ADMIN_CLIENT_ID = '__admin_client';
 
@@ -74,7 +67,8 @@ export function produce(services: ProduceServices): Route {
       advertised: [0, 13],
       pipelined: true,
       preparation: (request, context): Prepared | Promise<Prepared> =>
-        isLarge(request) || services.replicas.opening !== undefined
+        // The look-up of a leader opens a log that the start has deferred.
+        services.replicas.opening !== undefined || needsSlices(services.replicas, request, context.version)
           ? inRequestSlices(services.clock, context, appending(services, request, context))
           : prepare(services, request, context.version),
     },
@@ -107,24 +101,6 @@ function appendAll(
         : { ...failedPartition(write.index, refusal.errorCode), errorMessage: refusal.errorMessage },
     ),
   }));
-}
-
-/** Whether the batches are too much work for one turn. `prepare` handles a single large one. */
-function isLarge({ topicData }: ProduceRequest): boolean {
-  let count = 0;
-  for (const { partitionData } of topicData) count += partitionData.length;
-  if (count === 1) return false;
-  if (count > PARTITIONS_AT_ONCE) return true;
-  let bytes = 0;
-  for (const { partitionData } of topicData)
-    for (const { records } of partitionData) bytes += records === null ? 0 : decompressedBytes(records);
-  return bytes > MAX_SYNC_BYTES;
-}
-
-/** An estimate, because the records are not validated yet. */
-function decompressedBytes(records: Buffer): number {
-  const type = compressionOf(records) ?? 'none';
-  return type === 'none' ? records.length : estimatedBytes(type, new RecordBatch(records).recordBytes);
 }
 
 /** Runs as the preparation of the request, because later requests of the connection wait for that. */
@@ -202,11 +178,4 @@ function requestError({
     }
   }
   return undefined;
-}
-
-/** The compression type of the first batch; undefined for an unknown id. */
-function compressionOf(records: Buffer): CompressionType | undefined {
-  const frame = frameAt(records, 0);
-  const hasHeader = frame.kind === 'batch' && frame.magic === 2 && frame.sizeInBytes >= RecordBatch.HEADER_BYTES;
-  return hasHeader ? new RecordBatch(records).knownCompressionType : 'none';
 }
