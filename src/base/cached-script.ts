@@ -9,6 +9,7 @@ import {
   rmSync,
   writeFile,
   writeFileSync,
+  type Stats,
 } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
@@ -21,13 +22,15 @@ export const codeCacheName = (script: string): string => `${script}-${process.ve
 const SKIPPED_BYTES = 2048;
 
 const COMPARED_BYTES = 64 * 1024;
+/** A copy of the folder can write the cache a little earlier than the bundle. */
+const COPY_MS = 2_000;
 
 const allocate = (bytes: number): Buffer => Buffer.allocUnsafeSlow(SKIPPED_BYTES + bytes).subarray(SKIPPED_BYTES);
 
-function withFile<T>(path: string, use: (file: number, size: number) => T): T {
+function withFile<T>(path: string, use: (file: number, stats: Stats) => T): T {
   const file = openSync(path, 'r');
   try {
-    return use(file, fstatSync(file).size);
+    return use(file, fstatSync(file));
   } finally {
     closeSync(file);
   }
@@ -48,9 +51,13 @@ function readExactly(file: number, position: number, size: number, memory: Buffe
  */
 const toCacheFile = (cache: Buffer): Buffer => Buffer.concat([cache, cache]);
 
-/** Undefined if the copies differ. Reuses `memory` if it is large enough, which saves page faults. */
-function readCacheFile(path: string, memory: Buffer): Buffer | undefined {
-  return withFile(path, (file, size) => {
+/**
+ * Undefined if the copies differ, or if the bundle was changed later: V8 would accept a patch that keeps its length. Reuses `memory`
+ * if it is large enough, which saves page faults.
+ */
+function readCacheFile(path: string, bundleModifiedMs: number, memory: Buffer): Buffer | undefined {
+  return withFile(path, (file, { size, mtimeMs }) => {
+    if (bundleModifiedMs > mtimeMs + COPY_MS) return undefined;
     const half = Math.floor(size / 2);
     const cache = readExactly(file, 0, half, half <= memory.length ? memory : allocate(half));
     const copy = allocate(COMPARED_BYTES);
@@ -80,12 +87,12 @@ export class CachedScript {
 
   /** @param toScript gets the text of the bundle */
   constructor(path: string, cachePath: string, toScript = (text: string): string => text) {
-    const { source, memory } = withFile(path, (file, size) => {
+    const { source, memory, mtimeMs } = withFile(path, (file, { size, mtimeMs }) => {
       const memory = allocate(2 * size);
       // The bundles have only ASCII characters, and Latin-1 is the fastest decoding.
-      return { source: toScript(readExactly(file, 0, size, memory).toString('latin1')), memory };
+      return { source: toScript(readExactly(file, 0, size, memory).toString('latin1')), memory, mtimeMs };
     });
-    const cachedData = ignoringFileError(() => readCacheFile(cachePath, memory));
+    const cachedData = ignoringFileError(() => readCacheFile(cachePath, mtimeMs, memory));
     this.#script = new Script(source, { filename: path, ...(cachedData && { cachedData }) });
     this.#path = path;
     this.#cachePath = cachePath;

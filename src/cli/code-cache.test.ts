@@ -1,4 +1,13 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { spawnSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,7 +34,8 @@ afterEach(() => rmSync(join(folder, '..'), { recursive: true }));
 /** Runs a script through the code cache for the given time. Returns its output. */
 function run(script: string, ms = 0, options: RunOptions = {}): string {
   const program = `(function (require, __url, __import) { ${script}; setTimeout(() => {}, ${ms}); })`;
-  writeFileSync(join(folder, SCRIPT), program);
+  const path = join(folder, SCRIPT);
+  if (!existsSync(path) || readFileSync(path, 'utf8') !== program) writeFileSync(path, program);
   const code = `import(${JSON.stringify(compiled)}).then(({ runCached }) => runCached(...${JSON.stringify([folder, options])}))`;
   const { stdout, stderr } = spawnSync(process.execPath, ['-e', code], { encoding: 'utf8' });
   return stdout + stderr;
@@ -58,6 +68,13 @@ test('V8 accepts a cache although flags change for good after it is written', ()
   writeFileSync(join(folder, SCRIPT), `(function () { console.log('runs'); setTimeout(() => {}, 1500); })`);
   const output = (): string => spawnSync(process.execPath, ['--input-type=module', '-e', code]).stdout.toString();
   expect([output(), output()]).toEqual(['runs\nsettled\n', 'settled\nruns\n']);
+});
+
+test('a later patch of the same length takes effect', () => {
+  run(`console.log('old')`, 1_500);
+  const earlier = new Date(Date.now() - 60_000);
+  utimesSync(join(folder, CACHE), earlier, earlier);
+  expect(run(`console.log('new')`, 1_500)).toBe('new\n');
 });
 
 test('a damaged cache is ignored, and replaced', () => {
