@@ -23,6 +23,8 @@ export interface Environment {
   readonly connect?: Connect;
   /** When the machine booted, ms since the epoch. Earlier writes may be lost in a power loss. Unset for files in memory and for test brokers. */
   readonly bootTimeMs?: (() => number) | undefined;
+  /** The number of files that the process may have open, if it is known. */
+  readonly openFileLimit?: () => number | undefined;
   /** Level of all loggers at the start; INFO by default. */
   readonly logLevel?: LoggerLevel;
 }

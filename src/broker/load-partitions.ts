@@ -34,6 +34,7 @@ export async function loadPartitions(
     hasRemoteStorage,
     isTestBroker: controls !== undefined,
     controls: watched,
+    openFileLimit: environment.openFileLimit,
   });
   const { replicas } = partitions;
   const tiers = await openTieredStorage(context, {

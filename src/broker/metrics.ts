@@ -61,6 +61,12 @@ export class BrokerMetrics {
     if (listener === undefined || this.requests === undefined) return undefined;
     const { nodeId, clock, levels } = this.#context;
     const sources = this.#sources(this.requests, serving, later);
+    const reasonsNotReady = readiness(nodeId, sources.health, sources.image);
+    // A deferred log may be damaged, or its directory may fail.
+    const withAllLogs = async <T>(check: () => T): Promise<T> => {
+      await sources.replicas.opening;
+      return check();
+    };
     this.#listener = new MetricsListener({
       listener,
       security: serving.security.http(listener),
@@ -69,12 +75,8 @@ export class BrokerMetrics {
         this.#eventLoopDelay.start();
         return openMetricsPage(sources, this.#settings);
       },
-      health: async () => {
-        // A deferred log may be damaged.
-        await sources.replicas.opening;
-        return sources.health();
-      },
-      reasonsNotReady: readiness(nodeId, sources.health, sources.image),
+      health: () => withAllLogs(sources.health),
+      reasonsNotReady: () => withAllLogs(reasonsNotReady),
       clock,
       logger: levels.logger(LOGGERS.metrics),
     });

@@ -5,7 +5,7 @@ import type { Connect } from '../network/index.ts';
 import { IsrChanges, Replicas, type ReplicationThrottles } from '../replication/index.ts';
 import { producerIdSource, type BufferPool, type ProducerIdSource } from '../server/index.ts';
 import type { LogDirectories } from '../storage/index.ts';
-import type { BrokerControls } from './broker.ts';
+import type { BrokerControls, Environment } from './broker.ts';
 import type { BrokerContext } from './context.ts';
 import { Coordinators } from './coordinators.ts';
 import { DirectoryAssignments } from './directory-assignments.ts';
@@ -32,13 +32,24 @@ export interface PartitionsOptions {
   readonly pool: BufferPool;
   readonly hasRemoteStorage: boolean;
   readonly isTestBroker: boolean;
+  readonly openFileLimit: Environment['openFileLimit'];
   readonly controls: Pick<BrokerControls, 'onGroupEvent' | 'usedProducerIds'> | undefined;
 }
 
 /** Creates the replicas and coordinators. They open and close logs when they get the metadata (`follow-metadata.ts`). */
 export function openPartitions(
   context: BrokerContext,
-  { directories, cluster, connect, clusterClock, pool, hasRemoteStorage, isTestBroker, controls }: PartitionsOptions,
+  {
+    directories,
+    cluster,
+    connect,
+    clusterClock,
+    pool,
+    hasRemoteStorage,
+    isTestBroker,
+    openFileLimit,
+    controls,
+  }: PartitionsOptions,
 ): OpenedPartitions {
   const { nodeId, staticConfig, current, clock, networkClock, random, levels, cleanups } = context;
   const config = () => current.value;
@@ -77,6 +88,7 @@ export function openPartitions(
     allowsUncleanElection: (topic, { configs }) =>
       topicConfig(config(), configs.of(ConfigResourceType.topic, topic)).get('unclean.leader.election.enable'),
     isTestBroker,
+    openFileLimit,
     following: followingSettings(config, connect, cluster),
     throttles,
   });

@@ -1,4 +1,4 @@
-import { bootTimeMs, systemClock, systemRandom } from '../base/index.ts';
+import { bootTimeMs, openFileLimit, systemClock, systemRandom } from '../base/index.ts';
 import { useLightHttpClasses } from '../http/index.ts';
 import { openImage } from './container/image-start.ts';
 import { finishStart } from './ending/finish-start.ts';
@@ -43,6 +43,7 @@ export async function launch(
       clock: systemClock,
       random: systemRandom,
       bootTimeMs: plan.isInMemory ? undefined : bootTimeMs,
+      openFileLimit,
       ...forBroker,
     };
     const host = { environment, logger, stopping, testKit, startedMs: 0 };

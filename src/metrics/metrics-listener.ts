@@ -27,7 +27,7 @@ export interface MetricsListenerOptions {
   readonly page: () => Promise<MetricsPage>;
   readonly health: () => Health | Promise<Health>;
   /** Empty if the broker is ready. */
-  readonly reasonsNotReady: () => readonly string[];
+  readonly reasonsNotReady: () => readonly string[] | Promise<readonly string[]>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -98,8 +98,8 @@ export class MetricsListener {
           return verdict(health.status === 'serving', health);
         };
       case '/ready':
-        return () => {
-          const reasons = this.#options.reasonsNotReady();
+        return async () => {
+          const reasons = await this.#options.reasonsNotReady();
           return verdict(reasons.length === 0, { ready: reasons.length === 0, reasons });
         };
       case '/live':

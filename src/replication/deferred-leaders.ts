@@ -1,4 +1,18 @@
 import { inSlices, nextTurn, type Clock } from '../base/index.ts';
+import type { MetadataDelta } from '../metadata/index.ts';
+
+const OPENING_MS = 100;
+/** For inactive segments, spare files and the first connections. */
+const OTHER_FILES = 1_000;
+
+/**
+ * The time for which a start opens logs before it defers those that need no check, ms. Near the limit of open files, it defers
+ * none: spare files and connections could take the descriptors that the logs need, and the broker would stop after it was ready.
+ */
+export function openingMs({ topics }: MetadataDelta, openFileLimit?: () => number | undefined): number {
+  const logs = topics.changed.reduce((sum, { partitions }) => sum + partitions.length, 0);
+  return logs > 0 && logs + OTHER_FILES > (openFileLimit?.() ?? Infinity) ? Infinity : OPENING_MS;
+}
 
 /**
  * Partitions whose logs are opened after the start, so that a broker with thousands of them answers sooner. A request for one of

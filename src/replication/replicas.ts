@@ -11,7 +11,7 @@ import {
 } from '../metadata/index.ts';
 import type { LogDirectories, LogDirectory, PartitionLog } from '../storage/index.ts';
 import { ErrorCode } from '../wire/index.ts';
-import { DeferredLeaders } from './deferred-leaders.ts';
+import { DeferredLeaders, openingMs } from './deferred-leaders.ts';
 import { Following, type FollowingSettings } from './following/following.ts';
 import { HostedReplicas, type HostedReplica, type ReplicaCounts } from './hosted-replicas.ts';
 import type { LeaderContext } from './in-sync-replicas.ts';
@@ -22,9 +22,6 @@ import { BrokerTraffic, TopicTraffic } from './topic-traffic.ts';
 import { ReplicaLogs, type ReplicaLogsOptions } from './replica-logs.ts';
 import { ReplicaMoves, type ReplicaMovesOptions } from './replica-moves.ts';
 import type { WithheldReplica } from './withheld-replicas.ts';
-
-/** A start opens logs for this long before it defers those that need no check, ms. */
-const OPENING_MS = 100;
 
 /** Notified when this broker becomes leader of a partition or stops leading it. An interim leader is not yet `elected`. */
 export interface LeadershipListener {
@@ -37,6 +34,7 @@ export interface ReplicasOptions
   readonly following: FollowingSettings;
   /** Limit the replication traffic that leaders send and followers receive. */
   readonly throttles: ReplicationThrottles;
+  readonly openFileLimit?: (() => number | undefined) | undefined;
 }
 
 /** The partitions with a replica on this broker, according to the metadata (Kafka's ReplicaManager). */
@@ -55,6 +53,7 @@ export class Replicas {
   readonly #leaderContext: LeaderContext;
   readonly #followingSettings: FollowingSettings;
   readonly #throttles: ReplicationThrottles;
+  readonly #openFileLimit: ReplicasOptions['openFileLimit'];
   /** Undefined until this broker follows another one. */
   #following: Following | undefined;
   readonly #hosted = new HostedReplicas();
@@ -81,6 +80,7 @@ export class Replicas {
     this.#leaderContext = { ...options, broker: (id) => this.#image?.brokers.get(id) };
     this.#followingSettings = options.following;
     this.#throttles = options.throttles;
+    this.#openFileLimit = options.openFileLimit;
     options.directories.onOffline((directory) => this.#directoryFailed(directory));
   }
 
@@ -209,7 +209,7 @@ export class Replicas {
   *#steps(delta: MetadataDelta, image: MetadataImage): WaitingWork {
     const isOfPartitions = delta.topics.changed.length + delta.topics.deleted.length + delta.configs.changed.length > 0;
     if (isOfPartitions && this.#opening !== undefined) yield this.#opening;
-    const deferFromMs = this.#mayDefer ? this.#clock.elapsed() + OPENING_MS : Infinity;
+    const deferFromMs = this.#mayDefer ? this.#clock.elapsed() + openingMs(delta, this.#openFileLimit) : Infinity;
     if (delta.topics.deleted.length > 0) yield* this.#deleteTopics(delta.topics.deleted);
     this.#configureThrottles(delta, image);
     const removed: PartitionLog[] = [];

@@ -3,6 +3,7 @@ import { AdvancingClock, MemoryFileSystem } from '../../src/base/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { DescribeLogDirs } from '../../src/wire/messages/index.ts';
 import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
+import { getPage } from '../kit/metrics-page.ts';
 import { batchOf, createTopic, deleteTopic, fetchFrom, produceTo } from '../kit/requests.ts';
 import { TransactionalClient } from '../kit/transactional-client.ts';
 import { until } from '../kit/until.ts';
@@ -21,6 +22,7 @@ let running: (RunningBroker & { readonly wire: WireClient }) | undefined;
 /** Starts a broker. Returns the partitions in the order in which their logs are opened. */
 async function start(
   fs: MemoryFileSystem,
+  fileLimit = 10 * PARTITIONS,
 ): Promise<{ readonly opened: number[]; readonly wire: WireClient; readonly port: number }> {
   const clock = new AdvancingClock();
   const opened: number[] = [];
@@ -30,7 +32,10 @@ async function start(
     opened.push(Number(partition));
     clock.advance(OPEN_MS);
   };
-  const broker = await startBrokerIn({ fs, clock });
+  const broker = await startBrokerIn(
+    { fs, clock, openFileLimit: () => fileLimit },
+    { 'ottla.metrics.listener': '127.0.0.1:0' },
+  );
   running = { ...broker, wire: await WireClient.connect(broker.port) };
   return { opened, wire: running.wire, port: running.port };
 }
@@ -116,6 +121,17 @@ describe('a single broker whose logs take long to open', () => {
     const { lastStableOffset, abortedTransactions } = await fetchFrom(wire, 'orders', 0, { isolationLevel: 1 });
     expect(lastStableOffset).toBeGreaterThan(1);
     expect(abortedTransactions).toEqual([]);
+  });
+
+  test.each(['/health', '/ready'])('answers %s when all logs are open', async (path) => {
+    const { opened } = await start(stopped.copy());
+    const { status } = await getPage(running?.broker.metricsPort, path);
+    expect([status, opened.length]).toEqual([200, PARTITIONS]);
+  });
+
+  test('opens all logs before it answers, near the limit of open files', async () => {
+    const { opened } = await start(stopped.copy(), PARTITIONS + 80);
+    expect(opened).toHaveLength(PARTITIONS);
   });
 
   test('recovers all logs before it answers, after a crash', async () => {
