@@ -6,8 +6,8 @@ import { HeaderScan } from './segments/segment-scan.ts';
 import type { Segment } from './segments/segment.ts';
 import type { SegmentPositions } from './segments/verified-ranges.ts';
 
-/** The headers of the smallest batches take about 1 ms in such a step. */
-const HEADER_STEP_BYTES = 1024 * 1024;
+/** Up to 2,000 headers, which take a few ms before V8 has compiled the check. */
+const HEADER_STEP_BYTES = 128 * 1024;
 
 /** Returns the number of the read bytes that may be served. If a batch is damaged, the next plan throws the reason. */
 function* checking(view: ReadView, part: ReadPart, bytes: Buffer): Work<number> {
