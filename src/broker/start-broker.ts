@@ -96,6 +96,9 @@ async function start(
     snapshots,
     isShuttingDown: () => closing !== undefined,
   });
+  // The last log directory can fail while its logs are opened, for example at the limit of open files.
+  const failure = storage.failure();
+  if (failure !== undefined) throw failure;
   return {
     nodeId,
     clusterId: directories.clusterId,

@@ -50,3 +50,22 @@ afterEach(async () => {
     expect(second.output()).not.toContain('EMFILE');
   },
 );
+
+(existsSync(SHELL) ? test : test.skip)('it does not report ready if it cannot open all logs', async () => {
+  const args = ['start', '--port', '0', '--no-metrics', '--data-dir', join(folder, 'data')];
+  const first = ottla(args);
+  const wire = await WireClient.connect(await ready(first));
+  await createTopic(wire, 'wide', PARTITIONS);
+  for (let partition = 0; partition < PARTITIONS; partition++)
+    await produceTo(wire, 'wide', batchOf(['x']), { partition });
+  first.process.kill('SIGTERM');
+  await first.ended;
+
+  const second = ottla(args, { through: [SHELL, '-c', `ulimit -n ${LIMIT}; exec "$0" "$@"`] });
+  expect(await second.ended).toBe(1);
+  expect(second.output()).toMatch(/^ottla: .*raise the limit \(ulimit -n\)$/m);
+  expect(second.output()).not.toContain('Ottla is ready');
+
+  const again = await WireClient.connect(await ready(ottla(args)));
+  expect((await fetchFrom(again, 'wide', 0, { partition: PARTITIONS - 1 })).highWatermark).toBe(1);
+});
