@@ -9,8 +9,12 @@ async function freezeEachBroker(accidents: Accidents): Promise<void> {
 }
 
 test("with Apache Kafka's window of five batches, the retry of a batch from a frozen leader is refused", async () => {
-  const run = underLoad({ seed: 1, minIsr: 2, overtakes: true, configs: { 'ottla.strict': 'true' } }, freezeEachBroker);
-  await expect(run).rejects.toThrow(/^seed 1: .* got OUT_OF_ORDER_SEQUENCE_NUMBER/);
+  // Only some seeds reach the race, and any change of the broker's timing changes which.
+  const untilFailure = async (): Promise<void> => {
+    for (let seed = 1; seed <= 8; seed++)
+      await underLoad({ seed, minIsr: 2, overtakes: true, configs: { 'ottla.strict': 'true' } }, freezeEachBroker);
+  };
+  await expect(untilFailure()).rejects.toThrow(/^seed \d: .* got OUT_OF_ORDER_SEQUENCE_NUMBER/);
 });
 
 describe('under load, no acknowledged record is lost', () => {
