@@ -16,6 +16,7 @@ import { zstdCodec, type NodeZstd } from './zstd.ts';
 function without(...names: string[]): ModuleLoader {
   return {
     require: (name) => (names.includes(name) ? null : nodeModules.require(name)),
+    requirePrivate: (name) => (names.includes(name) ? null : nodeModules.requirePrivate(name)),
     import: async (name) => (names.includes(name) ? null : nodeModules.import(name)),
   };
 }
@@ -155,12 +156,20 @@ describe('packages that are not installed', () => {
     await expect(zstdCodec(without('@bokuweb/zstd-wasm'), {}).prepare()).rejects.toThrow(UnsupportedCompressionError);
   });
 
+  test('zstd keeps working if the application initialises the same library', async () => {
+    const data = Buffer.from('a record '.repeat(100));
+    const compressed = wasmZstd.compress(data, undefined);
+    await (nodeModules.require('@bokuweb/zstd-wasm') as { init(): Promise<void> }).init();
+    // A second `init` resolves before it replaces the memory.
+    await new Promise((resolve) => setTimeout(resolve, 300));
+    expect(wasmZstd.compress(data, undefined)).toEqual(compressed);
+  });
+
   test('concurrent calls of prepare() load zstd once', async () => {
-    const init = jest.fn(async () => {});
-    const wasm = { init };
-    const [codec, other] = [1, 2].map(() => zstdCodec({ ...nodeModules, require: () => wasm }, {})) as [Codec, Codec];
-    await Promise.all([codec.prepare(), codec.prepare(), other.prepare()]);
-    await other.prepare();
+    const init = jest.fn(() => Promise.resolve());
+    const codec = zstdCodec({ ...nodeModules, requirePrivate: () => ({ init }) }, {});
+    await Promise.all([codec.prepare(), codec.prepare()]);
+    await codec.prepare();
     expect(init).toHaveBeenCalledTimes(1);
   });
 });

@@ -55,6 +55,7 @@ interface Implementation {
 /** Zstandard by node:zlib if it supports it, otherwise by WebAssembly, which needs `prepare`. */
 export function zstdCodec(modules: ModuleLoader = nodeModules, node?: Partial<NodeZstd>): Codec {
   let loaded: Implementation | undefined;
+  let loading: Promise<Implementation> | undefined;
   const ofNode = (zlib = node ?? (nodeZlib() as Partial<NodeZstd>)): Implementation | undefined =>
     zlib.zstdDecompressSync === undefined ? undefined : nodeZstd(zlib as NodeZstd);
   const isReady = (): boolean => (loaded ??= ofNode()) !== undefined;
@@ -67,10 +68,7 @@ export function zstdCodec(modules: ModuleLoader = nodeModules, node?: Partial<No
     isReady,
     prepare: async () => {
       if (isReady()) return;
-      const wasm = modules.require('@bokuweb/zstd-wasm') as ZstdWasm | null;
-      if (wasm === null) throw new UnsupportedCompressionError('zstd', '@bokuweb/zstd-wasm is not installed');
-      await initialised(wasm);
-      loaded = wasmZstd(wasm);
+      loaded = await (loading ??= loadWasm(modules).finally(() => (loading = undefined)));
     },
     compress: (data, level = DEFAULT_LEVEL) => ready().compress(data, level),
     compressInThread: (data, level = DEFAULT_LEVEL) => ready().compressInThread(data, level),
@@ -103,15 +101,15 @@ export function zstdCodec(modules: ModuleLoader = nodeModules, node?: Partial<No
   };
 }
 
-const initialisations = new WeakMap<ZstdWasm, Promise<void>>();
-
 /**
- * Initialises the library only once. A second `init` replaces the memory of the first, after which `compress` returns zeros.
+ * The instance is private, because a second `init` replaces the memory of the first, after which `compress` returns zeros. Each
+ * bundle has its own copy of this file, and the application of a test can use the library too.
  */
-function initialised(wasm: ZstdWasm): Promise<void> {
-  let done = initialisations.get(wasm);
-  if (done === undefined) initialisations.set(wasm, (done = wasm.init()));
-  return done;
+async function loadWasm(modules: ModuleLoader): Promise<Implementation> {
+  const wasm = modules.requirePrivate('@bokuweb/zstd-wasm') as ZstdWasm | null;
+  if (wasm === null) throw new UnsupportedCompressionError('zstd', '@bokuweb/zstd-wasm is not installed');
+  await wasm.init();
+  return wasmZstd(wasm);
 }
 
 interface FrameToDecompress {
