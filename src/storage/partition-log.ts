@@ -212,6 +212,11 @@ export class PartitionLog {
     return validating?.then(() => rollPreparation(state, records.length)) ?? rollPreparation(state, records.length);
   }
 
+  /** Resolves when all appended batches are in the file, even if they still wait for a sync; undefined if they are. */
+  untilInFile(): Promise<void> | undefined {
+    return this.#state.writer.untilInFile();
+  }
+
   /**
    * Appends one batch of a client or coordinator, which gets the next offset and `leaderEpoch`, or batches fetched from a leader,
    * which keep theirs. Writes offsets into `records`, which must not change until it is written to the file.

@@ -353,8 +353,8 @@ export class ReplicaFetcher {
     throttle.record(topic, partition, records.length);
     for (const { records: piece, follows } of piecesOf(records)) {
       if (follows !== undefined) {
-        // As between two responses, so that a roll meets no write in progress.
-        yield follower.written()?.then(() => undefined);
+        // A roll would write the queued batches on the event loop.
+        yield follower.log.untilInFile();
         // The next request asks for the rest again.
         if (this.#isClosed || !this.#session.has(follower) || !follower.isAt({ ...position, fetchOffset: follows }))
           return;
