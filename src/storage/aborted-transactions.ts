@@ -22,9 +22,9 @@ export function findAborted(
     const segment = segments[index] as Segment;
     if (!segment.indexes.mayHaveTransactions) continue;
     const transactions = transactionsOf(segment, () => rebuild(index));
-    for (let i = 0; i < transactions.count; i++) {
+    for (let i = transactions.countBefore(from); i < transactions.count; i++) {
       const entry = transactions.at(i);
-      if (entry.lastOffset >= from && entry.firstOffset < to) found.push(entry);
+      if (entry.firstOffset < to) found.push(entry);
       if (entry.lastStableOffset >= to) break search;
     }
   }

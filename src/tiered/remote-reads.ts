@@ -219,9 +219,9 @@ export class RemoteReads implements RemoteTier {
         const { segment } = span;
         offset = span.to;
         const index = await this.#from(log, segment, () => this.#reader.transactions(segment));
-        for (let i = 0; i < index.count; i++) {
+        for (let i = index.countBefore(span.from); i < index.count; i++) {
           const { producerId, firstOffset, lastOffset, lastStableOffset } = index.at(i);
-          if (lastOffset < span.from || (lastOffset >= span.to && span.to !== gap[0])) continue;
+          if (lastOffset >= span.to && span.to !== gap[0]) continue;
           if (firstOffset < to) found.push({ producerId, firstOffset, lastOffset });
           if (lastStableOffset >= to) return sorted();
         }

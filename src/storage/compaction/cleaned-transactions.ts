@@ -15,7 +15,7 @@ interface OngoingAborted {
  * remains.
  */
 export class CleanedTransactions {
-  /** Transactions that start after the current batch, by first offset. */
+  /** Transactions that start after the current batch, by first offset. The next is the last, because `shift` moves a large array. */
   #upcoming: AbortedEntry[] = [];
   readonly #aborted = new Map<number, OngoingAborted>();
   readonly #committed = new Set<number>();
@@ -24,7 +24,11 @@ export class CleanedTransactions {
 
   /** Adds aborted transactions with records after the current batch. Successive segments may report the same transaction. */
   expect(entries: readonly AbortedEntry[]): void {
-    this.#upcoming = [...this.#upcoming, ...entries].sort((a, b) => a.firstOffset - b.firstOffset);
+    this.#upcoming = this.#upcoming
+      .reverse()
+      .concat(entries)
+      .sort((a, b) => a.firstOffset - b.firstOffset)
+      .reverse();
   }
 
   /** Processes a data batch. Returns whether it belongs to an aborted transaction and can be removed. */
@@ -56,8 +60,12 @@ export class CleanedTransactions {
   }
 
   #beginUpTo(offset: number): void {
-    for (let next = this.#upcoming[0]; next !== undefined && next.firstOffset <= offset; next = this.#upcoming[0]) {
-      this.#upcoming.shift();
+    for (
+      let next = this.#upcoming.at(-1);
+      next !== undefined && next.firstOffset <= offset;
+      next = this.#upcoming.at(-1)
+    ) {
+      this.#upcoming.pop();
       if (!this.#aborted.has(next.producerId)) this.#aborted.set(next.producerId, { entry: next, hasBatches: false });
     }
   }

@@ -83,9 +83,14 @@ export class TransactionIndex {
     };
   }
 
+  /** The number of transactions whose markers are before `offset`. */
+  countBefore(offset: number): number {
+    return this.#entries.partition((at) => readInt64(this.#entries.bytes, at + 18) < offset);
+  }
+
   /** Removes transactions whose markers are at or after `offset`. */
   truncateTo(offset: number): void {
-    this.#entries.truncate(this.#entries.partition((at) => readInt64(this.#entries.bytes, at + 18) < offset));
+    this.#entries.truncate(this.countBefore(offset));
   }
 
   /** A 4-byte checksum, stored in a separate file because Kafka's format has none. */
