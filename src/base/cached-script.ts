@@ -87,12 +87,14 @@ export class CachedScript {
 
   /** @param toScript gets the text of the bundle */
   constructor(path: string, cachePath: string, toScript = (text: string): string => text) {
-    const { source, memory, mtimeMs } = withFile(path, (file, { size, mtimeMs }) => {
+    const { source, memory, modifiedMs } = withFile(path, (file, { size, mtimeMs, ctimeMs }) => {
+      // An archive can set a modification time in the future.
+      const modifiedMs = Math.min(mtimeMs, ctimeMs);
       const memory = allocate(2 * size);
       // The bundles have only ASCII characters, and Latin-1 is the fastest decoding.
-      return { source: toScript(readExactly(file, 0, size, memory).toString('latin1')), memory, mtimeMs };
+      return { source: toScript(readExactly(file, 0, size, memory).toString('latin1')), memory, modifiedMs };
     });
-    const cachedData = ignoringFileError(() => readCacheFile(cachePath, mtimeMs, memory));
+    const cachedData = ignoringFileError(() => readCacheFile(cachePath, modifiedMs, memory));
     this.#script = new Script(source, { filename: path, ...(cachedData && { cachedData }) });
     this.#path = path;
     this.#cachePath = cachePath;
