@@ -67,5 +67,7 @@ afterEach(async () => {
   expect(second.output()).not.toContain('Ottla is ready');
 
   const again = await WireClient.connect(await ready(ottla(args)));
-  expect((await fetchFrom(again, 'wide', 0, { partition: PARTITIONS - 1 })).highWatermark).toBe(1);
+  expect(await produceTo(again, 'wide', batchOf(['x']), { partition: PARTITIONS - 1 })).toMatchObject({
+    baseOffset: 1,
+  });
 });
