@@ -112,7 +112,7 @@ export function positionOf(
   topic: string,
   partition: number,
 ): Position | undefined {
-  // Only timeouts are written meanwhile. That of a wide transaction would open many deferred logs in one turn.
+  // Clients wait for deferred logs, but an abort by timeout does not. It could open many of them in one turn.
   if (replicas.opening !== undefined) return undefined;
   const leader = replicas.leader(topic, partition);
   if (typeof leader === 'number') return undefined;

@@ -355,7 +355,7 @@ export class ReplicaFetcher {
       if (follows !== undefined) {
         // A roll would write the queued batches on the event loop.
         yield follower.log.untilInFile();
-        // The next request asks for the rest again.
+        // If the append has stopped early or the follower has changed, a later request fetches the rest.
         if (this.#isClosed || !this.#session.has(follower) || !follower.isAt({ ...position, fetchOffset: follows }))
           return;
       }

@@ -15,7 +15,7 @@ interface OngoingAborted {
  * remains.
  */
 export class CleanedTransactions {
-  /** Transactions that start after the current batch, by first offset. The next is the last, because `shift` moves a large array. */
+  /** Transactions that start after the current batch, by descending first offset, because `shift` is slow on a large array. */
   #upcoming: AbortedEntry[] = [];
   readonly #aborted = new Map<number, OngoingAborted>();
   readonly #committed = new Set<number>();

@@ -78,6 +78,7 @@ export class RecordBatch {
   }
 
   get magic(): number {
+    // Shorter fields are the high bytes of an int32, which ends within the header of every format.
     return readInt32(this.buffer, this.at + FIELD.magic) >> 24;
   }
 
