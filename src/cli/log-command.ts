@@ -251,6 +251,9 @@ const LOST_SCHEMAS =
   `warning: ${SCHEMAS_TOPIC} has lost records. Unless another replica has them, import the lost schemas with their ids ` +
   'before clients register new ones, which could get the same ids.\n';
 
+const losesSchemas = (finding: Finding): boolean =>
+  (finding.remedy === 'empty' ? basename(dirname(finding.path)) : lossOf(finding)?.partition) === `${SCHEMAS_TOPIC}-0`;
+
 async function repairFolders(folders: string[]): Promise<void> {
   await prepareAll();
   const logger = consoleLogger();
@@ -263,7 +266,7 @@ async function repairFolders(folders: string[]): Promise<void> {
       const damagedDirectory = `${resolve(folder)}.damaged`;
       const environment = { fs, clock: systemClock, random: systemRandom, logger };
       repair(findings, { ...environment, directory: folder, damagedDirectory }).forEach(printRepair);
-      if (findings.some((each) => lossOf(each)?.partition === `${SCHEMAS_TOPIC}-0`)) process.stdout.write(LOST_SCHEMAS);
+      if (findings.some(losesSchemas)) process.stdout.write(LOST_SCHEMAS);
       if (findings.length > 0) left += inspect(folder).findings.length;
     } finally {
       lock.release();

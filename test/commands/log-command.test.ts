@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { diskFileSystem, SeededRandom, silentLogger, systemClock } from '../../src/base/index.ts';
 import { defaultLogConfig, LogDirectory } from '../../src/storage/index.ts';
-import { batchesOf, buildBatch } from '../../src/wire/records/index.ts';
+import { batchesOf, buildBatch, crc32c, FIELD } from '../../src/wire/records/index.ts';
 import { COMMAND } from '../kit/command.ts';
 
 jest.setTimeout(120_000);
@@ -56,6 +56,52 @@ describe('ottla log', () => {
       .map((line) => JSON.parse(line) as Record<string, unknown>);
     expect(items.filter(({ kind }) => kind === 'record')).toHaveLength(100);
     expect(items[1]).toMatchObject({ kind: 'record', offset: 0, key: 'key 0', value: 'value 0' });
+  });
+
+  /** Six batches in three segments. Every second one has zeros instead of compressed records, and a valid crc. */
+  function withUnreadableBatches(compressionId: number): string {
+    const path = mkdtempSync(join(folder, 'unreadable'));
+    const directory = openDirectory(path);
+    const log = directory.openLog({ ...ORDERS, config: { ...defaultLogConfig, segmentBytes: 11_000 } });
+    for (let i = 0; i < 6; i++) {
+      const records = [{ timestampMs: Date.now(), key: null, value: Buffer.alloc(5_000) }];
+      const batch = buildBatch({
+        baseOffset: i,
+        records,
+        producerId: 7,
+        producerEpoch: 0,
+        baseSequence: i,
+        partitionLeaderEpoch: 0,
+      });
+      if (i % 2 === 1) batch.fill(0, FIELD.records).writeInt16BE(compressionId, FIELD.attributes);
+      batch.writeUInt32BE(crc32c(batch, FIELD.attributes), FIELD.crc);
+      log.append(batch, { leaderEpoch: 0, origin: 'replication' });
+    }
+    directory.close({ brokerEpoch: 1 });
+    return path;
+  }
+
+  test('repair empties zstd batches without frames, and keeps their offsets and sequences', () => {
+    const path = withUnreadableBatches(4);
+    const { status, stdout } = ottlaLog('repair', path);
+    expect([status, stdout.match(/\[empty\]|removed unreadable records: 1,/g)?.length]).toEqual([0, 6]);
+    expect(readFileSync(`${path}.damaged/orders-0/${'0'.repeat(20)}.log.unreadable`).length).toBeGreaterThan(5_000);
+    const directory = openDirectory(path);
+    const log = directory.openLog({ ...ORDERS, onlyCopy: 'certain' });
+    expect([...log.batches(0)].map(({ recordCount }) => recordCount)).toEqual([1, 0, 1, 0, 1, 0]);
+    expect([
+      log.logEndOffset,
+      log.producerChecks.entry(7)?.batches.at(-1)?.lastOffset,
+      directory.incomplete.size,
+    ]).toEqual([6, 5, 0]);
+    directory.close();
+  });
+
+  test('repair keeps other batches that it cannot read', () => {
+    expect(ottlaLog('repair', withUnreadableBatches(7))).toMatchObject({
+      status: 3,
+      stdout: expect.stringContaining('3 problems left'),
+    });
   });
 
   /** Copies the folder, and sets the base offset of a batch, counted from the end. */

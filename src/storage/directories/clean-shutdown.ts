@@ -1,5 +1,5 @@
-import { join } from 'node:path';
-import type { FileSystem, Logger } from '../../base/index.ts';
+import { basename, dirname, join } from 'node:path';
+import { silentLogger, type FileSystem, type Logger } from '../../base/index.ts';
 import { withChecksum, withoutChecksum } from '../segments/blank-checksum.ts';
 
 const FILE = '.kafka_cleanshutdown';
@@ -62,4 +62,14 @@ export function writeCleanShutdown(
   inventory: Inventory = {},
 ): void {
   fs.replaceFile(join(directory, FILE), withChecksum(JSON.stringify({ version: 0, brokerEpoch, ...inventory })));
+}
+
+/** Changes the size that the marker lists for a segment of the partition in `folder`. */
+export function setListedSize(fs: FileSystem, folder: string, baseOffset: number, size: number): void {
+  const shutdown = readCleanShutdown(fs, dirname(folder), silentLogger);
+  const listed = shutdown?.segments?.[basename(folder)];
+  if (shutdown?.brokerEpoch === undefined || listed === undefined) return;
+  const sizes: SegmentSizes = listed.map(([base, bytes]) => [base, base === baseOffset ? size : bytes]);
+  const segments = { ...shutdown.segments, [basename(folder)]: sizes };
+  writeCleanShutdown(fs, dirname(folder), shutdown.brokerEpoch, { ...shutdown, segments });
 }

@@ -21,9 +21,9 @@ export interface Finding {
   readonly grown?: { readonly partition: string; readonly offset: number };
   /**
    * What a repair does: `rebuild` creates the file again from the records, without loss; `cut out` removes damaged batches, whose
-   * records are lost; `none` means that a repair is not possible.
+   * records are lost; `empty` keeps only the header of a batch with unreadable records; `none` means that a repair is not possible.
    */
-  readonly remedy: 'rebuild' | 'cut out' | 'none';
+  readonly remedy: 'rebuild' | 'cut out' | 'empty' | 'none';
 }
 
 /** Offsets that no segment has, although no file shows damage. Compaction and repairs leave such gaps, and so does a deleted segment. */

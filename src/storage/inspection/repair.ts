@@ -29,6 +29,7 @@ import { defaultLogConfig, defaultTiering } from '../segments/log-config.ts';
 import { PartitionLog } from '../partition-log.ts';
 import { lossOf, type Finding } from './finding.ts';
 import { missingMarkers, type MissingMarker } from './missing-markers.ts';
+import { emptyBatches } from './unreadable-batches.ts';
 import { survivingBatches } from '../segments/surviving-batches.ts';
 
 export interface RepairOptions {
@@ -100,6 +101,8 @@ export function repair(findings: readonly Finding[], options: RepairOptions): Re
     if (lost !== undefined && lost.partition !== METADATA_PARTITION)
       partitions.add(join(options.directory, lost.partition));
   repairs.push(...replaceMarkers(partitions, repairable, options));
+  for (const path of new Set(repairable.filter(({ remedy }) => remedy === 'empty').map((each) => each.path)))
+    repairs.push({ path, done: emptyBatches(fs, path, options.damagedDirectory) });
   for (const path of new Set(repairable.filter(({ remedy }) => remedy === 'rebuild').map((each) => each.path))) {
     const offsets = checkpoints.get(path);
     if (offsets === undefined) fs.remove(path);

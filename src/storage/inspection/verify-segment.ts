@@ -6,6 +6,7 @@ import { hasLostEnd, missingOffsets } from '../segments/lost-end.ts';
 import { OffsetIndex } from '../segments/offset-index.ts';
 import { TimeIndex } from '../segments/time-index.ts';
 import type { Report } from './finding.ts';
+import { hasDestroyedRecords } from './unreadable-batches.ts';
 import { survivingBatches } from '../segments/surviving-batches.ts';
 
 export interface SegmentToVerify {
@@ -67,7 +68,8 @@ export function* verifySegment(
       }
       const { batch, position } = stretch;
       const problem = recordsProblem(batch);
-      if (problem !== undefined) report({ path, position, problem, remedy: 'none' });
+      if (problem !== undefined)
+        report({ path, position, problem, remedy: hasDestroyedRecords(batch) ? 'empty' : 'none' });
       offsetEntries?.pass(batch, position);
       timeEntries?.pass(batch);
       visit(batch);
