@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../base/index.ts';
+import { mapInSlices, type Clock, type Timer } from '../base/index.ts';
 import { success, type Outcome, type StoreFailure } from '../object-store/index.ts';
 import type { CacheLimits } from './loading-cache.ts';
 import { BLOCK_BYTES } from './manifest.ts';
@@ -85,10 +85,10 @@ export class BlockCache {
         if (failed !== undefined) return failed;
       }
       const bytes = allocate(length);
-      for (const [i, block] of blocks.entries()) {
+      await mapInSlices(this.#clock, blocks.entries(), ([i, block]) => {
         const start = (first + i) * BLOCK_BYTES;
         block.bytes.copy(bytes, Math.max(start - position, 0), Math.max(position - start, 0));
-      }
+      });
       if (end === segment.sizeInBytes) this.#pass(segment, first + blocks.length);
       return success(bytes);
     } finally {
